@@ -13,8 +13,14 @@ import { stopRequests } from '../child.mjs'
 import { ROOT } from '../run-step.mjs'
 import { runThemes } from '../run-themes.mjs'
 import { formatSummary, sumUp } from '../tally.mjs'
-import { allFiles, changesSince, filesAt, pendingChanges, UsageError } from './changed-files.ts'
-import type { Changes } from './changed-files.ts'
+import {
+  allFiles,
+  changesSince,
+  filesAt,
+  pendingChanges,
+  UsageError,
+  type Changes,
+} from './changed-files.ts'
 import { chooseTests, isHelper, isTest, type TestSources } from './choose-tests.ts'
 import { themesOfChange } from './themes-of-change.ts'
 

@@ -4,8 +4,14 @@
  * @module
  */
 
-import { API_BASE, type Explanation, type Instance, type Problem } from '@rollcall/protocol'
-import type { ServiceList, ServiceView } from '@rollcall/protocol'
+import {
+  API_BASE,
+  type Explanation,
+  type Instance,
+  type Problem,
+  type ServiceList,
+  type ServiceView,
+} from '@rollcall/protocol'
 import { inLongRun, freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call, callJson, instanceUrl, registration, serviceUrl, TTL_MS } from './support/http.ts'

@@ -7,8 +7,13 @@
 import { readFile, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Registrar, RollcallClient } from '@rollcall/client'
-import { API_BASE, type Explanation, type Instance, type ServiceView } from '@rollcall/protocol'
-import type { ServiceList } from '@rollcall/protocol'
+import {
+  API_BASE,
+  type Explanation,
+  type Instance,
+  type ServiceView,
+  type ServiceList,
+} from '@rollcall/protocol'
 import { start, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'

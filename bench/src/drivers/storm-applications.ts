@@ -9,8 +9,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { invariant, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { SERVICES } from '../clients/requests.ts'
-import { BUILD, contain, instancesOf, SETTINGS } from '../storm/application.ts'
-import type { Decode, Target } from '../storm/application.ts'
+import {
+  BUILD,
+  contain,
+  instancesOf,
+  SETTINGS,
+  type Decode,
+  type Target,
+} from '../storm/application.ts'
 import { applicationOn, type Aim } from '../storm/protocols.ts'
 import { command, input, listen, report } from './conversation.ts'
 import { paced } from './paced.ts'

@@ -12,16 +12,42 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ask, type Server } from '../clients/contest.ts'
 import { filled, SERVICES } from '../clients/requests.ts'
 import { leaveMeasuredCore, ourNode } from '../suite/measures.ts'
-import { atMost, isSelected, MEASURED_CORE } from '../suite/scenario.ts'
-import type { Bench, Row, Scenario } from '../suite/scenario.ts'
+import {
+  atMost,
+  isSelected,
+  MEASURED_CORE,
+  type Bench,
+  type Row,
+  type Scenario,
+} from '../suite/scenario.ts'
 import { settledMemory } from '../suite/settled-memory.ts'
 import { CONSUL_ADVICE, consulVersion, startConsul, type Consul } from '../tools/consul.ts'
-import { agentRegistration, catalogRegistration, DEREGISTER_NODE } from './consul-requests.ts'
-import { GET_KEY, HEALTH, PASS, PUT_KEY, SERVICE_NAMES, VALUE } from './consul-requests.ts'
+import {
+  agentRegistration,
+  catalogRegistration,
+  DEREGISTER_NODE,
+  GET_KEY,
+  HEALTH,
+  PASS,
+  PUT_KEY,
+  SERVICE_NAMES,
+  VALUE,
+} from './consul-requests.ts'
 import { changeToWaiting, writeBesideWaits } from './consul-waits.ts'
 import { readsInDeployment } from './deployment.ts'
-import { askEach, fight, instancesIn, occurrences, READ_TARGET, WRITE_TARGET } from './duel.ts'
-import { FIRST_BUILD, residentBeside, type Duel, type Parties, type Party } from './duel.ts'
+import {
+  askEach,
+  fight,
+  instancesIn,
+  occurrences,
+  READ_TARGET,
+  WRITE_TARGET,
+  FIRST_BUILD,
+  residentBeside,
+  type Duel,
+  type Parties,
+  type Party,
+} from './duel.ts'
 
 const AT_THE_AGENT = 10
 const REGISTER_TARGET = 4

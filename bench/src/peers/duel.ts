@@ -5,8 +5,15 @@
  */
 
 import { invariant } from '@rollcall/runtime'
-import { ask, compare, underWrk, type Answer, type Server } from '../clients/contest.ts'
-import type { CountingSide, Side } from '../clients/contest.ts'
+import {
+  ask,
+  compare,
+  underWrk,
+  type Answer,
+  type Server,
+  type CountingSide,
+  type Side,
+} from '../clients/contest.ts'
 import { newIds, SERVICES, type Request } from '../clients/requests.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { isSelected, type Bench, type Figure, type Row } from '../suite/scenario.ts'

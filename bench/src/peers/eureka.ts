@@ -11,16 +11,40 @@ import { SERVICES } from '../clients/requests.ts'
 import { paced } from '../drivers/paced.ts'
 import { latenessDuring } from '../suite/loop-lateness.ts'
 import { leaveMeasuredCore, ourNode } from '../suite/measures.ts'
-import { isSelected, MEASURED_CORE, milliseconds } from '../suite/scenario.ts'
-import type { Bench, Row, Scenario } from '../suite/scenario.ts'
+import {
+  isSelected,
+  MEASURED_CORE,
+  milliseconds,
+  type Bench,
+  type Row,
+  type Scenario,
+} from '../suite/scenario.ts'
 import { EUREKA_VERSION, startEureka } from '../tools/eureka.ts'
 import type { OurNode } from '../tools/our-node.ts'
 import { readsInDeployment } from './deployment.ts'
-import { askEach, fight, instancesIn, occurrences, READ_TARGET, sideOf } from './duel.ts'
-import { FIRST_BUILD, residentBeside, WRITE_TARGET, type Duel, type Parties } from './duel.ts'
+import {
+  askEach,
+  fight,
+  instancesIn,
+  occurrences,
+  READ_TARGET,
+  sideOf,
+  FIRST_BUILD,
+  residentBeside,
+  WRITE_TARGET,
+  type Duel,
+  type Parties,
+} from './duel.ts'
 import { changeToPolls } from './eureka-polls.ts'
-import { CANCEL, DELTA, ONE_APP, ONE_INSTANCE, registration } from './eureka-requests.ts'
-import { RENEWAL, WHOLE_LIST } from './eureka-requests.ts'
+import {
+  CANCEL,
+  DELTA,
+  ONE_APP,
+  ONE_INSTANCE,
+  registration,
+  RENEWAL,
+  WHOLE_LIST,
+} from './eureka-requests.ts'
 
 const REGISTER_TARGET = 3
 const MEMORY_TARGET = 0.5

@@ -8,8 +8,14 @@ import { readFileSync } from 'node:fs'
 import { pause, systemClock } from '@rollcall/runtime'
 import { Child } from '@rollcall/runtime/testing'
 import type { LogsInput } from '../drivers/sentinel-logs.ts'
-import { atMost, DRIVER_CORE, MEASURED_CORE } from '../suite/scenario.ts'
-import type { Bench, Row, Scenario } from '../suite/scenario.ts'
+import {
+  atMost,
+  DRIVER_CORE,
+  MEASURED_CORE,
+  type Bench,
+  type Row,
+  type Scenario,
+} from '../suite/scenario.ts'
 import { cpuUseOfAll } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
 import { startOurNode } from '../tools/our-node.ts'

@@ -15,8 +15,14 @@ import { accessText } from '../clients/secured.ts'
 import type { Delays } from '../drivers/heartbeat-probe.ts'
 import type { Read } from '../drivers/large-reader.ts'
 import { leaveMeasuredCore } from '../suite/measures.ts'
-import { atMost, DRIVER_CORE, isSelected } from '../suite/scenario.ts'
-import type { Bench, Row, Scenario } from '../suite/scenario.ts'
+import {
+  atMost,
+  DRIVER_CORE,
+  isSelected,
+  type Bench,
+  type Row,
+  type Scenario,
+} from '../suite/scenario.ts'
 import { Driver } from '../tools/driver.ts'
 import type { OurNode } from '../tools/our-node.ts'
 import { peakMiB, residentMiB } from '../tools/resident-memory.ts'

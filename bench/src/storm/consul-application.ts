@@ -9,11 +9,25 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { invariant } from '@rollcall/runtime'
 import type { Request } from '../clients/requests.ts'
 import { headerIn, textOf, type HttpAnswer } from '../drivers/response-reader.ts'
-import { agentRegistration, catalogRegistration, go } from '../peers/consul-requests.ts'
-import { HEALTH, PASS, SERVICE_NAMES } from '../peers/consul-requests.ts'
+import {
+  agentRegistration,
+  catalogRegistration,
+  go,
+  HEALTH,
+  PASS,
+  SERVICE_NAMES,
+} from '../peers/consul-requests.ts'
 import { occurrences } from '../peers/duel.ts'
-import { LIST_PAUSE_MS, SETTING_BASE64, SETTING_VALUE, SETTINGS } from './application.ts'
-import type { Application, Decode, OnAnswer, Target } from './application.ts'
+import {
+  LIST_PAUSE_MS,
+  SETTING_BASE64,
+  SETTING_VALUE,
+  SETTINGS,
+  type Application,
+  type Decode,
+  type OnAnswer,
+  type Target,
+} from './application.ts'
 import { Caller } from './caller.ts'
 
 const PREFIX = '/v1/kv/config/application/'

@@ -13,8 +13,15 @@ import { filled } from '../clients/requests.ts'
 import { occurrences } from '../peers/duel.ts'
 import { HEALTH_EVERY_MS, NacosConnection, payload } from '../peers/nacos-connection.ts'
 import { instanceFields, naming, QUERY_FIELDS, serviceOf } from '../peers/nacos-requests.ts'
-import { LIST_PAUSE_MS, SETTING_VALUE, SETTINGS } from './application.ts'
-import type { Application, Decode, OnAnswer, Target } from './application.ts'
+import {
+  LIST_PAUSE_MS,
+  SETTING_VALUE,
+  SETTINGS,
+  type Application,
+  type Decode,
+  type OnAnswer,
+  type Target,
+} from './application.ts'
 
 type Module = 'naming' | 'config'
 

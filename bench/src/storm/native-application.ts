@@ -11,8 +11,15 @@ import { INSTANCE, SERVICE, TTL_MS } from '../clients/node.ts'
 import { filled, JSON_TYPE, type Request } from '../clients/requests.ts'
 import { textOf } from '../drivers/response-reader.ts'
 import { occurrences } from '../peers/duel.ts'
-import { SETTING_BASE64, SETTING_VALUE, SETTINGS } from './application.ts'
-import type { Application, Decode, OnAnswer, Target } from './application.ts'
+import {
+  SETTING_BASE64,
+  SETTING_VALUE,
+  SETTINGS,
+  type Application,
+  type Decode,
+  type OnAnswer,
+  type Target,
+} from './application.ts'
 import { Caller } from './caller.ts'
 
 /** All applications have started at this time. */

@@ -11,9 +11,18 @@ import { Registrar, RollcallClient, type TlsOptions } from '@rollcall/client'
 import { present } from '@rollcall/protocol'
 import { parseRuleFile, type AgentRule } from '@rollcall/protocol/agent-rules'
 import { decodeYaml } from '@rollcall/protocol/yaml'
-import { Backoff, silentLog, systemClock, systemRandom, together } from '@rollcall/runtime'
-import { untilAborted } from '@rollcall/runtime'
-import type { Clock, Logger, Random, Reloads } from '@rollcall/runtime'
+import {
+  Backoff,
+  silentLog,
+  systemClock,
+  systemRandom,
+  together,
+  untilAborted,
+  type Clock,
+  type Logger,
+  type Random,
+  type Reloads,
+} from '@rollcall/runtime'
 import { FollowedFiles } from '@rollcall/runtime/files'
 import { Announcer } from './announcer.ts'
 import { NamespaceRules } from './namespace-rules.ts'

@@ -7,8 +7,14 @@
 
 import type * as Server from '@rollcall/server'
 
-export type { AccessList, Bearer, Principal, ServerOption } from '@rollcall/server'
-export type { Authority, CertificateAndKey } from '@rollcall/server'
+export type {
+  AccessList,
+  Bearer,
+  Principal,
+  ServerOption,
+  Authority,
+  CertificateAndKey,
+} from '@rollcall/server'
 
 /** Options by their names in camel case (`logLevel`), with unparsed values; switches are true. */
 export type ServerFlags = Record<string, string | boolean | undefined>

@@ -25,8 +25,14 @@ import { TLS_OPTIONS, type TlsOptions } from './http/tls-options.ts'
 import { followTokenFile } from './http/token-file.ts'
 import { UndiciSender } from './http/undici-sender.ts'
 import { checkGroupsOfCalls, COMMON_CALLS } from './options/known-options.ts'
-import { _, checkCalls, only, warnAboutUnknown } from './options/unknown-options.ts'
-import type { KnownOf, Table } from './options/unknown-options.ts'
+import {
+  _,
+  checkCalls,
+  only,
+  warnAboutUnknown,
+  type KnownOf,
+  type Table,
+} from './options/unknown-options.ts'
 import { Sentinel } from './sentinel.ts'
 import { work, type WorkOptions } from './work/work.ts'
 

@@ -33,8 +33,14 @@ export {
   withShownNames,
 } from './escaped-names.ts'
 export { API_BASE, BACKUP_TYPE, CONSUMER_MAX_LENGTH, HEADERS, NO_CONSUMER } from './headers.ts'
-export { FAILURE_LIMITS, LIMITS, NAME_MAX_LENGTH, PAGE_MAX, PORT_MAX } from './limits.ts'
-export { WATCH_SERVICES_MAX } from './limits.ts'
+export {
+  FAILURE_LIMITS,
+  LIMITS,
+  NAME_MAX_LENGTH,
+  PAGE_MAX,
+  PORT_MAX,
+  WATCH_SERVICES_MAX,
+} from './limits.ts'
 export {
   ADDRESS_PATTERN,
   CHECKS_METADATA_KEY,
@@ -80,9 +86,16 @@ export {
   type ResyncReason,
   type WatchPart,
 } from './watch.ts'
-export { AUDIT_AREAS, AUDIT_LINES_MAX, AuditLine } from './access/audit.ts'
-export type { AuditArea, AuditFilter, AuditPage, AuditQuery } from './access/audit.ts'
-export type { ClusterAuditQuery } from './access/audit.ts'
+export {
+  AUDIT_AREAS,
+  AUDIT_LINES_MAX,
+  AuditLine,
+  type AuditArea,
+  type AuditFilter,
+  type AuditPage,
+  type AuditQuery,
+  type ClusterAuditQuery,
+} from './access/audit.ts'
 export {
   LIMIT_NAMES,
   LimitUse,
@@ -92,8 +105,18 @@ export {
 } from './access/principal-limits.ts'
 export { PrincipalList, PrincipalView, TokenView } from './access/principals.ts'
 export { base64Of, bytesOf, fromBase64, type Value } from './keys/values.ts'
-export { AREAS, LEVELS, Policy, Rights, rightsOf } from './access/rights.ts'
-export type { AccessRule, Area, Decision, Level, Need } from './access/rights.ts'
+export {
+  AREAS,
+  LEVELS,
+  Policy,
+  Rights,
+  rightsOf,
+  type AccessRule,
+  type Area,
+  type Decision,
+  type Level,
+  type Need,
+} from './access/rights.ts'
 export { Identity, type SignInIssuer, type SignInIssuers } from './access/whoami.ts'
 export { signatureOf, signerOf, signerText } from './access/signer.ts'
 export { RestoreAnswer, RestoreStatus, SubtreeChange } from './cluster/backup.ts'
@@ -187,11 +210,25 @@ export {
   RenewedLease,
 } from './keys/lease.ts'
 export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './keys/txn.ts'
-export { faultText, flagsToRestore, KEY_FORMATS, keyFormatOf, typeFlagsOf } from './keys/format.ts'
-export type { KeyFormat, SyntaxFault } from './keys/format.ts'
-export { NACOS_HISTORY, NACOS_PREFIX, NACOS_TYPES } from './nacos/config.ts'
-export { nacosFlagsOf, nacosKey, nacosNameWarning, nacosTypeOf } from './nacos/config.ts'
-export type { NacosConfigType } from './nacos/config.ts'
+export {
+  faultText,
+  flagsToRestore,
+  KEY_FORMATS,
+  keyFormatOf,
+  typeFlagsOf,
+  type KeyFormat,
+  type SyntaxFault,
+} from './keys/format.ts'
+export {
+  NACOS_HISTORY,
+  NACOS_PREFIX,
+  NACOS_TYPES,
+  nacosFlagsOf,
+  nacosKey,
+  nacosNameWarning,
+  nacosTypeOf,
+  type NacosConfigType,
+} from './nacos/config.ts'
 export {
   isNacosPublic,
   NACOS_BEAT_KEYS,
@@ -203,8 +240,13 @@ export {
   withNacosGroup,
   type GroupAndName,
 } from './nacos/names.ts'
-export { ALARM, BUILT_IN_FIELDS, COLLECT, incompleteOf } from './resources/built-in-fields.ts'
-export { withDerived } from './resources/built-in-fields.ts'
+export {
+  ALARM,
+  BUILT_IN_FIELDS,
+  COLLECT,
+  incompleteOf,
+  withDerived,
+} from './resources/built-in-fields.ts'
 export {
   addedFaults,
   faultsText,
@@ -220,8 +262,12 @@ export {
   NewNamespace,
   type NamespaceKind,
 } from './resources/namespace.ts'
-export { ResourceField, ResourceType, ResourceTypeList } from './resources/resource-type.ts'
-export { TypeBody } from './resources/resource-type.ts'
+export {
+  ResourceField,
+  ResourceType,
+  ResourceTypeList,
+  TypeBody,
+} from './resources/resource-type.ts'
 export {
   AgentRuleList,
   BatchAnswer,
@@ -283,11 +329,24 @@ export {
   type Endpoint,
 } from './services/check.ts'
 export { arrivalText, consumersText } from './services/consumers-text.ts'
-export { Consumer, ConsumerSummary, Coverage, KeyWatchers } from './services/consumers.ts'
-export { Neighbour, ServiceConsumers, ServiceDependencies } from './services/consumers.ts'
-export { EVENT_WORDS, Explanation, HISTORY_EVENTS, SimilarName } from './services/explain.ts'
-export { VERDICTS } from './services/explain.ts'
-export type { HistoryEventName, Verdict } from './services/explain.ts'
+export {
+  Consumer,
+  ConsumerSummary,
+  Coverage,
+  KeyWatchers,
+  Neighbour,
+  ServiceConsumers,
+  ServiceDependencies,
+} from './services/consumers.ts'
+export {
+  EVENT_WORDS,
+  Explanation,
+  HISTORY_EVENTS,
+  SimilarName,
+  VERDICTS,
+  type HistoryEventName,
+  type Verdict,
+} from './services/explain.ts'
 export {
   HeartbeatItem,
   HeartbeatsAnswer,
@@ -342,8 +401,9 @@ export {
   TRAFFIC_STATES,
   trafficRankOf,
   trafficStateOf,
+  type TrafficFacts,
+  type TrafficState,
 } from './services/traffic.ts'
-export type { TrafficFacts, TrafficState } from './services/traffic.ts'
 export { ServiceTimeline, TimelineEvent } from './services/timeline.ts'
 export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './text/forms.ts'

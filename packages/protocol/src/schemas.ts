@@ -4,10 +4,26 @@
  * @module
  */
 
-import { Type } from 'typebox'
-import type { TArray, TArrayOptions, TBoolean, TEnum, TInteger, TNull, TNumber } from 'typebox'
-import type { TNumberOptions, TOptional, TProperties, TSchema, TSchemaOptions } from 'typebox'
-import type { TObject, TObjectOptions, TString, TStringOptions, TUnion } from 'typebox'
+import {
+  Type,
+  type TArray,
+  type TArrayOptions,
+  type TBoolean,
+  type TEnum,
+  type TInteger,
+  type TNull,
+  type TNumber,
+  type TNumberOptions,
+  type TOptional,
+  type TProperties,
+  type TSchema,
+  type TSchemaOptions,
+  type TObject,
+  type TObjectOptions,
+  type TString,
+  type TStringOptions,
+  type TUnion,
+} from 'typebox'
 
 /** The options of a schema, or its description alone. */
 type About<Options = TSchemaOptions> = Options | string

@@ -5,8 +5,15 @@
  * @module
  */
 
-export { repeating, start, together, type Actor, type RunningActor } from './actors.ts'
-export type { ClockAndLog, Surroundings } from './actors.ts'
+export {
+  repeating,
+  start,
+  together,
+  type Actor,
+  type RunningActor,
+  type ClockAndLog,
+  type Surroundings,
+} from './actors.ts'
 export { Backoff, exponentialDelayMs } from './backoff.ts'
 export { sleepOn, systemClock, TIMER_MAX_MS, type Clock } from './clock.ts'
 export {

@@ -5,15 +5,45 @@
  * @module
  */
 
-export { CommandPort } from './command-port.ts'
-export type { CallFailure, Command, CommandPortOptions } from './command-port.ts'
-export { GARBLES, isGarbled, knownResourcesOf, loggedName, NOT_SENTINEL } from './formats.ts'
-export { secondOf, type MetricLine } from './formats.ts'
-export { MetricLog } from './metric-log.ts'
-export type { CallMachine, LogPage, LogPosition, LogProblem } from './metric-log.ts'
-export { dayFileName, dayFileOf, dayOf } from './day-files.ts'
-export type { DayFile, LossRow, SumRow } from './day-files.ts'
-export { COARSE, COUNTS, FINE, LOST_SECONDS, OTHER_RESOURCES } from './series.ts'
-export { RESTART_GAP_MS, type Count, type Resolution } from './series.ts'
+export {
+  CommandPort,
+  type CallFailure,
+  type Command,
+  type CommandPortOptions,
+} from './command-port.ts'
+export {
+  GARBLES,
+  isGarbled,
+  knownResourcesOf,
+  loggedName,
+  NOT_SENTINEL,
+  secondOf,
+  type MetricLine,
+} from './formats.ts'
+export {
+  MetricLog,
+  type CallMachine,
+  type LogPage,
+  type LogPosition,
+  type LogProblem,
+} from './metric-log.ts'
+export {
+  dayFileName,
+  dayFileOf,
+  dayOf,
+  type DayFile,
+  type LossRow,
+  type SumRow,
+} from './day-files.ts'
+export {
+  COARSE,
+  COUNTS,
+  FINE,
+  LOST_SECONDS,
+  OTHER_RESOURCES,
+  RESTART_GAP_MS,
+  type Count,
+  type Resolution,
+} from './series.ts'
 export { WaitingResources, type SavedCalls } from './waiting-resources.ts'
 export { SeriesStore, type StoreAnswer, type StoreSettings } from './series-store.ts'

@@ -9,8 +9,14 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { CallResult, Command } from './command-port.ts'
-import { isGarbled, knownResourcesOf, metricPageOf, NOT_SENTINEL, secondOf } from './formats.ts'
-import type { MetricLine } from './formats.ts'
+import {
+  isGarbled,
+  knownResourcesOf,
+  metricPageOf,
+  NOT_SENTINEL,
+  secondOf,
+  type MetricLine,
+} from './formats.ts'
 
 /** The last second that was read, by the clock of the machine, and how many of its lines. */
 export interface LogPosition {

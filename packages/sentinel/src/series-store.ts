@@ -7,8 +7,14 @@
 import { readFile } from 'node:fs/promises'
 import { Agent, request, type IncomingMessage } from 'node:http'
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https'
-import { certificateBlocks, decodePem, decodeText } from '@rollcall/protocol'
-import { fileAdvice, invalidArgument, RegistryError } from '@rollcall/protocol'
+import {
+  certificateBlocks,
+  decodePem,
+  decodeText,
+  fileAdvice,
+  invalidArgument,
+  RegistryError,
+} from '@rollcall/protocol'
 import {
   fieldOf,
   isSystemError,

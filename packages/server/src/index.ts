@@ -7,10 +7,21 @@
 export { loadConfig, type Config } from './config/index.ts'
 export { readAccessFile } from './node/access/access.ts'
 export { bearerOfToken } from './node/issuers/without-node.ts'
-export { bearerOf, claimRuleText } from './security/index.ts'
-export { createAuthority, certifiedHostsOf, issueWith } from './security/index.ts'
-export { describeNeed, hashToken, type AccessList, type Need } from './security/index.ts'
-export type { Authority, Bearer, CertificateAndKey, Principal } from './security/index.ts'
+export {
+  bearerOf,
+  claimRuleText,
+  createAuthority,
+  certifiedHostsOf,
+  issueWith,
+  describeNeed,
+  hashToken,
+  type AccessList,
+  type Need,
+  type Authority,
+  type Bearer,
+  type CertificateAndKey,
+  type Principal,
+} from './security/index.ts'
 export { RegistryNode, type NodeOptions } from './node/node.ts'
 export {
   checkConfig,

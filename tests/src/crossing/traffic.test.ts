@@ -6,10 +6,18 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { sharesOf, TRAFFIC_STATES, trafficStateOf } from '@rollcall/protocol'
-import type { Explanation, Instance, ServiceDependencies } from '@rollcall/protocol'
-import type { ServiceList, ServiceView, TrafficState } from '@rollcall/protocol'
-import { HEADERS } from '@rollcall/protocol'
+import {
+  sharesOf,
+  TRAFFIC_STATES,
+  trafficStateOf,
+  HEADERS,
+  type Explanation,
+  type Instance,
+  type ServiceDependencies,
+  type ServiceList,
+  type ServiceView,
+  type TrafficState,
+} from '@rollcall/protocol'
 import { afterAll, describe, expect, test } from 'vitest'
 import { Balancer } from '../../../packages/client/src/registry/balancer.ts'
 import { RemoteEntry } from '../../../packages/server/src/instances/table/entry.ts'

@@ -4,8 +4,15 @@
  * @module
  */
 
-import { arch, availableParallelism, hostname, networkInterfaces, release, totalmem } from 'node:os'
-import type { NetworkInterfaceInfo } from 'node:os'
+import {
+  arch,
+  availableParallelism,
+  hostname,
+  networkInterfaces,
+  release,
+  totalmem,
+  type NetworkInterfaceInfo,
+} from 'node:os'
 import { oneLine } from '../plain-text.ts'
 
 /** The registered facts of a machine. */

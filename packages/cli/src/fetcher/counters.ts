@@ -11,9 +11,19 @@
  */
 
 import { fieldOf, itemsOf, ownText } from '@rollcall/runtime'
-import { COARSE, COUNTS, FINE, LOST_SECONDS, OTHER_RESOURCES } from '@rollcall/sentinel'
-import { RESTART_GAP_MS, WaitingResources } from '@rollcall/sentinel'
-import type { Count, MetricLine, Resolution, SavedCalls } from '@rollcall/sentinel'
+import {
+  COARSE,
+  COUNTS,
+  FINE,
+  LOST_SECONDS,
+  OTHER_RESOURCES,
+  RESTART_GAP_MS,
+  WaitingResources,
+  type Count,
+  type MetricLine,
+  type Resolution,
+  type SavedCalls,
+} from '@rollcall/sentinel'
 
 export interface Sample {
   readonly name: string

@@ -5,8 +5,19 @@
  * @module
  */
 
-import { appendFileSync, closeSync, fdatasyncSync, openSync, readdirSync } from 'node:fs'
-import { readFileSync, readSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  closeSync,
+  fdatasyncSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { compareText, fieldOf, itemsOf, tryJson, type Logger } from '@rollcall/runtime'
 import { dayFileName, dayFileOf, dayOf, type DayFile } from '@rollcall/sentinel'

@@ -5,8 +5,14 @@
  * @module
  */
 
-import { hasCode, invalidArgument, present, shellWord, shownName } from '@rollcall/protocol'
-import type { GroupSettings } from '@rollcall/protocol'
+import {
+  hasCode,
+  invalidArgument,
+  present,
+  shellWord,
+  shownName,
+  type GroupSettings,
+} from '@rollcall/protocol'
 import { messageOf, systemClock, systemRandom, withoutRepeats } from '@rollcall/runtime'
 import { SeriesStore, type StoreSettings } from '@rollcall/sentinel'
 import type { Connection } from '../client-options.ts'

@@ -5,8 +5,14 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import { GARBLES, MetricLog, secondOf } from '@rollcall/sentinel'
-import type { CallMachine, LogPage, LogProblem } from '@rollcall/sentinel'
+import {
+  GARBLES,
+  MetricLog,
+  secondOf,
+  type CallMachine,
+  type LogPage,
+  type LogProblem,
+} from '@rollcall/sentinel'
 import type { Backlog } from './backlog.ts'
 import type { Delivery } from './delivery.ts'
 import { LOGGED_AFTER_MS, type Progress } from './store.ts'

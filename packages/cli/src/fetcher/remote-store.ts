@@ -10,8 +10,16 @@ import { withoutRepeats, type Logger } from '@rollcall/runtime'
 import { OTHER_RESOURCES, type SeriesStore, type StoreAnswer } from '@rollcall/sentinel'
 import { Counters, type Sample, type Totals } from './counters.ts'
 import { Outbox, type OutboxParts } from './outbox.ts'
-import { LOGGED_AFTER_MS } from './store.ts'
-import type { Batch, Checkpoint, Loss, Machine, MachineWriter, Progress, Store } from './store.ts'
+import {
+  LOGGED_AFTER_MS,
+  type Batch,
+  type Checkpoint,
+  type Loss,
+  type Machine,
+  type MachineWriter,
+  type Progress,
+  type Store,
+} from './store.ts'
 import { labelOf, writeHeadersOf, writeRequestOf, type MachineSamples } from './write-request.ts'
 
 export interface RemoteStoreParts extends OutboxParts {

@@ -9,8 +9,7 @@
 
 import { constants, type Stats } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
-import { pause, systemClock, unlessRefused } from '@rollcall/runtime'
-import { exponentialDelayMs } from '@rollcall/runtime'
+import { pause, systemClock, unlessRefused, exponentialDelayMs } from '@rollcall/runtime'
 
 const FLAGS = constants.O_WRONLY | constants.O_TRUNC | constants.O_NONBLOCK | constants.O_NOCTTY
 const PAUSE_MAX_MS = 50

@@ -6,8 +6,14 @@
  */
 
 import { eachOf } from '@rollcall/client/http'
-import { NACOS_BEAT_KEYS, NACOS_DEFAULT_GROUP, NACOS_SEPARATOR } from '@rollcall/protocol'
-import { nacosServiceName, withNacosGroup, type GroupAndName } from '@rollcall/protocol'
+import {
+  NACOS_BEAT_KEYS,
+  NACOS_DEFAULT_GROUP,
+  NACOS_SEPARATOR,
+  nacosServiceName,
+  withNacosGroup,
+  type GroupAndName,
+} from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { isAbsent, notUnderstood, type Answer, type Endpoint } from './endpoint.ts'
 import { metadataOf, objectOf, stringIn, type SideEntry } from './side.ts'

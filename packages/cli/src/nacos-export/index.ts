@@ -9,8 +9,14 @@ import { isUtf8 } from 'node:buffer'
 import { decodeText, invalidArgument, LIMITS, nacosFlagsOf, nacosKey } from '@rollcall/protocol'
 import { decodeYaml, YamlReader } from '@rollcall/protocol/yaml'
 import { isRegistryError } from '../errors.ts'
-import { isOfTheSystem, layoutOf, METADATA_FILE, rootOf } from './layout.ts'
-import type { Configuration, SkippedFile } from './layout.ts'
+import {
+  isOfTheSystem,
+  layoutOf,
+  METADATA_FILE,
+  rootOf,
+  type Configuration,
+  type SkippedFile,
+} from './layout.ts'
 import { filesIn, type ZippedFile } from './zip.ts'
 
 const METADATA_MAX_BYTES = 16 * 1_024 * 1_024

@@ -4,8 +4,13 @@
  * @module
  */
 
-import { BACKUP_TYPE, hasCode, RegistryError } from '@rollcall/protocol'
-import type { RestoreAnswer, RestoreStatus } from '@rollcall/protocol'
+import {
+  BACKUP_TYPE,
+  hasCode,
+  RegistryError,
+  type RestoreAnswer,
+  type RestoreStatus,
+} from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import type { Call, HttpTransport, OpenStream } from '../http/http-transport.ts'
 import { callTo, type AnswerTo } from '../http/routes.ts'

@@ -4,8 +4,12 @@
  * @module
  */
 
-import type { ElectionList, ElectionSummary, ElectionView } from '@rollcall/protocol'
-import type { Leader as SentLeader } from '@rollcall/protocol'
+import type {
+  ElectionList,
+  ElectionSummary,
+  ElectionView,
+  Leader as SentLeader,
+} from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
 import type { Calls } from '../http/calls.ts'

@@ -4,8 +4,14 @@
  * @module
  */
 
-import type { HeldKey, HeldKeyList, Holder, HolderKind } from '@rollcall/protocol'
-import type { HolderList, SessionView } from '@rollcall/protocol'
+import type {
+  HeldKey,
+  HeldKeyList,
+  Holder,
+  HolderKind,
+  HolderList,
+  SessionView,
+} from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
 import { everyItem, type PageQuery } from '../http/pages.ts'

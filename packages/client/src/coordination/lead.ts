@@ -8,8 +8,15 @@ import { Backoff, reasonOf } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
 import { mayPass } from '../http/problems.ts'
 import type { Value } from '../catalog/values.ts'
-import { isEndOfLease, whileFirst, type Outcome, type Queue } from './while-first.ts'
-import type { OwnPlace, PlaceOptions, WhileFirstParts } from './while-first.ts'
+import {
+  isEndOfLease,
+  whileFirst,
+  type Outcome,
+  type Queue,
+  type OwnPlace,
+  type PlaceOptions,
+  type WhileFirstParts,
+} from './while-first.ts'
 
 const RETRY_FIRST_MS = 500
 const RETRY_MAX_MS = 10_000

@@ -4,8 +4,14 @@
  * @module
  */
 
-import type { GrantAnswer, KeepAliveAnswer, LeaseList } from '@rollcall/protocol'
-import type { LeaseSummary, LeaseView, RenewedLease } from '@rollcall/protocol'
+import type {
+  GrantAnswer,
+  KeepAliveAnswer,
+  LeaseList,
+  LeaseSummary,
+  LeaseView,
+  RenewedLease,
+} from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
 import type { Call } from '../http/http-transport.ts'

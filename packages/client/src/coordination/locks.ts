@@ -4,8 +4,14 @@
  * @module
  */
 
-import type { CheckAnswer, HeldLock, LockList } from '@rollcall/protocol'
-import type { LockSummary, LockView, QueuedLock } from '@rollcall/protocol'
+import type {
+  CheckAnswer,
+  HeldLock,
+  LockList,
+  LockSummary,
+  LockView,
+  QueuedLock,
+} from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
 import { everyItem } from '../http/pages.ts'

@@ -7,8 +7,14 @@
 import { Backoff } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
 import { awaitsToken, hasReachedNode, mayPass } from '../http/problems.ts'
-import { isEndOfLease, whileFirst, type Queue } from './while-first.ts'
-import type { OwnPlace, PlaceOptions, WhileFirstParts } from './while-first.ts'
+import {
+  isEndOfLease,
+  whileFirst,
+  type Queue,
+  type OwnPlace,
+  type PlaceOptions,
+  type WhileFirstParts,
+} from './while-first.ts'
 
 const RETRY = { firstMs: 250, maxMs: 5_000 }
 

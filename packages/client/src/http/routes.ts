@@ -6,8 +6,15 @@
  */
 
 import { API_BASE } from '@rollcall/protocol'
-import type { AnswerOf, BodyOf, Line, Media, ParamsOf, QueryOf } from '@rollcall/protocol/api'
-import type { RouteAt } from '@rollcall/protocol/api'
+import type {
+  AnswerOf,
+  BodyOf,
+  Line,
+  Media,
+  ParamsOf,
+  QueryOf,
+  RouteAt,
+} from '@rollcall/protocol/api'
 import type { Answer } from './answers.ts'
 import type { Call } from './http-transport.ts'
 import { withQuery, type Query } from './paths.ts'

@@ -4,19 +4,39 @@
  * @module
  */
 
-import { HEADERS, RegistryError } from '@rollcall/protocol'
-import type { KeySession, KeyWatchers, KvEntry as SentEntry, KvHistory } from '@rollcall/protocol'
-import type { KvPutAnswer, KvRetention as Retention, KvRetentionRule } from '@rollcall/protocol'
-import type { KvSyntax as Syntax, KvVersion } from '@rollcall/protocol'
-import { deletion, numberIn, revisionOf, unlessAbsent } from '../catalog/catalog-calls.ts'
-import type { Deleted, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import {
+  HEADERS,
+  RegistryError,
+  type KeySession,
+  type KeyWatchers,
+  type KvEntry as SentEntry,
+  type KvHistory,
+  type KvPutAnswer,
+  type KvRetention as Retention,
+  type KvRetentionRule,
+  type KvSyntax as Syntax,
+  type KvVersion,
+} from '@rollcall/protocol'
+import {
+  deletion,
+  numberIn,
+  revisionOf,
+  unlessAbsent,
+  type Deleted,
+  type ReadOptions,
+  type WriteOptions,
+} from '../catalog/catalog-calls.ts'
 import { bytesOf, fromBase64, type Value } from '../catalog/values.ts'
 import type { Answer } from '../http/answers.ts'
 import type { Calls } from '../http/calls.ts'
 import { everyItem } from '../http/pages.ts'
 import { follow, type WatchOptions } from '../http/reconnecting.ts'
-import { rollBack, type KvRollbackOptions, type KvRolledBack } from './kv-rollback.ts'
-import type { VersionedKeys } from './kv-rollback.ts'
+import {
+  rollBack,
+  type KvRollbackOptions,
+  type KvRolledBack,
+  type VersionedKeys,
+} from './kv-rollback.ts'
 import { sendTxn } from './txn.ts'
 import { KvEventFeed, type KvWatchEvent, type KvWatchQuery } from './kv-watch.ts'
 

@@ -4,8 +4,11 @@
  * @module
  */
 
-import type { TxnCompare as SentCompare, TxnOperation as SentOperation } from '@rollcall/protocol'
-import type { TxnResult as SentResult } from '@rollcall/protocol'
+import type {
+  TxnCompare as SentCompare,
+  TxnOperation as SentOperation,
+  TxnResult as SentResult,
+} from '@rollcall/protocol'
 import type { WriteOptions } from '../catalog/catalog-calls.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
 import type { Calls } from '../http/calls.ts'

@@ -4,9 +4,15 @@
  * @module
  */
 
-import { hasCode, LIMITS, RegistryError } from '@rollcall/protocol'
-import type { HeartbeatsAnswer, Instance, RegisterBody } from '@rollcall/protocol'
-import type { RegistrationResult } from '@rollcall/protocol'
+import {
+  hasCode,
+  LIMITS,
+  RegistryError,
+  type HeartbeatsAnswer,
+  type Instance,
+  type RegisterBody,
+  type RegistrationResult,
+} from '@rollcall/protocol'
 import { batchesOf, type BatchLimits, type LogFields } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'

@@ -31,9 +31,18 @@ import { eachOf } from '../http/each-of.ts'
 import type { InstanceAt } from '../http/paths.ts'
 import { errorOf, mayPass, retryAfterMs, worthAnotherServer } from '../http/problems.ts'
 import { adviceIn } from '../http/unanswered.ts'
-import { cancelledByOther, factsOf, OF_REGISTRATIONS, OF_RENEWALS } from './registrar-calls.ts'
-import { outcomeOf, registerAtAnyRelease, renewAllowed, requestsOf } from './registrar-calls.ts'
-import { resultsIn, supersededBy } from './registrar-calls.ts'
+import {
+  cancelledByOther,
+  factsOf,
+  OF_REGISTRATIONS,
+  OF_RENEWALS,
+  outcomeOf,
+  registerAtAnyRelease,
+  renewAllowed,
+  requestsOf,
+  resultsIn,
+  supersededBy,
+} from './registrar-calls.ts'
 import { checkRegistrarOptions, type RegistrarOptions } from './registrar-options.ts'
 import {
   RegistrarState,

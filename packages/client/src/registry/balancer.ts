@@ -6,8 +6,7 @@
  */
 
 import { offeredWeightOf, offerOf, type Instance, type SiteChoice } from '@rollcall/protocol'
-import type { Random } from '@rollcall/runtime'
-import { exponentialDelayMs } from '@rollcall/runtime'
+import { exponentialDelayMs, type Random } from '@rollcall/runtime'
 import { zoneAndIdOf } from '../services/missing-instances.ts'
 
 const SKIP_FIRST_MS = 1_000

@@ -5,8 +5,13 @@
  */
 
 import type { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '@rollcall/protocol'
-import { deletion, unlessAbsent, type Deleted } from '../catalog/catalog-calls.ts'
-import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import {
+  deletion,
+  unlessAbsent,
+  type Deleted,
+  type ReadOptions,
+  type WriteOptions,
+} from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
 import { follow, type WatchOptions } from '../http/reconnecting.ts'
 import {

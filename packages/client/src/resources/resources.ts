@@ -4,14 +4,32 @@
  * @module
  */
 
-import { formatCondition, RegistryError } from '@rollcall/protocol'
-import type { AgentRuleList, BatchAnswer, BatchCheck, NewResource } from '@rollcall/protocol'
-import type { PlacementAnswer, ReplaceAnswer, Resource, ResourceList } from '@rollcall/protocol'
-import type { ResourceOperation, ResourceRows, SearchAnswer } from '@rollcall/protocol'
-import type { SearchCondition, SearchMode, TransferAnswer } from '@rollcall/protocol'
-import type { TransferBody } from '@rollcall/protocol'
-import { deletion, unlessAbsent } from '../catalog/catalog-calls.ts'
-import type { Deleted, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import {
+  formatCondition,
+  RegistryError,
+  type AgentRuleList,
+  type BatchAnswer,
+  type BatchCheck,
+  type NewResource,
+  type PlacementAnswer,
+  type ReplaceAnswer,
+  type Resource,
+  type ResourceList,
+  type ResourceOperation,
+  type ResourceRows,
+  type SearchAnswer,
+  type SearchCondition,
+  type SearchMode,
+  type TransferAnswer,
+  type TransferBody,
+} from '@rollcall/protocol'
+import {
+  deletion,
+  unlessAbsent,
+  type Deleted,
+  type ReadOptions,
+  type WriteOptions,
+} from '../catalog/catalog-calls.ts'
 import type { Calls } from '../http/calls.ts'
 import { everyItem } from '../http/pages.ts'
 import type { AnswerTo, UrlParts } from '../http/routes.ts'

@@ -4,8 +4,7 @@
  * @module
  */
 
-import type { Clock, Logger } from '@rollcall/runtime'
-import { exponentialDelayMs } from '@rollcall/runtime'
+import { exponentialDelayMs, type Clock, type Logger } from '@rollcall/runtime'
 import type { Host } from './host.ts'
 
 const LOOPBACKS = ['127.0.0.1', '[::1]']

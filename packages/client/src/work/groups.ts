@@ -4,9 +4,20 @@
  * @module
  */
 
-import { HEADERS, type AssignmentView, type GroupList } from '@rollcall/protocol'
-import type { GroupSettings, GroupSummary, GroupView, JoinedMember } from '@rollcall/protocol'
-import type { MemberBody, MemberPatch, ReportBody, ShardList, ShardView } from '@rollcall/protocol'
+import {
+  HEADERS,
+  type AssignmentView,
+  type GroupList,
+  type GroupSettings,
+  type GroupSummary,
+  type GroupView,
+  type JoinedMember,
+  type MemberBody,
+  type MemberPatch,
+  type ReportBody,
+  type ShardList,
+  type ShardView,
+} from '@rollcall/protocol'
 import { revisionOf, type ReadOptions, type WriteOptions } from '../catalog/catalog-calls.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
 import type { Calls } from '../http/calls.ts'

@@ -8,8 +8,14 @@
  * @module
  */
 
-import { hasCode, settingChanges, shellWord } from '@rollcall/protocol'
-import type { GroupSettings, MemberBody, SettingChange } from '@rollcall/protocol'
+import {
+  hasCode,
+  settingChanges,
+  shellWord,
+  type GroupSettings,
+  type MemberBody,
+  type SettingChange,
+} from '@rollcall/protocol'
 import { withoutRepeats } from '@rollcall/runtime'
 import { isEndOfLease, ownName } from '../coordination/while-first.ts'
 import { isRegistryError, mayPass } from '../http/problems.ts'

@@ -4,8 +4,12 @@
  * @module
  */
 
-import { AUDIT_AREAS, originalName, type AuditLine } from '@rollcall/protocol'
-import type { ClusterAuditQuery } from '@rollcall/protocol'
+import {
+  AUDIT_AREAS,
+  originalName,
+  type AuditLine,
+  type ClusterAuditQuery,
+} from '@rollcall/protocol'
 
 type Filter = Exclude<keyof ClusterAuditQuery, 'limit'>
 

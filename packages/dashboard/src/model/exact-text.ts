@@ -8,8 +8,13 @@
  */
 
 import { invertedEffects } from '@codemirror/commands'
-import { EditorState, StateEffect, StateField } from '@codemirror/state'
-import type { ChangeDesc, Extension } from '@codemirror/state'
+import {
+  EditorState,
+  StateEffect,
+  StateField,
+  type ChangeDesc,
+  type Extension,
+} from '@codemirror/state'
 
 /** A line end that differs from the usual one, with the position of its line feed in the document. */
 type OddEnd = readonly [at: number, end: string]

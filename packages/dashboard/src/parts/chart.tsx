@@ -6,8 +6,16 @@
 
 import type { SentinelPoint } from '@rollcall/protocol'
 import { useLayoutEffect, useMemo, useRef, useState, type ReactNode, type RefObject } from 'react'
-import { axisTop, HEIGHT, ratesOf, rounded, stepPath, totalOf } from '../model/chart.ts'
-import type { Series, Span } from '../model/chart.ts'
+import {
+  axisTop,
+  HEIGHT,
+  ratesOf,
+  rounded,
+  stepPath,
+  totalOf,
+  type Series,
+  type Span,
+} from '../model/chart.ts'
 import { marksOf, stepText, ticksOf, type Change, type Mark } from '../model/time-axis.ts'
 import { number } from './text.tsx'
 

@@ -5,8 +5,13 @@
  * @module
  */
 
-export { commonFolder, demandNoProblems, exportKeys, parseKeyFile } from './key-file.ts'
-export type { FileKey } from './key-file.ts'
+export {
+  commonFolder,
+  demandNoProblems,
+  exportKeys,
+  parseKeyFile,
+  type FileKey,
+} from './key-file.ts'
 export { typeChange, type KeyPair } from './key-pairs.ts'
 export type { KeySelection } from './key-selection.ts'
 export { planKeys, type KeyPlan, type KeyRequest } from './plan-keys.ts'

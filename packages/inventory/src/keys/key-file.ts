@@ -5,8 +5,17 @@
  */
 
 import type { KvListQuery, ListedKey, RollcallClient } from '@rollcall/client/browser'
-import { base64Of, bytesOf, countText, decodeText, fromBase64 } from '@rollcall/protocol'
-import { invalidArgument, LIMITS, parseJsonText, withFlagsAsText } from '@rollcall/protocol'
+import {
+  base64Of,
+  bytesOf,
+  countText,
+  decodeText,
+  fromBase64,
+  invalidArgument,
+  LIMITS,
+  parseJsonText,
+  withFlagsAsText,
+} from '@rollcall/protocol'
 import { readSettled } from '../read-settled.ts'
 import { selecting, type KeySelection } from './key-selection.ts'
 

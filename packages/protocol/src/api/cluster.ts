@@ -1,8 +1,14 @@
 import { Type } from 'typebox'
 import { PrincipalPage } from '../access/principals.ts'
 import { Identity, SignInIssuers } from '../access/whoami.ts'
-import { CatalogAdmission, Cluster, ClusterLeader, MemberList } from '../cluster/cluster.ts'
-import { MemberRemoval, NewLeader } from '../cluster/cluster.ts'
+import {
+  CatalogAdmission,
+  Cluster,
+  ClusterLeader,
+  MemberList,
+  MemberRemoval,
+  NewLeader,
+} from '../cluster/cluster.ts'
 import { Diagnosis } from '../cluster/diagnosis.ts'
 import { Health, NotReady } from '../problem.ts'
 import { closedObject, Field, Optional } from '../schemas.ts'

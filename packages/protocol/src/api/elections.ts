@@ -1,5 +1,12 @@
-import { CampaignAnswer, CampaignBody, ElectionList } from '../coordination/election.ts'
-import { ElectionView, ProclaimAnswer, ProclaimBody, ResignBody } from '../coordination/election.ts'
+import {
+  CampaignAnswer,
+  CampaignBody,
+  ElectionList,
+  ElectionView,
+  ProclaimAnswer,
+  ProclaimBody,
+  ResignBody,
+} from '../coordination/election.ts'
 import { Revision } from '../keys/kv.ts'
 import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'

@@ -4,8 +4,15 @@
  * @module
  */
 
-import { Type } from 'typebox'
-import type { TArray, TObject, TOptional, TProperties, TSchema, TUnion } from 'typebox'
+import {
+  Type,
+  type TArray,
+  type TObject,
+  type TOptional,
+  type TProperties,
+  type TSchema,
+  type TUnion,
+} from 'typebox'
 import { LIMITS } from '../limits.ts'
 import { closedObject, Field, Optional } from '../schemas.ts'
 import { InstanceStatus, Name } from '../services/instance.ts'

@@ -1,8 +1,20 @@
 import { Type } from 'typebox'
-import { AckBody, AssignmentView, CheckpointBody, CheckpointView } from '../coordination/group.ts'
-import { GroupList, GroupSettings, GroupView, Incarnation } from '../coordination/group.ts'
-import { JoinedMember, MemberBody, MemberPatch, Received } from '../coordination/group.ts'
-import { ReportBody, ShardList } from '../coordination/group.ts'
+import {
+  AckBody,
+  AssignmentView,
+  CheckpointBody,
+  CheckpointView,
+  GroupList,
+  GroupSettings,
+  GroupView,
+  Incarnation,
+  JoinedMember,
+  MemberBody,
+  MemberPatch,
+  Received,
+  ReportBody,
+  ShardList,
+} from '../coordination/group.ts'
 import { Revision } from '../keys/kv.ts'
 import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'

@@ -8,6 +8,14 @@
 
 export * as NAMED_SCHEMAS from './named-schemas.ts'
 export type { Media } from './route.ts'
-export { ROUTES } from './table.ts'
-export type { AnswerOf, BodyOf, Line, LineWith, ListedRoute, ParamsOf, QueryOf } from './table.ts'
-export type { RouteAt } from './table.ts'
+export {
+  ROUTES,
+  type AnswerOf,
+  type BodyOf,
+  type Line,
+  type LineWith,
+  type ListedRoute,
+  type ParamsOf,
+  type QueryOf,
+  type RouteAt,
+} from './table.ts'

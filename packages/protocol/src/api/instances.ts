@@ -2,8 +2,13 @@ import { Type } from 'typebox'
 import { FoundInstances } from '../cluster/overview.ts'
 import { LIMITS } from '../limits.ts'
 import { Optional } from '../schemas.ts'
-import { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody } from '../services/batches.ts'
-import { RegistrationsAnswer, RegistrationsBody } from '../services/batches.ts'
+import {
+  HeartbeatItem,
+  HeartbeatsAnswer,
+  HeartbeatsBody,
+  RegistrationsAnswer,
+  RegistrationsBody,
+} from '../services/batches.ts'
 import { Instance, Name, PatchBody, RegisterBody, Session } from '../services/instance.ts'
 import { switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'

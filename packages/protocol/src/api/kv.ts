@@ -1,6 +1,17 @@
 import { Type } from 'typebox'
-import { Key, KvDeleted, KvHistory, KvList, KvPutAnswer, KvRetention } from '../keys/kv.ts'
-import { KvRetentionBody, KvRetentionRule, KvSyntax, LeaseId, Revision } from '../keys/kv.ts'
+import {
+  Key,
+  KvDeleted,
+  KvHistory,
+  KvList,
+  KvPutAnswer,
+  KvRetention,
+  KvRetentionBody,
+  KvRetentionRule,
+  KvSyntax,
+  LeaseId,
+  Revision,
+} from '../keys/kv.ts'
 import { TxnAnswer, TxnBody } from '../keys/txn.ts'
 import { Field, Optional } from '../schemas.ts'
 import { KeyWatchers } from '../services/consumers.ts'

@@ -1,6 +1,13 @@
 import { Type } from 'typebox'
-import { GrantAnswer, GrantBody, KeepAliveAnswer, KeepAliveBody, LeaseList } from '../keys/lease.ts'
-import { LeaseView, RenewedLease } from '../keys/lease.ts'
+import {
+  GrantAnswer,
+  GrantBody,
+  KeepAliveAnswer,
+  KeepAliveBody,
+  LeaseList,
+  LeaseView,
+  RenewedLease,
+} from '../keys/lease.ts'
 import { LEASE_ID_PATTERN } from '../names.ts'
 import { Optional } from '../schemas.ts'
 import { FRESHNESS, NamePrefix, PAGING } from './parameters.ts'

@@ -1,5 +1,13 @@
-import { AcquireBody, CheckAnswer, CheckBody, HeldLock, LockList } from '../coordination/lock.ts'
-import { LockView, QueuedLock, ReleaseBody } from '../coordination/lock.ts'
+import {
+  AcquireBody,
+  CheckAnswer,
+  CheckBody,
+  HeldLock,
+  LockList,
+  LockView,
+  QueuedLock,
+  ReleaseBody,
+} from '../coordination/lock.ts'
 import { Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, QUEUE_LIST, waitFor } from './parameters.ts'

@@ -1,10 +1,23 @@
 import { Type } from 'typebox'
 import { ResourceType, ResourceTypeList, TypeBody } from '../resources/resource-type.ts'
-import { AgentRuleList, BatchAnswer, BatchBody, BatchCheck } from '../resources/resource.ts'
-import { NewResource, PlacementAnswer, PlacementBody } from '../resources/resource.ts'
-import { ReplaceAnswer, ReplaceBody, Resource, ResourceList } from '../resources/resource.ts'
-import { ResourcePatch, ResourceRows, SearchAnswer, TransferAnswer } from '../resources/resource.ts'
-import { TransferBody } from '../resources/resource.ts'
+import {
+  AgentRuleList,
+  BatchAnswer,
+  BatchBody,
+  BatchCheck,
+  NewResource,
+  PlacementAnswer,
+  PlacementBody,
+  ReplaceAnswer,
+  ReplaceBody,
+  Resource,
+  ResourceList,
+  ResourcePatch,
+  ResourceRows,
+  SearchAnswer,
+  TransferAnswer,
+  TransferBody,
+} from '../resources/resource.ts'
 import { SEARCH_MODES } from '../resources/search-conditions.ts'
 import { Field, Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'

@@ -1,15 +1,20 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
 import { Optional } from '../schemas.ts'
-import { SENTINEL_RULE_KINDS, SentinelAdoptBody, SentinelAdoption } from '../sentinel/sentinel.ts'
 import {
+  SENTINEL_RULE_KINDS,
+  SentinelAdoptBody,
+  SentinelAdoption,
   SentinelApp,
   SentinelAppList,
   SentinelHistory,
   SentinelMetrics,
   SentinelRemoval,
+  SentinelResources,
+  SentinelRollbackBody,
+  SentinelRules,
+  SentinelRulesBody,
+  SentinelRulesHistory,
 } from '../sentinel/sentinel.ts'
-import { SentinelResources, SentinelRollbackBody, SentinelRules } from '../sentinel/sentinel.ts'
-import { SentinelRulesBody, SentinelRulesHistory } from '../sentinel/sentinel.ts'
 import { Name } from '../services/instance.ts'
 import { DURATION_PATTERN } from '../text/times.ts'
 import { FRESHNESS, PAGING } from './parameters.ts'

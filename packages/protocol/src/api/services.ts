@@ -4,8 +4,13 @@ import { Optional } from '../schemas.ts'
 import { ServiceConsumers, ServiceDependencies } from '../services/consumers.ts'
 import { Explanation } from '../services/explain.ts'
 import { InstanceStatus, Name } from '../services/instance.ts'
-import { OverdueList } from '../services/service.ts'
-import { ProtectionAnswer, ProtectionBody, ServiceList, ServiceView } from '../services/service.ts'
+import {
+  OverdueList,
+  ProtectionAnswer,
+  ProtectionBody,
+  ServiceList,
+  ServiceView,
+} from '../services/service.ts'
 import { ServiceTimeline } from '../services/timeline.ts'
 import { FILTERS, several, withMetadata } from './filters.ts'
 import { CallersLimit, PAGING, waitFor } from './parameters.ts'

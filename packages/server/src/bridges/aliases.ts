@@ -6,8 +6,15 @@
  */
 
 import { escapeName, foldName } from '@rollcall/protocol'
-import { foreignFact, foreignFields, isForeignOf, mayHaveField } from '../instances/index.ts'
-import { TextFields, type Aliases, type ShownInstance } from '../instances/index.ts'
+import {
+  foreignFact,
+  foreignFields,
+  isForeignOf,
+  mayHaveField,
+  TextFields,
+  type Aliases,
+  type ShownInstance,
+} from '../instances/index.ts'
 
 /** The field of the fact that lists the aliases that were removed from it. */
 const OMITTED = 'omittedAliases'

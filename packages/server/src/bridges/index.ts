@@ -15,7 +15,7 @@ export {
 } from './sentinel/directory.ts'
 export { SentinelHistories, type HistorySettings } from './sentinel/history/sentinel-histories.ts'
 export type { ListedMachine } from './sentinel/listing.ts'
-export { SENTINEL_ENV, type Heartbeat } from './sentinel/machine.ts'
+export { SENTINEL_ENV, sentinelIdOf, type Heartbeat } from './sentinel/machine.ts'
 export { SentinelTraffic } from './sentinel/traffic/sentinel-traffic.ts'
 export { EVERY_APP } from './groups/shard-lists.ts'
 export { CallingNodes, type CallingNodesOptions } from './calls/calling-nodes.ts'
@@ -26,20 +26,22 @@ export { OverdueHeartbeats, type OverdueService } from './overdue/overdue-heartb
 export { Principals, type PrincipalsOptions } from './principals/principals.ts'
 export { isDefinition, type PersistentBody } from './checks/define.ts'
 export { PersistentInstances, type PersistentOptions } from './checks/persistent-instances.ts'
-export { machineNotFound } from './machines/machine-changes.ts'
+export { machineNotFound, type AgentReport } from './machines/machine-changes.ts'
 export { MachineReports, reportedIps } from './machines/machine-reports.ts'
-export type { AgentReport } from './machines/machine-changes.ts'
 export { callRefusal, SentinelCallers, type Callee, type MachinePort } from './sentinel/callers.ts'
 export { Origins } from './sentinel/origin.ts'
 export { AppMachines } from './sentinel/app-machines.ts'
 export { RuleDelivery, type DeliveryOptions } from './sentinel/delivery.ts'
 export type { Resolve, HostAddressLookup } from './locations/host-addresses.ts'
-export { hostAndPortOf, placesOf } from './locations/host-and-port.ts'
-export type { HostAndPort, ListenPlace } from './locations/host-and-port.ts'
+export {
+  hostAndPortOf,
+  placesOf,
+  type HostAndPort,
+  type ListenPlace,
+} from './locations/host-and-port.ts'
 export { hostsOfMachine, Locations, machineNameOf } from './locations/locations.ts'
 export type { Account, Growth } from './limits/account.ts'
 export { Limits, type LimitsOptions, type OwnLimits } from './limits/limits.ts'
-export { sentinelIdOf } from './sentinel/machine.ts'
 export { hasEarlierRelease } from './releases.ts'
 export { ConnectedInstances, type ConnectedRequest } from './connected/connected-instances.ts'
 export type { Heap } from './memory/live-memory.ts'

@@ -47,6 +47,8 @@ export { isPayload } from './groups/group-checks.ts'
 export type { WorkerMembership } from './groups/group-members.ts'
 export {
   fixedCount,
+  ackOf,
+  unreleased,
   type Assignment,
   type Grant,
   type GroupSpec,
@@ -66,7 +68,6 @@ export {
   type PlanRequest,
   type UnassignedReason,
 } from './groups/plan.ts'
-export { ackOf, unreleased } from './groups/group-records.ts'
 export { firstRevision } from './engine/first-revision.ts'
 export type { LeaseAttachment, LeaseFacts, LeaseFilter } from './leases/find-lease.ts'
 export type { KeyedLeases } from './leases/keyed-leases.ts'
@@ -85,8 +86,7 @@ export type { NamespaceKind } from './namespaces/namespace-record.ts'
 export type { Namespaces } from './namespaces/namespaces.ts'
 export { HOSTNAME, MACHINE, OWN_TYPES } from './resource-types/known-types.ts'
 export type { ResourceType } from './resource-types/type-table.ts'
-export type { Resource } from './resources/resource-record.ts'
-export type { Properties } from './resources/resource-record.ts'
+export type { Resource, Properties } from './resources/resource-record.ts'
 export type { NewResource, ResourceOperation, Transfer } from './resources/resource-writes.ts'
 export type { ResourcePlace, Resources, ResourceTarget } from './resources/resources.ts'
 export type { ResourceWritten } from './resources/row-writer.ts'

@@ -1,5 +1,4 @@
-import type { LogFields } from '@rollcall/runtime'
-import { silentLog } from '@rollcall/runtime'
+import { silentLog, type LogFields } from '@rollcall/runtime'
 import { describe, expect, test } from 'vitest'
 import { dial, operationsOf, setUpApp, soon } from '../testing/index.ts'
 

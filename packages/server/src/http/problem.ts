@@ -4,8 +4,13 @@
  * @module
  */
 
-import { capitalized, RegistryError } from '@rollcall/protocol'
-import type { ErrorCode, ErrorDetails, Problem } from '@rollcall/protocol'
+import {
+  capitalized,
+  RegistryError,
+  type ErrorCode,
+  type ErrorDetails,
+  type Problem,
+} from '@rollcall/protocol'
 
 /** The status of each code on the native API; other protocols have their own. */
 export const STATUS_OF: Readonly<Record<ErrorCode, number>> = {

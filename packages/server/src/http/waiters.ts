@@ -7,8 +7,13 @@
 import type { IncomingMessage } from 'node:http'
 import { LIMITS, RegistryError } from '@rollcall/protocol'
 import { UNLIMITED_MEMORY } from '@rollcall/runtime'
-import { headBytesOf, WAITER_BYTES, WaiterMemory } from './waiter-memory.ts'
-import type { Claim, WaiterShares } from './waiter-memory.ts'
+import {
+  headBytesOf,
+  WAITER_BYTES,
+  WaiterMemory,
+  type Claim,
+  type WaiterShares,
+} from './waiter-memory.ts'
 
 /** The operations of a request, as far as they count its watchers. */
 interface Watching {

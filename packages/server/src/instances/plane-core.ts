@@ -20,8 +20,13 @@ import { ChangeFeed } from './changes/change-feed.ts'
 import { Completeness } from './reads/completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
 import { Digest } from './table/digest.ts'
-import { shownStatus } from './table/entry.ts'
-import type { Entry, LastBeat, RemoteEntry, HomeStanding } from './table/entry.ts'
+import {
+  shownStatus,
+  type Entry,
+  type LastBeat,
+  type RemoteEntry,
+  type HomeStanding,
+} from './table/entry.ts'
 import {
   hasSameFacts,
   isSameToClients,

@@ -55,8 +55,14 @@ import type { SiteScope } from './reads/sites.ts'
 import { protect, set } from './writes/set.ts'
 import { lookBack, type TimelineQuery } from './timeline/look-back.ts'
 import { Timeline } from './timeline/timeline.ts'
-import { elsewhere, list, snapshot, statsOf } from './reads/views.ts'
-import type { ListQuery, PlaneStats } from './reads/views.ts'
+import {
+  elsewhere,
+  list,
+  snapshot,
+  statsOf,
+  type ListQuery,
+  type PlaneStats,
+} from './reads/views.ts'
 
 export interface Registered {
   /** True if the instance was registered with the same content. */

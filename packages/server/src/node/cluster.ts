@@ -14,11 +14,22 @@ import type { ClusterView } from '../operations/cluster-view.ts'
 import { NodeQuestions, WsPeerTransport, type PeerTransportOptions } from '../http/peers/index.ts'
 import type { PeerAcceptor } from '../http/connections/upgrades.ts'
 import type { Readiness } from '../http/readiness.ts'
-import { ClusterStatusView, Replicator, ZoneFile } from '../instances/index.ts'
-import type { BootEnd, InstancePlane, PeerListener } from '../instances/index.ts'
-import { isLongSecret, mayAdmitPeers, usesTls, hostOfAddress } from '../security/index.ts'
-import { issueCertificate } from '../security/index.ts'
-import type { NodeCertificate } from '../security/index.ts'
+import {
+  ClusterStatusView,
+  Replicator,
+  ZoneFile,
+  type BootEnd,
+  type InstancePlane,
+  type PeerListener,
+} from '../instances/index.ts'
+import {
+  isLongSecret,
+  mayAdmitPeers,
+  usesTls,
+  hostOfAddress,
+  issueCertificate,
+  type NodeCertificate,
+} from '../security/index.ts'
 import { withStoppedVoters } from './stopped-voters.ts'
 
 export interface NodeClusterOptions extends NodeParts {

@@ -8,8 +8,13 @@ import { totalmem } from 'node:os'
 import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { measureMemory, runInNewContext } from 'node:vm'
-import { GROWTHS, MemoryRoom, WORKING_PARTS } from '../bridges/index.ts'
-import type { Heap, MemoryRoomOptions } from '../bridges/index.ts'
+import {
+  GROWTHS,
+  MemoryRoom,
+  WORKING_PARTS,
+  type Heap,
+  type MemoryRoomOptions,
+} from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 

@@ -44,8 +44,13 @@ import type { FastifyInstance } from 'fastify'
 import type { NodeParts } from './parts.ts'
 import { SentinelHistories, WorkingMemory } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
-import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access/access.ts'
-import type { AdmissionOptions } from './access/access.ts'
+import {
+  accessMetadata,
+  admissionOf,
+  openAccessFile,
+  type AccessFile,
+  type AdmissionOptions,
+} from './access/access.ts'
 import { openRootToken } from './access/root-token.ts'
 import { gaugeBridges, gaugeMember, gaugeDisk, gaugeFiles, type NodeFiles } from './gauges.ts'
 import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'

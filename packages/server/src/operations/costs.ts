@@ -6,17 +6,24 @@
  */
 
 import { MACHINE_SERVICE, unlessCode } from '@rollcall/protocol'
-import { SENTINEL_ENV, sentinelIdOf } from '../bridges/index.ts'
-import type {
-  ConnectedRequest,
-  Growth,
-  GrowthKind,
-  Heartbeat,
-  AgentReport,
+import {
+  SENTINEL_ENV,
+  sentinelIdOf,
+  type ConnectedRequest,
+  type Growth,
+  type GrowthKind,
+  type Heartbeat,
+  type AgentReport,
 } from '../bridges/index.ts'
-import { sizeOfKey } from '../catalog/index.ts'
-import type { CheckpointRequest, KeyedLeaseEntry, KeyStep, Queues } from '../catalog/index.ts'
-import type { Txn, TxnOperation } from '../catalog/index.ts'
+import {
+  sizeOfKey,
+  type CheckpointRequest,
+  type KeyedLeaseEntry,
+  type KeyStep,
+  type Queues,
+  type Txn,
+  type TxnOperation,
+} from '../catalog/index.ts'
 import type { InstanceRef, Patch } from '../instances/index.ts'
 import type { Planes } from './planes.ts'
 

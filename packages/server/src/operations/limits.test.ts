@@ -1,7 +1,16 @@
 import { expect, test } from 'vitest'
 import { hashToken, parseAccessFile } from '../security/index.ts'
-import { accessText, as, memoryAudit, openWatch, recordingLog, setUpApp } from '../testing/index.ts'
-import { withLimits, type Answer, type AppSetUp } from '../testing/index.ts'
+import {
+  accessText,
+  as,
+  memoryAudit,
+  openWatch,
+  recordingLog,
+  setUpApp,
+  withLimits,
+  type Answer,
+  type AppSetUp,
+} from '../testing/index.ts'
 import { TestIssuer } from '../testing/issuer.ts'
 import {
   ADDRESS,

@@ -1,8 +1,16 @@
 import { expect, test } from 'vitest'
 import { ONE_WRITE, REMOVAL } from './costs.ts'
 import type { Planes } from './planes.ts'
-import { allBelow, allNames, area, checkedLater, oneName, someBelow, someName } from './rows.ts'
-import type { RowNeed } from './rows.ts'
+import {
+  allBelow,
+  allNames,
+  area,
+  checkedLater,
+  oneName,
+  someBelow,
+  someName,
+  type RowNeed,
+} from './rows.ts'
 
 test.for<readonly [RowNeed | readonly RowNeed[], object]>([
   ['web', { name: 'web' }],

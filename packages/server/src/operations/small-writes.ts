@@ -8,8 +8,7 @@
  */
 
 import type { KeyGrowth } from '../bridges/index.ts'
-import { sizeOfKey } from '../catalog/index.ts'
-import type { KeyedLeaseEntry, KeyStep, Txn } from '../catalog/index.ts'
+import { sizeOfKey, type KeyedLeaseEntry, type KeyStep, type Txn } from '../catalog/index.ts'
 import type { Planes } from './planes.ts'
 
 export type SmallWrites = readonly KeyGrowth[] | undefined

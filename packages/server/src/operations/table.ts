@@ -8,14 +8,26 @@
 
 import type { Area, CatalogPart } from '@rollcall/protocol'
 import type { Planes } from './planes.ts'
-import { allNames, area, checkedLater, oneName, OPEN_METHOD, OPEN_PROPERTY } from './rows.ts'
-import type { Rows } from './rows.ts'
+import {
+  allNames,
+  area,
+  checkedLater,
+  oneName,
+  OPEN_METHOD,
+  OPEN_PROPERTY,
+  type Rows,
+} from './rows.ts'
 import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { machineReports } from './table/machines.ts'
 import { tree } from './table/namespaces.ts'
-import { sentinel, sentinelHistory, sentinelMachines } from './table/sentinel.ts'
-import { sentinelRules, sentinelTraffic } from './table/sentinel.ts'
+import {
+  sentinel,
+  sentinelHistory,
+  sentinelMachines,
+  sentinelRules,
+  sentinelTraffic,
+} from './table/sentinel.ts'
 import {
   connected,
   consumers,

@@ -5,8 +5,13 @@
  * @module
  */
 
-import { isRefusalCode, RegistryError, type AuditFilter, type AuditLine } from '@rollcall/protocol'
-import type { AuditQuery } from '@rollcall/protocol'
+import {
+  isRefusalCode,
+  RegistryError,
+  type AuditFilter,
+  type AuditLine,
+  type AuditQuery,
+} from '@rollcall/protocol'
 import type { Caller } from './caller.ts'
 
 type Field = Exclude<keyof AuditLine, 'time' | 'node' | 'principal' | 'by' | 'operation' | 'result'>

@@ -6,8 +6,13 @@
  */
 
 import { createHash } from 'node:crypto'
-import { Policy as BarePolicy, Rights as BareRights } from '@rollcall/protocol'
-import type { AccessRule, Area, Need } from '@rollcall/protocol'
+import {
+  Policy as BarePolicy,
+  Rights as BareRights,
+  type AccessRule,
+  type Area,
+  type Need,
+} from '@rollcall/protocol'
 
 export class Policy extends BarePolicy {
   /** Equal for equal rules. */

@@ -19,6 +19,7 @@ import {
   OverdueHeartbeats,
   Principals,
   Shortfalls,
+  SentinelHistories,
   type LimitsOptions,
   type MemoryRoom,
   type MemoryRoomOptions,
@@ -26,17 +27,15 @@ import {
   type PersistentOptions,
   type Resolve,
   type SentinelDirectory,
+  type HistorySettings,
 } from '../bridges/index.ts'
 import type { Catalog, CatalogNodes } from '../catalog/index.ts'
-import { NODE_LIMITS } from './access.ts'
-import { SentinelHistories, type HistorySettings } from '../bridges/index.ts'
+import { NODE_LIMITS, ChangingAccess } from './access.ts'
 import { gaugeLimits } from '../node/gauges.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
 import type { PlaneLimits } from '../instances/index.ts'
-import { Audit, type AuditWriter } from '../security/index.ts'
-import { TokenUses, type Caller } from '../security/index.ts'
+import { Audit, TokenUses, type AuditWriter, type Caller } from '../security/index.ts'
 import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
-import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
 import { setUpPlane, type PlaneHarness, type PlaneSetUp } from './plane-harness.ts'
 import { LinkedShares } from './linked-shares.ts'

@@ -1,5 +1,4 @@
-import { UNLIMITED_MEMORY } from '@rollcall/runtime'
-import type { Clock } from '@rollcall/runtime'
+import { UNLIMITED_MEMORY, type Clock } from '@rollcall/runtime'
 import type { Catalog } from '../catalog/index.ts'
 import type { CatalogTopic } from '../fronts/native/watch/catalog-topic.ts'
 import { TopicMemory } from '../fronts/native/watch/topic-memory.ts'

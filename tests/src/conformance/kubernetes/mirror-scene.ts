@@ -7,8 +7,13 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { API_BASE, HEADERS } from '@rollcall/protocol'
-import type { Instance, RegisterBody, ServiceView } from '@rollcall/protocol'
+import {
+  API_BASE,
+  HEADERS,
+  type Instance,
+  type RegisterBody,
+  type ServiceView,
+} from '@rollcall/protocol'
 import { until, type Child } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, onTestFailed } from 'vitest'
 import { Leftovers } from '../../../../bench/src/tools/leftovers.ts'

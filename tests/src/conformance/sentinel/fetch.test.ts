@@ -6,10 +6,25 @@ import { systemClock } from '@rollcall/runtime'
 import { until, type Child } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { descendantsOf } from '../../support/processes.ts'
-import { APP, FetchSite, GROUPS, killWithChildren, SLOWLY, untilInLog } from './fetch-site.ts'
-import type { BusyShop } from './fetch-site.ts'
-import { chartSums, counterSums, logFilesIn, loggedSums, missingIn, rowsIn } from './sums.ts'
-import type { Series, Sums } from './sums.ts'
+import {
+  APP,
+  FetchSite,
+  GROUPS,
+  killWithChildren,
+  SLOWLY,
+  untilInLog,
+  type BusyShop,
+} from './fetch-site.ts'
+import {
+  chartSums,
+  counterSums,
+  logFilesIn,
+  loggedSums,
+  missingIn,
+  rowsIn,
+  type Series,
+  type Sums,
+} from './sums.ts'
 
 const RESOURCES = ['GET:/orders', 'limited', 'failing', '查询订单', 'say "\\d+" \\']
 const LOST = 'sentinel_lost_seconds_total'

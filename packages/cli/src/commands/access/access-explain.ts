@@ -6,9 +6,18 @@
 
 import { readFile } from 'node:fs/promises'
 import { Argument, type Command } from 'commander'
-import { AREAS, DISCOVERY_SERVICE, invalidArgument, shownName } from '@rollcall/protocol'
-import { storedName, withShownNames } from '@rollcall/protocol'
-import type { AccessRule, Area, Decision, Need } from '@rollcall/protocol'
+import {
+  AREAS,
+  DISCOVERY_SERVICE,
+  invalidArgument,
+  shownName,
+  storedName,
+  withShownNames,
+  type AccessRule,
+  type Area,
+  type Decision,
+  type Need,
+} from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { registrySettings, wantsJson } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'

@@ -5,8 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import { invalidArgument, tokenDateText } from '@rollcall/protocol'
-import type { TokenView } from '@rollcall/protocol'
+import { invalidArgument, tokenDateText, type TokenView } from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifOlder } from '../../errors.ts'

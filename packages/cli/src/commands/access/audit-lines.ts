@@ -6,8 +6,14 @@
  */
 
 import type { RollcallClient } from '@rollcall/client'
-import { hasCode, PAGE_MAX, RegistryError, storedName } from '@rollcall/protocol'
-import type { AuditFilter, AuditLine } from '@rollcall/protocol'
+import {
+  hasCode,
+  PAGE_MAX,
+  RegistryError,
+  storedName,
+  type AuditFilter,
+  type AuditLine,
+} from '@rollcall/protocol'
 import { connect, registrySettings, type ClientFlags } from '../../client-options.ts'
 import type { Context } from '../../context.ts'
 

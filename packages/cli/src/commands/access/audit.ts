@@ -5,8 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import { AUDIT_LINES_MAX, invalidArgument, shownName, withShownNames } from '@rollcall/protocol'
-import type { AuditLine } from '@rollcall/protocol'
+import {
+  AUDIT_LINES_MAX,
+  invalidArgument,
+  shownName,
+  withShownNames,
+  type AuditLine,
+} from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { printerOf, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'

@@ -13,8 +13,13 @@ import { setRead, type Read } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines, timeText } from '../../io/output.ts'
-import { setHeldAction, type HeldJob } from '../../supervisor/held-command.ts'
-import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-command.ts'
+import {
+  setHeldAction,
+  HELD_HELP,
+  withHeldOptions,
+  type HeldJob,
+  type HeldFlags,
+} from '../../supervisor/held-command.ts'
 
 interface Flags extends HeldFlags {
   readonly value?: string

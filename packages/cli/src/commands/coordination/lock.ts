@@ -12,8 +12,13 @@ import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines, timeText, withUsed } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
-import { setHeldAction, type HeldJob } from '../../supervisor/held-command.ts'
-import { HELD_HELP, withHeldOptions, type HeldFlags } from '../../supervisor/held-command.ts'
+import {
+  setHeldAction,
+  HELD_HELP,
+  withHeldOptions,
+  type HeldJob,
+  type HeldFlags,
+} from '../../supervisor/held-command.ts'
 
 interface Flags extends HeldFlags {
   readonly wait?: number

@@ -5,8 +5,16 @@
  */
 
 import type { Command } from 'commander'
-import { countText, hasCode, invalidArgument, present, RegistryError } from '@rollcall/protocol'
-import type { Holder, HolderKind, SessionView } from '@rollcall/protocol'
+import {
+  countText,
+  hasCode,
+  invalidArgument,
+  present,
+  RegistryError,
+  type Holder,
+  type HolderKind,
+  type SessionView,
+} from '@rollcall/protocol'
 import { openCall, setRead, type Call, type Read } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'

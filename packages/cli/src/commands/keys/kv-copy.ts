@@ -5,8 +5,14 @@
  */
 
 import { Option, type Command } from 'commander'
-import { checkKeys, planKeys, writeKeys } from '@rollcall/inventory/keys'
-import type { KeyPair, KeyPlan, KeysWritten } from '@rollcall/inventory/keys'
+import {
+  checkKeys,
+  planKeys,
+  writeKeys,
+  type KeyPair,
+  type KeyPlan,
+  type KeysWritten,
+} from '@rollcall/inventory/keys'
 import { countText, RegistryError } from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'

@@ -9,8 +9,14 @@ import { arrivalText, countText, present, type KeyWatchers } from '@rollcall/pro
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { tableLines, withUsed } from '../../io/output.ts'
-import { callerRow, caveatLines, HEADINGS, omitted } from '../services/caller-lines.ts'
-import { withLimit, type LimitFlags } from '../services/caller-lines.ts'
+import {
+  callerRow,
+  caveatLines,
+  HEADINGS,
+  omitted,
+  withLimit,
+  type LimitFlags,
+} from '../services/caller-lines.ts'
 
 type WatchersFlags = LimitFlags & { readonly all?: true }
 

@@ -16,8 +16,15 @@ import type { ServerModule } from '../../server-module.ts'
 import { clusterFiles, type Files } from '../../set-up/cluster-files.ts'
 import { parseNames, parseNodes, type NodeList } from '../../set-up/node-list.ts'
 import { newClusterSecret, newToken } from '../../set-up/secrets.ts'
-import { AUTHORITY_KEY, certificatesIn, NODE_CERT, NODE_KEY } from '../../set-up/set-up-folder.ts'
-import { SetUpFolder, shipped, TRUSTED } from '../../set-up/set-up-folder.ts'
+import {
+  AUTHORITY_KEY,
+  certificatesIn,
+  NODE_CERT,
+  NODE_KEY,
+  SetUpFolder,
+  shipped,
+  TRUSTED,
+} from '../../set-up/set-up-folder.ts'
 import { AUTHORITY_MS, CERTIFICATE_MS } from '../access/cert.ts'
 
 interface InitFlags {

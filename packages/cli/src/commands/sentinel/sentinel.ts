@@ -5,9 +5,16 @@
  */
 
 import type { Command } from 'commander'
-import { countText, invalidArgument, present, SENTINEL_RULE_KINDS } from '@rollcall/protocol'
-import { shownName } from '@rollcall/protocol'
-import type { SentinelApp, SentinelAppList, SentinelRuleKind } from '@rollcall/protocol'
+import {
+  countText,
+  invalidArgument,
+  present,
+  SENTINEL_RULE_KINDS,
+  shownName,
+  type SentinelApp,
+  type SentinelAppList,
+  type SentinelRuleKind,
+} from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import { inCommandTerms } from '../../command-terms.ts'
 import type { CommandContext } from '../../context.ts'

@@ -5,13 +5,28 @@
  */
 
 import type { Command } from 'commander'
-import { consumersText, present, shownName, storedName, withShownNames } from '@rollcall/protocol'
-import type { Consumer, ServiceConsumers, ServiceDependencies } from '@rollcall/protocol'
+import {
+  consumersText,
+  present,
+  shownName,
+  storedName,
+  withShownNames,
+  type Consumer,
+  type ServiceConsumers,
+  type ServiceDependencies,
+} from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext, Io } from '../../context.ts'
 import { tableLines, withUsed } from '../../io/output.ts'
-import { callerRow, caveatLines, HEADINGS, lastText, omitted } from './caller-lines.ts'
-import { withLimit, type LimitFlags } from './caller-lines.ts'
+import {
+  callerRow,
+  caveatLines,
+  HEADINGS,
+  lastText,
+  omitted,
+  withLimit,
+  type LimitFlags,
+} from './caller-lines.ts'
 
 const HELP = `
 It lists the clients of all protocols and of DNS, at all nodes, and needs the right to write the

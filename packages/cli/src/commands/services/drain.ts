@@ -5,8 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import { consumersText, shownName, storedName, withShownNames } from '@rollcall/protocol'
-import type { Instance } from '@rollcall/protocol'
+import {
+  consumersText,
+  shownName,
+  storedName,
+  withShownNames,
+  type Instance,
+} from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { isRegistryError } from '../../errors.ts'

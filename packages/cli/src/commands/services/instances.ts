@@ -6,9 +6,20 @@
 
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
-import { countText, hasCode, present, shellWord, shownName, storedName } from '@rollcall/protocol'
-import { shareText, sharesOf } from '@rollcall/protocol'
-import type { Instance, OverdueInstance, OverdueList, ServiceView } from '@rollcall/protocol'
+import {
+  countText,
+  hasCode,
+  present,
+  shellWord,
+  shownName,
+  storedName,
+  shareText,
+  sharesOf,
+  type Instance,
+  type OverdueInstance,
+  type OverdueList,
+  type ServiceView,
+} from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 import { setAction, type Call } from '../../action.ts'
 import { registrySettings } from '../../client-options.ts'

@@ -6,8 +6,14 @@
  */
 
 import { Argument, type Command } from 'commander'
-import { countText, PROTECTION_ACTIONS, shownName, storedName } from '@rollcall/protocol'
-import type { Protected, ProtectionAction } from '@rollcall/protocol'
+import {
+  countText,
+  PROTECTION_ACTIONS,
+  shownName,
+  storedName,
+  type Protected,
+  type ProtectionAction,
+} from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { timeText } from '../../io/output.ts'

@@ -8,8 +8,17 @@ import { KUBERNETES_KEYS, RegistryError } from '@rollcall/protocol'
 import { appendTo, compareText, getOrAdd } from '@rollcall/runtime'
 import type { Question, SideEntry, SideReading, Source } from '../side.ts'
 import { FollowedList, type ListOptions } from './followed-list.ts'
-import { fullNameOf, OWNER_LABEL, pathOf, SERVICE_LABEL } from './objects.ts'
-import type { KubeObject, KubeNode, Service, Slice, Texts } from './objects.ts'
+import {
+  fullNameOf,
+  OWNER_LABEL,
+  pathOf,
+  SERVICE_LABEL,
+  type KubeObject,
+  type KubeNode,
+  type Service,
+  type Slice,
+  type Texts,
+} from './objects.ts'
 import { choiceBehind, choiceOf, originalsOf, type SelectedService } from './originals.ts'
 import type { RollcallSide } from './rollcall-side.ts'
 

@@ -9,8 +9,14 @@ import { isIP } from 'node:net'
 import { sharesOf, withoutBrackets, type Instance } from '@rollcall/protocol'
 import { appendTo, chunksOf, compareText } from '@rollcall/runtime'
 import { FINGERPRINT_KEY, type SideEntry } from '../side.ts'
-import { OWNER_LABEL, SERVICE_LABEL } from './objects.ts'
-import type { Port, Service, Slice, SliceEndpoint } from './objects.ts'
+import {
+  OWNER_LABEL,
+  SERVICE_LABEL,
+  type Port,
+  type Service,
+  type Slice,
+  type SliceEndpoint,
+} from './objects.ts'
 
 const SERVICE_NAME = /^[a-z](?:[a-z\d-]{0,61}[a-z\d])?$/
 const PORT_NAME_MAX_LENGTH = 15

@@ -4,8 +4,16 @@
  * @module
  */
 
-import { Backoff, deferred, fieldOf, LinkedSignal, systemRandom, tryJson } from '@rollcall/runtime'
-import type { Bell, Clock } from '@rollcall/runtime'
+import {
+  Backoff,
+  deferred,
+  fieldOf,
+  LinkedSignal,
+  systemRandom,
+  tryJson,
+  type Bell,
+  type Clock,
+} from '@rollcall/runtime'
 import { isRegistryError } from '../../errors.ts'
 import { notUnderstood, type Endpoint } from '../endpoint.ts'
 import type { MirrorLog } from '../mirror-log.ts'

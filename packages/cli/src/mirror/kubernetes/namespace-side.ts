@@ -13,8 +13,14 @@ import type { KeyRule } from '../metadata-keys.ts'
 import type { KnownCopy, Side, SideEntry, SideReading, SideStep } from '../side.ts'
 import { copiesIn, servicePortsOf, slicesOf } from './exports.ts'
 import { FollowedList, type ListOptions } from './followed-list.ts'
-import { OWNER_LABEL, pathOf, SERVICE_LABEL } from './objects.ts'
-import type { KubeObject, Service, Slice } from './objects.ts'
+import {
+  OWNER_LABEL,
+  pathOf,
+  SERVICE_LABEL,
+  type KubeObject,
+  type Service,
+  type Slice,
+} from './objects.ts'
 
 const ATTEMPTS_MAX = 5
 /** The id of the entry that stands for a Service. */

@@ -1,7 +1,15 @@
 import { expect, test } from 'vitest'
 import { recordedItems } from '../../testing/kubernetes/api-server.ts'
-import { fullNameOf, SERVICE_LABEL } from './objects.ts'
-import type { KubeNode, Port, Service, Slice, SliceEndpoint, Texts } from './objects.ts'
+import {
+  fullNameOf,
+  SERVICE_LABEL,
+  type KubeNode,
+  type Port,
+  type Service,
+  type Slice,
+  type SliceEndpoint,
+  type Texts,
+} from './objects.ts'
 import { choiceOf, originalsOf, type Choice } from './originals.ts'
 
 const MACHINES = new Map(recordedItems<KubeNode>('nodes').map((one) => [fullNameOf(one), one]))

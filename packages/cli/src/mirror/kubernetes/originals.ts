@@ -7,8 +7,15 @@
 import { inBrackets, isName, KUBERNETES_KEYS, LIMITS, withoutBrackets } from '@rollcall/protocol'
 import { getOrAdd, itemsOf } from '@rollcall/runtime'
 import { stringIn, type SideEntry } from '../side.ts'
-import { fullNameOf, type KubeNode, type Port, type Service, type Slice } from './objects.ts'
-import type { SliceEndpoint, Texts } from './objects.ts'
+import {
+  fullNameOf,
+  type KubeNode,
+  type Port,
+  type Service,
+  type Slice,
+  type SliceEndpoint,
+  type Texts,
+} from './objects.ts'
 
 const META = 'rollcall/meta-'
 const ADDRESS_KINDS = ['pods', 'load-balancer', 'node-ports'] as const

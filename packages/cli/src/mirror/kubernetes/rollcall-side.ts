@@ -4,13 +4,18 @@
  * @module
  */
 
-import { API_BASE, KUBERNETES_KEYS, LIMITS, unlessCode } from '@rollcall/protocol'
-import type { Instance } from '@rollcall/protocol'
+import { API_BASE, KUBERNETES_KEYS, LIMITS, unlessCode, type Instance } from '@rollcall/protocol'
 import { chunksOf, fieldOf, getOrAdd, itemsOf, Serial, tryJson } from '@rollcall/runtime'
 import { segmentOf } from '../endpoint.ts'
 import type { KeyRule } from '../metadata-keys.ts'
-import { FINGERPRINT_KEY, stringIn } from '../side.ts'
-import type { KnownCopy, Side, SideEntry, SideReading } from '../side.ts'
+import {
+  FINGERPRINT_KEY,
+  stringIn,
+  type KnownCopy,
+  type Side,
+  type SideEntry,
+  type SideReading,
+} from '../side.ts'
 import { ServiceReader, type ReaderOptions } from './service-reader.ts'
 
 export interface RollcallOptions extends ReaderOptions {

@@ -6,8 +6,15 @@
  */
 
 import { eachOf } from '@rollcall/client/http'
-import { API_BASE, HEADERS, PAGE_MAX } from '@rollcall/protocol'
-import type { Instance, ServiceList, ServiceSummary, ServiceView } from '@rollcall/protocol'
+import {
+  API_BASE,
+  HEADERS,
+  PAGE_MAX,
+  type Instance,
+  type ServiceList,
+  type ServiceSummary,
+  type ServiceView,
+} from '@rollcall/protocol'
 import { fieldOf, type Clock, type Later } from '@rollcall/runtime'
 import { notUnderstood, segmentOf, type Endpoint } from '../endpoint.ts'
 

@@ -9,8 +9,13 @@ import { useMemo, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useEvery, useRead, type Read } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
-import { CONCERNS, concernsOf, policiesOf, textsOfPrincipal } from '../../model/principals.ts'
-import type { Concern } from '../../model/principals.ts'
+import {
+  CONCERNS,
+  concernsOf,
+  policiesOf,
+  textsOfPrincipal,
+  type Concern,
+} from '../../model/principals.ts'
 import { Failure, Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'

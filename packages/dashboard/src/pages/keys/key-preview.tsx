@@ -5,8 +5,15 @@
  */
 
 import { useState, type ReactNode } from 'react'
-import { checkKeys, planKeys, typeChange, writeKeys } from '@rollcall/inventory/keys'
-import type { KeyPair, KeyPlan, KeyRequest } from '@rollcall/inventory/keys'
+import {
+  checkKeys,
+  planKeys,
+  typeChange,
+  writeKeys,
+  type KeyPair,
+  type KeyPlan,
+  type KeyRequest,
+} from '@rollcall/inventory/keys'
 import { api } from '../../live/connection.ts'
 import { foldersAbove } from '../../model/key-text.ts'
 import { Checkbox } from '../../parts/fields.tsx'

@@ -9,8 +9,16 @@ import type { ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useMay } from '../../live/identity.ts'
 import { roll } from '../../live/roll.ts'
-import { applyAll, drainOf, emptiedBy, isDrained, isService, returnOf } from '../../model/drain.ts'
-import type { OverrideResults, Override } from '../../model/drain.ts'
+import {
+  applyAll,
+  drainOf,
+  emptiedBy,
+  isDrained,
+  isService,
+  returnOf,
+  type OverrideResults,
+  type Override,
+} from '../../model/drain.ts'
 import { ask } from '../../parts/action.tsx'
 import { SelectionBar, type Selection } from '../../parts/selection.tsx'
 import { count, number, some } from '../../parts/text.tsx'

@@ -1,4 +1,4 @@
-import type { Instance } from '@rollcall/protocol'
+import type { Instance, CheckStatus } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { describe, expect, test } from 'vitest'
@@ -12,7 +12,6 @@ import {
   type AppSetUp,
 } from '../../testing/index.ts'
 import { CALL_SETTINGS, scriptedTargets } from '../../testing/persistent-harness.ts'
-import type { CheckStatus } from '@rollcall/protocol'
 import { checksOf } from '../../instances/index.ts'
 import type { PersistentBody } from '../index.ts'
 

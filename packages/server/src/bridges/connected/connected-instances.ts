@@ -11,16 +11,14 @@ import {
   instanceKeyText,
   serviceKeyText,
   type CancelOutcome,
-} from '../../instances/index.ts'
-import type {
-  CancelContext,
-  FactsRequest,
-  InstanceKey,
-  InstancePlane,
-  InstanceRef,
-  RegistrantFields,
-  ServiceKey,
-  Tenancy,
+  type CancelContext,
+  type FactsRequest,
+  type InstanceKey,
+  type InstancePlane,
+  type InstanceRef,
+  type RegistrantFields,
+  type ServiceKey,
+  type Tenancy,
 } from '../../instances/index.ts'
 import { CALLERS } from '../../security/index.ts'
 import { CONNECTED_TTL_MS, HoldKeeper, type ClientConnection, type Hold } from './keeper.ts'

@@ -7,8 +7,12 @@
 
 import { unlessCode } from '@rollcall/protocol'
 import { appendTo, inLine, Slices, type Clock } from '@rollcall/runtime'
-import { instanceKeyText } from '../../instances/index.ts'
-import type { ConnectedRecords, InstancePlane, Tenancy } from '../../instances/index.ts'
+import {
+  instanceKeyText,
+  type ConnectedRecords,
+  type InstancePlane,
+  type Tenancy,
+} from '../../instances/index.ts'
 
 /**
  * `left`: the client has closed the connection in order. `lost`: it has died, fallen silent or broken

@@ -8,13 +8,27 @@ export type { CatalogEntry } from './catalog-writer.ts'
 export { ConsulBridge, type ConsulCalls } from './consul-bridge.ts'
 export type { ServiceFacts, WantedCheck } from './definition.ts'
 export { TRUST_PROXY, UNIQUE_IDS } from './ids.ts'
-export { isMadeByAgent, MAINTENANCE_CHECK, maintenanceOf, NODE_CHECKS } from './maintenance.ts'
-export type { MaintenanceKey } from './maintenance.ts'
+export {
+  isMadeByAgent,
+  MAINTENANCE_CHECK,
+  maintenanceOf,
+  NODE_CHECKS,
+  type MaintenanceKey,
+} from './maintenance.ts'
 export { checksOfNode } from './node-checks.ts'
 export { nodeFieldsOf, nodeOfAgent, takenOver, type NodeFields } from './node-record.ts'
 export type { Registrar } from './registrar.ts'
 export type { IndexedRegistration } from './registration-index.ts'
-export { hasRegistration, isNode, NODE_ID, PROXY, registrationIn } from './registration.ts'
-export { secondFamilyOf, selfRegistrationOf } from './registration.ts'
-export type { Agent, KeptCheck, Registration } from './registration.ts'
+export {
+  hasRegistration,
+  isNode,
+  NODE_ID,
+  PROXY,
+  registrationIn,
+  secondFamilyOf,
+  selfRegistrationOf,
+  type Agent,
+  type KeptCheck,
+  type Registration,
+} from './registration.ts'
 export type { Resolver } from './resolver.ts'

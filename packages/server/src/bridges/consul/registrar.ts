@@ -18,14 +18,34 @@ import {
   type ServiceFacts,
   type WantedCheck,
 } from './definition.ts'
-import { isOfAgent, isService, mayBeReplica, replacedBy, sharersOf, storedIdOf } from './ids.ts'
-import { UNIQUE_IDS, type LocalId } from './ids.ts'
+import {
+  isOfAgent,
+  isService,
+  mayBeReplica,
+  replacedBy,
+  sharersOf,
+  storedIdOf,
+  UNIQUE_IDS,
+  type LocalId,
+} from './ids.ts'
 import type { SharedState } from './parts.ts'
-import { beginMaintenance, endMaintenance, isCheckOfNode, maintenanceOf } from './maintenance.ts'
-import type { MaintenanceKey } from './maintenance.ts'
+import {
+  beginMaintenance,
+  endMaintenance,
+  isCheckOfNode,
+  maintenanceOf,
+  type MaintenanceKey,
+} from './maintenance.ts'
 import type { IndexedRegistration } from './registration-index.ts'
-import { addressIn, agentIn, foreignOf, isNode, NODE_ID } from './registration.ts'
-import type { Agent, Registration } from './registration.ts'
+import {
+  addressIn,
+  agentIn,
+  foreignOf,
+  isNode,
+  NODE_ID,
+  type Agent,
+  type Registration,
+} from './registration.ts'
 import { Resolver, type AskedRegistrations } from './resolver.ts'
 import type { CallerOperations, ServiceRights } from './service-rights.ts'
 

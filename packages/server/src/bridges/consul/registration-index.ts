@@ -6,8 +6,14 @@
  */
 
 import type { InstanceKey, InstancePlane, ShownInstance } from '../../instances/index.ts'
-import { hasRegistration, hostIn, isNode, PROXY, registrationIn } from './registration.ts'
-import type { Registration } from './registration.ts'
+import {
+  hasRegistration,
+  hostIn,
+  isNode,
+  PROXY,
+  registrationIn,
+  type Registration,
+} from './registration.ts'
 
 const NONE: ReadonlySet<never> = new Set()
 

@@ -1,6 +1,14 @@
 import { expect, test } from 'vitest'
-import { agentIn, foreignOf, hasRegistration, hostIn, registrationIn } from './registration.ts'
-import { secondFamilyOf, selfRegistrationOf, type Registration } from './registration.ts'
+import {
+  agentIn,
+  foreignOf,
+  hasRegistration,
+  hostIn,
+  registrationIn,
+  secondFamilyOf,
+  selfRegistrationOf,
+  type Registration,
+} from './registration.ts'
 
 const WEB: Registration = { id: 'web', node: '10.0.0.1' }
 

@@ -10,8 +10,13 @@ import { isLoopback, signerOf } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
 import { Compile, type Validator } from 'typebox/compile'
 import type { Definition, SelfRegistration } from '../../catalog/index.ts'
-import { foreignFact, foreignFields, isForeignOf, mayHaveField } from '../../instances/index.ts'
-import { registrantOf } from '../../instances/index.ts'
+import {
+  foreignFact,
+  foreignFields,
+  isForeignOf,
+  mayHaveField,
+  registrantOf,
+} from '../../instances/index.ts'
 
 /** The machine of a caller. It stands for the agent to which the ids of the caller are local. */
 export interface Agent {

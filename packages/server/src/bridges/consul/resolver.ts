@@ -7,8 +7,16 @@
 
 import { invalidArgument, RegistryError, signerOf } from '@rollcall/protocol'
 import { registrantOf } from '../../instances/index.ts'
-import { isOfAgent, isService, meantByOther, ownedBy, UNIQUE_IDS } from './ids.ts'
-import type { LocalId, Finder, Meant } from './ids.ts'
+import {
+  isOfAgent,
+  isService,
+  meantByOther,
+  ownedBy,
+  UNIQUE_IDS,
+  type LocalId,
+  type Finder,
+  type Meant,
+} from './ids.ts'
 import { inBoth, type IndexedRegistration, type RegistrationIndex } from './registration-index.ts'
 import type { Agent } from './registration.ts'
 import { ServiceRights, type CallerOperations, type GuardedOperation } from './service-rights.ts'

@@ -11,8 +11,12 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import { checkStatusOf, type CheckState } from '../../instances/index.ts'
-import type { InstanceKey, InstanceRecord } from '../../instances/index.ts'
+import {
+  checkStatusOf,
+  type CheckState,
+  type InstanceKey,
+  type InstanceRecord,
+} from '../../instances/index.ts'
 import { NODE_CHECKS } from './maintenance.ts'
 import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
 import { PROXY, type Agent } from './registration.ts'

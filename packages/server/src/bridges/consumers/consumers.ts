@@ -21,8 +21,14 @@ import {
   type IndexedInstances,
   type SecondFamilyOf,
 } from '../locations/address-index.ts'
-import { activityOf, byName, listCallers, NEIGHBOURS_MAX } from './caller-list.ts'
-import type { CallerList, CallerListOptions } from './caller-list.ts'
+import {
+  activityOf,
+  byName,
+  listCallers,
+  NEIGHBOURS_MAX,
+  type CallerList,
+  type CallerListOptions,
+} from './caller-list.ts'
 import { CAVEATS, coverageOf } from './coverage.ts'
 import {
   addUsage,

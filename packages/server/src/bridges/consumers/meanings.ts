@@ -8,8 +8,12 @@
 import { unescape } from 'node:querystring'
 import { foldName, isName, storedName } from '@rollcall/protocol'
 import { normalIp } from '../../catalog/index.ts'
-import { registrantOf } from '../../instances/index.ts'
-import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
+import {
+  registrantOf,
+  type InstancePlane,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../instances/index.ts'
 import { ipsOf, type SecondFamilyOf } from '../locations/address-index.ts'
 import type { AskedName } from './use-table.ts'
 

@@ -7,8 +7,12 @@
 
 import { appendTo } from '@rollcall/runtime'
 import type { ShardSource } from '../../catalog/index.ts'
-import { serviceKeyText } from '../../instances/index.ts'
-import type { Cancellation, Facts, InstancePlane } from '../../instances/index.ts'
+import {
+  serviceKeyText,
+  type Cancellation,
+  type Facts,
+  type InstancePlane,
+} from '../../instances/index.ts'
 import { hostAndPortOf } from '../locations/host-and-port.ts'
 
 /** The shard of an instance that was cancelled. */

@@ -5,8 +5,7 @@
  */
 
 import type { LimitUse } from '@rollcall/protocol'
-import { overLimit } from '../../security/index.ts'
-import type { Excess, PrincipalLimits, Rights } from '../../security/index.ts'
+import { overLimit, type Excess, type PrincipalLimits, type Rights } from '../../security/index.ts'
 
 /** The name of a limit in the access file, or of a share. */
 export type UseName = LimitUse['limit']

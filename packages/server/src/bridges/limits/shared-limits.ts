@@ -5,8 +5,12 @@
  */
 
 import type { Area, ShareName } from '@rollcall/protocol'
-import { GROUP_LIMITS, SEARCH_LIMITS } from '../../catalog/index.ts'
-import { SENTINEL_RULE_LIMITS, SESSION_LIMITS } from '../../catalog/index.ts'
+import {
+  GROUP_LIMITS,
+  SEARCH_LIMITS,
+  SENTINEL_RULE_LIMITS,
+  SESSION_LIMITS,
+} from '../../catalog/index.ts'
 
 /** The limits that differ between nodes. */
 export interface NodeLimits {

@@ -6,8 +6,7 @@
  */
 
 import { isReserved } from '@rollcall/protocol'
-import { Slices, type Clock } from '@rollcall/runtime'
-import { SharedRun } from '@rollcall/runtime'
+import { Slices, SharedRun, type Clock } from '@rollcall/runtime'
 import { normalIp } from '../../catalog/index.ts'
 import {
   serviceKeyText,

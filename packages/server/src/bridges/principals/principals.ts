@@ -9,9 +9,15 @@
 import type { PrincipalList, PrincipalView, TokenView } from '@rollcall/protocol'
 import { compareText, getOrAdd, type Actor, type Clock } from '@rollcall/runtime'
 import type { MemberStatus } from '../../instances/index.ts'
-import { idOfToken, stateOfToken } from '../../security/index.ts'
-import type { AccessList, Principal, StaticToken } from '../../security/index.ts'
-import type { TokenNote, TokenUses } from '../../security/index.ts'
+import {
+  idOfToken,
+  stateOfToken,
+  type AccessList,
+  type Principal,
+  type StaticToken,
+  type TokenNote,
+  type TokenUses,
+} from '../../security/index.ts'
 import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
 
 type Member = Pick<MemberStatus, 'id' | 'state' | 'replacedBy'> & { readonly isStopped?: boolean }

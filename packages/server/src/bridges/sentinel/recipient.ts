@@ -6,8 +6,7 @@
  */
 
 import { isGatewayKind, type SentinelMachine, type SentinelRuleKind } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
-import { exponentialDelayMs } from '@rollcall/runtime'
+import { exponentialDelayMs, type Clock, type Logger } from '@rollcall/runtime'
 import type { SentinelRuleSets, StoredRules } from '../../catalog/index.ts'
 import type { CalledMachine } from './callers.ts'
 import { failureText, type Comparison, type CalledPort, type Shipment } from './shipment.ts'

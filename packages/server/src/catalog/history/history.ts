@@ -7,8 +7,14 @@ import { unavailable } from '../refusals.ts'
 import { drawUuid } from '../uuid.ts'
 import type { ViewTables } from '../view/tables.ts'
 import { encodeHistoryRecord, type VersionAuthor } from './history-record.ts'
-import { editsOf, planVersions, presentOf } from './plan-versions.ts'
-import type { Edit, HistoryState, Subjects } from './plan-versions.ts'
+import {
+  editsOf,
+  planVersions,
+  presentOf,
+  type Edit,
+  type HistoryState,
+  type Subjects,
+} from './plan-versions.ts'
 import { Trimmer } from './trimmer.ts'
 import { historyOf, type Version } from './versions.ts'
 

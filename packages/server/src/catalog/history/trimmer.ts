@@ -1,6 +1,5 @@
 import { RegistryError } from '@rollcall/protocol/errors'
-import { appendTo, batchesOf, inSlices, type Clock } from '@rollcall/runtime'
-import { SharedRun } from '@rollcall/runtime'
+import { appendTo, batchesOf, inSlices, SharedRun, type Clock } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HistoryTable } from './history-table.ts'

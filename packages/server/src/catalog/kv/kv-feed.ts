@@ -5,8 +5,13 @@
  */
 
 import { appendTo, type MemoryHolder } from '@rollcall/runtime'
-import { ChangeRing, feedLimitsFor } from '../collections/change-ring.ts'
-import type { FeedLimits, RevisionChanges, RingLimits } from '../collections/change-ring.ts'
+import {
+  ChangeRing,
+  feedLimitsFor,
+  type FeedLimits,
+  type RevisionChanges,
+  type RingLimits,
+} from '../collections/change-ring.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { presentHeld, type HeldKey, type KvTable } from '../view/kv-table.ts'

@@ -21,8 +21,10 @@ import {
   NODE_CHECKS,
   NODE_ID,
   registrationIn,
+  type MaintenanceKey,
+  type NodeFields,
+  type Registration,
 } from '../../bridges/consul/index.ts'
-import type { MaintenanceKey, NodeFields, Registration } from '../../bridges/consul/index.ts'
 import {
   checksOf,
   metadataWithAnyWeight,

@@ -10,8 +10,15 @@
 import { isLoopback } from '@rollcall/protocol'
 import type { Random } from '@rollcall/runtime'
 import type { Operations } from '../../operations/index.ts'
-import { hostRecord, parseHost, subsetOf, tiersOf } from './records.ts'
-import type { EncodedRecord, RecordSet, Tiers } from './records.ts'
+import {
+  hostRecord,
+  parseHost,
+  subsetOf,
+  tiersOf,
+  type EncodedRecord,
+  type RecordSet,
+  type Tiers,
+} from './records.ts'
 
 /** The most host names that one answer draws from a service. */
 const DRAWN_MAX = 8

@@ -19,8 +19,14 @@ import { knowsSites } from '../shared/servers.ts'
 import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'
 import { readingsOf, type Name, type ServiceLabels } from './names.ts'
-import { createRecordCache, NO_RECORDS } from './records.ts'
-import type { CachedRecords, CacheMemory, RecordCache, RecordSet } from './records.ts'
+import {
+  createRecordCache,
+  NO_RECORDS,
+  type CachedRecords,
+  type CacheMemory,
+  type RecordCache,
+  type RecordSet,
+} from './records.ts'
 import { serviceRecords, UNUSABLE, type Selection } from './service-records.ts'
 
 /** Records that took longer to build are kept for a multiple of that time, however often their service changes. */

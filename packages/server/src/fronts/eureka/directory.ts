@@ -14,8 +14,16 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import { appendTo, compareText, holderOf, SizedQueue, stepwise } from '@rollcall/runtime'
-import type { Clock, MemoryHolder, Steps } from '@rollcall/runtime'
+import {
+  appendTo,
+  compareText,
+  holderOf,
+  SizedQueue,
+  stepwise,
+  type Clock,
+  type MemoryHolder,
+  type Steps,
+} from '@rollcall/runtime'
 import {
   contentBytes,
   effectiveStatus,

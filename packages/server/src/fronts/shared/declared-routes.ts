@@ -6,8 +6,15 @@
  */
 
 import { Problem } from '@rollcall/protocol'
-import { ROUTES, type AnswerOf, type BodyOf, type Line } from '@rollcall/protocol/api'
-import type { ParamsOf, QueryOf, RouteAt } from '@rollcall/protocol/api'
+import {
+  ROUTES,
+  type AnswerOf,
+  type BodyOf,
+  type Line,
+  type ParamsOf,
+  type QueryOf,
+  type RouteAt,
+} from '@rollcall/protocol/api'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
 import { Type } from 'typebox'
 import { declareFrequent, type FrequentCall, type PlainRequest } from '../../http/frequent-calls.ts'

@@ -6,8 +6,15 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
-import { attributionOf, CALLERS, isRefusal } from '../../security/index.ts'
-import type { Audit, Authorize, Caller, Credentials } from '../../security/index.ts'
+import {
+  attributionOf,
+  CALLERS,
+  isRefusal,
+  type Audit,
+  type Authorize,
+  type Caller,
+  type Credentials,
+} from '../../security/index.ts'
 
 /** The rest may contain values or a token. */
 const END_OF_PATH = /[?#;]/

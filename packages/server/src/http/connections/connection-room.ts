@@ -9,8 +9,15 @@
  */
 
 import type { Socket } from 'node:net'
-import { getOrAdd, removeFrom, UNLIMITED_MEMORY, withoutRepeats } from '@rollcall/runtime'
-import type { ClockAndLog, MemoryHolder, MemoryShare } from '@rollcall/runtime'
+import {
+  getOrAdd,
+  removeFrom,
+  UNLIMITED_MEMORY,
+  withoutRepeats,
+  type ClockAndLog,
+  type MemoryHolder,
+  type MemoryShare,
+} from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
 import { IdleConnections, type Candidate, type Use } from './idle-connections.ts'
 

@@ -11,8 +11,13 @@
 
 import type { Socket } from 'node:net'
 import { RegistryError } from '@rollcall/protocol'
-import { getOrAdd } from '@rollcall/runtime'
-import type { Clock, Logger, MemoryHolder, MemoryShare } from '@rollcall/runtime'
+import {
+  getOrAdd,
+  type Clock,
+  type Logger,
+  type MemoryHolder,
+  type MemoryShare,
+} from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { longBodyIn } from '../frequent-calls.ts'
 import { whenGone } from '../when-gone.ts'

@@ -5,13 +5,14 @@
  */
 
 import type { ServiceKey } from '../record/instance-key.ts'
-import { KUBERNETES_KEYS, trafficRankOf } from '@rollcall/protocol'
-import type {
-  OverdueInstance,
-  OverdueList,
-  SimilarName,
-  TrafficState,
-  Verdict,
+import {
+  KUBERNETES_KEYS,
+  trafficRankOf,
+  type OverdueInstance,
+  type OverdueList,
+  type SimilarName,
+  type TrafficState,
+  type Verdict,
 } from '@rollcall/protocol'
 import { verdictOfAbsent, type Finding, type OtherPlace } from './absence.ts'
 import { gapOf } from './completeness.ts'

@@ -4,8 +4,14 @@
  * @module
  */
 
-import { FAILING_STATES, trafficStateOf } from '@rollcall/protocol'
-import type { GoneInstance, RollGroup, RollState, ServiceRoll } from '@rollcall/protocol'
+import {
+  FAILING_STATES,
+  trafficStateOf,
+  type GoneInstance,
+  type RollGroup,
+  type RollState,
+  type ServiceRoll,
+} from '@rollcall/protocol'
 import { HORIZON_MS } from '../constants.ts'
 import {
   trafficFactsOf,

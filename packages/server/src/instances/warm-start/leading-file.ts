@@ -14,8 +14,8 @@ import {
   unlessMissing,
   untilAborted,
   type ClockAndLog,
+  type Actor,
 } from '@rollcall/runtime'
-import type { Actor } from '@rollcall/runtime'
 import { withFile, type DiskFile } from './disk.ts'
 import { FOLLOW_MS } from '../constants.ts'
 import type { LeadingClock } from '../leading-clock.ts'

@@ -22,8 +22,13 @@ import type { Entry } from '../table/entry.ts'
 import { find, completeKey } from '../table/find.ts'
 import { checkCount } from '../table/table.ts'
 import { tombstoneOf, writeTombstone } from './cancel.ts'
-import { applyRegistration, checkNewName, persistentExists } from './register.ts'
-import type { RegisterOutcome, RegisterRequest } from './register.ts'
+import {
+  applyRegistration,
+  checkNewName,
+  persistentExists,
+  type RegisterOutcome,
+  type RegisterRequest,
+} from './register.ts'
 import { renewAsHome } from './renew.ts'
 import { liftOwnOverride } from './set.ts'
 import type { CancelContext } from './write-context.ts'

@@ -9,8 +9,12 @@ import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
 import { Slices, systemClock } from '@rollcall/runtime'
-import { indexAccess, parseAccessFile } from '../../security/index.ts'
-import type { AccessContent, AccessList } from '../../security/index.ts'
+import {
+  indexAccess,
+  parseAccessFile,
+  type AccessContent,
+  type AccessList,
+} from '../../security/index.ts'
 
 /** A shorter text needs about one slice. */
 const AT_ONCE_MAX_LENGTH = 8_192

@@ -9,8 +9,14 @@ import { createReadStream } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { isSystemError, tryJson, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import { unlessRefused } from '@rollcall/runtime'
+import {
+  isSystemError,
+  tryJson,
+  unlessRefused,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import { replaceFile } from '@rollcall/runtime/replace-file'
 import type { TokenNote, TokenUses } from '../../security/index.ts'
 

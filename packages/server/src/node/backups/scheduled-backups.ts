@@ -10,10 +10,10 @@ import {
   isSystemError,
   unlessRefused,
   untilAborted,
+  exponentialDelayMs,
   type Actor,
   type ClockAndLog,
 } from '@rollcall/runtime'
-import { exponentialDelayMs } from '@rollcall/runtime'
 import type { BackupContent, Catalog } from '../../catalog/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { BackupFolder, SavedBackup } from './backup-folder.ts'

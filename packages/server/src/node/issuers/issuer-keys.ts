@@ -6,10 +6,16 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { Pauses, together, tryJson, type ClockAndLog } from '@rollcall/runtime'
-import type { Actor, Reloads } from '@rollcall/runtime'
+import {
+  Pauses,
+  together,
+  tryJson,
+  exponentialDelayMs,
+  type ClockAndLog,
+  type Actor,
+  type Reloads,
+} from '@rollcall/runtime'
 import { FollowedFiles } from '@rollcall/runtime/files'
-import { exponentialDelayMs } from '@rollcall/runtime'
 import type { Issuer } from '../../security/index.ts'
 import { discover, fetchKeys } from './discovery.ts'
 import { KeptKeys, keySetOf, type KeySet, type PublishedKeys } from './published-keys.ts'

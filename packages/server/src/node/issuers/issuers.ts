@@ -7,8 +7,13 @@
 import { dirname, resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted, type Actor } from '@rollcall/runtime'
-import { IssuedTokens } from '../../security/index.ts'
-import type { AccessList, Issuer, SignIn, VerifiedToken } from '../../security/index.ts'
+import {
+  IssuedTokens,
+  type AccessList,
+  type Issuer,
+  type SignIn,
+  type VerifiedToken,
+} from '../../security/index.ts'
 import type * as Checks from './check-token.ts'
 import { IssuerKeys, type IssuerKeysOptions } from './issuer-keys.ts'
 import { withdrawnIds, type PublishedKeys } from './published-keys.ts'

@@ -14,10 +14,19 @@
 import { invalidArgument } from '@rollcall/protocol'
 import { deferred, together, untilAborted, type Actor, type Surroundings } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
-import { AnyMember, isRunningAt, Membership, formatMemberId } from '../../engines/etcd/index.ts'
-import { readHistory, OwnMember, unlessFailed } from '../../engines/etcd/index.ts'
-import type { EtcdEngineOptions, EtcdMember, OwnMemberOptions } from '../../engines/etcd/index.ts'
-import type { OwnMemberStatus } from '../../engines/etcd/index.ts'
+import {
+  AnyMember,
+  isRunningAt,
+  Membership,
+  formatMemberId,
+  readHistory,
+  OwnMember,
+  unlessFailed,
+  type EtcdEngineOptions,
+  type EtcdMember,
+  type OwnMemberOptions,
+  type OwnMemberStatus,
+} from '../../engines/etcd/index.ts'
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
 import { isListening } from '../../http/members/rejection.ts'
 import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'

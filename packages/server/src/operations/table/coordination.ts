@@ -8,8 +8,16 @@ import { EVERY_APP, SENTINEL_ENV } from '../../bridges/index.ts'
 import type { Catalog, GroupEntry, Groups, Queues, ShardSource } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
 import { costOfCandidacy, costOfCheckpoint } from '../costs.ts'
-import { area, oneName, someBelow, someName } from '../rows.ts'
-import type { FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
+import {
+  area,
+  oneName,
+  someBelow,
+  someName,
+  type FirstArg,
+  type RowNeed,
+  type Rows,
+  type Scope,
+} from '../rows.ts'
 import { usableLeases } from './lease-rights.ts'
 
 const { reads, removes, writesRoutinely, writes } = area('coordination')

@@ -7,8 +7,17 @@
 import type { Catalog, Txn, TxnOperation } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
 import { costOfPut, costOfTxn } from '../costs.ts'
-import { allBelow, allNames, area, oneName, OPEN_METHOD, someBelow, someName } from '../rows.ts'
-import type { RowNeed, Rows } from '../rows.ts'
+import {
+  allBelow,
+  allNames,
+  area,
+  oneName,
+  OPEN_METHOD,
+  someBelow,
+  someName,
+  type RowNeed,
+  type Rows,
+} from '../rows.ts'
 import { smallPut, smallTxn } from '../small-writes.ts'
 import { changesView, readableKeys } from './key-views.ts'
 import { managedLeases, usableLeases } from './lease-rights.ts'

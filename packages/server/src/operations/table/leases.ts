@@ -7,8 +7,15 @@
 import type { Holders, HolderView, KeyedLeases, NativeLeases } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
 import { growthOfLease, NEW_LEASE, costOfLeaseEntry } from '../costs.ts'
-import { area, checkedLater, someBelow, someName } from '../rows.ts'
-import type { FirstArg, Rows, Scope } from '../rows.ts'
+import {
+  area,
+  checkedLater,
+  someBelow,
+  someName,
+  type FirstArg,
+  type Rows,
+  type Scope,
+} from '../rows.ts'
 import { smallLeaseEntry } from '../small-writes.ts'
 import { readableKeys } from './key-views.ts'
 import { AREA_OF, demandLeases, isPublished, managedLeases, usableLeases } from './lease-rights.ts'

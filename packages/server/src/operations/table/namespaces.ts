@@ -24,8 +24,11 @@ import {
   OPEN_PROPERTY,
   someBelow,
   someName,
+  type FirstArg,
+  type RowNeed,
+  type Rows,
+  type Scope,
 } from '../rows.ts'
-import type { FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
 import { withHostRights, machines } from './machines.ts'
 import { changesView, isShown, readablePart, treeView, viewOf } from './namespace-views.ts'
 

@@ -4,9 +4,13 @@
  * @module
  */
 
-import { SENTINEL_ENV } from '../../bridges/index.ts'
-import type { AppMachines, SentinelDirectory, SentinelTraffic } from '../../bridges/index.ts'
-import type { SentinelHistories } from '../../bridges/index.ts'
+import {
+  SENTINEL_ENV,
+  type AppMachines,
+  type SentinelDirectory,
+  type SentinelTraffic,
+  type SentinelHistories,
+} from '../../bridges/index.ts'
 import type { SentinelRuleSets } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
 import { costOfSentinelBeat } from '../costs.ts'

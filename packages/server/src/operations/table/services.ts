@@ -6,15 +6,38 @@
 
 import { DISCOVERY_SERVICE, NODE_MAINTENANCE_KEY } from '@rollcall/protocol'
 import { aliasesOf, omittedAliasesOf, withoutAliases } from '../../bridges/index.ts'
-import { inEnvOrder } from '../../instances/index.ts'
-import type { InstancePlane, InstanceRef, Patch, Registered } from '../../instances/index.ts'
-import type { CancelOutcome, RegisterRequest, ServiceKey } from '../../instances/index.ts'
+import {
+  inEnvOrder,
+  type InstancePlane,
+  type InstanceRef,
+  type Patch,
+  type Registered,
+  type CancelOutcome,
+  type RegisterRequest,
+  type ServiceKey,
+} from '../../instances/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
-import { costOfConnected, costOfDefinition, costOfDryRun } from '../costs.ts'
-import { costOfPatch, costOfRegistration } from '../costs.ts'
+import {
+  costOfConnected,
+  costOfDefinition,
+  costOfDryRun,
+  costOfPatch,
+  costOfRegistration,
+} from '../costs.ts'
 import type { Planes } from '../planes.ts'
-import { area, checkedLater, oneName, OPEN_METHOD, OPEN_PROPERTY, someName } from '../rows.ts'
-import type { AuditedEffect, FirstArg, RowNeed, Rows, Scope } from '../rows.ts'
+import {
+  area,
+  checkedLater,
+  oneName,
+  OPEN_METHOD,
+  OPEN_PROPERTY,
+  someName,
+  type AuditedEffect,
+  type FirstArg,
+  type RowNeed,
+  type Rows,
+  type Scope,
+} from '../rows.ts'
 
 const { reads, readsAsWriter, removes, writes, writesRoutinely } = area('services')
 

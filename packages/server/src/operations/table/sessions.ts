@@ -6,8 +6,15 @@
 
 import { isWriteStep, type KeyStep, type MarkedKeys, type Sessions } from '../../catalog/index.ts'
 import { growthOfLease, growthOfSteps, NEW_SESSION, costOfPut, costOfSteps } from '../costs.ts'
-import { area, checkedLater, oneName, someBelow } from '../rows.ts'
-import type { RowNeed, Rows, Scope } from '../rows.ts'
+import {
+  area,
+  checkedLater,
+  oneName,
+  someBelow,
+  type RowNeed,
+  type Rows,
+  type Scope,
+} from '../rows.ts'
 import { smallPut, smallSteps } from '../small-writes.ts'
 import { readableKeys } from './key-views.ts'
 import { demandLeases, managedLeases, usableLeases } from './lease-rights.ts'

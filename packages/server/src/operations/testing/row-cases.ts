@@ -11,8 +11,16 @@ import type { PlanesSetUp } from '../../testing/planes-harness.ts'
 import type { Operations } from '../operations.ts'
 import type { AuditedEffect } from '../rows.ts'
 import { TABLE } from '../table.ts'
-import { ADDRESS, bytesOf, needOf, observe, setUpNode } from './set-up.ts'
-import type { Charged, Right, TestNode } from './set-up.ts'
+import {
+  ADDRESS,
+  bytesOf,
+  needOf,
+  observe,
+  setUpNode,
+  type Charged,
+  type Right,
+  type TestNode,
+} from './set-up.ts'
 
 /** One call. A field that is absent means "none": no right, no audit line, no cost, no signature. */
 interface Case<Args> {

@@ -1,7 +1,13 @@
 import { X509Certificate } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { isLongSecret, issueCertificate, tlsBetweenNodes, tlsToNode } from './between-nodes.ts'
-import { tlsFailureOf, tlsReasonOf } from './between-nodes.ts'
+import {
+  isLongSecret,
+  issueCertificate,
+  tlsBetweenNodes,
+  tlsToNode,
+  tlsFailureOf,
+  tlsReasonOf,
+} from './between-nodes.ts'
 
 const SECRET = 'a secret that only the tests use'
 

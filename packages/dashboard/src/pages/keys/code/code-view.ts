@@ -12,13 +12,22 @@ import { properties } from '@codemirror/legacy-modes/mode/properties'
 import { toml } from '@codemirror/legacy-modes/mode/toml'
 import { xml } from '@codemirror/legacy-modes/mode/xml'
 import { openSearchPanel, search, searchKeymap } from '@codemirror/search'
-import { Compartment, EditorState, StateEffect, StateField } from '@codemirror/state'
-import type { Extension } from '@codemirror/state'
-import { Decoration, EditorView, keymap, lineNumbers, type DecorationSet } from '@codemirror/view'
 import {
+  Compartment,
+  EditorState,
+  StateEffect,
+  StateField,
+  type Extension,
+} from '@codemirror/state'
+import {
+  Decoration,
+  EditorView,
+  keymap,
+  lineNumbers,
   highlightActiveLine,
   highlightSpecialChars,
   highlightTrailingWhitespace,
+  type DecorationSet,
 } from '@codemirror/view'
 import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
 import { stateOf, textOf } from '../../../model/exact-text.ts'

@@ -7,8 +7,11 @@
 import { SENTINEL_RULE_KINDS, type SentinelHistory } from '@rollcall/protocol'
 import { compareText, Slices, type Clock } from '@rollcall/runtime'
 import { loggedName } from '@rollcall/sentinel'
-import { SENTINEL_RULE_LIMITS } from '../../../catalog/index.ts'
-import type { RulesVersion, SentinelRuleSets } from '../../../catalog/index.ts'
+import {
+  SENTINEL_RULE_LIMITS,
+  type RulesVersion,
+  type SentinelRuleSets,
+} from '../../../catalog/index.ts'
 
 type Change = SentinelHistory['changes'][number]
 type Rules = NonNullable<RulesVersion['rules']>

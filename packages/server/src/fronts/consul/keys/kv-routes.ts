@@ -7,8 +7,12 @@
 import { invalidArgument, unlessCode } from '@rollcall/protocol'
 import { allOf, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { declareFrequent, sendPlain } from '../../../http/frequent-calls.ts'
-import type { PlainAnswer, PlainRequest } from '../../../http/frequent-calls.ts'
+import {
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../../http/frequent-calls.ts'
 import { bufferOf, type Catalog, type KeyStep } from '../../../operations/index.ts'
 import {
   atOnce,

@@ -11,8 +11,14 @@ import { PLAIN_MAX_BYTES, SharedBody, type Slot } from '../../shared/answers/sha
 import { indexedAnswer } from '../answers.ts'
 import { listStateOf, type ListState } from './content-index.ts'
 import type { ListRows } from './list-rows.ts'
-import { continuesKey, PART_STEPS, shownIn, totalsOf } from './row-parts.ts'
-import type { KeptRow, Totals } from './row-parts.ts'
+import {
+  continuesKey,
+  PART_STEPS,
+  shownIn,
+  totalsOf,
+  type KeptRow,
+  type Totals,
+} from './row-parts.ts'
 
 /** A list with more characters is not hashed as one text. All nodes must agree on this number. */
 export const SHORT_SIZE_MAX = 512 * 1_024

@@ -8,8 +8,13 @@
 import { hash } from 'node:crypto'
 import { NODE_ID, type NodeFields } from '../../../bridges/consul/index.ts'
 import { wallMsOf, type ShownInstance } from '../../../operations/index.ts'
-import { consulEntryOf, entryOfAgent, registrationOf } from '../entry.ts'
-import type { ConsulCheck, ConsulEntry } from '../entry.ts'
+import {
+  consulEntryOf,
+  entryOfAgent,
+  registrationOf,
+  type ConsulCheck,
+  type ConsulEntry,
+} from '../entry.ts'
 
 /** An item of a list. */
 export interface ListRow {

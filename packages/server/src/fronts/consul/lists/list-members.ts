@@ -9,8 +9,14 @@ import { crc32 } from 'node:zlib'
 import { CONSUL_NODE_SERVICE, isLoopbackAddress, isReserved } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import { hasRegistration } from '../../../bridges/consul/index.ts'
-import { hasAlias, inCapitals, toReadSome } from '../../../operations/index.ts'
-import type { Operations, ServiceKey, ShownInstance } from '../../../operations/index.ts'
+import {
+  hasAlias,
+  inCapitals,
+  toReadSome,
+  type Operations,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../../operations/index.ts'
 import type { Need } from '../../../security/index.ts'
 import { LIST_KINDS, type Selection } from './list-forms.ts'
 import { nodeNameOf } from './instance-rows.ts'

@@ -10,8 +10,14 @@ import { compareText, type Steps } from '@rollcall/runtime'
 import type { ShownInstance } from '../../../operations/index.ts'
 import { sorted } from '../../shared/answers/sorted.ts'
 import type { ListForm } from './list-forms.ts'
-import { isLocal, ListMembers } from './list-members.ts'
-import type { Admit, MemberChange, LiveRecord, ListSource } from './list-members.ts'
+import {
+  isLocal,
+  ListMembers,
+  type Admit,
+  type MemberChange,
+  type LiveRecord,
+  type ListSource,
+} from './list-members.ts'
 import { InstanceRows, nodeNameOf, type ListRow } from './instance-rows.ts'
 import { edited, type KeptRow, type Part } from './row-parts.ts'
 import { Summaries } from './summaries.ts'

@@ -19,8 +19,11 @@ import {
   takenOver,
   TRUST_PROXY,
   UNIQUE_IDS,
+  type Agent,
+  type NodeFields,
+  type Registrar,
+  type Registration,
 } from '../../../bridges/consul/index.ts'
-import type { Agent, NodeFields, Registrar, Registration } from '../../../bridges/consul/index.ts'
 import { agentOf, senderOf } from '../agent.ts'
 import { DONE, textAnswer, unsupported } from '../answers.ts'
 import { checkIn, invalidCheck, statusIn, textIn } from './check-body.ts'

@@ -8,8 +8,12 @@ import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import { appendTo } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainRequest } from '../../../http/frequent-calls.ts'
-import { NODE_ID, nodeFieldsOf } from '../../../bridges/consul/index.ts'
-import type { CatalogEntry, WantedCheck } from '../../../bridges/consul/index.ts'
+import {
+  NODE_ID,
+  nodeFieldsOf,
+  type CatalogEntry,
+  type WantedCheck,
+} from '../../../bridges/consul/index.ts'
 import { YES } from '../answers.ts'
 import { BODY_MAX_BYTES } from './agent-routes.ts'
 import { senderOf } from '../agent.ts'

@@ -10,8 +10,14 @@ import { oncePerRights } from '../../../operations/index.ts'
 import type { Connection, GrpcPart, GrpcPartOptions, GrpcRequest } from '../grpc/calls.ts'
 import { encodeAnswer, type Message, type MessageFields } from '../grpc/messages.ts'
 import { anyTextIn, objectIn } from '../values.ts'
-import { MISSING_TEXT, configNameIn, Publisher, readConfig, removeConfig } from './configs.ts'
-import type { ConfigFields } from './configs.ts'
+import {
+  MISSING_TEXT,
+  configNameIn,
+  Publisher,
+  readConfig,
+  removeConfig,
+  type ConfigFields,
+} from './configs.ts'
 import { checkListeners, copiesOf, isStale, type SentCopy } from './copies.ts'
 import { Listeners } from './listeners.ts'
 import { Notices } from './notices.ts'

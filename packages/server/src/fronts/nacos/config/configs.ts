@@ -4,8 +4,15 @@
  * @module
  */
 
-import { invalidArgument, RegistryError, unlessCode } from '@rollcall/protocol'
-import { nacosFlagsOf, nacosKey, nacosTypeOf, type NacosConfigType } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  RegistryError,
+  unlessCode,
+  nacosFlagsOf,
+  nacosKey,
+  nacosTypeOf,
+  type NacosConfigType,
+} from '@rollcall/protocol'
 import { andThen, type Later, type Logger } from '@rollcall/runtime'
 import type { Operations } from '../../../operations/index.ts'
 import { atOnce, type AnswerCache, type SizedValue } from '../../shared/answers/answer-cache.ts'

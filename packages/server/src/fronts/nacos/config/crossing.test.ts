@@ -1,8 +1,15 @@
 import { createHash } from 'node:crypto'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
-import { accessText, as, memoryAudit, setUpApp, setUpNacosGrpc } from '../../../testing/index.ts'
-import { soon, type AppSetUp } from '../../../testing/index.ts'
+import {
+  accessText,
+  as,
+  memoryAudit,
+  setUpApp,
+  setUpNacosGrpc,
+  soon,
+  type AppSetUp,
+} from '../../../testing/index.ts'
 import { recordingLog } from '../../../testing/recording-log.ts'
 
 const PATH = '/nacos/v1/cs/configs'

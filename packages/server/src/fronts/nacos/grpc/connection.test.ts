@@ -5,8 +5,16 @@ import { connect as connectTls } from 'node:tls'
 import { createAuthority } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { parseTlsFiles } from '../../../security/index.ts'
-import { accessText, memoryAudit, NacosClient, setUpApp, soon } from '../../../testing/index.ts'
-import { setUpNacosGrpc, TestIssuer, type AppSetUp } from '../../../testing/index.ts'
+import {
+  accessText,
+  memoryAudit,
+  NacosClient,
+  setUpApp,
+  soon,
+  setUpNacosGrpc,
+  TestIssuer,
+  type AppSetUp,
+} from '../../../testing/index.ts'
 import type { Connection, ConnectionEnd, GrpcPart } from './calls.ts'
 import { CALL_PATH, STREAM_PATH } from './channel.ts'
 import { encodePush } from './messages.ts'

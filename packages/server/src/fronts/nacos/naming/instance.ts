@@ -18,8 +18,7 @@ import {
 import { foreignFact, weighted, type InstanceRef } from '../../../operations/index.ts'
 import { isShortened, storedAs, type NacosService } from '../names.ts'
 import { fault, flagIn, numberIn, objectIn, textIn } from '../values.ts'
-import { beatsOf, metadataIn, weightIn } from './metadata.ts'
-import type { Metadata } from './metadata.ts'
+import { beatsOf, metadataIn, weightIn, type Metadata } from './metadata.ts'
 
 export const DEFAULT_CLUSTER = 'DEFAULT'
 

@@ -14,12 +14,12 @@ import {
 } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
 import type { Steps } from '@rollcall/runtime'
-import { trafficFactsOf } from '../../../operations/index.ts'
-import type {
-  Instances,
-  ServiceKey,
-  ServiceSummary,
-  ShownInstance,
+import {
+  trafficFactsOf,
+  type Instances,
+  type ServiceKey,
+  type ServiceSummary,
+  type ShownInstance,
 } from '../../../operations/index.ts'
 import { presentProtection } from '../../shared/answers/present-instance.ts'
 import { instanceFilter, type InstanceFilter } from '../../shared/requests/instance-filter.ts'

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { API_BASE, NamespacePatch } from '@rollcall/protocol'
-import type { Namespace, NamespaceTree } from '@rollcall/protocol'
+import { API_BASE, NamespacePatch, type Namespace, type NamespaceTree } from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { Type } from 'typebox'
 import { NO_CONTENT, route, WithStatus, type RequestTo } from '../../shared/declared-routes.ts'

@@ -5,8 +5,12 @@
  * @module
  */
 
-import { checkLimit, durationMsOf, type SentinelAppList } from '@rollcall/protocol'
-import type { SentinelHistory } from '@rollcall/protocol'
+import {
+  checkLimit,
+  durationMsOf,
+  type SentinelAppList,
+  type SentinelHistory,
+} from '@rollcall/protocol'
 import { Slices } from '@rollcall/runtime'
 import { joinInSlices, jsonListPieces } from '../../shared/answers/long-text.ts'
 import { route } from '../../shared/declared-routes.ts'

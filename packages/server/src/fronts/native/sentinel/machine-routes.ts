@@ -5,8 +5,12 @@
  * @module
  */
 
-import { isGatewayKind, RegistryError, SENTINEL_RULE_KINDS } from '@rollcall/protocol'
-import type { SentinelAdoption } from '@rollcall/protocol'
+import {
+  isGatewayKind,
+  RegistryError,
+  SENTINEL_RULE_KINDS,
+  type SentinelAdoption,
+} from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { route, type RequestTo } from '../../shared/declared-routes.ts'
 import { mustShareRules } from '../../shared/separate-catalogs.ts'
