@@ -50,7 +50,8 @@ function look(pid: number): { readonly startedAt: string; readonly isEnded: bool
   const text = readProc(`${pid}/stat`)
   // The second field is the name of the program in brackets, and may contain any character.
   const fields = text?.slice(text.lastIndexOf(')') + 2).split(' ') ?? []
-  const [state, startedAt] = [fields[0], fields[19]]
+  const state = fields[0]
+  const startedAt = fields[19]
   if (startedAt === undefined) return undefined
   return { startedAt, isEnded: state === 'Z' || state === 'X' }
 }

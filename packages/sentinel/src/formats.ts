@@ -59,7 +59,8 @@ export function metricPageOf(text: string): MetricPage | undefined {
   // Early versions say so instead of answering with nothing.
   const rows = text.startsWith('No metrics') ? [] : text.split('\n', LINES_MAX).filter(Boolean)
   const lines: MetricLine[] = []
-  let [unreadable, appended] = [0, 0]
+  let unreadable = 0
+  let appended = 0
   for (const row of rows) {
     const [, at, resource, passed, blocked, ended, failed, response] = LINE.exec(row) ?? []
     if (resource === undefined || resource.length > RESOURCE_MAX_LENGTH) unreadable += 1

@@ -137,7 +137,8 @@ export class MetricLog {
     const lines: MetricLine[] = []
     let { atMs, lines: count } = this.position
     let known = count
-    let [isCut, isUnordered] = [false, false]
+    let isCut = false
+    let isUnordered = false
     for (const line of all) {
       isCut = line.atMs > latestMs
       if (isCut) break

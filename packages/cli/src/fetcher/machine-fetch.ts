@@ -140,7 +140,8 @@ export class MachineFetch {
       page = await this.#read(PAGE_LINES.least)
     }
     const { position, offsetMs } = this.#log
-    let [badMs, goodMs] = [position.atMs, secondOf(clock.wallMs()) + offsetMs]
+    let badMs = position.atMs
+    let goodMs = secondOf(clock.wallMs()) + offsetMs
     if (!page.isAtPosition || goodMs <= badMs || (await this.#probe(goodMs))) return false
     while (goodMs - badMs > 1_000) {
       const middleMs = secondOf((badMs + goodMs) / 2)

@@ -74,7 +74,8 @@ function totalWidth(columns: readonly Column[], cap: number): number {
 
 function fittedLines(columns: readonly Column[], row: number, widths: readonly number[]): string[] {
   const parts = columns.map(({ cells, wraps }, at) => {
-    const [cell, width] = [cells[row] ?? '', widths[at] ?? 0]
+    const cell = cells[row] ?? ''
+    const width = widths[at] ?? 0
     return wraps && textWidth(cell) > width ? wrapped(cell, width) : [shortened(cell, width)]
   })
   return (parts.at(-1) ?? []).map((_, line) => {

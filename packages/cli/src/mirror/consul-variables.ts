@@ -30,7 +30,8 @@ export function serverCheckIn(env: Environment): ServerCheck {
 
 /** Returns a path or PEM. As in Consul, the file wins over the folder. */
 export async function authoritiesIn(env: Environment): Promise<string | undefined> {
-  const [file, folder] = [setIn(env, 'CONSUL_CACERT'), setIn(env, 'CONSUL_CAPATH')]
+  const file = setIn(env, 'CONSUL_CACERT')
+  const folder = setIn(env, 'CONSUL_CAPATH')
   return file ?? (folder && (await certificatesBelow(folder)))
 }
 

@@ -68,7 +68,8 @@ async function nacosSides(options: SidesOptions): Promise<Pair[]> {
   const namespaces = [...new Set(options.namespace ?? [NACOS_PUBLIC])]
   const groups = options.group && [...new Set(options.group)]
   const login = other.account && new NacosLogin(other.account, clock)
-  const [front, native] = [connect(own), options.native()]
+  const front = connect(own)
+  const native = options.native()
   const nacos = connect({ ...other, token: () => login?.token })
   if (namespaces.length > 1 && namespaces.includes(NACOS_PUBLIC)) {
     const { env } = await readNodes(native)

@@ -142,7 +142,8 @@ export class Reporter {
       returns,
     } = this.#options
     const { generation, revoking } = this.#assignment
-    const [releases, failures] = [this.#releases(), this.#failures()]
+    const releases = this.#releases()
+    const failures = this.#failures()
     this.#sequence += 1
     const leaving = this.#isLeaving && { leaving: true, returns }
     const report = { sequence: this.#sequence, generation, stopping, ...leaving, ...failures }

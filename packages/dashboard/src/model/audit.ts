@@ -20,7 +20,8 @@ const DETAILS = ['env', 'type', 'id', 'to', 'action', 'origin', 'via'] as const
 
 /** Throws an error for people if a time is invalid. */
 export function queryOf(params: AuditParams): ClusterAuditQuery {
-  const [since, until] = [timeOf(params.since), timeOf(params.until)]
+  const since = timeOf(params.since)
+  const until = timeOf(params.until)
   if (since !== undefined && until !== undefined && since > until)
     throw new Error('“From” is after “To”; change one of them.')
   return {

@@ -107,7 +107,8 @@ export function rulesText({ kind, before, after }: RulesChange): [before: string
   const lineOf = (rule: SentinelRule): string =>
     [resourceOf(rule), ruleSentence(kind, rule)].filter(Boolean).join(': ')
   const textOf = (own: readonly SentinelRule[], other: readonly SentinelRule[]): string => {
-    const [lines, same] = [new Set(other.map(lineOf)), new Set(other.map(ruleText))]
+    const lines = new Set(other.map(lineOf))
+    const same = new Set(other.map(ruleText))
     const isHidden = (rule: SentinelRule): boolean =>
       lines.has(lineOf(rule)) && !same.has(ruleText(rule))
     return own

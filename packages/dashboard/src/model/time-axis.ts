@@ -84,7 +84,8 @@ export function changesFor(
 export function marksOf(changes: readonly Change[], axis: Axis): Mark[] {
   const marks: Mark[] = []
   for (const change of changes) {
-    const [place, last] = [fractionOfSpan(change.at, axis), marks.at(-1)]
+    const place = fractionOfSpan(change.at, axis)
+    const last = marks.at(-1)
     if (last && (place - last.place) * axis.widthPx < MARK_PX) {
       last.changes.push(change)
       last.end = place

@@ -75,7 +75,8 @@ export function branchesOf(top: NamespaceTree, { typed, opened }: TreeView): Bra
 }
 
 function levelsThatFit(top: NamespaceTree): number {
-  let [level, rows] = [top.children, top.children.length]
+  let level = top.children
+  let rows = top.children.length
   for (let open = 0; level.length > 0; open += 1) {
     level = level.flatMap(({ children }) => children)
     rows += level.length

@@ -40,7 +40,8 @@ export function Chart({ title, series, points, span, range, ...rules }: ChartPro
   const area = useRef<HTMLDivElement>(null)
   const axis = { ...span, widthPx: useWidth(area) }
   const rates = useMemo(() => ratesOf(points, span), [points, span])
-  const [point, steps] = [rates[pointed], rates.length]
+  const point = rates[pointed]
+  const steps = rates.length
   const shown = point ?? totalOf(points)
   const when = point ? stepText(point.at, span.stepMs) : `In ${range}`
   const values = series.map((name) => amount(name, shown[name], point ? '/s' : ''))

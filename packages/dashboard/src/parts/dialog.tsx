@@ -38,7 +38,8 @@ export function closeDialog(): void {
 }
 
 export function Dialog(): ReactNode {
-  const [opened, { visit }] = [open.use(), route.use()]
+  const opened = open.use()
+  const { visit } = route.use()
   return opened?.visit === visit && <Modal key={opened.serial} opened={opened} />
 }
 

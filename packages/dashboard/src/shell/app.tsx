@@ -202,7 +202,8 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
 
 /** Says why the page may be outdated. */
 function Warning(): ReactNode {
-  const [problem, node] = [trouble.use(), status.use()]
+  const problem = trouble.use()
+  const node = status.use()
   const message = [
     problem?.kind === 'refused' && problem.message,
     problem &&

@@ -47,8 +47,11 @@ export function Account(): ReactNode {
 
 /** Undefined unless the sign-in replaces the pages. */
 export function useSignIn(): SignInReason | undefined {
-  const [problem, known, isAsked] = [trouble.use(), identity.use(), isSigningIn.use()]
-  const [failed, ended] = [signInFailure.use(), loginFailure.use()]
+  const problem = trouble.use()
+  const known = identity.use()
+  const isAsked = isSigningIn.use()
+  const failed = signInFailure.use()
+  const ended = loginFailure.use()
   const kind = credentials.use()
   // A person whom no principal matches has no identity.
   const refusal = problem?.kind === 'refused' && (problem.needsToken || !known) && problem.message

@@ -67,7 +67,8 @@ export function writeAnsible(resources: readonly Resource[], hostProperty: strin
 
 /** Creates the missing groups, and adds their paths to `paths`. */
 function groupAt(root: Group, ns: string, paths: string[]): Group {
-  let [group, path] = [root, '']
+  let group = root
+  let path = ''
   for (const step of ns === '' ? [] : ns.split('/')) {
     path = path === '' ? step : `${path}/${step}`
     const child = group.children.get(path) ?? { children: new Map(), resources: [] }
@@ -106,7 +107,8 @@ function namer(originals: readonly string[], valid: (original: string) => string
   const counts = new Map<string, number>()
   for (const original of distinct.filter((one) => !taken.has(one)).sort()) {
     const base = valid(original)
-    let [name, count] = [base, counts.get(base) ?? 1]
+    let name = base
+    let count = counts.get(base) ?? 1
     while (taken.has(name)) name = `${base}_${++count}`
     counts.set(base, count)
     taken.add(name)

@@ -55,7 +55,8 @@ export function batchesOf(
 export function unitsOf(steps: readonly ImportStep[], primaryKey: string | undefined): Unit[] {
   const units = new Map<ImportStep, Unit>(steps.map((step) => [step, [step]]))
   const join = (one: ImportStep, other: ImportStep | undefined): void => {
-    const [left, right] = [units.get(one), other && units.get(other)]
+    const left = units.get(one)
+    const right = other && units.get(other)
     if (!left || !right || left === right) return
     const [small, large] = left.length < right.length ? [left, right] : [right, left]
     for (const step of small) {

@@ -83,7 +83,8 @@ export function parseKeyFile(
   name: string,
   folders: { readonly from: string; readonly to: string },
 ): { readonly keys: readonly FileKey[]; readonly warnings: readonly string[] } {
-  const [from, to] = [asFolder(folders.from), asFolder(folders.to)]
+  const from = asFolder(folders.from)
+  const to = asFolder(folders.to)
   const list = parseJsonText(withFlagsAsText(decodeText(bytes, { name })), name)
   if (!Array.isArray(list)) {
     throw invalidArgument(
@@ -113,7 +114,8 @@ export function parseKeyFile(
   }
   demandNoProblems(name, problems)
   if (keys.length === 0 && outside.length > 0) {
-    const [folder, first] = [JSON.stringify(from), JSON.stringify(outside[0])]
+    const folder = JSON.stringify(from)
+    const first = JSON.stringify(outside[0])
     throw invalidArgument(`${name} has no key that starts with ${folder}. Its first is ${first}.`)
   }
   return { keys, warnings: omitted(outside, `outside ${JSON.stringify(from)}`) }

@@ -39,7 +39,8 @@ export async function readKeys(
   const limit = isPrefix ? PAGE.firstKeys : 1
   const query = { prefix: name, limit, consistency: 'linearizable', ...present(options) } as const
   const keys = new Map<string, ListedKey>()
-  let [scanned, bytes] = [0, 0]
+  let scanned = 0
+  let bytes = 0
   let page = await kv.list(query)
   const { revision } = page
   for (;;) {

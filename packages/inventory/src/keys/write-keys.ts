@@ -65,7 +65,8 @@ export async function writeKeys(
   const batches = divided(writes, exactMax)
   if (batches.length > 1) await checkKeys(client, plan)
   else demandNoProblems(plan)
-  let [done, transactions] = [0, 0]
+  let done = 0
+  let transactions = 0
   let revision: number | undefined
   const verify = async (): Promise<TxnCompare[] | undefined> =>
     request.isUnguarded ? undefined : await demandUnchanged(client, plan, done)

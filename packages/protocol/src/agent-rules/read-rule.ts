@@ -80,7 +80,8 @@ function readConditions(values: Values, item: Item, isRemote: boolean): Conditio
 function portsOf(text: string): readonly [number, number] | undefined {
   if (text === '*') return [1, PORT_MAX]
   const [, from = '0', to = from] = /^(\d{1,5})(?: ?- ?(\d{1,5}))?$/.exec(text) ?? []
-  const [first, last] = [Number(from), Number(to)]
+  const first = Number(from)
+  const last = Number(to)
   return first >= 1 && first <= last && last <= PORT_MAX ? [first, last] : undefined
 }
 

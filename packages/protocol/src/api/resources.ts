@@ -61,7 +61,8 @@ const ADD_ERRORS = [
 ] as const
 
 const ns = 'databases'
-const [machine, collect] = [{ type: 'machine' }, { type: 'collect' }]
+const machine = { type: 'machine' }
+const collect = { type: 'collect' }
 const addition = { add: { ns, properties: { name: 'memory' } } }
 
 export const RESOURCE_ROUTES = {

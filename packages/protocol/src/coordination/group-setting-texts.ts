@@ -24,7 +24,8 @@ const NAMES = ['source', 'affinity', 'debounceMs', 'graceMs', 'elastic'] as cons
 /** Returns the settings in `wanted` that `actual` has with another value. */
 export function settingChanges(actual: GroupSettings, wanted: GroupSettings): SettingChange[] {
   return NAMES.filter((name) => wanted[name] !== undefined).flatMap((name) => {
-    const [from, to] = [settingText(actual, name), settingText(wanted, name)]
+    const from = settingText(actual, name)
+    const to = settingText(wanted, name)
     if (from !== to) return [{ name, from, to, isOption: to.startsWith('--') }]
     const isSame = name !== 'source' || listOf(actual.source) === listOf(wanted.source)
     return isSame ? [] : [{ name, from, to: 'the given one', isOption: false }]

@@ -122,7 +122,9 @@ function decoded(bytes: Uint8Array, encoding: string, isPart = false): string | 
 
 /** Searches the longest valid start, since a decoder does not say where it has failed. */
 function lineOfFault(bytes: Uint8Array, encoding: string): number {
-  let [valid, invalid, text] = [0, bytes.length + 1, '']
+  let valid = 0
+  let invalid = bytes.length + 1
+  let text = ''
   while (invalid - valid > 1) {
     const middle = Math.floor((valid + invalid) / 2)
     const part = decoded(bytes.subarray(0, middle), encoding, true)

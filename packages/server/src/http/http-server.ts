@@ -129,7 +129,8 @@ function takeConnections(
   const connections = new Map<Duplex, FastConnection>()
   const ofNodes = new WeakSet<Duplex>()
   const serve = (socket: Socket, how: FastConnectionOptions) => {
-    const [plain, connection] = [plainOf(socket), new FastConnection(socket, how)]
+    const plain = plainOf(socket)
+    const connection = new FastConnection(socket, how)
     connections.set(plain, connection)
     socket.on('close', () => {
       connections.delete(plain)

@@ -164,7 +164,8 @@ export class RegistryNode implements Actor {
     await using _metrics = atEnd(async () => {
       metrics.close()
     })
-    const [workingMemory, surroundings] = [this.#workingMemory, { clock, random, log }]
+    const workingMemory = this.#workingMemory
+    const surroundings = { clock, random, log }
     const base: NodeParts = { ...surroundings, config, folder: folder.path, metrics, workingMemory }
     await using members = await openMemberCatalog({ ...base, certify: this.#certificate })
     this.#members = members

@@ -131,8 +131,10 @@ export function costOfPut(planes: Planes, key: string, value: Uint8Array): Cost 
 
 /** Which branch runs is known only at the commit, so the costlier one counts. */
 export function costOfTxn(planes: Planes, txn: Txn): Cost {
-  const [then, otherwise] = [txn.then.flatMap(writeOf), txn.otherwise.flatMap(writeOf)]
-  const [one, other] = [costOfKeys(planes, then), costOfKeys(planes, otherwise)]
+  const then = txn.then.flatMap(writeOf)
+  const otherwise = txn.otherwise.flatMap(writeOf)
+  const one = costOfKeys(planes, then)
+  const other = costOfKeys(planes, otherwise)
   const writes = Math.max(one.writes, other.writes)
   return writes === 0
     ? FREE

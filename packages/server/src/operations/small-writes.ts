@@ -64,7 +64,8 @@ export function smallLeaseEntry(
 function smallPuts({ catalog: { keySizes } }: Planes, puts: readonly Put[]): SmallWrites {
   const growths: KeyGrowth[] = []
   for (const { key, value, isHeld } of puts) {
-    const [bytes, beforeBytes] = [sizeOfKey(key, value), keySizes.of(key)]
+    const bytes = sizeOfKey(key, value)
+    const beforeBytes = keySizes.of(key)
     if (bytes <= beforeBytes) continue
     if (bytes - beforeBytes > GROWTH_MAX_BYTES) return undefined
     if (beforeBytes === 0 && !isHeld && !keySizes.isBesideLock(key)) return undefined

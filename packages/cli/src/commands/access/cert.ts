@@ -56,7 +56,8 @@ export function addCert(program: Command, context: CommandContext): void {
       .option('--json', 'print JSON (env: ROLLCALL_JSON)')
       .action(async () => {
         const args = command.processedArgs as (string | undefined)[]
-        const [flags, folder] = [command.opts<Flags>(), new SetUpFolder(args.at(-1) ?? '.')]
+        const flags = command.opts<Flags>()
+        const folder = new SetUpFolder(args.at(-1) ?? '.')
         const { lines, ...fields } = await act({ folder, flags, context, name: args[0] ?? '' })
         printerOf(flags, context)(fields, () => lines)
       })
@@ -122,7 +123,8 @@ async function issue(job: Job): Promise<Done> {
   const { cert, key, expires } = await signed(job, 'clientAuth', [name])
   const start = `clients/${name.replaceAll(/[^\w.-]+/g, '_')}`
   await folder.replace({ [`${start}.key`]: key, [`${start}.crt`]: cert })
-  const [certFile, keyFile] = [folder.shown(`${start}.crt`), folder.shown(`${start}.key`)]
+  const certFile = folder.shown(`${start}.crt`)
+  const keyFile = folder.shown(`${start}.key`)
   const lines = [
     `The certificate for ${name} is valid until ${expires}. The client needs:`,
     `  ROLLCALL_CLIENT_CERT=${shellWord(certFile)}`,
@@ -179,7 +181,8 @@ async function signed(
   names: readonly string[],
 ): Promise<CertificateAndKey & { readonly expires: string }> {
   checkDuration('--valid', forMs, [60_000, AUTHORITY_MS])
-  const [authority, nowMs] = [await folder.authority(), systemClock.wallMs()]
+  const authority = await folder.authority()
+  const nowMs = systemClock.wallMs()
   const leftMs = Date.parse(authority.certificate.validTo) - nowMs
   const replace = 'replace it with "rollcall cert authority add"'
   if (leftMs <= 0) throw invalidArgument(`The authority has expired; ${replace}.`)

@@ -97,7 +97,8 @@ async function runWorker(call: Call<Flags>, group: string, words: string[]): Pro
 }
 
 function newGroupOf(flags: Flags): GroupSettings | undefined {
-  const [settings, elastic] = [settingsOf(flags), elasticOf(flags)]
+  const settings = settingsOf(flags)
+  const elastic = elasticOf(flags)
   if (!elastic) return settings
   if (settings) return { ...settings, elastic }
   throw invalidArgument(

@@ -65,7 +65,8 @@ async function textOf(pair: KeyPair, { brief }: Flags): Promise<string> {
   if (brief) return `${both} differ.`
   const change = typeChange(pair)
   const lines = change ? [`${both} have ${change.wanted} and ${change.stored}.`] : []
-  const [before, after] = [Buffer.from(source.value ?? []), Buffer.from(stored.value ?? [])]
+  const before = Buffer.from(source.value ?? [])
+  const after = Buffer.from(stored.value ?? [])
   if (before.equals(after)) return lines[0] ?? `${both} differ.`
   if (![before, after].every((value) => isUtf8(value) && !value.includes(0))) {
     return [...lines, `${both} have different binary values.`].join('\n')

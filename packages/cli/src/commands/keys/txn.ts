@@ -55,7 +55,8 @@ export function addTxn(program: Command, context: CommandContext): void {
     await warnOfHeldKeys(call, operations.flatMap(writeOf))
     const noteOf = (branch: readonly TxnOperation[] = []) =>
       noteOfLostValues(call, branch.flatMap(writeOf))
-    const [ifDone, ifNot] = [await noteOf(txn.then), await noteOf(txn.otherwise)]
+    const ifDone = await noteOf(txn.then)
+    const ifNot = await noteOf(txn.otherwise)
     const answer = await call.client.txn(txn)
     call.print({ ...answer, results: answer.results.map(wireOf) }, () => answerLines(answer))
     if (answer.succeeded) return ifDone()

@@ -129,7 +129,8 @@ export class FollowedList<Item extends KubeObject> {
         const query = `?watch=1&allowWatchBookmarks=1&timeoutSeconds=${WATCH_SECONDS}&resourceVersion=${version}`
         for await (const line of endpoint.lines(this.#path + query, WATCH_SECONDS * 1_000)) {
           const event = tryJson(line)
-          const [type, item] = [fieldOf(event, 'type'), fieldOf(event, 'object') as Item]
+          const type = fieldOf(event, 'type')
+          const item = fieldOf(event, 'object') as Item
           version = versionOf(item)
           // An error, such as 410 for a version that is too old, has no version.
           if (version === '') return

@@ -45,10 +45,8 @@ export function kubernetesPairings(
     const namespaces = options.namespace && [...new Set(options.namespace)]
     const rollcall = new RollcallSide({ ...options, namespaces, endpoint: native })
     const side = new ClusterSource({ ...options, namespaces, rollcall, endpoint: cluster, bell })
-    const [source, target] = [
-      { name: 'Kubernetes', side },
-      { name: 'Rollcall', side: rollcall },
-    ]
+    const source = { name: 'Kubernetes', side }
+    const target = { name: 'Rollcall', side: rollcall }
     pairings.push({ bell, ways: [{ source, target, wants, isToRollcall: true }] })
   }
   if (only !== 'to-rollcall' && into !== undefined) {

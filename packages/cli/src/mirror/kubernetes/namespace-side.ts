@@ -97,7 +97,8 @@ export class NamespaceSide implements Side {
   /** Reads the objects again, since the watch may not have the last write yet. */
   async #tryWrite(name: string, steps: readonly SideStep[]): Promise<void> {
     const { endpoint, namespace, name: owner } = this.#options
-    const [services, slices] = [pathOf('services', namespace), pathOf('endpointslices', namespace)]
+    const services = pathOf('services', namespace)
+    const slices = pathOf('endpointslices', namespace)
     const find = async (path: string) => itemsOf(fieldOf((await endpoint.get(path)).json, 'items'))
     const [found] = (await find(`${services}?fieldSelector=metadata.name%3D${name}`)) as Service[]
     const selector = encodeURIComponent(`${SERVICE_LABEL}=${name},${OWNER_LABEL}=${owner}`)

@@ -63,7 +63,9 @@ export function choiceOf(service: Service, ofNamespace: Texts = {}): Choice | st
   const mirror = all['rollcall/mirror']?.toLowerCase() ?? 'false'
   if (mirror === 'false') return undefined
   if (mirror !== 'true') return 'Set rollcall/mirror to "true" or "false".'
-  const [name, env, firstPort] = [own['rollcall/name'], all['rollcall/env'], own['rollcall/port']]
+  const name = own['rollcall/name']
+  const env = all['rollcall/env']
+  const firstPort = own['rollcall/port']
   if (![name, env].every((text) => text === undefined || isName(text))) {
     return 'Use only letters, digits and ". _ - : /" in rollcall/name and rollcall/env.'
   }

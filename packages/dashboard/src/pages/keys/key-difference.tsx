@@ -22,7 +22,8 @@ export function ValueDifference({
   before = NOTHING,
   after = NOTHING,
 }: Compared<Uint8Array | undefined>): ReactNode {
-  const [from, to] = [editableText(before), editableText(after)]
+  const from = editableText(before)
+  const to = editableText(after)
   if (from !== undefined && to !== undefined) return <Difference before={from} after={to} />
   return (
     <p className="soft">

@@ -109,7 +109,8 @@ interface ChangeProps {
 }
 
 function TypeChange({ name, from, to }: ChangeProps): ReactNode {
-  const [before, after] = [from && typeOf(name, from), typeOf(name, to)]
+  const before = from && typeOf(name, from)
+  const after = typeOf(name, to)
   if (before === undefined || after === undefined || before === after) return null
   return (
     <p>

@@ -68,7 +68,8 @@ const COLUMNS: readonly Column<ShownInstance>[] = [
 
 export function MachinePage({ name = '', q = '' }: Params): ReactNode {
   const may = useMay()
-  const [seesServices, seesCatalog] = [may(readingSome('services')), may(readingSome('namespaces'))]
+  const seesServices = may(readingSome('services'))
+  const seesCatalog = may(readingSome('namespaces'))
   const { value: found, error } = useInstancesOn(name)
   const catalog = useList<Resource>(
     () => (seesCatalog ? api().everyHit({ type: 'machine', key: 'hostname', value: name }) : []),

@@ -21,7 +21,8 @@ const browsed = new Store(NONE)
 const filtered = new Store({ typed: '', opened: NONE })
 
 export function useBranches(tree: NamespaceTree, typed: string): readonly Branch[] {
-  const [plain, last] = [browsed.use(), filtered.use()]
+  const plain = browsed.use()
+  const last = filtered.use()
   const ofFilter = last.typed === typed ? last.opened : NONE
   const opened = typed === '' ? plain : ofFilter
   return useMemo(() => branchesOf(tree, { typed, opened }), [tree, typed, opened])
@@ -103,7 +104,8 @@ function focusOn(path: string): void {
 }
 
 function Counts({ of }: { readonly of: NamespaceTree }): ReactNode {
-  const [ns, templates] = [of.path, templatesOf(of)]
+  const ns = of.path
+  const templates = templatesOf(of)
   return (
     <div className="counts">
       {countsOf(of).map(([type, sum]) => (

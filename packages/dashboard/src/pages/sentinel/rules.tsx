@@ -71,7 +71,8 @@ export function Rules({
 
 function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string }): ReactNode {
   const { app, kind, revision, rules } = base
-  const [name, title] = [KIND_NAMES[kind], TITLES[kind]]
+  const name = KIND_NAMES[kind]
+  const title = TITLES[kind]
   const mayWrite = useMay()(writing('sentinel', app))
   const matches = matcher<Row>(q, ([, rule]) => [resourceOf(rule), ruleSentence(kind, rule)])
   const none =

@@ -180,10 +180,8 @@ function Details({ instance, share }: InstanceWithShare): ReactNode {
 }
 
 function Metadata({ metadata, clientValues }: Instance): ReactNode {
-  const [values, own] = [
-    new Map(Object.entries(metadata)),
-    new Map(Object.entries(clientValues?.metadata ?? {})),
-  ]
+  const values = new Map(Object.entries(metadata))
+  const own = new Map(Object.entries(clientValues?.metadata ?? {}))
   const facts = [...new Set([...values.keys(), ...own.keys()])].map((key): [string, ReactNode] => [
     key,
     <>
@@ -209,7 +207,8 @@ function Actions({
   readonly upCount: number
 }): ReactNode {
   const { statusOverride, persistent } = instance
-  const [id, service] = [originalName(instance.id), originalName(instance.service)]
+  const id = originalName(instance.id)
+  const service = originalName(instance.service)
   const needs = needOf(instance)
   const rest = upCount - Number(trafficStateOf(instance) === 'up')
   const left = `${service} then has ${count(rest, 'instance')} up.`

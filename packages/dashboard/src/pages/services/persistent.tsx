@@ -45,7 +45,8 @@ async function register(env: string, values: readonly string[]): Promise<string>
   const [name = '', typedId = '', address = '', hostname, target, seconds] = values.map((value) =>
     value.trim(),
   )
-  const [service, id] = [storedName(name), storedName(typedId)]
+  const service = storedName(name)
+  const id = storedName(typedId)
   const at = { env, service, id, ...(status.value && { zone: status.value.zone }) }
   if (await unlessCode('instance_not_found', () => api().instance(at)))
     throw new Error(

@@ -239,7 +239,8 @@ function inZone(
 ): ServiceRoll[] {
   const isThere = (item: { readonly zone: string }): boolean => item.zone === zone
   const groups = service.groups.filter(isThere)
-  const [gone, warnings] = [service.gone.filter(isThere), all.filter(isThere)]
+  const gone = service.gone.filter(isThere)
+  const warnings = all.filter(isThere)
   if (groups.length === 0) return []
   const late = overdue?.instances.filter(isThere) ?? []
   const unlisted = overdue ? overdue.count - overdue.instances.length : 0

@@ -106,7 +106,8 @@ export class PersistentInstances implements Actor {
   async setHealth(request: HealthRequest): Promise<HealthOutcome> {
     const { persistent } = this.#options.instances
     return this.#inTurn(request.ref, async (key): Promise<HealthOutcome> => {
-      const [body, { content }] = [this.bodyOf(key), persistent.recordOf(key)]
+      const body = this.bodyOf(key)
+      const { content } = persistent.recordOf(key)
       if (!body || !content || protocolOf(content) !== request.registeredWith) return 'unknown'
       if (body.status === 'out_of_service') return 'drained'
       const withoutChecks = { ...body, checks: [], status: request.status }
@@ -168,7 +169,8 @@ export class PersistentInstances implements Actor {
     instances.persistent.complete(key, definedFacts(definition))
     await this.#saveEdits(key)
     await definitions.replace(stored, definition)
-    const [now, record] = [definitions.get(key), instances.persistent.recordOf(key)]
+    const now = definitions.get(key)
+    const record = instances.persistent.recordOf(key)
     if (now && isLive(record)) publish(this.#options, now, verdictIn(record, now))
   }
 
@@ -251,7 +253,8 @@ export class PersistentInstances implements Actor {
   /** A new definition would drop a patch that the keeper has not stored yet. */
   async #saveEdits(key: InstanceKey): Promise<void> {
     const { instances, definitions } = this.#options
-    const [stored, record] = [definitions.get(key), instances.persistent.recordOf(key)]
+    const stored = definitions.get(key)
+    const record = instances.persistent.recordOf(key)
     if (!stored || !isLive(record) || !isPatched(record.content)) return
     const { unsaved } = publish(this.#options, stored, verdictIn(record, stored))
     if (unsaved) await definitions.edit(stored, unsaved)

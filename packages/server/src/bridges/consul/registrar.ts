@@ -200,7 +200,8 @@ export class Registrar {
     const body = this.#persistent.bodyOf(key)
     if (!body) throw new RegistryError('not_ready', 'This node lacks the definition; retry.')
     const before = checksIn(body, old).filter(({ kept }) => kept.id !== removed)
-    const [registration, checks] = [edit?.(old) ?? old, merged(before, added)]
+    const registration = edit?.(old) ?? old
+    const checks = merged(before, added)
     const facts = tags ? { ...body, tags } : body
     const keepsOrigin = added.every(({ called }) => !called)
     await this.#store(key, { facts, registration, checks, from, keepsOrigin, isDryRun })

@@ -119,7 +119,8 @@ export class Consumers implements Actor {
   async of({ env, service }: ServiceKey, query: ConsumersQuery = {}): Promise<ServiceConsumers> {
     const shares = await this.#askAll(this.#consumers, { env, service })
     const listOf = (part: 'named' | 'readAll') => this.#list(groupsIn(shares, part), query)
-    const [named, readAll] = [await listOf('named'), await listOf('readAll')]
+    const named = await listOf('named')
+    const readAll = await listOf('readAll')
     const { services, total, unnamed, callers, protocols } = named
     const coverage = this.#coverage(shares, {
       readAll: readAll.total > 0,

@@ -228,7 +228,8 @@ export class UseTable {
   }
 
   #addSubject(wanted: AskedName): UsedName {
-    const [env, name] = [ownText(wanted.env), ownText(wanted.name)]
+    const env = ownText(wanted.env)
+    const name = ownText(wanted.name)
     const subject = { kind: wanted.kind, env, name, uses: new Map(), size: 0, refusedS: NEVER_S }
     mapIn(this.#subjects[wanted.kind], env).set(name, subject)
     this.#bytes += mapBytes(name)

@@ -51,10 +51,8 @@ export class Account {
   checkRate(nowMs: number): void {
     const waitMs = this.#writes?.waitMs(nowMs) ?? 0
     if (waitMs === 0) return
-    const [limit, retryAfterMs] = [
-      this.limits.writesPerSecond ?? 0,
-      Math.ceil(waitMs / 1_000) * 1_000,
-    ]
+    const limit = this.limits.writesPerSecond ?? 0
+    const retryAfterMs = Math.ceil(waitMs / 1_000) * 1_000
     this.refuse({ what: 'writesPerSecond', limit, retryAfterMs }, nowMs)
   }
 

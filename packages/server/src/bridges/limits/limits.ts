@@ -86,7 +86,8 @@ export class Limits {
    * group of instances or machines grows without a call, so the coordinator asks before each plan.
    */
   shardsLeft(name: string): number {
-    const [{ shards, totalShards }, total] = [GROUP_LIMITS, this.#total('shards')]
+    const { shards, totalShards } = GROUP_LIMITS
+    const total = this.#total('shards')
     if (total + shards <= shareOf(totalShards, 0)) return Infinity
     let left = Infinity
     for (const account of this.accounts) {
@@ -199,7 +200,8 @@ export class Limits {
 
   /** Returns the lower of the limit in the access file and the share. */
   #ceiling(account: Account, what: UseName, used: number): Ceiling | undefined {
-    const [own, shared] = [ownLimit(account, what), this.#shared[what]]
+    const own = ownLimit(account, what)
+    const shared = this.#shared[what]
     if (!shared) return own
     const max = 'each' in shared ? shared.each : shareOf(shared.max, this.#total(what) - used)
     return own && own.max <= max ? own : { max, isShare: true }

@@ -167,7 +167,8 @@ export class MemoryRoom implements Actor {
   }
 
   #look(): void {
-    const [before, { memoryFull }] = [this.#fullest, this.metadata]
+    const before = this.#fullest
+    const { memoryFull } = this.metadata
     const { running, absent } = this.#others()
     // A node that is down must be able to start with all that the others accept meanwhile.
     const smallest = this.#smallestOf(this.#options.catalog.isShared ? absent : [])

@@ -112,7 +112,8 @@ function line(content: object): string {
 
 /** Estimates the memory that an entry of a backup takes when the nodes have loaded it. */
 export function viewBytesOf(key: string, valueBytes: number): number {
-  const [family, bytes] = [key.charAt(0), key.length + valueBytes]
+  const family = key.charAt(0)
+  const bytes = key.length + valueBytes
   if (family === FAMILY.kv) return bytes + KEY_BYTES
   if (family === FAMILY.history) return bytes + RECORD.bytes
   return RECORD.factor * bytes + (family === FAMILY.definition ? INSTANCE_BYTES : RECORD.bytes)

@@ -65,7 +65,8 @@ export async function* writeBackup(
   }
   const ttls = new Map(snapshot.leases.map(({ id, ttlMs }) => [id, ttlMs]))
   const lineOf = (id: number): string => {
-    const [ttlMs, use] = [ttls.get(id), used.get(id)]
+    const ttlMs = ttls.get(id)
+    const use = used.get(id)
     invariant(ttlMs !== undefined && use !== undefined, 'a snapshot has the leases of its keys')
     return leaseLine({ id, ttlMs, name: use.name, kind: use.kind })
   }

@@ -32,7 +32,8 @@ export class OrderedMap<Key, Value> extends Tree<Key, Value> {
    */
   override deleteKeys(keys: readonly Key[]): number {
     if (keys.length < 2) return super.deleteKeys([...keys])
-    let [low, high] = [keys[0] as Key, keys[0] as Key]
+    let low = keys[0] as Key
+    let high = keys[0] as Key
     for (const key of keys) {
       if (this._compare(key, low) < 0) low = key
       else if (this._compare(key, high) > 0) high = key

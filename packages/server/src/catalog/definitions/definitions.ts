@@ -164,7 +164,8 @@ export class Definitions {
    * and keeps the definition gives it a new revision, which does not count as a change.
    */
   async #whileAt(place: DefinedPlace, since: number, then: () => Operation[]): Promise<void> {
-    const [table, before] = [this.#table, this.get(place)]
+    const table = this.#table
+    const before = this.get(place)
     let revision = since
     await untilWon(this.#core, place.id, async (): Promise<number | Lost | undefined> => {
       const result = await this.#commit([unchanged(definitionKey(place), revision)], then())

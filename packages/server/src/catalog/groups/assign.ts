@@ -133,7 +133,8 @@ function shareOut(count: number, members: readonly MemberLoad[]): readonly numbe
   let shares = filledTo(0)
   let next = filledTo(Infinity)
   if (sum(next) <= count) return next
-  let [low, high] = [0, count + 1 + Math.max(...members.map(({ taken }) => taken))]
+  let low = 0
+  let high = count + 1 + Math.max(...members.map(({ taken }) => taken))
   for (let halving = 0; halving < HALVINGS; halving += 1) {
     const load = (low + high) / 2
     const filled = filledTo(load)

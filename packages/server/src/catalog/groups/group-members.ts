@@ -161,7 +161,8 @@ export class GroupMembers {
         const entry = this.#core.tables.groups.get(group)
         const known = entry?.members.get(member)
         if (!entry || known?.lease !== lease) return undefined
-        const [{ inc }, own] = [known, entry.assignments.get(member)]
+        const { inc } = known
+        const own = entry.assignments.get(member)
         const { generation = 0, report } = ackOf(entry.acks, member, inc) ?? {}
         const ack: Ack = { inc, generation, report, evicted: { lease, ttlMs } }
         const { succeeded, revision } = await this.#end(

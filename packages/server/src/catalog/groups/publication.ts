@@ -71,7 +71,8 @@ export function publicationOf(
 }
 
 function tally(written: readonly Assignment[], generation: number) {
-  let [granted, revoked] = [0, 0]
+  let granted = 0
+  let revoked = 0
   for (const { shards, revoking } of written) {
     for (const { token } of shards.values()) if (token === NEW) granted += 1
     for (const { since } of revoking.values()) if (since === generation) revoked += 1

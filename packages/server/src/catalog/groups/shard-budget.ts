@@ -74,7 +74,8 @@ export class ShardBudget {
 }
 
 function tooManyShards(name: string, actual: number): RegistryError {
-  const [what, limit] = ['shards in all groups', GROUP_LIMITS.totalShards]
+  const what = 'shards in all groups'
+  const limit = GROUP_LIMITS.totalShards
   const message = `The limit for ${what} is ${limit}, and with "${name}" they would have ${actual}. Use fewer shards, or delete or shrink another group.`
   return new RegistryError('limit_exceeded', message, { details: { what, limit, actual } })
 }

@@ -27,7 +27,8 @@ export class KeySubjects implements Subjects {
   typesAfter(branch: readonly Operation[]): (stored: string) => string | undefined {
     const written = flagsWrittenBy(branch)
     return (stored) => {
-      const [key, held] = [userKey(stored), this.get(stored)]
+      const key = userKey(stored)
+      const held = this.get(stored)
       const flags = written.get(key) ?? (held && this.#tables.marks.flagsOf(key, held))
       return this.#typeFlagsOf?.(key, flags ?? '0')
     }

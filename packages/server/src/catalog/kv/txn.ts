@@ -73,7 +73,8 @@ export async function runTxn(
   txn: Txn,
   options: TxnOptions = {},
 ): Promise<TxnAnswer> {
-  const [thenFlags, otherFlags] = [flagWrites(txn.then), flagWrites(txn.otherwise)]
+  const thenFlags = flagWrites(txn.then)
+  const otherFlags = flagWrites(txn.otherwise)
   const count = txn.then.length + txn.otherwise.length + thenFlags.length + otherFlags.length
   checkLimit('operations in one commit', TXN_LIMITS.operations, count)
   const compares = txn.compares.map(toCompare)

@@ -29,7 +29,8 @@ export function linesWith(value: PackedValue, wanted: string): FoundLine[] {
     const next = text.indexOf('\n', start)
     const end = next < 0 ? text.length : next
     if (at <= end) {
-      const [from, to] = [Math.max(start, at - AROUND), Math.min(end, at + needle.length + AROUND)]
+      const from = Math.max(start, at - AROUND)
+      const to = Math.min(end, at + needle.length + AROUND)
       const shown = text
         .slice(from, to)
         .trim()

@@ -41,7 +41,8 @@ export function inRe2Spelling(pattern: string): string {
 }
 
 function escapeOf(escape: string): string {
-  const [kind, rest] = [escape.charAt(1), escape.slice(2)]
+  const kind = escape.charAt(1)
+  const rest = escape.slice(2)
   if (rest === '') return escape
   if (kind === 'c') return codeOf(rest.charCodeAt(0) % 32)
   if (kind === 'p' || kind === 'P') {

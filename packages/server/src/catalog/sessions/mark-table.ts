@@ -69,7 +69,8 @@ export class MarkTable implements Reducer {
 
   /** Returns a function that presents keys with the marks that they have now. */
   frozen(): (held: HeldKey) => MarkedKey {
-    const [flags, holds] = [this.#flags.clone(), this.#holds.clone()]
+    const flags = this.#flags.clone()
+    const holds = this.#holds.clone()
     return (held) => withMarks(held, flags, holds)
   }
 

@@ -189,7 +189,8 @@ export class RowsPlan {
 /** The names of the properties that differ. */
 function differences(now: ResourceRecord, saved: ResourceRecord): readonly string[] {
   const of = ({ id, properties }: ResourceRecord): Properties => ({ _id: id, ...properties })
-  const [left, right] = [of(now), of(saved)]
+  const left = of(now)
+  const right = of(saved)
   return Object.keys({ ...left, ...right }).filter((name) => left[name] !== right[name])
 }
 

@@ -85,7 +85,8 @@ export class Sweeper {
     for (;;) {
       const some = { ...span, limit: SLICE, keys_only: true }
       const { kvs, more } = await client.read(METHODS.range, some)
-      const [first, last] = [kvs[0], kvs.at(-1)]
+      const first = kvs[0]
+      const last = kvs.at(-1)
       if (!first || !last) return
       const upTo = Buffer.concat([last.key, Buffer.from([0])])
       const { succeeded } = await client.read(METHODS.txn, {

@@ -16,7 +16,8 @@ export const OWN_APP = 'Kavin.discovery'
 export class ArticleRequest extends Body {
   /** Returns the requested service. Throws `invalid_argument`. */
   service(): ServiceKey {
-    const [env, app] = [this.env(), this.#name('appid')]
+    const env = this.env()
+    const app = this.#name('appid')
     return { env, service: app === OWN_APP ? DISCOVERY_SERVICE : app }
   }
 

@@ -139,7 +139,8 @@ export class AppBodies {
       status: query.status,
       latest,
     })
-    const [all, byZone] = [new LongText(), new LongText()]
+    const all = new LongText()
+    const byZone = new LongText()
     for (const [zone, list] of zones) {
       if (list.hasItems && query.isFlat) all.addItem(list)
       byZone

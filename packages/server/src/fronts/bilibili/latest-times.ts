@@ -33,7 +33,8 @@ export class LatestTimes {
   /** Returns the time of an app for a snapshot. */
   of(key: ServiceKey, changes: Changes): bigint {
     const text = serviceKeyText(key)
-    const [raised, unseenMs] = [this.#raised.get(text), this.#unseenMs.get(text)]
+    const raised = this.#raised.get(text)
+    const unseenMs = this.#unseenMs.get(text)
     const { revision } = changes
     let latest = lastChangeOf(changes)
     if (raised) {

@@ -23,7 +23,8 @@ const TEXT_MAX_LENGTH = 64
 export function durationMsOf(field: string, text: string): number {
   // Go's client sends `0s` for each duration that is not set.
   if (text === '0' || text === '0s') return 0
-  let [ms, length] = [0, 0]
+  let ms = 0
+  let length = 0
   for (const [part, count, unit = ''] of text.slice(0, TEXT_MAX_LENGTH).matchAll(PART)) {
     ms += Number(count) * (MS_OF[unit] ?? 0)
     length += part.length

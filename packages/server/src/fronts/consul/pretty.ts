@@ -14,8 +14,16 @@ const PRETTY = /^[^?]*\?(?:.*&)?pretty(?:[=&]|$)/
 /** A longer answer is indented while it is sent. */
 const CHUNK_BYTES = 65_536
 const INDENT = 4
-const [QUOTE, BACKSLASH, COMMA, COLON, SPACE, NEWLINE] = [0x22, 0x5c, 0x2c, 0x3a, 0x20, 0x0a]
-const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d]
+const QUOTE = 0x22
+const BACKSLASH = 0x5c
+const COMMA = 0x2c
+const COLON = 0x3a
+const SPACE = 0x20
+const NEWLINE = 0x0a
+const OPEN_ARRAY = 0x5b
+const CLOSE_ARRAY = 0x5d
+const OPEN_OBJECT = 0x7b
+const CLOSE_OBJECT = 0x7d
 const END = Buffer.from('\n')
 
 export function indentOnRequest(api: FastifyInstance, clock: Clock): void {

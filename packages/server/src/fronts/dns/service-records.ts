@@ -139,7 +139,8 @@ function* recordsOf(members: readonly Member[], selection: Selection): Steps<Rec
   const hosts = new Map<string, EncodedRecord>()
   const ofType = (type: DnsHost['type']): Tiers | undefined =>
     tiersOf(tiers.map((tier) => newHosts(tier, type, hosts)))
-  const [a, aaaa] = [ofType('a'), ofType('aaaa')]
+  const a = ofType('a')
+  const aaaa = ofType('aaaa')
   const cname = (a ?? aaaa) ? undefined : ofType('cname')
   // With one priority, an answer that is too small for all instances is drawn from all of them.
   const byPriority = offer.length === 1 ? [tiers.flat()] : tiers

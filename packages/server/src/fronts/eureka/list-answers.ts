@@ -118,7 +118,8 @@ function* encodeRows(
   after: string | undefined,
   format: Format,
 ): Steps<string> {
-  let [text, app] = ['', after]
+  let text = ''
+  let app = after
   for (const row of rows) {
     if (app !== undefined) text += (row.app === app ? '' : format.endOfApp) + format.separator
     if (row.app !== app) text += format.startOfApp(row.app)

@@ -55,7 +55,8 @@ export function xmlOf(name: string, value: unknown): string {
   if (typeof value !== 'object' || value === null) {
     return `<${name}>${xmlText(String(value))}</${name}>`
   }
-  let [attributes, content] = ['', '']
+  let attributes = ''
+  let content = ''
   for (const [key, part] of Object.entries(value as Sent)) {
     if (part === undefined) continue
     if (key === '@class' || (key === '@enabled' && name !== 'metadata')) {

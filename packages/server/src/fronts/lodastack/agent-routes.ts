@@ -58,7 +58,8 @@ export function addAgentReads(api: FastifyInstance, clock: Clock): void {
     const { operations } = request
     const { catalog } = operations
     const fields = new FormFields(request)
-    const [ip, ns] = [fields.text('ip'), fields.text('ns')]
+    const ip = fields.text('ip')
+    const ns = fields.text('ns')
     if (ip !== '') return sendData(reply, await newestAt(operations, ip, clock))
     if (ns === '') throw invalidArgument('ip or ns is missing.', { field: 'ip' })
     const { path } = catalog.namespaces.get(pathOf(ns, catalog.namespaces))

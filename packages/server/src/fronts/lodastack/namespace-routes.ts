@@ -49,7 +49,8 @@ export function addNamespaceWrites(api: FastifyInstance): void {
     const { namespaces } = request.operations.catalog
     const fields = new FormFields(request)
     const path = pathOf(fields.text('ns'), namespaces)
-    const [name, comment] = [fields.text('name'), fields.text('comment')]
+    const name = fields.text('name')
+    const comment = fields.text('comment')
     const match = matchIn(fields)
     if (name !== '') checkRenamed(namespaces, path, name)
     const patch = {

@@ -77,7 +77,8 @@ function isOn(value: string | undefined): boolean {
 /** Encodes `/metrics/services`, in the text format of Prometheus. */
 function* serviceMetricsOf({ consumers }: Operations): Steps<LongText> {
   const { instances, idle } = SERVICE_METRICS
-  const [counts, uses] = [headOf(instances), headOf(idle)]
+  const counts = headOf(instances)
+  const uses = headOf(idle)
   for (const { service, env, states, idleS } of yield* consumers.usage()) {
     const labels = `service="${labelOf(service)}",env="${labelOf(env)}"`
     for (const state of TRAFFIC_STATES) {

@@ -69,7 +69,8 @@ function addWrites(api: FastifyInstance): void {
       request.operations.demand('sentinel.remove', [toWrite({ env: SENTINEL_ENV, service: app })])
       if (!sentinel.find(app)) return succeed(reply)
       const fields = new FormFields(request)
-      const [ip, port] = [fields.text('ip'), integerOf(fields, 'port')]
+      const ip = fields.text('ip')
+      const port = integerOf(fields, 'port')
       const isRemoved = port !== undefined && (await sentinel.remove(app, { ip, port }))
       return isRemoved ? succeed(reply) : fail(reply, 'remove failed', REMOVE_FAILED)
     },

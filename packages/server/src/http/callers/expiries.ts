@@ -46,7 +46,8 @@ export class Expiries {
   /** Returns the time until the next one is due. */
   #endDue(): number {
     const nowMs = this.#clock.wallMs()
-    let [nextMs, room] = [Number.POSITIVE_INFINITY, ENDS_PER_TURN]
+    let nextMs = Number.POSITIVE_INFINITY
+    let room = ENDS_PER_TURN
     for (const [atMs, ends] of this.#byTime) {
       if (atMs > nowMs) {
         nextMs = Math.min(nextMs, atMs)

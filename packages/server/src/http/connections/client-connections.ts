@@ -97,7 +97,8 @@ export class ClientConnections {
       this.#admit(socket, files)
     })
     return server.on('tlsClientError', (error: Error & { readonly reason?: string }, socket) => {
-      const [waited, from] = [this.#abandoned.reasonOf(error, socket), addressOf(socket)]
+      const waited = this.#abandoned.reasonOf(error, socket)
+      const from = addressOf(socket)
       const reason = `The TLS handshake failed (${error.reason ?? error.message}); ${DISTRUST}.`
       if (waited === undefined) log.warn({ reason, from }, 'refused a connection')
       else log.warn({ reason: waited, from }, 'a client gave up waiting for the TLS handshake')

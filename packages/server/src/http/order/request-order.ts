@@ -75,7 +75,8 @@ export function inOrder(catchUp: CatchUp, answer: Answer): Answer {
     const { socket } = request
     const line = lineOf(socket, response)
     const failure = failures.get(socket)
-    const [{ waiting }, asked] = [line, { request, response }]
+    const { waiting } = line
+    const asked = { request, response }
     if (failure) {
       failures.delete(socket)
       failures.set(request, failure)

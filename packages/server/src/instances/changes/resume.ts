@@ -23,7 +23,8 @@ export function resume(core: PlaneCore, key: ServiceKey, token: string): Resumpt
   const [, incText = '', revisionText = '', node] = TOKEN.exec(token) ?? []
   if (node === undefined)
     throw invalidArgument('The resume token is not valid; omit it to start over.')
-  const [inc, revision] = [Number.parseInt(incText, 36), Number.parseInt(revisionText, 36)]
+  const inc = Number.parseInt(incText, 36)
+  const revision = Number.parseInt(revisionText, 36)
   const { feedOrigin: own } = core
   if (node !== own.node || inc !== own.inc || revision > core.feed.revision) {
     return { kind: 'start_over', reason: 'other_node' }

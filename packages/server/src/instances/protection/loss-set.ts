@@ -68,7 +68,9 @@ export class LossSet<Entry extends Counted> {
    */
   fit(ttlMs: number, nowMs: number): void {
     if (ttlMs <= this.#ttlMs) return
-    const [largest, removed, removedThisTtl] = [this.#sizes, this.#removed, this.#removedThisTtl]
+    const largest = this.#sizes
+    const removed = this.#removed
+    const removedThisTtl = this.#removedThisTtl
     this.#ttlMs = ttlMs
     this.#sizes = new SlidingMax(2 * ttlMs)
     this.#sizes.note(nowMs, largest.max(nowMs))

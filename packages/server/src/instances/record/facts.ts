@@ -126,7 +126,8 @@ function complete<T>({ absent, check, isEqual }: Fact<T>, given: T | undefined):
 
 export function isSameFacts(left: Facts, right: Facts): boolean {
   for (const name of FACT_NAMES) {
-    const [one, other] = [left[name], right[name]]
+    const one = left[name]
+    const other = right[name]
     if (one !== other && !declarationOf(name).isEqual(one, other)) return false
   }
   return true

@@ -39,7 +39,8 @@ export class SiteTally {
   ): void {
     const isMarked = tags.includes(NO_FALLBACK) || (metadata[NO_FALLBACK] ?? 'false') !== 'false'
     if (isMarked) this.#marked += by
-    const [rank, site] = [trafficRankOf(facts), facts.homeZone ?? OWN]
+    const rank = trafficRankOf(facts)
+    const site = facts.homeZone ?? OWN
     if (rank === Infinity) return
     const sites = getOrAdd(this.#byRank, rank, () => new Map())
     const count = (sites.get(site) ?? 0) + by

@@ -80,7 +80,8 @@ function spanOf({ at, since }: TimelineQuery, completeSinceMs: number, nowMs: nu
   if (at === undefined) {
     return { fromMs: recorded(sinceMs), toMs: nowMs, atMs: undefined, isTooEarly }
   }
-  const [fromMs, toMs] = [recorded(at - HOUR_MS / 2), recorded(at + HOUR_MS / 2)]
+  const fromMs = recorded(at - HOUR_MS / 2)
+  const toMs = recorded(at + HOUR_MS / 2)
   return { fromMs, toMs, atMs: recorded(at), isTooEarly }
 }
 

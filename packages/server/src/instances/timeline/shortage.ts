@@ -106,7 +106,8 @@ function differences(
   const missing: StatusChange[] = []
   let others = 0
   for (const [name, { first, last }] of spans) {
-    const [before, after] = [first.before === 'up', last.after === 'up']
+    const before = first.before === 'up'
+    const after = last.after === 'up'
     if (before === after) continue
     // An instance without an earlier change appeared only after the moment.
     if (before === isPeakEarlier) missing.push(earlier.get(name)?.last ?? first)

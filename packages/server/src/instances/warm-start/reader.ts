@@ -62,7 +62,8 @@ export async function readLines<T>(
 ): Promise<Lines<T> | undefined> {
   return await withFile(disk.open(path, 'r'), async (handle) => {
     const end = await findEnd(handle)
-    const [hash, splitter] = [createHash('sha256'), new LineSplitter()]
+    const hash = createHash('sha256')
+    const splitter = new LineSplitter()
     const lines: T[] = []
     let header: FileHeader | undefined
     for await (const chunk of chunksOf(handle, 0, end.at)) {

@@ -38,7 +38,8 @@ function bestFirst(left: RemoteEntry, right: RemoteEntry): number {
 function present(core: PlaneCore, remote: RemoteEntry, as: 'shown' | 'replaced' | 'gone'): void {
   const { copy, replica, record, homeZone, heldSinceMs } = remote
   const statusBefore = shownStatus(remote)
-  const [wasShown, isShown] = [statusBefore !== undefined, as === 'shown']
+  const wasShown = statusBefore !== undefined
+  const isShown = as === 'shown'
   const isHeld = isShown && copy.heldSinceMs > 0
   core.recount(remote, () => {
     remote.record = copy.record

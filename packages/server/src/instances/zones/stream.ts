@@ -77,7 +77,8 @@ export class Stream {
     const isLast = !this.hasPending
     const sweep = isLast && gap === undefined ? this.#sweep : undefined
     if (sweep) this.#sweep = undefined
-    const [isSynced, isIsolated] = [!this.#sync, gap === 'isolated']
+    const isSynced = !this.#sync
+    const isIsolated = gap === 'isolated'
     return { content: { copies, names, sweep, isSynced, isLast, isIsolated }, bytes }
   }
 

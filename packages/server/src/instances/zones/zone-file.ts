@@ -74,7 +74,8 @@ export class ZoneFile implements Actor {
   /** Writes the file after changes, and when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { zones, clock } = this.#options
-    let [written, tookMs] = ['', 0]
+    let written = ''
+    let tookMs = 0
     while (await clock.sleep(Math.max(PAUSE_MS, REST_FACTOR * tookMs), signal)) {
       const sinceMs = clock.monotonicMs()
       const states = Array.from(zones.others.values(), ({ replica }) => replica.homeZone.state)

@@ -65,10 +65,12 @@ export class TokenUseFile implements Actor {
   /** Writes the file after news, and when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { uses, clock } = this.#options
-    let [written, restMs] = [0, 0]
+    let written = 0
+    let restMs = 0
     while (await clock.sleep(Math.max(LOOK_EVERY_MS, restMs), signal)) {
       uses.noteOpen()
-      const [{ version }, startMs] = [uses, clock.monotonicMs()]
+      const { version } = uses
+      const startMs = clock.monotonicMs()
       if (version !== written) await this.#write()
       if (this.isStored) written = version
       const tookMs = clock.monotonicMs() - startMs

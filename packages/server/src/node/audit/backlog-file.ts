@@ -56,7 +56,8 @@ export class BacklogFile {
   }
 
   async #change(count: number): Promise<void> {
-    const [from, to] = [this.#pathOf(this.#count), this.#pathOf(count)]
+    const from = this.#pathOf(this.#count)
+    const to = this.#pathOf(count)
     if (count === 0) await rm(from, { force: true })
     else if (this.#count > 0) await rename(from, to)
     else await writeFile(to, '', { mode: 0o600 })

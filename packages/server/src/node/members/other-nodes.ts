@@ -117,7 +117,8 @@ export class OtherNodes {
   /** Asks all nodes that this node knows of. */
   async ask(): Promise<Round> {
     const { config, certificate, clock } = this.#options
-    const [alive, before] = [this.alive, this.#aliveText()]
+    const alive = this.alive
+    const before = this.#aliveText()
     const addresses = new Set([...this.seeds, ...config.peers, ...alive.map((one) => one.address)])
     const round = await askNodes([...addresses], { ...config, certificate })
     for (const address of addresses) {

@@ -62,7 +62,8 @@ export function readAccessContent(path: string, text: string, bytes?: Uint8Array
   const principals = yaml.problems.length === 0 ? reader.read() : []
   yaml.demandNoProblems('The access file')
   const sha256 = digestOf(bytes ?? text)
-  const [policies, unusedPolicies] = [[...reader.policies], [...reader.unusedPolicies]]
+  const policies = [...reader.policies]
+  const unusedPolicies = [...reader.unusedPolicies]
   return { policies, principals, issuers: reader.issuers, unusedPolicies, sha256 }
 }
 

@@ -82,7 +82,8 @@ export class AccessList {
   changesSince(earlier: AccessList): PrincipalChange[] {
     const names = new Set([...earlier.principals.keys(), ...this.principals.keys()])
     return [...names].flatMap((name): PrincipalChange[] => {
-      const [before, after] = [earlier.principals.get(name), this.principals.get(name)]
+      const before = earlier.principals.get(name)
+      const after = this.principals.get(name)
       if (!before || !after) return [{ name, action: after ? 'add' : 'remove' }]
       return digestTextOf(before) === digestTextOf(after) ? [] : [{ name, action: 'change' }]
     })

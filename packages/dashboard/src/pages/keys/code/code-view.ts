@@ -115,7 +115,8 @@ export class CodeView {
   /** Replaces the text and forgets the edits. The cursor and the scroll position stay. */
   show({ text, isEditing }: CodeViewState): void {
     const view = this.#view
-    const [effects, { head }] = [view.scrollSnapshot(), view.state.selection.main]
+    const effects = view.scrollSnapshot()
+    const { head } = view.state.selection.main
     const attributes = {
       'aria-label': 'Value',
       tabindex: '0',

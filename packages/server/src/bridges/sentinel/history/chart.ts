@@ -62,7 +62,10 @@ export function pointsOf(row: Float64Array, { from, stepMs }: Range): SentinelPo
   const points: SentinelPoint[] = []
   for (let at = 0; at < row.length; at += WIDTH) {
     const count = (index: number): number => Math.round(row[at + index] ?? 0)
-    const [passed, blocked, ended, failed] = [count(0), count(1), count(2), count(3)]
+    const passed = count(0)
+    const blocked = count(1)
+    const ended = count(2)
+    const failed = count(3)
     if (passed + blocked + ended + failed === 0) continue
     const responseMs = ended === 0 ? 0 : Math.round((100 * (row[at + 4] ?? 0)) / ended) / 100
     points.push({ at: from + (at / WIDTH) * stepMs, passed, blocked, failed, responseMs })

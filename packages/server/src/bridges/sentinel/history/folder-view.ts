@@ -155,7 +155,8 @@ export class FolderView {
 
 /** Returns the bytes of each file of the range, the newest file first. */
 async function filesOf(folder: string, { from, to }: Range): Promise<Map<string, number>> {
-  const [first, last] = [dayOf(from), dayOf(to)]
+  const first = dayOf(from)
+  const last = dayOf(to)
   const files = ((await unlessMissing(readdir(folder))) ?? []).flatMap((name) => {
     const { day = '', part } = dayFileOf(name) ?? {}
     return day >= first && day <= last ? [{ name, day, part: Number(part) || 0 }] : []

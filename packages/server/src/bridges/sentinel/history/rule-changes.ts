@@ -43,7 +43,8 @@ export async function changesOf(
 
 /** Returns the resources whose rules differ, or none if a differing rule names no single one. */
 function differing(before: Rules, after: Rules): string[] {
-  const [old, now] = [byText(before), byText(after)]
+  const old = byText(before)
+  const now = byText(after)
   const names = new Set<string>()
   for (const [text, rule] of [...old, ...now]) {
     if (old.has(text) && now.has(text)) continue

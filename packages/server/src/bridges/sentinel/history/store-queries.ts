@@ -119,7 +119,8 @@ export class StoreQueries {
    * the last 30 s with earlier values, unless the query ends more than a step after the present.
    */
   #askSteps(query: string, { from, to, stepMs }: Range): Promise<Found[]> {
-    const [start, end] = [(from + stepMs) / 1_000, (to + 2 * stepMs) / 1_000]
+    const start = (from + stepMs) / 1_000
+    const end = (to + 2 * stepMs) / 1_000
     return this.#ask('query_range', { query, start, end, step: stepMs / 1_000 })
   }
 

@@ -13,7 +13,8 @@ import { FILES } from './etcd-arguments.ts'
 
 /** Replaces the folder `to` with a member that has only the database of the stopped member `from`. */
 export async function copyDatabase(from: string, to: string): Promise<void> {
-  const [source, copy] = [join(from, FILES.database), join(to, FILES.database)]
+  const source = join(from, FILES.database)
+  const copy = join(to, FILES.database)
   await rm(to, { recursive: true, force: true })
   await mkdir(dirname(copy), { recursive: true, mode: 0o700 })
   await copyFile(source, copy)

@@ -141,7 +141,8 @@ function newSessionOf(request: PlainRequest, { consul }: ConsulOptions): NewSess
     throw invalidArgument(`Invalid Session TTL '${TTL}', must be between [10s=24h0m0s]`)
   }
   const delayMs = delayMsOf(fields)
-  const [node, { ids: checks, ...ofChecks }] = [textIn(fields, 'Node'), checksOf(fields)]
+  const node = textIn(fields, 'Node')
+  const { ids: checks, ...ofChecks } = checksOf(fields)
   const shown = {
     Name: fields.text('Name') ?? '',
     Node: node ?? ownNodeName(request),

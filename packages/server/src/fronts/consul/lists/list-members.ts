@@ -97,7 +97,8 @@ export class ListMembers {
     const { instances: plane } = source.operations
     const { path, name, scope } = source.selection
     const node = LIST_KINDS[path].names === 'node' ? hashOf(name.toLowerCase()) : undefined
-    const [since, services] = [this.#revision, this.#servicesToRead(source)]
+    const since = this.#revision
+    const services = this.#servicesToRead(source)
     this.#revision = plane.revision
     const changes: MemberChange[] = []
     for (const service of services) {

@@ -75,7 +75,8 @@ export function* edited(
   const edits = merged(yield* sorted(unsorted, compare))
   if (edits.length === 0) return parts
   const result: Part[] = []
-  let [at, from] = [0, 0]
+  let at = 0
+  let from = 0
   for (let edit = edits[0]; edit; edit = edits[from]) {
     const sought = edit
     const start = countOfFirst(parts, ({ first }) => compare(first, sought) <= 0) - 1
@@ -84,7 +85,8 @@ export function* edited(
     let rows: KeptRow[] = []
     // A part that has become short takes in the next one.
     do {
-      const [part, next] = [parts[at], parts[(at += 1)]]
+      const part = parts[at]
+      const next = parts[(at += 1)]
       const to = next ? countOfFirst(edits, (one) => compare(one, next.first) < 0) : edits.length
       const own = (part ? rowsIn(part) : []).concat(edits.slice(from, to))
       rows = rows.concat(merged(own.sort(compare)))
@@ -115,7 +117,8 @@ export function continuesKey(part: Part, before: Part | undefined): boolean {
 }
 
 export function totalsOf(parts: readonly Part[]): Totals {
-  let [size, sum] = [0, 0]
+  let size = 0
+  let sum = 0
   let before: Part | undefined
   for (const part of parts) {
     const hidden = continuesKey(part, before) ? part.first : undefined
@@ -177,7 +180,8 @@ function hasSameText({ rows: before }: Part, rows: readonly KeptRow[]): boolean 
 }
 
 function partOf(rows: readonly KeptRow[], isPacked: boolean): Part {
-  let [size, sum] = [0, 0]
+  let size = 0
+  let sum = 0
   let lastKey: string | undefined
   for (const row of rows) {
     row.hash ||= Number.parseInt(hash('sha1', row.json + row.unsent).slice(0, HASH_DIGITS), 16)

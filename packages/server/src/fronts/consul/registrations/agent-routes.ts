@@ -89,7 +89,8 @@ async function deregisterService(request: Request, registrar: Registrar): Promis
 }
 
 async function maintainService(request: Request, registrar: Registrar): Promise<PlainAnswer> {
-  const [reason, id] = [reasonIn(request), idIn(request)]
+  const reason = reasonIn(request)
+  const id = idIn(request)
   const asked = { agent: agentOf(request), by: 'id', id } as const
   if (await registrar.maintain(asked, reason)) return DONE
   return textAnswer(404, `No service registered with ID ${JSON.stringify(id)}`)
@@ -104,7 +105,8 @@ async function maintainNode(request: Request, registrar: Registrar): Promise<Pla
 async function registerCheck(request: Request, registrar: Registrar): Promise<PlainAnswer> {
   const fields = bodyOf(request)
   refuseNamespaces(fields)
-  const [name, serviceId] = [textIn(fields, 'Name'), textIn(fields, 'ServiceID')]
+  const name = textIn(fields, 'Name')
+  const serviceId = textIn(fields, 'ServiceID')
   if (name === undefined) throw invalidArgument('Missing check name; set Name.')
   const check = checkIn(fields, textIn(fields, 'ID') ?? name)
   if (!check) throw invalidCheck('set HTTP, TCP, GRPC or TTL')

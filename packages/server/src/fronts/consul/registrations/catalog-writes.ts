@@ -73,7 +73,8 @@ async function register({ consul, request, fields, node }: Write): Promise<void>
 
 async function deregister({ consul, request, fields, node }: Write): Promise<void> {
   const { operations } = request
-  const [id, removed] = [textIn(fields, 'ServiceID'), textIn(fields, 'CheckID')]
+  const id = textIn(fields, 'ServiceID')
+  const removed = textIn(fields, 'CheckID')
   if (id !== undefined) await consul.catalogWriter(operations).deregisterService(node, id)
   else if (removed === undefined) await consul.deregisterNode(operations, node)
   else {

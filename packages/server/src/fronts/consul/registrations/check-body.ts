@@ -45,7 +45,8 @@ export function checkIn(fields: BodyFields, defaultId: string): WantedCheck | un
   const firstStatus = statusIn(fields)
   const { type, called, removeAfterMs } = settingsIn(fields)
   const ttlMs = fields.durationMs('TTL') ?? 0
-  const [name, notes] = [textIn(fields, 'Name'), textIn(fields, 'Notes')]
+  const name = textIn(fields, 'Name')
+  const notes = textIn(fields, 'Notes')
   const kept = { id, name, notes, type: type ?? 'ttl', removeAfterMs }
   fields.refuseUnread()
   if (called && ttlMs > 0) throw invalidCheck('Interval and TTL cannot both be specified')
@@ -100,7 +101,9 @@ function settingsIn(fields: BodyFields): Settings {
   for (const name of WITHOUT_EFFECT) fields.raw(name)
   const afterMs = fields.durationMs('DeregisterCriticalServiceAfter') ?? 0
   const removeAfterMs = afterMs === 0 ? undefined : Math.max(afterMs, REMOVE_AFTER_MIN_MS)
-  const [options, http, target] = [optionsIn(fields), httpIn(fields), targetIn(fields)]
+  const options = optionsIn(fields)
+  const http = httpIn(fields)
+  const target = targetIn(fields)
   if (!target) return { removeAfterMs }
   const called = { ...options, target: target.url, ...(target.type === 'http' && { http }) }
   return { type: target.type, called, removeAfterMs }
@@ -139,7 +142,8 @@ function optionsIn(fields: BodyFields): Omit<CalledCheck, 'target'> {
 }
 
 function httpIn(fields: BodyFields): NonNullable<CalledCheck['http']> {
-  const [method, body] = [textIn(fields, 'Method'), textIn(fields, 'Body')]
+  const method = textIn(fields, 'Method')
+  const body = textIn(fields, 'Body')
   const headers = headersIn(fields.raw('Header') ?? {})
   return {
     ...(method !== undefined && { method }),

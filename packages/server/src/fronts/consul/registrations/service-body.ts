@@ -91,7 +91,8 @@ function refuseLacking(fields: BodyFields): void {
 
 /** The Go client sends two zeros for weights that are not set. */
 function weightsIn(weights: BodyFields | undefined): { weight: number; warningWeight: number } {
-  const [weight, warningWeight] = [weights?.integer('Passing'), weights?.integer('Warning')]
+  const weight = weights?.integer('Passing')
+  const warningWeight = weights?.integer('Warning')
   if (weight === undefined ? !warningWeight : weight === 0 && warningWeight === 0) {
     return { weight: 1, warningWeight: 1 }
   }

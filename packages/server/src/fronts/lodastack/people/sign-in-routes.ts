@@ -44,7 +44,8 @@ async function signIn(
   { authorize }: FrontOptions,
 ): Promise<{ readonly user: string; readonly token: string }> {
   const fields = new FormFields(request)
-  const [user, token] = [fields.text('username').toLowerCase(), fields.text('password')]
+  const user = fields.text('username').toLowerCase()
+  const token = fields.text('password')
   const refusal = new RegistryError(
     'unauthenticated',
     'The sign-in failed; send the name of a principal as username, and its token as password.',

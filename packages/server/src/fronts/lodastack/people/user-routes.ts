@@ -75,7 +75,8 @@ function changeIn(fields: FormFields): Properties {
       'accesstoken cannot be set; add the hash of a token to the access file of the nodes.'
     throw invalidArgument(message, { field: 'accesstoken' })
   }
-  const [mobile, alert] = [fields.text('mobile'), fields.text('alert')]
+  const mobile = fields.text('mobile')
+  const alert = fields.text('alert')
   if (!['', 'enable', 'disable'].includes(alert)) {
     throw invalidArgument('alert must be enable or disable.', { field: 'alert' })
   }

@@ -31,7 +31,9 @@ import {
 } from './configs.ts'
 import { pollConfigs } from './long-poll.ts'
 
-const [V1, V2, V3] = ['/v1/cs/configs', '/v2/cs/config', '/v3/client/cs/config']
+const V1 = '/v1/cs/configs'
+const V2 = '/v2/cs/config'
+const V3 = '/v3/client/cs/config'
 
 const FIELDS = ['dataId', 'content', 'type', 'tag', 'grayName', 'encryptedDataKey']
 /** With these parameters, the path of version 1 belongs to the console. */

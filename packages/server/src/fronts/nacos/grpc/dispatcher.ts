@@ -25,7 +25,8 @@ import type { ClientConnection } from './connection.ts'
 import { encodeAnswer, Message, type MessageFields } from './messages.ts'
 import { decodePayload, type Payload } from './payload.ts'
 
-const [NOT_SET_UP, UNKNOWN_TYPE] = [301, 302]
+const NOT_SET_UP = 301
+const UNKNOWN_TYPE = 302
 /** Others are 400 or 500. A client takes 300 and 404 for a missing configuration, and drops its copy. */
 const CODE_OF_STATUS: Readonly<Record<number, number>> = { 401: 403, 403: 403, 429: 503 }
 

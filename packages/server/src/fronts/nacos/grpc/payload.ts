@@ -20,8 +20,17 @@ export interface Payload {
 /** Before each message on a gRPC stream: whether it is compressed, and its length. */
 export const PREFIX_BYTES = 5
 
-const [METADATA, BODY, TYPE, HEADER, NAME, VALUE, JSON_VALUE] = [2, 3, 3, 7, 1, 2, 2]
-const [VARINT, FIXED_64, WITH_LENGTH, FIXED_32] = [0, 1, 2, 5]
+const METADATA = 2
+const BODY = 3
+const TYPE = 3
+const HEADER = 7
+const NAME = 1
+const VALUE = 2
+const JSON_VALUE = 2
+const VARINT = 0
+const FIXED_64 = 1
+const WITH_LENGTH = 2
+const FIXED_32 = 5
 /** The most fields of one message in the payload. Real clients send about ten headers. */
 const FIELDS_MAX = 128
 const VARINT_MAX_BYTES = 10
@@ -49,7 +58,8 @@ export function decodePayload(bytes: Buffer): Payload {
 const NO_HEADERS = Object.freeze(Object.create(null) as object)
 
 function readHeader(entry: FieldReader, headers: Record<string, string>): void {
-  let [name, value] = ['', '']
+  let name = ''
+  let value = ''
   while (entry.next()) {
     if (entry.number === NAME) name = entry.text()
     else if (entry.number === VALUE) value = entry.text()

@@ -23,7 +23,8 @@ const LIST_ANSWER = 'ServiceListResponse'
 export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcPart {
   const lists = new NacosLists({ answers, clock })
   const subscriptions = new Subscriptions({ lists, clock, waiters })
-  const [queryAnswer, subscribeAnswer] = [encoderOf(QUERY_ANSWER), encoderOf(SUBSCRIBE_ANSWER)]
+  const queryAnswer = encoderOf(QUERY_ANSWER)
+  const subscribeAnswer = encoderOf(SUBSCRIBE_ANSWER)
   const listAnswer = encodedOnce(({ count, names }: ServiceNamePage) =>
     encodeAnswer(LIST_ANSWER, { count, serviceNames: names }),
   )

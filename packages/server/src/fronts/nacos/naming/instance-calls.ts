@@ -43,7 +43,8 @@ export async function changePersistent(request: GrpcRequest): Promise<MessageFie
   const { body, operations, connection } = request
   const type = typeIn(body, [REGISTER, DEREGISTER])
   const sender = { operations, from: connection.address }
-  const [service, sent] = [serviceOf(request), objectIn('instance', body['instance'])]
+  const service = serviceOf(request)
+  const sent = objectIn('instance', body['instance'])
   if (type === REGISTER) await registerPersistent(sender, service, instanceIn(sent))
   else
     await deregister(operations, service, { ...spotIn(sent), namesCluster: !!sent['clusterName'] })

@@ -86,7 +86,8 @@ function queryOf(
 async function detailOf(request: PlainRequest): Promise<NacosHost> {
   const { operations } = request
   const sent = new Parameters(request)
-  const [service, spot] = [sentService(operations, sent), sentSpot(sent)]
+  const service = sentService(operations, sent)
+  const spot = sentSpot(sent)
   lookUpsOf(request, 'nacos').service(service.key)
   return (await findHost(operations, { service, spot })).host
 }

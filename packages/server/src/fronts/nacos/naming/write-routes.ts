@@ -96,7 +96,8 @@ function registerOrBeat(request: PlainRequest, sent: Parameters): Later<PlainAns
 
 function register(request: PlainRequest, sent: Parameters): Later<void> {
   const { operations } = request
-  const [service, instance] = [sentService(operations, sent), sentInstance(sent)]
+  const service = sentService(operations, sent)
+  const instance = sentInstance(sent)
   if (!instance.ephemeral) return registerPersistent(writerOf(request), service, instance)
   registerEphemeral(operations, service, instance)
 }
@@ -178,7 +179,8 @@ function findToWrite(
   sent: Parameters,
   operation: string,
 ): Later<InstanceWithHost> {
-  const [service, spot] = [sentService(operations, sent), sentSpot(sent)]
+  const service = sentService(operations, sent)
+  const spot = sentSpot(sent)
   const { service: name, env, id } = refOf(service, spot)
   operations.demand(operation, [toWrite(service.key)], { name, env, id })
   return findHost(operations, { service, spot })

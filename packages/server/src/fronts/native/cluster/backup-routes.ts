@@ -25,7 +25,8 @@ export const backupRoutes: Routes = async (app, options) => {
     bodyLimit: options.limits.restoreBodyMaxBytes,
     handle: async (request, reply) => {
       const { ns, dryRun, consulServices } = request.query
-      const [isDryRun, withSelfRegistered] = [dryRun === '1', consulServices === '1']
+      const isDryRun = dryRun === '1'
+      const withSelfRegistered = consulServices === '1'
       if (withSelfRegistered && ns !== undefined) {
         const message =
           'A subtree has no services of Consul. Omit them, or restore the whole catalog.'

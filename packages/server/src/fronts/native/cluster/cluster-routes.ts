@@ -37,7 +37,8 @@ export const clusterRoutes: Routes = async (app, options) => {
   route(app, 'GET /cluster', ({ operations }) => presentCluster(operations, { version, startedAt }))
 
   route(app, 'GET /whoami', ({ operations: { caller, ownLimits, instances } }) => {
-    const [limits, shares] = [ownLimits.use(), ownLimits.shares()]
+    const limits = ownLimits.use()
+    const shares = ownLimits.shares()
     const { env } = instances.place
     return {
       ...presentCaller(caller),

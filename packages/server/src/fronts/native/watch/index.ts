@@ -180,7 +180,8 @@ function keysOf({ service = [], env }: WatchQuery, nodeEnv: string): ServiceKey[
 
 /** Returns the prefixes and keys; undefined if the watch has none. Throws `limit_exceeded`. */
 function prefixesOf({ kv = [], key = [] }: WatchQuery): PrefixSet | undefined {
-  const [prefixes, keys] = [[kv].flat(), [key].flat()]
+  const prefixes = [kv].flat()
+  const keys = [key].flat()
   const count = prefixes.length + keys.length
   checkLimit('prefixes in one watch', LIMITS.watchPrefixesMax, count)
   return count > 0 ? new PrefixSet(prefixes, keys) : undefined

@@ -94,7 +94,8 @@ function* encodeService(
   slot: Slot,
 ): Steps<ServiceBody> {
   const { env, service, known, revision, token, sites } = snapshot
-  const [near, far] = [new LongText(), new LongText()]
+  const near = new LongText()
+  const far = new LongText()
   for (const shown of snapshot.instances) {
     const list = shown.zone === filter.near ? near : far
     if (filter.fits(shown)) list.addItem(JSON.stringify(presentInstance(shown)))

@@ -79,7 +79,8 @@ export class PushWriter {
   }
 
   #pump(): void {
-    const [stream, queue] = [this.#stream, this.#queue]
+    const stream = this.#stream
+    const queue = this.#queue
     for (let bytes = queue[0]; bytes && stream.writableLength < PIECE_BYTES; bytes = queue[0]) {
       if (bytes.length > PIECE_BYTES) queue[0] = bytes.subarray(PIECE_BYTES)
       else queue.shift()

@@ -50,9 +50,11 @@ const ARRIVE_WITHIN_TICKS = 30
 /** After this time of work, a connection yields to the other connections. */
 const TURN_MS = 2
 /** About what a stream costs inside of Node.js, without its headers. */
-const [STREAM_BYTES, STREAM_MS] = [2_048, 0.05]
+const STREAM_BYTES = 2_048
+const STREAM_MS = 0.05
 /** Limits the small frames in a tick, except those that begin a message. Each takes about 2 µs. */
-const [CRUMBS_MAX, CRUMB_BYTES] = [30_000, 1_024]
+const CRUMBS_MAX = 30_000
+const CRUMB_BYTES = 1_024
 /** Limits the calls that a client cancels in a tick. */
 const CANCELS_MAX = 1_000
 /** Only a client that cancels its calls can open more than `STREAMS_MAX` in one turn of the event loop. */
