@@ -320,69 +320,6 @@ export {
   type SentinelRuleKind,
 } from './sentinel/sentinel.ts'
 export {
-  Check,
-  CHECK_DEFAULTS,
-  checksText,
-  endpointOf,
-  hasOwnHost,
-  shownTarget,
-  type Endpoint,
-} from './services/check.ts'
-export { arrivalText, consumersText } from './services/consumers-text.ts'
-export {
-  Consumer,
-  ConsumerSummary,
-  Coverage,
-  KeyWatchers,
-  Neighbour,
-  ServiceConsumers,
-  ServiceDependencies,
-} from './services/consumers.ts'
-export {
-  EVENT_WORDS,
-  Explanation,
-  HISTORY_EVENTS,
-  SimilarName,
-  VERDICTS,
-  type HistoryEventName,
-  type Verdict,
-} from './services/explain.ts'
-export {
-  HeartbeatItem,
-  HeartbeatsAnswer,
-  HeartbeatsBody,
-  InstanceRef,
-  RegistrationItem,
-  RegistrationResult,
-  RegistrationsAnswer,
-  RegistrationsBody,
-} from './services/batches.ts'
-export {
-  CHECK_STATUSES,
-  Instance,
-  INSTANCE_STATUSES,
-  InstanceCheck,
-  InstanceStatus,
-  Name,
-  PatchBody,
-  PROTOCOLS,
-  RegisterBody,
-  type CheckStatus,
-  type Protocol,
-} from './services/instance.ts'
-export {
-  OverdueInstance,
-  OverdueList,
-  Protected,
-  PROTECTION_ACTIONS,
-  ProtectionAnswer,
-  ServiceList,
-  ServiceSummary,
-  ServiceView,
-  SiteChoice,
-  type ProtectionAction,
-} from './services/service.ts'
-export {
   checkPorts,
   inBrackets,
   isLoopback,
@@ -394,21 +331,11 @@ export {
   withoutBrackets,
   type Whereabouts,
 } from './addresses.ts'
-export { offeredWeightOf, offerOf, sharesOf, type OfferFacts } from './services/offer.ts'
-export {
-  FAILING_STATES,
-  shareText,
-  TRAFFIC_STATES,
-  trafficRankOf,
-  trafficStateOf,
-  type TrafficFacts,
-  type TrafficState,
-} from './services/traffic.ts'
-export { ServiceTimeline, TimelineEvent } from './services/timeline.ts'
 export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './text/forms.ts'
 export { parseJsonText, withFlagsAsText } from './text/json-text.ts'
 export { isObject, mismatchOf } from './text/mismatch.ts'
 export { certificateBlocks, decodePem, decodeText } from './text/text-file.ts'
 export { byteCountOf, durationMsOf, tokenDateMsOf, tokenDateText } from './text/times.ts'
+export * from './services/index.ts'
 export { closedObject } from './schemas.ts'

@@ -3,8 +3,8 @@ import { SharedRun } from './shared-run.ts'
 import { deferred } from './waiting.ts'
 
 test('callers that arrive during a run share the next run', async () => {
-  const begun = deferred<void>()
-  const released = deferred<void>()
+  const begun = deferred()
+  const released = deferred()
   let runs = 0
   const shared = new SharedRun(async () => {
     runs += 1

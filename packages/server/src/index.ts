@@ -22,7 +22,8 @@ export {
   type CertificateAndKey,
   type Principal,
 } from './security/index.ts'
-export { RegistryNode, type NodeOptions } from './node/node.ts'
+export { RegistryNode } from './node/node.ts'
+export type { NodeOptions } from './node/node-options.ts'
 export {
   checkConfig,
   printConfig,

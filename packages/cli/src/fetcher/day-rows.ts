@@ -7,10 +7,10 @@
 import { getOrAdd } from '@rollcall/runtime'
 import { dayOf, type LossRow, type MetricLine, type SumRow } from '@rollcall/sentinel'
 import type { Addition } from './day-folder.ts'
-import type { Batch, Machine } from './store.ts'
+import type { Batch, FetchedMachine } from './store.ts'
 
 export interface MachineBatch {
-  readonly machine: Machine
+  readonly machine: FetchedMachine
   readonly batch: Batch
 }
 

@@ -7,10 +7,10 @@
 import { messageOf, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { countText } from '@rollcall/protocol'
 import type { Backlog } from './backlog.ts'
-import type { Batch, Checkpoint, Loss, Machine, MachineWriter, Progress } from './store.ts'
+import type { Batch, Checkpoint, Loss, FetchedMachine, MachineWriter, Progress } from './store.ts'
 
 export interface DeliveryOptions {
-  readonly machine: Machine
+  readonly machine: FetchedMachine
   readonly writer: MachineWriter
   readonly save: (checkpoint: string) => Promise<void>
   /** The least time between two checkpoints. */

@@ -13,7 +13,7 @@ import { Delivery } from './delivery.ts'
 import { MachineFetch } from './machine-fetch.ts'
 import type { OutboxParts } from './outbox.ts'
 import { Permits, type PermitsOptions } from './permits.ts'
-import { checkpointIn, machineOf, type Machine, type Progress, type Store } from './store.ts'
+import { checkpointIn, machineOf, type FetchedMachine, type Progress, type Store } from './store.ts'
 
 export interface FetcherOptions extends OutboxParts {
   readonly client: Pick<RollcallClient, 'work'> & Pick<PermitsOptions, 'sentinel'>
@@ -36,7 +36,7 @@ const STOP_WITHIN_MS = 5_000
 export class Fetcher {
   readonly #options: FetcherOptions
   readonly #permits: Permits
-  readonly #port: CommandPort<Machine>
+  readonly #port: CommandPort<FetchedMachine>
   readonly #backlog = new Backlog()
   readonly #givingUp = new AbortController()
   readonly #quietLog: Logger
@@ -79,7 +79,7 @@ export class Fetcher {
     }
   }
 
-  async #follow(machine: Machine, own: OwnShard): Promise<string | undefined> {
+  async #follow(machine: FetchedMachine, own: OwnShard): Promise<string | undefined> {
     const { store, everyMs, clock, random, log } = this.#options
     const { signal } = own
     const writer = store.open(machine, checkpointIn(own.checkpoint))
@@ -117,7 +117,7 @@ export class Fetcher {
    * Spreads the calls over time. The machines of an application are called together, so that a
    * folder gets their sum in one line.
    */
-  #phaseOf({ app }: Machine): number {
+  #phaseOf({ app }: FetchedMachine): number {
     const hash = createHash('sha256').update(`${this.#salt} ${app}`).digest()
     return hash.readUInt32BE() % this.#options.everyMs
   }

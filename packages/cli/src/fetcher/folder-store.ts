@@ -21,7 +21,13 @@ import { open, type Database, type RootDatabase } from 'lmdb'
 import { DayFolder, type FolderSettings } from './day-folder.ts'
 import { additionsOf, type MachineBatch } from './day-rows.ts'
 import { Outbox, type OutboxParts } from './outbox.ts'
-import { isAfter, type Machine, type MachineWriter, type Progress, type Store } from './store.ts'
+import {
+  isAfter,
+  type FetchedMachine,
+  type MachineWriter,
+  type Progress,
+  type Store,
+} from './store.ts'
 
 interface Write extends MachineBatch {
   /** How far it was before the batch; undefined for the first batch of a new machine. */
@@ -83,7 +89,7 @@ export class FolderStore implements Store {
   }
 
   /** The checkpoint is ahead if the last owner had another folder, or the log has been idle. */
-  open(machine: Machine, saved: Progress | undefined): MachineWriter {
+  open(machine: FetchedMachine, saved: Progress | undefined): MachineWriter {
     const own = this.progressOf(machine.shard)
     const start = own && (!saved || isAfter(own, saved)) ? own : saved
     let from = start

@@ -9,7 +9,7 @@ import type { Sentinel } from '@rollcall/client'
 import type { SentinelMachine } from '@rollcall/protocol'
 import { messageOf, pause, type Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
-import type { Machine } from './store.ts'
+import type { FetchedMachine } from './store.ts'
 
 export interface PermitsOptions {
   readonly sentinel: Pick<Sentinel, 'get'>
@@ -42,13 +42,13 @@ export class Permits {
   }
 
   /** Returns why the machine may not be called, or undefined if it may. */
-  refusal({ app, id }: Machine): string | undefined {
+  refusal({ app, id }: FetchedMachine): string | undefined {
     const known = this.#apps.get(app)
     return known?.refusals.has(id) ? known.refusals.get(id) : (known?.failure ?? UNLISTED)
   }
 
   /** Asks the nodes if that is due. Waits for them only if the machine may not be called yet. */
-  async update(machine: Machine): Promise<void> {
+  async update(machine: FetchedMachine): Promise<void> {
     const { app } = machine
     const known = this.#apps.get(app) ?? this.#add(app)
     const isRefused = this.refusal(machine) !== undefined

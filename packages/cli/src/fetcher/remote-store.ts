@@ -15,7 +15,7 @@ import {
   type Batch,
   type Checkpoint,
   type Loss,
-  type Machine,
+  type FetchedMachine,
   type MachineWriter,
   type Progress,
   type Store,
@@ -93,7 +93,7 @@ export class RemoteStore implements Store {
     this.#parts.log.warn({ reason }, 'the store is away, starting all the same')
   }
 
-  open({ shard, app, id }: Machine, saved: Checkpoint | undefined): MachineWriter {
+  open({ shard, app, id }: FetchedMachine, saved: Checkpoint | undefined): MachineWriter {
     const labels = [labelOf('app', originalName(app)), labelOf('machine', id)]
     return new SeriesWriter(saved, {
       clock: this.#parts.clock,

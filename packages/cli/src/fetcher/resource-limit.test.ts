@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Counters } from './counters.ts'
 import { RemoteStore } from './remote-store.ts'
-import type { Machine } from './store.ts'
+import type { FetchedMachine } from './store.ts'
 import { batchOf, createParts, line, machine, NEVER, NOW_MS } from './testing/parts.ts'
 import { Receiver } from './testing/receiver.ts'
 
@@ -29,7 +29,7 @@ function setUp() {
   const parts = createParts()
   const receiver = new Receiver()
   const store = new RemoteStore(receiver, parts)
-  const writerOf = (one: Machine) => {
+  const writerOf = (one: FetchedMachine) => {
     const writer = store.open(one, undefined)
     return (lines: readonly MetricLine[]) =>
       parts.during(writer.write(batchOf(lines, { isLast: true }), NEVER))

@@ -7,7 +7,7 @@
 import { fieldOf, tryJson } from '@rollcall/runtime'
 import type { LogPosition, MetricLine } from '@rollcall/sentinel'
 
-export interface Machine {
+export interface FetchedMachine {
   /** `APP/IP:PORT`, the id of its shard. */
   readonly shard: string
   /** The stored name. */
@@ -70,14 +70,14 @@ export interface Store extends AsyncDisposable {
   check(signal: AbortSignal): Promise<void> | void
   /** Returns how far the store has a machine, if it keeps that itself. */
   progressOf?(shard: string): Progress | undefined
-  open(machine: Machine, saved: Checkpoint | undefined): MachineWriter
+  open(machine: FetchedMachine, saved: Checkpoint | undefined): MachineWriter
 }
 
 /** The log of a running machine has a second this long after its start. */
 export const LOGGED_AFTER_MS = 3_000
 
 /** Returns undefined for a shard that is no machine of Sentinel. */
-export function machineOf(shard: string): Machine | undefined {
+export function machineOf(shard: string): FetchedMachine | undefined {
   const [, app, ip, port] = /^(.+)\/([^/]+):(\d{1,5})$/.exec(shard) ?? []
   if (app === undefined || ip === undefined) return undefined
   return { shard, app, id: `${ip}:${port}`, ip, port: Number(port) }

@@ -32,6 +32,16 @@ import type { InstanceAt } from '../http/paths.ts'
 import { errorOf, mayPass, retryAfterMs, worthAnotherServer } from '../http/problems.ts'
 import { adviceIn } from '../http/unanswered.ts'
 import {
+  CANCELS_AT_ONCE,
+  IDLE_MS,
+  REGISTERS_AT_ONCE,
+  RENEW_JITTER,
+  RETRY_FIRST_MS,
+  RETRY_MAX_MS,
+  SHUTDOWN_MAX_MS,
+  SINGLY_MS,
+} from './pacing.ts'
+import {
   cancelledByOther,
   factsOf,
   OF_REGISTRATIONS,
@@ -53,24 +63,6 @@ import {
   type PendingCancel,
 } from './registrar-state.ts'
 import { SettlementWaiters } from './settling.ts'
-
-/**
- * Concurrent requests. More for cancels, since a node may delay each by 200 ms to wait for a peer.
- */
-const REGISTERS_AT_ONCE = 16
-const CANCELS_AT_ONCE = 64
-
-/** Renewals are up to a fifth early, at random, to spread the load of clients started together. */
-const RENEW_JITTER = 0.2
-
-/** How long registrations are sent one by one after a server or a proxy has rejected a batch. */
-const SINGLY_MS = 60_000
-
-const RETRY_FIRST_MS = 500
-const RETRY_MAX_MS = 5_000
-const SHUTDOWN_MAX_MS = 3_000
-/** The longest sleep, within the range of timers. */
-const IDLE_MS = 3_600_000
 
 /**
  * Keeps any number of registrations alive while `run` is active. Retries without a limit while no

@@ -42,7 +42,7 @@ export {
   type RegistrantFields,
 } from './record/registrant.ts'
 export type { Facts, FactsRequest } from './record/facts.ts'
-export { InstancePlane, type Registered } from './plane.ts'
+export { InstancePlane } from './plane.ts'
 export type { PlaneLimits } from './plane-options.ts'
 export type {
   CancelContext,
@@ -61,7 +61,7 @@ export {
   type InstanceRecord,
   type Patch,
 } from './record/record.ts'
-export { checkNewName, type RegisterRequest } from './writes/register.ts'
+export { checkNewName, type RegisteredInstance, type RegisterRequest } from './writes/register.ts'
 export type { ExpectedRegistration } from './writes/renew.ts'
 export {
   ClusterStatusView,

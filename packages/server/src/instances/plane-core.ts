@@ -9,12 +9,8 @@
 
 import { invariant, Listeners } from '@rollcall/runtime'
 import type { InstanceKey } from './record/instance-key.ts'
-import {
-  DISCOVERY_SERVICE,
-  type HistoryEventName,
-  type InstanceStatus,
-  type RemovalReason,
-} from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
+import type { ChangeNote } from './change-note.ts'
 import type { PlaneOptions } from './plane-options.ts'
 import { ChangeFeed } from './changes/change-feed.ts'
 import { Completeness } from './reads/completeness.ts'
@@ -53,13 +49,6 @@ import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
 import { wallMsOf, type Origin } from './record/stamp.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
-
-/** The event for the history, and the reason if the instance disappeared. */
-export interface ChangeNote {
-  readonly event: HistoryEventName
-  readonly detail?: string
-  readonly reason?: RemovalReason
-}
 
 /** `before` is undefined for an instance that has appeared. */
 type StatusEvent = [entry: Entry, before: InstanceStatus | undefined, note: ChangeNote | undefined]

@@ -40,6 +40,7 @@ import {
   register,
   registerSelf,
   revive,
+  type RegisteredInstance,
   type RegisterRequest,
 } from './writes/register.ts'
 import {
@@ -63,14 +64,6 @@ import {
   type ListQuery,
   type PlaneStats,
 } from './reads/views.ts'
-
-export interface Registered {
-  /** True if the instance was registered with the same content. */
-  readonly isRenewal: boolean
-  /** True when the registration began a new life. */
-  readonly created: boolean
-  readonly instance: ShownInstance
-}
 
 export interface BeatOutcome {
   readonly isRevived: boolean
@@ -148,7 +141,7 @@ export class InstancePlane implements Actor {
   }
 
   /** Throws `superseded`, `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden`. */
-  register(request: RegisterRequest): Registered {
+  register(request: RegisterRequest): RegisteredInstance {
     const { outcome, entry } = register(this.core, request)
     const instance = shown(entry, request.ref)
     return { created: outcome === 'created', isRenewal: outcome === 'renewed', instance }

@@ -32,18 +32,11 @@
 
 import { channel } from 'node:diagnostics_channel'
 import { join } from 'node:path'
-import {
-  start,
-  together,
-  type Actor,
-  type Clock,
-  type Reloads,
-  type Surroundings,
-} from '@rollcall/runtime'
+import { start, together, type Actor, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
+import type { NodeOptions } from './node-options.ts'
 import type { NodeParts } from './parts.ts'
 import { SentinelHistories, WorkingMemory } from '../bridges/index.ts'
-import type { Config } from '../config/index.ts'
 import {
   accessMetadata,
   admissionOf,
@@ -82,16 +75,6 @@ import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, type Metrics } from '../telemetry/index.ts'
 import { createOperations, healthOf, type Planes } from '../operations/index.ts'
 import { serverVersion } from '../version.ts'
-
-export interface NodeOptions extends Surroundings {
-  readonly config: Config
-  readonly reloads?: Reloads | undefined
-  readonly configReload?: NodeFiles['config']
-  /** Called once, with the address of the node, when it is ready. */
-  readonly onReady?: (url: string) => void
-  /** Aborting ends the delay of a stop. */
-  readonly hurry?: AbortSignal | undefined
-}
 
 interface CheckedSettings extends Pick<AdmissionOptions, 'issuers' | 'root'> {
   /** What the checks of `doctor` need. */

@@ -150,7 +150,7 @@ export {
   type InstanceRef,
   type Patch,
   type ProtectionState,
-  type Registered,
+  type RegisteredInstance,
   type ServiceChanges,
   type ServiceKey,
   type ServiceSnapshot,

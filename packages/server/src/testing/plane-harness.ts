@@ -15,7 +15,7 @@ import {
   InstancePlane,
   type ExpectedRegistration,
   type PlaneLimits,
-  type Registered,
+  type RegisteredInstance,
   type InstanceRef,
   type ServiceKey,
 } from '../instances/index.ts'
@@ -51,7 +51,7 @@ export interface PlaneHarness {
     place?: PlaceOf,
     facts?: Partial<FactsRequest>,
     session?: number,
-  ) => Registered
+  ) => RegisteredInstance
   /** Registers `count` instances `prefix`0, `prefix`1, … and returns their ids. */
   readonly registerMany: (count: number, prefix?: string, place?: PlaceOf) => string[]
   readonly renew: (place?: PlaceOf, evidence?: ExpectedRegistration) => { readonly home: string }

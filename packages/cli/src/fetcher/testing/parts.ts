@@ -11,7 +11,7 @@ import { seededRandom, silentLog, type LogFields } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import type { MetricLine } from '@rollcall/sentinel'
 import { onTestFinished } from 'vitest'
-import { machineOf, type Batch, type Machine } from '../store.ts'
+import { machineOf, type Batch, type FetchedMachine } from '../store.ts'
 
 /** 2026-12-24T10:00:00Z. */
 export const NOW_MS = Date.UTC(2026, 11, 24, 10)
@@ -39,8 +39,8 @@ export function createParts() {
   }
 }
 
-export function machine(port = 8719, app = 'shop'): Machine {
-  return machineOf(`${app}/10.0.0.7:${port}`) as Machine
+export function machine(port = 8719, app = 'shop'): FetchedMachine {
+  return machineOf(`${app}/10.0.0.7:${port}`) as FetchedMachine
 }
 
 /** The calls of the second that begins `second` seconds after `NOW_MS`. */

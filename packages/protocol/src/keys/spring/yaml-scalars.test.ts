@@ -26,11 +26,10 @@ const IMPLICIT = {
 }
 
 test.each(Object.entries(IMPLICIT))('a plain scalar is a %s only as a whole', (type, values) => {
-  for (const value of values) {
-    expect(scalarTypeOf(plain(value)), value).toBe(type)
-    expect(scalarTypeOf(plain(`z${value}`)), `z${value}`).toBe('str')
-    expect(scalarTypeOf(plain(`${value}z`)), `${value}z`).toBe('str')
-  }
+  const hasType = (wanted: string) => (value: string) => scalarTypeOf(plain(value)) === wanted
+  const longer = values.flatMap((value) => [`z${value}`, `${value}z`])
+  expect(values.filter(hasType(type))).toEqual(values)
+  expect(longer.filter(hasType('str'))).toEqual(longer)
 })
 
 test('a number of more than 1,024 characters is a string', () => {

@@ -24,7 +24,7 @@ import {
   statusOverride,
   type InstanceKey,
   type InstanceRef,
-  type Registered,
+  type RegisteredInstance,
   type RegistrantFields,
 } from '../../instances/index.ts'
 import { define, type PersistentBody } from './define.ts'
@@ -68,7 +68,7 @@ export interface HealthRequest extends Omit<RegistrantFields, 'protocol'> {
 }
 
 /** `unknown`: the protocol has no such persistent instance. `drained`: it was registered as `out_of_service`. */
-export type HealthOutcome = Registered | 'unknown' | 'drained'
+export type HealthOutcome = RegisteredInstance | 'unknown' | 'drained'
 
 const PORT_CHECK = { target: 'tcp', intervalMs: 5_000 }
 
@@ -98,7 +98,7 @@ export class PersistentInstances implements Actor {
    * states from the record on any node. A check keeps its state while its key stays. Readers see
    * `body.foreign`, so it must not repeat the headers, body or query of a check.
    */
-  async register(request: PersistentRequest): Promise<Registered> {
+  async register(request: PersistentRequest): Promise<RegisteredInstance> {
     return this.#inTurn(request.ref, (key) => this.#register(key, request))
   }
 
@@ -180,7 +180,7 @@ export class PersistentInstances implements Actor {
     return this.#queue.run({ exclusive: [instanceKeyText(key)] }, () => act(key))
   }
 
-  async #register(key: InstanceKey, request: PersistentRequest): Promise<Registered> {
+  async #register(key: InstanceKey, request: PersistentRequest): Promise<RegisteredInstance> {
     const { instances, definitions, nodes, definitionsMax } = this.#options
     const { persistent } = instances
     const defined = await this.#define(key, request)

@@ -18,7 +18,8 @@ import {
   type Logger,
 } from '@rollcall/runtime'
 import { shownStatus, type Entry } from '../table/entry.ts'
-import type { ChangeNote, PlaneCore } from '../plane-core.ts'
+import type { ChangeNote } from '../change-note.ts'
+import type { PlaneCore } from '../plane-core.ts'
 import { shareBytes } from '../retention/shares.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { Segments, type SegmentLimits } from './segments.ts'

@@ -17,7 +17,7 @@ import {
   type Protocol,
 } from '@rollcall/protocol'
 import { watchDeadline } from '../liveness/deadline.ts'
-import type { Entry } from '../table/entry.ts'
+import type { Entry, ShownInstance } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { asRegistered, withEditsOf } from '../record/edits.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
@@ -53,6 +53,14 @@ export interface RegisterRequest extends WriteContext, RegistrantFields {
   readonly facts: FactsRequest
   /** Epoch milliseconds at which the client process started. */
   readonly session?: number | undefined
+}
+
+export interface RegisteredInstance {
+  /** True if the instance was registered with the same content. */
+  readonly isRenewal: boolean
+  /** True when the registration began a new life. */
+  readonly created: boolean
+  readonly instance: ShownInstance
 }
 
 /** `created`: a new life; `changed`: new content; `renewed`: no change, so watchers receive nothing. */

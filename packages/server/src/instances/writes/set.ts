@@ -13,7 +13,8 @@ import { isLatest } from '../loading/memory.ts'
 import { asRegistered, clientValuesOf, clientValuesText, withValues } from '../record/edits.ts'
 import { checkMetadata, isSameFacts, type Facts } from '../record/facts.ts'
 import { find, instanceNotFound } from '../table/find.ts'
-import type { ChangeNote, PlaneCore } from '../plane-core.ts'
+import type { ChangeNote } from '../change-note.ts'
+import type { PlaneCore } from '../plane-core.ts'
 import { withOverlay } from '../record/overlay.ts'
 import {
   disablingProtocol,

@@ -7,7 +7,8 @@
 
 import { shownStatus, type RemoteEntry, type HomeZone, type EntryPlace } from '../table/entry.ts'
 import { cancelText, overrideNote } from '../reads/history.ts'
-import type { ChangeNote, PlaneCore } from '../plane-core.ts'
+import type { ChangeNote } from '../change-note.ts'
+import type { PlaneCore } from '../plane-core.ts'
 import { isSameToClients, statusOverride, type InstanceRecord } from '../record/record.ts'
 
 /**

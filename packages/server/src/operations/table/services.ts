@@ -11,7 +11,7 @@ import {
   type InstancePlane,
   type InstanceRef,
   type Patch,
-  type Registered,
+  type RegisteredInstance,
   type CancelOutcome,
   type RegisterRequest,
   type ServiceKey,
@@ -56,7 +56,7 @@ function cancelLines(line: AuditSubject, outcome: CancelOutcome | undefined): Au
 
 function registrationLines(
   [{ ref }]: FirstArg<{ readonly ref: InstanceRef }>,
-  result: Registered | undefined,
+  result: RegisteredInstance | undefined,
 ): AuditSubject[] {
   if (result?.isRenewal) return []
   const omitted = omittedAliasesOf(result?.instance.record.content.foreign ?? '')

@@ -11,7 +11,7 @@ import {
   directAddress,
   isDefinition,
   type InstanceRef,
-  type Registered,
+  type RegisteredInstance,
 } from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
 import { presentInDetail, presentInstance } from '../../shared/answers/present-instance.ts'
@@ -31,7 +31,7 @@ function at({ operations, params: { service, id }, query }: AboutInstance): Inst
   return { env: query.env ?? operations.instances.place.env, service, zone: query.zone, id }
 }
 
-function answerOf({ created, instance }: Registered): PlainAnswer<Instance> {
+function answerOf({ created, instance }: RegisteredInstance): PlainAnswer<Instance> {
   return jsonAnswer(presentInstance(instance), created ? 201 : 200)
 }
 

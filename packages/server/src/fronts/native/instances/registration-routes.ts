@@ -19,7 +19,7 @@ import {
   isDefinition,
   toWrite,
   toWriteSome,
-  type Registered,
+  type RegisteredInstance,
 } from '../../../operations/index.ts'
 import { route, type RequestTo } from '../../shared/declared-routes.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
@@ -77,7 +77,7 @@ async function define(request: Request, item: RegistrationItem): Promise<Registr
   return resultOf(request, await persistent.register({ ref, body, from, protocol: 'native' }))
 }
 
-function resultOf(request: Request, { created, instance }: Registered): RegistrationResult {
+function resultOf(request: Request, { created, instance }: RegisteredInstance): RegistrationResult {
   const status = created ? 201 : 200
   const contentVersion = instance.record.content.contentVersion.at
   if (request.query.full !== '1') return { status, contentVersion }
