@@ -29,7 +29,7 @@ test('only writers see consumers, without the names that they may not read', asy
   const explain = async (who: string) => (await t.api('GET /explain?service=orders', as(who))).body
 
   expect((await explain('shop'))['sentence']).toMatch(
-    / It is asked for by web and 1 other caller\.$/,
+    / This service is looked up by web and 1 other caller\.$/,
   )
   expect(JSON.stringify(await explain('reader'))).not.toMatch(/askedBy|web/)
   expect(auditLog.lines).toEqual([])

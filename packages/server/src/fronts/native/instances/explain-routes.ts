@@ -25,7 +25,7 @@ export const explainRoutes: Routes = async (app, options) => {
     ])
     const explained = instances.explain({ ...query, env, overdue: heartbeats })
     const { verdict, sentence, instance, overdue, elsewhere, similar, history } = explained
-    const asking = askedBy ? ` It is asked for by ${consumersText(askedBy)}.` : ''
+    const asking = askedBy ? ` This service is looked up by ${consumersText(askedBy)}.` : ''
     const weightWarning =
       explained.weighting &&
       (await consumers.weightWarningFor({ env, service }, explained.weighting))
