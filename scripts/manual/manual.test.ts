@@ -22,14 +22,17 @@ test('the index lists every page', () => {
   expect(expected.filter((file) => !listed.includes(file))).toEqual([])
 })
 
-test('only the page on upgrading speaks of earlier releases', () => {
+test('only the pages on upgrading speak of earlier releases', () => {
   const { version } = JSON.parse(read('package.json')) as { version: string }
   const namesRelease = (file: string) =>
     read(file)
       .match(/(?<![\w.])0\.\d+\.0(?!\.?\d)/g)
       ?.some((name) => name !== version && name !== '0.0.0')
   const guides = pages.filter((file) => /^docs\/(start|use|operate|reference)\//.test(file))
-  expect(guides.filter(namesRelease)).toEqual(['docs/operate/upgrading.md'])
+  expect(guides.filter(namesRelease)).toEqual([
+    'docs/operate/upgrading.md',
+    'docs/reference/earlier-releases.md',
+  ])
 })
 
 test('the changelog has no entry twice', () => {
