@@ -4,15 +4,17 @@
  * @module
  */
 
-export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
-  '': [
-    'rollcall start',
-    'rollcall register orders --port 8080 -- node app.js',
-    'rollcall --server http://10.0.0.5:7070 instances orders',
-    'rollcall lock reindex -- ./reindex.sh',
-    'rollcall help kv put',
-  ],
+/** The commands that a newcomer needs first. `rollcall --help` begins with them. */
+export const GET_STARTED: readonly (readonly [example: string, effect: string])[] = [
+  ['rollcall start', 'run a registry on this machine'],
+  ['rollcall register orders --port 8080', 'register an instance of a service'],
+  ['rollcall instances orders', 'list the instances of the service'],
+  ['rollcall explain orders', 'find out why it is listed or missing'],
+  ['rollcall kv put config/limit 100', 'store a value under a key'],
+  ['rollcall doctor', 'check the registry for problems'],
+]
 
+export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   start: ['rollcall start', 'rollcall start --http 127.0.0.1:8001 --data ./try'],
   init: [
     'rollcall init --nodes node1,node2,node3 cluster',

@@ -5,7 +5,7 @@ import { commandPath } from '../command-path.ts'
 import { exampleWords, parseOnly, runnableCommands } from '../testing/command-tree.ts'
 import { run } from '../testing/run.ts'
 import { renderCommandReference } from './command-reference.ts'
-import { EXAMPLES } from './examples.ts'
+import { EXAMPLES, GET_STARTED } from './examples.ts'
 
 const committed = new URL('../../../../docs/reference/commands.md', import.meta.url)
 
@@ -14,26 +14,45 @@ test('docs/reference/commands.md matches the commands (if not: run `npm run docs
 })
 
 test('each command has examples', () => {
-  expect(Object.keys(EXAMPLES).sort()).toEqual(['', ...runnableCommands().map(commandPath)].sort())
+  expect(Object.keys(EXAMPLES).sort()).toEqual(runnableCommands().map(commandPath).sort())
 })
 
 test.each(Object.entries(EXAMPLES))('the examples of "%s" parse without a warning', (path, all) => {
   for (const example of all) {
     expect(parseOnly(exampleWords(example), server)).toEqual({
-      path: path || expect.any(String),
+      path,
       warnings: [],
     })
   }
 })
 
-test('the help groups the commands by topic, and shows global options and examples', async () => {
+test('the help begins with the first steps, which parse without a warning', async () => {
+  const { text } = await run(['--help'])
+  const [usage, , steps = '', pointer, options] = text.split('\n\n')
+
+  expect(usage).toMatch(/^Usage: rollcall /)
+  expect(steps.split('\n').map((line) => line.trim().split(/ {2,}/))).toEqual([
+    ['Get started:'],
+    ...GET_STARTED,
+  ])
+  expect(pointer).toContain('"rollcall help COMMAND"')
+  expect(options).toMatch(/^Options:/)
+  expect(GET_STARTED.map(([example]) => parseOnly(exampleWords(example), server))).toEqual(
+    ['start', 'register', 'instances', 'explain', 'kv put', 'doctor'].map((path) => ({
+      path,
+      warnings: [],
+    })),
+  )
+  expect((await run(['kv', '--help'])).text).not.toContain('Get started')
+})
+
+test('the help groups the commands by topic, and shows global options', async () => {
   const { text } = await run(['help'])
 
   expect(text).toMatch(/^Keys and leases:\n {2}kv .*\n {2}txn /m)
   expect(text).toMatch(/^ {2}cancel, deregister /m)
   expect(text).toMatch(/^ {2}--server <URL,…> /m)
-  expect(text).toContain('Examples:\n  rollcall start\n')
-  expect(text).not.toMatch(/^Commands:|__complete/m)
+  expect(text).not.toMatch(/^Commands:|^Examples:|__complete/m)
 })
 
 test.each(['help kv put', 'kv help put', '--env a help kv put', 'help kv put a'])(

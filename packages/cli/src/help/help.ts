@@ -1,16 +1,16 @@
 /**
- * `rollcall help`, and the parts of the help that commands do not write themselves: examples, global
- * options and exit codes.
+ * `rollcall help`, and the parts of the help that commands do not write themselves: the first
+ * steps, examples, global options and exit codes.
  *
  * @module
  */
 
-import type { Command } from 'commander'
+import { Help, type Command } from 'commander'
 import { invalidArgument } from '@rollcall/protocol'
 import { commandPath, commandsBelow, isGroup } from '../command-path.ts'
 import type { CommandContext } from '../context.ts'
 import { GLOBAL_OPTIONS, locate } from '../options/global-options.ts'
-import { EXAMPLES } from './examples.ts'
+import { EXAMPLES, GET_STARTED } from './examples.ts'
 
 const EXIT_CODES = 'Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not found.'
 
@@ -18,12 +18,26 @@ export function addHelpTexts(program: Command): void {
   program.configureHelp({
     // Arguments and options would leave no room for the descriptions of so many commands.
     subcommandTerm: (command) => [command.name(), ...command.aliases()].join(', '),
+    // Commander has no hook for text between the description and the options.
+    formatHelp: (command, help) =>
+      Help.prototype.formatHelp
+        .call(help, command, help)
+        .replace(/^(?=Options:$)/m, `${getStartedText(help)}\n\n`),
   })
   program.addHelpText('after', () => globalOptionsText(program))
-  for (const command of [program, ...commandsBelow(program)]) {
+  for (const command of commandsBelow(program)) {
     command.addHelpText('after', () => examplesText(command))
   }
   program.addHelpText('after', `\n${EXIT_CODES}`)
+}
+
+function getStartedText(help: Help): string {
+  const width = Math.max(...GET_STARTED.map(([example]) => example.length))
+  const items = GET_STARTED.map(([example, effect]) =>
+    help.formatItem(example, width, effect, help),
+  )
+  const pointer = 'Run "rollcall help COMMAND" for the options and examples of a command.'
+  return ['Get started:', ...items, '', pointer].join('\n')
 }
 
 /** A group shows the first example of each of its commands. */
