@@ -5,7 +5,7 @@
  */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { mkdir, open, readFile, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { certificateBlocks, decodePem, fileAdvice, invalidArgument } from '@rollcall/protocol'
@@ -150,15 +150,6 @@ export function certificatesIn(
   throw invalidArgument(
     `${name} contains no usable certificate as PEM; check that it is the right file.`,
   )
-}
-
-/** Returns a file of `deploy/`, which is above this file in the package and in a checkout. */
-export function shipped(path: string): string {
-  let folder = new URL('.', import.meta.url)
-  const file = (): URL => new URL(`deploy/${path}`, folder)
-  while (!existsSync(file()) && new URL('..', folder).href !== folder.href)
-    folder = new URL('..', folder)
-  return readFileSync(file(), 'utf8')
 }
 
 function parsed<T>(parse: (text: string) => T, text: string): T | undefined {

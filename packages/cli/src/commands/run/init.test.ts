@@ -75,6 +75,17 @@ test('writes files that only their owner reads, which a node accepts, and overwr
   expect(all()).toEqual(before)
 })
 
+test('links to the production guide where the build installs it, and to its steps', async () => {
+  const { text } = await rollcall('init --nodes a,b,c')
+  const root = new URL('../../../../../', import.meta.url)
+  const guide = readFileSync(new URL('docs/operate/production.md', root), 'utf8')
+
+  expect(text).toContain(`  ${root.href}dist/ui/manual/docs/operate/production.html\n`)
+  expect(guide).toContain(`# ${/The guide "(.*?)"/.exec(text)?.[1]}\n`)
+  expect(text).toMatch(/start the nodes \(step 3 .*agents.*Prometheus \(steps 5 and 6 /s)
+  expect(guide).toMatch(/## 3\. Start the nodes.*## 5\. Connect agents.*## 6\. Monitor/s)
+})
+
 test('gives each node of a trial a whole configuration in the folder', async () => {
   await rollcall('init --nodes 127.0.0.1:8001,[::1]:8002,localhost')
   const flags = { config: join(dir, 'node2.yaml') }

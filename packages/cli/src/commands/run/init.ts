@@ -15,6 +15,7 @@ import { orUnreadable } from '../../io/file-errors.ts'
 import type { ServerModule } from '../../server-module.ts'
 import { clusterFiles, type Files } from '../../set-up/cluster-files.ts'
 import { parseNames, parseNodes, type NodeList } from '../../set-up/node-list.ts'
+import { installedPageUrl, shipped } from '../../set-up/package-files.ts'
 import { newClusterSecret, newToken } from '../../set-up/secrets.ts'
 import {
   AUTHORITY_KEY,
@@ -22,7 +23,6 @@ import {
   NODE_CERT,
   NODE_KEY,
   SetUpFolder,
-  shipped,
   TRUSTED,
 } from '../../set-up/set-up-folder.ts'
 import { AUTHORITY_MS, CERTIFICATE_MS } from '../access/cert.ts'
@@ -34,9 +34,12 @@ interface InitFlags {
   readonly json?: true
 }
 
+const GUIDE = '/ui/manual/docs/operate/production.html'
+
 const HELP = `
-Only you can read the files, and none that exists is overwritten. If all nodes are on loopback, they
-run in the folder itself, as a trial. docs/operate/production.md has all steps.`
+Only you can read the new files, and no existing file is overwritten. If all nodes have loopback
+addresses, the command sets up a trial cluster, which keeps its data in the same folder. The command
+then prints the next steps, and a link to the installed copy of the production guide.`
 
 export function addInit(program: Command, context: CommandContext): void {
   program
@@ -139,12 +142,12 @@ function nextSteps(
         ...nodes.map((_, at) => `rollcall server --config ${file(`node${at + 1}.yaml`)}`),
       ]
     : [
-        `Copy ${file('config')} and ${file('rollcall.env')} to ${nodes.map(({ host }) => host).join(', ')}, and start the nodes: docs/operate/production.md, step 3.`,
+        `Copy ${file('config')} and ${file('rollcall.env')} to ${nodes.map(({ host }) => host).join(', ')}, and start the nodes (step 3 of the guide).`,
       ]
   const agents = isTrial
     ? ['Start an agent:', `(set -a; . ${file('agent/agent.env')}; exec rollcall agent)`]
     : [
-        `Copy ${file('agent')} to the machines of agents, and ${file('prometheus')} to Prometheus: steps 5 and 6.`,
+        `Copy ${file('agent')} to the machines of agents, and ${file('prometheus')} to Prometheus (steps 5 and 6 of the guide).`,
       ]
   const steps = [
     ...(authority === undefined ? [] : [[certify]]),
@@ -159,5 +162,12 @@ function nextSteps(
     `${at + 1}. ${title}`,
     ...commands.map((command) => `     ${command}`),
   ])
-  return [`Wrote the files of the cluster to ${file('')}. Next:`, ...lines]
+  return [
+    `Wrote the files of the cluster to ${file('')}. Next:`,
+    ...lines,
+    '',
+    'The guide "Set up a production cluster" has the details. Open it in a browser:',
+    `  ${installedPageUrl(GUIDE)}`,
+    `Each running node also serves it at ${GUIDE}.`,
+  ]
 }
