@@ -58,16 +58,19 @@ export function withRegistryOptions(command: Command): Command {
       '--server <URL,…>',
       `registry nodes as URLs or HOST:PORT, tried in turn (env: ROLLCALL_SERVER, default: ${DEFAULT_SERVER})`,
     )
-    .option('--token <SECRET>', 'authenticates the client (env: ROLLCALL_TOKEN)')
+    .option('--token <SECRET>', 'the token that authenticates this client (env: ROLLCALL_TOKEN)')
     .option(
       '--token-file <FILE>',
-      'has the token; a change needs no restart (env: ROLLCALL_TOKEN_FILE)',
+      'read the token from this file; a change needs no restart (env: ROLLCALL_TOKEN_FILE)',
     )
-    .option('--ca <FILE>', 'authorities of https servers, as PEM (env: ROLLCALL_CA)')
-    .option('--client-cert <FILE>', 'identifies the client, as PEM (env: ROLLCALL_CLIENT_CERT)')
-    .option('--client-key <FILE>', 'the key of --client-cert (env: ROLLCALL_CLIENT_KEY)')
+    .option('--ca <FILE>', 'CA certificates to trust for https, as PEM (env: ROLLCALL_CA)')
+    .option('--client-cert <FILE>', 'the client certificate, as PEM (env: ROLLCALL_CLIENT_CERT)')
+    .option('--client-key <FILE>', 'the private key of --client-cert (env: ROLLCALL_CLIENT_KEY)')
     .option('--env <ENV>', "environment; default: the node's (env: ROLLCALL_ENV)")
-    .option('--zone <ZONE>', "zone; default: the node's, or all in lists (env: ROLLCALL_ZONE)")
+    .option(
+      '--zone <ZONE>',
+      "zone; default: the node's, but lists show all zones (env: ROLLCALL_ZONE)",
+    )
 }
 
 export function withClientOptions(command: Command): Command {

@@ -18,14 +18,14 @@ const INTRODUCTION = `# Commands
 
 \`rollcall help COMMAND\` prints the same in a terminal. Without a command, \`rollcall\` runs [\`start\`](#rollcall-start). The command \`raftd\` has [its own page](raftd.md).`
 
-const RULES = `A command that has no use for \`--env\` or \`--zone\` warns if you give it. The variables cause no such warning, so you can set them for all commands. An option overrides its variable.
+const RULES = `A command that has no use for \`--env\` or \`--zone\` warns if you give it. The matching environment variables cause no such warning, so you can set them for all commands. An option overrides its variable.
 
-- **Exit codes** are 0 for done, 1 for failed, 2 for wrong usage and 3 for not found. A command that runs a program returns the code of that program.
-- **Warnings** go to standard error, and do not change the exit code. A command warns about each option that has no effect, such as the first of two \`--version\` in a filter.
+- **Exit codes** are 0 for done, 1 for failed, 2 for wrong usage and 3 for not found. A command that runs a program returns the exit code of that program.
+- **Warnings** go to standard error, and do not change the exit code. A command warns about each option that has no effect, for example about the first \`--version\` if a filter has two.
 - **Durations** are a number with \`ms\`, \`s\`, \`m\`, \`h\`, \`d\` or \`w\`. A number without a unit means milliseconds, and causes a warning.
 - **Arguments that start with \`-\`** need \`--\` before them: \`rollcall kv put flags -- -v\`.
 - **Tables** fit the terminal: they omit empty columns, shorten long texts with \`…\`, and then omit columns on the right. In a pipe or a file, each row is one line with all of its text. Control characters appear as escapes, such as \`\\u001b\`.
-- **\`--json\`** prints results as one line of JSON, or one for each event of a watch. Errors and warnings are then JSON too.`
+- **\`--json\`** prints results as one line of JSON, or one line for each event of a watch. Errors and warnings are then JSON too.`
 
 const NODE_COMMANDS: ReadonlySet<string> = new Set(['start', 'server', 'config print'])
 
@@ -48,7 +48,7 @@ export function renderCommandReference(): string {
     INTRODUCTION,
     table(['topic', 'commands'], index),
     '## For all commands',
-    'All commands that call a registry have these options. They may stand before or after the name of the command.',
+    'All commands that call a registry have these options. You can put them before or after the name of the command.',
     table(['option', 'meaning'], GLOBAL_OPTIONS.map(optionRow)),
     RULES,
     ...sections,
@@ -77,7 +77,7 @@ function sectionOf(command: Command): string[] {
     ...(places.length === 0
       ? []
       : [`Uses ${places.map(({ long }) => `\`${long}\``).join(' and ')}.`]),
-    ...(NODE_COMMANDS.has(path) ? ['Has [all options of a node](config.md).'] : []),
+    ...(NODE_COMMANDS.has(path) ? ['Accepts [all options of a node](config.md).'] : []),
     ...notesOf(command),
     fenced('sh', EXAMPLES[path] ?? []),
   ]

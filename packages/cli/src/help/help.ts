@@ -61,7 +61,7 @@ export function addHelp(program: Command, context: CommandContext): void {
   const help = program
     .command('help')
     .description('show the options and examples of a command')
-    .argument('[command...]', 'such as kv put')
+    .argument('[command...]', 'the name of a command, such as kv put')
     .allowUnknownOption()
   help.action((words: readonly string[]) => {
     const { command, rest } = locate(program, words)

@@ -18,7 +18,10 @@ export function withFreshness(command: Command): Command {
   return command
     .option('--linearizable', 'include every write that any node has acknowledged')
     .addOption(
-      numberOption('--min-revision <REVISION>', 'wait up to 5 s until the node has this revision'),
+      numberOption(
+        '--min-revision <REVISION>',
+        'wait up to 5 s until the node has reached this revision',
+      ),
     )
 }
 

@@ -18,11 +18,13 @@ export interface HeldFlags {
 }
 
 export const STOP_HELP = `
-To stop COMMAND, all its processes receive the signal, or SIGTERM, and SIGKILL after --grace.
-SIGHUP, SIGUSR1 and SIGUSR2 go to COMMAND alone.`
+To stop COMMAND, rollcall sends all of its processes the stop signal that rollcall has received, or
+SIGTERM. Processes that still run after --grace get SIGKILL. SIGHUP, SIGUSR1 and SIGUSR2 are
+forwarded only to the main process of COMMAND.`
 
 export const HELD_HELP = `${STOP_HELP}
-Nothing is released before all have ended. If the lease is lost, SIGKILL comes before the ttl ends.`
+While it stops COMMAND, rollcall releases nothing until all of these processes have exited. If the
+lease is lost, they get SIGKILL before the ttl expires.`
 
 export function withGrace(command: Command): Command {
   return command.addOption(

@@ -37,8 +37,8 @@ type Arguments = [file: string, principal: string, may: Need['may'], area: Area,
 const WITHOUT_NAMES: readonly Area[] = ['metrics', 'operator']
 
 const HELP = `
-A JWT is checked as a node would, with the keys of its issuer. Claims need no issuer:
-'{"issuer": "company", "groups": ["payments"]}'.
+A JWT is verified with the keys of its issuer, as on a node. To test a rule without contacting the
+issuer, give the claims as JSON: '{"issuer": "company", "groups": ["payments"]}'.
 
 Exits with 0 if the request is allowed, and with 1 if it is refused.`
 
@@ -51,11 +51,15 @@ export function addAccessExplain(access: Command, context: CommandContext): void
       '<principal>',
       'who makes the request: a principal, @FILE with a JWT, or claims as JSON',
     )
-    .addArgument(new Argument('<may>', 'what it does').choices(['read', 'write']))
-    .addArgument(new Argument('<area>', 'the area of the name').choices(AREAS))
+    .addArgument(
+      new Argument('<may>', 'the kind of access that the request needs').choices(['read', 'write']),
+    )
+    .addArgument(
+      new Argument('<area>', 'the area of the registry that the request accesses').choices(AREAS),
+    )
     .argument('[name]', 'a service, key, namespace, lock or other name; default: all names')
     .option('--env <ENV>', 'the env of a service (env: ROLLCALL_ENV, default: default)')
-    .option('--prefix', 'ask for all names that start with the name, as a prefix delete does')
+    .option('--prefix', 'check all names that start with this name, as a prefix delete does')
     .option('--json', 'print JSON (env: ROLLCALL_JSON)')
     .addHelpText('after', HELP)
   command.action(async () => {

@@ -25,9 +25,10 @@ const explain = ifOlder(
 )
 
 const HELP = `
-The node asks all others, and an open watch counts as a use now. "not since" is the time from which
-all nodes have taken notes. A warning names each node that did not answer: then remove no token.
-LAST REFUSAL shows that a client has sent a token after its date.`
+The node collects the last uses from all other nodes. An open watch counts as a current use.
+"not since TIME" means that all nodes have tracked tokens since that time, and none has seen this
+token. If a warning names a node that did not answer, do not remove a token, since it may be in use
+there. LAST REFUSAL shows when a client last sent the token after it had expired.`
 
 export function addAccessTokens(access: Command, context: CommandContext): void {
   const command = access

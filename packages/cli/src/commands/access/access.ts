@@ -35,8 +35,8 @@ const WITHOUT_TOKENS = ['root', 'node', 'anonymous']
 const DATE_MAX_MS = Date.UTC(10_000, 0)
 
 const TOKEN_HELP = `
-Standard output has only the token, and standard error has the entry. The file gets the hash of the
-token, so nothing can show the token again.`
+The token is printed to standard output, and its entry for the access file to standard error. The
+entry contains only the hash of the token, so the token cannot be shown again.`
 
 const CHECK_HELP = `
 Exits with 1 if a node would reject the file. Hints do not change the exit code.`
@@ -44,7 +44,7 @@ Exits with 1 if a node would reject the file. Hints do not change the exit code.
 export function addAccess(program: Command, context: CommandContext): void {
   const access = program
     .command('access')
-    .description('make and list tokens, and check and explain an access file')
+    .description('create and list tokens, and check and explain an access file')
   addToken(access, context)
   addAccessTokens(access, context)
   addSecret(access, context)
@@ -55,13 +55,16 @@ export function addAccess(program: Command, context: CommandContext): void {
 function addToken(access: Command, context: CommandContext): void {
   access
     .command('token')
-    .description('make a random token, and print it with its entry for the access file')
+    .description('generate a random token, and print it with its entry for the access file')
     .argument('<principal>', 'who gets the token, such as a team')
-    .option('--policy <NAME,…>', 'the policies in the entry; default: one named like the principal')
+    .option(
+      '--policy <NAME,…>',
+      'the policies in the entry; default: the policy with the same name as the principal',
+    )
     .option('--name <NAME>', 'the name of the token in the audit log and in lists')
     .option(
       '--expires <WHEN>',
-      'a day (00:00 UTC), a time with its zone, or a duration such as 90d',
+      'when the token expires: a date (at 00:00 UTC), a time with its time zone, or a duration such as 90d',
     )
     .option('--json', 'print JSON (env: ROLLCALL_JSON)')
     .addHelpText('after', TOKEN_HELP)
@@ -109,7 +112,7 @@ function dateOf(text: string): string {
 function addSecret(access: Command, context: CommandContext): void {
   access
     .command('secret')
-    .description('make a random secret for the nodes of a cluster')
+    .description('generate a random secret for the nodes of a cluster')
     .option('--json', 'print JSON (env: ROLLCALL_JSON)')
     .action((flags: Flags) => {
       const secret = newClusterSecret()

@@ -37,7 +37,8 @@ const DETAILS = [
 ]
 
 const HELP = `
-A node joins the logs of its cluster. For several zones, name a node of each in --server.`
+The node that answers merges the audit logs of its cluster. To include several zones, name one node
+of each zone in --server.`
 
 export function addAudit(program: Command, context: CommandContext): void {
   const command = program
@@ -48,7 +49,7 @@ export function addAudit(program: Command, context: CommandContext): void {
     .option('--name <TEXT>', 'only services, keys and other names that start with TEXT')
     .option('--since <TIME>', 'only lines from this time on, such as 14:03 or 2h (ago)')
     .option('--until <TIME>', 'only lines up to this time')
-    .option('--refused', 'only refusals')
+    .option('--refused', 'only refused requests')
     .option('--limit <N>', `number of lines (default: ${DEFAULT_LIMIT})`, parseLimit)
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (flags: Flags) => {

@@ -49,10 +49,12 @@ const CLIENT_NAME = /^(?:[a-z\d][\w.-]{0,200}|[a-z][a-z\d+.-]*:\/\/[\w./~%-]{1,2
 export function addCert(program: Command, context: CommandContext): void {
   const cert = program
     .command('cert')
-    .description('renew and issue certificates in the folder of "rollcall init", without a node')
+    .description(
+      'renew and issue certificates in the folder that "rollcall init" wrote; needs no running node',
+    )
   const add = (command: Command, act: (job: Job) => Promise<Done>): Command =>
     command
-      .argument('[dir]', 'the folder of "rollcall init"; default: the working directory')
+      .argument('[dir]', 'the folder that "rollcall init" wrote; default: the working directory')
       .option('--json', 'print JSON (env: ROLLCALL_JSON)')
       .action(async () => {
         const args = command.processedArgs as (string | undefined)[]
@@ -64,15 +66,17 @@ export function addCert(program: Command, context: CommandContext): void {
   const lasting = (name: string): Command =>
     cert
       .command(name)
-      .addOption(durationOption('--valid', 'how long the certificate lasts; default: 365d'))
+      .addOption(durationOption('--valid', 'how long the certificate is valid; default: 365d'))
 
   add(lasting('renew'), renew)
-    .description('replace the certificate and key of the nodes, with the same names')
-    .option('--add <NAME,…>', 'further host names and IP addresses', (text) =>
+    .description('replace the certificate and key of the nodes; the certificate keeps its names')
+    .option('--add <NAME,…>', 'host names and IP addresses to add to the certificate', (text) =>
       parseNames(text, '--add'),
     )
-    .option('--remove <NAME,…>', 'names that no client uses any more', (text) =>
-      parseNames(text, '--remove'),
+    .option(
+      '--remove <NAME,…>',
+      'names to remove from the certificate, once no client uses them',
+      (text) => parseNames(text, '--remove'),
     )
   add(
     lasting('issue').argument(
@@ -81,11 +85,15 @@ export function addCert(program: Command, context: CommandContext): void {
     ),
     issue,
   ).description('create or renew the certificate and key of a client')
-  const authority = cert.command('authority').description('replace the authority in two steps')
+  const authority = cert
+    .command('authority')
+    .description('replace the certificate authority (CA) in two steps')
   add(authority.command('add'), addAuthority).description(
-    'create a new authority, which signs from now on, and trust both',
+    'create a new CA that signs from now on, and trust both the old and the new CA',
   )
-  add(authority.command('retire'), retireAuthorities).description('trust only the newest authority')
+  add(authority.command('retire'), retireAuthorities).description(
+    'stop trusting all CAs except the newest',
+  )
 }
 
 async function renew(job: Job): Promise<Done> {

@@ -14,13 +14,15 @@ import { wholeNumber } from '../../options/numbers.ts'
 export function addLogin(program: Command, context: CommandContext): void {
   const login = program
     .command('login')
-    .description('sign in with a browser; commands without a token then use and renew the login')
+    .description(
+      'sign in with a browser; later commands use and renew this login unless they have a token',
+    )
     .option('--issuer <NAME>', 'where to sign in, if the registry has several issuers')
     .option('--device', 'sign in with a code, in a browser on any device')
     .addOption(
       new Option(
         '--port <PORT>',
-        'the port on 127.0.0.1 to which the browser returns; default: any',
+        'the port on 127.0.0.1 to which the browser is redirected; default: any free port',
       )
         .argParser(parsePort)
         .conflicts('device'),

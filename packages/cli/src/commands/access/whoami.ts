@@ -27,7 +27,9 @@ const UNKNOWN_CERTIFICATE =
 export function addWhoami(program: Command, context: CommandContext): void {
   const command = program
     .command('whoami')
-    .description('print the principal of this client, what has identified it, and its rules')
+    .description(
+      'print the principal of this client, how the node identified it, and its access rules',
+    )
   setAction(command, context, async ({ client, flags, json, io }: Call) => {
     const { token, tokenFile, clientCert } = registrySettings(flags, context.env)
     const byCertificate = clientCert !== undefined && (token ?? tokenFile) === undefined

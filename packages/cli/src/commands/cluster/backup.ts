@@ -21,10 +21,10 @@ const NOT_WRITTEN = 'no file was written'
 export function addBackup(program: Command, context: CommandContext): void {
   const command = program
     .command('backup')
-    .description('save the whole catalog')
+    .description('write a backup of the whole catalog')
     .argument(
       '[file]',
-      'replaced once the backup is complete, or a pipe; default, and `-`: standard output',
+      'a file, which is replaced only once the backup is complete, or a pipe; `-` or default: standard output',
     )
   withClientOptions(command).action(async (path: string | undefined, flags: ClientFlags) => {
     if (path === undefined && context.io.isTerminal) {

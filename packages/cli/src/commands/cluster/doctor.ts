@@ -31,10 +31,10 @@ const NAMES: readonly string[] = [ANSWER, ...CHECKS]
 export function addDoctor(program: Command, context: CommandContext): void {
   const command = program
     .command('doctor')
-    .description('check the nodes of --server, their machines and their cluster for risks')
+    .description('check the nodes named in --server, their machines and their cluster for risks')
     .option('--data <DIR>', 'data folder to check if no node answers (env: ROLLCALL_DATA)')
     .option('--config <FILE>', 'configuration to check if no node answers (env: ROLLCALL_CONFIG)')
-    .option('--ignore <CHECK,…>', `omit checks: ${NAMES.join(', ')}`, parseChecks)
+    .option('--ignore <CHECK,…>', `skip these checks: ${NAMES.join(', ')}`, parseChecks)
   withClientOptions(command).action(async (flags: DoctorFlags) => {
     const examined = await examine(flags, context)
     const isWanted = (check: string) => !flags.ignore?.includes(check)

@@ -30,11 +30,11 @@ const HEADINGS = [
 const ZONE_HEADINGS = ['ZONE', 'STATE', 'DELAY', 'INSTANCES', 'SERVICES', 'VIA', 'NODES']
 
 const COLUMNS = `
-UNSENT counts the changes of instances that wait to be sent to a node, and DELAY is
-the age of the oldest. IN SYNC says whether it has the same instances as this node;
-a short "no" is normal under load. CLOCK OFFSET is how far its clock is ahead.
-CATALOG is its role in storing keys and namespaces: the leader orders all writes, a
-follower has a copy and a vote, and a learner still catches up.`
+UNSENT counts the instance changes that are waiting to be sent to the listed node, and DELAY is the
+age of the oldest change. IN SYNC says whether that node has the same instances as the node that
+answers; a brief "no" is normal under load. CLOCK OFFSET is how far its clock is ahead. CATALOG is
+its role in storing keys and namespaces: the leader orders all writes, a follower has a copy and a
+vote, and a learner is still catching up.`
 
 const SEPARATE =
   'Each node has its own keys and leases. Start the nodes with --raft and --join to share one catalog.'
@@ -159,8 +159,11 @@ const ASK_EVERY_MS = 250
 function addRecover(list: Command, context: CommandContext): void {
   const recover = list
     .command('recover')
-    .description('continue the catalog with one node after a majority of its members is lost')
-    .option('--force', 'do it; without this option, the command only prints the consequences')
+    .description('recover the catalog from a single node after a majority of its members is lost')
+    .option(
+      '--force',
+      'carry out the recovery; without this option, the command only prints the consequences',
+    )
   withClientOptions(recover).action(async (flags: ClientFlags & { readonly force?: true }) => {
     if (flags.force !== true) throw new RegistryError('invalid_argument', CONSEQUENCES.join('\n'))
     await using call = await openCall(flags, context)

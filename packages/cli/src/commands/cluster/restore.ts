@@ -42,10 +42,13 @@ export function addRestore(program: Command, context: CommandContext): void {
   const command = program
     .command('restore')
     .description('replace the whole catalog, or one subtree, with a backup')
-    .argument('<file>', 'as `backup` wrote it, or compressed with gzip; `-`: standard input')
+    .argument(
+      '<file>',
+      'a file that `backup` wrote, optionally compressed with gzip; `-`: standard input',
+    )
     .option(
       '--ns <PATH>',
-      'only this namespace and those below; removes what was added there since',
+      'restore only this namespace and those below it; removes what was added there after the backup',
     )
     .option(
       '--dry-run',
@@ -53,7 +56,7 @@ export function addRestore(program: Command, context: CommandContext): void {
     )
     .option(
       '--consul-services',
-      "also add the backup's services of Consul's agent API to the present ones",
+      "also add the backup's services that were registered with Consul's agent API, even if the registry already has such services",
     )
     .option('--yes', 'in a terminal, do not ask before an empty backup replaces data')
   withClientOptions(command).action(async (path: string, flags: Flags) => {

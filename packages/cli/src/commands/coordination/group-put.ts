@@ -72,11 +72,11 @@ export function addPut(group: Command, context: CommandContext): void {
 export function addSet(group: Command, context: CommandContext): void {
   const command = group
     .command('set')
-    .description('change single settings of a group, and keep the others')
+    .description('change individual settings of a group, and keep the others')
     .argument('<name>')
   withSettings(command)
-    .option('--no-affinity', 'any member may get any shard')
-    .option('--no-elastic', 'ask for no number of members')
+    .option('--no-affinity', 'remove the affinity, so that any member may get any shard')
+    .option('--no-elastic', 'stop computing a desired number of members')
   withClientOptions(command).action(async (name: string, flags: Flags) => {
     const given = givenIn(flags, context)
     if (flags.elastic === false && hasElastic(flags)) {
@@ -106,7 +106,10 @@ export function addSet(group: Command, context: CommandContext): void {
 
 function withSettings(command: Command): Command {
   withSource(command)
-    .option('--affinity <LABEL>', 'shards with a label go to members with the same value')
+    .option(
+      '--affinity <LABEL>',
+      'assign a shard that has this label only to members with the same value for it',
+    )
     .addOption(
       durationOption(
         '--grace',

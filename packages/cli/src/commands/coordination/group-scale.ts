@@ -42,24 +42,24 @@ const RUN_TIMEOUT_MS = 300_000
 const RUN_TIMEOUT_RANGE_MS = [100, 86_400_000] as const
 
 const HELP = `
-In the arguments of COMMAND, {desired} stands for the number, also within a word. The group needs
-the settings of "rollcall group set --shards-per-member N --max-members N".
+In the arguments of COMMAND, {desired} is replaced with the desired number of members, even within a
+word. First configure the group with "rollcall group set --shards-per-member N --max-members N".
 
-Start it on several machines: one of them runs COMMAND, at first, whenever the number changes, and
-when another one starts or returns. ROLLCALL_LEADER_TOKEN holds the fencing token. If COMMAND fails
-or exceeds --run-timeout, another machine takes over, or this one tries again within 30 s, with the
-newest number.
+You can run this command on several machines, which elect a leader. The leader runs COMMAND at the
+start, whenever the number changes, and when another machine joins or rejoins the election.
+ROLLCALL_LEADER_TOKEN holds the fencing token. If COMMAND fails or exceeds --run-timeout, another
+machine takes over, or this one tries again within 30 s, with the newest number.
 ${HELD_HELP}`
 
 export function addScale(group: Command, context: CommandContext): void {
   const command = group
     .command('scale')
-    .description('run a command whenever a group should have another number of members')
+    .description('run a command whenever the desired number of members of a group changes')
     .argument('<name>')
-    .argument('<command...>', 'after --, with {desired} in its arguments')
+    .argument('<command...>', 'the program to run, after --, with {desired} in its arguments')
     .addOption(durationOption('--run-timeout', 'stop COMMAND after this time; default: 5m'))
     .addHelpText('after', HELP)
-  const ttl = 'how long the others wait if this machine fails'
+  const ttl = 'how long the other machines wait before they take over if this machine fails'
   withClientOptions(withHeldOptions(command, ttl)).action(
     async (name: string, words: readonly string[], flags: Flags) => {
       checkDuration('--run-timeout', flags.runTimeout, RUN_TIMEOUT_RANGE_MS)

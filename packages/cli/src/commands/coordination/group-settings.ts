@@ -29,10 +29,13 @@ const COOLDOWN_MAX_MS = 86_400_000
 
 export function withSource(command: Command): Command {
   return command
-    .addOption(numberOption('--count <N>', 'shards named 0 to N-1'))
+    .addOption(numberOption('--count <N>', 'create N shards, named 0 to N-1'))
     .option('--service <NAME>', 'a shard for each live instance of a service in --env')
     .option('--machines <NAMESPACE>', 'a shard for each machine below a namespace')
-    .option('--sentinel <APP>', 'a shard for each machine of a Sentinel application; *: of all')
+    .option(
+      '--sentinel <APP>',
+      'a shard for each machine of a Sentinel application; * means all applications',
+    )
 }
 
 /**
@@ -59,15 +62,17 @@ export function withElastic(command: Command): Command {
     .addOption(
       numberOption(
         '--shards-per-member <N>',
-        'ask for one member for each N shards; see "group scale"',
+        'make the desired number of members one for every N shards; see "group scale"',
       ),
     )
-    .addOption(numberOption('--min-members <N>', 'ask for at least N; default: 1'))
-    .addOption(numberOption('--max-members <N>', 'ask for at most N'))
+    .addOption(
+      numberOption('--min-members <N>', 'the minimum desired number of members; default: 1'),
+    )
+    .addOption(numberOption('--max-members <N>', 'the maximum desired number of members'))
     .addOption(
       durationOption(
         '--cooldown',
-        'ask for fewer only when they were enough for this time; default: 5m',
+        'lower the desired number only after fewer members would have sufficed for this long; default: 5m',
       ),
     )
 }

@@ -83,10 +83,10 @@ function addList(group: Command, context: CommandContext): void {
 function addDrain(group: Command, context: CommandContext): void {
   const command = group
     .command('drain')
-    .description('let other members take over the shards of a member, also after its restart')
+    .description('move the shards of a member to other members; it stays drained after a restart')
     .argument('<name>')
     .argument('<member>')
-    .option('--undo', 'let it take shards again')
+    .option('--undo', 'let the member take shards again')
   setAction(command, context, async (call: Call<DrainFlags>, name: string, member: string) => {
     const state = call.flags.undo ? 'active' : 'draining'
     await call.client.groups.edit({ group: name, member }, { state })
@@ -111,7 +111,7 @@ function addDelete(group: Command, context: CommandContext): void {
     .command('delete')
     .description('delete a group with its checkpoints')
     .argument('<name>')
-    .option('--force', 'even if it has members, which then stop their work')
+    .option('--force', 'delete the group even if it has members, which then stop their work')
   setAction(command, context, async (call: Call<{ readonly force?: true }>, name: string) => {
     await call.client.groups.delete(name, { force: call.flags.force === true })
     call.print({ deleted: name }, `Deleted group ${name}.`)

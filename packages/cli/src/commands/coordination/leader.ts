@@ -28,24 +28,25 @@ interface Flags extends HeldFlags {
 const RESTART = { firstMs: 1_000, maxMs: 60_000 }
 
 const HELP = `
-Start it on several machines: one of them runs COMMAND, and the others wait. ROLLCALL_LEADER_TOKEN
-holds the fencing token in the environment of COMMAND. It is greater than the tokens of all earlier
-leaders. When the lead is lost, this process stops COMMAND and waits again.
+Run this command on several machines. The elected leader runs COMMAND, and the others wait. COMMAND
+gets the fencing token in the environment variable ROLLCALL_LEADER_TOKEN. This token is greater than
+the tokens of all earlier leaders. If this process loses the leadership, it stops COMMAND and waits
+again.
 ${HELD_HELP}
 
-If COMMAND ends with 0, cannot be started, or ends after a signal to this process, this process
-resigns and exits with the same code. If COMMAND fails, this process resigns, and campaigns again
-after up to a minute.`
+If COMMAND exits with 0, cannot be started, or exits after this process has received a stop signal,
+this process resigns and exits with the same code. If COMMAND fails, this process resigns, and
+campaigns again after up to a minute.`
 
 export function addLeader(program: Command, context: CommandContext): void {
   const command = program
     .command('leader')
     .description('run a command on one of several machines')
     .argument('<name>', 'the name of the election')
-    .argument('<command...>', 'after --, with its arguments')
-    .option('--value <TEXT>', 'publish this while COMMAND runs, such as its address')
+    .argument('<command...>', 'the program to run, after --, with its arguments')
+    .option('--value <TEXT>', 'a value to publish while COMMAND runs, such as its address')
     .addHelpText('after', HELP)
-  const ttl = 'how long the others wait if this machine fails'
+  const ttl = 'how long the other machines wait before they take over if this machine fails'
   setHeldAction(withHeldOptions(command, ttl), context, runWhileLeading)
 }
 
@@ -77,8 +78,9 @@ interface ListFlags {
 const HEADINGS = ['NAME', 'LEADER', 'TOKEN', 'LEASE', 'JOINED', 'CANDIDATES']
 
 const LIST_HELP = `
-JOINED is the time at which the leader joined the election, and CANDIDATES their number, with the
-leader. To take the lead from a process, revoke its lease: rollcall lease revoke LEASE.`
+JOINED is the time at which the leader joined the election, and CANDIDATES is the number of
+candidates, including the leader. To take the leadership from a process, revoke its lease:
+rollcall lease revoke LEASE.`
 
 export function addLeaders(program: Command, context: CommandContext): void {
   const command = program

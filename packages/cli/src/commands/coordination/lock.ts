@@ -25,23 +25,23 @@ interface Flags extends HeldFlags {
 }
 
 const HELP = `
-ROLLCALL_LOCK_TOKEN holds the fencing token in the environment of COMMAND. It is greater than
-the tokens of all earlier owners.
+COMMAND gets the fencing token in the environment variable ROLLCALL_LOCK_TOKEN. This token is
+greater than the tokens of all earlier owners.
 ${HELD_HELP}
 
-The exit code is that of COMMAND (127: command not found; 128 plus the signal number: ended by
+The exit code is that of COMMAND (127: command not found; 128 plus the signal number: terminated by
 a signal), or 1 if the lock was not free in time or was lost.`
 
 export function addLock(program: Command, context: CommandContext): void {
   const command = program
     .command('lock')
-    .description('run a command while it holds a lock')
+    .description('run a command while holding a lock')
     .argument('<name>', 'the name of the lock')
-    .argument('<command...>', 'after --, with its arguments')
+    .argument('<command...>', 'the program to run, after --, with its arguments')
     .addOption(
       durationOption(
         '--wait',
-        'how long to wait for the lock; 0s: not at all; default: until it is free',
+        'how long to wait for the lock; 0s: do not wait; default: until it is free',
       ),
     )
     .addHelpText('after', HELP)
@@ -67,11 +67,13 @@ interface ListFlags {
 const HEADINGS = ['NAME', 'OWNER', 'TOKEN', 'LEASE', 'REQUESTED', 'WAITING']
 
 const LIST_HELP = `
-REQUESTED is the time at which the owner requested the lock, and WAITING the number of owners in
-its queue. To take a lock from its owner, revoke its lease: rollcall lease revoke LEASE.
+REQUESTED is the time at which the owner requested the lock, and WAITING is the number of clients
+that wait for the lock. To take a lock from its owner, revoke its lease:
+rollcall lease revoke LEASE.
 
-The keys that clients of Consul have locked follow, each with its SESSION. To take them from their
-holder, end the session: rollcall session end SESSION. With --json, they are in "keys".`
+The table also lists the keys that Consul clients have locked, each with its SESSION. To take such a
+key from its holder, end the session: rollcall session end SESSION. With --json, these keys are in
+the field "keys".`
 
 export function addLocks(program: Command, context: CommandContext): void {
   const command = program

@@ -33,30 +33,39 @@ interface Flags extends HeldFlags, SourceFlags, ElasticFlags {
 }
 
 const HELP = `
-In the arguments of COMMAND, {shard} stands for the id of the shard, and {payload} for what the
-group says about it, such as the address of an instance. The environment has both, as
-ROLLCALL_SHARD and ROLLCALL_SHARD_PAYLOAD, and the fencing token as ROLLCALL_SHARD_TOKEN.
+In the arguments of COMMAND, {shard} is replaced with the id of the shard, and {payload} with the
+data that the group attaches to the shard, such as the address of an instance. COMMAND also gets
+both in the environment variables ROLLCALL_SHARD and ROLLCALL_SHARD_PAYLOAD, and the fencing token
+in ROLLCALL_SHARD_TOKEN.
 
 Each line that COMMAND writes to file descriptor 3 (echo 42 >&3) is saved as the checkpoint of the
-shard. The next run, on any member, finds the last one in ROLLCALL_SHARD_CHECKPOINT.
+shard. The next run, on any member, finds the last checkpoint in ROLLCALL_SHARD_CHECKPOINT.
 
-A command that ends is started again after a pause, and \`rollcall group get GROUP\` shows its failures.
-When its shard goes to another member, it is stopped; the other member begins only then.
+If COMMAND exits, it is restarted after a pause, and \`rollcall group get GROUP\` shows its
+failures. When a shard moves to another member, its COMMAND is stopped before the other member
+starts.
 ${HELD_HELP}
 
-If the group does not exist, --count, --service, --machines or --sentinel creates it, with
---shards-per-member and the other options for its number of members. All envs share a group, so
-give the group of each env a name of its own.`
+If the group does not exist, --count, --service, --machines or --sentinel creates it. The new group
+also gets --shards-per-member and the related options. Groups are shared by all envs, so use a
+different group name in each env.`
 
 export function addWork(program: Command, context: CommandContext): void {
   const command = program
     .command('work')
     .description('run a command for each shard that a worker group assigns to this process')
     .argument('<group>', 'the name of the group')
-    .argument('<command...>', 'after --, with its arguments')
+    .argument('<command...>', 'the program to run, after --, with its arguments')
     .option('--member <NAME>', 'a fixed name, to get the same shards again after a restart')
-    .addOption(numberOption('--weight <N>', 'the part of the shards; default: 1'))
-    .addOption(numberOption('--capacity <N>', 'the most shards; default: 1000'))
+    .addOption(
+      numberOption(
+        '--weight <N>',
+        "this member's share of the shards, relative to other members; default: 1",
+      ),
+    )
+    .addOption(
+      numberOption('--capacity <N>', 'the maximum number of shards for this member; default: 1000'),
+    )
     .option('--label <KEY=VALUE>', 'a label, for groups with an affinity; repeatable', collect)
     .addHelpText('after', HELP)
   const ttl = 'how long the shards have no owner if this machine fails'

@@ -61,8 +61,9 @@ const explainNoSessions = ifOlder(
 )
 
 const END_HELP = `
-The keys of a session are released or deleted, as after Consul's session/destroy. Other clients can acquire them
-after the lock delay of the session, possibly before its own client has stopped.`
+The keys of a session are released or deleted, as with Consul's session/destroy. Other clients can
+acquire the keys after the session's lock delay, possibly before the client that held them has
+stopped.`
 
 export function addHolders(program: Command, context: CommandContext): void {
   const command = program
@@ -74,7 +75,7 @@ export function addHolders(program: Command, context: CommandContext): void {
 export function addSession(program: Command, context: CommandContext): void {
   const session = program
     .command('session')
-    .description("show and end the sessions of Consul's clients")
+    .description('show and end the sessions of Consul clients')
   addListing(session.command('list').description('list sessions, by name'), SESSIONS, context)
 
   const get = session
@@ -91,7 +92,7 @@ export function addSession(program: Command, context: CommandContext): void {
 
   const end = session
     .command('end')
-    .description('end sessions, which lose their locks')
+    .description('end sessions, which releases their locks')
     .argument('[id...]')
     .addHelpText('after', END_HELP)
   const endOne: HolderEnder<string>['endOne'] = async (call, id) => {
@@ -105,8 +106,8 @@ function addListing(command: Command, listing: Listing, context: CommandContext)
   const { kind, headings, rowOf } = listing
   command
     .option('--name <PREFIX>', 'only those whose name starts with PREFIX')
-    .option('--owner <NAME>', 'only those of this principal, or subject of an issuer')
-    .option('--count', 'print how many each owner has')
+    .option('--owner <NAME>', 'only those owned by this principal, or by this subject of an issuer')
+    .option('--count', 'print only the number that each owner has')
   setRead(command, context, async ({ client, flags, freshness, print }: Read<ListFlags>) => {
     const query = { ...freshness, ...present({ name: flags.name, owner: flags.owner, kind }) }
     const holders = await allOf(client.holders.every(query)).catch(explainNoSessions)
@@ -170,7 +171,10 @@ export function addEnding<Id>(
   context: CommandContext,
 ): void {
   const { kind, endOne } = ending
-  command.option('--owner <NAME>', `end all ${kind}s of this principal, or subject of an issuer`)
+  command.option(
+    '--owner <NAME>',
+    `end all ${kind}s owned by this principal, or by this subject of an issuer`,
+  )
   withClientOptions(command).action(
     async (ids: readonly Id[], flags: ClientFlags & { owner?: string }) => {
       const { owner } = flags

@@ -28,9 +28,10 @@ interface Flags {
 
 const KEYS_SHOWN = 20
 const HELP = `
-The keys keep their type and their flags. Keys with a lease or a session are omitted. The command
-fails if another client changes the source or the target meanwhile. Up to 500 keys are usually one
-transaction. If it stops between several, it says where, and you can repeat it.`
+The keys keep their type and their flags. Keys with a lease or a session are skipped. The command
+fails if another client changes the source or the target meanwhile. Up to 500 keys are usually
+written in one transaction. If the command stops between two transactions, it reports how far it
+got, and you can run it again.`
 
 export function addKvCopy(kv: Command, context: CommandContext): void {
   addOne(kv.command('copy').description('copy a key, or the keys of a folder'), 'copy', context)
@@ -38,12 +39,18 @@ export function addKvCopy(kv: Command, context: CommandContext): void {
 }
 
 function addOne(command: Command, kind: 'copy' | 'move', context: CommandContext): void {
-  const skip = new Option('--skip-existing', 'omit the keys that differ in the target')
+  const skip = new Option(
+    '--skip-existing',
+    'skip the keys that exist in the target with different content',
+  )
   command
     .argument('<source>')
-    .argument('<target>', 'a single key keeps its name in a target that ends with "/"')
+    .argument(
+      '<target>',
+      'the new key or folder; if it ends with "/", a single key keeps its name in that folder',
+    )
     .option('--prefix', 'the source and the target are folders')
-    .option('--overwrite', 'replace the keys that differ in the target')
+    .option('--overwrite', 'replace the keys that exist in the target with different content')
     .addOption(skip.conflicts('overwrite'))
     .option('--dry-run', 'list the keys that would be written, and write nothing')
     .addHelpText('after', HELP)

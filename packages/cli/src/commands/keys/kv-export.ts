@@ -19,8 +19,11 @@ export function addKvExport(kv: Command, context: CommandContext): void {
   const command = kv
     .command('export')
     .description('write keys as JSON, in the format of "consul kv export"')
-    .argument('[prefix]', 'only keys that start with it')
-    .option('--file <FILE>', 'created once the export is complete; default: standard output')
+    .argument('[prefix]', 'only keys that start with this prefix')
+    .option(
+      '--file <FILE>',
+      'write to this file, which is created once the export is complete; default: standard output',
+    )
     .addHelpText(
       'after',
       '\nKeys with a lease are omitted, since an import would make them permanent.',

@@ -51,7 +51,7 @@ export function addKvHistory(kv: Command, context: CommandContext): void {
     .addOption(
       numberOption(
         '--versions <N>',
-        'for each key, up to 100; 0 excludes the prefix from a shorter one',
+        'how many versions to keep for each key, up to 100; 0 exempts this prefix from the rule of a shorter prefix',
       ).default(DEFAULT_VERSIONS),
     )
   setAction(set, context, async (call: Call<{ readonly versions: number }>, prefix: string) => {
@@ -76,7 +76,7 @@ export function addKvHistory(kv: Command, context: CommandContext): void {
 
   const remove = retention
     .command('delete')
-    .description('remove the rule of a prefix, and the versions that it kept')
+    .description('remove the retention rule of a prefix, and the versions that it kept')
     .argument('<prefix>')
   setAction(remove, context, async ({ client, print }: Call, prefix: string) => {
     const answer = await client.kv.retention.delete(prefix)
@@ -88,7 +88,7 @@ export function addKvHistory(kv: Command, context: CommandContext): void {
 function addHistory(kv: Command, context: CommandContext): void {
   const command = kv
     .command('history')
-    .description('show when a key last changed and its last versions, or print one')
+    .description('show when a key last changed and list its recent versions, or print one version')
     .argument('<key>')
     .addOption(
       numberOption('--revision <REVISION>', 'print the value of this version, byte for byte'),
@@ -151,7 +151,7 @@ function versionState({ deleted, hasValue }: KvVersion): string {
 function addRollback(kv: Command, context: CommandContext): void {
   const command = kv
     .command('rollback')
-    .description('bring back an earlier value of a key, as a new write')
+    .description('restore an earlier value of a key, as a new write')
     .argument('<key>')
     .addOption(
       numberOption(

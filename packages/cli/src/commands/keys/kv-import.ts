@@ -39,11 +39,17 @@ repeat the command. A key keeps its flags if its entry has no "flags".`
 export function addKvImport(kv: Command, context: CommandContext): void {
   const command = kv
     .command('import')
-    .description('set the keys of a file from "kv export", "consul kv export" or Nacos')
+    .description('import keys from a file written by "kv export", "consul kv export" or Nacos')
     .option('--file <FILE>', 'read this file instead of standard input')
     .option('--prefix <PREFIX>', 'put all keys into this folder')
-    .option('--strip-prefix <PREFIX>', 'take only the keys of this folder, and remove it from them')
-    .option('--namespace <ID>', 'the namespace of an export of Nacos (default: public)')
+    .option(
+      '--strip-prefix <PREFIX>',
+      'import only the keys in this folder, and remove the folder from their names',
+    )
+    .option(
+      '--namespace <ID>',
+      'the namespace for the configurations of a Nacos export (default: public)',
+    )
     .option('--dry-run', 'list the keys that would be written, and write nothing')
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (flags: Flags) => {

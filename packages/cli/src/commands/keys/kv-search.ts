@@ -18,8 +18,10 @@ interface Flags {
 export function addKvSearch(kv: Command, context: CommandContext): void {
   const command = kv
     .command('search')
-    .description('find a text in the values of keys, and print up to 5 lines of each')
-    .argument('<text>', 'in any letter case; no pattern')
+    .description(
+      'search the values of keys for a text, and print up to 5 matching lines for each key',
+    )
+    .argument('<text>', 'literal text, not a pattern; case-insensitive')
     .option('--prefix <PREFIX>', 'only keys that start with PREFIX')
   setRead(command, context, async (read: Read<Flags>, text: string) => {
     const query = { ...read.freshness, ...present({ prefix: read.flags.prefix }), keysOnly: true }

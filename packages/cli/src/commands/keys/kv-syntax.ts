@@ -18,11 +18,13 @@ interface BrokenKey {
 const BROKEN_SHOWN = 20
 
 export function addKvSyntax(kv: Command, context: CommandContext): void {
-  const syntax = kv.command('syntax').description('choose the prefixes that refuse broken values')
+  const syntax = kv
+    .command('syntax')
+    .description('manage syntax rules, which reject malformed values below a prefix')
 
   const set = syntax
     .command('set')
-    .description('refuse JSON, YAML, properties, XML and TOML that is not valid, below a prefix')
+    .description('reject invalid JSON, YAML, properties, XML and TOML below a prefix')
     .argument('<prefix>', "'' for all keys")
   setAction(set, context, async ({ client, print }: Call, prefix: string) => {
     await client.kv.syntax.set(prefix)
@@ -34,7 +36,7 @@ export function addKvSyntax(kv: Command, context: CommandContext): void {
     context.warn([`Correct ${countText(broken.length, 'stored value')}:`, ...lines].join('\n'))
   })
 
-  const list = syntax.command('list').description('list the prefixes that refuse broken values')
+  const list = syntax.command('list').description('list the prefixes that have a syntax rule')
   setAction(list, context, async ({ client, print }: Call) => {
     const answer = await client.kv.syntax.list()
     print(answer, () => answer.prefixes.map((prefix) => prefix || "''"))
@@ -42,7 +44,7 @@ export function addKvSyntax(kv: Command, context: CommandContext): void {
 
   const remove = syntax
     .command('delete')
-    .description('remove the rule of a prefix')
+    .description('remove the syntax rule of a prefix')
     .argument('<prefix>')
   setAction(remove, context, async ({ client, print }: Call, prefix: string) => {
     const answer = await client.kv.syntax.delete(prefix)

@@ -20,7 +20,7 @@ interface Flags extends ClientFlags {
 export function addKvWatch(kv: Command, context: CommandContext): void {
   const command = kv
     .command('watch')
-    .description('print a key or all with a prefix, then each change, until interrupted')
+    .description('print a key, or all keys with a prefix, then each change, until interrupted')
     .argument('[key]', 'only this key, which need not exist')
     .option('--prefix <PREFIX>', 'only keys that start with PREFIX')
     .addOption(numberOption('--from <REVISION>', 'only changes after this revision'))

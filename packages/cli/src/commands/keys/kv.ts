@@ -101,7 +101,7 @@ function addPut(kv: Command, context: CommandContext): void {
     .argument('<key>')
     .argument('[value]', 'text; default: the bytes of standard input')
     .addOption(ifRevisionOption('the key has this revision; 0: only if it does not exist'))
-    .option('--lease <ID>', 'delete the key when this lease ends', leaseId)
+    .option('--lease <ID>', 'delete the key when this lease expires or is revoked', leaseId)
   withClientOptions(command).action(
     async (key: string, text: string | undefined, flags: PutFlags) => {
       const value = text ?? (await readInput(undefined, LIMITS.kvValueMaxBytes, context)).bytes

@@ -27,17 +27,17 @@ interface Pair {
 }
 
 const HELP = `
-ROLLCALL_LEASE holds the id of the lease in the environment of COMMAND.
+COMMAND gets the id of the lease in the environment variable ROLLCALL_LEASE.
 ${HELD_HELP}
 
-The exit code is that of COMMAND (127: command not found; 128 plus the signal number: ended by
+The exit code is that of COMMAND (127: command not found; 128 plus the signal number: terminated by
 a signal), or 1 if the lease was lost.`
 
 export function addLeaseRun(lease: Command, context: CommandContext): void {
   const command = lease
     .command('run')
-    .description('run a command that holds a lease; revoke the lease at the end')
-    .argument('<command...>', 'after --, with its arguments')
+    .description('run a command while holding a lease, and revoke the lease when the command exits')
+    .argument('<command...>', 'the program to run, after --, with its arguments')
     .addOption(
       durationOption('--ttl', 'how long the lease lives without a renewal').makeOptionMandatory(),
     )

@@ -31,7 +31,7 @@ const SESSIONS_TOO = 'There are also sessions, which can hold keys; see: rollcal
 export function addLease(program: Command, context: CommandContext): void {
   const lease = program
     .command('lease')
-    .description('manage leases and the keys that end with them')
+    .description('manage leases, whose keys are deleted when the lease expires')
   addGrant(lease, context)
   addGet(lease, context)
   addList(lease, context)
@@ -106,7 +106,7 @@ function addKeepAlive(lease: Command, context: CommandContext): void {
 function addRevoke(lease: Command, context: CommandContext): void {
   const command = lease
     .command('revoke')
-    .description('end leases and delete their keys')
+    .description('revoke leases and delete their keys')
     .argument('[id...]', '', collectIds)
   const endOne: HolderEnder<number>['endOne'] = async (call, id) => {
     await call.client.leases.revoke(id)

@@ -28,7 +28,7 @@ interface Flags extends ClientFlags {
 }
 
 const HELP = `
-The transaction is JSON, from standard input unless --file names one:
+The transaction is JSON, and is read from standard input or from --file:
 
   {"compares":  [{"key": "a", "modRevision": 7}],
    "then":      [{"put": {"key": "a", "value": "text"}}, {"delete": {"key": "b"}}],

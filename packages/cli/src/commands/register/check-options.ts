@@ -39,7 +39,7 @@ export function withChecks(command: Command): Command {
   return command
     .option(
       '--check <CHECK>',
-      'the instance is up while this passes: tcp, http:/PATH, grpc, a URL or command:SCRIPT; may be repeated; default with --port and COMMAND: tcp',
+      'a health check that must pass for the instance to be up: tcp, http:/PATH, grpc, a URL or command:SCRIPT; may be repeated; default with --port and COMMAND: tcp',
       collect,
     )
     .addOption(
@@ -51,15 +51,18 @@ export function withChecks(command: Command): Command {
     .addOption(durationOption('--check-timeout', 'how long a check may take, default 3s'))
     .option(
       '--check-failures <COUNT>',
-      'failures in a row that set down, default 2',
+      'consecutive failures that mark the instance as down, default 2',
       threshold('--check-failures'),
     )
     .option(
       '--check-successes <COUNT>',
-      'successes in a row that set up again, default 1',
+      'consecutive successes that mark the instance as up again, default 1',
       threshold('--check-successes'),
     )
-    .option('--check-host <NAME>', 'the name for the Host header and the certificate of a check')
+    .option(
+      '--check-host <NAME>',
+      'the host name that a check sends in the Host header and expects in the certificate',
+    )
     .option('--check-skip-verify', 'let a check accept any certificate')
 }
 

@@ -45,12 +45,13 @@ interface Flags extends ClientFlags, CheckFlags {
 }
 
 const HELP = `
-With COMMAND, it starts a program in any language, registers it when it answers, and cancels the
-registration when it ends or before it receives a signal to stop. The exit code is that of the program.
+With COMMAND, rollcall starts that program, which may be written in any language, and registers it
+once it answers. The registration is cancelled when the program exits, or before a stop signal is
+forwarded to it. The exit code is that of the program.
 ${STOP_HELP}
 
-With --persistent, it returns at once. The instance stays until "rollcall cancel", and the nodes run
-its checks. Its default id is the host and port of its address.`
+With --persistent, the command returns at once. The instance stays registered until
+"rollcall cancel", and the nodes run its checks. Its default id is the host and port of its address.`
 
 export function addRegister(program: Command, context: CommandContext): void {
   const command = program
@@ -73,21 +74,24 @@ export function addRegister(program: Command, context: CommandContext): void {
     )
     .option(
       '--hostname <NAME>',
-      'the hostname of its machine; default with --port or COMMAND: this one',
+      "the hostname of the instance's machine; default with --port or COMMAND: this machine",
     )
     .option('--version <VERSION>', 'the version of the instance')
     .option('--weight <NUMBER>', 'share of traffic relative to the others, default 1', parseWeight)
-    .option('--tag <TAG>', 'may be repeated', collect)
+    .option('--tag <TAG>', 'a tag of the instance; may be repeated', collect)
     .option('--meta <KEY=VALUE>', 'metadata; may be repeated', collectMetadata)
-    .addOption(statusOption('default: up'))
+    .addOption(statusOption('the status of the instance; default: up'))
     .addOption(
-      durationOption('--ttl', 'how long it stays registered without a renewal, default 90s'),
+      durationOption(
+        '--ttl',
+        'how long the instance stays registered without a renewal, default 90s',
+      ),
     )
     .option('--persistent', 'keep the instance in the registry without renewals, and return')
     .addOption(
       durationOption(
         '--remove-after-down',
-        'cancel a persistent instance whose checks have failed for so long; default: never',
+        'cancel a persistent instance whose checks have failed for this long; default: never',
       ),
     )
   withClientOptions(withGrace(withChecks(command))).action(

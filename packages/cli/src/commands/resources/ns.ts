@@ -58,7 +58,9 @@ const HEADINGS = ['NAMESPACE', 'KIND', 'RESOURCES', 'HOSTNAME PATTERN', 'COMMENT
 export function addNs(program: Command, context: CommandContext): void {
   const ns = program
     .command('ns')
-    .description('manage namespaces: a tree of branches, and of leaves that contain resources')
+    .description(
+      'manage the namespace tree, whose branches contain namespaces and whose leaves contain resources',
+    )
   addListing(ns, 'list', context)
   addListing(ns, 'tree', context)
   addGet(ns, context)
@@ -114,7 +116,7 @@ function addCreate(ns: Command, context: CommandContext): void {
     .argument('<path>', 'such as shop/db')
     .addOption(kindOption().default('leaf'))
     .option('--match <PATTERN>', MATCH)
-    .option('--comment <TEXT>', 'a note for people')
+    .option('--comment <TEXT>', 'a free-text comment')
   withClientOptions(command).action(async (path: string, flags: CreateFlags) => {
     const { parent, name } = splitPath(path)
     await using call = await openCall(flags, context)
@@ -130,7 +132,8 @@ function addCreate(ns: Command, context: CommandContext): void {
 }
 
 function kindOption(): Option {
-  const meaning = 'a leaf contains resources, a branch namespaces; inner means branch'
+  const meaning =
+    'a leaf contains resources, and a branch contains namespaces; inner is another name for branch'
   return new Option('--kind <KIND>', meaning).choices(Object.keys(KINDS))
 }
 
@@ -144,7 +147,7 @@ function addSet(ns: Command, context: CommandContext): void {
     .addOption(kindOption())
     .option('--match <PATTERN>', MATCH)
     .option('--no-match', 'remove the pattern, so that no machine registers here automatically')
-    .option('--comment <TEXT>', 'a note for people')
+    .option('--comment <TEXT>', 'a free-text comment')
     .addOption(ifRevisionOption('the namespace has this revision'))
   withClientOptions(command).action(async (path: string, flags: SetFlags) => {
     const { comment, ifRevision } = flags

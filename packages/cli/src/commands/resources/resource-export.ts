@@ -29,14 +29,20 @@ and TSV, a value that begins like a formula gets an apostrophe, which the import
 ansible is a YAML inventory with a group for each namespace; it cannot be imported.`
 
 export function addResourceExport(resource: Command, context: CommandContext): void {
-  const format = new Option('--format <FORMAT>', 'default: by the name of --file, else json')
+  const format = new Option(
+    '--format <FORMAT>',
+    'the output format; default: inferred from the extension of --file, otherwise json',
+  )
   const command = resource
     .command('export')
     .description('write the resources of a type as CSV, JSON, YAML or an inventory for Ansible')
     .argument('<type>', 'such as machine')
     .option('--ns <PATH>', 'only this namespace and all below it', '/')
     .addOption(format.choices(FORMATS))
-    .option('--file <FILE>', 'created once the export is complete; default: standard output')
+    .option(
+      '--file <FILE>',
+      'write to this file, which is created once the export is complete; default: standard output',
+    )
     .addHelpText('after', HELP)
   withClientOptions(withFreshness(command)).action((type: string, flags: Flags) =>
     runExport(type, flags, context),

@@ -52,23 +52,37 @@ export function addResourceImport(resource: Command, context: CommandContext): v
     .command('import')
     .description('add, update and remove resources as a file describes them')
     .argument('<type>')
-    .option('--ns <PATH>', 'the leaf for all rows, or a branch that limits the import')
+    .option(
+      '--ns <PATH>',
+      'the leaf that gets all rows, or a branch to which the import is limited',
+    )
     .option('--file <FILE>', 'read this file instead of standard input')
-    .addOption(new Option('--format <NAME>', 'default: by name and content').choices(FORMATS))
-    .option('--encoding <NAME>', 'of a file that is not Unicode, such as windows-1252')
-    .option('--delimiter <CHARACTER>', 'between the cells of CSV (default: detected)')
+    .addOption(
+      new Option(
+        '--format <NAME>',
+        'the input format; default: detected from the file name and content',
+      ).choices(FORMATS),
+    )
+    .option('--encoding <NAME>', 'the encoding of a file that is not Unicode, such as windows-1252')
+    .option('--delimiter <CHARACTER>', 'the character between CSV cells (default: detected)')
     .option('--map <COLUMN=PROPERTY>', 'rename a column; COLUMN= drops it (repeatable)', withColumn)
-    .option('--update', 'change existing resources, in the columns that the file has')
-    .option('--key <PROPERTY>', 'identifies a resource (default: its id, then the primary key)')
+    .option('--update', 'update existing resources; only the columns in the file change')
+    .option(
+      '--key <PROPERTY>',
+      'the property that matches a row to a stored resource (default: the id, then the primary key)',
+    )
     .option(
       '--place',
       'put machines into the leaves whose hostname pattern matches, else into pool',
     )
-    .option('--prune', 'remove the resources that the file lacks, in --ns or in its namespaces')
+    .option(
+      '--prune',
+      'remove the resources that are not in the file, from --ns or from the namespaces in the file',
+    )
     .addOption(
       numberOption(
         '--prune-max <COUNT>',
-        'how many --prune may remove (default: 10, or a tenth if that is more)',
+        'the maximum number of resources that --prune may remove (default: 10, or a tenth if that is more)',
       ),
     )
     .option('--replace', 'replace all resources of this type in --ns, in one transaction')

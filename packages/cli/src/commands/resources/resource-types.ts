@@ -54,7 +54,7 @@ export function addDescribe(resource: Command, context: CommandContext): void {
   const command = resource
     .command('describe')
     .description(
-      'set what resources of a type must have; an omitted option removes its requirement',
+      'set the requirements for resources of a type; omitting an option removes that requirement',
     )
     .argument('<type>')
     .option('--primary-key <PROPERTY>', 'a property that is unique in a namespace')

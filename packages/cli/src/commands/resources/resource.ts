@@ -43,7 +43,7 @@ interface SetFlags extends PlaceFlags {
 type SetArguments = [type: string, id: string, pairs: readonly string[], flags: SetFlags]
 
 const HEADINGS = ['ID', 'NAMESPACE', 'REVISION', 'PROPERTIES']
-const EVERYWHERE = 'the path of a namespace; default: all that have the resource'
+const EVERYWHERE = 'the path of a namespace; default: every namespace that contains the resource'
 
 export function addResource(program: Command, context: CommandContext): void {
   const resource = program
@@ -68,7 +68,10 @@ function addList(resource: Command, context: CommandContext): void {
     .description('list the resources of a type in a namespace and all below it')
     .argument('<type>', 'such as machine')
     .option('--ns <PATH>', 'the path of a namespace; default: the root', '/')
-    .option('--template', 'the templates that a branch copies to new namespaces')
+    .option(
+      '--template',
+      'act on the templates that a branch copies to new namespaces, instead of on resources',
+    )
   setRead(command, context, async (read: Read<PlaceFlags>, type: string) => {
     const query = { ...resourcePlaceOf(type, read.flags), ...read.freshness }
     const resources = await allOf(read.client.resources.every(query))
@@ -83,7 +86,10 @@ function addGet(resource: Command, context: CommandContext): void {
     .argument('<type>')
     .argument('<id>')
     .option('--ns <PATH>', EVERYWHERE)
-    .option('--template', 'the templates that a branch copies to new namespaces')
+    .option(
+      '--template',
+      'act on the templates that a branch copies to new namespaces, instead of on resources',
+    )
   setRead(command, context, async (read: Read<PlaceFlags>, type: string, id: string) => {
     const rows = await read.client.resources.rows(atOf(type, id, read.flags), read.freshness)
     if (rows.length === 0) throw resourceNotFound(type, id)
@@ -96,10 +102,13 @@ function addAdd(resource: Command, context: CommandContext): void {
     .command('add')
     .description('add a resource and print its id')
     .argument('<type>')
-    .argument('<properties...>', 'each name=value')
+    .argument('<properties...>', 'properties, each as name=value')
     .requiredOption('--ns <PATH>', 'the path of a leaf')
     .option('--id <ID>', 'default: a generated id')
-    .option('--template', 'the templates that a branch copies to new namespaces')
+    .option(
+      '--template',
+      'act on the templates that a branch copies to new namespaces, instead of on resources',
+    )
   withClientOptions(command).action(
     async (type: string, pairs: readonly string[], flags: AddFlags) => {
       const properties = propertiesOf(pairs)
@@ -120,13 +129,16 @@ function addAdd(resource: Command, context: CommandContext): void {
 function addSet(resource: Command, context: CommandContext): void {
   const command = resource
     .command('set')
-    .description('change properties of a resource; the others stay')
+    .description('change properties of a resource, and keep its other properties')
     .argument('<type>')
     .argument('<id>')
-    .argument('[properties...]', 'each name=value')
+    .argument('[properties...]', 'properties, each as name=value')
     .option('--unset <NAME>', 'remove a property; may be repeated', collect)
     .option('--ns <PATH>', EVERYWHERE)
-    .option('--template', 'the templates that a branch copies to new namespaces')
+    .option(
+      '--template',
+      'act on the templates that a branch copies to new namespaces, instead of on resources',
+    )
     .addOption(ifRevisionOption('the resource has this revision'))
   withClientOptions(command).action(async (...[type, id, pairs, flags]: SetArguments) => {
     const { unset = [], ifRevision } = flags
@@ -154,7 +166,10 @@ function addDelete(resource: Command, context: CommandContext): void {
     .argument('<type>')
     .argument('<id>')
     .option('--ns <PATH>', EVERYWHERE)
-    .option('--template', 'the templates that a branch copies to new namespaces')
+    .option(
+      '--template',
+      'act on the templates that a branch copies to new namespaces, instead of on resources',
+    )
   setAction(command, context, async (call: Call<PlaceFlags>, type: string, id: string) => {
     const { resources } = call.client
     const { deleted, revision } = await resources.delete(atOf(type, id, call.flags))

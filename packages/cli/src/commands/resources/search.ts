@@ -40,7 +40,7 @@ export function addSearch(program: Command, context: CommandContext): void {
     .command('search')
     .description('find resources by the values of their properties')
     .argument('[value]', 'what to look for; optional with --where')
-    .option('--key <PROPERTY>', 'only in this property; _id is the id')
+    .option('--key <PROPERTY>', 'search only this property; use _id to search the id')
     .option(
       '--where <CONDITION>',
       'KEY=VALUE, KEY^=PREFIX, KEY*=PART or KEY~=REGEX; repeatable, and all must hold',

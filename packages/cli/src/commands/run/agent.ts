@@ -29,13 +29,16 @@ export function addAgent(program: Command, context: CommandContext): void {
   const command = program
     .command('agent')
     .description(
-      'register this machine and the services that listen on it, until interrupted; SIGHUP reloads its rules, and SIGUSR2 ends it for a restart without a gap',
+      'register this machine and the services that listen on it, until interrupted; SIGHUP reloads its rules, and SIGUSR2 makes it exit for a restart, during which its services stay registered',
     )
     .option(
       '--config <FILE>',
       'rules that name, check or ignore listeners, as YAML or JSON; changes apply without a restart (env: ROLLCALL_AGENT_CONFIG)',
     )
-    .option('--dry-run', 'show which rule takes which listener; register and check nothing')
+    .option(
+      '--dry-run',
+      'show which rule matches each listener, without registering or checking anything',
+    )
     .option(
       '--program-names',
       'name a service after its program, such as node or java, not after its application (env: ROLLCALL_PROGRAM_NAMES)',

@@ -48,17 +48,17 @@ export function addInit(program: Command, context: CommandContext): void {
     .argument('<dir>', 'the folder for the files')
     .requiredOption(
       '--nodes <HOST[:PORT],…>',
-      'the nodes, as clients and other nodes reach them; default port: 7070',
+      'the addresses at which clients and other nodes reach the nodes; default port: 7070',
       parseNodes,
     )
     .option(
       '--names <NAME,…>',
-      'further names and IP addresses for the certificate, such as that of a load balancer',
+      'additional host names and IP addresses for the certificate, such as the name of a load balancer',
       (text) => parseNames(text, '--names'),
     )
     .option(
       '--authority <FILE>',
-      'trust this authority of your company, and create no authority and no certificate',
+      "trust the CA certificate in this file, such as your company's, and create neither a CA nor a node certificate",
     )
     .option('--json', 'print JSON (env: ROLLCALL_JSON)')
     .addHelpText('after', HELP)

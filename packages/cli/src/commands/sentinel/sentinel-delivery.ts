@@ -38,7 +38,7 @@ export function withWait(command: Command): Command {
   return command.addOption(
     durationOption(
       '--wait',
-      'wait this long until all healthy machines have the rules; exit with 1 otherwise',
+      'wait up to this long for all healthy machines to have the rules; exit with 1 otherwise',
     ),
   )
 }

@@ -35,9 +35,10 @@ const EVERY_MS = 2_000
 const BACKFILL_MS = 300_000
 
 const HELP = `
-It creates a worker group whose shards are the machines, and starts a fetcher for each 500 of them.
-Run it on further machines to share the work. "rollcall group get ${GROUP}" shows the
-fetchers, and the machines that fail. Each second of a machine counts once, also after a crash.
+The command creates a worker group with one shard for each Sentinel machine, and starts one fetcher
+process for every 500 machines. Run it on more hosts to share the work.
+"rollcall group get ${GROUP}" shows the fetchers, and the machines that fail. Each second of
+a machine's metrics is counted once, even after a crash.
 
 For charts, start the nodes with --sentinel-store DIR, or with --sentinel-query URL.`
 
@@ -45,19 +46,34 @@ export function addSentinelFetch(sentinel: Command, context: CommandContext): vo
   const command = sentinel
     .command('fetch')
     .description('fetch the metrics of all machines and store them, until interrupted')
-    .option('--store <DIR>', 'write them to a file for each day in this folder')
-    .addOption(durationOption('--keep', 'delete older files (default: 8d)'))
-    .option('--max-size <SIZE>', 'delete the oldest files beyond it (default: 10GiB)', sizeOf)
-    .option('--remote-write <URL>', 'send them to Prometheus, VictoriaMetrics or an equal')
-    .option('--remote-headers <FILE>', 'has a line "Name: value" for each header of that URL')
-    .option('--remote-ca <FILE>', 'authorities of that URL, as PEM')
-    .option('--single', 'be one fetcher, for another program to scale')
+    .option('--store <DIR>', 'write the metrics to this folder, in daily files')
+    .addOption(durationOption('--keep', 'delete files older than this (default: 8d)'))
+    .option(
+      '--max-size <SIZE>',
+      'delete the oldest files when the folder exceeds this size (default: 10GiB)',
+      sizeOf,
+    )
+    .option(
+      '--remote-write <URL>',
+      'send the metrics to Prometheus, VictoriaMetrics or a compatible store',
+    )
+    .option(
+      '--remote-headers <FILE>',
+      'a file with HTTP headers for --remote-write, one "Name: value" per line',
+    )
+    .option('--remote-ca <FILE>', 'CA certificates to trust for --remote-write, as PEM')
+    .option('--single', 'run a single fetcher, so that another program can scale their number')
     .option('--app <NAME>', 'only the machines of this application; needs --group')
     .option('--group <NAME>', `the worker group (default: ${GROUP})`)
     .addOption(durationOption('--every', 'how often each machine is called (default: 2s)'))
-    .addOption(durationOption('--backfill', 'how far back a new machine is read (default: 5m)'))
     .addOption(
-      durationOption('--ttl', 'how long the others wait if a fetcher fails (default: 15s)'),
+      durationOption('--backfill', 'how much past data to read from a new machine (default: 5m)'),
+    )
+    .addOption(
+      durationOption(
+        '--ttl',
+        'how long the other fetchers wait before they take over from a failed fetcher (default: 15s)',
+      ),
     )
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (flags: Flags) => {

@@ -67,8 +67,16 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
   })
   const metrics = listing(sentinel, 'metrics')
     .description('show the calls of the last five minutes or of --since, summed over the machines')
-    .option('--resource <NAME>', 'only this resource, second by second or step by step')
-    .addOption(durationOption('--since', 'what fetchers have stored for this time: 1h, 1d or 1w'))
+    .option(
+      '--resource <NAME>',
+      'show only this resource, with a row for each second, or with --since for each time step',
+    )
+    .addOption(
+      durationOption(
+        '--since',
+        'show the metrics that fetchers have stored for this period: 1h, 1d or 1w',
+      ),
+    )
   setAction(metrics, context, async (call: Call<Flags>, app: string) => {
     if (call.flags.since !== undefined) return showHistory(call, app)
     const { search, limit, resource } = call.flags

@@ -58,7 +58,8 @@ The kind "gateway" has the flow rules of a gateway, and "api" its API groups:
   [{"resource": "orders", "resourceMode": 1, "count": 5, "intervalSec": 60}]
   [{"apiName": "orders", "predicateItems": [{"pattern": "/orders/**", "matchStrategy": 1}]}]
 
-The list replaces all rules of this kind on the machines, also those from code. [] removes them.`
+The list replaces all rules of this kind on the machines, including rules that the application sets
+in its code. An empty list, [], removes them all.`
 
 export function addSentinelRules(sentinel: Command, context: CommandContext): void {
   const rules = sentinel.command('rules').description('read and change the rules of an application')
@@ -77,7 +78,7 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
   setAction(get, context, getRules)
   const set = add('set', 'replace the rules of one kind, and send them to the machines')
     .option('--file <FILE>', 'read this file instead of standard input')
-    .option('--encoding <NAME>', 'of a file that is not Unicode, such as gbk')
+    .option('--encoding <NAME>', 'the encoding of a file that is not Unicode, such as gbk')
     .addHelpText('after', HELP)
   withClientOptions(withWait(withIfRevision(set)))
   set.action(async (app: string, kind: SentinelRuleKind, flags: Flags) => {
@@ -91,10 +92,13 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
     warnOfSpaces(written, context)
     await report(call, written)
   })
-  const remove = add('delete', 'delete the stored rules of one kind; machines keep what they have')
+  const remove = add(
+    'delete',
+    'delete the stored rules of one kind; the machines keep their current rules',
+  )
   setAction(withIfRevision(remove), context, deleteRules)
   setAction(add('history', 'list the last versions of the rules'), context, history)
-  const back = add('rollback', 'bring back an earlier version, as a new write').option(
+  const back = add('rollback', 'restore an earlier version of the rules, as a new write').option(
     '--to <REVISION>',
     'a version from "sentinel rules history"; default: the one before the last change',
     revisionOf('--to'),

@@ -40,7 +40,7 @@ const HEADINGS = ['APPLICATION', 'MACHINES', 'HEALTHY', 'RULES', 'MATCHES']
 export function addSentinel(program: Command, context: CommandContext): void {
   const sentinel = program
     .command('sentinel')
-    .description('the applications of Alibaba Sentinel: machines, rules and metrics')
+    .description('manage Alibaba Sentinel applications: their machines, rules and metrics')
   addList(sentinel, context)
   addGet(sentinel, context)
   addSentinelRemove(sentinel, context)
@@ -54,7 +54,10 @@ function addList(sentinel: Command, context: CommandContext): void {
   const command = sentinel
     .command('list')
     .description('list the applications')
-    .option('--search <TEXT>', 'words in the name, or in the address or hostname of a machine')
+    .option(
+      '--search <TEXT>',
+      'only applications with these words in their name, or in the address or hostname of a machine',
+    )
   setAction(command, context, async (call: Call<{ readonly search?: string }>) => {
     const { search } = call.flags
     const apps = await allOf(call.client.sentinel.every(present({ search })))
@@ -104,11 +107,20 @@ interface AdoptFlags {
 function addSentinelAdopt(sentinel: Command, context: CommandContext): void {
   const command = sentinel
     .command('adopt')
-    .description('store the rules of a running machine, for all machines of its application')
+    .description(
+      'read the rules from a running machine, and store them for all machines of its application',
+    )
     .argument('<app>')
-    .option('--machine <IP:PORT>', 'default: a healthy machine')
-    .option('--kinds <KIND,…>', 'default: the kinds of which the machine has rules', kindsOf)
-    .option('--replace', 'also the kinds that are already stored')
+    .option(
+      '--machine <IP:PORT>',
+      'the machine to read the rules from; default: any healthy machine',
+    )
+    .option(
+      '--kinds <KIND,…>',
+      'the kinds of rules to adopt; default: all kinds for which the machine has rules',
+      kindsOf,
+    )
+    .option('--replace', 'also overwrite the kinds of rules that are already stored')
   setAction(command, context, async ({ client, flags, print }: Call<AdoptFlags>, app: string) => {
     const { machine, kinds, replace } = flags
     const answer = await client.sentinel.adopt(app, present({ machine, kinds, replace }))

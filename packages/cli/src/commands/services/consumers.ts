@@ -29,14 +29,14 @@ import {
 } from './caller-lines.ts'
 
 const HELP = `
-It lists the clients of all protocols and of DNS, at all nodes, and needs the right to write the
-service. The dashboard and commands do not count, unless ROLLCALL_CONSUMER names the service of
-the script that runs a command.`
+The list covers all nodes and all protocols, including DNS. You need the right to write the service.
+Lookups by the dashboard and by rollcall commands are not counted. A script that runs such commands
+can set ROLLCALL_CONSUMER to the name of its own service to be counted.`
 
 export function addConsumers(program: Command, context: CommandContext): void {
   const command = program
     .command('consumers')
-    .description('list who watches a service, or has looked it up in the last day')
+    .description('list the clients that watch a service, or have looked it up in the last day')
     .argument('<service>', '', storedName)
     .addHelpText('after', HELP)
   setAction(withLimit(command), context, async (call: Call<LimitFlags>, service: string) => {
@@ -48,7 +48,7 @@ export function addConsumers(program: Command, context: CommandContext): void {
 export function addDependencies(program: Command, context: CommandContext): void {
   const command = program
     .command('dependencies')
-    .description('list what a service watches, or has looked up in the last day')
+    .description('list the services that a service watches, or has looked up in the last day')
     .argument('<service>', '', storedName)
   setAction(command, context, async ({ client, print }: Call, service: string) => {
     const answer = await client.dependencies(service)

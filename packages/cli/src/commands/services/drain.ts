@@ -24,7 +24,10 @@ For a member of a worker group, use "rollcall group drain".`
 
 const KINDS = {
   drain: { description: 'take an instance out of traffic', statusOverride: 'out_of_service' },
-  undrain: { description: 'give a drained instance its own status again', statusOverride: null },
+  undrain: {
+    description: 'end a drain, so that the instance has its own status again',
+    statusOverride: null,
+  },
 } as const
 
 export function addDrain(program: Command, context: CommandContext): void {

@@ -34,8 +34,14 @@ export function addExplain(program: Command, context: CommandContext): void {
     .description('explain why a service or an instance is listed or missing')
     .argument('<service>', '', storedName)
     .argument('[id]', '', storedName)
-    .option('--at <TIME>', 'explain why the service was short of instances then, such as 14:03')
-    .option('--since <TIME>', 'explain its greatest loss since a time, such as 2h ago (2h)')
+    .option(
+      '--at <TIME>',
+      'explain why the service had too few instances at this time, such as 14:03',
+    )
+    .option(
+      '--since <TIME>',
+      'explain the largest loss of instances since this time, such as 2h (ago)',
+    )
   withClientOptions(command).action(
     async (service: string, id: string | undefined, flags: ExplainFlags) => {
       const times = timesOf(flags)

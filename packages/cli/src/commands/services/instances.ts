@@ -45,9 +45,9 @@ const HEADINGS = [
 ]
 
 const HELP = `
-HEARTBEAT is "-" while heartbeats arrive or none are needed. "overdue" means that they have stopped:
-the instance is removed when its ttl ends, and clients use it until then. If the weights differ, the table
-also has the share of each instance in the traffic of those listed.`
+HEARTBEAT is "-" while heartbeats arrive or none are needed. "overdue" means that the heartbeats
+have stopped: the instance is removed when its ttl expires, and clients use it until then. If the
+weights differ, the table also shows each instance's share of the traffic to the listed instances.`
 
 export function addInstances(program: Command, context: CommandContext): void {
   const command = program

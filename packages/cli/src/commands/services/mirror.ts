@@ -34,7 +34,7 @@ export function addMirror(program: Command, context: CommandContext): void {
     .argument('<system>', 'eureka, consul, nacos or kubernetes')
     .argument(
       '[url]',
-      'one agent of Consul, or the servers of Eureka or Nacos, separated by commas; or the API server of Kubernetes (default: that of this pod)',
+      'one Consul agent, a comma-separated list of Eureka or Nacos servers, or the Kubernetes API server (default: the API server of this pod)',
     )
   withClientOptions(withMirrorOptions(command)).action(
     async (word: string, urls: string | undefined, flags: Flags) => {
@@ -57,41 +57,58 @@ export function addMirror(program: Command, context: CommandContext): void {
 }
 
 function withMirrorOptions(command: Command): Command {
-  const only = new Option('--only <DIRECTION>', 'copy in one direction')
+  const only = new Option('--only <DIRECTION>', 'copy in only this direction')
   return command
-    .option('--service <NAME,…>', 'only these services, in any case; * matches any text', names)
+    .option('--service <NAME,…>', 'only these services, ignoring case; * matches any text', names)
     .option('--except <NAME,…>', 'skip these services', names)
     .option(
       '--namespace <ID,…>',
-      'these namespaces of Nacos (default: public) or Kubernetes (default: all)',
+      'only these Nacos namespaces (default: public) or Kubernetes namespaces (default: all)',
       names,
     )
-    .option('--group <NAME,…>', "only these groups of Nacos; needs only its clients' API", names)
-    .option('--export <NAME,…>', 'the services that Kubernetes gets; * matches any text', names)
-    .option('--into <NAMESPACE>', 'the namespace of Kubernetes for --export')
+    .option(
+      '--group <NAME,…>',
+      'only these Nacos groups; the mirror then needs only the client API of Nacos',
+      names,
+    )
+    .option('--export <NAME,…>', 'the services to copy into Kubernetes; * matches any text', names)
+    .option('--into <NAMESPACE>', 'the Kubernetes namespace that gets the services of --export')
     .addOption(only.choices(['to-rollcall', 'from-rollcall']))
     .option('--dry-run', 'print the changes that are due now; write nothing')
     .option('--remove', 'remove all copies and exit; stop the mirrors first')
     .option(
       '--name <NAME>',
-      'mirrors with one name share their copies (default: the system; Kubernetes needs one)',
+      'the name of the mirror; mirrors with the same name share their copies (default: the name of the system; required for Kubernetes)',
     )
-    .option('--ready-file <FILE>', 'touch this file after each successful round, for a probe')
-    .addOption(durationOption('--interval', 'pause between two readings (default: 3s)'))
-    .addOption(durationOption('--ttl', 'how long copies stay up without a mirror (default: 5m)'))
+    .option(
+      '--ready-file <FILE>',
+      'touch this file after each successful round, for a readiness probe',
+    )
     .addOption(
-      durationOption('--keep', 'how long a restarted side may lack an instance (default: 5m)'),
+      durationOption('--interval', 'pause between two reads of the registries (default: 3s)'),
+    )
+    .addOption(
+      durationOption('--ttl', 'how long copies stay up while no mirror runs (default: 5m)'),
+    )
+    .addOption(
+      durationOption(
+        '--keep',
+        'how long to keep a copy whose original is missing from a restarted registry (default: 5m)',
+      ),
     )
     .option(
       '--credentials <FILE>',
-      'contains USER:PASSWORD of Eureka or Nacos, or the token of Kubernetes or Consul (env: CONSUL_HTTP_TOKEN_FILE, or the token in CONSUL_HTTP_TOKEN)',
+      'a file with USER:PASSWORD for Eureka or Nacos, or with the token for Kubernetes or Consul (env: CONSUL_HTTP_TOKEN_FILE, or the token in CONSUL_HTTP_TOKEN)',
     )
     .option(
       '--other-ca <FILE>',
-      'authorities of the other registry, as PEM (env: CONSUL_CACERT, or a folder in CONSUL_CAPATH)',
+      'CA certificates to trust for the other registry, as PEM (env: CONSUL_CACERT, or a folder in CONSUL_CAPATH)',
     )
-    .option('--other-cert <FILE>', 'identifies the mirror there, as PEM (env: CONSUL_CLIENT_CERT)')
-    .option('--other-key <FILE>', 'the key of --other-cert (env: CONSUL_CLIENT_KEY)')
+    .option(
+      '--other-cert <FILE>',
+      'the client certificate for the other registry, as PEM (env: CONSUL_CLIENT_CERT)',
+    )
+    .option('--other-key <FILE>', 'the private key of --other-cert (env: CONSUL_CLIENT_KEY)')
 }
 
 function names(text: string, before: readonly string[] = []): readonly string[] {

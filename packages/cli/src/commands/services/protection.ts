@@ -20,8 +20,9 @@ import { timeText } from '../../io/output.ts'
 import { withSuggestion } from './similar-names.ts'
 
 const HELP = `
-When the heartbeats of many instances stop at once, the network is a likelier cause than the
-instances. Protection then keeps them listed for a limited time. End it if they are really gone.`
+When the heartbeats of many instances stop at once, a network fault is more likely than a failure of
+all these instances. Protection then keeps the instances listed for a limited time. End the
+protection if they are really gone.`
 
 export function addProtection(program: Command, context: CommandContext): void {
   const command = program

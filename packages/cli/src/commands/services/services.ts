@@ -20,7 +20,8 @@ interface Flags extends FilterFlags {
 const HEADINGS = ['SERVICE', 'ENV', 'INSTANCES', 'UP', 'ZONES', 'PROTECTED']
 
 const HELP = `
-With a filter for instances, it lists the services that have such an instance, and counts only those.`
+With an instance filter such as --tag, the command lists only the services that have a matching
+instance, and counts only the matching instances.`
 
 export function addServices(program: Command, context: CommandContext): void {
   const command = program

@@ -26,10 +26,10 @@ import { withSuggestion } from './similar-names.ts'
 type Flags = ClientFlags & { readonly reset?: true }
 
 const HELP = `
-Clients divide their requests by weight, which may have a fraction such as 0.1. The weight holds as
-long as the process of the instance runs. With the weight 0, an instance gets traffic only if no other
-one is up. Some clients ignore weights, and the command names those that have looked the service up.
-"rollcall drain" stops the traffic from all clients.`
+Clients divide their requests among instances by weight. A weight may be fractional, such as 0.1,
+and applies as long as the instance's process runs. An instance with the weight 0 gets traffic only
+if no other instance is up. Some clients ignore weights; the command warns if such clients have
+looked up the service. "rollcall drain" stops the traffic from all clients.`
 
 const NOTHING_TO_RESET = ' The node knows no weight of an operator for it, so nothing changes.'
 
@@ -40,7 +40,7 @@ export function addWeight(program: Command, context: CommandContext): void {
     .argument('<service>', '', storedName)
     .argument('<id>', '', storedName)
     .argument('[weight]', '', parseWeight)
-    .option('--reset', 'give the instance the weight of its client again')
+    .option('--reset', 'go back to the weight that the instance registered with')
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (service: string, id: string, ...rest: unknown[]) => {
     const [weight, flags] = rest as [number | undefined, Flags]
