@@ -4,7 +4,8 @@ import { finishSignIn } from './live/sign-in.ts'
 import { App } from './shell/app.tsx'
 import { listenToKeys } from './shell/keyboard.tsx'
 
-// Not a top-level `await`: the scripts that load on demand import this one, and would wait for it.
+// Do not use a top-level `await`: the scripts that load on demand import this script, and would
+// wait for it.
 void finishSignIn().then((leaves) => {
   if (leaves) return
   void followNode()

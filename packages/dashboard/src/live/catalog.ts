@@ -14,7 +14,7 @@ import { api } from './connection.ts'
 const DEPTH = 32
 
 export interface Subtree extends NamespaceTree {
-  /** False if the node refuses a tree of this size. It then has one level. */
+  /** False if the node refused to send a tree of this size. The tree then has only one level. */
   readonly isWhole: boolean
 }
 
@@ -28,7 +28,10 @@ export async function readTree(path: string, depth = DEPTH): Promise<Subtree | u
   }
 }
 
-/** The built-in and described types, and those that only their resources make known. */
+/**
+ * Reads all resource types: the built-in types, the types with a description, and the types that
+ * are known only because resources use them.
+ */
 export async function readTypes(): Promise<TypeDescription[]> {
   const described = new Map<string, TypeDescription>()
   for await (const one of api().types.every()) described.set(one.type, one)

@@ -10,9 +10,12 @@ import { CurrentLogin, isLogin, openProvider, type Login } from '@rollcall/clien
 import { RegistryError } from '@rollcall/protocol'
 import { Store } from './store.ts'
 
-/** Without a slash at its end. Includes the path prefix of a proxy. */
+/** The base URL of the node, without a trailing slash. Includes the path prefix of a proxy. */
 export const SERVER: string = new URL('..', location.href).href.replace(/\/$/, '')
-/** As an observer, the dashboard is no consumer of the services that it shows. */
+/**
+ * Client options for the node. `observer` keeps the node from counting the dashboard as a consumer
+ * of the services that it shows.
+ */
 export const NODE: { readonly servers: readonly string[]; readonly observer: true } = {
   servers: [SERVER],
   observer: true,
@@ -23,12 +26,15 @@ let token = tokenOf(readKept())
 
 export const credentials = new Store(kindOf(readKept()))
 
-/** Throws if a login has ended, and cannot be renewed. */
+/** Returns the token to send. Throws if the login has expired and cannot be renewed. */
 export async function currentToken(): Promise<string | undefined> {
   return typeof token === 'function' ? await token() : token
 }
 
-/** A new client each time, since a client completes the lists of a starting node from its earlier reads. */
+/**
+ * Returns a new client for each call. While a node is starting, a reused client would complete the
+ * node's lists with instances from its own earlier reads.
+ */
 export function api(): RollcallClient {
   return new RollcallClient({ ...NODE, ...(token !== undefined && { token }) })
 }
@@ -38,14 +44,20 @@ export function apiWith(other: string | Login): RollcallClient {
   return new RollcallClient({ ...NODE, token: tokenOf(other) ?? '' })
 }
 
-/** Goes on with the present page. The credentials must belong to the same person as the previous ones. */
+/**
+ * Replaces the credentials without reloading the page. The new credentials must belong to the same
+ * person as the previous credentials.
+ */
 export function replaceCredentials(next: string | Login): void {
   sessionStorage.setItem(KEY, JSON.stringify(next))
   token = tokenOf(next)
   credentials.set(kindOf(next))
 }
 
-/** The reload discards all data of the previous credentials. */
+/**
+ * Stores the credentials and reloads the page, which discards all data read with the previous
+ * credentials.
+ */
 export function setCredentials(next: string | Login): void {
   sessionStorage.setItem(KEY, JSON.stringify(next))
   location.reload()

@@ -1,5 +1,5 @@
 /**
- * Shares the overview of a node among tabs, with one stream for each token.
+ * Shares the node's overview stream among browser tabs, with one stream for each token.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import type { ServiceRoll } from '@rollcall/protocol'
 
 export type HubEvent =
   | Exclude<OverviewEvent, { kind: 'services' }>
-  /** `isAll`: the services replace all known ones. */
+  /** If `isAll` is true, `services` replaces all known services. Otherwise it lists changes. */
   | {
       readonly kind: 'services'
       readonly services: readonly ServiceRoll[]
@@ -22,14 +22,17 @@ export type HubEvent =
     }
   | { readonly kind: 'refused'; readonly needsToken: boolean; readonly message: string }
 
-/** A message cannot carry a function. */
+/**
+ * The client options that a tab sends to the hub. The token must be a string, because a message
+ * cannot carry a function.
+ */
 export interface Access extends ClientOptions {
   readonly token?: string
 }
 
 const streams = new Map<string | undefined, SharedStream>()
 
-/** Serves a tab. It sends its access to join, and null to leave. */
+/** Serves one tab. The tab sends its `Access` to join a stream, and null to leave the stream. */
 export function serve(port: MessagePort): void {
   let joined: SharedStream | undefined
   port.addEventListener('message', ({ data: access }: MessageEvent<Access | null>) => {
@@ -56,7 +59,7 @@ class SharedStream {
   readonly #stop = new AbortController()
   readonly #services = new Map<string, ServiceRoll>()
   #hasAll = false
-  /** The last status, or the loss of the connection. */
+  /** The last status or disconnection event, which is replayed to each tab that joins. */
   #condition: HubEvent | undefined
 
   constructor(access: Access) {

@@ -1,6 +1,6 @@
 /**
- * The principal of this tab, and what it may do. The node decides each call by itself; the pages only
- * omit what it would refuse.
+ * The principal of this tab, and its rights. The node authorises each call itself. The pages use
+ * the rights only to hide actions that the node would refuse.
  *
  * @module
  */
@@ -12,7 +12,10 @@ import { Store } from './store.ts'
 /** Undefined until the node has answered. */
 export const identity = new Store<(Identity & { readonly rights: Rights }) | undefined>(undefined)
 
-/** Resolves also after a failure, which the stream reports. */
+/**
+ * Reads the identity into `identity`. A failed read is ignored, because the stream reports the
+ * failure.
+ */
 export async function readIdentity(): Promise<void> {
   const read = await api()
     .whoami()
@@ -20,7 +23,7 @@ export async function readIdentity(): Promise<void> {
   if (read) identity.set({ ...read, rights: rightsOf(read.rules) })
 }
 
-/** Without an identity, everything is offered. */
+/** Returns a function that checks a right. While the identity is unknown, it allows everything. */
 export function useMay(): (need: Need) => boolean {
   const rights = identity.use()?.rights
   return (need) => rights?.allows(need) ?? true

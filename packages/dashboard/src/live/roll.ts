@@ -1,5 +1,5 @@
 /**
- * What this tab knows from the stream of the node.
+ * The state that this tab has received from the node's overview stream.
  *
  * @module
  */
@@ -20,11 +20,14 @@ export const status = new Store<NodeStatus | undefined>(undefined)
 export const trouble = new Store<
   Extract<HubEvent, { kind: 'refused' | 'disconnected' }> | undefined
 >(undefined)
-/** Why the token of a login has ended without a new one. */
+/** Why the token of a login could not be renewed. */
 export const loginFailure = new Store<Error | undefined>(undefined)
-/** Counts connections, since anything may have changed in between. */
+/**
+ * Counts the connections of the stream. Pages read again after each new connection, because
+ * anything may have changed while the stream was disconnected.
+ */
 export const connections = new Store(0)
-/** Newest first. */
+/** Recent key changes, newest first. */
 export const keyChanges = new Store<{
   readonly changes: readonly KeyChange[]
   readonly omitted: number
@@ -36,7 +39,10 @@ export function useVersion(part: CatalogPart): number {
   return versions.useOnly((all) => all[part] ?? 0)
 }
 
-/** Undefined for a principal that may not read all of them, to which the node reports 0. */
+/**
+ * Returns the number of keys, leases or sessions. Returns undefined if the principal may not read
+ * all of them, because the node then reports 0.
+ */
 export function useTotal(of: 'keys' | 'leases' | 'sessions'): number | undefined {
   const may = useMay()
   const total = status.useOnly((node) => node?.[of])
@@ -51,7 +57,8 @@ export function useRollOf(key: Pick<ServiceRoll, 'env' | 'service'>): ServiceRol
 }
 
 export async function followNode(): Promise<void> {
-  // The node would refuse the stream, and write a line into its audit log for a mere visit.
+  // Do not connect without a required token: the node would refuse the stream, and write a line to
+  // its audit log although the user has only opened the page.
   if (credentials.value === undefined && (await readSignIn()).needsToken === true) {
     trouble.set({ kind: 'refused', needsToken: true, message: 'This node needs a token.' })
     return
@@ -61,10 +68,10 @@ export async function followNode(): Promise<void> {
   let taken = Promise.resolve()
   port.addEventListener('message', ({ data }: MessageEvent<string>) => {
     const event = JSON.parse(data) as HubEvent
-    // The node ends the stream when the rights change, so they are read for each connection.
+    // The node closes the stream when the rights change, so read the rights for each connection.
     const isStart = event.kind === 'refused' || (event.kind === 'services' && event.isAll)
     taken = taken.then(async () => {
-      // In a tab that has slept, the stream is refused before the token is renewed.
+      // After a tab has slept, the node may refuse the stream before the tab has renewed its token.
       if (event.kind === 'refused' && (await join())) return
       if (isStart) await readIdentity()
       take(event)
@@ -83,8 +90,8 @@ export async function followNode(): Promise<void> {
 }
 
 /**
- * Returns a function that joins the stream of the current token, and returns whether it did. Without
- * `anew`, it joins only if the token has changed.
+ * Returns a function that joins the stream for the current token, and resolves with whether it
+ * joined. Without `anew`, the function joins only if the token has changed.
  */
 function joinWithToken(port: MessagePort): (how?: 'anew') => Promise<boolean> {
   let joined: Access | undefined

@@ -1,5 +1,5 @@
 /**
- * The calls for Sentinel's applications, which the SDK for browsers lacks.
+ * The API calls for Sentinel applications, which the browser SDK lacks.
  *
  * @module
  */
@@ -27,7 +27,7 @@ import { currentToken, SERVER } from './connection.ts'
 
 export type ListedApp = SentinelAppList['apps'][number]
 export type RulesAt = Pick<SentinelRules, 'app' | 'kind'>
-/** An empty value is not sent. */
+/** Query parameters. Parameters with an empty value are not sent. */
 type Query = Readonly<Record<string, string | number>>
 type Content = Partial<Attempt> & { readonly body?: object }
 
@@ -61,7 +61,10 @@ export function readRules(at: RulesAt): Promise<SentinelRules> {
   return send('GET', rulesPath(at))
 }
 
-/** For a write. The catalog of this node may be a moment behind. */
+/**
+ * Reads the rules linearizably, in preparation for a write. A normal read uses this node's view of
+ * the catalog, which may lag.
+ */
 export function readLatest(at: RulesAt): Promise<SentinelRules> {
   return send('GET', rulesPath(at) + queryOf({ consistency: 'linearizable' }))
 }
@@ -70,7 +73,10 @@ export function readHistory(at: RulesAt): Promise<SentinelRulesHistory> {
   return send('GET', `${rulesPath(at)}/history`)
 }
 
-/** Like the next two, it writes only over the revision of `base`. */
+/**
+ * Replaces the rules. Like `deleteRules` and `rollBackRules`, it succeeds only if the stored rules
+ * still have the revision of `base`.
+ */
 export function putRules(
   base: SentinelRules,
   rules: readonly SentinelRule[],

@@ -1,8 +1,9 @@
 /**
- * Signs in at an issuer in a second window, so that this tab keeps its page and the unsaved input there.
+ * Signs in at an issuer in a second window, so that this tab keeps its page and its unsaved input.
  *
- * The attempt stays in the memory of the tab. The window only reports the address at which the issuer
- * has sent it back. They talk over a broadcast channel, since an issuer may cut a window off from its opener.
+ * The state of the sign-in attempt stays in the tab's memory. The window only reports the URL to
+ * which the issuer has redirected it. The tab and the window use a broadcast channel, because an
+ * issuer may cut a window off from its opener.
  *
  * @module
  */
@@ -11,16 +12,22 @@ import { isLogin, openProvider, type Login, type Visit } from '@rollcall/client/
 import type { SignInIssuer } from '@rollcall/protocol'
 import { SERVER } from './connection.ts'
 
-/** The name of the channel, and of the item in the storage that marks the window. */
+/** The name of the broadcast channel, and of the storage item that marks the sign-in window. */
 const NAME = `rollcall-sign-in-window ${SERVER}`
 
-/** From the window: `url` is where it has returned. From the tab: where it must go next, if anywhere. */
+/**
+ * A message between the sign-in window and the tab. From the window, `url` is the URL to which the
+ * issuer redirected it. From the tab, `url` is the next URL to open, or undefined to close.
+ */
 interface Message {
   readonly state: string | null
   readonly url: string | undefined
 }
 
-/** Call it in the handler of a click, since browsers block other new windows. */
+/**
+ * Opens the sign-in window, and resolves with the login. Call it from a click handler, because
+ * browsers block windows that are opened at other times.
+ */
 export async function signInInWindow(issuer: SignInIssuer): Promise<Login> {
   // A new window starts with a copy of the storage of this tab.
   sessionStorage.setItem(NAME, '')
@@ -52,7 +59,10 @@ export function isSignInWindow(): boolean {
   return sessionStorage.getItem(NAME) !== null
 }
 
-/** In the window: passes the answer of the issuer to the tab, and then does what the tab says. */
+/**
+ * Runs in the sign-in window. Passes the issuer's response to the tab, and then closes or navigates
+ * as the tab instructs.
+ */
 export async function reportToTab(returned: URL): Promise<void> {
   const state = returned.searchParams.get('state')
   const channel = new BroadcastChannel(NAME)
@@ -67,7 +77,7 @@ function send(channel: BroadcastChannel, message: Message): void {
   channel.postMessage(message)
 }
 
-/** Other tabs may be signing in too, each with its own `state`. */
+/** Waits for the next message with this `state`. Other tabs may be signing in at the same time. */
 function nextMessage(channel: BroadcastChannel, state: string | null): Promise<Message> {
   return new Promise((resolve) => {
     channel.addEventListener('message', ({ data }: MessageEvent<Message>) => {

@@ -1,5 +1,6 @@
 /**
- * Signs in at an issuer. All state of an attempt is in the tab, so any node can serve each step.
+ * Signs in at an issuer. The tab stores all state of a sign-in attempt, so any node can serve each
+ * step.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { Store } from './store.ts'
 
 interface Pending extends Attempt {
   readonly issuer: SignInIssuer
-  /** The fragment of the page that was open. */
+  /** The URL fragment of the page that was open when the sign-in began. */
   readonly page: string
 }
 
@@ -24,7 +25,10 @@ const REVOKE_MAX_MS = 3_000
 /** Why the last attempt has failed. */
 export const signInFailure = new Store<Pick<Error, 'message'> | undefined>(undefined)
 
-/** A node that fails, or runs an earlier release, has no issuers. */
+/**
+ * Reads the issuers at which users can sign in. Returns no issuers if the request fails, or if the
+ * node runs an earlier release.
+ */
 export async function readSignIn(): Promise<SignInIssuers> {
   try {
     const response = await fetch(`${SERVER}${API_BASE}/sign-in`, { cache: 'no-store' })
@@ -34,12 +38,13 @@ export async function readSignIn(): Promise<SignInIssuers> {
   }
 }
 
-/** Leaves for the issuer. */
+/** Starts a sign-in by navigating to the issuer. */
 export async function beginSignIn(issuer: SignInIssuer): Promise<void> {
   try {
     demandSecureContext()
     const provider = await openProvider(issuer)
-    // Otherwise, the issuer would at once sign in the person who has just signed out.
+    // After a sign-out, make the issuer ask again. Otherwise it would immediately sign in the
+    // person who has just signed out.
     const asksAgain = sessionStorage.getItem(SIGNED_OUT) !== null
     const visit = await provider.begin({ redirectUri: `${SERVER}/ui/`, asksAgain })
     location.assign(prepare(visit, issuer))
@@ -52,14 +57,17 @@ export function demandSecureContext(): void {
   if (!isSecureContext) throw new Error('Signing in needs HTTPS. Open the dashboard with https://.')
 }
 
-/** Keeps the attempt for the return of the browser. */
+/** Stores the attempt until the issuer redirects the browser back. Returns the URL to open. */
 function prepare({ url, attempt }: Visit, issuer: SignInIssuer): string {
   const pending: Pending = { ...attempt, issuer, page: location.hash }
   sessionStorage.setItem(PENDING, JSON.stringify(pending))
   return url
 }
 
-/** Goes on with an attempt if the issuer has sent the browser back. Returns true if the page leaves. */
+/**
+ * Continues a sign-in attempt if the issuer has redirected the browser back. Returns true if the
+ * page is about to reload, navigate away or close.
+ */
 export async function finishSignIn(): Promise<boolean> {
   const returned = new URL(location.href)
   if (!returned.searchParams.has('state')) return false
@@ -70,7 +78,7 @@ export async function finishSignIn(): Promise<boolean> {
   }
   const pending = JSON.parse(sessionStorage.getItem(PENDING) ?? 'null') as Pending | null
   sessionStorage.removeItem(PENDING)
-  // The code stays out of the history.
+  // Keep the authorisation code out of the browser history.
   history.replaceState(null, '', location.pathname + (pending?.page ?? ''))
   dispatchEvent(new HashChangeEvent('hashchange'))
   try {
@@ -95,7 +103,7 @@ export async function signOut(): Promise<void> {
     sessionStorage.setItem(SIGNED_OUT, '')
     const { issuer, refreshToken } = login
     const late = new Promise((resolve) => void setTimeout(resolve, REVOKE_MAX_MS))
-    // The tab has forgotten the token, also if the issuer fails.
+    // The tab has already forgotten the token, so the sign-out succeeds even if revocation fails.
     if (refreshToken !== undefined) {
       const revoked = openProvider(issuer).then((provider) => provider.revoke(refreshToken))
       await Promise.race([revoked.catch(() => {}), late])

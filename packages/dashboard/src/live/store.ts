@@ -22,7 +22,7 @@ export class Store<Value> {
     return this.useOnly((value) => value)
   }
 
-  /** Renders again only when the selected part is another one. */
+  /** Like `use`, but the component renders again only when the selected part changes. */
   useOnly<Part>(select: (value: Value) => Part): Part {
     return useSyncExternalStore(this.subscribe, () => select(this.#value))
   }

@@ -1,5 +1,5 @@
 /**
- * Reads that repeat when their data has changed.
+ * Hooks that read from the node, and read again when the data has changed.
  *
  * @module
  */
@@ -12,19 +12,22 @@ import { Store } from './store.ts'
 const PAUSE_MS = 50
 const REST_FACTOR = 3
 const PAGE = 500
-/** The entries of a list in the catalog that a page reads to filter or sort them. */
+/** The maximum number of entries of a catalog list that a page reads to filter or sort them. */
 export const SCAN_MAX = 10_000
 
-/** Has neither before the first answer. */
+/** The result of a read. Both fields are undefined until the first response. */
 export interface Read<Value> {
   readonly value?: Value | undefined
   readonly error?: Error | undefined
 }
 
 export interface ListRead<Item> extends Read<readonly Item[]> {
-  /** Reads more items; undefined if there are none. */
+  /** Loads more items. Undefined if the list is complete. */
   readonly more?: (() => void) | undefined
-  /** What a filter finds after the first `SCAN_MAX` entries; undefined if the list is shorter. */
+  /**
+   * Describes what the filter still finds beyond the first `SCAN_MAX` entries. Undefined if the
+   * scan covered the whole list.
+   */
   readonly beyondScan?: string | undefined
 }
 
@@ -33,25 +36,30 @@ type Every<Item> = () => AsyncIterable<Item> | Iterable<Item>
 export interface ListFilter<Item> {
   readonly typed: string
   readonly all: Every<Item>
-  /** The node's own search, and the words for what it finds. */
+  /** The search that the node runs, and a description for users of what that search finds. */
   readonly indexed: readonly [every: Every<Item>, finds: string]
   readonly textsOf: (item: Item) => Texts
   readonly keyOf: (item: Item) => string | number
 }
 
-/** The wall time, once a second. */
+/** The wall-clock time, updated once a second. */
 export const now = new Store(Date.now())
 setInterval(() => now.set(Date.now()), 1_000)
 
 const hidden = new Store(document.hidden)
 document.addEventListener('visibilitychange', () => hidden.set(document.hidden))
 
-/** Returns a version for data that changes without events. */
+/**
+ * Returns a number that changes every `ms`. Use it as a version to poll data that has no events.
+ */
 export function useEvery(ms: number): number {
   return now.useOnly((nowMs) => Math.floor(nowMs / ms))
 }
 
-/** Reads again when one of `versions` changes, one read at a time. Keeps the last answer meanwhile. */
+/**
+ * Calls `load`, and calls it again whenever an element of `versions` changes. Only one read runs at
+ * a time, and the hook returns the previous result until the read finishes.
+ */
 export function useRead<Value>(
   load: () => Promise<Value>,
   versions: readonly unknown[],
@@ -59,7 +67,8 @@ export function useRead<Value>(
   const [read, setRead] = useState<Read<Value>>({})
   const queue = useRef(Promise.resolve())
   const isHidden = hidden.use()
-  // A page stays while its user signs in again, and each of its reads would be a refusal in the audit log.
+  // A page stays mounted while its user signs in again. Pause its reads, because each read would
+  // add a refusal to the audit log.
   const needsToken = trouble.useOnly((problem) => problem?.kind === 'refused' && problem.needsToken)
   const isPaused = isHidden || needsToken
   useEffect(() => {

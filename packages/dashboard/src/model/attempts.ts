@@ -1,6 +1,6 @@
 /**
- * The attempts of one dialog to write. After an attempt without an answer, the next attempt has the
- * same idempotency key, so the node applies the change only once.
+ * Tracks the write attempts of one dialog. If an attempt gets no response, the next attempt reuses
+ * its idempotency key, so the node applies the change only once.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The filters of the audit log, as they are in the address, in the form and in the request.
+ * Converts the filters of the audit log between the page's URL, the form and the API request.
  *
  * @module
  */
@@ -13,12 +13,15 @@ import {
 
 type Filter = Exclude<keyof ClusterAuditQuery, 'limit'>
 
-/** Times are in ISO 8601, so that a link means the same lines in every time zone. */
+/**
+ * The filters in the URL. Times are in ISO 8601, so that a link selects the same lines in every
+ * time zone.
+ */
 export type AuditParams = Readonly<Partial<Record<Filter, string>>>
 
 const DETAILS = ['env', 'type', 'id', 'to', 'action', 'origin', 'via'] as const
 
-/** Throws an error for people if a time is invalid. */
+/** Returns the API query. Throws an error with a message for the user if a time is invalid. */
 export function queryOf(params: AuditParams): ClusterAuditQuery {
   const since = timeOf(params.since)
   const until = timeOf(params.until)
@@ -31,7 +34,7 @@ export function queryOf(params: AuditParams): ClusterAuditQuery {
     area: AUDIT_AREAS.find((area) => area === params.area),
     env: params.env || undefined,
     since,
-    // People see seconds, and mean the whole of the last one.
+    // The form shows whole seconds, so include all of the last second.
     until: until !== undefined && until % 1_000 === 0 ? until + 999 : until,
     refused: params.refused === 'true' || undefined,
     cursor: params.cursor || undefined,
@@ -57,7 +60,10 @@ export function universalTime(local: string): string {
   return local && new Date(local).toISOString().replace('.000', '')
 }
 
-/** Only the names of services and instances are escaped, and their lines have an env. */
+/**
+ * Unescapes a name from an audit line. Only service and instance names are escaped, and only their
+ * lines have an env.
+ */
 export function shownIn({ env }: AuditLine, text: string): string {
   return env === undefined ? text : originalName(text)
 }

@@ -1,5 +1,5 @@
 /**
- * The numbers and lines of the charts of calls.
+ * Computes the values and SVG paths of the charts of Sentinel calls.
  *
  * @module
  */
@@ -11,12 +11,15 @@ export type Span = Pick<SentinelHistory, 'from' | 'to' | 'stepMs'>
 
 /** The height of a chart in its own units. One step is one unit wide. */
 export const HEIGHT = 100
-/** The calls of a second reach the store within this time. */
+/** The calls of each second reach the metrics store within this time. */
 const STORED_WITHIN_MS = 10_000
 const PAUSE_MS = 10_000
 const INCOMPLETE_PAUSE_MS = 3_000
 
-/** The time until the next read: a step, but less after a failure or while calls are missing. */
+/**
+ * Returns the delay before the next read. It is one step, but at least `PAUSE_MS`. After a failed,
+ * empty or incomplete read, the delay is a short fixed time.
+ */
 export function pauseAfter(
   kept: Pick<SentinelHistory, 'incomplete' | 'points' | 'stepMs'> | undefined,
 ): number {
@@ -25,8 +28,9 @@ export function pauseAfter(
 }
 
 /**
- * Omits the last steps, whose calls are not all stored yet and would look like a dip. The node's
- * time is within the last step, so a wrong clock of the browser costs at most one more step.
+ * Returns the span without its last steps, whose calls are not all stored yet and would look like a
+ * dip. The browser's time is clamped to the last step, which contains the node's time, so a wrong
+ * browser clock hides at most one more step.
  */
 export function finishedSpan({ from, to, stepMs }: Span, readAtMs: number): Span {
   const storedMs = Math.min(Math.max(readAtMs, to - stepMs), to - 1) - STORED_WITHIN_MS
@@ -53,7 +57,10 @@ export function ratesOf(
   })
 }
 
-/** Whole from 10 on, and with two significant digits below, so that a rare call is not 0. */
+/**
+ * Rounds to an integer. Values below 10 keep two significant digits, so that a low rate is not
+ * shown as 0.
+ */
 export function rounded(value: number): number {
   return value < 10 ? Number(value.toPrecision(2)) : Math.round(value)
 }
@@ -80,8 +87,9 @@ export function axisTop(peak: number, least: number): number {
 }
 
 /**
- * A path with one step for each value. Each run of calls starts and ends on the axis. A run of
- * response times does not, since a step without calls has none.
+ * Returns an SVG path with one step for each value. Each run of non-zero call counts starts and
+ * ends on the axis. A run of response times does not, because a step without calls has no response
+ * time.
  */
 export function stepPath(points: readonly SentinelPoint[], name: Series, top: number): string {
   const isCount = name !== 'responseMs'

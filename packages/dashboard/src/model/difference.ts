@@ -7,13 +7,15 @@
 import { diffWordsWithSpace, structuredPatch, type StructuredPatchHunk } from 'diff'
 
 export interface DiffLine {
-  /** A `note` says where the next lines are, or what is omitted. */
+  /** A `note` line gives the position of the following lines, or says what is omitted. */
   readonly kind: 'same' | 'added' | 'removed' | 'note'
-  /** Without its line end. */
+  /** The text of the line, without its line ending. */
   readonly text: string
-  /** The text in parts, for a line that has replaced a similar one, or was replaced by one. */
+  /**
+   * The text split into changed and unchanged parts. Set if the line is paired with a similar line.
+   */
   readonly words?: readonly Words[] | undefined
-  /** Of a changed line, if the texts do not have the same line ends throughout. */
+  /** The name of a changed line's line ending. Set only if the texts use more than one kind. */
   readonly end?: string | undefined
 }
 
@@ -23,7 +25,7 @@ interface Words {
 }
 
 const CONTEXT_LINES = 3
-/** The search takes a time that grows with the square of this. */
+/** The maximum edit distance. The time of the diff grows with the square of this number. */
 const EDITS_MAX = 1_000
 const WORD_EDITS_MAX = 40
 const WORDS_MAX_LENGTH = 20_000
@@ -40,8 +42,8 @@ const END_NAMES: Readonly<Record<string, string>> = { '\n': 'LF', '\r\n': 'CRLF'
 type Ends = Readonly<Record<'removed' | 'added', readonly string[]>>
 
 /**
- * Returns the changed lines with some around them; none for equal texts. Other line ends do not make
- * a line a changed one. A note describes them.
+ * Returns the changed lines with some context, or nothing if the texts are equal. A line that
+ * differs only in its line ending does not count as changed; a note describes such differences.
  */
 export function differenceOf(before: string, after: string): DiffLine[] {
   if (before === after) return []
@@ -56,7 +58,7 @@ export function differenceOf(before: string, after: string): DiffLine[] {
 }
 
 function changedLines(before: string, after: string, ends: Ends | undefined): DiffLine[] {
-  // A missing line end is worth a note only if it is part of the change.
+  // Report a missing final line ending only if it is part of the change.
   const end = before.endsWith('\n') || after.endsWith('\n') ? '' : '\n'
   const ended = (text: string): string => text && text + end
   const options = { context: CONTEXT_LINES, maxEditLength: EDITS_MAX }
@@ -87,7 +89,10 @@ function linesOf({ oldStart, newStart, lines }: StructuredPatchHunk, ends?: Ends
   return newStart > 1 ? [note(`From line ${newStart}:`), ...shown] : shown
 }
 
-/** Compares the first removed line of each change with its first added line, and so on. */
+/**
+ * Marks the changed words. Pairs the first removed line of each change with its first added line,
+ * and so on.
+ */
 function withWords(lines: readonly DiffLine[]): DiffLine[] {
   const marked = [...lines]
   let unpaired: number[] = []

@@ -1,5 +1,5 @@
 /**
- * Takes all instances of a machine out of service, and back.
+ * Plans and applies the status overrides that take instances out of service, and put them back.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import {
 import { upCountOf } from './health.ts'
 
 export interface Override {
-  /** As it was before the change. */
+  /** The instance as it was before the change. */
   readonly instance: Instance
   readonly to: InstanceStatus | null
 }
@@ -24,14 +24,17 @@ export interface OverrideResults {
   readonly failed: readonly (Override & { readonly message: string })[]
 }
 
-/** A browser has six connections to a host, and the stream needs one. */
+/**
+ * The number of concurrent requests. A browser opens six connections to a host, and the stream
+ * needs one of them.
+ */
 const AT_ONCE = 4
 
 export function keyOfInstance({ env, service, zone, id }: Instance): string {
   return `${env} ${service} ${zone} ${id}`
 }
 
-/** The instances of the registry itself are no services of a machine. */
+/** Returns false for the registry's own instances, which do not count as services of a machine. */
 export function isService({ service }: Instance): boolean {
   return !isReserved(service)
 }
@@ -47,9 +50,9 @@ export function drainOf(instances: readonly Instance[]): Override[] {
 }
 
 /**
- * Restores the overrides from before a drain. It also covers instances that do not look drained, since
- * the list may come from a node that has not received the drain yet. It skips those that have got
- * another override since.
+ * Returns the changes that restore the overrides from before a drain. Includes instances that do
+ * not look drained, because the list may come from a node that has not received the drain yet.
+ * Skips instances that have been given a different override since the drain.
  */
 export function undoOf(instances: readonly Instance[], drain: readonly Override[]): Override[] {
   const before = new Map(drain.map(({ instance }) => [keyOfInstance(instance), instance]))
@@ -66,7 +69,7 @@ export function returnOf(instances: readonly Instance[]): Override[] {
     .map((instance) => ({ instance, to: null }))
 }
 
-/** The services that have no instance up after a drain, but have one now. */
+/** Returns the services that have an instance up now, but would have none after the drain. */
 export function emptiedBy(
   drain: readonly Override[],
   services: Iterable<ServiceRoll>,

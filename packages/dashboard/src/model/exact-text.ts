@@ -1,8 +1,9 @@
 /**
- * Brings a text through the editor without a change of what was not edited.
+ * Passes a text through the editor without changing the parts that the user did not edit.
  *
- * CodeMirror's document has only line feeds. The state therefore remembers the byte-order mark, the
- * usual line end, and the place of each other line end, which an undo also brings back.
+ * CodeMirror's document contains only line feeds. The editor state therefore records the byte-order
+ * mark, the most common line ending, and the position of every other line ending. An undo restores
+ * these line endings too.
  *
  * @module
  */
@@ -22,7 +23,7 @@ type OddEnd = readonly [at: number, end: string]
 interface Spelling {
   readonly bom: string
   readonly usualEnd: string
-  /** Sorted. */
+  /** Sorted by position. */
   readonly oddEnds: readonly OddEnd[]
 }
 
@@ -77,7 +78,10 @@ function spellingOf(text: string): Spelling {
   return { bom, usualEnd, oddEnds: ends.filter(([, end]) => end !== usualEnd) }
 }
 
-/** `kept` has the positions after the changes, and `deleted` those before them. */
+/**
+ * Maps line endings through `changes`. `kept` has the new positions of the remaining line endings,
+ * and `deleted` has the old positions of the removed line endings.
+ */
 function moved(ends: readonly OddEnd[], changes: ChangeDesc): Record<'kept' | 'deleted', OddEnd[]> {
   const gaps: { readonly from: number; readonly to: number; readonly shift: number }[] = []
   changes.iterGaps((from, after, length) =>

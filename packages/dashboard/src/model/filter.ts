@@ -1,5 +1,5 @@
 /**
- * What the text in a filter finds.
+ * Matches rows against the text that the user types into a filter.
  *
  * @module
  */
@@ -29,14 +29,14 @@ function inBothForms(text: Texts[number]): Texts[number] {
 }
 
 export interface Sources<Row> {
-  /** The rows that the node finds in a list of any length. */
+  /** The rows that the node's own search finds. That search covers a list of any length. */
   readonly indexed: AsyncIterable<Row> | Iterable<Row>
   readonly all: AsyncIterable<Row> | Iterable<Row>
   readonly matches: (row: Row) => boolean
   readonly keyOf: (row: Row) => string | number
-  /** How many of `all` are read. */
+  /** The maximum number of rows to read from `all`. */
   readonly limit: number
-  /** Called if `all` has more rows than that. */
+  /** Called if `all` has more than `limit` rows. */
   readonly onCut: () => void
 }
 

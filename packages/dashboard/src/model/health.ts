@@ -1,5 +1,6 @@
 /**
- * The states of services and instances: their names, which of them come first, and the words that find them.
+ * The states of services and instances: their display names, their sort order, and the texts that
+ * filters search.
  *
  * @module
  */
@@ -18,15 +19,21 @@ import {
 } from '@rollcall/protocol'
 import type { Texts } from './filter.ts'
 
-/** States of instances that the node lists, and sums count, with their status. */
+/**
+ * States that are shown in place of an instance's status, without changing it. The node still lists
+ * such an instance with its status, and totals count it under that status.
+ */
 export const DOUBTS = ['warning', 'overdue'] as const
 export type Doubt = (typeof DOUBTS)[number]
 export type ShownState = RollState | Doubt
 
-/** Heartbeats are no part of an instance. The stream says whose are overdue. */
+/**
+ * An instance with its overdue heartbeat, if any. Heartbeats are not part of `Instance`, so this
+ * information comes from the stream.
+ */
 export type ShownInstance = Instance & { readonly overdue?: OverdueInstance | undefined }
 
-/** In the order of the squares. */
+/** The display name of each state, in the order in which the squares are drawn. */
 export const STATE_NAMES: Readonly<Record<ShownState, string>> = {
   up: 'up',
   older: 'up, older version',
@@ -66,7 +73,10 @@ export function upCountOf({ groups }: Pick<ServiceRoll, 'groups'>): number {
   return total(groups, 'up', 'older')
 }
 
-/** Whether instances fail, or the last one that was up is lost. A cancelled instance is no failure. */
+/**
+ * Returns true if any instance is failing, or if the service has lost its last instance that was
+ * up. A cancelled instance does not count as a failure.
+ */
 export function isFailing(roll: ServiceRoll): boolean {
   return total(roll.groups, ...FAILING) > 0 || (upCountOf(roll) === 0 && hasLost(roll))
 }
@@ -75,7 +85,11 @@ function hasLost({ gone, lostAt }: ServiceRoll): boolean {
   return lostAt !== undefined || gone.some(({ reason }) => reason !== 'cancelled')
 }
 
-/** Failing without an instance that is up; failing in part; in doubt; healthy; a service of the registry itself. */
+/**
+ * Returns the sort rank of a service: 0 if it is failing with no instance up, 1 if it is partly
+ * failing, 2 if its health is in doubt, 3 if it is healthy, and 4 if it is a healthy service of the
+ * registry itself.
+ */
 export function rankOfService(roll: ServiceRoll): number {
   const hasUp = upCountOf(roll) > 0
   if (isFailing(roll)) return hasUp ? 1 : 0
@@ -130,7 +144,10 @@ export function isOnLoopback({ addresses }: Instance): boolean {
   return addresses.length > 0 && addresses.every(isLoopbackAddress)
 }
 
-/** What sets an instance apart from those that a native client renews and that all machines reach. */
+/**
+ * Returns the badges of an instance: its protocol unless that is native, whether it is persistent,
+ * and whether it has only loopback addresses.
+ */
 export function badgesOf(instance: Instance): string[] {
   const { protocol = 'native' } = instance
   return [

@@ -1,5 +1,5 @@
 /**
- * The choices of an import as a request, and its plan as the lines of a preview.
+ * Converts the user's import choices into a request, and an import plan into preview lines.
  *
  * @module
  */
@@ -12,7 +12,7 @@ export interface Choices {
   readonly update: boolean
   readonly place: boolean
   readonly prune: boolean
-  /** Empty: the id, then the primary key. */
+  /** The property that identifies a resource. If empty, the id is used, then the primary key. */
   readonly key: string
 }
 
@@ -27,7 +27,9 @@ export interface PlanLine {
   readonly details: readonly string[]
 }
 
-/** The messages of an import name the options of the command. */
+/**
+ * Import messages name command-line options. These patterns replace them with the page's labels.
+ */
 const WORDS: readonly (readonly [RegExp, string])[] = [
   [/: --map COLUMN=[^\s]*\.$/g, ' under “Columns”.'],
   [
@@ -50,13 +52,13 @@ export function inWordsOfPage(message: string): string {
   return WORDS.reduce((text, [option, words]) => text.replace(option, words), message)
 }
 
-/** The mapping that drops the columns of a list with commas. */
+/** Returns a column mapping that drops the columns named in a comma-separated list. */
 export function omitting(list: string): Record<string, string> {
   const names = list.split(',').flatMap((name) => name.trim() || [])
   return Object.fromEntries(names.map((name) => [name, '']))
 }
 
-/** Sets no limit for removals, since the user sees them before the import. */
+/** Returns the import options. Removals have no limit, because the preview shows them first. */
 export function optionsOf(
   ns: string,
   { update, place, prune, key }: Choices,
@@ -71,7 +73,7 @@ export function optionsOf(
   }
 }
 
-/** What needs attention comes first. */
+/** Returns the lines of the preview, starting with the lines that need attention. */
 export function planLines(plan: Omit<ImportPlan, 'work'>): PlanLine[] {
   const shown = (value: string | null): string => (value === null ? 'none' : `“${value}”`)
   const line = (

@@ -1,6 +1,7 @@
 /**
- * The text of the filter for services and instances. `tag:blue`, `version:1.4` and `meta:team=shop`
- * select instances exactly, which the node does. All other words are searched in the rows.
+ * Parses the filter text for services and instances. The node evaluates `tag:blue`, `version:1.4`
+ * and `meta:team=shop`, which select instances by exact match. The page searches its rows for all
+ * other words.
  *
  * @module
  */
@@ -15,14 +16,16 @@ export interface InstanceQuery {
   readonly exact: string
   /** Undefined if no word selects instances. */
   readonly filters: Filters | undefined
-  /** A word of `meta:` that lacks its `=`, and so has no effect. */
+  /** The text after a `meta:` prefix that lacks its `=`, and therefore has no effect. */
   readonly unfinished: string | undefined
 }
 
-/** The parameters of a page. Links of earlier releases have the last three. */
+/**
+ * The URL parameters of a page. `tag`, `version` and `meta` occur in links from earlier releases.
+ */
 type QueryParams = Readonly<Partial<Record<'q' | 'tag' | 'version' | 'meta', string>>>
 
-/** As in a shell, quotes keep spaces and the other kind of quotes. */
+/** Matches one word. As in a shell, quotes protect spaces and the other kind of quote. */
 const WORD = /(?:"[^"]*"|'[^']*'|\S)+/g
 const PREFIX = /^(?:tag|version|meta):/
 const SUGGESTING_MAX = 200
@@ -62,7 +65,7 @@ export function parseQuery(typed: string): InstanceQuery {
   }
 }
 
-/** Returns the words that select the first instances. */
+/** Returns filter words to suggest, taken from the first `SUGGESTING_MAX` instances. */
 export function wordsFor(
   instances: readonly Partial<Pick<Instance, 'tags' | 'version' | 'metadata'>>[],
 ): string[] {
@@ -75,7 +78,10 @@ export function wordsFor(
     ])
 }
 
-/** Returns whole texts for the filter that complete its last word, if that has a prefix. */
+/**
+ * If the last word of the filter has a prefix, returns the whole filter text with each possible
+ * completion of that word.
+ */
 export function completionsOf(typed: string, known: readonly string[]): string[] {
   const last = wordsIn(typed).at(-1) ?? ''
   if (!PREFIX.test(last) || !typed.endsWith(last)) return []

@@ -27,8 +27,9 @@ export function editableText(bytes: Uint8Array): string | undefined {
 }
 
 /**
- * The prefix for a rule that gives a key a history: its folder, or else the key itself. A rule that
- * excludes the key may protect secrets beside it, so it is overridden only for this key.
+ * Returns the prefix for a retention rule that turns on history for a key: the key's folder, or the
+ * key itself if it has no folder. If an existing rule turns history off for the key, that rule may
+ * protect neighbouring secrets, so the prefix is also the key itself.
  */
 export function historyPrefixOf(key: string, rules: readonly KvRetentionRule[]): string {
   const isExcluded = rules.some(({ prefix, versions }) => versions === 0 && key.startsWith(prefix))

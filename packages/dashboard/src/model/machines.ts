@@ -1,5 +1,6 @@
 /**
- * Machines. The catalog has one resource for each namespace of a machine; the hostname joins them.
+ * Groups machine resources by hostname. The catalog stores a separate resource for each namespace
+ * that a machine belongs to.
  *
  * @module
  */
@@ -11,16 +12,16 @@ export interface InventoryMachine {
   readonly hostname: string
   readonly status: string | undefined
   readonly addresses: readonly string[]
-  /** One for each namespace. */
+  /** The machine's resources, one for each of its namespaces. */
   readonly resources: readonly Resource[]
 }
 
 export interface ListedMachine extends InventoryMachine {
-  /** The services with a failing instance on it. */
+  /** The services that have a failing instance on this machine. */
   readonly failing: readonly string[]
 }
 
-/** In the order of their first resources. */
+/** Groups resources into machines, ordered by the first resource of each machine. */
 export function machinesOf(resources: readonly Resource[]): InventoryMachine[] {
   const groups = new Map<string, Map<string, Resource>>()
   for (const resource of resources) {

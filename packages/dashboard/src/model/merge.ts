@@ -6,9 +6,12 @@
 
 import { diffArrays } from 'diff'
 
-/** Both texts have all changes that do not overlap. They are equal if no changes overlap. */
+/**
+ * The result of a merge. Both texts contain all changes that do not overlap, so the texts are equal
+ * if no changes overlap.
+ */
 export interface MergedTexts {
-  /** Has my version of the lines that both have changed. */
+  /** Uses the local user's version of the lines that both people have changed. */
   readonly withMine: string
   readonly withTheirs: string
 }
@@ -20,7 +23,7 @@ interface Edit {
   readonly lines: string[]
 }
 
-/** The comparison takes a time that grows with the square of this. */
+/** The maximum edit distance. The time of the diff grows with the square of this number. */
 const CHANGED_LINES_MAX = 2_000
 
 /** Returns undefined if a text differs from the base in too many lines. */
@@ -53,14 +56,20 @@ function editsOf(base: string[], changed: string[]): Edit[] | undefined {
   return edits.flatMap(lineByLine)
 }
 
-/** Divides a block of lines that were each replaced by one line, so that only common lines overlap. */
+/**
+ * If an edit replaces a block with the same number of lines, splits it into one edit for each line.
+ * Two edits then overlap only on the lines that both change.
+ */
 function lineByLine(edit: Edit): Edit[] {
   const { from, to, lines } = edit
   if (lines.length !== to - from) return [edit]
   return lines.map((line, at) => ({ from: from + at, to: from + at + 1, lines: [line] }))
 }
 
-/** Changes of neighbouring lines do not overlap. Two insertions at one place do, since they have no order. */
+/**
+ * Edits of neighbouring lines do not overlap. Two insertions at the same position do, because their
+ * order is undefined.
+ */
 function overlap(left: Edit, right: Edit): boolean {
   const isSamePlace = left.from === right.from && left.to === right.to
   return isSamePlace || (left.from < right.to && right.from < left.to)

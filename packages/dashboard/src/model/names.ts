@@ -1,5 +1,5 @@
 /**
- * Names that another protocol has stored escaped, inside sentences.
+ * Unescapes names inside sentences. Names that come from other protocols may be stored escaped.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The order of rows.
+ * Sorts the rows of tables.
  *
  * @module
  */
@@ -12,7 +12,7 @@ export function byRank<Row>(rows: readonly Row[], rankOf: (row: Row) => number):
     .map(({ row }) => row)
 }
 
-/** Puts rows into an earlier order. New rows come last. */
+/** Sorts `rows` into the order that they had in `earlier`. New rows come last. */
 export function inOrderOf<Row>(
   earlier: readonly Row[],
   rows: readonly Row[],

@@ -7,7 +7,10 @@
 export const UNCONFIRMED =
   'The node has not confirmed the change, so it may or may not be saved. Try again to make sure.'
 
-/** `scripts/advice/advice.test.ts` fails if no message has one of these phrases any more. */
+/**
+ * Phrases of error messages, and their replacements for the dashboard.
+ * `scripts/advice/advice.test.ts` fails if a phrase no longer occurs in any message.
+ */
 export const PAGE_TERMS: readonly (readonly [phrase: string, forPage: string])[] = [
   [
     'The server may have applied the write, but did not confirm it. Repeat the write with the same idempotency key.',

@@ -1,5 +1,5 @@
 /**
- * What the pages say about principals.
+ * Derives the texts and warnings that the pages show for principals.
  *
  * @module
  */
@@ -7,7 +7,9 @@
 import type { LimitUse, PrincipalView } from '@rollcall/protocol'
 import type { Texts } from './filter.ts'
 
-/** What an operator may have to act on. The filter finds each by its words. */
+/**
+ * Conditions of a principal that may need an operator's attention. The filter searches these texts.
+ */
 export const CONCERNS = [
   'expired token',
   'expiring token',
@@ -17,7 +19,10 @@ export const CONCERNS = [
 
 export type Concern = (typeof CONCERNS)[number]
 
-/** The limits and the shares in use. A share takes the place of a higher limit with its name. */
+/**
+ * Returns the usage of a principal's limits and shares. A share replaces the higher limit with the
+ * same name.
+ */
 export function usesOf({ limits = [], shares = [] }: PrincipalView): LimitUse[] {
   return [...new Map([...limits, ...shares].map((use) => [use.limit, use])).values()]
 }

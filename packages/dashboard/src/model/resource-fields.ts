@@ -1,5 +1,5 @@
 /**
- * The fields of a resource in a form, and the properties that they stand for.
+ * Converts between the properties of a resource and the fields of its form.
  *
  * @module
  */
@@ -35,7 +35,7 @@ export interface ResourceDraft {
   readonly pairs: readonly Pair[]
 }
 
-/** Returns the fields for these values, which may decide whether a field is required. */
+/** Returns the form fields of a type. `values` may determine whether a field is required. */
 export function fieldsOf(described: TypeDescription, values: Properties = {}): PropertyField[] {
   const fields = builtInOf(described)?.map((field) => ({
     name: field.name,
@@ -57,7 +57,10 @@ export function checkFields(
   if (faults.length > 0) throw new Error(`Nothing was saved: ${faultsText(faults)}.`)
 }
 
-/** With a schema, a user may have given the type another meaning, so the form follows the schema. */
+/**
+ * Returns the built-in fields of a type, unless the type has a schema. A user who sets a schema may
+ * have given the type another meaning, so the form then follows the schema.
+ */
 function builtInOf({ schema, fields }: TypeDescription): readonly ResourceField[] | undefined {
   return schema ? undefined : fields
 }
@@ -95,7 +98,10 @@ export function draftOf(properties: Properties, fields: readonly PropertyField[]
   return { values: new Map(all), pairs }
 }
 
-/** An empty field is no property, unless it was empty `before`. Throws for a name that is missing or repeated. */
+/**
+ * Returns the properties that a draft describes. An empty field is omitted, unless the property was
+ * already empty in `before`. Throws if a property name is missing or repeated.
+ */
 export function propertiesOf(
   { values, pairs }: ResourceDraft,
   fields: readonly PropertyField[],

@@ -1,6 +1,6 @@
 /**
- * What the form of a rule shows and saves. A draft has only the typed texts, so all other fields of
- * the rule stay as they are.
+ * Computes what the form of a Sentinel rule shows and saves. A draft holds only the texts that the
+ * user has typed, so all other fields of the rule stay unchanged.
  *
  * @module
  */
@@ -18,12 +18,15 @@ import {
 export type FormValues = Readonly<Record<string, string>>
 
 export interface FormField extends SentinelField {
-  /** Such as `clusterConfig.flowId`. */
+  /** The path of the field within the rule, such as `clusterConfig.flowId`. */
   readonly path: string
-  /** The path and the label, since a choice may change the unit of a field. */
+  /**
+   * Identifies the field in `FormValues`. It consists of the path and the label, because a choice
+   * in the form may change the unit of a field.
+   */
   readonly key: string
   readonly text: string
-  /** Stored from 0 to 1, and shown in percent. */
+  /** True if the value is stored as a fraction from 0 to 1, and shown as a percentage. */
   readonly isShare?: boolean
 }
 
@@ -33,7 +36,7 @@ export interface RuleDraft {
   readonly typed: FormValues
 }
 
-/** A value of a parameter with a limit of its own. */
+/** An exception in a parameter rule: a parameter value that has its own limit. */
 export interface ParamItem {
   readonly object?: string
   readonly classType?: string
@@ -47,26 +50,29 @@ export interface PathItem {
 }
 
 const SHARE = { isShare: true, min: 0, max: 100, meaning: '' }
-/** The `count` of a circuit breaker, by its `grade`. */
+/** How the form shows the `count` of a circuit breaker, indexed by the breaker's `grade`. */
 const THRESHOLDS: readonly Partial<FormField>[] = [
   { label: 'Slow means above (ms)', meaning: '' },
   { label: 'Errors (%)', ...SHARE },
   { label: 'Errors', meaning: '' },
 ]
-/** Where the form differs from Sentinel's format. */
+/** The fields that the form presents differently from Sentinel's format, by kind and field name. */
 const CHANGES: Readonly<Record<string, Partial<FormField>>> = {
   'degrade slowRatioThreshold': { label: 'Slow calls (%)', ...SHARE },
   'system highestCpuUsage': { label: 'CPU usage (%)', ...SHARE },
   'authority limitApp': { meaning: 'Separated by commas.' },
 }
-/** The default of a system rule's thresholds, for which the field is empty. */
+/** The default of a system rule's thresholds. The form shows it as an empty field. */
 export const NO_LIMIT = -1
 
 export function percent(share: number): number {
   return Number((share * 100).toPrecision(12))
 }
 
-/** Returns the fields that have an effect with the typed choices, and the rule with their values. */
+/**
+ * Returns the fields that apply with the user's current choices, and the rule with the typed
+ * values.
+ */
 export function ruleForm(draft: RuleDraft): { fields: FormField[]; rule: SentinelRule } {
   const { kind, typed } = draft
   const fields: FormField[] = []
@@ -76,7 +82,7 @@ export function ruleForm(draft: RuleDraft): { fields: FormField[]; rule: Sentine
       if (!isEditable(name, own) || !appliesTo(own, edited, table)) continue
       const path = prefix + name
       if (own.fields) {
-        // An optional object has a switch.
+        // An optional nested object gets a yes/no field that turns it on or off.
         const text = typed[path] ?? String(own.isRequired ?? stored[name] !== undefined)
         if (!own.isRequired) fields.push({ ...own, type: 'boolean', path, key: path, text })
         const inner = (stored[name] ?? {}) as SentinelRule
@@ -102,7 +108,7 @@ export function ruleForm(draft: RuleDraft): { fields: FormField[]; rule: Sentine
   return { rule: walk(SENTINEL_RULE_FIELDS[kind], draft.rule, ''), fields }
 }
 
-/** Replaces the rule at `index`, or adds one if there is none. */
+/** Replaces the rule at `index`, or appends the rule if `index` is negative. */
 export function withRule(
   rules: readonly SentinelRule[],
   index: number,
@@ -112,8 +118,9 @@ export function withRule(
 }
 
 /**
- * Finds the rule `before[index]` in a later list: unchanged, or as the only changed rule of its
- * resource. Returns -1 if it is gone, or if that is unclear.
+ * Returns the index of the rule `before[index]` in the newer list `after`. The rule is found if it
+ * is unchanged, or if it is the only changed rule of its resource. Returns -1 if the rule is gone
+ * or the match is ambiguous.
  */
 export function laterIndex(
   before: readonly SentinelRule[],
@@ -133,7 +140,10 @@ export function laterIndex(
   return isClear ? after.indexOf(added) : -1
 }
 
-/** Finds the flow rule for all calls a second of a resource, which a second one could not raise. */
+/**
+ * Returns the index of the flow rule that limits all calls per second of a resource, or -1. To
+ * raise the limit, that rule must be edited: adding a second rule would not raise it.
+ */
 export function limitIndex(rules: readonly SentinelRule[], resource: unknown): number {
   return rules.findIndex(
     ({ limitApp = 'default', grade = 1, strategy = 0, regex = false, ...rule }) =>
@@ -141,7 +151,10 @@ export function limitIndex(rules: readonly SentinelRule[], resource: unknown): n
   )
 }
 
-/** The node names a refused field as Sentinel does: `body.rules[0].count`. */
+/**
+ * Returns the form's label for a field that the node has refused. The node uses Sentinel's field
+ * names, as in `body.rules[0].count`.
+ */
 export function labelAt(refused: string, fields: readonly FormField[]): string | undefined {
   const path = refused.replace(/^body\.rules\[\d+\]\.?/, '')
   const [, list, item] = /^(\w+)\[(\d+)\]/.exec(path) ?? []
@@ -149,7 +162,7 @@ export function labelAt(refused: string, fields: readonly FormField[]): string |
   return path === '' ? 'This rule' : fields.find((field) => field.path === path)?.label
 }
 
-/** Equal for equal rules, whatever the order of their fields. */
+/** Serialises a rule so that equal rules give equal texts, whatever the order of their fields. */
 export function ruleText(rule: SentinelRule): string {
   const sorted = Object.entries(rule).sort(([left], [right]) => (left < right ? -1 : 1))
   return JSON.stringify(Object.fromEntries(sorted))
@@ -163,12 +176,15 @@ export function pathsOf({ predicateItems: paths }: SentinelRule): readonly PathI
   return Array.isArray(paths) ? (paths as PathItem[]) : []
 }
 
-/** The name of an API group is a resource too. Empty for a system rule. */
+/** Returns the resource of a rule, or the name of an API group. Empty for a system rule. */
 export function resourceOf({ apiName, resource = apiName }: SentinelRule): string {
   return typeof resource === 'string' ? resource : ''
 }
 
-/** The rare texts and the id have no effect, and the list has its own inputs. */
+/**
+ * The form omits the id and the rare text fields, which have no effect, and lists, which have their
+ * own inputs.
+ */
 function isEditable(name: string, { type, isRare }: SentinelField): boolean {
   return name !== 'id' && type !== 'list' && !(type === 'text' && isRare)
 }
@@ -184,11 +200,11 @@ function storedValue({ type, isShare }: Partial<FormField>, text: string): unkno
   if (type === 'text') return text
   if (type === 'boolean') return text === 'true'
   if (isShare) return Number((Number(text) / 100).toPrecision(12))
-  // As a number, it would lose digits.
+  // A long value outside the safe integer range stays a string, because a number would lose digits.
   return type === 'long' && !Number.isSafeInteger(Number(text)) ? text : Number(text)
 }
 
-/** Sentinel would take a space as a part of a name. */
+/** Trims each name in a comma-separated list. Sentinel would treat a space as part of the name. */
 function unspaced(names: string): string {
   return names
     .split(',')

@@ -1,5 +1,5 @@
 /**
- * What a rule of Sentinel does, in words.
+ * Describes Sentinel rules in sentences.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import {
 } from '@rollcall/protocol'
 import { itemsOf, pathsOf, percent, resourceOf, ruleForm, ruleText } from './rule-form.ts'
 
-/** The node has checked the types of the fields that Sentinel knows. */
+/** A rule with typed fields. The node has validated the types of the fields that Sentinel knows. */
 type Known = Readonly<Partial<Record<string, string | number | boolean>>>
 type Parts = readonly (string | false)[]
 
@@ -100,8 +100,8 @@ export function ruleSentence(kind: SentinelRuleKind, rule: SentinelRule): string
 }
 
 /**
- * Two lists as texts to compare, with a line for each rule. A changed rule whose words are in both
- * lists also has its fields, so that no change is invisible.
+ * Returns the two rule lists as texts to compare, with one line for each rule. If a rule has
+ * changed but its sentence has not, its JSON is added, so that every change is visible.
  */
 export function rulesText({ kind, before, after }: RulesChange): [before: string, after: string] {
   const lineOf = (rule: SentinelRule): string =>
@@ -118,7 +118,7 @@ export function rulesText({ kind, before, after }: RulesChange): [before: string
   return [textOf(before, after), textOf(after, before)]
 }
 
-/** The part of a gateway's rule about the attribute by which it counts. */
+/** Describes the request attribute by which a gateway rule counts calls. */
 function attributeOf({ parseStrategy = 0, fieldName, pattern, matchStrategy }: Known): string {
   const names = SENTINEL_RULE_FIELDS.gateway['paramItem']?.fields?.['parseStrategy']?.choices
   const attribute = names?.[Number(parseStrategy)]

@@ -1,5 +1,6 @@
 /**
- * Finds the times in a sentence of the node, which writes them for programs.
+ * Finds the ISO 8601 timestamps in a sentence from the node, so that pages can show them in a
+ * readable form.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The format of an edited value, and its first fault.
+ * Determines the format of an edited value, and finds its first syntax error.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { syntaxFaultOf } from '@rollcall/protocol/syntax'
 export interface ValueEdit {
   /** The name of the key. The YAML of a Nacos configuration cannot have Maven's placeholders. */
   readonly key?: string | undefined
-  /** That of the key. Without one, the values give the format. */
+  /** The format of the key. If undefined, the format is guessed from `before` and `after`. */
   readonly format: KeyFormat | undefined
   readonly before: string
   readonly after: string
@@ -29,7 +29,7 @@ export function checked(edited: ValueEdit): SyntaxVerdict {
 function guessedFormat({ before, after }: ValueEdit): KeyFormat | undefined {
   if (/^\s*[[{]/.test(before) && !syntaxFaultOf('json', before)) return 'json'
   if (/^\s*(\[\s*)?\{\s*"/.test(after)) return 'json'
-  // One line with a colon may be a sentence.
+  // A single line with a colon may be a sentence, so YAML needs at least two lines.
   const lines = before.split(/[\r\n]/).filter((line) => line.trim() !== '')
   const first = lines.find((line) => !/^(\s*#|---)/.test(line)) ?? ''
   const isMap = lines.length > 1 && /^(?!\s*- ).*:(\s|$)/.test(first)

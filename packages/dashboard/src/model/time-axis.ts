@@ -21,7 +21,7 @@ export interface Tick {
 }
 
 export interface Mark {
-  /** The places of its first and its last change. */
+  /** `place` and `end` are the positions of the mark's first and last change, from 0 to 1. */
   readonly place: number
   end: number
   readonly changes: [Change, ...Change[]]
@@ -35,12 +35,12 @@ const ZONE_MS = 15 * MINUTE_MS
 const TICK_PX = 60
 const MARK_PX = 26
 
-/** A time after the end is at the end. */
+/** Returns the position of a time on the axis. Times after the end are clamped to 1. */
 function fractionOfSpan(at: number, { from, to }: Span): number {
   return Math.min(1, (at - from) / (to - from))
 }
 
-/** Ticks at round local times, as many as fit. The start of a day has its name. */
+/** Returns as many ticks at round local times as fit. A tick at midnight shows the day instead. */
 export function ticksOf(axis: Axis): Tick[] {
   const leastMs = ((axis.to - axis.from) * TICK_PX) / axis.widthPx
   const everyMs = TICKS_MS.find((ms) => ms >= leastMs) ?? 2 * DAY_MS
@@ -67,7 +67,10 @@ export function stepText(at: number, stepMs: number): string {
   return `${dayText(at)}, ${clockText(at)}–${clockText(at + stepMs)}`
 }
 
-/** The changes that a chart shows: those of its resource, or all without one. */
+/**
+ * Returns the changes that a chart shows: the changes that affect `resource`, or all changes if no
+ * resource is given.
+ */
 export function changesFor(
   changes: readonly Change[],
   { from }: Span,
@@ -80,7 +83,7 @@ export function changesFor(
   )
 }
 
-/** Changes that are too close for a mark each share that of the first. */
+/** Groups changes into marks. Changes that are too close for separate marks share one mark. */
 export function marksOf(changes: readonly Change[], axis: Axis): Mark[] {
   const marks: Mark[] = []
   for (const change of changes) {

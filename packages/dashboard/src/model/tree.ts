@@ -12,9 +12,9 @@ export type Counts = readonly (readonly [type: string, count: number])[]
 
 export interface Branch {
   readonly namespace: NamespaceTree
-  /** 0 for a child of the top. */
+  /** The depth in the table. 0 for a direct child of the top namespace. */
   readonly level: number
-  /** Undefined without children. */
+  /** Undefined if the row has no children to show. */
   readonly isOpen: boolean | undefined
 }
 
@@ -37,7 +37,7 @@ export function leavesOf(tree: NamespaceTree): NamespaceTree[] {
   return everyBelow(tree).filter(({ kind }) => kind === 'leaf')
 }
 
-/** Counts the resources in all leaves at or below `tree`. Templates are no resources. */
+/** Counts the resources in all leaves at or below `tree`. Templates are not counted. */
 export function countsOf(tree: NamespaceTree): Counts {
   const sums = new Map<string, number>()
   for (const [type, count] of leavesOf(tree).flatMap(({ resources }) => Object.entries(resources)))

@@ -1,5 +1,6 @@
 /**
- * An action of an operator. It says what will happen, asks once, and says what has happened.
+ * Buttons and dialogs for operator actions. An action describes its effect, asks for confirmation
+ * once, and reports its result.
  *
  * @module
  */
@@ -26,10 +27,13 @@ export interface Field {
   readonly kind?: 'number' | 'fraction' | readonly string[]
 }
 
-/** Receives the values of the fields. It must pass `attempt` to a write that must not happen twice. */
+/**
+ * Runs an action with the values of its fields. Pass `attempt` to any write that must not happen
+ * twice.
+ */
 type Run<Result> = (values: readonly string[], attempt: Attempt) => Promise<Result>
 
-/** Without `done`, `run` resolves with what has happened. */
+/** `done` is the success message. Without `done`, `run` resolves with the message. */
 type Work =
   | { readonly run: Run<string>; readonly done?: undefined }
   | { readonly run: Run<unknown>; readonly done: string }
@@ -37,7 +41,7 @@ type Work =
 export type Plan = Work & {
   readonly label: string
   readonly effect: string
-  /** A harm that the action causes in the present state. */
+  /** A warning about harm that the action would cause in the current state. */
   readonly warning?: string | undefined
   readonly fields?: readonly Field[]
   /** The page to open afterwards. */
@@ -50,7 +54,7 @@ export type Plan = Work & {
 const CONFLICT =
   'Another client has changed it meanwhile, so nothing was saved. Copy your text, cancel, and begin again with the current version.'
 
-/** The result of the last action. */
+/** The message that reports the result of the last action. */
 export const outcome = new Store('')
 
 export function ask(plan: Plan, options?: DialogOptions): void {
@@ -72,7 +76,7 @@ function openAfter(label: string, load: () => Promise<ReactNode>): void {
   )
 }
 
-/** Shows nothing to a principal without the right that the action needs. */
+/** The button of an action. Hidden if the principal lacks the right `needs`. */
 export function Action({ needs, ...plan }: Plan & { readonly needs: Need }): ReactNode {
   return useMay()(needs) && <button onClick={() => ask(plan)}>{plan.label}</button>
 }

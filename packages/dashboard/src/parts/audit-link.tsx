@@ -13,7 +13,7 @@ type Subject =
   | { readonly area: AuditArea; readonly name: string; readonly env?: string }
   | { readonly principal: string }
 
-/** Shows nothing to a principal that may not read the audit log. */
+/** A link to the audit log. Hidden if the principal may not read the log. */
 export function AuditLink(subject: Subject): ReactNode {
   return useMay()(readingSome('operator')) && <a href={to('audit', subject)}>Audit log</a>
 }

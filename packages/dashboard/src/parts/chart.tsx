@@ -1,5 +1,5 @@
 /**
- * The calls or the response time of an application or a resource, step by step.
+ * A time chart of the calls or the response time of an application or a resource.
  *
  * @module
  */
@@ -22,19 +22,22 @@ import { number } from './text.tsx'
 interface ChartProps {
   readonly title: string
   readonly series: readonly Series[]
-  /** The calls in each step. The totals include those after the span. */
+  /** The calls in each step. The totals also count points after the end of `span`. */
   readonly points: readonly SentinelPoint[]
   readonly span: Span
-  /** Such as `1 hour`. */
+  /** The label of the time range, such as `1 hour`. */
   readonly range: string
   readonly changes: readonly Change[]
   readonly showMarks?: (marks: readonly Mark[]) => ReactNode
 }
 
-/** Half of the label of a tick. */
+/** Half the width of a tick's label. */
 const LABEL_PX = 16
 
-/** The legend has the totals, or the values of the step that the pointer or the keyboard chose. */
+/**
+ * A chart whose legend shows the totals, or the values of the step that the user has chosen with
+ * the pointer or the keyboard.
+ */
 export function Chart({ title, series, points, span, range, ...rules }: ChartProps): ReactNode {
   const [pointed, setPointed] = useState(-1)
   const area = useRef<HTMLDivElement>(null)
@@ -46,7 +49,7 @@ export function Chart({ title, series, points, span, range, ...rules }: ChartPro
   const when = point ? stepText(point.at, span.stepMs) : `In ${range}`
   const values = series.map((name) => amount(name, shown[name], point ? '/s' : ''))
   const peakOf = (name: Series): number => Math.max(0, ...rates.map((one) => one[name]))
-  // Two calls in a step, or 2 ms.
+  // The minimum top of the axis: two calls in a step, or 2 ms.
   const least = series.includes('responseMs') ? 2 : 2_000 / span.stepMs
   const top = axisTop(Math.max(...series.map(peakOf)), least)
   const peaks = series.map((name) => amount(name, peakOf(name))).join(', ')

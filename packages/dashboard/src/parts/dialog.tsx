@@ -1,6 +1,6 @@
 /**
- * The one dialog that is open. The browser keeps the focus inside. It closes with Escape and when
- * the page changes, after a question if its fields were changed.
+ * The modal dialog, of which at most one is open. The browser keeps the focus inside it. The dialog
+ * closes on Escape and when the page changes. If its fields were changed, it asks first.
  *
  * @module
  */
@@ -11,9 +11,9 @@ import { mayDiscard, useDraft } from './drafts.ts'
 import { route } from './route.ts'
 
 export interface DialogOptions {
-  /** For fields that are never saved, such as those of a search. */
+  /** True if the fields are never saved, as in a search. The dialog then closes without asking. */
   readonly savesNothing?: boolean | undefined
-  /** The visit of the page that has asked for the dialog. Default: the present one. */
+  /** The `Route.visit` of the page that requested the dialog. Default: the current visit. */
   readonly visit?: number | undefined
 }
 
@@ -26,7 +26,7 @@ interface Opened extends DialogOptions {
 const open = new Store<Opened | undefined>(undefined)
 let serial = 0
 
-/** Does nothing if the user has left the page that has asked for the dialog. */
+/** Opens a dialog, unless the user has left the page that requested it. */
 export function openDialog(title: string, content: ReactNode, options: DialogOptions = {}): void {
   const { savesNothing, visit = route.value.visit } = options
   if (visit === route.value.visit)
@@ -56,7 +56,7 @@ function Modal({ opened }: { readonly opened: Opened }): ReactNode {
     valuesIn(element.current) !== first.current
   useDraft(isUnsaved)
   useLayoutEffect(() => {
-    // A browser lets a page refuse only one `cancel` event in a row, so the key is handled here.
+    // Handle Escape here, because a browser lets a page prevent only one `cancel` event in a row.
     const onKey = (event: KeyboardEvent): void => {
       if (event.key !== 'Escape' || event.isComposing || !isUnsaved()) return
       event.preventDefault()
@@ -69,11 +69,11 @@ function Modal({ opened }: { readonly opened: Opened }): ReactNode {
     <dialog
       ref={element}
       aria-labelledby="dialog-title"
-      // The Back gesture of a phone.
+      // Handles the Back gesture on a phone.
       onCancel={(event) => {
         if (event.cancelable && isUnsaved() && !mayDiscard()) event.preventDefault()
       }}
-      // The event arrives later, when another dialog may be open.
+      // The `close` event arrives later, when another dialog may already be open.
       onClose={() => {
         if (open.value === opened) open.set(undefined)
       }}

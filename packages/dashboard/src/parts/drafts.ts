@@ -1,5 +1,5 @@
 /**
- * Input that is not saved yet. Escape, Back, a link and a reload ask before they discard it.
+ * Protects unsaved input. Escape, Back, links and reloads ask before they discard the input.
  *
  * @module
  */

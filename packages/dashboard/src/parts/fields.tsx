@@ -11,21 +11,23 @@ export interface ControlledProps<Value> {
   readonly onChange: (value: Value) => void
 }
 
-/** A value that is its own text, or a value and its text. */
+/**
+ * The options of a `select`. Each is a string that is both value and label, or a pair of the two.
+ */
 type Options = Iterable<string | readonly [value: string | number, text: ReactNode]>
 type InputProps = Omit<ComponentProps<'input'>, 'onChange'> & ControlledProps<string>
 type SelectProps = Omit<ComponentProps<'select'>, 'onChange'> &
   ControlledProps<string> & { readonly options: Options }
 type Labelled<Props> = Props & { readonly label: ReactNode }
 
-/** Keeps the browser from correcting a name. */
+/** Input attributes that turn off spell checking and automatic capitalisation. */
 export const VERBATIM = { spellCheck: false, autoCapitalize: 'none' } as const
 
 export function TextInput({ onChange, ...input }: InputProps): ReactNode {
   return <input {...VERBATIM} {...input} onChange={({ target }) => onChange(target.value)} />
 }
 
-/** `children` follow the input. */
+/** A labelled text input. `children` are rendered after the input. */
 export function TextField({ label, children, ...input }: Labelled<InputProps>): ReactNode {
   return (
     <label>

@@ -15,7 +15,7 @@ interface Props {
   readonly instance: ShownInstance
 }
 
-/** The page of the instance has the whole note. */
+/** Check notes are truncated to this length. The instance's page shows the whole note. */
 const NOTE_LENGTH = 100
 
 export function overdueText(instances: number): string {
@@ -36,7 +36,10 @@ export function Silence({
   )
 }
 
-/** `own` is the value of the client: null if it has none, and undefined if no operator has set the field. */
+/**
+ * Notes that an operator has overridden a field. `own` is the client's value: null if the client
+ * has no value, and undefined if the field is not overridden.
+ */
 export function SetByOperator({
   own,
 }: {

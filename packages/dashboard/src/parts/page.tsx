@@ -13,9 +13,9 @@ import { Sentence } from './text.tsx'
 
 interface PageProps {
   readonly title: string
-  /** Links to the pages above. */
+  /** Breadcrumb links to the parent pages. */
   readonly above?: ReactNode
-  /** The state in a sentence. */
+  /** A sentence below the title that summarises the state. */
   readonly lead?: ReactNode
   readonly error?: Error | undefined
   readonly actions?: ReactNode
@@ -78,12 +78,12 @@ export function Failure({
   )
 }
 
-/** The end of a long form may be outside the screen. */
+/** Scrolls a message in a dialog into view, because the end of a long form may be off screen. */
 function showInDialog(element: HTMLElement | null): void {
   if (element?.closest('dialog')) element.scrollIntoView({ block: 'center' })
 }
 
-/** `children` say what is running. Without a `value`, the bar has no end. */
+/** A progress bar, labelled by `children`. Without a `value`, the bar is indeterminate. */
 export function Progress({ children, ...bar }: ComponentProps<'progress'>): ReactNode {
   return (
     <label className="progress">
@@ -124,7 +124,7 @@ export function CommandCard({
   )
 }
 
-/** Names with values. Omits those without a value. */
+/** A list of names and values. Omits entries whose value is null or undefined. */
 export function Facts({ of }: { readonly of: Readonly<Record<string, ReactNode>> }): ReactNode {
   const facts = Object.entries(of).filter(([, value]) => value !== undefined && value !== null)
   return (
@@ -162,7 +162,7 @@ interface ChoiceProps {
   readonly param: keyof Params
   readonly value: string
   readonly options: Iterable<string>
-  /** The text for no choice, if that is possible. */
+  /** The label of the empty option. Without it, the menu does not offer an empty option. */
   readonly all?: string
 }
 

@@ -70,13 +70,18 @@ export type Params = Readonly<
 export interface Route {
   readonly page: string
   readonly params: Params
-  /** Counts navigations. A changed filter is none, so its field keeps the focus. */
+  /**
+   * Counts navigations. Changing a filter is not a navigation, so the filter field keeps the focus.
+   */
   readonly visit: number
 }
 
 export const route = new Store(parse(0))
 
-/** The shown entry of the history. Each entry has its place as its state, so a step can be undone. */
+/**
+ * The history entry that is shown. Each entry stores its position in the history as its state, so
+ * that the router can undo a navigation.
+ */
 let shown = keepEntry(placeOfEntry() ?? 0)
 
 addEventListener('hashchange', () => {
@@ -87,7 +92,8 @@ addEventListener('hashchange', () => {
     route.set(parse(route.value.visit + 1))
   } else history.go(shown.place - place || -1)
 })
-// A step to an entry with the same address, or a link to it, causes no `hashchange`.
+// Navigating to an entry with the same URL, or following a link to that URL, causes no
+// `hashchange`.
 addEventListener('popstate', () => {
   if (location.hash === shown.hash) shown = keepEntry(placeOfEntry() ?? shown.place)
 })
@@ -106,7 +112,7 @@ export function toInstance({
   return to('instance', { env, service, zone, id })
 }
 
-/** Changes filters of the current page without an entry in the history. */
+/** Changes the URL parameters of the current page without adding a history entry. */
 export function refine(changes: Params): void {
   const { page, params, visit } = route.value
   shown = keepEntry(shown.place, to(page as PageName, { ...params, ...changes }))

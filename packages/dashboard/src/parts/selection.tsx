@@ -8,7 +8,9 @@ import { useState, type ReactNode } from 'react'
 import { number } from './text.tsx'
 
 export interface Selection<Row> {
-  /** Only rows that are still listed, so that no action reaches a row that a filter hides. */
+  /**
+   * The selected rows that are still listed, so that no action affects a row that a filter hides.
+   */
   readonly rows: readonly Row[]
   /** Names a row for screen readers. */
   readonly nameOf: (row: Row) => string
@@ -57,7 +59,10 @@ export function Tick<Row>({ selection, rows, label }: TickProps<Row>): ReactNode
   )
 }
 
-/** Put it before the table, so that the keyboard reaches it however long the table is. */
+/**
+ * The bar with the actions for the selected rows. Put it before the table, so that keyboard users
+ * can reach it however long the table is.
+ */
 export function SelectionBar<Row>(props: {
   readonly selection: Selection<Row>
   readonly children: ReactNode

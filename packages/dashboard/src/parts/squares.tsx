@@ -22,7 +22,10 @@ const STATES = Object.keys(STATE_NAMES).filter(
 ) as RollState[]
 const SQUARES_MAX = 100
 
-/** A click on a square is a shortcut. With the keyboard, the page of the service leads to the same places. */
+/**
+ * Draws a square for each instance of a service. Clicking a square is only a shortcut: keyboard
+ * users reach the same pages through the service's page.
+ */
 export function Squares({
   roll: { env, service, groups, warnings = [], overdue },
 }: {

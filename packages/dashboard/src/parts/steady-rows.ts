@@ -1,5 +1,5 @@
 /**
- * Keeps the rows of a table in place under the pointer, so that a click reaches the intended one.
+ * Keeps the rows of a table from moving under the pointer, so that a click hits the intended row.
  *
  * @module
  */
@@ -8,7 +8,10 @@ import { useEffect, useMemo, useRef, useState, type PointerEvent } from 'react'
 import { inOrderOf } from '../model/order.ts'
 import { route, type Route } from './route.ts'
 
-/** A pointer that rests longer must not keep a failure out of sight. */
+/**
+ * The order is released after the pointer has rested this long, so that a newly failing row does
+ * not stay out of sight.
+ */
 const HOLD_MS = 10_000
 
 export interface SteadyRows<Row> {
@@ -24,7 +27,9 @@ interface Anchor {
   readonly scrollY: number
 }
 
-/** A changed filter sorts the rows at once. */
+/**
+ * Freezes the order of rows while the pointer is over them. Changing a filter releases the order.
+ */
 export function useSteadyRows<Row>(
   latest: readonly Row[],
   keyOf?: (row: Row) => string | number,
@@ -35,7 +40,8 @@ export function useSteadyRows<Row>(
   const at = route.use()
   const earlier = held?.at === at ? held.rows : undefined
   const isHeld = earlier !== undefined
-  // A row above may grow by a reason, or leave.
+  // A row above the pointer may grow, for example to show a reason, or disappear. Scroll to
+  // compensate.
   useEffect(() => {
     const observer = new ResizeObserver(() => {
       const { current } = anchor

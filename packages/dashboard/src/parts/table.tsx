@@ -1,5 +1,5 @@
 /**
- * A table of any length. Only the rows near the screen are in the page.
+ * A virtualised table of any length. Only the rows near the viewport are rendered.
  *
  * @module
  */
@@ -26,11 +26,14 @@ export interface TableProps<Row> {
   readonly label: string
   readonly rows: ListRead<Row>
   readonly columns: readonly Column<Row>[]
-  /** Without it, a row is known by its place, and the order is fixed. */
+  /**
+   * Returns the identity of a row. Without it, rows are identified by index, and the order is
+   * fixed.
+   */
   readonly keyOf?: (row: Row) => string | number
   /** Shown if there are no rows. */
   readonly empty?: ReactNode
-  /** For rows whose place has a meaning, which the pointer must not hold. */
+  /** True if the position of a row has a meaning, so that the pointer must not freeze the order. */
   readonly isOrderFixed?: boolean
   /** Gives each row a checkbox. */
   readonly selection?: Selection<Row> | undefined
@@ -89,7 +92,7 @@ function Body<Row>({
   const { all, hold, release } = useSteadyRows(latest, keyOf)
   const body = useRef<HTMLTableSectionElement>(null)
   const [top, setTop] = useState(0)
-  // Anything above the table may change its height.
+  // Track the table's offset, because the content above the table may change its height.
   useLayoutEffect(() => {
     const observer = new ResizeObserver(() =>
       setTop(Math.round((body.current?.getBoundingClientRect().top ?? 0) + scrollY)),

@@ -1,5 +1,5 @@
 /**
- * Numbers, times and commands as people read them.
+ * Formats numbers, times and commands for display.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { now } from '../live/use-read.ts'
 import { withOriginalNames } from '../model/names.ts'
 import { partsOf } from '../model/sentence-times.ts'
 
-/** Avoids `Intl`, whose first use delays the first screen. */
+/** Adds thousands separators. Avoids `Intl`, whose first use delays the first screen. */
 export function number(value: number): string {
   return String(value).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 }
@@ -61,7 +61,7 @@ export function Ago({ at }: { readonly at: number }): ReactNode {
   )
 }
 
-/** A text of the node, with its names and times as the pages show them. */
+/** Shows a text from the node with its names unescaped and its timestamps in a readable form. */
 export function Sentence({ text }: { readonly text: string }): ReactNode {
   return partsOf(text, Date.now()).map((part, at) =>
     typeof part === 'number' ? <Ago key={at} at={part} /> : withOriginalNames(part),

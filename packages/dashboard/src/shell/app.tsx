@@ -217,7 +217,10 @@ function Warning(): ReactNode {
   return message && <Failure error={{ message }} />
 }
 
-/** Loads a page at its first visit. That fails after an upgrade of the node, which renames the file. */
+/**
+ * Loads a page's script on the first visit. Loading fails if the node has been upgraded meanwhile,
+ * because the upgrade renames the script.
+ */
 function onDemand(load: () => Promise<PageView>): PageView {
   const Loaded = lazy(async () => ({ default: await load().catch(() => UnloadedPage) }))
   return (params) => (

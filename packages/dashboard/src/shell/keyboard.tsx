@@ -1,5 +1,5 @@
 /**
- * The keys that work on every page.
+ * The keyboard shortcuts that work on every page.
  *
  * @module
  */

@@ -27,7 +27,7 @@ interface Hit {
   readonly href: string
 }
 
-/** Hits of each kind. */
+/** The maximum number of hits of each kind. */
 const limit = 6
 
 export function openSearch(): void {
@@ -95,7 +95,9 @@ function Search(): ReactNode {
   )
 }
 
-/** Instances are found even if the catalog is unavailable. */
+/**
+ * Runs the searches independently, so that instances are found even if the catalog is unavailable.
+ */
 async function askNode(
   text: string,
 ): Promise<{ text: string; hits: Hit[]; error?: Error | undefined }> {
@@ -108,7 +110,7 @@ async function askNode(
   ])
   const hits = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []))
   const errors = answers.flatMap((one) => (one.status === 'rejected' ? [one.reason as Error] : []))
-  // An area without rights has no hits.
+  // If the principal may not read an area, show no hits for that area instead of an error.
   const error = errors.find((one) => !hasCode(one, 'forbidden') && !hasCode(one, 'unauthenticated'))
   return { text, hits, error }
 }

@@ -1,6 +1,6 @@
 /**
- * The sign-in for a tab with unsaved input. The page stays in the tab, hidden, and returns if the same
- * person signs in. Anybody else gets a reload, which discards it.
+ * The sign-in for a tab with unsaved input. The page stays in the tab, hidden, and reappears if the
+ * same person signs in. If anybody else signs in, the tab reloads, which discards the input.
  *
  * @module
  */
@@ -19,7 +19,10 @@ const NOTE = 'Your unsaved input returns if you sign in as the same person.'
 const OTHER_PERSON =
   'The unsaved input in this tab belongs to another person. Discard it, and sign in?'
 
-/** It is a modal dialog, because an open dialog of the hidden page would block anything else. */
+/**
+ * Shows the sign-in as a modal dialog. An open dialog of the hidden page would block any other kind
+ * of element.
+ */
 export function SignInAgain(reason: SignInReason): ReactNode {
   const element = useRef<HTMLDialogElement>(null)
   const show = (): void => element.current?.showModal()
@@ -56,7 +59,7 @@ async function resume(obtain: () => Promise<string | Login>): Promise<void> {
     const next = await obtain()
     const before = identity.value
     const now = await apiWith(next).whoami()
-    // What a user without any credentials has typed is no secret of a principal.
+    // Input that was typed without any credentials belongs to no principal, so anybody may keep it.
     if (before && (before.by === 'nothing' || personOf(before) === personOf(now))) {
       replaceCredentials(next)
       signInFailure.set(undefined)
@@ -70,7 +73,7 @@ async function resume(obtain: () => Promise<string | Login>): Promise<void> {
   }
 }
 
-/** The people of an issuer share their principals. */
+/** Identifies a person by subject if there is one, because an issuer's users share principals. */
 function personOf({ subject, principal }: Identity): string {
   return subject === undefined ? `principal ${principal}` : `subject ${subject}`
 }

@@ -17,15 +17,18 @@ export interface SignInReason {
 
 interface SignInProps extends SignInReason {
   readonly note?: string
-  /** By default, both ways reload the page. */
+  /** Handlers for signing in with a token or at an issuer. By default, both reload the page. */
   readonly onToken?: (token: string) => void
   readonly onIssuer?: (issuer: SignInIssuer) => void
 }
 
-/** True while a user who needs no token signs in. */
+/** True while the user signs in voluntarily, on a node that does not require a token. */
 export const isSigningIn = new Store(false)
 
-/** Shows who is signed in. A node without a token or an access file has no principal to choose from. */
+/**
+ * Shows who is signed in. Offers no sign-in on a node that has neither a token nor an access file,
+ * because such a node has no principals to choose from.
+ */
 export function Account(): ReactNode {
   const { principal, by = 'nothing', allRights = true } = identity.use() ?? {}
   const { subject, user = subject, principals = [principal] } = identity.use() ?? {}
@@ -45,7 +48,7 @@ export function Account(): ReactNode {
   )
 }
 
-/** Undefined unless the sign-in replaces the pages. */
+/** Returns why the sign-in replaces the pages, or undefined if it does not. */
 export function useSignIn(): SignInReason | undefined {
   const problem = trouble.use()
   const known = identity.use()
@@ -113,7 +116,10 @@ interface TokenFormProps {
   readonly onToken: (token: string) => void
 }
 
-/** The field has no name, so no form can put it into an address. */
+/**
+ * The form for a pasted token. The input has no name, so no form submission can put the token into
+ * a URL.
+ */
 function TokenForm({ isOnlyWay, canSkip, onToken }: TokenFormProps): ReactNode {
   const [token, setTyped] = useState('')
   return (

@@ -59,7 +59,8 @@ const COLUMNS: readonly Column<AuditLine>[] = [
 ]
 
 export function AuditPage(): ReactNode {
-  // The props of a page have the env of the node by default, which is no filter here.
+  // Read the parameters from the route. In a page's props, `env` defaults to the node's env, which
+  // must not filter the log.
   const { params } = route.use()
   const [searches, setSearches] = useState(0)
   const asked = `${searches} ${to('audit', params)}`
@@ -186,7 +187,7 @@ function NoLog({ advice }: { readonly advice: string }): ReactNode {
   )
 }
 
-/** Also names the filters for which the form has no field. */
+/** Describes what the page lists, including the filters for which the form has no field. */
 function subjectOf({ principal, env, refused }: AuditParams): string {
   const by = principal ? ` of the principal ${quoted(principal)}` : ''
   const within = env ? ` in the env ${quoted(originalName(env))}` : ''

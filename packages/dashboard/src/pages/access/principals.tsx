@@ -1,5 +1,6 @@
 /**
- * All principals of the access file, and what their two pages share.
+ * The page that lists the principals of the access file, and the parts that it shares with the page
+ * of one principal.
  *
  * @module
  */
@@ -22,7 +23,7 @@ import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, count, number, size, some } from '../../parts/text.tsx'
 
-/** Uses are in no stream. */
+/** The polling interval. No stream reports the use of tokens and limits. */
 const READ_EVERY_MS = 10_000
 
 const STATES = {

@@ -40,7 +40,7 @@ export function BackupPage(): ReactNode {
   }
   const choose = (input: HTMLInputElement): void => {
     const file = input.files?.[0]
-    // The same file may be chosen again.
+    // Reset the input, so that the user can choose the same file again.
     input.value = ''
     if (file) begin(STEPS.verifying, () => askToRestore(file, consulServices))
   }

@@ -1,5 +1,5 @@
 /**
- * The nodes, the other zones, the engine of the catalog, and risks.
+ * The cluster page: the nodes, the other zones, the catalog's engine, and risks.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number, Sentence, size, span, words } from '../../parts/text.tsx'
 
-/** Lags change without events. */
+/** The polling interval for replication lag, which changes without events. */
 const LAGS_MS = 10_000
 const LOOKS = { alive: 'up', lost: 'gone', stopped: 'down', removed: 'out_of_service' } as const
 

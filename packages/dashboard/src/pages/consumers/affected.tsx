@@ -1,5 +1,6 @@
 /**
- * Names the consumers of a service, in a dialog whose action leaves it without an instance up.
+ * Lists the consumers of a service in a dialog whose action would leave the service with no
+ * instance up.
  *
  * @module
  */
@@ -11,7 +12,7 @@ import { useRead } from '../../live/use-read.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { count } from '../../parts/text.tsx'
 
-/** The dialog does not wait for the answer, which needs every node. */
+/** Loads the consumers while the dialog is already usable, because the request asks every node. */
 export function Affected({ env, service }: Pick<ServiceConsumers, 'env' | 'service'>): ReactNode {
   const { value, error } = useRead(() => api().consumers(service, { env, limit: 1 }), [])
   const name = originalName(service)

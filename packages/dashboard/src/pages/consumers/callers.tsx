@@ -1,5 +1,5 @@
 /**
- * What the consumers of a service and the watchers of a key have in common.
+ * Components that are shared by the lists of a service's consumers and of a key's watchers.
  *
  * @module
  */
@@ -9,10 +9,12 @@ import { Fragment, type ReactNode } from 'react'
 import { to } from '../../parts/route.ts'
 import { Ago, Sentence } from '../../parts/text.tsx'
 
-/** Look-ups cause no events, and each read asks every node. */
+/** The polling interval for callers. Look-ups cause no events, and each read asks every node. */
 export const CALLERS_MS = 15_000
 
-/** Names the env of a service only if it differs from `from`, that of the page. */
+/**
+ * A link to a service. It names the service's env only if that differs from `from`, the page's env.
+ */
 export function ServiceLink({
   env,
   service,
@@ -51,7 +53,7 @@ export function LastSeen({ watching, lastAt }: Pick<Consumer, 'watching' | 'last
   return watching ? 'watching' : <Ago at={lastAt} />
 }
 
-/** What the answers cannot know, in the words of the node. */
+/** Shows the node's caveats about what the answers may be missing. */
 export function Caveats({ of }: { readonly of: readonly (Coverage | undefined)[] }): ReactNode {
   const caveats = new Set(of.flatMap((answer) => answer?.caveats ?? []))
   return Array.from(caveats, (caveat) => (
@@ -61,7 +63,10 @@ export function Caveats({ of }: { readonly of: readonly (Coverage | undefined)[]
   ))
 }
 
-/** Gives each row a key. Two callers may look alike, since the node omits names that the reader may not read. */
+/**
+ * Gives each row a unique key. Two callers may look identical, because the node omits names that
+ * the principal may not read.
+ */
 export function keyed<Row extends Consumer>(rows: readonly Row[]): (Row & { key: string })[] {
   const seen = new Map<string, number>()
   return rows.map((row) => {

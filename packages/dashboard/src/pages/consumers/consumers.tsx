@@ -1,5 +1,5 @@
 /**
- * The parts of a service's page about who uses it, and what it uses.
+ * The parts of a service's page that show its consumers and its dependencies.
  *
  * @module
  */
@@ -19,13 +19,16 @@ import { Neighbourhood, type Usage } from './neighbourhood.tsx'
 
 type Named = Pick<ServiceRoll, 'env' | 'service'>
 
-/** The value is null for a principal without the right. */
+/** The value is null if the principal may not see the consumers. */
 type UsageRead = Read<Usage | null>
 
-/** The most that the node lists. */
+/** The maximum number of callers that the node lists. */
 const CALLERS_MAX = 1_000
 
-/** Without `withCallers`, it reads only the sums. */
+/**
+ * Polls the consumers and dependencies of a service. Without `withCallers`, it reads the totals
+ * instead of the full list of callers.
+ */
 export function useUsage({ env, service }: Named, withCallers: boolean): UsageRead {
   const mayRead = useMay()(writing('services', service, { env }))
   return useRead(async () => {
@@ -119,7 +122,7 @@ export function AboutConsumers({
 interface CallersProps {
   readonly label: string
   readonly callers: readonly Consumer[]
-  /** With those that the node has not listed. */
+  /** The total number of callers, including callers that the node has not listed. */
   readonly sum: number
   readonly env: string
   readonly q: string

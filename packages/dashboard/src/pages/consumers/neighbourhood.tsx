@@ -1,6 +1,6 @@
 /**
- * Draws a service between those that use it and those that it uses. The boxes are lists of links, so
- * keyboards and screen readers need no second form. Only the lines are a picture.
+ * Draws a service between its consumers and its dependencies. The boxes are lists of links, so
+ * keyboard and screen reader users need no separate view. Only the connecting lines are an image.
  *
  * @module
  */
@@ -28,12 +28,12 @@ export interface Usage {
 
 interface Box {
   readonly key: string
-  /** The classes of the box and of its line. */
+  /** The CSS classes of the box and of its line. */
   readonly look: string
   readonly content: ReactNode
 }
 
-/** The services drawn on each side. A list below has the others. */
+/** The maximum number of services drawn on each side. A list below the drawing has all of them. */
 const DRAWN_MAX = 7
 
 export function Neighbourhood({
@@ -123,7 +123,7 @@ function Side({
   readonly boxes: readonly Box[]
   readonly isLeft?: true
 }): ReactNode {
-  // All boxes have one height, which is the unit of the picture.
+  // All boxes have the same height, which is the vertical unit of the SVG.
   const middle = boxes.length / 2
   const lineAt = (y: number): string => {
     const [start, end] = isLeft ? [y, middle] : [middle, y]

@@ -17,10 +17,16 @@ import { CALLERS_MS, Caveats, keyed, LastSeen, ServicesOf } from './callers.tsx'
 
 type Watcher = KeyWatchers['watchers'][number]
 
-/** Deliveries cause no events, so a page reads often for a while after it has seen a new version. */
+/**
+ * Deliveries cause no events. So after the page has seen a new version of the key, it polls at the
+ * interval `everyMs` for the duration `forMs`.
+ */
 const ARRIVAL = { everyMs: 2_000, forMs: 30_000 }
 
-/** `revision` is that of the key. The answer for an earlier one does not say who has this one. */
+/**
+ * Polls the watchers of a key. `revision` is the key's current revision. An answer for an earlier
+ * revision is discarded, because it does not say which clients have the current value.
+ */
 export function useWatchers(name: string, revision: number | undefined): Read<KeyWatchers> {
   const isRead = useMay()(writing('keys', name)) && revision !== undefined
   const seenMs = useMemo(Date.now, [revision])
@@ -34,7 +40,10 @@ export function useWatchers(name: string, revision: number | undefined): Read<Ke
   return { value: value?.revision === revision ? value?.answer : undefined, error }
 }
 
-/** For the name of the tab: `3` running clients, or `2 of 3 current` while one lacks the current version. */
+/**
+ * Returns the count for the tab's label: the number of running clients, such as `3`, or `2 of 3
+ * current` while a client lacks the current version.
+ */
 export function arrivalOf(answer: KeyWatchers | undefined): string | undefined {
   if (!answer) return undefined
   if (!answer.arrival) return number(answer.total)

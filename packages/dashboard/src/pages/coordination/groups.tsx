@@ -1,5 +1,5 @@
 /**
- * All worker groups, and one group with its shards on the move.
+ * The list of worker groups, and the page of one group with its shards and their handovers.
  *
  * @module
  */
@@ -24,7 +24,9 @@ import { to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, count, number, quoted } from '../../parts/text.tsx'
 
-/** A shard that no member can take appears without a change of the catalog. */
+/**
+ * The polling interval. A shard that no worker can take appears without a change in the catalog.
+ */
 const IDLE_MS = 15_000
 
 const REASONS: Readonly<Record<NonNullable<ShardView['reason']>, string>> = {
@@ -176,7 +178,10 @@ function sourceOf({ settings: { source } }: GroupView): string {
     : ''
 }
 
-/** Undefined unless the member has the shard, hands it over, or gets it. */
+/**
+ * Renders a shard in a worker's row. Returns undefined unless the worker owns the shard, is handing
+ * it over, or is about to receive it.
+ */
 function shardOf(member: string, { id, owner, token, error, ...move }: ShardView): ReactNode {
   const name = originalName(id)
   if (owner === member) {

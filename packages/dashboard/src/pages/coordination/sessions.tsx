@@ -1,5 +1,5 @@
 /**
- * One session with its keys, and what other pages say about a held key.
+ * The page of one session with its keys, and the parts that other pages use to show a locked key.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import { to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Command, count, quoted, span } from '../../parts/text.tsx'
 
-/** Renewals are no changes, so the remaining time is read at this interval. */
+/** The polling interval for the remaining time of a lease or session. Renewals cause no events. */
 export const REMAINING_MS = 5_000
 
 export const HELD_KEY: Column<Pick<HeldKey, 'key'>> = {
@@ -26,7 +26,10 @@ export const HELD_KEY: Column<Pick<HeldKey, 'key'>> = {
 }
 const COLUMNS = [HELD_KEY]
 
-/** The node omits the name of a session that the principal may not read, so there is no page. */
+/**
+ * A link to a session. If the principal may not read the session, the node omits its name, and the
+ * link has no target.
+ */
 export function SessionLink({ id, name }: KeySession): ReactNode {
   return (
     <a href={name === undefined ? undefined : to('session', { id })}>
@@ -35,7 +38,9 @@ export function SessionLink({ id, name }: KeySession): ReactNode {
   )
 }
 
-/** Returns the holder of a key: its id at once, and its other fields after a read. */
+/**
+ * Returns the session that holds a key. The id is available at once, the other fields after a read.
+ */
 export function useHolder(entry: KvEntry | null | undefined): KeySession | undefined {
   const { key = '', session } = entry ?? {}
   const { value } = useRead(
@@ -53,7 +58,10 @@ export function ttlText({ ttlMs }: Pick<Holder, 'ttlMs'>): string {
   return ttlMs === undefined ? 'none' : span(ttlMs)
 }
 
-/** The right to end a lease or session. Only an operator sees those of other principals. */
+/**
+ * Returns the right that is needed to end a lease or session. Only an operator sees the leases and
+ * sessions of other principals.
+ */
 export function useEnding(): Need {
   const own = (['keys', 'coordination'] as const).map((area) =>
     writing(area, '', { below: 'some' }),

@@ -15,19 +15,24 @@ import { focus } from '../../parts/dom.ts'
 import { Failure } from '../../parts/page.tsx'
 import { Command, count, quoted } from '../../parts/text.tsx'
 
-/** As many as `rollcall kv retention set` keeps by default. */
+/** The same number of versions as `rollcall kv retention set` keeps by default. */
 const VERSIONS = 10
 
-/** Counts the rules that this tab has set. The stream does not report them. */
+/** Counts the retention rules that this tab has set. The stream does not report such changes. */
 export const rulesSet = new Store(0)
 
 interface UndoProps {
   readonly entry: KvEntry
-  /** As the page has read it, so that the warning does not appear late and move the buttons. */
+  /**
+   * Whether the key had a history when the page read it. The dialog starts with this value, so that
+   * the warning does not appear late and move the buttons.
+   */
   readonly hasHistory: boolean
 }
 
-/** For a dialog that overwrites or deletes a value. Shows nothing if the change can be undone. */
+/**
+ * The warning in a dialog that overwrites or deletes a value. Hidden if the change can be undone.
+ */
 export function UndoWarning({ entry, hasHistory }: UndoProps): ReactNode {
   const [prefix, setPrefix] = useState<string>()
   const { value: latest } = useRead(() => api().kv.history(entry.key), [])

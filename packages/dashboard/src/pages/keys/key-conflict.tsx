@@ -1,5 +1,5 @@
 /**
- * The step of the review in which the user decides about the change of another client.
+ * The review step in which the user resolves a conflict with another client's change.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import type { Concurrent, KeyDraft } from './key-draft.ts'
 interface ConflictProps {
   readonly draft: KeyDraft
   readonly concurrent: Concurrent
-  /** Gets the draft that the next step reviews. */
+  /** Called with the draft that the next step reviews. */
   readonly onDecide: (draft: KeyDraft) => void
   /** Absent for a rollback. */
   readonly onBack: (() => void) | undefined
@@ -31,7 +31,10 @@ export const CONCURRENT: Readonly<Record<Concurrent['kind'], string>> = {
   deleted: 'Another client has deleted this key, so nothing was saved.',
 }
 
-/** Neither choice writes anything. The review then offers to save the result. */
+/**
+ * Shows the conflict and the user's choices. No choice writes anything: the next review step offers
+ * to save the result.
+ */
 export function Conflict({ draft, concurrent, onDecide, onBack }: ConflictProps): ReactNode {
   const withTheirs = concurrent.kind === 'overlapping' ? concurrent.withTheirs : undefined
   const decide = (value: Uint8Array): void => onDecide({ ...draft, value, concurrent: undefined })

@@ -14,11 +14,11 @@ import type { KeyRead } from './read-key.ts'
 export interface KeyDraft {
   readonly key: string
   readonly value: Uint8Array
-  /** What the write replaces. Undefined for a new key. */
+  /** The state of the key that the write replaces. Undefined for a new key. */
   readonly read: KeyRead | undefined
-  /** The flags of another Nacos type. Default: the key keeps its flags. */
+  /** The flags to write if the Nacos type changes. By default, the key keeps its flags. */
   readonly newFlags?: string | undefined
-  /** What has happened to the change of another client. */
+  /** Set if another client has changed the key. Says how that change relates to this draft. */
   readonly concurrent?: Concurrent | undefined
 }
 
@@ -31,7 +31,10 @@ export type Concurrent =
   | { readonly kind: 'merged' | 'created' | 'deleted' | 'replaced' }
   | { readonly kind: 'overlapping'; readonly withTheirs: Uint8Array }
 
-/** Returns the draft for the present state of its key. A rollback is not merged: it restores a whole version. */
+/**
+ * Returns the draft rebased on the latest state of its key. A rollback is not merged, because it
+ * restores a whole version.
+ */
 export function rebased(draft: KeyDraft, latest: KeyRead, work: 'edit' | 'rollback'): KeyDraft {
   const before = draft.read?.entry
   const now = latest.entry
@@ -50,7 +53,7 @@ export function rebased(draft: KeyDraft, latest: KeyRead, work: 'edit' | 'rollba
   return { ...next, value: encoder.encode(merged.withMine), concurrent }
 }
 
-/** Returns false if the key is no longer as it was read. */
+/** Writes the draft. Returns false if the key has changed since it was read. */
 export async function write(
   { key, value, read, newFlags }: KeyDraft,
   lease: number | undefined,

@@ -25,13 +25,15 @@ import { faultSentence, Review } from './key-review.tsx'
 
 interface EditorProps {
   readonly name: string
-  /** While it is edited, as it was when the edit began. Undefined for a new key. */
+  /**
+   * The state of the key. During an edit, its state when the edit began. Undefined for a new key.
+   */
   readonly read?: KeyRead
   /** The present state of the key, which another client may have changed during the edit. */
   readonly latest?: KeyRead | undefined
   readonly text: string
   readonly isEditing: boolean
-  /** Where the cursor starts. */
+  /** The line on which the cursor starts. */
   readonly line?: string | undefined
   readonly onEnd: (how: 'saved' | 'cancelled') => void
   /** Further fields of the form. */
@@ -52,11 +54,11 @@ export function KeyEditor(props: EditorProps): ReactNode {
   useEffect(() => {
     if (line) view?.focus({ line: Number.parseInt(line, 10) || 1 })
   }, [view])
-  // The button that began or ended the edit is gone, and has taken the focus with it.
+  // The button that began or ended the edit has been removed, so move the focus to the editor.
   useEffect(() => {
     if (read && (isEditing || hasEnded.current)) view?.focus()
     hasEnded.current = false
-    // The result of the last action would cover the buttons.
+    // Close the message about the last action, which would cover the buttons.
     if (isEditing) outcome.set('')
   }, [view, isEditing])
   const end = (how: 'saved' | 'cancelled'): void => {
@@ -101,7 +103,7 @@ export function KeyEditor(props: EditorProps): ReactNode {
   )
 }
 
-/** `onCancel` is undefined unless the value is edited. */
+/** The status line and buttons below the editor. `onCancel` is defined only during an edit. */
 function Bar({
   view,
   format,

@@ -103,7 +103,7 @@ function VersionChoice({ label, param, rows, chosen }: ChoiceProps): ReactNode {
 
 interface ChangeProps {
   readonly name: string
-  /** Undefined before the oldest version. */
+  /** Undefined if `to` is the oldest version. */
   readonly from: Row | undefined
   readonly to: Row
 }

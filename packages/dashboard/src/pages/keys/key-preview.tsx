@@ -1,5 +1,5 @@
 /**
- * Shows which keys a task would write, with their differences, and then runs it.
+ * Previews the keys that a copy, move, import or delete would change, and then runs the task.
  *
  * @module
  */
@@ -40,7 +40,7 @@ const WORDS: Readonly<Record<Kind, readonly [string, string, States]>> = {
 }
 const PROBLEMS_SHOWN = 100
 
-/** `read` returns the request, and the warnings about its file. */
+/** The preview of a task. `read` returns the request, and any warnings about the imported file. */
 export function KeyPreview({
   kind,
   version,
@@ -48,9 +48,12 @@ export function KeyPreview({
   read,
 }: {
   readonly kind: Kind
-  /** Changes with the request. */
+  /** A value that changes whenever the request changes, which discards the plan. */
   readonly version?: string
-  /** The user has chosen each key and the target already. The preview then starts at once, and overwrites. */
+  /**
+   * True if the user has already chosen the keys and the target. The preview then starts at once,
+   * with Overwrite turned on.
+   */
   readonly isReady?: boolean
   readonly read: () => readonly [KeyRequest, warnings?: readonly string[]]
 }): ReactNode {

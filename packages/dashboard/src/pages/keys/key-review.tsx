@@ -1,5 +1,6 @@
 /**
- * The dialog that writes a key. It shows the difference first, and writes only over the value shown.
+ * The dialog that writes a key. It shows the difference first, and writes only if the key still has
+ * the value that was shown.
  *
  * @module
  */
@@ -35,7 +36,9 @@ import { rebased, write, type KeyDraft } from './key-draft.ts'
 
 interface ReviewProps {
   readonly draft: KeyDraft
-  /** Absent for a rollback, which writes without a lease, since no version has one. */
+  /**
+   * Absent for a rollback. A rollback writes without a lease, because no kept version has a lease.
+   */
   readonly edit?:
     | { readonly onBack: (place?: Place) => void; readonly onSaved: () => void }
     | undefined
@@ -56,7 +59,7 @@ export function Review({ draft: first, edit }: ReviewProps): ReactNode {
   const [{ draft, step }, setState] = useState({ draft: first, step: 0 })
   const onChange = (next: KeyDraft): void => setState({ draft: next, step: step + 1 })
   const { concurrent } = draft
-  // Each draft gets a new form, so that no verdict about an earlier value stays.
+  // Each draft gets a new form, so that the syntax verdict for an earlier value is discarded.
   if (!concurrent || concurrent.kind === 'merged')
     return <SaveForm key={step} {...{ draft, edit, onChange }} />
   const onBack =
@@ -69,7 +72,7 @@ export function Review({ draft: first, edit }: ReviewProps): ReactNode {
 }
 
 interface SaveFormProps extends ReviewProps {
-  /** Gets the draft that results from the change of another client. */
+  /** Called with the rebased draft if another client has changed the key. */
   readonly onChange: (draft: KeyDraft) => void
 }
 
@@ -127,7 +130,7 @@ function SaveForm({ draft, edit, onChange }: SaveFormProps): ReactNode {
             className="primary"
             aria-disabled={isRunning}
             onClick={({ currentTarget, detail: clicks }) => {
-              // The second click of a double click was meant for the step before.
+              // Ignore the second click of a double click, which was meant for the previous step.
               if (isRunning || clicks > 1) return
               setRunning(true)
               void save(currentTarget).finally(() => setRunning(false))
@@ -166,7 +169,9 @@ function Effect({ name, entry, type }: EffectProps): ReactNode {
   )
 }
 
-/** Never rejects: without a verdict of the page, the node still has its own. */
+/**
+ * Checks the syntax of a draft. Never rejects: if this check fails, the node still runs its own.
+ */
 async function verdictOf({ key, value, read, newFlags }: KeyDraft): Promise<Verdict> {
   const known = keyFormatOf(key, newFlags ?? read?.flags)
   const [before = '', after] = [read?.entry && editableText(read.entry.value), editableText(value)]
@@ -174,7 +179,7 @@ async function verdictOf({ key, value, read, newFlags }: KeyDraft): Promise<Verd
   try {
     const { format, fault } = await checkSyntax({ key, format: known, before, after })
     if (!format || !fault) return {}
-    // The node does not guess a format.
+    // The node enforces syntax rules only for a known format, never for a guessed format.
     const rule = known && (await api().kv.syntax.list()).prefixes.find((one) => key.startsWith(one))
     const advice =
       rule === undefined

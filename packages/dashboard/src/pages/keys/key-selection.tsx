@@ -1,6 +1,7 @@
 /**
- * Passes selected keys from a list or a comparison to the page that copies, exports or deletes them.
- * The address of that page has their names, so that a reload cannot widen the task to the whole folder.
+ * Passes selected keys from a list or a comparison to the page that copies, exports or deletes
+ * them. The URL of that page contains the key names, so that a reload cannot widen the task to the
+ * whole folder.
  *
  * @module
  */
@@ -14,14 +15,14 @@ import { useTasks, type Task } from './key-tasks.tsx'
 
 const LABELS: Partial<Record<Task, string>> = { copy: 'Copy', export: 'Export', delete: 'Delete' }
 
-/** Returns the parameter `only`, which has the names without their folder. */
+/** Returns the URL parameter `only`, which lists the selected names relative to their folder. */
 function parameterOf(folder: string, { keys, folders }: KeySelection): string {
   const relative = (names: readonly string[]): string[] =>
     names.map((name) => name.slice(folder.length))
   return JSON.stringify({ keys: relative(keys), folders: relative(folders) })
 }
 
-/** A damaged parameter selects nothing. */
+/** Parses the URL parameter `only`. A malformed parameter selects nothing. */
 export function selectionIn(folder: string, parameter: string): KeySelection {
   try {
     const { keys, folders } = JSON.parse(parameter) as KeySelection
@@ -37,7 +38,7 @@ interface ListedProps<Row> {
   readonly selection: Selection<Row>
 }
 
-/** A row without a revision is a folder. */
+/** The actions for the selected rows of a key list. A row without a revision is a folder. */
 export function ListedTasks<Row extends { readonly key: string; readonly modRevision?: number }>({
   folder,
   selection,
@@ -63,7 +64,10 @@ interface ComparedProps {
   readonly selection: Selection<KeyPair>
 }
 
-/** Copies and exports take the keys of this side, and a delete those of the target. */
+/**
+ * The actions for the selected rows of a comparison. Copy and export apply to the source keys, and
+ * delete applies to the target keys.
+ */
 export function ComparedTasks({ plan, selection }: ComparedProps): ReactNode {
   const source = plan.source?.name ?? ''
   const target = plan.target.name

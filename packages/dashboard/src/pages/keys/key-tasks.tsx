@@ -1,5 +1,5 @@
 /**
- * The links to what `key-transfer.tsx` does with a key or a folder.
+ * Links to the tasks that `key-transfer.tsx` offers for a key or a folder.
  *
  * @module
  */

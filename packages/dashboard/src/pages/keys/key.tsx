@@ -40,7 +40,8 @@ function StoredKey({ name = '', tab: asked, line, since, until }: Params): React
     () => readKey(name),
     [useVersion('keys'), rulesSet.use()],
   )
-  // An edit keeps the state in which it began, whatever happens to the key or the node.
+  // During an edit, keep the key's state from when the edit began, even if the key changes or the
+  // node fails.
   const [edited, setEdited] = useState<KeyRead>()
   const read = edited ?? latest
   const entry = read?.entry

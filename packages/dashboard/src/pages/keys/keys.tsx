@@ -26,7 +26,7 @@ import { ListedTasks } from './key-selection.tsx'
 import { KeyTasks } from './key-tasks.tsx'
 import { ValueSearch } from './value-search.tsx'
 
-// One entry makes one script for both pages, which compresses better than two.
+// With one entry module, both pages are built into one script, which compresses better than two.
 export { KeyPage } from './key.tsx'
 
 const PAGE = 1_000
@@ -81,7 +81,7 @@ function columnsIn(folder: string): readonly Column<Row>[] {
   ]
 }
 
-/** In each page of the node, the folders come first. */
+/** Lists a folder. Within each page of the node's response, the subfolders come first. */
 async function* rowsIn(prefix: string): AsyncIterable<Row> {
   const query = { prefix, ...LISTED, separator: SEPARATOR, limit: PAGE }
   let cursor: string | null = null
@@ -160,7 +160,10 @@ function Keys({
   )
 }
 
-/** A key may have the name of a folder. A tick at that key must not select the folder when the filter changes. */
+/**
+ * Returns a row's key for the selection. A key may have the same name as a folder, and selecting
+ * that key must not select the folder when the filter changes.
+ */
 function rowKeyOf({ key, modRevision }: Row): string {
   return `${modRevision === undefined ? 'folder' : 'key'} ${key}`
 }

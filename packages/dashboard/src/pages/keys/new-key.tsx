@@ -20,7 +20,7 @@ type Named = readonly [name: string, fields: ReactNode]
 
 const NO_SLASH = { pattern: '[^\\/]+', title: 'It cannot contain "/".', required: true } as const
 
-/** The name of the key starts as `start`. */
+/** The page for a new key. `start` is the initial text of the key's name. */
 export function NewKeyPage({ start }: { readonly start: string }): ReactNode {
   const plain = usePlainName(start)
   const config = useConfigName(start)
@@ -60,7 +60,7 @@ function useConfigName(start: string): Named {
     value: config[part],
     onChange: (text: string): void => setConfig({ ...config, [part]: text }),
   })
-  // Clients that name the env of the node as their namespace read `public`.
+  // A Nacos client whose namespace equals the node's env reads from the namespace `public`.
   const namespace = config.namespace === env ? NACOS_PUBLIC : config.namespace
   return [
     `${NACOS_PREFIX}${namespace}/${config.group}/${config.dataId}`,
@@ -72,7 +72,7 @@ function useConfigName(start: string): Named {
   ]
 }
 
-/** `start` is a folder, possibly followed by the text of its filter. */
+/** Returns the initial names. `start` is a folder, possibly followed by the text of its filter. */
 function configNameIn(start: string): NacosConfigName {
   const parts = start.slice(NACOS_PREFIX.length).split('/')
   const last = parts.pop() ?? ''

@@ -6,7 +6,7 @@ export interface KeyRead {
   /** Undefined if the key does not exist. */
   readonly entry: KvEntry | undefined
   readonly history: KvHistory
-  /** Only of a configuration of Nacos, whose type they are. */
+  /** The key's flags, which encode the type of a Nacos configuration. Undefined for other keys. */
   readonly flags: string | undefined
 }
 
@@ -15,7 +15,7 @@ export async function readKey(key: string, options?: ReadOptions): Promise<KeyRe
   const [entry, history, list] = await Promise.all([
     kv.get(key, options),
     kv.history(key),
-    // Only a list has flags.
+    // Only a list response includes flags.
     key.startsWith(NACOS_PREFIX)
       ? kv.list({ ...options, prefix: key, limit: 1, keysOnly: true })
       : undefined,

@@ -1,5 +1,5 @@
 /**
- * The lines of the values below a prefix that contain a text.
+ * Searches the values below a prefix for a text, and shows the matching lines.
  *
  * @module
  */
@@ -31,13 +31,13 @@ interface Progress {
   readonly error?: Error | undefined
 }
 
-/** A search reads all values, so it does not start for each letter that is typed. */
+/** The debounce delay. A search reads all values, so it must not start on each keystroke. */
 const TYPING_MS = 300
-/** The search stops by itself each time that it has found so many more keys. */
+/** The search pauses each time it has found this many more keys. */
 const KEYS_AT_ONCE = 1_000
 const PAGE = 100
 
-/** A new search needs a new `key`. */
+/** Runs one search. To start a new search, give the component a new React `key`. */
 export function ValueSearch({ prefix, text }: SearchProps): ReactNode {
   const [progress, setProgress] = useState<Progress>({ rows: [], keys: 0 })
   const { rows, keys, cursor, isStopped, error } = progress

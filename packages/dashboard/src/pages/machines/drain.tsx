@@ -1,8 +1,8 @@
 /**
- * The actions that drain all services of a machine, and put them back.
+ * The actions that drain all services of a machine, and put them back in service.
  *
- * The list of the page may be seconds behind, for example right after a drain. So each dialog reads
- * the instances again when it opens.
+ * The page's list of instances may be seconds out of date, for example right after a drain. Each
+ * dialog therefore reads the instances again when it opens.
  *
  * @module
  */
@@ -20,11 +20,11 @@ import { Affected } from '../consumers/affected.tsx'
 import { NAMES_MAX, override, report } from '../services/drain.tsx'
 import { needOf } from '../services/weight.tsx'
 
-/** The changes of an action, divided by the rights of the principal. */
+/** The changes of an action, split by whether the principal may make them. */
 interface Changes {
   readonly hostname: string
   readonly own: readonly Override[]
-  /** A sentence about the others; empty if there are none. */
+  /** A sentence about the changes that the principal may not make. Empty if there are none. */
   readonly denied: string
 }
 

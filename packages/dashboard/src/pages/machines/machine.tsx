@@ -40,7 +40,9 @@ import { toResource } from '../resources/resources.tsx'
 import { DrainActions } from './drain.tsx'
 import { MachineState } from './machines.tsx'
 
-/** The stream does not say on which machine a service starts, so the page looks at this interval. */
+/**
+ * The polling interval for new services. The stream does not say on which machine a service starts.
+ */
 const NEW_SERVICES_MS = 3_000
 const NO_CHECK = 'no check'
 

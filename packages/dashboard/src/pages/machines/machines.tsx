@@ -79,7 +79,7 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
     [version],
     SCAN_MAX,
   )
-  // The node searches the machines that the page has not read.
+  // If the page has not read all machines, ask the node to search the rest.
   const sought = more ? q : ''
   const { value: hits } = useList<Resource>(
     () => (sought ? api().everyHit({ type, value: sought, mode: 'contains' }) : []),

@@ -29,7 +29,8 @@ export function NamespaceActions({ tree }: { readonly tree: Subtree }): ReactNod
   const { path } = tree
   const whole = writing('namespaces', path, { below: 'all' })
   const mayMove = useMay()(whole)
-  // Only the node can tell copies of templates from other resources, so it may still refuse.
+  // Only the node can distinguish copies of templates from other resources, so the node may still
+  // refuse to change the kind.
   const mayChangeKind =
     path !== '' && path !== POOL && tree.children.length === 0 && !tree.resources[MACHINE]
   return (

@@ -16,7 +16,10 @@ type Opened = ReadonlyMap<string, boolean>
 type Toggle = (id: string, isOpen: boolean) => void
 
 const NONE: Opened = new Map()
-/** Both outlive a visit of another page. What is closed without a filter must not hide its hits. */
+/**
+ * The rows that the user has opened or closed. Both stores survive navigation to another page. They
+ * are separate, so that a row closed while browsing does not hide the hits of a filter.
+ */
 const browsed = new Store(NONE)
 const filtered = new Store({ typed: '', opened: NONE })
 

@@ -87,7 +87,10 @@ export function NamespacesPage({ ns = '', q, mode = 'contains', ...params }: Par
   )
 }
 
-/** The search of the node knows values and ids. The other words of the page are found here. */
+/**
+ * Shows what the filter finds. The node searches values and ids. This component searches the other
+ * texts that the page shows.
+ */
 function Matches({
   tree,
   typed,
@@ -128,7 +131,7 @@ function Matches({
   )
 }
 
-/** Reads the types that occur in `trees`. */
+/** Yields the resources of each type that occurs in `trees`. */
 async function* everyResource(
   trees: readonly NamespaceTree[],
   place: { readonly ns: string; readonly template?: boolean },

@@ -45,7 +45,7 @@ export function nameOf({ id, properties: { hostname, name } }: Resource): string
   return hostname || name || id
 }
 
-/** Adds to a leaf at or below `ns`, or a template to `ns` itself. */
+/** The button that adds a resource to a leaf at or below `ns`, or a template to `ns` itself. */
 export function AddResource(adding: Adding): ReactNode {
   const { ns, template, label = template ? 'Add template' : 'Add resource' } = adding
   return (
@@ -177,7 +177,7 @@ function EditForm({
 
 interface PropertiesProps extends ControlledProps<ResourceDraft> {
   readonly fields: readonly PropertyField[]
-  /** Those of the stored resource. */
+  /** The faults of the stored resource. */
   readonly faults?: readonly FieldFault[] | undefined
 }
 
@@ -208,13 +208,15 @@ function Properties({ fields, faults = [], value: draft, onChange }: PropertiesP
 
 interface ValueProps extends ControlledProps<string> {
   readonly field: PropertyField
-  /** An incomplete resource can be repaired in steps. */
+  /**
+   * True if a required field may stay empty, so that an incomplete resource can be fixed in steps.
+   */
   readonly mayStayEmpty: boolean
 }
 
 function Value({ field, mayStayEmpty, value, onChange }: ValueProps): ReactNode {
   const { name, isRequired, hint, example, choices } = field
-  // A field for one line would drop the line ends.
+  // Use a textarea for a multi-line value, because an input would drop the line endings.
   const [Text] = useState<'textarea' | 'input'>(/[\r\n]/.test(value) ? 'textarea' : 'input')
   const common = {
     value,

@@ -1,5 +1,5 @@
 /**
- * All applications of Sentinel, and the frame of one.
+ * The list of Sentinel applications, and the page of one application with its tabs.
  *
  * @module
  */
@@ -21,7 +21,9 @@ import { Rules } from './rules.tsx'
 
 const LIST_MS = 5_000
 const APP_MS = 2_000
-/** A new revision is read at once; this only repeats a read that failed. */
+/**
+ * The polling interval for rules, which only retries a failed read. A new revision is read at once.
+ */
 const RULES_MS = 30_000
 
 const COLUMNS: readonly Column<ListedApp>[] = [
@@ -131,7 +133,10 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
   )
 }
 
-/** Is undefined until the first known version is replaced, so that its arrival repeats no read. */
+/**
+ * Returns undefined until `version` differs from its first known value, so that the arrival of that
+ * first value does not trigger another read.
+ */
 function useLaterVersion(version: string | undefined): string | undefined {
   const first = useRef(version)
   first.current ??= version

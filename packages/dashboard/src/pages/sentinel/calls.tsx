@@ -20,7 +20,10 @@ import { KeptCalls } from './kept-calls.tsx'
 const METRICS_MS = 2_000
 const RESOURCES_MS = 10_000
 const RESOURCES_MAX = 1_000
-/** The parameter `since` of each range, and its name. The first one is read from the machines. */
+/**
+ * The value of the parameter `since` for each time range, and the range's label. The calls of the
+ * first range are read from the machines.
+ */
 const RANGES = new Map([
   ['', '5 minutes'],
   ['1h', '1 hour'],
@@ -28,7 +31,7 @@ const RANGES = new Map([
   ['7d', '1 week'],
 ])
 
-/** A filter replaces the chosen `resource`. */
+/** The tab with the charts of calls. If the filter has a text, the chosen `resource` is ignored. */
 export function Calls(asked: Omit<CallsProps, 'range'>): ReactNode {
   const { app: name, q } = asked
   const resource = q ? '' : asked.resource

@@ -1,5 +1,5 @@
 /**
- * The cards with the charts of calls, for every range of time.
+ * The cards with the charts of calls, which all time ranges share.
  *
  * @module
  */
@@ -26,12 +26,12 @@ export interface TabProps {
 }
 
 export interface CallsProps extends TabProps {
-  /** Empty for the busiest ones. */
+  /** The resource to show. Empty to show the busiest resources. */
   readonly resource: string
   readonly since: string
-  /** The words for `since`. */
+  /** The label of the time range `since`. */
   readonly range: string
-  /** Changes with the rules. */
+  /** Changes whenever the rules change. */
   readonly rulesVersion: string | undefined
 }
 
@@ -47,9 +47,9 @@ interface CardsProps extends Shown, Pick<SentinelMetrics, 'resources' | 'total'>
 
 export const CHARTS = 6
 const CHARTS_MAX = 48
-/** The changes that a mark names before it is opened. */
+/** The maximum number of changes that a mark's tooltip lists. */
 const NAMED_MAX = 3
-/** Fetchers sum the resources beyond their limit under this name. */
+/** Fetchers sum the calls of all resources beyond their resource limit under this name. */
 const OTHERS = '__other__'
 
 export function ResourceCards({
@@ -92,7 +92,7 @@ export function ResourceCards({
   )
 }
 
-/** `children` is its heading. */
+/** A card with the charts of calls and response times. `children` is the card's heading. */
 export function CallsCard({
   app,
   children,

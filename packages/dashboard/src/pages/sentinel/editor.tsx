@@ -1,6 +1,6 @@
 /**
- * The form of one rule. It writes only over the rules that it has read, and keeps the input if they
- * have changed.
+ * The form for one Sentinel rule. It saves only if the stored rules are unchanged since it read
+ * them. After a conflict, it keeps the user's input.
  *
  * @module
  */
@@ -33,7 +33,7 @@ import { Items, Paths, RuleInputs } from './inputs.tsx'
 /** What a save replaces. */
 interface Target {
   readonly base: SentinelRules
-  /** The place of the rule in `base`; -1 for a new one. */
+  /** The index of the rule in `base`, or -1 for a new rule. */
   readonly index: number
   readonly rule: SentinelRule
   /** How the rules have changed since the form was opened. */

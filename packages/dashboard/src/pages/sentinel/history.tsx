@@ -1,5 +1,5 @@
 /**
- * The versions of one kind of rules, each with what it changed.
+ * The history of one kind of rule, with the changes that each version made.
  *
  * @module
  */

@@ -109,7 +109,7 @@ export function Items({
   )
 }
 
-/** The paths of an API group. A new group starts with an empty one. */
+/** The inputs for the paths of an API group. A new group starts with one empty path. */
 export function Paths({ value: given, onChange }: ControlledProps<readonly PathItem[]>): ReactNode {
   const paths = given.length === 0 ? [{}] : given
   return (

@@ -1,5 +1,5 @@
 /**
- * The calls of an hour, a day or a week, which fetchers have kept.
+ * The charts for the last hour, day or week, drawn from the metrics that fetchers have stored.
  *
  * @module
  */

@@ -14,7 +14,7 @@ import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, count } from '../../parts/text.tsx'
 
-/** In the order of the list. */
+/** The label and style of each delivery state, in the order in which machines are listed. */
 const STATES: Readonly<Record<DeliveryState, readonly [text: string, look: RollState]>> = {
   failed: ['failed', 'down'],
   not_called: ['not called', 'out_of_service'],

@@ -40,7 +40,10 @@ const KEEP = 'keep them'
 const GATEWAY_KINDS = SENTINEL_RULE_KINDS.filter(isGatewayKind)
 const COMMON_KINDS = SENTINEL_RULE_KINDS.filter((kind) => !isGatewayKind(kind))
 
-/** An application may have no machines yet, and a gateway need not report its type. */
+/**
+ * The tab with an application's rules. The user can also reveal the gateway rules manually, because
+ * an application may have no machines yet, and a gateway need not report its type.
+ */
 export function Rules({
   app,
   q,

@@ -99,7 +99,10 @@ export function override(overrides: readonly Override[]): Promise<OverrideResult
   return applyAll(overrides, ({ instance, to }) => client.patch(instance, { statusOverride: to }))
 }
 
-/** Throws after a failure, so that the dialog stays open for another try. */
+/**
+ * Returns the message that reports the results. Throws if any override failed, so that the dialog
+ * stays open for a retry.
+ */
 export function report(
   verb: string,
   { done, failed }: OverrideResults,

@@ -11,7 +11,7 @@ import { refine, route } from '../../parts/route.ts'
 
 interface InstanceFilterProps {
   readonly label: string
-  /** The words that it suggests. */
+  /** The words that the filter suggests. */
   readonly known: readonly string[]
 }
 
@@ -28,7 +28,8 @@ export function InstanceFilter({ label, known }: InstanceFilterProps): ReactNode
         aria-label={label}
         placeholder={`${label}, e.g. tag:blue version:1.4`}
         title={`Words are searched in the rows. To select instances exactly, write ${EXAMPLES}.`}
-        // With a list, the arrow keys no longer lead to the rows.
+        // Attach the list only if it has entries: with a list, the arrow keys no longer move to the
+        // table's rows.
         list={completions.length > 0 ? 'completions' : undefined}
         value={typed}
         onChange={(q) => refine({ q, tag: '', version: '', meta: '' })}

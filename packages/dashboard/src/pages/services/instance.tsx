@@ -28,7 +28,7 @@ import { Ago, Command, count, Sentence, span, words } from '../../parts/text.tsx
 import { Affected } from '../consumers/affected.tsx'
 import { needOf, Weight, weightPlans, type InstanceWithShare } from './weight.tsx'
 
-/** Heartbeats are no changes, so the time of the last one is read at this interval. */
+/** The polling interval for the time of the last heartbeat. Heartbeats cause no events. */
 const RENEWALS_MS = 10_000
 
 const CHECK_STATES = { passing: 'up', warning: 'warning', critical: 'down' } as const

@@ -1,5 +1,5 @@
 /**
- * One service with its instances, and why the last one has left.
+ * The page of one service: its instances, and why the most recently removed instance left.
  *
  * @module
  */
@@ -194,7 +194,8 @@ function Instances({
   view: { value, error },
 }: InstancesProps): ReactNode {
   const { text, filters, unfinished } = parseQuery(typed)
-  // The shares need all instances, so the matching ones are a read of their own.
+  // The traffic shares are computed from all instances, so the matching instances need a separate
+  // read.
   const matches = useRead(
     async () =>
       filters &&

@@ -36,12 +36,12 @@ import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
 
 const NOTICES_MAX = 3
-/** As the parameter `state`: services without an instance that is up. */
+/** The value of the parameter `state` that selects services with no instance up. */
 const NONE_UP = 'none up'
 const MATCH_EVERY_MS = 2_000
 
 interface Row extends ServiceRoll {
-  /** The words of the filter that the page of the service keeps. */
+  /** The prefixed words of the filter, which the link passes on to the service's page. */
   readonly exact: string
   /** Counts the instances that the filters select. */
   readonly match: ServiceSummary | undefined

@@ -40,7 +40,10 @@ export function Weight({ instance, share }: InstanceWithShare): ReactNode {
   )
 }
 
-/** In a row of a table, a button has little room and needs the name of its instance. */
+/**
+ * The weight in a table row. The buttons have short texts to save room, and their accessible labels
+ * name the instance.
+ */
 export function WeightCell({ instance, share }: InstanceWithShare): ReactNode {
   const mayChange = useMay()(needOf(instance)) && instance.service !== 'infra.discovery'
   const buttons = (mayChange ? weightPlans(instance) : []).map((plan) => (
@@ -84,7 +87,10 @@ export function weightPlans(instance: Instance): Plan[] {
   return [change, { label: 'Reset weight', effect, run: () => set({ resetWeight: true }) }]
 }
 
-/** Names the consumers that ignore the weight. The weight is saved, so a failure here is no error. */
+/**
+ * Returns a warning that names the consumers that ignore the weight. The weight is already saved,
+ * so a failure of this read is ignored.
+ */
 async function warningOf({ env, service, zone, id }: Instance): Promise<string> {
   const explanation = await api()
     .explain({ env, service, zone, id })

@@ -16,7 +16,7 @@ import {
   type ControlledProps,
 } from '../../parts/fields.tsx'
 
-/** The rows in which an example for a column is sought. */
+/** The number of rows that are searched for an example value of a column. */
 const EXAMPLE_ROWS = 50
 
 const ENCODINGS = {
@@ -35,7 +35,7 @@ const DELIMITERS = { '': 'automatic', ',': 'comma', ';': 'semicolon', tab: 'tab'
 
 type How = Readonly<Record<'encoding' | 'format' | 'delimiter' | 'omitted', string>>
 
-/** `rows` is undefined if the file is refused. */
+/** The fields that control how the file is parsed. `rows` is undefined if parsing failed. */
 export function FileOptions({
   rows,
   value: how,
@@ -69,7 +69,7 @@ interface ColumnsProps extends ControlledProps<ReadonlyMap<string, string>> {
   readonly primaryKey: string | undefined
 }
 
-/** The value has the property of each column that the user has renamed. */
+/** The fields that map columns to properties. `value` maps each renamed column to its property. */
 export function Columns(props: ColumnsProps): ReactNode {
   const { known, primaryKey, value: mapping, onChange } = props
   const { columns, rows } = props.rows

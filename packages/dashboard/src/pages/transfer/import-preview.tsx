@@ -59,7 +59,10 @@ const COLUMNS: readonly Column<PlanLine>[] = [
   },
 ]
 
-/** Give it another `key` when the request changes, so that no outdated plan can be applied. */
+/**
+ * The preview of an import. Change its React `key` when the request changes, so that an outdated
+ * plan cannot be applied.
+ */
 export function ImportPreview({
   makePlan,
   doneHref,

@@ -108,7 +108,10 @@ function Source({
   )
 }
 
-/** The names of the properties that a type has. They stay the same object while they are equal. */
+/**
+ * Reads the known property names of a type. The returned array keeps its identity while its content
+ * is unchanged.
+ */
 function useKnown(type: string | undefined): readonly string[] | undefined {
   const [text, setText] = useState<string>()
   useRead(
@@ -132,10 +135,10 @@ interface StepsProps {
   readonly primaryKey: string | undefined
   readonly known: readonly string[]
   readonly read: ReadFile
-  /** Before the mapping of columns. */
+  /** The rows of the file, before the column mapping is applied. */
   readonly rows: Rows
   readonly fileName: string
-  /** Changes with the file, and with the way in which it is read. */
+  /** Changes whenever the file or its parsing options change. */
   readonly source: string
 }
 

@@ -1,6 +1,6 @@
 /**
- * What the import of resources and the tasks of keys share: the choice of a file, and a plan that
- * the user sees before it runs.
+ * Components that resource imports and key tasks share: the file chooser, and the preview of a plan
+ * before it runs.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { number, size } from '../../parts/text.tsx'
 interface Chosen {
   readonly name: string
   readonly bytes: Uint8Array
-  /** Counts the chosen files. */
+  /** Increases each time the user chooses a file. */
   readonly serial: number
 }
 
@@ -37,25 +37,28 @@ export interface PlanProps<Plan> {
 }
 
 interface PreviewProps<Plan> {
-  /** Such as `import`. */
+  /** The name of the task in messages, such as `import`. */
   readonly noun: string
   /** Whether leaving the page would lose input. */
   readonly isDraft: boolean
   /** Makes the plan without waiting for a click. */
   readonly isReady?: boolean
   readonly makePlan: (work: Work) => Promise<Plan>
-  /** Resolves with what has happened. */
+  /** Runs the plan, and resolves with a message that reports the result. */
   readonly apply: (plan: Plan, work: Work) => Promise<string>
   readonly doneHref: (plan: Plan) => string
   readonly inWords: (message: string) => string
   readonly View: (planned: PlanProps<Plan>) => ReactNode
 }
 
-/** The browser keeps the file, its content and the plan in memory. */
+/** The size limit for files. The browser keeps the file, its content and the plan in memory. */
 const FILE_MAX_BYTES = 64 * 2 ** 20
 export const RESUME = 'The changes that were written stay. A new preview shows the rest.'
 
-/** Returns the chosen file and its field. `command` reads larger files. */
+/**
+ * Returns the chosen file and its input field. If a file is too large, the error suggests
+ * `command`.
+ */
 export function useFile(command: string): readonly [Read<Chosen>, ReactNode] {
   const [chosen, setChosen] = useState<Read<Chosen>>({})
   const load = async (file: File): Promise<Chosen> => {
@@ -79,7 +82,7 @@ export function useFile(command: string): readonly [Read<Chosen>, ReactNode] {
       File
       <input
         type="file"
-        // The same file may be chosen again after a correction.
+        // Reset the input, so that the user can choose the same file again after correcting it.
         onClick={({ currentTarget }) => (currentTarget.value = '')}
         onChange={({ target }) => choose(target.files?.[0])}
       />
@@ -88,7 +91,10 @@ export function useFile(command: string): readonly [Read<Chosen>, ReactNode] {
   return [chosen, field]
 }
 
-/** Give it another `key` when the request changes, so that no outdated plan can be applied. */
+/**
+ * Makes a plan, shows it, and applies it on request. Change its React `key` when the request
+ * changes, so that an outdated plan cannot be applied.
+ */
 export function Preview<Plan>(props: PreviewProps<Plan>): ReactNode {
   const [plan, setPlan] = useState<Plan>()
   const [progress, setProgress] = useState<Status>()

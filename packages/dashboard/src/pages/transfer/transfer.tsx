@@ -22,7 +22,10 @@ const FORMATS: ReadonlyMap<string, readonly [Format | 'ansible', ending: string]
   ['Ansible inventory', ['ansible', 'ansible.yaml']],
 ] as const)
 
-/** `types` can be exported. The first is the default, also of an import. */
+/**
+ * The Import and Export buttons. `types` lists the types that can be exported. The first type is
+ * the default for both export and import.
+ */
 export function Transfer({
   ns,
   types,

@@ -1,6 +1,7 @@
 /**
- * All that needs `@rollcall/inventory`. Load it with `import()`, since the first screen does not
- * need it. One entry makes one script, which compresses better than several.
+ * Everything that needs `@rollcall/inventory`. Load this module with `import()`, because the first
+ * screen does not need it. One entry module builds into one script, which compresses better than
+ * several.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 import type { SyntaxVerdict, ValueEdit } from '../../../model/syntax.ts'
 
 /**
- * Checks a value in a thread of its own, since a parser may take seconds and cannot pause. After an
- * abort, the promise never settles.
+ * Checks the syntax of a value in a web worker, because a parser may take seconds and cannot be
+ * paused. After an abort, the promise never settles.
  */
 export function checkSyntax(edited: ValueEdit, signal?: AbortSignal): Promise<SyntaxVerdict> {
   const worker = new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' })

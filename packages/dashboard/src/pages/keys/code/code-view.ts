@@ -38,7 +38,7 @@ export interface CodeViewState {
   readonly isEditing: boolean
 }
 
-/** Counted from 1. */
+/** A position in the text. Lines and columns are counted from 1. */
 export interface Place {
   readonly line: number
   readonly column?: number
@@ -64,7 +64,10 @@ const fault = StateField.define<DecorationSet>({
   ],
 })
 
-/** Chromium would copy the colour of the replaced text into an attribute, which the policy forbids. */
+/**
+ * Handles typing over a selection. Chromium would copy the colour of the replaced text into an
+ * attribute, which the content security policy forbids.
+ */
 const typeOverSelection = EditorView.domEventHandlers({
   beforeinput({ inputType, data }, view) {
     const { selection, readOnly } = view.state
@@ -84,7 +87,7 @@ const BASICS: Extension = [
   highlightActiveLine(),
   // CodeMirror would read U+FFFF from the page as a line end.
   highlightSpecialChars({ addSpecialChars: /[\uFFFF]/ }),
-  // In properties, such a space is part of the value.
+  // In the properties format, trailing whitespace is part of the value.
   highlightTrailingWhitespace(),
   history(),
   bracketMatching(),
@@ -139,7 +142,7 @@ export class CodeView {
     this.#view.dispatch({ effects: language.reconfigure(format ? LANGUAGES[format] : []) })
   }
 
-  /** Shows the reason below its line. */
+  /** Shows a syntax error below its line, or removes the error if `found` is undefined. */
   mark(found: SyntaxFault | undefined): void {
     const marks = found
       ? Decoration.line({
@@ -149,7 +152,7 @@ export class CodeView {
     this.#view.dispatch({ effects: setFault.of(Decoration.set(marks)) })
   }
 
-  /** Takes the focus. Without a place, the cursor stays. */
+  /** Focuses the editor, and moves the cursor to `place` if it is given. */
   focus(place?: Place): void {
     this.#view.focus()
     if (!place) return
@@ -166,7 +169,9 @@ export class CodeView {
     this.#view.destroy()
   }
 
-  /** The text may have changed since the place was found. */
+  /**
+   * Clamps the place to the document, because the text may have changed since the place was found.
+   */
   #positionOf({ line, column = 1 }: Place): number {
     const { doc } = this.#view.state
     const { from, to } = doc.line(Math.max(1, Math.min(line, doc.lines)))

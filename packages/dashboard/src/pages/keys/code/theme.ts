@@ -1,6 +1,6 @@
 /**
- * The look of the editor. The variables of `base.css` reach into its shadow root, so one theme is
- * both light and dark.
+ * The editor's theme. The CSS variables of `base.css` are inherited by the editor's shadow root, so
+ * one theme serves both light and dark mode.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { EditorView } from '@codemirror/view'
 import { tags } from '@lezer/highlight'
 
 const colour = (name: string): string => `var(--${name})`
-/** The colours of states have too little contrast for small text. */
+/** Mixes a state colour with the text colour. Pure state colours lack contrast for small text. */
 const ink = (name: string): string => `color-mix(in srgb, ${colour(name)} 70%, ${colour('text')})`
 const tint = (name: string, percent: number): string =>
   `color-mix(in srgb, ${colour(name)} ${percent}%, transparent)`

@@ -46,7 +46,7 @@ export function useCode(
     if (!view) return undefined
     const outdated = new AbortController()
     const check = (after: string): void => {
-      // A new key is not broken before the first letter.
+      // Do not report a syntax error before the user has typed anything.
       if (after === '') setChecked({})
       else
         checkSyntax({ key, format, before: text, after }, outdated.signal).then(setChecked, () =>
