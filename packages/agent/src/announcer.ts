@@ -16,23 +16,26 @@ export interface AnnouncerOptions {
   readonly print: (line: string) => void
   readonly table: FormatTable
   readonly log: Logger
-  /** The registry node to point at. */
+  /** The registry node that the output tells the user to look at. */
   readonly lookAt: string
 }
 
 export class Announcer {
   readonly #options: AnnouncerOptions
   readonly #refusals = new Set<string>()
-  /** The rejected registrations, until the table is printed without them. */
+  /** The rejected registrations to omit from the table. Cleared when the table is printed. */
   readonly #omitted = new Set<Registration>()
-  /** The rows of the table, until it is printed. The first is the machine. */
+  /** The rows of the table, starting with the machine. Undefined once the table is printed. */
   #listed: Map<string, Registration> | undefined = new Map()
 
   constructor(options: AnnouncerOptions) {
     this.#options = options
   }
 
-  /** Prints changes. Those until `settled` resolves for the first time are one table. */
+  /**
+   * Prints changes. The changes that arrive before `settled` first resolves are printed together as
+   * one table.
+   */
   changes(changes: Changes, registrar: Pick<Registrar, 'settled'>): void {
     const { print, log } = this.#options
     const { survey, appeared, changed, gone, turned } = changes
@@ -67,7 +70,7 @@ export class Announcer {
     for (const one of listed) if (failure(one) !== '') print(`~ ${briefly(one)}${failure(one)}`)
   }
 
-  /** Prints the first rejected registration for each error code. The log has all of them. */
+  /** Prints the first rejected registration for each error code. The log has all rejections. */
   lost(registration: Registration, { code, message }: RegistryError): void {
     if (this.#listed) this.#omitted.add(registration)
     if (this.#refusals.has(code)) return

@@ -1,5 +1,5 @@
 /**
- * Runs the checks of listeners, and gives each registration the status that they have found.
+ * Runs the health checks of listeners, and sets the status of each registration from the results.
  *
  * @module
  */
@@ -21,7 +21,7 @@ export interface CheckedOffersOptions {
 
 export interface CheckedOffer {
   readonly registration: Registration
-  /** False until its checks have passed, or have failed often enough. */
+  /** False until the offer's checks have passed, or have failed often enough to count as down. */
   readonly isDecided: boolean
 }
 
@@ -33,7 +33,7 @@ export class CheckedOffers {
     this.#runner = new CheckRunner(options)
   }
 
-  /** Replaces all offers. `addresses` are those of the machine. */
+  /** Replaces all offers. `addresses` are the machine's IP addresses. */
   set(offers: readonly Offer[], addresses: readonly string[]): void {
     const remote: ProbeRules = {
       refusal: refusalOfOtherMachines(addresses),
@@ -43,7 +43,8 @@ export class CheckedOffers {
     this.#offers = offers.map(({ registration, checks, isRemote }) => {
       if (checks.length === 0) return { registration }
       const planned = checks.map((check) => planCheck(check, registration.body.addresses[0]))
-      // Without the service, so that the results outlast a change of its name, tags or metadata.
+      // The key omits the service, so that check results survive a change of the service's name,
+      // tags or metadata.
       const key = JSON.stringify([registration.id, isRemote, planned])
       this.#runner.set(key, planned, isRemote ? remote : {})
       return { registration, key }
@@ -70,8 +71,9 @@ export class CheckedOffers {
 }
 
 /**
- * Returns why a check of a resource must not call an address. The known addresses of the machine
- * omit those of internal interfaces, on which a listener may be bound too.
+ * Returns a function that says why a check defined by a resource in the registry must not call an
+ * address. `known` omits the addresses of internal interfaces, but a listener may be bound to those
+ * too, so the function also allows them.
  */
 function refusalOfOtherMachines(known: readonly string[]): (ip: string) => string | undefined {
   return (ip) =>

@@ -1,5 +1,5 @@
 /**
- * Finds the rule that takes a listener. No I/O.
+ * Finds the rule that matches a listener. Does no I/O.
  *
  * @module
  */
@@ -8,7 +8,10 @@ import type { AgentRule, Conditions } from '@rollcall/protocol/agent-rules'
 import type { Container } from './survey/containers.ts'
 import type { ListeningSocket } from './survey/socket-scanner.ts'
 
-/** Shorter starts of an id could be names, such as `db`. */
+/**
+ * Matches a container id or a prefix of it. A shorter prefix could be a container name, such as
+ * `db`.
+ */
 const CONTAINER_ID = /^[\da-f]{12,64}$/
 
 /** Returns the first rule whose conditions hold. */
@@ -45,7 +48,7 @@ function isContainer(pattern: string, container: Container | undefined): boolean
   return fits(pattern, container.name ?? '')
 }
 
-/** Whether a pattern with `*` covers the whole text. It never goes back in the text. */
+/** Returns whether a pattern with `*` wildcards matches the whole text. Never backtracks. */
 export function fits(pattern: string, text: string): boolean {
   if (!pattern.includes('*')) return pattern === text
   const [start = '', ...parts] = pattern.split('*')

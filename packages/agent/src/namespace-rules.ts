@@ -1,5 +1,6 @@
 /**
- * The rules in the namespaces of this machine. The last ones stay while they cannot be read.
+ * Polls the registry for the agent rules in this machine's namespaces. While the rules cannot be
+ * read, the last known rules stay in effect.
  *
  * @module
  */
@@ -17,15 +18,24 @@ import { oneLine } from './plain-text.ts'
 
 const ASK_EVERY_MS = 10_000
 const JITTER_RATIO = 0.2
-/** For a node that refuses the request or does not know it, and writes a line each time. */
+/**
+ * The polling interval after a node has refused the request or does not know the route. Such a node
+ * logs a line for each request.
+ */
 const ASK_REFUSED_EVERY_MS = 300_000
-/** Service discovery must work without the catalog, so a starting agent waits only this long. */
+/**
+ * How long a starting agent waits for the rules. The wait is limited, because service discovery
+ * must work without the catalog.
+ */
 const FIRST_WAIT_MS = 30_000
 const ASK_FIRST_EVERY_MS = 1_000
 
 const REFUSALS: ReadonlySet<ErrorCode> = new Set(['route_not_found', 'forbidden'])
 
-/** Holds back the listeners that a rule of the registry might name or ignore. */
+/**
+ * A placeholder rule that ignores all listeners until the registry's rules arrive, because those
+ * rules might name or ignore a listener.
+ */
 const WAIT: AgentRule = { place: 'waiting', isRemote: true, match: {}, ignore: true }
 
 type OrderedRule = ReturnType<typeof parseRuleResource>
@@ -34,7 +44,9 @@ export interface NamespaceRulesOptions extends Surroundings {
   readonly resources: Pick<RollcallClient['resources'], 'agentRules'>
   /** Returns the id of this machine. */
   readonly hostname: () => string
-  /** True if the caller neither waits for the rules nor wants failures in the log. */
+  /**
+   * True for a dry run, which does not wait for the rules and does not log failures to read them.
+   */
   readonly isDry?: boolean | undefined
   readonly reloads?: Reloads | undefined
 }
@@ -47,7 +59,10 @@ export class NamespaceRules implements Actor {
   readonly #waitUntilMs: number
   readonly #reported = new Set<string>()
   #rules: readonly OrderedRule[] | undefined
-  /** The revision of each wrong resource that was reported. */
+  /**
+   * The revision of each invalid rule resource that has been reported, so that it is logged only
+   * once.
+   */
   #wrong = new Map<string, number>()
   #token: string | undefined
 
@@ -57,19 +72,21 @@ export class NamespaceRules implements Actor {
     this.#waitUntilMs = options.clock.monotonicMs() + FIRST_WAIT_MS
   }
 
-  /** Until the first answer, this is one rule that ignores every listener. */
+  /**
+   * The rules in effect. Until the first response, this is one rule that ignores every listener.
+   */
   get current(): readonly AgentRule[] {
     return this.#rules ?? [WAIT]
   }
 
-  /** Whether the registry has rules that this agent has not received yet, or may have. */
+  /** True if the registry may have rules that this agent has not received yet. */
   get isIncomplete(): boolean {
     return (
       this.#token === undefined && this.problem !== undefined && !REFUSALS.has(this.problem.code)
     )
   }
 
-  /** Repeats `ask`, which the caller has called once. */
+  /** Calls `ask` periodically. The caller makes the first call to `ask` itself. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random, reloads } = this.#options
     const pauses = new Pauses(clock, reloads)
@@ -78,7 +95,7 @@ export class NamespaceRules implements Actor {
     }
   }
 
-  /** Reads the rules once. A failure is in `problem`. */
+  /** Reads the rules once. A failure is stored in `problem`. */
   async ask(signal: AbortSignal): Promise<void> {
     const { resources, hostname } = this.#options
     try {
@@ -101,7 +118,8 @@ export class NamespaceRules implements Actor {
     const { clock, log, isDry = false } = this.#options
     this.problem = error
     const mayWait = this.#rules !== undefined || clock.monotonicMs() < this.#waitUntilMs
-    // Listeners are held back meanwhile, which a broken answer does not justify.
+    // Listeners are held back while the agent waits. An outage justifies that wait, but a malformed
+    // response does not.
     const isOutage = mayPass(error) && error.code !== 'internal'
     if (isDry || (isOutage && mayWait)) return
     this.#rules ??= []
@@ -115,14 +133,18 @@ export class NamespaceRules implements Actor {
     this.#wrong = new Map()
     this.namespaces = namespaces
     this.#token = token
-    // The rules of a guest must not take a listener from the team that has the machine.
+    // Rules of guest namespaces come last, so that they cannot take a listener from the team that
+    // owns the machine.
     const isGuest = ({ ns }: Resource): boolean => guests.includes(ns)
     this.#rules = [rules.filter((rule) => !isGuest(rule)), rules.filter(isGuest)].flatMap((part) =>
       part.flatMap((rule) => this.#read(rule, reported) ?? []).sort(byOrder),
     )
   }
 
-  /** Does not rely on the registry to have checked a rule. A wrong one stays as it was before. */
+  /**
+   * Parses a rule, without relying on the registry to have validated it. If the rule is invalid,
+   * its previous version stays in effect.
+   */
   #read(resource: Resource, reported: ReadonlyMap<string, number>): OrderedRule | undefined {
     const { ns, id, properties, revision } = resource
     const place = oneLine(`${ns}/${id}`)
@@ -147,12 +169,15 @@ export function unreadReason(error: RegistryError): string {
     : error.message
 }
 
-/** The copies of a template have different ids in each namespace, so the name comes before. */
+/**
+ * Sorts rules by `order`, then by name, then by place. The name precedes the place because the
+ * copies of a template have a different id in each namespace.
+ */
 function byOrder(left: OrderedRule, right: OrderedRule): number {
   return left.order - right.order || compareText(sortKeyOf(left), sortKeyOf(right))
 }
 
-/** No name contains `~`, which sorts last. */
+/** Rules without a name sort last: `~` sorts after every character that a name can contain. */
 function sortKeyOf({ name = '~', place }: OrderedRule): string {
   return `${name} ${place}`
 }

@@ -1,5 +1,6 @@
 /**
- * The instances that an earlier agent has left on this machine, after a restart or a crash.
+ * Finds and cancels the instances that the previous agent on this machine left registered when it
+ * restarted or crashed.
  *
  * @module
  */
@@ -17,12 +18,18 @@ export interface PredecessorOptions {
   readonly log: Logger
 }
 
-/** No call rejects if the registry fails: the instances of the earlier agent then expire. */
+/**
+ * The previous agent. If a request to the registry fails, the methods do not reject, and the
+ * previous agent's instances simply expire.
+ */
 export class Predecessor {
   readonly #options: PredecessorOptions
   readonly #machine: Instance
 
-  /** Undefined if the machine is not registered. Call it before this agent registers. */
+  /**
+   * Returns the previous agent, or undefined if the machine is not registered. Call it before this
+   * agent registers.
+   */
   static async find(options: PredecessorOptions): Promise<Predecessor | undefined> {
     const at = { service: MACHINE_SERVICE, id: machineId(options.hostname) }
     const machine = await unlessFailed(options.client.instance(at), options.log)
@@ -34,7 +41,9 @@ export class Predecessor {
     this.#machine = machine
   }
 
-  /** Returns the registrations of its listeners. A large registry needs some time to find them. */
+  /**
+   * Returns the registrations of the previous agent's listeners. This is slow in a large registry.
+   */
   async registrations(): Promise<readonly Registration[]> {
     const { client, hostname, log } = this.#options
     const { env, zone, id } = this.#machine
@@ -46,12 +55,15 @@ export class Predecessor {
       one.persistent !== true &&
       one.tags.includes('agent') &&
       one.metadata['bind'] !== undefined
-    // A proxy may answer with a page of its own.
+    // A proxy may respond with its own page instead of the list.
     const instances = Array.isArray(found?.instances) ? found.instances : []
     return instances.filter(isItsOwn).map(registrationOf)
   }
 
-  /** Has no effect if this agent, or a later one, has registered the instance. */
+  /**
+   * Cancels an instance of the previous agent. Has no effect if this agent or a later agent has
+   * registered the instance.
+   */
   async cancel({ service, id }: Registration): Promise<void> {
     const { client, session, log } = this.#options
     const { env, zone } = this.#machine
@@ -60,8 +72,8 @@ export class Predecessor {
 }
 
 /**
- * While the rules of the registry are missing, a listener that they may name keeps the registration
- * of the predecessor. It would otherwise expire, or move to its default name.
+ * Until the registry's rules arrive, keeps the previous agent's registration for each listener that
+ * those rules might name. Otherwise the instance would expire, or move to its default name.
  */
 export function withInherited(
   offers: readonly Offer[],
@@ -81,7 +93,8 @@ export function withInherited(
 
 function registrationOf(instance: Instance): Registration {
   const { service, id, addresses, hostname, tags, ttlMs, metadata, statusReason } = instance
-  // A drain outlasts this registration. A node of release 0.4.0 omits the status that it hides.
+  // Register the client's own status, because a drain's override outlives this registration. A node
+  // of release 0.4.0 does not report the status that an override hides.
   const status = instance.statusOverride ? (instance.clientValues?.status ?? 'up') : instance.status
   const body = { addresses, hostname, status, tags, ttlMs, metadata }
   return { service, id, body: statusReason === undefined ? body : { ...body, statusReason } }

@@ -34,8 +34,9 @@ export interface Survey {
 const MACHINE_TTL_MS = LIMITS.ttlDefaultMs
 
 /**
- * The agent cancels a closed socket within seconds. The ttl only matters after a crash of the agent.
- * It is short, since pids and ports are soon outdated without an agent.
+ * The agent cancels the instance of a closed socket within seconds, so the ttl matters only after
+ * the agent crashes. The ttl is short, because pids and ports soon become outdated without an
+ * agent.
  */
 const SOCKET_TTL_MS = 30_000
 
@@ -51,9 +52,9 @@ const ANY_IPV6 = '::'
 
 /** How listeners become instances. */
 export interface NamingOptions {
-  /** The first that matches takes a listener. */
+  /** The first rule that matches a listener applies to it. */
   readonly rules: readonly AgentRule[]
-  /** True while the rules of the registry have not arrived. */
+  /** True until the registry's rules have arrived. */
   readonly isIncomplete?: boolean
   /** True to name a listener after its process, not after its application. */
   readonly withProgramNames?: boolean | undefined
@@ -63,15 +64,15 @@ export interface NamingOptions {
 export interface Offer {
   readonly registration: Registration
   readonly checks: readonly (Check | CommandCheck)[]
-  /** True if the checks are from the registry. */
+  /** True if the checks come from a rule in the registry. */
   readonly isRemote: boolean
 }
 
-/** A listener, and what the rules make of it. */
+/** A listener with the rule that matches it, and the resulting service name. */
 export interface MatchedListener {
   readonly socket: ListeningSocket
   readonly rule: AgentRule | undefined
-  /** Undefined if it is ignored. */
+  /** Undefined if the rule ignores the listener. */
   readonly service: string | undefined
 }
 
@@ -88,7 +89,7 @@ export function take(
   return { socket, rule, service }
 }
 
-/** Returns the offer of the machine, then those of its services in order of their ports. */
+/** Returns the offer for the machine, followed by the offers for its services in port order. */
 export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offer[] {
   const groups = new Map<string, { readonly service: string; readonly group: Group }>()
   for (const socket of scan.sockets) {
@@ -106,7 +107,7 @@ export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offe
   ]
 }
 
-/** The id of the instance of a machine, which is its name in the namespaces. */
+/** Returns the instance id of a machine, which is also the machine's name in the namespaces. */
 export function machineId(hostname: string): string {
   return toName(hostname, HOST_MAX_LENGTH)
 }
@@ -117,7 +118,8 @@ function ofMachine(machine: MachineFacts): Registration {
     service: MACHINE_SERVICE,
     id: machineId(hostname),
     body: {
-      // Addresses need a port, which a machine does not have. Its hosts are in the metadata.
+      // An instance address needs a port, which a machine does not have. The machine's IP addresses
+      // are in the metadata instead.
       addresses: [],
       hostname,
       status: 'up',
@@ -177,9 +179,9 @@ function ofSockets(machine: MachineFacts, service: string, group: Readonly<Group
 }
 
 /**
- * Returns the hosts at which a socket is reachable: its own address, or the addresses of the machine
- * for a socket on all addresses. Assumes that `::` includes IPv4, which is the default; the table of
- * the kernel does not show it.
+ * Returns the hosts at which a socket is reachable: its bound address, or the machine's addresses
+ * if it is bound to all addresses. Assumes that `::` includes IPv4, which is the default. The
+ * kernel's socket table does not show that setting.
  */
 function hostsOf(bound: readonly string[], ofMachine: readonly string[]): string[] {
   const ipv4 = ofMachine.filter((address) => !address.includes(':'))

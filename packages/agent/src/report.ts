@@ -49,7 +49,7 @@ export function lookAtLines(server: string): string[] {
   ]
 }
 
-/** Returns what a scan could not see. */
+/** Returns lines that describe what a scan could not see. */
 function leftOut({ readable, withoutProcess }: Survey['scan']): string[] {
   if (!readable)
     return ['This system has no /proc/net/tcp, so the agent cannot find listening sockets.']
@@ -73,7 +73,7 @@ interface DryRun {
   readonly table: FormatTable
 }
 
-/** Shows which rule takes which listener. */
+/** Returns the output of a dry run, which shows the rule that matches each listener. */
 export function dryRunLines({ survey, naming, remote, table }: DryRun): string[] {
   const taken = survey.scan.sockets.map((socket) => take(socket, naming))
   const used = new Set(taken.map(({ rule }) => rule))

@@ -1,6 +1,6 @@
 /**
- * Runs the agent: waits for a registry, registers this machine and its services, prints changes, and
- * cancels everything when it is stopped, unless another agent follows.
+ * Runs the agent. It waits for a registry, registers this machine and its services, and prints
+ * changes. When stopped, it cancels its registrations, unless another agent is about to replace it.
  *
  * @module
  */
@@ -36,16 +36,16 @@ export interface AgentOptions extends TlsOptions {
   /** Registry nodes, such as `http://127.0.0.1:7070`; at least one. */
   readonly servers: readonly string[]
   readonly token?: string | (() => Promise<string> | string) | undefined
-  /** The path of a file with the token, which the agent follows. */
+  /** The path of a file with the token. The agent reads the file again when it changes. */
   readonly tokenFile?: string | undefined
   /** By default, the env and zone of the registry node. */
   readonly env?: string | undefined
   readonly zone?: string | undefined
   /** Stops the agent. */
   readonly signal: AbortSignal
-  /** If this aborts before `signal`, the instances stay for the next agent. */
+  /** If this signal aborts before `signal`, the instances stay registered for the next agent. */
   readonly restart?: AbortSignal
-  /** Each makes the agent read its rules again. */
+  /** Each reload request makes the agent read its rules again. */
   readonly reloads?: Reloads
   /** Prints one line for the user. */
   readonly print: (line: string) => void
@@ -81,18 +81,22 @@ interface Connection {
   readonly predecessor: Predecessor | undefined
 }
 
-/** The first table waits this long for listeners with checks. */
+/** How long the first table waits for the results of the listeners' checks. */
 const FIRST_CHECKS_MS = 500
 const DRY_RUN_TIMEOUT_MS = 3_000
 const READY_RETRY_FIRST_MS = 100
 const READY_RETRY_MAX_MS = 2_000
 
-/** The agent reports that it waits only after this time, since the registry may just be starting. */
+/**
+ * How long the agent waits for the registry before it prints a message. The registry may just be
+ * starting.
+ */
 const SILENT_WAIT_MS = 3_000
 
 /**
- * Runs the agent until `signal` aborts. Then cancels its registrations, for at most 3 s, and
- * resolves. Never stops trying to reach the servers. Rejects with `invalid_argument` for a wrong file.
+ * Runs the agent until `signal` aborts. Then spends at most 3 s cancelling its registrations, and
+ * resolves. Never stops trying to reach the servers. Rejects with `invalid_argument` for an invalid
+ * file.
  */
 export async function runAgent(options: AgentOptions): Promise<void> {
   const context = contextOf(options)
@@ -163,7 +167,9 @@ function registering(
   return { registrar, self }
 }
 
-/** Prints which rule takes which listener. Rejects with `invalid_argument` for a wrong file. */
+/**
+ * Prints the rule that matches each listener. Rejects with `invalid_argument` for an invalid file.
+ */
 export async function dryRunAgent(options: AgentOptions): Promise<void> {
   const context = contextOf(options)
   const { print, table } = context
@@ -239,13 +245,19 @@ async function untilReady(client: RollcallClient, context: Context): Promise<boo
   return false
 }
 
-/** A change of the file of rules is read when two looks in a row have seen it. */
+/**
+ * The polling interval for the rule file. A change is applied once two consecutive checks have seen
+ * it.
+ */
 const RULE_FILE_LOOK_EVERY_MS = 500
 
-/** The rules in the file of `--config`. */
+/** The rules in the file that `--config` names. */
 type RuleFile = FollowedFiles<readonly AgentRule[]>
 
-/** Undefined without a path. Rejects with `invalid_argument`. */
+/**
+ * Opens and watches the rule file. Returns undefined if there is no path. Rejects with
+ * `invalid_argument` if the file is invalid.
+ */
 async function openRuleFile(
   path: string | undefined,
   { clock, log, reloads }: Context,

@@ -1,6 +1,6 @@
 /**
  * Surveys the machine every two seconds, and passes added, changed and removed services to the
- * registrar, which also renews them. Results of checks are passed on between the surveys.
+ * registrar, which also renews them. Check results are passed on without waiting for a survey.
  *
  * @module
  */
@@ -28,10 +28,13 @@ const LOOK_EVERY_MS = 2_000
 /** Random share of the interval, so that many agents do not write at the same time. */
 const JITTER_RATIO = 0.1
 
-/** Results of checks within this time are passed on together. */
+/** Check results that arrive within this time are passed on together. */
 const GATHER_MS = 20
 
-/** An operator may correct the access file meanwhile. */
+/**
+ * The delay before a refused registration is retried. An operator may fix the access file
+ * meanwhile.
+ */
 const RETRY_REFUSED_MS = 10_000
 
 /** The changes since the last survey. After the first survey, `appeared` has all registrations. */
@@ -40,7 +43,7 @@ export interface Changes {
   readonly appeared: readonly Registration[]
   readonly changed: readonly Registration[]
   readonly gone: readonly Registration[]
-  /** Those of `changed` that have another status. */
+  /** The registrations in `changed` whose status has changed. */
   readonly turned: readonly Registration[]
 }
 
@@ -50,7 +53,7 @@ export interface SelfRegistrationOptions extends Surroundings {
   /** Returns the rules that apply now. */
   readonly naming: () => NamingOptions
   readonly prober: Pick<Prober, 'probe'>
-  /** Cancels an instance of the earlier agent that this one has not registered. */
+  /** Cancels an instance of the previous agent that this agent has not registered. */
   readonly cancelInherited?: (registration: Registration) => void
   /** Called after each survey with changes, when the registrar has received them. */
   readonly onChanges?: (changes: Changes) => void
@@ -65,12 +68,14 @@ interface Known {
 export class SelfRegistration implements Actor {
   readonly #options: SelfRegistrationOptions
   readonly #superseded = new Set<string>()
-  /** When to repeat each registration that the principal may not make. */
+  /**
+   * When to retry each registration that the registry refused for lack of credentials or rights.
+   */
   readonly #refused = new Map<string, number>()
   readonly #offers: CheckedOffers
   readonly #hurry = new Reloads()
   readonly #failureLog: Logger
-  /** The registrations of the earlier agent, while their listeners are wanted. */
+  /** The previous agent's registrations, kept for as long as their listeners are still offered. */
   #inherited = new Map<string, Registration>()
   #survey: Survey | undefined
   #naming: NamingOptions | undefined
@@ -90,7 +95,7 @@ export class SelfRegistration implements Actor {
     this.#offers = new CheckedOffers({ prober, clock, random, onChange })
   }
 
-  /** Whether a listener waits for the verdict of its checks. */
+  /** True while any listener is waiting for the first verdict of its checks. */
   get isChecking(): boolean {
     return this.#offers.judged().some(({ isDecided }) => !isDecided)
   }
@@ -121,9 +126,10 @@ export class SelfRegistration implements Actor {
   }
 
   /**
-   * Handles a registration that the registrar has lost. If a newer process owns it, this agent does
-   * not register it again. If it is the registration of the machine, a newer agent runs here. This
-   * agent then cancels its other registrations and stays idle, since both would overwrite each other.
+   * Handles a registration that the registrar has lost. If a newer process owns the registration,
+   * this agent does not register it again. If that registration is the machine's, a newer agent is
+   * running on this machine. This agent then cancels its other registrations and stays idle,
+   * because the two agents would overwrite each other.
    */
   lost(registration: Registration, error: RegistryError): void {
     const { log, registrar, clock } = this.#options
@@ -166,7 +172,8 @@ export class SelfRegistration implements Actor {
     try {
       this.#take(await this.#options.survey(), signal)
     } catch (error) {
-      // The machine may have no file or memory left, which says nothing about its services.
+      // The machine may have run out of file descriptors or memory, which says nothing about its
+      // services.
       if (!isSystemError(error)) throw error
       this.#failureLog.warn(
         { reason: error.message },
@@ -179,7 +186,7 @@ export class SelfRegistration implements Actor {
     // The agent may have been stopped or replaced during the survey.
     if (signal.aborted || this.#isReplaced) return
     const naming = this.#options.naming()
-    // Cheap, since unchanged processes and rules are the same objects.
+    // This comparison is cheap, because unchanged processes and rules are the same objects.
     if (isDeepStrictEqual([survey, naming], [this.#survey, this.#naming])) {
       this.#repeatRefused()
       return
@@ -233,8 +240,9 @@ export class SelfRegistration implements Actor {
   }
 
   /**
-   * An instance stays as it is until its checks have a verdict. Registering it as `starting` would
-   * take it out of the traffic after a change of its rule, or after a restart of the agent.
+   * Returns the registrations to maintain. An instance keeps its previous registration until its
+   * checks have a verdict. Registering it as `starting` would stop its traffic after each change of
+   * its rule, and after each restart of the agent.
    */
   #wanted(): Map<string, Known> {
     const wanted = new Map<string, Known>()

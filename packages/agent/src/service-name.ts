@@ -1,18 +1,22 @@
 /**
- * Finds the name of a process as `ps` and `ss` show it, and makes any name valid for a service.
+ * Finds the name of a process as `ps` and `ss` show it, and converts any text to a valid service
+ * name.
  *
  * @module
  */
 
 import { LIMITS, RESERVED_PREFIX } from '@rollcall/protocol'
 
-/** The name of a process without any valid character in its name. */
+/** The fallback name for a process whose name has no valid character. */
 const UNNAMED = 'unnamed'
 
 /** The kernel shortens process names to 15 bytes. */
 const KERNEL_NAME_BYTES = 15
 
-/** The name of a process of Node.js 22 and later, which does not identify the program. */
+/**
+ * Matches the kernel's name for a process of Node.js 22 or later, which does not identify the
+ * program.
+ */
 const MAIN_THREAD = /(^|-)MainThread$/
 
 /**
@@ -38,16 +42,16 @@ const TITLE_WITH_ARGUMENTS = /^(\S*[^\s:])\s/
 
 /** Further sources for the name of a process. */
 export interface NamedBy {
-  /** Its first argument, which it may have overwritten with a title. */
+  /** The first argument of the process, which the process may have overwritten with a title. */
   readonly title: string | undefined
-  /** The file name of its program. */
+  /** The file name of the process's executable. */
   readonly program: string | undefined
 }
 
 /**
- * Returns the name of the kernel for a process. If the kernel has shortened it, or only has the name
- * of a thread, returns the file name from the command line. Removes arguments that a process has put
- * into its name.
+ * Returns the kernel's name for a process. If the kernel has truncated the name, or only has a
+ * thread name, returns the file name from the command line instead. Removes any arguments that the
+ * process has put into its name.
  */
 export function processName(kernelName: string, { title, program }: NamedBy): string {
   const withArguments = TITLE_WITH_ARGUMENTS.exec(kernelName)

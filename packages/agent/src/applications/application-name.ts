@@ -29,9 +29,9 @@ import { firstSpecific, isSpecific, withRole, withoutVersion } from './words.ts'
 export interface ProgramNameSources {
   /** The name of the process. */
   readonly name: string
-  /** The file name of its program. */
+  /** The file name of the process's executable. */
   readonly executable: string | undefined
-  /** Its arguments, starting with the program. */
+  /** The command line of the process, starting with the program. */
   readonly args: readonly string[]
   readonly unit: string | undefined
   readonly containerName: string | undefined
@@ -55,7 +55,8 @@ const LANGUAGES: readonly Language[] = [
   { program: /^uwsgi(?:-core)?$/, name: nameOfUwsgi, manifests: ['pyproject.toml'] },
   { program: /^java$/, name: nameOfJava },
   { program: /^ruby[\d.]*$/, name: nameOfRuby },
-  // `composer.json` mostly keeps the name of the template, such as `laravel/laravel`.
+  // `composer.json` is not read, because it usually keeps the name of the project template, such as
+  // `laravel/laravel`.
   { program: /^php[\d.]*$/, name: nameOfPhp },
   { program: /^perl[\d.]*$/, name: (launch) => nameOfPlain(launch, PERL) },
   { program: /^(?:dotnet|mono(?:-sgen)?)$/, name: (launch) => nameOfPlain(launch, DOTNET) },
@@ -80,7 +81,7 @@ export function applicationName(started: ProgramNameSources): string | undefined
   return name ?? nameOfUnit(unit) ?? nameOfContainer(containerName)
 }
 
-/** Removes the number that Compose and Swarm give to each replica. */
+/** Returns a container's name without the suffix that Compose and Swarm add for each replica. */
 export function nameOfContainer(name: string | undefined): string | undefined {
   return name?.replace(/(?:[-_]\d+|\.\w+\.[a-z\d]{25})$/, '')
 }
@@ -96,12 +97,13 @@ function nameOfTitle(
   const isInterpreter = language.program.test(first)
   if (isInterpreter && words.length === 1) return undefined
   if (isInterpreter || title.startsWith('/')) {
-    // pm2 writes `node SCRIPT`, Bundler `SCRIPT ARGUMENTS`. Spaces are ambiguous, so it must exist.
+    // pm2 sets the title `node SCRIPT`, and Bundler sets `SCRIPT ARGUMENTS`. A space may also be
+    // part of a path, so the script counts only if the file exists.
     const args = isInterpreter ? words.slice(1, 2) : words.slice(0, 1)
     const script = findExisting({ ...launch, args }, { script: /\.[a-z]{2,3}$/ })
     return script ? language.name({ ...launch, args }) : nameOfProject('.', launch)
   }
-  // Only the start of a title is the name of the process, and may be published.
+  // Only the start of a title is the process name. The rest must not be published.
   const isOwnName = first.startsWith(name.replace(/:.*$/, '')) && isSpecific(first)
   return (
     nameOfGunicornTitle(title, launch) ??

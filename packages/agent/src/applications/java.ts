@@ -1,5 +1,5 @@
 /**
- * Names the applications of Java.
+ * Derives the names of Java applications.
  *
  * @module
  */
@@ -14,14 +14,15 @@ const JAVA: Syntax = {
     /^(?:-(?:D|X|agent|javaagent|verbose|splash).*|-(?:ea|da|esa|dsa|(?:en|dis)able\w*assertions)(?::.*)?|-(?:server|client|showversion|noverify|d64|-enable-preview))$/s,
   valued:
     /^(?:-cp|-classpath|-p|--(?:class-path|(?:upgrade-)?module-path|add-(?:modules|opens|exports|reads)|limit-modules|patch-module|enable-native-access|source))$/,
-  // An unread file of arguments may contain the main class, so the next word may be its argument.
+  // An argument file that could not be read may contain the main class. The next word would then be
+  // an argument of the application, so the search stops at `@FILE`.
   final: /^(?:-jar|-m|--module(?:=.*)?|@.*)$/,
   script: /\.(?:jar|war|java)$/,
 }
 
 const CLASS = /^(?:[a-z_]\w*\.){0,16}[A-Za-z_][\w$]{0,128}$/
 
-/** Products whose main class does not have their name. */
+/** Products whose name cannot be derived from their main class. */
 const PRODUCTS: readonly (readonly [mainClass: RegExp, name: string])[] = [
   [/^org\.apache\.zookeeper\./, 'zookeeper'],
   [/^org\.apache\.kafka\.connect\./, 'kafka-connect'],
@@ -94,7 +95,10 @@ function nameOfClass(main: string, launch: Launch): string | undefined {
   )
 }
 
-/** Skips the domain in `com.acme.Main`, which all applications of a company share. */
+/**
+ * Names an application after its main class. Skips the domain in `com.acme.Main`, which all
+ * applications of a company share.
+ */
 function nameOfOwnClass(main: string): string | undefined {
   const packages = main.replace(/^(?:com|org|net|io|[a-z]{2})\.\w+\./, '').split('.')
   return nameOfWords([classWord(packages.pop() ?? ''), ...packages.reverse()])
@@ -126,7 +130,9 @@ function nameOfClassPath(launch: Launch): string | undefined {
   return name ?? nameOfProject(folder, launch)
 }
 
-/** Returns the only web application of a Tomcat, or else the name of its folder. */
+/**
+ * Names a Tomcat after its web application if it has exactly one, and otherwise after its folder.
+ */
 function nameOfTomcat(launch: Launch): string | undefined {
   const base = optionValue(launch.args, '-Dcatalina.base', '-Dcatalina.home') ?? '.'
   const deployed = launch.files.names(posix.join(base, 'webapps'))

@@ -1,5 +1,5 @@
 /**
- * Names the applications of Node.js, Bun and Deno.
+ * Derives the names of Node.js, Bun and Deno applications.
  *
  * @module
  */
@@ -25,7 +25,7 @@ const BUN_AND_DENO: Syntax = {
   script: NODE.script,
 }
 
-/** Packages that take a script, like the interpreter. */
+/** Packages that run a script given as an argument, as the interpreter does. */
 const RUNNERS = setOf('ts-node ts-node-dev tsx babel-node vite-node esno jiti nodemon pm2-runtime')
 
 const MODULES = '/node_modules/'
@@ -55,7 +55,8 @@ function nameOfOperand(operand: Operand | undefined, launch: Launch): string | u
     return script ? nameOfScript(script.word, rest) : nameOfProject('.', launch)
   }
   if (tool === undefined) return nameOfScript(operand.word, launch)
-  // Two projects may use the same package, and one project may run several.
+  // Combine the names of the project and the package: two projects may use the same package, and
+  // one project may run several packages.
   const folder = path.slice(0, path.indexOf(MODULES) + 1)
   if (isLauncher(tool) || isLauncher(stemOf(operand.word))) return nameOfProject('.', launch)
   const project = statedName(folder, launch)

@@ -1,8 +1,8 @@
 /**
  * Finds the script among the arguments of an interpreter.
  *
- * The word after an unknown option may be its value, and so a password. From there on, only a script
- * that exists counts.
+ * The word after an unknown option may be that option's value, and could be a password. After such
+ * an option, an argument is therefore accepted only if it names an existing script.
  *
  * @module
  */
@@ -11,7 +11,10 @@ import type { Launch } from './projects.ts'
 
 /** The options of an interpreter. Each pattern matches one whole argument. */
 export interface Syntax {
-  /** Options and subcommands without a value in the next argument, besides all `--name=value`. */
+  /**
+   * Options and subcommands that do not take the next argument as a value. Options of the form
+   * `--name=value` need not be listed.
+   */
   readonly flags: RegExp
   /** Options whose value is the next argument. */
   readonly valued: RegExp
@@ -24,7 +27,7 @@ export interface Syntax {
 /** The first argument that says what to run. */
 export interface Operand {
   readonly word: string
-  /** True if it is one of the final options. */
+  /** True if the word is an option that matches `Syntax.final`. */
   readonly isOption: boolean
   readonly before: readonly string[]
   readonly after: readonly string[]
@@ -55,7 +58,7 @@ export function findOperand(launch: Launch, syntax: Syntax): Operand | undefined
   return undefined
 }
 
-/** Returns the first argument from a position on that is an existing script. */
+/** Returns the first argument at or after the index `from` that names an existing script. */
 export function findExisting(
   { args, files }: Launch,
   { script }: Pick<Syntax, 'script'>,

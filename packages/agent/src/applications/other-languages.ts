@@ -1,5 +1,5 @@
 /**
- * Names the applications of Ruby, PHP, Perl, .NET, Erlang and shells.
+ * Derives the names of Ruby, PHP, Perl, .NET, Erlang and shell applications.
  *
  * @module
  */
@@ -57,7 +57,7 @@ export function nameOfRuby(launch: Launch): string | undefined {
 export function nameOfPhp(launch: Launch): string | undefined {
   const operand = findOperand(launch, PHP)
   if (operand?.word.startsWith('-S') !== true) return nameOfPlain(launch, PHP)
-  // The script of the built-in server is only a router, often that of a framework.
+  // The script of PHP's built-in server is only a router, often a framework's, so use the project.
   return nameOfProject(optionValue(launch.args, '-t') ?? '.', launch)
 }
 
@@ -77,7 +77,7 @@ export function nameOfBeam(launch: Launch): string | undefined {
   )
 }
 
-/** For an interpreter that has no rules beyond its syntax. */
+/** Names an application after its script, for interpreters that need no special rules. */
 export function nameOfPlain(launch: Launch, syntax: Syntax): string | undefined {
   const operand = findOperand(launch, syntax)
   return operand?.isOption === false ? nameOfScript(operand.word, launch) : undefined

@@ -1,5 +1,5 @@
 /**
- * The files of a process as it sees them, also in a container.
+ * Reads files as another process sees them, even if that process runs in a container.
  *
  * @module
  */
@@ -7,14 +7,16 @@
 import { posix } from 'node:path'
 import type { ProcReader } from '../survey/proc-reader.ts'
 
-/** The limit of the kernel, and the same for the folders in a path. */
+/**
+ * Limits for resolving a path: the kernel's limit on symbolic links, and a limit on path segments.
+ */
 const LINKS_MAX = 40
 const STEPS_MAX = 256
 
 /** Enough for a `package.json`, a manifest or a file of arguments. */
 const FILE_MAX_BYTES = 262_144
 
-/** Paths are absolute, or relative to the working folder of the process. */
+/** The files of one process. Paths are absolute, or relative to the process's working directory. */
 export class ProcessFiles {
   readonly #proc: ProcReader
   readonly #root: string
@@ -27,8 +29,9 @@ export class ProcessFiles {
   }
 
   /**
-   * Returns the absolute path without symbolic links; the file need not exist. The kernel would
-   * resolve an absolute link from the root of the agent instead of that of the process.
+   * Returns the absolute path with symbolic links resolved. The file need not exist. Links are
+   * resolved here, because the kernel would resolve an absolute link from the agent's root instead
+   * of the process's root.
    */
   resolve(path: string): string {
     const rest = posix.resolve(this.#cwd, path.replaceAll('\0', '')).split('/', STEPS_MAX)

@@ -9,7 +9,7 @@ import { fieldOf, tryJson } from '@rollcall/runtime'
 import type { ProcessFiles } from './process-files.ts'
 import { firstSpecific, isLauncher, isSpecific, joined, withRole, withoutVersion } from './words.ts'
 
-/** What the rules of a language know about a process. */
+/** The facts about a process that the naming rules of a language can use. */
 export interface Launch {
   /** The arguments after the interpreter. */
   readonly args: readonly string[]
@@ -18,11 +18,11 @@ export interface Launch {
   readonly manifests: readonly string[]
 }
 
-/** The folder below one of these has the name of a user or of a release. */
+/** A subfolder of these folders is named after a user or a release, not after an application. */
 const HOMES = /^\/(?:var\/|usr\/|export\/)?home$/
 const RELEASES = /^(?:releases|versions|deployments|builds|revisions)$/
 
-/** The folder below one of these is one of several applications of a project. */
+/** Each subfolder of these folders is one of several applications in a project. */
 const MEMBERS = /^(?:apps|services|packages)$/
 
 const FOLDERS_MAX = 16
@@ -32,7 +32,9 @@ export function stemOf(path: string): string {
   return posix.basename(path).replace(/\.[a-z]{1,5}$/, '')
 }
 
-/** Returns the name of a script; for a name such as `index.js`, that of its project. */
+/**
+ * Returns the name of a script. For a generic name such as `index.js`, returns the project's name.
+ */
 export function nameOfScript(path: string, launch: Launch): string | undefined {
   const stem = stemOf(path)
   if (isLauncher(stem)) return nameOfProject('.', launch)
@@ -41,7 +43,7 @@ export function nameOfScript(path: string, launch: Launch): string | undefined {
   return withRole(nameOfProject(posix.dirname(launch.files.resolve(path)), launch), [stem])
 }
 
-/** Returns the name in the nearest manifest, or else that of the nearest specific folder. */
+/** Returns the name in the nearest manifest, or else the nearest folder name that is specific. */
 export function nameOfProject(path: string, launch: Launch): string | undefined {
   const passed: string[] = []
   for (const folder of foldersFrom(launch.files.resolve(path))) {
@@ -58,7 +60,7 @@ export function statedName(folder: string, { files, manifests }: Launch): string
   for (const manifest of manifests) {
     const text = files.text(posix.join(folder, manifest)) ?? ''
     const name = manifest.endsWith('.json') ? fieldOf(tryJson(text), 'name') : tomlName(text)
-    // The scope of `@shop/api` is needed, that of `@acme/orders` is not.
+    // The scope is needed to identify `@shop/api`, but not to identify `@acme/orders`.
     const words = typeof name === 'string' ? name.replace(/^@/, '').split('/').reverse() : []
     const specific = firstSpecific(words)
     if (specific !== undefined) return specific
@@ -81,7 +83,10 @@ function foldersFrom(path: string): string[] {
   return folders
 }
 
-/** Keeps `shop/orders/index.js` and `shop/dist/apps/billing/main.js` apart. */
+/**
+ * Appends the name of the application within a project, so that `shop/orders/index.js` and
+ * `shop/dist/apps/billing/main.js` get different names.
+ */
 function withMember(project: string, passed: readonly string[]): string | undefined {
   const member = passed.find((folder, at) => {
     const parent = passed[at + 1]

@@ -1,5 +1,5 @@
 /**
- * Names the applications of Python and of its application servers.
+ * Derives the names of Python applications, including those that run in an application server.
  *
  * @module
  */
@@ -43,7 +43,7 @@ export function nameOfPython(launch: Launch): string | undefined {
   return MODULE.test(module) ? nameOfModule(module, '.', launch) : undefined
 }
 
-/** uWSGI is a program of its own with the interpreter inside. */
+/** Names an application that runs in uWSGI, which is a separate program that embeds Python. */
 export function nameOfUwsgi(launch: Launch): string | undefined {
   const { args } = launch
   const file =
@@ -82,7 +82,8 @@ function servedModule(server: string, folder: string, launch: Launch): string | 
     const path = posix.join(folder, module.replaceAll('.', '/'))
     return [`${path}.py`, `${path}/__init__.py`].some((file) => files.kind(file) === 'file')
   }
-  // After an option, `user:password` has the same form as an application.
+  // The value of an option, such as `user:password`, can look like an application. After an option,
+  // accept a word only if its module exists.
   const found = args.find((word, at) => {
     const module = moduleOf(word)
     if (module === undefined || !/[:.]/.test(word) || word.endsWith('.py')) return false

@@ -17,7 +17,9 @@ const GENERIC = setOf(`
 /** Words that distinguish the parts of one application, but not two applications. */
 const ROLES = setOf('api web worker admin backend frontend ui rest grpc rpc ws socket metrics')
 
-/** Programs that run the applications of others. */
+/**
+ * Programs that run other applications, and whose names therefore do not identify an application.
+ */
 const LAUNCHERS = setOf(`
   next next-server next-router-worker nuxt nuxi vite astro nest remix-serve react-router-serve
   react-scripts ng vue-cli-service webpack webpack-dev-server fastify strapi npm npx yarn pnpm
@@ -54,8 +56,8 @@ export function isSpecific(word: string): boolean {
 }
 
 /**
- * Returns the first specific word, followed by the first role before it: `server`, `api`, `src` and
- * `orders-1.2` give `orders-api`.
+ * Returns the first specific word. If an earlier word contains a role, the first such role is
+ * appended: `server`, `api`, `src` and `orders-1.2` give `orders-api`.
  */
 export function firstSpecific(words: readonly string[]): string | undefined {
   const at = words.findIndex(isSpecific)

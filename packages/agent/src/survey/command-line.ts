@@ -1,10 +1,11 @@
 /**
  * Formats a command line for the registry: one short line, with secrets masked.
  *
- * Every reader of the registry sees it, while on the machine it may be visible only to its owner and
- * to root. So arguments are published only on request. Masking recognizes the form of secrets, and
- * rather masks too much. It cannot recognize a secret that looks like any other argument. Such a
- * program should read it from a file or its environment, which the agent never reads.
+ * Every reader of the registry can see this line, whereas on the machine it may be visible only to
+ * its owner and to root. Arguments are therefore published only on request. Masking recognises
+ * secrets by their form, and errs on the side of masking too much. It cannot recognise a secret
+ * that looks like any other argument. A program should read such a secret from a file or from its
+ * environment, which the agent never reads.
  *
  * @module
  */
@@ -14,13 +15,13 @@ import { cutToBytes, oneLine } from '../plain-text.ts'
 /** Long enough for a path and some options; far below the limit for all metadata. */
 export const COMMAND_MAX_BYTES = 512
 
-// Arguments can have megabytes, and no secret is this long.
+// Arguments are truncated to this length. They can be megabytes long, and no secret is this long.
 const ARGUMENT_MAX_LENGTH = 16_384
 
 const MASK = '***'
 
-// Parts of names for secrets. All repetitions are bounded, so that matching takes linear time for
-// any argument.
+// Building blocks of the patterns for secret names. All repetitions are bounded, so that matching
+// takes linear time for any argument.
 const PART = '[\\w.-]{0,64}'
 const SECRET = '(?:token|secret|pass|pwd|key|credential|auth)'
 const VALUE = `(?:"[^"]*"|'[^']*'|[^\\s&;,"'}]+)`
@@ -31,12 +32,14 @@ const OPTION = new RegExp(`^-{1,2}(?:${PART}${SECRET}${PART}|pw)$`, 'i')
 /** A name with its value in one argument: `--token=X`, `API_KEY=X`, `/password:X`, a header. */
 const PAIR = new RegExp(`^([-/]{0,2}${PART}${SECRET}${PART}\\s?[=:])[^]+$`, 'i')
 
-/** The same within a longer argument: a query, JSON, a connection string, a shell script. */
+/**
+ * A name and its value inside a longer argument: a query, JSON, a connection string or a script.
+ */
 const PAIR_WITHIN = new RegExp(`(${SECRET}${PART}["']?\\s?[=:]\\s?)${VALUE}`, 'gi')
 const OPTION_WITHIN = new RegExp(`(\\s-{1,2}${PART}${SECRET}${PART}\\s)(?!--)${VALUE}`, 'gi')
 const BEARER_WITHIN = /\b(bearer|basic)\s\S+/gi
 
-/** One-letter options with a secret, of servers and other common programs. */
+/** One-letter options that take a secret, for servers and other common programs. */
 const SHORT_OPTIONS: readonly (readonly [program: RegExp, option: string])[] = [
   [/^(mysql|mariadb)/, '-p'],
   [/^sshpass$/, '-p'],

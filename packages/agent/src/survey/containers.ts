@@ -1,7 +1,7 @@
 /**
- * Finds the systemd unit and the container of a process in `/proc/<pid>/cgroup`, and the names of
- * containers in the files of their runtimes. The socket of a runtime would give the agent control
- * over the machine.
+ * Finds the systemd unit and the container of a process in `/proc/<pid>/cgroup`, and reads
+ * container names from the files of the container runtimes. The agent does not use a runtime's
+ * socket, because access to that socket would give it control over the machine.
  *
  * @module
  */
@@ -23,14 +23,17 @@ const KUBERNETES = 'log/containers'
 
 const FILE_MAX_BYTES = 4 * 2 ** 20
 
-/** Adds the name to an id, if it can be read. `state` reads below `/var`. */
+/**
+ * Returns the container with this id, with its name if that is readable. `state` reads below
+ * `/var`.
+ */
 export function containerOf(state: ProcReader, id: string): Container {
   const name =
     kubernetesName(state, id) ?? dockerName(dockerRecord(state, id)) ?? podmanName(state, id)
   return { id, ...(name !== undefined && { name }) }
 }
 
-/** Returns the running container of Docker that has an IP address. */
+/** Returns the running Docker container that has the given IP address. */
 export function containerAt(state: ProcReader, address: string): Container | undefined {
   for (const id of state.names(DOCKER) ?? []) {
     const record = dockerRecord(state, id)
@@ -81,14 +84,15 @@ interface Cgroup {
 const CONTAINER =
   /(?:^|^(?:docker|cri-containerd|nerdctl|crio|libpod|libpod-payload)-|:)([0-9a-f]{64})(?:\.scope)?$/
 
-/** The manager of the units of a user, which says nothing about the programs below it. */
+/** systemd's per-user manager, whose name says nothing about the programs that it runs. */
 const USER_MANAGER = /^user@\d+\.service$/
 
 export function parseCgroup(text: string): Cgroup {
   const folders = pathOf(text).split('/')
   const containerAt = folders.findLastIndex((folder) => CONTAINER.test(folder))
   const containerId = CONTAINER.exec(folders[containerAt] ?? '')?.[1]
-  // A unit above a container is that of its runtime, unless Podman runs it for this container alone.
+  // A unit above a container belongs to the container runtime, unless Podman runs the unit for this
+  // container alone.
   const isOwnUnit = folders[containerAt]?.startsWith('libpod-payload-') === true
   const unit = unitOf(isOwnUnit ? folders : folders.slice(containerAt + 1))
   return { ...(unit !== undefined && { unit }), ...(containerId !== undefined && { containerId }) }
@@ -107,10 +111,13 @@ function pathOf(text: string): string {
   return line?.[2] ?? ''
 }
 
-/** A scope holds programs that something else has started, such as those of a login session. */
+/**
+ * Returns the innermost service unit. A scope does not count, because it holds programs that
+ * something else has started, such as the programs of a login session.
+ */
 function unitOf(folders: readonly string[]): string | undefined {
   const unit = folders.findLast((folder) => /\.(service|scope)$/.test(folder))
   if (unit === undefined || unit.endsWith('.scope') || USER_MANAGER.test(unit)) return undefined
-  // systemd prefixes names that could collide with the files of the kernel.
+  // systemd adds `_` before names that could collide with the kernel's cgroup files.
   return unit.replace(/^_/, '')
 }

@@ -18,7 +18,9 @@ import { oneLine } from '../plain-text.ts'
 /** The registered facts of a machine. */
 export interface MachineFacts {
   readonly hostname: string
-  /** Addresses for other machines, IPv4 first; the loopback address if there are none. Never empty. */
+  /**
+   * The addresses that other machines can use, IPv4 first. If there are none, the loopback address.
+   */
   readonly addresses: readonly string[]
   readonly cores: number
   readonly memoryBytes: number
@@ -30,7 +32,9 @@ export interface MachineFacts {
 
 const LOOPBACK = '127.0.0.1'
 
-/** The facts may change while the machine runs, such as its addresses. */
+/**
+ * Reads the current facts. Some facts, such as the addresses, may change while the machine runs.
+ */
 export function readMachineFacts(osRelease: string | undefined): MachineFacts {
   return {
     hostname: hostname(),
@@ -44,9 +48,9 @@ export function readMachineFacts(osRelease: string | undefined): MachineFacts {
 }
 
 /**
- * Returns the addresses that other machines can use: IPv4 first, then in the order of the system,
- * which lists the first network card before bridges. Omits link-local IPv6 addresses, which need the
- * name of an interface of the caller.
+ * Returns the addresses that other machines can use: IPv4 first, and otherwise in the system's
+ * order, which lists the first network card before bridges. Omits link-local IPv6 addresses,
+ * because a caller can use them only with the name of its own interface.
  */
 export function reachableAddresses(
   interfaces: readonly Pick<NetworkInterfaceInfo, 'address' | 'family' | 'internal'>[],

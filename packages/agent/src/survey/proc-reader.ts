@@ -1,7 +1,7 @@
 /**
- * Reads files, folders and links in `/proc`. Returns undefined for everything that cannot be read,
- * such as the process of another user, an ended process, or on a system without `/proc`. The agent
- * omits what it cannot see.
+ * Reads files, folders and links in `/proc`. Returns undefined for anything that cannot be read,
+ * for example if the process belongs to another user or has exited, or if the system has no
+ * `/proc`. The agent omits what it cannot see.
  *
  * @module
  */
@@ -27,13 +27,19 @@ export interface ProcReader {
   names(path: string): readonly string[] | undefined
   /** Reads the target of a symbolic link. */
   link(path: string): string | undefined
-  /** Returns undefined for anything else, such as a pipe or a device. */
+  /**
+   * Returns whether a path is a file or a folder. Undefined for anything else, such as a pipe or
+   * device.
+   */
   kind(path: string): 'file' | 'folder' | undefined
   /** Reads the start of a regular file. Safe for a path that another user controls. */
   head(path: string, maxBytes: number): string | undefined
 }
 
-/** Errors of the agent itself. Any other error of the system only concerns one file. */
+/**
+ * Errors that indicate a problem of the agent itself, and are rethrown. Any other system error
+ * concerns only one file.
+ */
 const OWN_FAULTS: ReadonlySet<unknown> = new Set(['EISDIR', 'EMFILE', 'ENFILE', 'ENOMEM'])
 
 const CHUNK_BYTES = 4_096
@@ -65,7 +71,9 @@ function kindOf(path: string): 'file' | 'folder' | undefined {
   return stats.isDirectory() ? 'folder' : undefined
 }
 
-/** Reads at most the stated size, which is 0 for files such as `/proc/<pid>/environ`. */
+/**
+ * Reads at most the size that `fstat` reports, which is 0 for files such as `/proc/<pid>/environ`.
+ */
 function readHead(path: string, maxBytes: number): string | undefined {
   // Opening a device may have effects, and opening a pipe would block.
   if (kindOf(path) !== 'file') return undefined

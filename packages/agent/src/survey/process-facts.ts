@@ -18,25 +18,25 @@ import { commandText } from './command-line.ts'
 import { containerAt, containerOf, parseCgroup, type Container } from './containers.ts'
 import type { ProcReader } from './proc-reader.ts'
 
-/** The facts of a process, without those that cannot be read. */
+/** The facts of a process. Facts that cannot be read are omitted. */
 export interface ProcessFacts {
   readonly pid: number
   /** The complete name, even if the kernel has shortened it. */
   readonly name: string
   /** The application that an interpreter runs, such as `orders`; for other programs, `name`. */
   readonly application: string
-  /** The file name of its program, such as `python3.11`. */
+  /** The file name of the executable, such as `python3.11`. */
   readonly executable?: string
-  /** All arguments, joined by spaces, with their secrets. Only for matching: never publish it. */
+  /** All arguments joined by spaces, with secrets unmasked. Only for matching: never publish it. */
   readonly commandLine?: string
   /**
-   * The file name of its program, or its command line with masked secrets, if arguments are
-   * published.
+   * The command to publish: the executable's file name or, if arguments are published, the command
+   * line with secrets masked.
    */
   readonly command?: string
   /** The effective user, by name if `/etc/passwd` contains it. */
   readonly user?: string
-  /** Its systemd service, with the suffix: `orders.service`. */
+  /** The systemd service of the process, with its suffix: `orders.service`. */
   readonly unit?: string
   readonly container?: Container
 }
@@ -55,19 +55,19 @@ export function parseEffectiveUid(text: string): number | undefined {
   return uid === undefined ? undefined : Number(uid)
 }
 
-/** Reads the name that the kernel has for a process; undefined when it has ended. */
+/** Reads the kernel's name for a process. Returns undefined if the process has exited. */
 export function readKernelName(proc: ProcReader, pid: number): string | undefined {
   const text = proc.text(`${pid}/comm`)
   return text?.endsWith('\n') ? text.slice(0, -1) : text
 }
 
 /**
- * Reads the file name of the program of a process, without its folders, which may contain the names
- * of users and customers.
+ * Reads the file name of a process's executable. Omits the folders, which may contain the names of
+ * users and customers.
  */
 function readProgram(proc: ProcReader, pid: number): string | undefined {
   const path = proc.link(`${pid}/exe`)
-  // The kernel appends this after the file was replaced, for example by an update.
+  // The kernel appends " (deleted)" after the file was replaced, for example by an update.
   return path === undefined ? undefined : basename(path.replace(/ \(deleted\)$/, ''))
 }
 
@@ -79,15 +79,21 @@ export interface ProcessReaderOptions {
   readonly withArguments: boolean
 }
 
-/** What is decided once for a process, so that it stays the same when its files are removed. */
+/**
+ * Facts that are determined once for each process, so that they stay the same if its files are
+ * removed.
+ */
 interface Identity {
-  /** Distinguishes the process from a later one with its pid, and from a program that replaces it. */
+  /**
+   * Distinguishes the process from a later process with the same pid, and from another program that
+   * it executes in its place.
+   */
   readonly key: string
   readonly application: string | undefined
   readonly container: Container | undefined
 }
 
-/** Listens on the machine for a port that a container of Docker publishes. */
+/** The process that listens on the host for a port that a Docker container publishes. */
 const DOCKER_PROXY = 'docker-proxy'
 
 /** Reads the facts of processes, and remembers the name of each application. */
@@ -100,7 +106,7 @@ export class ProcessReader {
     this.#options = options
   }
 
-  /** Returns undefined when the process has ended, or has to be read again at the next scan. */
+  /** Returns undefined if the process has exited, or must be read again at the next scan. */
   read(pid: number, users: ReadonlyMap<number, string>): ProcessFacts | undefined {
     const { proc, withArguments } = this.#options
     const kernelName = readKernelName(proc, pid)

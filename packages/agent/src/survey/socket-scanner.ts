@@ -1,11 +1,11 @@
 /**
- * Finds the listening TCP sockets of this machine and the process of each.
+ * Finds the listening TCP sockets of this machine, and the process that owns each socket.
  *
- * The kernel has one table of listening sockets, which each scan reads. The process of a socket can
- * only be found by reading a link for every open file of every process, which is expensive. So the
- * scanner walks the processes only for new sockets, starting with the likely owners, and checks known
- * owners with one link. If the owner of a socket is not visible, it tries again a few times, and later
- * rarely.
+ * Each scan reads the kernel's table of listening sockets. Finding the owner of a socket is
+ * expensive: it requires reading a link for every open file of every process. The scanner therefore
+ * walks the processes only for new sockets, starting with the likely owners, and confirms a known
+ * owner by reading one link. If the owner of a socket is not visible, the scanner retries on the
+ * next few scans, and only rarely after that.
  *
  * @module
  */
@@ -30,7 +30,7 @@ export interface ListeningSocket extends Listener {
 export interface SocketScan {
   /** In order of port, then of address. */
   readonly sockets: readonly ListeningSocket[]
-  /** The number of omitted sockets, because their process is not visible. */
+  /** The number of sockets that were omitted because their process is not visible. */
   readonly withoutProcess: number
   /** False when the system has no table of sockets. */
   readonly readable: boolean
@@ -54,17 +54,22 @@ interface Owner {
   readonly facts: ProcessFacts
 }
 
-// A socket may be visible shortly before its process, so the first scans always walk.
+// A socket may become visible shortly before its process does. So each of the first scans that see
+// a socket without an owner walks the processes.
 const EAGER_WALKS = 3
 const SCANS_PER_RARE_WALK = 150
 
-/** A socket rarely changes its owner, so the owners take turns. */
+/** A socket rarely changes its owner, so each scan confirms only this many owners, in rotation. */
 const CONFIRMS_PER_SCAN = 20
 
-// A few milliseconds of work, including the listing of folders.
+// The number of links to read before yielding: a few milliseconds of work, including folder
+// listings.
 const LINKS_PER_BREATH = 256
 
-/** systemd keeps the sockets that it opens for services. The service is the better owner. */
+/**
+ * With socket activation, both systemd and the service hold the socket. Prefer the service as
+ * owner.
+ */
 const SOCKET_ACTIVATOR = 'systemd'
 
 /** Remembers the owners of sockets between scans. Scans must not overlap. */
@@ -73,7 +78,7 @@ export class SocketScanner {
   readonly #processes: ProcessReader
   readonly #owners = new Map<string, Owner>()
   readonly #missed = new Map<string, number>()
-  /** The processes at the last walk. */
+  /** The pids that existed at the last walk. */
   #seen: ReadonlySet<number> = new Set()
   #linksRead = 0
 
@@ -82,10 +87,11 @@ export class SocketScanner {
     this.#processes = new ProcessReader(options)
   }
 
-  /** Skips everything that it cannot read. */
+  /** Scans the listening sockets. Skips anything that cannot be read. */
   async scan(): Promise<SocketScan> {
     const { proc } = this.#options
-    // The kernel needs milliseconds even for an empty table, since it visits every hash bucket.
+    // Skip the IPv6 table if no IPv6 socket is in use. The kernel needs milliseconds even for an
+    // empty table, because it visits every hash bucket.
     const hasIpv6 = proc.text('net/sockstat6')?.startsWith('TCP6: inuse 0\n') !== true
     const paths = hasIpv6 ? ['net/tcp', 'net/tcp6'] : ['net/tcp']
     const tables = paths.map((path) => proc.listenerTable(path))
@@ -109,8 +115,9 @@ export class SocketScanner {
     for (const inode of this.#missed.keys()) if (!present.has(inode)) this.#missed.delete(inode)
   }
 
-  // An owner is unchanged while its link and its kernel name are the same. Ignores changes of process
-  // titles: some change with every request, and each change would be a registration.
+  // Confirms the next known owners. An owner is unchanged if its link and its kernel name are the
+  // same. Process titles are ignored: some change with every request, and each change would cause a
+  // new registration.
   #confirm(): void {
     const { proc } = this.#options
     const namesNow = new Map<number, string | undefined>()
@@ -132,7 +139,7 @@ export class SocketScanner {
     return scans < EAGER_WALKS || scans % SCANS_PER_RARE_WALK === 0
   }
 
-  /** Stops when all owners are found. */
+  /** Walks the processes to find the owners of these sockets. Stops once all owners are found. */
   async #find(inodes: readonly string[]): Promise<void> {
     if (inodes.length === 0) return
     const { proc } = this.#options
@@ -155,7 +162,10 @@ export class SocketScanner {
     }
   }
 
-  /** A new socket mostly belongs to a new process, or else to one that listens already. */
+  /**
+   * Returns the pids with the likely owners first. A new socket usually belongs to a new process,
+   * or else to a process that is already listening.
+   */
   #walkOrder(): Set<number> {
     const names = this.#options.proc.names('') ?? []
     const pids = names.filter((name) => /^\d+$/.test(name)).map(Number)
@@ -167,7 +177,10 @@ export class SocketScanner {
     return new Set([...started, ...listening, ...pids])
   }
 
-  /** Leaves an inherited socket to the parent, if the walk will still reach it. */
+  /**
+   * Returns the sought sockets that a process owns. A socket that it has inherited is attributed to
+   * its parent instead, if the walk has yet to reach the parent.
+   */
   async #ownedBy(
     pid: number,
     sought: ReadonlyMap<string, string>,
