@@ -1,6 +1,6 @@
 /**
- * Imports and exports resources as files, for the command and the dashboard. It uses no modules of
- * Node.js.
+ * Imports and exports resources as files, for the command line and the dashboard. Uses no Node.js
+ * modules.
  *
  * @module
  */

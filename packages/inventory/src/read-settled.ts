@@ -16,15 +16,17 @@ interface PagedList<Item> {
     readonly limit: number
     readonly cursor?: string
   }) => Promise<Page<Item>>
-  /** Differs for each item, and after each change of it. */
+  /** Returns a text that differs between items, and changes whenever the item changes. */
   readonly versionOf: (item: Item) => string
 }
 
 const PASSES_MAX = 4
 
 /**
- * Each page shows its own revision, so an item that moves between two pages would be missing or
- * repeated. Therefore this reads a long list until two passes agree, and warns if they never do.
+ * Reads all pages of a list. Each page is read at its own revision, so an item that moves between
+ * two pages could be missed or repeated. A list of several pages is therefore read until two
+ * consecutive passes agree. If they still differ after `PASSES_MAX` passes, this warns and returns
+ * the last pass.
  */
 export async function readSettled<Item>(
   { read, versionOf }: PagedList<Item>,

@@ -1,5 +1,5 @@
 /**
- * Splits CSV into cells, and protects values from a spreadsheet that would run them as formulas.
+ * Splits and joins CSV, and escapes values that a spreadsheet would run as formulas.
  *
  * @module
  */
@@ -7,16 +7,19 @@
 import Papa from 'papaparse'
 
 export interface Cells {
-  /** Includes empty rows, so that an index is the row of a spreadsheet minus one. */
+  /** Includes empty rows, so that a row's index is its spreadsheet row number minus one. */
   readonly rows: readonly (readonly string[])[]
   /** The index of the first row in which a quote is not closed at the end of its cell. */
   readonly brokenRow: number | undefined
   readonly wasPadded: boolean
 }
 
-/** A formula or an empty value, also after apostrophes, so that the guard can be undone. */
+/**
+ * Matches values that get a leading apostrophe: formulas and empty values. It also matches them
+ * after existing apostrophes, so that the escaping can be reversed.
+ */
 const NEEDS_GUARD = /^'*(?:\s*[=+\-@＝＋－＠]|[\t\r\n]|$)/
-/** How programs keep a spreadsheet from reading `007` as a number. */
+/** Matches `="007"`, which programs write to keep a spreadsheet from reading `007` as a number. */
 const TEXT_FORMULA = /^="([^"]*(?:""[^"]*)*)"$/
 
 export function cellOf(value: string): string {
@@ -33,8 +36,8 @@ export function cellValue(cell: string): string | undefined {
 }
 
 export function splitCells(text: string, delimiter: string): Cells {
-  // The parser takes one kind of line end, and does not say which cells had quotes. So line ends
-  // and padding are cleaned first, outside quotes.
+  // The parser accepts only one kind of line ending, and does not report which cells were quoted.
+  // So first normalise line endings and remove padding, outside quotes only.
   const edge = `[\\u{${delimiter.codePointAt(0)?.toString(16)}}\\r\\n]`
   const space = delimiter === ' ' ? '\\u00a0' : '[ \\u00a0]'
   const quoted = '"[^"]*(?:""[^"]*)*"'
@@ -54,9 +57,10 @@ export function splitCells(text: string, delimiter: string): Cells {
   return { rows: data, brokenRow: errors[0]?.row, wasPadded }
 }
 
-/** Starts with a byte-order mark, without which Excel does not read UTF-8. */
+/** Returns the CSV text. It starts with a byte-order mark, which Excel needs to recognise UTF-8. */
 export function joinCells(rows: string[][], delimiter: string): string {
-  // A spreadsheet may split at another delimiter, and a reader may trim what has no quotes.
+  // Also quote cells that contain another common delimiter, at which a spreadsheet may split, and
+  // cells with outer whitespace, which a reader may trim.
   const quotes = (cell: string): boolean => /[,;\t]|^\s|\s$/.test(cell)
   return `\uFEFF${Papa.unparse(rows, { delimiter, newline: '\r\n', quotes })}\r\n`
 }

@@ -8,11 +8,17 @@ import { invalidArgument, type RegistryError } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 
 export interface ColumnOptions {
-  /** Starts a sentence, such as `The file "a.csv"`. */
+  /** The name of the file as it starts an error message, such as `The file "a.csv"`. */
   readonly name: string
-  /** From a column, or its position such as `#3`, to `id`, `ns`, a property, or `''` to drop it. */
+  /**
+   * Maps a column, named by header or by a position such as `#3`, to `id`, `ns` or a property name.
+   * Mapping a column to `''` drops it.
+   */
   readonly columns?: Readonly<Record<string, string>> | undefined
-  /** The properties of the type. A header in another case finds them, and a title has none. */
+  /**
+   * The known property names of the type. Headers match them case-insensitively. They also
+   * distinguish the header row from a title row, which contains none of them.
+   */
   readonly known?: readonly string[] | undefined
 }
 
@@ -20,7 +26,7 @@ export interface Column {
   readonly header: string
   /** Such as `#3`. Only tables have positions. */
   readonly position?: string
-  /** A program has written the header, so its case counts. */
+  /** True if a program wrote the header, so that it is matched case-sensitively. */
   readonly isExact: boolean
 }
 
@@ -31,7 +37,10 @@ const PREFIX = 'properties.'
 const RESERVED: readonly string[] = ['_id', '__proto__']
 const HEADERS_SHOWN = 30
 
-/** Marks the name of a property that would otherwise mean the id or the namespace. */
+/**
+ * Returns the header for a property. Adds the prefix `properties.` to a name that would otherwise
+ * be read as the id, the namespace or a prefixed name.
+ */
 export function headerOf(property: string): string {
   return /^(?:id$|ns$|properties\.)/.test(property) ? PREFIX + property : property
 }
@@ -40,16 +49,17 @@ function propertyOf(header: string): string {
   return header.startsWith(PREFIX) ? header.slice(PREFIX.length) : header
 }
 
-/** Returns the form in which two spellings of a header are equal. */
+/** Normalises a header for comparison: Unicode form, case and whitespace. */
 export function folded(header: string): string {
   return header.normalize('NFC').trim().toLowerCase().replaceAll(/\s+/g, ' ')
 }
 
-/** Returns one target for each column. Throws `invalid_argument` for a map that does not fit. */
+/** Returns one target for each column. Throws `invalid_argument` if the mapping is invalid. */
 export function targetsOf(columns: readonly Column[], options: ColumnOptions): ColumnTarget[] {
   const mapped = mappedColumns(columns, options)
   const headers = new Set(columns.map(({ header }) => header))
-  // The "ID" of another system is a property. Only a file with namespaces has our ids.
+  // An "ID" column from another system is a property. It is taken as Rollcall's id only if the file
+  // also has a namespace column.
   const hasNamespaces = columns.some(({ header }) => folded(header) === 'ns')
   const known = [...(options.known ?? []), ...(hasNamespaces ? ['id', 'ns'] : [])]
   return columns.map((column) => {
@@ -94,7 +104,7 @@ export function propertiesAmong(targets: readonly ColumnTarget[]): string[] {
   return [...new Set(targets)].filter((target) => !/^(?:id|ns|)$/.test(target)).map(propertyOf)
 }
 
-/** `values` has one entry for each target; undefined is absent. */
+/** Builds a row. `values` has one entry for each target, and undefined entries are skipped. */
 export function rowFromCells(
   number: number,
   targets: readonly ColumnTarget[],

@@ -1,5 +1,5 @@
 /**
- * Turns the objects of JSON and YAML into rows. Their parsers have kept each number as its text.
+ * Converts JSON and YAML objects into rows. The parsers have kept each number as its original text.
  *
  * @module
  */
@@ -28,7 +28,10 @@ interface Flat {
   readonly isExact: boolean
 }
 
-/** Above the limit of a resource, since columns can be dropped. It ends a loop of YAML aliases. */
+/**
+ * The maximum number of values in a row. It exceeds the limit for a resource, because columns can
+ * still be dropped. It also stops a cycle of YAML aliases.
+ */
 const VALUES_MAX = 4_096
 const DEPTH_MAX = 16
 /** The fields of a resource in the API. */
@@ -41,7 +44,10 @@ const FIELDS: ReadonlySet<string> = new Set([
   'incomplete',
 ])
 
-/** Returns the resources of a list, or of an object around a list; else undefined. */
+/**
+ * Returns the items of a document that is a list, or an object that wraps a list. Otherwise
+ * undefined.
+ */
 export function listIn(document: unknown): readonly unknown[] | undefined {
   if (Array.isArray(document)) return document as unknown[]
   if (!isObject(document)) return undefined

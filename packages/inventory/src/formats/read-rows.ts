@@ -11,9 +11,9 @@ import { readTable, type TableOptions } from './read-table.ts'
 import { parseYamlValues } from './yaml-values.ts'
 
 export interface ReadRowsOptions extends TableOptions {
-  /** Its extension selects the format. */
+  /** The name of the file. Its extension selects the format. */
   readonly fileName?: string | undefined
-  /** Default: by `fileName`, or else by the content. */
+  /** By default, the format is detected from `fileName`, or else from the content. */
   readonly format?: Format | undefined
   /** A label such as `windows-1252`. Default: UTF-8, or what a byte-order mark says. */
   readonly encoding?: string | undefined
@@ -26,7 +26,10 @@ const EXTENSIONS: ReadonlyMap<string, Format> = new Map([
 ])
 const SNIFFED_CHARACTERS = 64 * 1_024
 
-/** Throws `invalid_argument` with the row or line for a file that is broken or ambiguous. */
+/**
+ * Parses a file into rows. If the file is malformed or ambiguous, throws `invalid_argument` with
+ * the row or line.
+ */
 export function readRows(bytes: Uint8Array, options: ReadRowsOptions): Rows {
   const { name, encoding } = options
   const raw = decodeText(bytes, { name, encoding, option: '--encoding', keepsLineEnds: true })
@@ -81,12 +84,13 @@ function formatOfContent(text: string, options: ReadRowsOptions): Format {
   if (first.startsWith('<')) throw otherFormat(options.name, 'XML or HTML')
   if (/^[[{]/.test(first)) return 'json'
   if (/^(?:---(?:\s|$)|%YAML|-(?:\s|$))/.test(first)) return 'yaml'
-  // A title such as "Site: Köln" has a header below it.
+  // A CSV title such as "Site: Köln" looks like YAML, but is followed by a header, so check the
+  // second line too.
   const isKey = (line: string): boolean => /^[\w"'.-]+:(?:\s|$)/.test(line)
   return isKey(first) && (second === '' || second[0] === '-' || isKey(second)) ? 'yaml' : 'csv'
 }
 
-/** Files with one object in each line are often called `.json`. */
+/** Detects JSON Lines by content, because such files often have the extension `.json`. */
 function isJsonLines(text: string, name: string): boolean {
   const [first = '', second] = text.trim().split(/\n+/, 2)
   if (!first.startsWith('{') || !first.trimEnd().endsWith('}')) return false
@@ -100,12 +104,15 @@ function otherFormat(name: string, what: string): RegistryError {
   )
 }
 
-/** In valid JSON: a string, with the colon that makes it a name; a number; a brace. */
+/**
+ * Matches these tokens of valid JSON: a string, with its colon if it is a name; a number; a brace.
+ */
 const TOKEN = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*|[{}]/g
 
 /**
- * Parses JSON so that each number stays the text that the file has, such as `1.10`. `text` starts in
- * `firstLine` of its file. Throws `invalid_argument`, also for a repeated name.
+ * Parses JSON, and keeps each number as its original text, such as `1.10`. `firstLine` is the line
+ * of the file at which `text` starts. Throws `invalid_argument` for invalid JSON, or for a repeated
+ * name in an object.
  */
 function parseJsonValues(text: string, name: string, firstLine = 1): unknown {
   const lineAt = (offset: number): number =>
@@ -114,7 +121,7 @@ function parseJsonValues(text: string, name: string, firstLine = 1): unknown {
   try {
     value = JSON.parse(text)
   } catch {
-    // The empty lines give the error its line in the file.
+    // Prepend empty lines, so that the error reports the line number within the file.
     return parseJsonText('\n'.repeat(firstLine - 1) + text, name)
   }
   const open: Set<string>[] = []

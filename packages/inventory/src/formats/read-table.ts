@@ -24,7 +24,7 @@ import {
 } from './table-layout.ts'
 
 export interface TableOptions extends ColumnOptions {
-  /** One character, or `tab`. Default: the one that fits the file. */
+  /** One character, or `tab`. By default, the delimiter is detected from the file. */
   readonly delimiter?: string | undefined
 }
 
@@ -96,7 +96,10 @@ function isTotals({ cells }: Line): boolean {
   return TOTALS.test(label) && sums.length > 0 && sums.every((sum) => /^[^\p{L}]+$/u.test(sum))
 }
 
-/** A row of another width may have its values in the wrong columns, even if its end is empty. */
+/**
+ * Throws if a row has a different number of cells than the header. Such a row may have its values
+ * in the wrong columns, even if its last cells are empty.
+ */
 function checkWidths({ header, body, delimiter }: Table, options: TableOptions): void {
   const widthOf = ({ cells }: Line): number => cells.findLastIndex((cell) => cell !== '') + 1
   const named = widthOf(header)
@@ -142,7 +145,10 @@ function tableTargets({ header, body }: Table, options: TableOptions): ColumnTar
   return targets
 }
 
-/** Two stray quotes in one column make valid CSV, in which one cell has the rows between them. */
+/**
+ * Detects a cell that seems to contain whole rows. Two stray quotes in one column are valid CSV,
+ * and turn all rows between them into one cell.
+ */
 function holdsRows({ cells }: Line, delimiter: string): boolean {
   return cells.some((cell) => {
     if (cells.length < 2 || !cell.includes('\n')) return false

@@ -1,9 +1,9 @@
 /**
  * Reads the simple items of a YAML list line by line. An item is simple if it has only nested
- * `name: value` lines and lists, whose values fit on their line.
+ * `name: value` lines and lists, and each value fits on its line.
  *
- * It exists beside the library for its speed: 10,000 items of four lines take 170 ms of processor
- * time on Node.js 20, and 640 ms with the library alone.
+ * This fast path supplements the YAML library: 10,000 items of four lines take 170 ms of processor
+ * time on Node.js 20, compared with 640 ms with the library alone.
  *
  * @module
  */
@@ -11,7 +11,10 @@
 export interface SimpleItems {
   /** The value of each item of the list; undefined if the item is not simple. */
   readonly values: readonly unknown[]
-  /** The text for the library, in which simple items are empty. All lines keep their numbers. */
+  /**
+   * The text left for the YAML library, with the simple items blanked out. Line numbers are
+   * unchanged.
+   */
   readonly rest: string
 }
 
@@ -32,7 +35,10 @@ const NULL = /^(?:|~|null|Null|NULL)$/
 const LINE_MAX_LENGTH = 1_000
 const SPECIAL = /[\p{Cc}\u2028\u2029\uFEFF]/u
 
-/** Returns undefined unless the text is one list in block style, alone or below one name. */
+/**
+ * Returns undefined unless the text is one block-style list, at the top level or under a single
+ * key.
+ */
 export function readSimpleItems(text: string): SimpleItems | undefined {
   const lines = text.split('\n')
   const first = lines.findIndex((line) => /^ *- /.test(line))

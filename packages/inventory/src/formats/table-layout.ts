@@ -11,7 +11,10 @@ import { folded, type ColumnOptions } from './columns.ts'
 export interface Header {
   /** The index of its row; -1 if all rows are empty. */
   readonly at: number
-  /** Whether it has a name that the type or the user knows. */
+  /**
+   * True if the row contains a known property name, `id`, `ns`, or a column that the user has
+   * mapped.
+   */
   readonly isKnown: boolean
 }
 
@@ -23,7 +26,10 @@ export function filledCount(row: readonly string[]): number {
   return row.reduce((count, cell) => (cell === '' ? count : count + 1), 0)
 }
 
-/** Only rows with fewer cells than the header can be a title, so that no data is skipped. */
+/**
+ * Finds the header row. A row above it is skipped as a title only if it has few filled cells, so
+ * that no data is skipped.
+ */
 export function findHeader(rows: Cells['rows'], options: ColumnOptions): Header {
   const given = [...(options.known ?? []), ...Object.keys(options.columns ?? {})]
   const names = new Set(['id', 'ns', ...given].map(folded))
@@ -41,7 +47,7 @@ export function findHeader(rows: Cells['rows'], options: ColumnOptions): Header 
   return { at: first + counts.findIndex((count) => count * 2 > widest), isKnown: false }
 }
 
-/** Throws `invalid_argument` if two delimiters fit equally well. */
+/** Detects the delimiter. Throws `invalid_argument` if two delimiters fit equally well. */
 export function findDelimiter(text: string, options: ColumnOptions): string {
   const exported = /^id([,\t])ns\1/.exec(text)?.[1]
   if (exported !== undefined) return exported

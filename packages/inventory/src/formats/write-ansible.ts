@@ -1,5 +1,6 @@
 /**
- * Writes resources as a YAML inventory for Ansible: namespaces are groups, and resources hosts.
+ * Writes resources as an Ansible inventory in YAML. Namespaces become groups, and resources become
+ * hosts.
  *
  * @module
  */
@@ -12,7 +13,7 @@ interface Group {
   readonly resources: Resource[]
 }
 
-/** Returns a valid name for each original, and never the same for two. */
+/** Maps each original name to a valid name. Different originals never get the same name. */
 type Namer = (original: string) => string
 
 /**
@@ -80,7 +81,7 @@ function groupAt(root: Group, ns: string, paths: string[]): Group {
 }
 
 function variablesOf({ properties }: Resource, variableName: Namer): (readonly [string, string])[] {
-  // `ip` may be a list, and an address may have the length of its network.
+  // `ip` may be a list, and an address may have a CIDR prefix length.
   const address = /^\s*([\w.:%][\w.:%-]*)(?:[\s,;/]|$)/.exec(properties['ip'] ?? '')?.[1]
   return [
     ...(address === undefined ? [] : [['ansible_host', address] as const]),
@@ -93,13 +94,18 @@ function variableOf(property: string): string {
   return RESERVED_VARIABLE.test(name) ? `rollcall_${name}` : name
 }
 
-/** Two underscores separate the steps, so that `a-b` and `a/b` are different groups. */
+/**
+ * Returns the group name for a namespace. Path segments are joined with two underscores, so that
+ * `a-b` and `a/b` become different groups.
+ */
 function groupOf(path: string): string {
   const name = path.replaceAll('/', '__').replaceAll(/[-\p{M}]/gu, '_')
   return /^(?:\p{Nd}|all$|ungrouped$)/u.test(name) ? `_${name}` : name
 }
 
-/** A name that is valid stays. Others get a number if their valid form is taken. */
+/**
+ * Valid names stay unchanged. Other names are made valid, and get a number if that name is taken.
+ */
 function namer(originals: readonly string[], valid: (original: string) => string): Namer {
   const distinct = [...new Set(originals)]
   const taken = new Set(distinct.filter((original) => valid(original) === original))

@@ -16,11 +16,14 @@ export type ExportFormat = (typeof EXPORT_FORMATS)[number]
 
 export interface WriteResourcesOptions {
   readonly format: ExportFormat
-  /** The first property of a table, and the name of a host for Ansible. */
+  /** The property that comes first in a table, and that names the host in an Ansible inventory. */
   readonly primaryKey?: string | null | undefined
 }
 
-/** The text has no revisions, so that two exports differ only where the resources do. */
+/**
+ * Returns the text of the export. It omits revisions, so that two exports differ only where the
+ * resources differ.
+ */
 export function writeResources(
   resources: readonly Resource[],
   { format, primaryKey }: WriteResourcesOptions,

@@ -1,5 +1,5 @@
 /**
- * Writes a string for YAML, so that the readers of versions 1.1 and 1.2 both get it back as text.
+ * Writes a string as YAML, so that both YAML 1.1 and YAML 1.2 parsers read it back as a string.
  *
  * @module
  */

@@ -1,8 +1,9 @@
 /**
- * Parses YAML so that each value stays the text that the file has, such as `07` or `no`.
+ * Parses YAML, and keeps each value as its original text, such as `07` or `no`.
  *
  * An inventory is data, not configuration: it may have several documents and merge keys, and its
- * problems name rows. So the library converts it to plain values, without `YamlDocument`.
+ * errors refer to rows. So this module has the library convert it to plain values, and does not use
+ * `YamlDocument`.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { invalidArgument } from '@rollcall/protocol'
 import { listIn } from './read-objects.ts'
 import { readSimpleItems } from './simple-yaml.ts'
 
-/** Limits what aliases of aliases can expand to. */
+/** Limits the expansion of nested aliases. */
 const ALIASES_MAX = 200_000
 
 /** Returns the documents that are not empty. Throws `invalid_argument` with the line. */
@@ -21,12 +22,13 @@ export function parseYamlValues(text: string, name: string): unknown[] {
   if (simple === undefined) return parseDocuments(text, name)
   const documents = parseDocuments(simple.rest, name)
   const list = listIn(documents[0])
-  // The library finds other items if a quote or a bracket spans what looked like several.
+  // If a quote or a bracket spans what looked like several items, the library finds a different
+  // number of items. Then parse the whole text with the library.
   if (list?.length !== simple.values.length) return parseDocuments(text, name)
   return [list.map((item, at) => simple.values[at] ?? item)]
 }
 
-/** As `parseYamlValues`, with the library alone. */
+/** Like `parseYamlValues`, but without the fast path for simple items. */
 export function parseDocuments(text: string, name: string): unknown[] {
   const lineCounter = new LineCounter()
   const documents = parseAllDocuments(text, {

@@ -11,14 +11,14 @@ import { refusalOf } from './problems.ts'
 export interface ImportResult {
   /** The id of the resource of each row, in the order of the file. */
   readonly ids: readonly string[]
-  /** Of the last write. Undefined if nothing was written. */
+  /** The revision of the last write. Undefined if nothing was written. */
   readonly revision: number | undefined
 }
 
 /**
- * Writes batch after batch, and throws before the first if the plan has problems. After a failure,
- * the earlier batches stay: plan again, which skips them. Throws `revision_conflict` instead of
- * changing a resource that was changed since the plan.
+ * Writes the plan batch by batch. Throws before the first batch if the plan has problems. If a
+ * batch fails, the earlier batches stay written: make a new plan, which skips them. Throws
+ * `revision_conflict` instead of overwriting a resource that has changed since the plan was made.
  */
 export async function applyImport(
   client: ImportClient,

@@ -1,6 +1,6 @@
 /**
- * Splits the steps of an import into batches that do not depend on each other. So each batch can be
- * checked before any is written, and an interruption leaves no row half done.
+ * Splits the steps of an import into independent batches. Every batch can then be checked before
+ * any batch is written, and an interruption leaves no row half done.
  *
  * @module
  */
@@ -9,13 +9,13 @@ import { LIMITS } from '@rollcall/protocol'
 import type { ImportStep } from './plan.ts'
 import { propertyOf } from './properties.ts'
 
-/** Half of what a request and a commit may have. */
+/** Half of the size limit for a request and for a commit. */
 const BATCH_MAX_BYTES = 512 * 1_024
-/** The id and the key of a stored resource, or the JSON around an operation. */
+/** The overhead of a step: the id and key of a stored resource, or the JSON around an operation. */
 const STEP_BYTES = 128
-/** A write may change 95 namespaces. */
+/** Stays below the limit of 95 namespaces that one write may change. */
 const BATCH_MAX_NAMESPACES = 80
-/** A check may add one operation. */
+/** Leaves room for the one operation that a check may append. */
 const BATCH_MAX_STEPS = LIMITS.resourcesPerRequestMax - 1
 const NOT_ASCII = /[\u0080-\uFFFF]/g
 
@@ -51,7 +51,10 @@ export function batchesOf(
   return batches.map(deletesFirst)
 }
 
-/** Joins the steps of one row, and each add with the delete that frees its id or primary key. */
+/**
+ * Groups the steps that must be in the same batch: the steps of one row, and each add with the
+ * delete that frees its id or primary key.
+ */
 export function unitsOf(steps: readonly ImportStep[], primaryKey: string | undefined): Unit[] {
   const units = new Map<ImportStep, Unit>(steps.map((step) => [step, [step]]))
   const join = (one: ImportStep, other: ImportStep | undefined): void => {
@@ -94,14 +97,17 @@ function slotsOf(
   ]
 }
 
-/** Removals come last. The order by namespace keeps batches full. */
+/** Sorts removals last, and otherwise by namespace, which keeps the batches full. */
 function compareUnits([left]: Unit, [right]: Unit): number {
   const removals = Number(left.row === undefined) - Number(right.row === undefined)
   if (removals !== 0 || left.ns === right.ns) return removals
   return left.ns < right.ns ? -1 : 1
 }
 
-/** An upper bound for the request and the commit. An update stores the whole resource again. */
+/**
+ * Returns an upper bound for the size of a step in both the request and the commit. An update
+ * stores the whole resource again.
+ */
 function bytesOf({ operation, properties }: ImportStep, primaryKey: string | undefined): number {
   const stored = 'update' in operation ? JSON.stringify(properties) : ''
   const text = JSON.stringify(operation) + stored + (propertyOf(properties, primaryKey) ?? '')

@@ -1,5 +1,5 @@
 /**
- * Asks the registry which steps it would reject. The rules are those of the registry alone.
+ * Asks the registry which steps it would reject, so that only the registry implements the rules.
  *
  * @module
  */
@@ -12,13 +12,18 @@ export interface ImportCheckContext extends ImportOptions {
   readonly client: ImportClient
   readonly type: string
   readonly primaryKey: string | undefined
-  /** Nodes of version 0.2 have no route for checks. */
+  /** Whether the node has the route for checks. Nodes of version 0.2 do not. */
   readonly hasRoute: boolean
 }
 
-/** No resource can have this id, so a batch that deletes it always fails whole. */
+/**
+ * No resource can have this id, so a batch that deletes it always fails without writing anything.
+ */
 const NO_ID = '(check only)'
-/** Without the route, each problem costs a dozen requests. */
+/**
+ * The maximum number of problems to find without the check route, where each problem costs a dozen
+ * requests.
+ */
 export const PROBED_PROBLEMS_MAX = 20
 const OF_CONTENT: ReadonlySet<ErrorCode> = new Set([
   'invalid_argument',
@@ -61,7 +66,9 @@ export async function checkBatches(
   return problems
 }
 
-/** If the request fails as a whole, halves it until the rows that cause this are found. */
+/**
+ * Checks the steps. If the whole request fails, bisects the steps to find the rows that cause it.
+ */
 async function checkSteps(
   steps: readonly ImportStep[],
   checking: ImportCheckContext,
@@ -80,7 +87,8 @@ async function checkSteps(
       await checkSteps(deletesFirst(half.flat()), checking, problems)
     }
     if (problems.length > before) return
-    // No single row is the cause, for example if the node has a low limit for bodies.
+    // No single row causes the failure. For example, the node may have a low limit for request
+    // bodies.
     if (middle > 0) throw error
     problems.push({ rows: rowsOf(steps), code: error.code, message: error.message })
   }
@@ -99,7 +107,10 @@ async function ask(
   }))
 }
 
-/** Sends the batch with a last operation that fails. Throws if an earlier one fails. */
+/**
+ * Checks a batch without the check route, by appending an operation that always fails. Throws if an
+ * earlier operation fails.
+ */
 async function probe(
   steps: readonly ImportStep[],
   { client, type, signal }: ImportCheckContext,

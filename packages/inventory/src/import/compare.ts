@@ -15,9 +15,9 @@ import { MACHINE, changesOf, propertyOf } from './properties.ts'
 export interface Stock {
   readonly rules: DifferenceRules
   readonly existing: readonly Resource[]
-  /** Whether `ns` of the request is a leaf. */
+  /** True if the request's `ns` is a leaf. */
   readonly isLeaf: boolean
-  /** With `place`: the leaves of each hostname. */
+  /** The leaves in which each hostname belongs. Filled only if the request has `place`. */
   readonly placements: ReadonlyMap<string, readonly string[]>
 }
 
@@ -28,7 +28,10 @@ export interface Comparison {
 }
 
 const POOL = 'pool'
-/** Without `pruneMax`, a prune may remove this many resources, or this share of its scope. */
+/**
+ * Without `pruneMax`, a prune may remove `count` resources or `share` of its scope, whichever is
+ * more.
+ */
 const PRUNE_MAX = { count: 10, share: 0.1 }
 
 export function compare(request: ImportRequest, stock: Stock): Comparison {
@@ -82,7 +85,10 @@ function entriesOf(request: ImportRequest, stock: Stock, difference: Difference)
   })
 }
 
-/** An export has a row for each namespace of a machine. Without the namespaces, they are one. */
+/**
+ * Returns a test for duplicate machine rows. An export has one row for each namespace of a machine.
+ * If the import ignores the rows' namespaces, those rows count as one.
+ */
 function twinFinder(rules: DifferenceRules): (row: Row) => boolean {
   const firsts = new Map<string, Row>()
   return (row) => {
@@ -104,7 +110,7 @@ function targetsOf(
   const present = found.map((resource) => resource.ns)
   if (place !== true) {
     if (present.length > 0) return present
-    // The registry explains that this is an inner namespace.
+    // `ns` is an inner namespace here. Pass it on, so that the registry reports the problem.
     if (ns !== undefined) return [ns]
     const ways = rules.type === MACHINE ? '--ns or --place' : '--ns'
     return {
@@ -113,7 +119,7 @@ function targetsOf(
     }
   }
   const leaves = placements.get(propertyOf(row.properties, rules.primaryKey) ?? '') ?? [POOL]
-  // A machine that no rule matches may have been placed by hand.
+  // Do not move a machine that matches no pattern, because it may have been placed by hand.
   if (present.length > 0 && (update !== true || leaves.join() === POOL)) return present
   if (leaves.length > 0) return leaves
   return {
@@ -151,7 +157,7 @@ function replaceProblems({ rows: { rows, format } }: ImportRequest): ImportProbl
     const message = `--replace takes at most ${limit} rows, and the file has ${rows.length}; use --update --prune.`
     return [{ rows: [], code: 'limit_exceeded', message }]
   }
-  // Only JSON shows that an empty list is complete.
+  // Only in JSON is an empty list evidently complete, rather than a truncated file.
   if (rows.length > 0 || format === 'json') return []
   const message = 'The file has no rows. To remove all resources with --replace, import [].'
   return [{ rows: [], code: 'precondition_failed', message }]

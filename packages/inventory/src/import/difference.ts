@@ -15,12 +15,15 @@ import type {
 import { changesOf, patchOf, propertyOf, withChanges } from './properties.ts'
 
 export interface DifferenceRules extends MatchRules {
-  /** Nodes of version 0.2 reject `ifRevision` in a batch. */
+  /** Whether operations carry `ifRevision`. Nodes of version 0.2 reject it in a batch. */
   readonly comparesRevisions: boolean
   readonly fields: readonly ResourceField[]
 }
 
-/** The changes that make the registry agree with the rows, for people and as operations. */
+/**
+ * Collects the changes that make the registry match the rows, both as descriptions for the user and
+ * as operations.
+ */
 export class Difference {
   readonly adds: PlannedAdd[] = []
   readonly updates: PlannedUpdate[] = []
@@ -35,7 +38,10 @@ export class Difference {
     this.#rules = rules
   }
 
-  /** Includes the rows that would get the same primary key, which may be in different batches. */
+  /**
+   * All problems found, including rows that would get the same primary key. Such rows may be in
+   * different batches, where the registry's check would miss the clash.
+   */
   get problems(): readonly ImportProblem[] {
     const { primaryKey } = this.#rules
     const groups = groupBy(this.steps, ({ ns, operation, properties }) => {
@@ -51,7 +57,7 @@ export class Difference {
     return [...this.#problems, ...clashes]
   }
 
-  /** Plans that the resource of a row is in exactly these namespaces. */
+  /** Plans the changes that put the resource of a row in exactly the namespaces `targets`. */
   put({ row, found }: Match, targets: readonly string[]): void {
     const [first] = found
     if (!first) {
@@ -86,7 +92,10 @@ export class Difference {
     this.#insert(row, ns, resource)
   }
 
-  /** Without `to`, the resource is in all its namespaces already, and only leaves this one. */
+  /**
+   * Plans a move. If `to` is undefined, the resource is already in all its target namespaces, and
+   * is only deleted from its present namespace.
+   */
   #move(
     row: Row,
     resource: Resource,
@@ -114,7 +123,7 @@ export class Difference {
     const isRenamed =
       propertyOf(properties, primaryKey) !== propertyOf(resource.properties, primaryKey)
     if (isRenamed || ns !== resource.ns) {
-      // As two operations, so that resources can swap their names or places.
+      // Use a delete and an add, so that resources can swap their names or namespaces.
       this.#delete(row.number, resource)
       this.#insert(row, ns, { id, properties })
     } else if (changes) {
@@ -149,7 +158,10 @@ export class Difference {
     this.refuse(row, 'already_exists', message)
   }
 
-  /** Only `key` can find different resources, since the registry does not keep it unique. */
+  /**
+   * Refuses a row that matches different resources. This can happen only with `key`, because the
+   * registry does not keep that property unique.
+   */
   #isAmbiguous(row: Row, found: readonly Resource[]): boolean {
     const { key, primaryKey } = this.#rules
     if (key === undefined || found.length === 1) return false

@@ -1,7 +1,7 @@
 /**
- * Finds values that are probably mistakes: addresses that cannot exist, and what a spreadsheet has
- * made of a value. Properties are free text, so these are warnings, and the values are stored as
- * they are.
+ * Finds values that are probably mistakes: invalid addresses, and values that a spreadsheet has
+ * corrupted. Properties are free text, so these are only warnings, and the values are stored
+ * unchanged.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { groupBy } from './match.ts'
 import { problemText } from './problems.ts'
 import { MACHINE, propertyOf } from './properties.ts'
 
-/** Judges a value of a column, and returns what is wrong with it. */
+/** Checks a value of a column. Returns what is wrong with the value, or undefined. */
 type Check = (value: string) => string | undefined
 
 interface Doubt {
@@ -24,7 +24,7 @@ interface Doubt {
 
 const NOTES_MAX = 20
 const VALUE_SHOWN_LENGTH = 60
-/** Longer values are texts or long lists. */
+/** Longer values are not checked, because they are free text or long lists. */
 const VALUE_MAX_LENGTH = 4_096
 
 const OCTET = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)'
@@ -34,11 +34,14 @@ const HOSTNAME = /^(?:[\p{L}\p{N}_](?:[\p{L}\p{M}\p{N}_-]{0,61}[\p{L}\p{M}\p{N}_
 const CELL_ERROR = /^(?:#(?:N\/A|REF!|VALUE!|DIV\/0!|NAME\?|NUM!|NULL!|SPILL!|#{3,})|Err:\d{3})$/
 /** How a spreadsheet saves a number of twelve digits or more. */
 const ROUNDED_NUMBER = /^\d(?:[.,]\d+)?E\+(?:1[1-9]|[2-9]\d)$/
-/** Joiners are omitted, since Persian and emoji need them. */
+/** Invisible characters, except for joiners, which Persian and emoji need. */
 const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\ufeff]/
 const LIST_SEPARATOR = /[\s,;]+/
 
-/** By the last word of the name of a column, as in `mgmt_ip`, `IP Address` or `macAddr2`. */
+/**
+ * Selects a check by the last significant word of a column's name, as in `mgmt_ip`, `IP Address` or
+ * `macAddr2`.
+ */
 const BY_WORD: readonly (readonly [RegExp, Check])[] = [
   [/^(?:ips?|ipv[46]|ipaddr|ipaddress|vip|netmask|cidr|ip地址)$/, ipFault],
   [/^(?:macs?|macaddr|macaddress|hwaddr|mac地址)$/, macFault],
@@ -82,7 +85,7 @@ function checkOf(type: string, column: string): Check | undefined {
     .map((word) => word.replace(/(?<!ipv)\d+$/, ''))
     .findLast((word) => !/^(?:addr|address|addresses|)$/.test(word))
   const check = BY_WORD.find(([name]) => name.test(last ?? ''))?.[1]
-  // `use_ip` and `ipv6` may be switches.
+  // Columns such as `use_ip` and `ipv6` may hold booleans.
   return check && ((value) => (/^(?:true|false|yes|no)$/i.test(value) ? undefined : check(value)))
 }
 
@@ -100,7 +103,10 @@ function ipFault(value: string): string | undefined {
   return hasZeros ? 'has leading zeros, which programs reject or misread' : 'is not an IP address'
 }
 
-/** DNS reads this property, and only as addresses between commas. */
+/**
+ * Checks the `ip` of a machine. DNS reads this property, and accepts only comma-separated
+ * addresses.
+ */
 function machineIpFault(value: string): string | undefined {
   const fault = ipFault(value)
   if (fault !== undefined || !/[/;]|[^\s,]\s+[^\s,]/.test(value)) return fault
@@ -118,7 +124,7 @@ function macFault(value: string): string | undefined {
 }
 
 function portFault(value: string): string | undefined {
-  // A port of a switch has a name, such as `Gi0/1`.
+  // A network switch's port has a name, such as `Gi0/1`, so check only numeric values.
   if (!/^-?[\d.]+$/.test(value)) return undefined
   return /^\d+$/.test(value) && Number(value) <= PORT_MAX ? undefined : 'is not a port number'
 }
@@ -128,7 +134,10 @@ function hostnameFault(value: string): string | undefined {
   return value.length <= 253 && HOSTNAME.test(value) ? undefined : 'is not a valid hostname'
 }
 
-/** Compares whole values, since lists also have the addresses of bridges, which machines share. */
+/**
+ * Warns about machines with the same `ip`. Compares whole values, because lists also contain bridge
+ * addresses, which machines legitimately share.
+ */
 function sharedIps(rows: readonly Row[]): string[] {
   const byIp = groupBy(rows, ({ properties }) => propertyOf(properties, 'ip'))
   return [...byIp].flatMap(([ip, same]) => {

@@ -11,12 +11,18 @@ import { MACHINE, propertyOf } from './properties.ts'
 
 export interface PlacedRow {
   readonly row: Row
-  /** The namespace that the request or the row names. Undefined: wherever the resource is. */
+  /**
+   * The namespace that the request or the row names. If undefined, the resource may be in any
+   * namespace.
+   */
   readonly targetNs: string | undefined
 }
 
 export interface Match extends PlacedRow {
-  /** Empty for a new resource. Several are in different namespaces. */
+  /**
+   * The matching resources. Empty if the resource is new. Multiple matches are in different
+   * namespaces.
+   */
   readonly found: readonly Resource[]
 }
 
@@ -35,15 +41,20 @@ interface Identified {
 
 /** One way to recognize a resource. */
 interface Lookup {
-  /** Undefined for the whole content, which several resources of a namespace may share. */
+  /**
+   * The property that is compared, or `id`. Undefined if the whole content is compared, which
+   * several resources in a namespace may share.
+   */
   readonly name: string | undefined
   readonly of: (item: Identified) => string | undefined
-  /** Whether the value means the same resource in another namespace. */
+  /** True if the value identifies the same resource across namespaces. */
   readonly isGlobal: boolean
   readonly accepts?: (resource: Resource) => boolean
 }
 
-/** Returns a match for each entry, except for those that repeat an earlier one. */
+/**
+ * Returns a match for each entry. An entry that duplicates an earlier entry is a problem instead.
+ */
 export function matchRows(
   entries: readonly PlacedRow[],
   existing: readonly Resource[],
@@ -72,7 +83,10 @@ export function matchRows(
   return { matches: withNamesakes(matches, others, rules.primaryKey), problems }
 }
 
-/** A row without a namespace means the whole machine, which may have another id in each leaf. */
+/**
+ * Adds a machine's other resources with the same hostname to its match. A row without a namespace
+ * means the whole machine, which may have a different id in each leaf.
+ */
 function withNamesakes(
   matches: readonly Match[],
   others: readonly Resource[],
@@ -93,7 +107,7 @@ export function repeated(name: string, value: string, rows: readonly number[]): 
   return { rows, code: 'already_exists', message }
 }
 
-/** The most reliable first. */
+/** Returns the ways to recognise a resource, the most reliable first. */
 function lookupsOf({ type, primaryKey, key }: MatchRules): readonly Lookup[] {
   const by = (name: string): Lookup => ({
     name,
@@ -102,7 +116,8 @@ function lookupsOf({ type, primaryKey, key }: MatchRules): readonly Lookup[] {
   })
   const byId: Lookup = { name: 'id', of: ({ id }) => id, isGlobal: true }
   if (key !== undefined) {
-    // A resource that lacks the key gets it, such as a machine that its agent has registered.
+    // A resource without the `key` property, such as a machine that its agent has registered, is
+    // matched by its primary key and then gets the property.
     const accepts = ({ properties }: Resource): boolean => propertyOf(properties, key) === undefined
     const others = primaryKey === undefined ? [] : [{ ...by(primaryKey), accepts }]
     return [by(key), byId, ...others]

@@ -1,5 +1,6 @@
 /**
- * Plans an import: reads the registry, compares it with the rows, and has the changes checked.
+ * Plans an import: reads the registry, compares it with the rows, and asks the registry to check
+ * the changes.
  *
  * @module
  */
@@ -13,18 +14,21 @@ import type { ImportClient, ImportPlan, ImportRequest, IncompleteRow } from './p
 import { joinProblems } from './problems.ts'
 import { MACHINE, MAINTAINED, propertyOf } from './properties.ts'
 
-/** With the longest hostnames, a request stays below the limit of a body. */
+/** Keeps a request below the body size limit, even with the longest hostnames. */
 const HOSTNAMES_AT_ONCE = 1_000
-/** The registry rejects a longer hostname anyway, and the check names its row. */
+/**
+ * Longer hostnames are not sent for placement. The registry rejects them anyway, and the check
+ * reports their rows.
+ */
 const HOSTNAME_MAX_BYTES = 512
 
 /**
  * Returns what an import would change, and all its problems. Changes no resource. Throws
- * `invalid_argument` for options that do not fit each other or the file.
+ * `invalid_argument` if the options conflict with each other or with the file.
  */
 export async function planImport(client: ImportClient, given: ImportRequest): Promise<ImportPlan> {
   checkImportOptions(given)
-  // The id is no property, and identifies a resource by default.
+  // The id is not a property, and identifies a resource by default, so `key: 'id'` means no key.
   const isById = given.key === 'id' && !given.rows.columns.includes('id')
   const request = { ...given, ns: given.ns?.normalize(), key: isById ? undefined : given.key }
   const { type, rows, ns, key, place, signal, onProgress } = request
@@ -79,7 +83,7 @@ function notesOn(incomplete: readonly IncompleteRow[]): string[] {
   ]
 }
 
-/** Throws `invalid_argument` for options that do not fit each other. Needs no file. */
+/** Throws `invalid_argument` if the options conflict with each other. Needs no file. */
 export function checkImportOptions(options: Omit<ImportRequest, 'rows'>): void {
   const { type, ns, key, update, place, prune, pruneMax, replace } = options
   if (replace === true && ns === undefined) {
@@ -98,8 +102,9 @@ export function checkImportOptions(options: Omit<ImportRequest, 'rows'>): void {
 }
 
 /**
- * Returns names of properties that a type has, for `known` of `readRows`: those of its description,
- * and those of its first resources. A column `Status` must not become the status of a machine.
+ * Returns the property names of a type, for the option `known` of `readRows`. They come from the
+ * type's description and from its first resources. The properties that the registry maintains for
+ * machines are omitted, so that a column `Status` does not become a machine's status.
  */
 export async function knownProperties(client: ImportClient, type: string): Promise<string[]> {
   const described = await client.types.get(type)
@@ -141,7 +146,10 @@ function checkColumns(request: ImportRequest, primaryKey: string | undefined): v
   }
 }
 
-/** Linearizable, so that a repetition on another node sees a write whose answer was lost. */
+/**
+ * Reads the existing resources linearizably, so that a retry on another node sees a write whose
+ * response was lost.
+ */
 async function readExisting(
   client: ImportClient,
   { type, signal, onProgress }: ImportRequest,

@@ -8,7 +8,7 @@ import type { RollcallClient } from '@rollcall/client/browser'
 import type { ErrorCode, FieldFault, ResourceOperation } from '@rollcall/protocol'
 import type { Rows } from '../row.ts'
 
-/** The client of the browser or of Node.js. */
+/** The SDK client, for either browsers or Node.js. */
 export type ImportClient = Pick<RollcallClient, 'namespaces' | 'resources' | 'types'>
 
 export type Properties = Readonly<Record<string, string>>
@@ -16,17 +16,26 @@ export type Properties = Readonly<Record<string, string>>
 export interface ImportRequest extends ImportOptions {
   readonly type: string
   readonly rows: Rows
-  /** A leaf receives all rows. An inner namespace limits the import to the leaves below it. */
+  /**
+   * The target namespace. A leaf receives all rows. An inner namespace limits the import to the
+   * leaves below it.
+   */
   readonly ns?: string | undefined
   /** The property that identifies a resource. Default: the id, then the primary key. */
   readonly key?: string | undefined
   /** Changes existing resources. Otherwise a row that differs from its resource is a problem. */
   readonly update?: boolean | undefined
-  /** Puts machines into the leaves whose `match` fits. Then `ns` only limits `prune`. */
+  /**
+   * Puts each machine into the leaves whose `match` pattern matches its hostname. `ns` then only
+   * limits `prune`.
+   */
   readonly place?: boolean | undefined
   /** Removes the resources that the file lacks. */
   readonly prune?: boolean | undefined
-  /** How many resources `prune` may remove. Default: 10, or a tenth of those in its scope. */
+  /**
+   * How many resources `prune` may remove. Default: 10 or a tenth of the resources in its scope,
+   * whichever is more.
+   */
   readonly pruneMax?: number | undefined
   /** Removes all resources in the leaf `ns` and adds all rows, in one transaction. */
   readonly replace?: boolean | undefined
@@ -37,7 +46,10 @@ export interface ImportOptions {
   readonly signal?: AbortSignal | undefined
 }
 
-/** Counts resources while reading, hostnames while placing, and then operations. */
+/**
+ * The progress of an import. It counts resources while reading, hostnames while placing, and
+ * operations while checking and writing.
+ */
 export interface ImportProgress {
   readonly phase: 'reading' | 'placing' | 'checking' | 'writing'
   readonly done: number
@@ -48,7 +60,7 @@ export interface ImportProgress {
 interface PlannedRow {
   readonly row: number
   readonly ns: string
-  /** The primary key or `key`, else the id, else empty. */
+  /** The name to display: the value of the primary key or of `key`, else the id, else empty. */
   readonly name: string
 }
 
@@ -57,7 +69,7 @@ export interface PlannedAdd extends PlannedRow {
   readonly properties: Properties
 }
 
-/** Null: the property is absent. */
+/** The old and new value of each changed property. Null means that the property is absent. */
 export type PropertyChanges = Readonly<
   Record<string, { readonly from: string | null; readonly to: string | null }>
 >
@@ -99,7 +111,9 @@ export interface ImportStep {
   readonly row: number | undefined
   readonly ns: string
   readonly operation: ResourceOperation
-  /** The properties that are stored afterwards; of a deleted resource, those before. */
+  /**
+   * The properties that are stored after the step. For a delete, the properties before the step.
+   */
   readonly properties: Properties
 }
 
@@ -112,16 +126,18 @@ export interface ImportPlan {
   readonly removals: readonly PlannedRemoval[]
   /** The number of rows that need no write. */
   readonly unchanged: number
-  /** Includes rows that need no write. */
+  /** The rows whose resources are incomplete, including rows that need no write. */
   readonly incomplete: readonly IncompleteRow[]
   /** Sorted by row. A plan with problems cannot be applied. */
   readonly problems: readonly ImportProblem[]
   /** Sentences for the user, including the notes of the rows. */
   readonly notes: readonly string[]
-  /** For `applyImport`. */
+  /** The data that `applyImport` needs. */
   readonly work: {
     readonly batches: readonly (readonly ImportStep[])[]
-    /** By row, in the order of the file. Undefined until the resource is added. */
+    /**
+     * The resource id for each row number, in file order. Undefined for a resource yet to be added.
+     */
     readonly ids: ReadonlyMap<number, string | undefined>
     /** The leaf whose resources are replaced in one write. */
     readonly replaces: string | undefined

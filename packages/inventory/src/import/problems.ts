@@ -21,7 +21,7 @@ export function joinProblems(problems: readonly ImportProblem[]): ImportProblem[
   return joined.sort((a, b) => (a.rows[0] ?? 0) - (b.rows[0] ?? 0))
 }
 
-/** Returns the message after its rows, such as `Rows 1 and 3: …`. */
+/** Returns the message prefixed with its rows, such as `Rows 1 and 3: …`. */
 export function problemText({ rows, message }: Pick<ImportProblem, 'rows' | 'message'>): string {
   if (rows.length === 0) return message
   if (rows.length === 1) return `Row ${rows.join()}: ${message}`

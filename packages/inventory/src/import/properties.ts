@@ -9,18 +9,22 @@ import type { Properties, PropertyChanges } from './plan.ts'
 export const MACHINE = 'machine'
 /** The registry sets or removes these properties of a machine. */
 export const MAINTAINED: readonly string[] = ['status', 'deadSince', 'sleep']
-/** The statuses that follow from heartbeats. */
+/** The statuses that the registry derives from heartbeats. */
 const OBSERVED: ReadonlySet<string> = new Set(['', 'online', 'dead'])
 
-/** Returns undefined for an empty value too. A column may be named `constructor`. */
+/**
+ * Returns a property's value, or undefined if it is absent or empty. Reads only own properties,
+ * because a column may be named `constructor`.
+ */
 export function propertyOf(properties: Properties, name: string | undefined): string | undefined {
   if (name === undefined || !Object.hasOwn(properties, name)) return undefined
   return properties[name] === '' ? undefined : properties[name]
 }
 
 /**
- * Returns what a row changes in the columns of its file; undefined if nothing. An empty cell equals
- * a stored empty value, since CSV cannot tell them apart.
+ * Returns the changes that a row makes to the properties for which its file has columns, or
+ * undefined if there are none. An absent value equals a stored empty value, because CSV cannot tell
+ * them apart.
  */
 export function changesOf(
   stored: Properties,
@@ -50,7 +54,11 @@ export function withChanges(stored: Properties, changes: PropertyChanges | undef
   return Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null))
 }
 
-/** A file may set a status of its own, such as `offline`, and lift it. A sleep ends by itself. */
+/**
+ * Returns true if an import must leave this machine property to the registry. A file may set a
+ * manual status, such as `offline`, and clear it again. The status of a row with `sleep` is left
+ * alone, because a sleep expires by itself.
+ */
 function isMaintained(name: string, stored: Properties, wanted: Properties): boolean {
   if (name !== 'status') return MAINTAINED.includes(name)
   if (propertyOf(wanted, 'sleep') !== undefined) return true

@@ -1,6 +1,6 @@
 /**
- * Compares, copies, moves, imports, exports and deletes keys, for the commands and the dashboard. It
- * uses no modules of Node.js, and none of the parsers for resources.
+ * Compares, copies, moves, imports, exports and deletes keys, for the command line and the
+ * dashboard. Uses no Node.js modules, and none of the parsers for resources.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The file of `kv export` and `kv import`, which is that of `consul kv export`.
+ * The file format of `kv export` and `kv import`, which is the format of `consul kv export`.
  *
  * @module
  */
@@ -22,14 +22,17 @@ import { selecting, type KeySelection } from './key-selection.ts'
 export interface FileKey {
   readonly key: string
   readonly value: Uint8Array
-  /** An unsigned number of 64 bits, in decimal. */
+  /** An unsigned 64-bit integer, in decimal. */
   readonly flags?: string | undefined
 }
 
 const PROBLEMS_SHOWN = 20
 const FIELDS: readonly string[] = ['key', 'flags', 'value', 'namespace', 'partition']
 
-/** Omits keys with a lease, since an import would make them permanent. */
+/**
+ * Reads keys, and returns the text of their export file. Omits keys with a lease, because an import
+ * would make them permanent.
+ */
 export async function exportKeys(
   { kv }: Pick<RollcallClient, 'kv'>,
   { only, ...query }: KvListQuery & { readonly only?: KeySelection | undefined },
@@ -59,7 +62,10 @@ export function omitted(keys: readonly string[], which: string): string[] {
   return [`Omitted ${countText(keys.length, 'key')} ${which}, such as ${JSON.stringify(keys[0])}.`]
 }
 
-/** Returns the text in parts, since all values together may exceed the limit of a string. */
+/**
+ * Returns the file's text in parts, because all values together may exceed the maximum string
+ * length.
+ */
 function keyFileParts(keys: readonly ListedKey[]): string[] {
   if (keys.length === 0) return ['[]\n']
   const parts: string[] = []
@@ -102,7 +108,8 @@ export function parseKeyFile(
     if (typeof entry === 'string' || !entry.key.startsWith(from)) continue
     const rest = entry.key.slice(from.length)
     const key = to + (to === '' ? rest : rest.replace(/^\//, ''))
-    // The marker of the folder `from` has no counterpart at the top.
+    // Skip the empty key that marks the folder `from`. At the top level, it would have an empty
+    // name.
     if (key === '' && entry.value.length === 0) continue
     const fault = keyFault(key)
     if (fault) problems.push(`Entry ${at + 1}: ${fault}.`)
@@ -144,10 +151,14 @@ export function demandNoProblems(name: string, all: readonly string[]): void {
   throw invalidArgument(lines.join('\n'), { problems })
 }
 
-/** Returns the problem of an invalid entry. It never quotes a value, which may be a secret. */
+/**
+ * Parses an entry, or returns its problem as a string. A problem never quotes the value, which may
+ * be a secret.
+ */
 function entryOf(item: unknown): FileKey | string {
   if (typeof item !== 'object' || item === null) return 'it must be an object'
-  // The HTTP API of Consul writes "Key" and "Value", and Consul imports that too.
+  // Ignore the case of field names. Consul's HTTP API writes "Key" and "Value", and Consul imports
+  // that form too.
   const fields = new Map(
     Object.entries(item).map(([field, value]) => [field.toLowerCase(), value as unknown]),
   )
@@ -174,11 +185,14 @@ function flagsOf(given: unknown): string | undefined {
   return isValid ? String(BigInt(text)) : undefined
 }
 
-/** Node.js skips what is not base64, so the result is encoded again and compared. */
+/**
+ * Decodes base64 strictly. Node.js skips invalid characters, so the result is encoded again and
+ * compared with the input.
+ */
 function valueOf(text: unknown): Uint8Array | undefined {
   if (typeof text !== 'string') return undefined
   const joined = text.replaceAll(/[\r\n]/g, '')
-  // A browser would throw.
+  // A browser's decoder would throw on such input.
   if (joined.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(joined)) return undefined
   const bytes = fromBase64(joined)
   return base64Of(bytes) === joined ? bytes : undefined

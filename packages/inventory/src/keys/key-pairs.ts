@@ -1,5 +1,5 @@
 /**
- * Compares the keys that a target should have with those that it has.
+ * Compares the keys that a target should have with the keys that it has.
  *
  * @module
  */
@@ -13,14 +13,16 @@ export interface KeyPair {
   readonly state: 'new' | 'changed' | 'equal' | 'extra'
   /** The name in the target. */
   readonly key: string
-  /** Without `flags`, the key keeps those that it has. */
+  /** The key as it should be. If it has no `flags`, the stored key keeps its flags. */
   readonly wanted?: FileKey | undefined
   readonly stored?: ListedKey | undefined
-  /** Where `wanted` comes from, unless that is a file. */
+  /** The key from which `wanted` is copied. Undefined if `wanted` comes from a file. */
   readonly source?: ListedKey | undefined
 }
 
-/** Returns a key under another name, with the flags that keep its type there. */
+/**
+ * Returns a copy of a key under another name, with flags that preserve its type under that name.
+ */
 export function renamed(source: ListedKey, key: string): FileKey {
   return { key, value: source.value ?? new Uint8Array(), flags: flagsAt(key, source) }
 }
@@ -28,7 +30,8 @@ export function renamed(source: ListedKey, key: string): FileKey {
 export function pairOf(wanted: FileKey, stored?: ListedKey, source?: ListedKey): KeyPair {
   const pair = { key: wanted.key, wanted, stored, source }
   if (!stored) return { ...pair, state: 'new' }
-  // Two flags can mean the same type. A file states its flags exactly.
+  // Different flags can mean the same type, so normalise them for a copy. Flags from a file are
+  // compared exactly.
   const flags = source ? flagsAt(stored.key, stored) : (stored.flags ?? '0')
   const isEqual = (wanted.flags ?? flags) === flags && hasValue(stored, wanted.value)
   return { ...pair, state: isEqual ? 'equal' : 'changed' }
@@ -47,11 +50,14 @@ export function typeChange({
   return change.stored === change.wanted ? undefined : change
 }
 
-/** Below `nacos/`, the flags hold the type, unless the extension implies it. */
+/**
+ * Returns the flags that a key needs under the name `target`. Below `nacos/`, the flags hold the
+ * type, unless the extension implies it.
+ */
 function flagsAt(target: string, { key, flags = '0' }: ListedKey): string {
   if (!isConfiguration(target)) return flags
   const type = nacosTypeOf(key, flags)
-  // A key from elsewhere that shows no type gets that of its new name.
+  // A key from outside `nacos/` that has no evident type gets the type that its new name implies.
   if (!isConfiguration(key) && flags === '0' && type === 'text') return flags
   if (!meansType(flags) && nacosTypeOf(target) === type) return flags
   return nacosFlagsOf(target, type) ?? flags
@@ -61,7 +67,10 @@ function isConfiguration(key: string): boolean {
   return key.startsWith(NACOS_PREFIX)
 }
 
-/** Greater flags are those of a client of Consul, and leave the type to the extension. */
+/**
+ * Returns whether flags can encode a Nacos type. Larger values come from Consul clients, and the
+ * extension then determines the type.
+ */
 function meansType(flags: string): boolean {
   return Number(flags) <= NACOS_TYPES.length
 }

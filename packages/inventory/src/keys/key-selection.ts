@@ -4,7 +4,10 @@
  * @module
  */
 
-/** Both have whole names. A key may have the name of a folder, and then does not stand for it. */
+/**
+ * Selected keys and folders, both by their full names. A key may have the same name as a folder.
+ * Selecting that key does not select the folder.
+ */
 export interface KeySelection {
   readonly keys: readonly string[]
   readonly folders: readonly string[]

@@ -1,6 +1,7 @@
 /**
- * Syntax rules and retention rules belong to a prefix, so they do not follow keys that are copied or
- * moved. This module says which rules the new names lack, and which commands add them. Pure.
+ * Syntax rules and retention rules belong to a prefix, so they do not follow keys that are copied
+ * or moved. This module reports which rules the new names lack, and which commands add them. It
+ * does no I/O.
  *
  * @module
  */
@@ -13,14 +14,14 @@ interface RetentionRule {
 }
 
 export interface PrefixRules {
-  /** The prefixes that refuse broken values. */
+  /** The prefixes under which nodes refuse values with syntax errors. */
   readonly syntax: readonly string[]
   readonly retention: readonly RetentionRule[]
   /** The retention of keys that no rule covers. */
   readonly defaults: readonly RetentionRule[]
 }
 
-/** Two keys, or two folders. */
+/** A copy or move between two keys, or between two folders. */
 export interface Transfer {
   readonly kind: 'copy' | 'move'
   readonly from: string
@@ -54,7 +55,7 @@ function syntaxNote(transfer: Transfer, { syntax }: PrefixRules): string[] {
 function retentionNote(transfer: Transfer, rules: PrefixRules): string[] {
   const added: RetentionRule[] = []
   for (const [old, next] of namesOf(transfer, prefixesOf(rules))) {
-    // The advice never shortens a history that the target already has.
+    // Never suggest a shorter history than the target already has.
     const versions = Math.max(keptBy(rules, old), keptBy(rules, next))
     const advised = { ...rules, retention: [...added, ...rules.retention] }
     if (keptBy(advised, next) !== versions) added.push({ prefix: next, versions })
@@ -94,7 +95,10 @@ function prefixesOf({ retention, defaults }: PrefixRules): string[] {
   return [...retention, ...defaults].map(({ prefix }) => prefix)
 }
 
-/** The rule with the longest prefix decides. Of two rules with the same prefix, the first decides. */
+/**
+ * Returns how many versions are kept for a name. The rule with the longest prefix applies. If two
+ * rules have the same prefix, the first applies.
+ */
 function keptBy({ retention, defaults }: PrefixRules, name: string): number {
   const longest = (rules: readonly RetentionRule[]): RetentionRule | undefined =>
     rules

@@ -29,14 +29,17 @@ interface Between {
   readonly to: string
   /** Whether `from` and `to` are folders. */
   readonly isPrefix: boolean
-  /** Limits the keys of `from`. */
+  /** Restricts the request to these keys of `from`. */
   readonly only?: KeySelection | undefined
 }
 
 export type KeyRequest = {
-  /** Whether keys that the target has with other content stay as they are. */
+  /** If true, keys that exist in the target with different content are left unchanged. */
   readonly skipsChanged?: boolean
-  /** Whether to write whatever other clients do meanwhile, and over keys that sessions hold. */
+  /**
+   * If true, writes even if other clients change the keys meanwhile, and overwrites keys that
+   * sessions hold.
+   */
   readonly isUnguarded?: boolean
 } & (
   | Between
@@ -55,9 +58,11 @@ export interface KeyPlan extends Sides {
   readonly request: KeyRequest
   /** The pairs that need a write. */
   readonly writes: readonly KeyPair[]
-  /** Each of them prevents all writes. */
+  /** If there is any problem, nothing is written. */
   readonly problems: readonly string[]
-  /** Whether the caller is known to be allowed to read every key of both places. */
+  /**
+   * True if the caller is known to have the right to read every key of the source and the target.
+   */
   readonly readsAll: boolean
 }
 
@@ -65,7 +70,10 @@ type Read = (place: Place) => Promise<ReadonlyMap<string, ListedKey>>
 
 const quoted = JSON.stringify
 
-/** Throws `key_not_found` if there is nothing to work on, and `invalid_argument`. */
+/**
+ * Plans a request. Throws `key_not_found` if there are no keys to work on, and `invalid_argument`
+ * if the request is invalid.
+ */
 export async function planKeys(
   client: KeyClient,
   request: KeyRequest,
@@ -84,7 +92,8 @@ export async function planKeys(
   const hidden = identity && hiddenPlaces(identity, sides)
   const notes = [
     ...sides.notes,
-    // An import names its keys, and the node refuses those that the caller may not read.
+    // An import needs no such note: it names its keys, and the node refuses keys that the caller
+    // may not read.
     ...(request.kind === 'import' ? [] : (hidden ?? [])).map(
       (name) =>
         `Your rights do not cover all of ${quoted(name)}. Keys that you may not read are omitted.`,
@@ -113,7 +122,8 @@ async function ruleNotes(
   { source, target }: Sides,
 ): Promise<string[]> {
   if (!source || (kind !== 'copy' && kind !== 'move')) return []
-  // A note must not fail the transfer, for example at an earlier release that has no such rules.
+  // Ignore errors, so that a note cannot fail the transfer. For example, a node of an earlier
+  // release has no such rules.
   const [syntax, retention] = await Promise.all([
     unlessCode('any', () => kv.syntax.list()),
     unlessCode('any', () => kv.retention.list()),
@@ -147,7 +157,7 @@ async function sidesBetween(request: Between, read: Read): Promise<Sides> {
   const isCompare = request.kind === 'compare'
   const [from, to] = placesOf(request)
   const nameOf = ({ key }: ListedKey): string => to.name + key.slice(from.name.length)
-  // The marker of the folder has no counterpart at the top.
+  // Skip the empty key that marks the folder, if its new name at the top level would be empty.
   const isNamed = (one: ListedKey): boolean => nameOf(one) !== '' || Boolean(one.value?.length)
   const all = [...(await read(from)).values()]
   const owned = isCompare ? [] : all.filter(isOwned).map(({ key }) => key)
@@ -168,7 +178,10 @@ async function sidesBetween(request: Between, read: Read): Promise<Sides> {
   return { source: { ...from, has }, target, pairs, notes }
 }
 
-/** If one folder is inside the other, its keys do not count for the outer one. */
+/**
+ * Returns the source and the target. If one folder is inside the other, the keys of the inner
+ * folder do not count as keys of the outer folder.
+ */
 function placesOf({ from, to, isPrefix, only: selection }: Between): [Place, Place] {
   if (!isPrefix && (from === '' || to === '' || from.endsWith('/'))) {
     throw invalidArgument('Name two keys, or two folders with --prefix.')
@@ -197,7 +210,10 @@ function extra(stored: ListedKey): KeyPair {
   return { state: 'extra', key: stored.key, stored }
 }
 
-/** A move also writes an equal key, so that it never deletes a value without storing it. */
+/**
+ * Returns whether a pair needs a write. A move also writes a key that is already equal in the
+ * target, so that it never deletes a value without storing it.
+ */
 function isWritten({ state }: KeyPair, { kind, skipsChanged }: KeyRequest): boolean {
   if (kind === 'compare' || (state === 'changed' && skipsChanged)) return false
   return state !== 'equal' || kind === 'move'
@@ -210,7 +226,7 @@ function problemOf(pair: KeyPair, request: KeyRequest, sides: Sides): string | u
   // A put would take the key from the process that holds it.
   if (stored && (stored.lease || (stored.session && !request.isUnguarded))) return ownedText(stored)
   if (!source || !sides.source) return undefined
-  // A repeated run would take such a key for a source.
+  // Refuse a new name inside the source folder: a second run would treat that key as a source.
   const { name, isPrefix } = sides.source
   const isInside = isPrefix && !sides.target.name.startsWith(name) && key.startsWith(name)
   const fault = isInside
@@ -233,7 +249,10 @@ function notFound({ name, isPrefix }: Place): RegistryError {
   return new RegistryError('key_not_found', message, { details: { key: name } })
 }
 
-/** A list omits the keys that the caller may not read, and does not say so. */
+/**
+ * Returns the places that the caller may not read completely. A list silently omits the keys that
+ * the caller may not read.
+ */
 function hiddenPlaces({ rules }: Identity, { source, target }: Sides): string[] {
   const rights = rightsOf(rules)
   const isHidden = ({ name, isPrefix }: Place): boolean =>
@@ -244,7 +263,10 @@ function hiddenPlaces({ rules }: Identity, { source, target }: Sides): string[] 
     .map(({ name }) => name)
 }
 
-/** A node names only the first broken value of a transaction, and none in a dry run. */
+/**
+ * Checks the syntax of the values locally. A node reports only the first invalid value of a
+ * transaction, and none in a dry run.
+ */
 async function syntaxProblems({ kv }: KeyClient, writes: readonly KeyPair[]): Promise<string[]> {
   const files = writes.flatMap(({ key, wanted, stored }) => {
     const format = wanted && keyFormatOf(key, wanted.flags ?? stored?.flags)

@@ -13,24 +13,26 @@ export interface Place {
   /** A key, or a prefix. */
   readonly name: string
   readonly isPrefix: boolean
-  /** Selects among the keys there. */
+  /** Selects which of the keys at `name` belong to this place. */
   readonly has: (key: ListedKey) => boolean
 }
 
 export interface KeyListing {
   readonly keys: ReadonlyMap<string, ListedKey>
-  /** Counts the keys that the place does not select, too. */
+  /** The number of keys read, including keys that the place does not select. */
   readonly scanned: number
-  /** Of the first page. The listing has every change up to it. */
+  /** The revision of the first page. The listing includes every change up to this revision. */
   readonly revision: number
 }
 
-/** A node encodes a page without a pause, so a heartbeat may have to wait for it. */
+/** Keeps pages small. A node encodes a page without yielding, which may delay a heartbeat. */
 const PAGE = { firstKeys: 50, keysMax: 500, bytes: 256 * 1_024 }
-/** All values of a plan are in memory. */
+/** The limit for the total size of the values, because a plan keeps all of them in memory. */
 const VALUES_MAX_MIB = 256
 
-/** A single key is read as a list too, since only a list has the flags. */
+/**
+ * Reads the keys of a place. Even a single key is read as a list, because only lists include flags.
+ */
 export async function readKeys(
   { kv }: KeyClient,
   { name, isPrefix, has }: Place,
@@ -59,7 +61,9 @@ export async function readKeys(
   }
 }
 
-/** Expects the next keys to be as large as the last ones. */
+/**
+ * Returns the size of the next page, assuming that its keys are as large as those of the last page.
+ */
 function limitAfter(entries: readonly ListedKey[]): number {
   const bytes = entries.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 1)
   return Math.min(PAGE.keysMax, Math.ceil((PAGE.bytes * entries.length) / bytes) || PAGE.firstKeys)

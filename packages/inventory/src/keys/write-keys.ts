@@ -1,11 +1,13 @@
 /**
- * Writes a plan, and fails instead if another client has changed its keys.
+ * Writes a plan, or fails if another client has changed the plan's keys.
  *
  * A transaction compares the revision of each key that it reads or writes, so the limit of 96
- * compares makes it small. A larger plan is still one transaction if it can compare the two prefixes
- * instead. That compare does not see deletes, so the keys are also listed before and after it.
+ * compares keeps transactions small. A larger plan is still written in one transaction if it can
+ * compare the source and target prefixes instead. A prefix compare does not detect deletes, so the
+ * keys are also listed before and after the transaction.
  *
- * A move stores a value in the transaction that deletes it, so no interruption loses one.
+ * A move writes each value in the same transaction that deletes its source, so an interruption
+ * never loses a value.
  *
  * @module
  */
@@ -19,7 +21,7 @@ import { readKeys, type KeyClient, type KeyListing } from './read-keys.ts'
 
 export interface KeysWritten {
   readonly transactions: number
-  /** Of the last write. Undefined if nothing was written. */
+  /** The revision of the last write. Undefined if nothing was written. */
   readonly revision: number | undefined
 }
 
@@ -32,17 +34,18 @@ interface WriteOptions {
 type Batch = readonly KeyPair[]
 
 const COMPARES_MAX = 96
-/** A commit also has to hold the flags and the history of its keys. */
+/** The batch limits leave room for the flags and history that a commit also stores for its keys. */
 const BATCH_MAX_KEYS = 500
 const BATCH_MAX_BYTES = 768 * 1_024
-/** A node reads all keys of a compared prefix without a pause. */
+/** The maximum number of keys for a prefix compare. A node reads all of them without yielding. */
 const SCANNED_MAX = 2_000
 
 /** Throws if the plan has problems, or if the caller may not make all its writes. Writes nothing. */
 export async function checkKeys(client: KeyClient, plan: KeyPlan): Promise<void> {
   demandNoProblems(plan)
   for (const batch of divided(plan.writes, BATCH_MAX_KEYS)) {
-    // These compares cannot both hold, and a node also checks the rights for a branch that does not run.
+    // These compares contradict each other, so nothing is written. The node still checks the rights
+    // for the branch that does not run.
     const compares = [true, false].map((exists) => ({ key: batch[0].key, exists }))
     const then = operationsOf(batch, plan).map((one) =>
       'put' in one ? { put: { ...one.put, value: '' } } : one,
@@ -52,8 +55,9 @@ export async function checkKeys(client: KeyClient, plan: KeyPlan): Promise<void>
 }
 
 /**
- * Throws `revision_conflict` after a concurrent change. If keys were written by then, each error
- * says where the work stopped. A new plan has the rest.
+ * Writes a plan. Throws `revision_conflict` after a concurrent change. If some keys are already
+ * written when an error occurs, the error says where the work stopped, and a new plan covers the
+ * remaining keys.
  */
 export async function writeKeys(
   client: KeyClient,
@@ -86,7 +90,8 @@ export async function writeKeys(
   try {
     const guards = await verify()
     if (guards && batches.length > 1 && divided(writes, BATCH_MAX_KEYS).length === 1) {
-      // The compare of a prefix also fails for keys that do not matter. Then the batches follow.
+      // A prefix compare also fails if an unrelated key has changed. In that case, fall back to the
+      // batches below.
       if (!(await commit(writes, guards))) await verify()
     }
     for (const batch of done > 0 ? [] : batches) {
@@ -107,7 +112,10 @@ function demandNoProblems({ problems }: KeyPlan): void {
   throw invalidArgument([first, ...problems].join('\n'), { problems })
 }
 
-/** A name also occurs in a compare, and in the records of its flags and its history. */
+/**
+ * Splits pairs into batches. A key's name counts four times, because it also occurs in a compare
+ * and in the records of the key's flags and history.
+ */
 function divided(pairs: Batch, itemsMax: number): [KeyPair, ...KeyPair[]][] {
   const sizeOf = ({ key, source, wanted }: KeyPair): number =>
     4 * bytesOf(key + (source?.key ?? '')).length + (wanted?.value.length ?? 0)
@@ -117,7 +125,7 @@ function divided(pairs: Batch, itemsMax: number): [KeyPair, ...KeyPair[]][] {
 function operationsOf(batch: Batch, { request }: KeyPlan): TxnOperation[] {
   return batch.flatMap(({ key, wanted, stored, source }): TxnOperation[] => {
     if (!wanted) return [{ delete: { key } }]
-    // Nodes of 0.2.0 refuse flags.
+    // Omit the flags unless they are needed, because nodes of release 0.2.0 refuse them.
     const flags = wanted.flags === '0' && !stored?.flags ? undefined : wanted.flags
     const put = { put: { key, value: wanted.value, ...present({ flags }) } }
     return source && request.kind === 'move' ? [put, { delete: { key: source.key } }] : [put]
@@ -131,7 +139,7 @@ function comparesOf({ key, stored, source }: KeyPair): TxnCompare[] {
 
 /**
  * Throws if the keys differ from what the plan expects after `done` writes. Returns compares that
- * hold until the next put in either place, if a node can evaluate them.
+ * hold until the next put in the source or target, or undefined if a node cannot evaluate them.
  */
 async function demandUnchanged(
   client: KeyClient,
@@ -148,7 +156,7 @@ async function demandUnchanged(
     const expected = isSource
       ? (request.kind === 'move' ? open : pairs).flatMap((pair) => pair.source ?? [])
       : open.flatMap((pair) => pair.stored ?? [])
-    // A key that has been written is free to change again.
+    // A key that has already been written may change again without a conflict.
     const free = isSource ? [] : [...written].flatMap(({ wanted }) => wanted?.key ?? [])
     const changed = firstChanged(listing, expected, free)
     if (changed !== undefined) throw conflict(changed)
