@@ -21,19 +21,25 @@ export const DEFAULT_TIMEOUT_MS = 10_000
 
 export interface CommonOptions {
   /**
-   * Sent as `Authorization: Bearer`; required if the server has a token. A function is called for
-   * each request, and its error is that of the request.
+   * The access token, sent as `Authorization: Bearer`; required if the server has a token. If this
+   * is a function, the client calls it for each request. If the function throws, the request fails
+   * with that error.
    */
   readonly token?: string | (() => string | Promise<string>)
-  /** The default env of all calls. Absent: that of the node. */
+  /** The default env of all calls. Default: the node's env. */
   readonly env?: string
   /**
-   * The default zone of all calls. Absent: that of the node, and all zones for lists and watches.
+   * The default zone of all calls. Without it, lists and watches cover all zones, and other calls
+   * use the node's zone.
    */
   readonly zone?: string
-  /** The service to which this client belongs, for the lists of consumers. */
+  /**
+   * The service to which this client belongs. Nodes list it as a consumer of what the client reads.
+   */
   readonly consumer?: string
-  /** True for a tool that only shows or copies what it reads. The lists of consumers omit it. */
+  /**
+   * Set this in a tool that only displays or copies data, so that it is not listed as a consumer.
+   */
   readonly observer?: boolean
   /** How long to wait for the response of one server, default 10 s. Long polls add their wait. */
   readonly timeoutMs?: number
@@ -46,7 +52,10 @@ export interface CommonOptions {
 export interface Platform {
   readonly servers: readonly string[]
   readonly clock: Clock
-  /** Absent in browsers, where a person has to sign in again after a refusal. */
+  /**
+   * Whether the token may be replaced while the client runs. Absent in browsers, where a person has
+   * to sign in again after a token is rejected.
+   */
   readonly isTokenRotated?: boolean
   readonly createSender: (parts: { timeoutMs: number; clock: Clock; log: Logger }) => Sender
 }
@@ -86,7 +95,7 @@ function consumerText(service: string | undefined, env: string | undefined): str
 /** Names the services that this process has registered, so that nodes list them as consumers. */
 export class OwnServices {
   readonly #transport: HttpTransport
-  /** A name in the options of the client stays the only one. */
+  /** True if the client's options set `consumer` or `observer`. No names are added then. */
   readonly #isFixed: boolean
   readonly #names = new Set<string | undefined>()
   #renamed = new AbortController()
@@ -97,7 +106,10 @@ export class OwnServices {
     transport.renamed = this.#renamed.signal
   }
 
-  /** Open watches resume at once with the new names. Names beyond the limit of the header are omitted. */
+  /**
+   * Adds a service name. Open watches reconnect immediately to send it. A name that would exceed
+   * the header's length limit is omitted.
+   */
   add(service: string, env: string | undefined): void {
     const name = consumerText(service, env)
     const text = [...this.#names, name].join()

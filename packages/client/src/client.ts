@@ -42,11 +42,13 @@ export const DEFAULT_SERVER = 'http://127.0.0.1:7070'
 
 export interface ClientOptions extends CommonOptions, TlsOptions {
   /**
-   * URLs, or `HOST:PORT`. The client uses one server until it fails, then the next. Default: port
-   * 7070 of this machine.
+   * The registry servers, as URLs or `HOST:PORT`. The client uses one server until it fails, then
+   * the next. Default: port 7070 of this machine.
    */
   readonly servers?: readonly string[]
-  /** The path of a file with the token, which each request reads again. `token` takes precedence. */
+  /**
+   * The path of a file with the token. Each request reads the file again. `token` takes precedence.
+   */
   readonly tokenFile?: string | undefined
 }
 
@@ -78,7 +80,7 @@ const CALLS: Table<RollcallClient> = {
 
 /**
  * Calls a registry. All calls throw `RegistryError`, with the code of the registry or `unavailable`
- * if no server answered. In the latter case the request may have been applied.
+ * if no server answered. After `unavailable`, the request may have been applied.
  */
 export class RollcallClient extends CommonClient {
   readonly backups: Backups
@@ -117,10 +119,11 @@ export class RollcallClient extends CommonClient {
   }
 
   /**
-   * Waits for a lock, runs `work` while this process holds it, and returns its result. If the lock
-   * is lost, aborts the signal of the work, waits for its end and throws `lease_lost` or
-   * `not_holder`. Throws `lock_held` if the lock is not free in time, and `unavailable` if the client
-   * is closed before.
+   * Waits for a lock, runs `work` while this process holds the lock, and returns the work's result.
+   *
+   * If the lock is lost, aborts the work's signal, waits for the work to finish, and throws
+   * `lease_lost` or `not_holder`. Throws `lock_held` if the lock does not become free in time, and
+   * `unavailable` if the client is closed first.
    */
   withLock<T>(
     name: string,
@@ -134,9 +137,12 @@ export class RollcallClient extends CommonClient {
   }
 
   /**
-   * Waits until this process leads an election, runs `work` while it leads, and returns its result.
-   * If the lead is lost, aborts the signal of the work, waits for its end and campaigns again, until
-   * `options.signal` aborts. Resolves to undefined if the client is closed before there is a result.
+   * Waits until this process is the leader of an election, runs `work` while it is the leader, and
+   * returns the work's result.
+   *
+   * If leadership is lost, aborts the work's signal, waits for the work to finish, and campaigns
+   * again, until `options.signal` aborts. Resolves to undefined if the client is closed before
+   * there is a result.
    */
   lead<T>(
     name: string,
@@ -166,7 +172,7 @@ export class RollcallClient extends CommonClient {
     return (await new Calls(this.#parts).send('GET /services/{service}/overdue', request)).body
   }
 
-  /** Lists the issuers at which people can sign in. Needs no token. */
+  /** Lists the token issuers with which people can sign in. Needs no token. */
   async signInIssuers(): Promise<SignInIssuer[]> {
     return (await new Calls(this.#parts).send('GET /sign-in', {})).body.issuers
   }
@@ -177,21 +183,27 @@ export class RollcallClient extends CommonClient {
   }
 
   /**
-   * Aborts the running calls of `withLock`, `lead` and `work`, and resolves when their work has ended
-   * and others can take over. The client stays usable.
+   * Aborts the running calls of `withLock`, `lead` and `work`, and resolves when their work has
+   * stopped and other processes can take over. The client stays usable.
    */
   handOver(): Promise<void> {
     return this.#duties.handOver()
   }
 
-  /** Hands over, then aborts pending calls and watches and closes all connections. Safe to repeat. */
+  /**
+   * Calls `handOver`, then aborts pending calls and watches and closes all connections. Safe to
+   * repeat.
+   */
   override async close(): Promise<void> {
     await this.#duties.close()
     await super.close()
   }
 }
 
-/** The user of a CA, a certificate or another `https` server expects encryption. */
+/**
+ * Warns about `http` servers if the options also have a CA, a client certificate or an `https`
+ * server, because the user then expects encryption.
+ */
 function warnAboutPlain(servers: readonly string[], tls: TlsOptions, log: Logger): void {
   const plain = servers.filter((url) => new URL(url).protocol === 'http:')
   const hasTls = TLS_OPTIONS.some((field) => tls[field] !== undefined)

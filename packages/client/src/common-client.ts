@@ -58,7 +58,7 @@ import { Groups } from './work/groups.ts'
 
 export interface ServiceQuery extends Filters {
   readonly env?: string
-  /** Lists the instances of this zone first. Default: those at the site of the node. */
+  /** Lists the instances of this zone first. Default: the instances at the node's site. */
   readonly near?: string
   /** The token of an earlier view. The call resolves to undefined if nothing has changed since. */
   readonly after?: string
@@ -70,13 +70,13 @@ export interface ServiceQuery extends Filters {
 
 /**
  * Calls a registry. All calls throw `RegistryError`, with the code of the registry or `unavailable`
- * if no server answered. In the latter case the request may have been applied.
+ * if no server answered. After `unavailable`, the request may have been applied.
  */
 export class CommonClient implements AsyncDisposable {
   /** Keys and values. */
   readonly kv: Kv
   readonly leases: Leases
-  /** Leases and sessions, with what they hold. */
+  /** Leases and sessions, with the keys that they hold. */
   readonly holders: Holders
   readonly elections: Elections
   /** Worker groups. */
@@ -123,7 +123,7 @@ export class CommonClient implements AsyncDisposable {
 
   /**
    * Registers up to 1,000 instances (1 MiB as JSON) in one request. Each result has the `instance`,
-   * or the `problem` for which the node has refused it.
+   * or a `problem` that says why the node rejected the instance.
    */
   async registerMany(items: readonly RegistrationItem[]): Promise<RegistrationsAnswer> {
     const instances = items.map((item) => ({ ...item, ...defined(this.#where(item)) }))
@@ -151,19 +151,25 @@ export class CommonClient implements AsyncDisposable {
     return (await this.#calls.send('POST /heartbeats', { body: { instances } })).body
   }
 
-  /** Applies a patch of an operator; null removes the override or a metadata pair. */
+  /** Applies an operator's patch to an instance. Null removes the override or a metadata pair. */
   async patch(at: InstanceAt, patch: PatchBody): Promise<Instance> {
     const request = { ...this.#instance(at), body: patch }
     return (await this.#calls.send('PATCH /services/{service}/instances/{id}', request)).body
   }
 
-  /** Cancels an instance; with a `session`, only if no newer process has registered it. */
+  /**
+   * Cancels (deregisters) an instance. With `session`, the instance is cancelled only if no newer
+   * process has registered it.
+   */
   async cancel(at: InstanceAt, { session }: { session?: number } = {}): Promise<void> {
     const query = { ...this.#where(at), session }
     await this.#calls.send('DELETE /services/{service}/instances/{id}', { params: at, query })
   }
 
-  /** Reads one page of services. Filters select and count their instances, from 0.5.0 on. */
+  /**
+   * Reads one page of services. On nodes of 0.5.0 or later, the filters select which instances are
+   * counted.
+   */
   async services(
     query: Filters & { env?: string; prefix?: string; limit?: number; cursor?: string } = {},
   ): Promise<ServiceList> {
@@ -180,8 +186,9 @@ export class CommonClient implements AsyncDisposable {
   }
 
   /**
-   * Reads one service; undefined if nothing has changed since `after` within `waitMs`. An incomplete
-   * answer, as of a node that has just started, is completed with the instances of the last one.
+   * Reads one service. Resolves to undefined if nothing has changed since `after` within `waitMs`.
+   * If the response is incomplete, for example because the node has just started, the client adds
+   * the missing instances from the previous response.
    */
   async service(name: string, query: ServiceQuery = {}): Promise<ServiceView | undefined> {
     const { near, after, waitMs, signal } = query
@@ -218,8 +225,9 @@ export class CommonClient implements AsyncDisposable {
   }
 
   /**
-   * Explains why a service was short of instances: in the minute from `at`, or after the greatest
-   * loss since `since`. Both are epoch milliseconds; by default, it judges the last hour.
+   * Explains why a service had too few instances, either in the minute that starts at `at`, or
+   * after the largest loss of instances since `since`. Both are epoch milliseconds. By default, the
+   * call examines the last hour.
    */
   async timeline(
     service: string,
@@ -230,7 +238,10 @@ export class CommonClient implements AsyncDisposable {
     return (await this.#calls.send('GET /services/{service}/timeline', request)).body
   }
 
-  /** Lists who watches a service, or has looked it up in the last day. Needs the right to write it. */
+  /**
+   * Lists the clients that watch a service or have looked it up in the last day. Needs the right to
+   * write the service.
+   */
   async consumers(
     service: string,
     { env = this.#env, limit }: { env?: string; limit?: number } = {},
@@ -248,7 +259,7 @@ export class CommonClient implements AsyncDisposable {
     return (await this.#calls.send('GET /services/{service}/dependencies', request)).body
   }
 
-  /** Ends, forbids or allows the protection of a service. */
+  /** Ends, forbids or allows the protection that keeps a service's lapsed instances visible. */
   async protect(
     service: string,
     action: ProtectionAction,
@@ -284,7 +295,7 @@ export class CommonClient implements AsyncDisposable {
     return (await this.#calls.send('GET /whoami', {})).body
   }
 
-  /** Reads all principals of the access file, with the last use of each token in the cluster. */
+  /** Reads all principals of the access file, and when each token was last used in the cluster. */
   principals(): Promise<PrincipalList> {
     return readPrincipals(this.#calls)
   }
@@ -299,7 +310,7 @@ export class CommonClient implements AsyncDisposable {
     return (await this.#calls.send('GET /cluster/audit', { query })).body
   }
 
-  /** Lets the node that answers check itself and its cluster for risks. */
+  /** Asks the node that answers to check itself and its cluster for risks. */
   async diagnose(): Promise<Diagnosis> {
     return (await this.#calls.send('GET /doctor', {})).body
   }
@@ -316,7 +327,10 @@ export class CommonClient implements AsyncDisposable {
     return (await this.#calls.send('GET /cluster/members', {})).body
   }
 
-  /** Removes a member. `planes` is empty if it was dead; a live member leaves these planes itself. */
+  /**
+   * Removes a member from the cluster. If the member is running, `planes` lists the planes that it
+   * will leave by itself. If the member was dead, `planes` is empty.
+   */
   async removeMember(id: string): Promise<MemberRemoval> {
     const answer = await this.#calls.send('DELETE /cluster/members/{id}', { params: { id } })
     return answer.status === 202 ? answer.body : { planes: [] }
@@ -333,8 +347,8 @@ export class CommonClient implements AsyncDisposable {
   }
 
   /**
-   * Begins to make the member of the node that answers the only one of the catalog. Throws
-   * `precondition_failed` while the catalog has a majority, or another node has newer writes.
+   * Starts a recovery, after which the node that answers is the only member of the catalog. Throws
+   * `precondition_failed` if the catalog still has a majority, or if another node has newer writes.
    */
   async recoverCatalog(): Promise<void> {
     await this.#calls.send('POST /cluster/members/recover', { body: { force: true } })
@@ -354,7 +368,7 @@ export class CommonClient implements AsyncDisposable {
     return follow(this.#watchOptions, feed, query.signal)
   }
 
-  /** Like `watch`, for all services in brief and for what changes in the catalog. */
+  /** Like `watch`, but yields summaries of all services and notices of changes in the catalog. */
   overview({ signal }: { readonly signal: AbortSignal }): AsyncIterable<OverviewEvent> {
     return follow(this.#watchOptions, OVERVIEW, signal)
   }
@@ -377,7 +391,7 @@ export class CommonClient implements AsyncDisposable {
   }
 }
 
-/** Joins the pages from `cursor` on. A node that has failed for one page makes the list incomplete. */
+/** Joins the pages from `cursor` on. The list is incomplete if a node failed for any page. */
 async function readPrincipals(calls: Calls, cursor?: string): Promise<PrincipalList> {
   const { next, ...page } = (await calls.send('GET /principals', { query: { cursor } })).body
   if (next === null) return page

@@ -23,26 +23,32 @@ import type { ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
 import type { Calls } from './http/calls.ts'
 import { everyItem } from './http/pages.ts'
 
-/** The rules of one kind of an application. */
+/** Identifies one kind of an application's rules. */
 export interface SentinelRulesAt {
   readonly app: string
   readonly kind: SentinelRuleKind
 }
 
 export interface SentinelWriteOptions extends WriteOptions {
-  /** Throws `revision_conflict` unless the rules have this revision; 0: unless none are stored. */
+  /**
+   * Requires this revision of the rules; 0 requires that no rules are stored. Otherwise the write
+   * throws `revision_conflict`.
+   */
   readonly ifRevision?: number
 }
 
 export interface SentinelQuery {
-  /** A part of the name. */
+  /** Only names that contain this text. */
   readonly search?: string
   readonly limit?: number
   /** Aborts the call, which then throws the signal's reason. */
   readonly signal?: AbortSignal
 }
 
-/** Sentinel's applications. A name may be that of `project.name`, or its stored form. */
+/**
+ * The applications of Alibaba Sentinel. An application's name is either the value of `project.name`
+ * or the form in which the registry stores it.
+ */
 export class Sentinel {
   readonly #calls: Calls
 
@@ -76,7 +82,10 @@ export class Sentinel {
     return (await this.#calls.read('GET /sentinel/apps/{app}/rules/{kind}', request, options)).body
   }
 
-  /** Replaces the rules of one kind, also on the machines. An empty list removes theirs. */
+  /**
+   * Replaces the rules of one kind, in the registry and on the machines. An empty list removes the
+   * machines' rules of that kind.
+   */
   async putRules(
     at: SentinelRulesAt,
     rules: readonly SentinelRule[],
@@ -86,7 +95,7 @@ export class Sentinel {
     return (await this.#calls.write('PUT /sentinel/apps/{app}/rules/{kind}', request, options)).body
   }
 
-  /** Deletes the stored rules of one kind. Machines keep those that they have. */
+  /** Deletes the stored rules of one kind. The machines keep their current rules. */
   async deleteRules(
     at: SentinelRulesAt,
     { ifRevision, ...options }: SentinelWriteOptions = {},
@@ -104,7 +113,7 @@ export class Sentinel {
     ).body
   }
 
-  /** Stores the version `to` again; by default, the one before the current one. */
+  /** Restores version `to` of the rules. Default: the version before the current version. */
   async rollback(
     at: SentinelRulesAt,
     { to, ifRevision, ...options }: SentinelWriteOptions & { readonly to?: number } = {},
@@ -115,7 +124,7 @@ export class Sentinel {
     ).body
   }
 
-  /** Stores the rules that a running machine has. */
+  /** Copies the rules of a running machine into the registry. */
   async adopt(
     app: string,
     choice: SentinelAdoptBody = {},
@@ -126,8 +135,8 @@ export class Sentinel {
   }
 
   /**
-   * Removes the machine `IP:PORT` from the list, until its next heartbeat. `removed` is empty if it is
-   * not listed. Throws `route_not_found` at a node before 0.6.0.
+   * Removes the machine `IP:PORT` from the list, until its next heartbeat. `removed` is empty if it
+   * is not listed. Throws `route_not_found` on a node before 0.6.0.
    */
   async removeMachine(
     app: string,
@@ -138,7 +147,9 @@ export class Sentinel {
     return (await this.#calls.send('DELETE /sentinel/apps/{app}/machines/{machine}', request)).body
   }
 
-  /** Removes all machines that send no heartbeats. Throws `route_not_found` at a node before 0.6.0. */
+  /**
+   * Removes all machines that send no heartbeats. Throws `route_not_found` on a node before 0.6.0.
+   */
   async removeUnhealthy(
     app: string,
     { signal }: Pick<WriteOptions, 'signal'> = {},
@@ -154,7 +165,7 @@ export class Sentinel {
     return (await this.#calls.send('GET /sentinel/apps/{app}/resources', request)).body
   }
 
-  /** Reads the calls of each second of the last five minutes, summed over the machines. */
+  /** Reads the call counts for each second of the last five minutes, summed over the machines. */
   async metrics(
     app: string,
     query: SentinelQuery & { readonly resource?: string } = {},
@@ -165,9 +176,9 @@ export class Sentinel {
   }
 
   /**
-   * Reads the calls that fetchers have stored for the last `sinceMs`, by default an hour, with the
-   * changes of the rules. Ask again while the answer has `incomplete`. Throws `store_failed`, and
-   * at a node before 0.5.0 `route_not_found`.
+   * Reads the call counts that fetchers have stored for the last `sinceMs` (default: one hour), and
+   * the rule changes in that time. Repeat the call while the response has `incomplete`. Throws
+   * `store_failed`, and `route_not_found` on a node before 0.5.0.
    */
   async metricsHistory(
     app: string,

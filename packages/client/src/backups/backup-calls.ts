@@ -17,14 +17,17 @@ import { callTo, type AnswerTo } from '../http/routes.ts'
 
 export interface BackupOptions {
   /**
-   * If no server has a majority, accepts a backup that may lack the last writes, and reports that in
-   * `isStale`. Nodes before 0.4.0 have no such backup.
+   * If no server has a majority, accepts a backup that may lack the most recent writes. `isStale`
+   * in the result then is true. Nodes before 0.4.0 cannot create such a backup.
    */
   readonly mayBeStale?: boolean
   readonly signal?: AbortSignal
 }
 
-/** Asks for a stale backup only after all servers have failed, since another one may have a majority. */
+/**
+ * Opens the download of a backup. Asks for a stale backup only after all servers have failed,
+ * because another server may have a majority.
+ */
 export async function openBackup(
   transport: HttpTransport,
   { mayBeStale = false, signal }: BackupOptions,
@@ -47,15 +50,16 @@ export async function openBackup(
 
 export interface RestoreOptions {
   /**
-   * Restores only this namespace and those below, and reports the changes in `subtree`. Nodes before
-   * 0.3.0 reject it.
+   * Restores only this namespace and its descendants, and reports the changes in `subtree`. Nodes
+   * before 0.3.0 reject this option.
    */
   readonly ns?: string
   /** Only checks the file, and reports in `deleted` what the restore would delete. */
   readonly dryRun?: boolean
   /**
-   * Adds the backup's registrations of Consul's agent API even if the registry has some. The present
-   * ones stay in any case. Nodes before 0.4.0 reject it.
+   * Also restores the services that were registered through Consul's agent API, even if the
+   * registry already has such services. The existing services stay in any case. Nodes before 0.4.0
+   * reject this option.
    */
   readonly consulServices?: boolean
   /** Aborts the call. A restore continues once the server has received the whole file. */
@@ -88,7 +92,10 @@ export async function restoreStatus(transport: HttpTransport): Promise<RestoreSt
   return ((await transport.call(callTo('GET /restore', {}))) as AnswerTo<'GET /restore'>).body
 }
 
-/** Unlike a write, a whole restore cannot be repeated, so the error says how to check its outcome. */
+/**
+ * Adds advice to an `outcome_unknown` error of a restore. Unlike other writes, a restore of the
+ * whole catalog is not safe to repeat, so the advice says how to check its outcome.
+ */
 function lostAnswer(error: unknown, ns: string | undefined): RegistryError | undefined {
   if (!(error instanceof RegistryError) || error.code !== 'outcome_unknown') return undefined
   const advice =

@@ -26,14 +26,14 @@ const IDLE_MAX_MS = 60_000
 export interface BackupDownload {
   /** The revision of the backup. */
   readonly revision: number
-  /** Whether it may lack the last writes; see `mayBeStale`. */
+  /** Whether the backup may lack the most recent writes; see `mayBeStale`. */
   readonly isStale: boolean
   /**
    * The bytes, to be read once. Throws `invalid_backup` at the end if the backup is incomplete or
    * damaged, and `unavailable` if the server stops sending. Discard what was read in both cases.
    */
   readonly chunks: AsyncIterable<Uint8Array>
-  /** The facts of the last line; undefined until `chunks` has ended without an error. */
+  /** Returns the summary of the backup; undefined until `chunks` has ended without an error. */
   readonly whole: () => WholeBackup | undefined
 }
 
@@ -95,7 +95,7 @@ export class Backups {
     return sendRestore(this.#options.transport, { upload: open, headers }, options)
   }
 
-  /** Returns the progress of a restore and the generation of the content. */
+  /** Returns the progress of a restore, and the generation, which counts the catalog's restores. */
   status(): Promise<RestoreStatus> {
     return restoreStatus(this.#options.transport)
   }

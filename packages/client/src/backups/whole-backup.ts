@@ -13,7 +13,7 @@ const NEWLINE = 10
 /** Longer than any line of a backup. */
 const LINE_MAX_BYTES = 4 * 1_024 * 1_024
 
-/** The facts in the last line of a complete backup. */
+/** The summary of a backup that was downloaded completely. */
 export interface WholeBackup {
   readonly revision: number
   /** Number of keys. */

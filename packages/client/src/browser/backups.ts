@@ -1,5 +1,5 @@
 /**
- * Backups of the catalog in browsers, which keep a whole file at a time.
+ * Backups of the catalog in browsers, which hold the whole file in memory.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import {
 } from '../backups/backup-calls.ts'
 import type { HttpTransport } from '../http/http-transport.ts'
 
-/** More than the last line of a backup. */
+/** How much of the end of a backup is read to find its last line, which is always shorter. */
 const END_BYTES = 1_024
 const GZIP_FIRST_BYTE = 0x1f
 
@@ -24,7 +24,7 @@ export interface DownloadedBackup {
   readonly file: Blob
   readonly revision: number
   readonly count: number
-  /** Whether it may lack the last writes; see `mayBeStale`. */
+  /** Whether the backup may lack the most recent writes; see `mayBeStale`. */
   readonly isStale: boolean
 }
 
@@ -55,7 +55,7 @@ export class Backups {
     const tail = await file.slice(-END_BYTES).text()
     const lastLine = tail.slice(tail.lastIndexOf('\n', tail.length - 2) + 1)
     const { revision, count, sha256 } = endOf(lastLine)
-    // Browsers offer hashes only to pages from HTTPS or localhost.
+    // Browsers offer `crypto.subtle` only to pages that were loaded over HTTPS or from localhost.
     if ('subtle' in crypto && (await sha256Of(file.slice(0, -lastLine.length))) !== sha256) {
       throw damagedBackup()
     }
@@ -69,7 +69,7 @@ export class Backups {
     return sendRestore(this.#transport, { bytes, headers }, options)
   }
 
-  /** Returns the progress of a restore and the generation of the content. */
+  /** Returns the progress of a restore, and the generation, which counts the catalog's restores. */
   status(): Promise<RestoreStatus> {
     return restoreStatus(this.#transport)
   }

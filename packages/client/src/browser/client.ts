@@ -43,16 +43,16 @@ async function* chunksOf({ body }: Response): AsyncGenerator<Uint8Array, void, u
 
 export interface ClientOptions extends CommonOptions {
   /**
-   * The client uses one server until it fails, then the next. URLs that start with `/` or `.` are
-   * relative to the page, such as `/registry` behind a proxy with this prefix. Default: `/`, the
-   * origin of the page.
+   * The URLs of the registry servers. The client uses one server until it fails, then the next.
+   * URLs that start with `/` or `.` are relative to the page, such as `/registry` behind a proxy
+   * with this prefix. Default: `/`, the origin of the page.
    */
   readonly servers?: readonly string[]
 }
 
 /**
  * Calls a registry. All calls throw `RegistryError`, with the code of the registry or `unavailable`
- * if no server answered. In the latter case the request may have been applied.
+ * if no server answered. After `unavailable`, the request may have been applied.
  */
 export class RollcallClient extends CommonClient {
   readonly backups: Backups
@@ -71,7 +71,10 @@ export class RollcallClient extends CommonClient {
   }
 }
 
-/** Returns other texts unchanged, so that an error contains what the caller wrote. */
+/**
+ * Resolves a relative server URL against the page. Returns any other text unchanged, so that an
+ * error message contains what the caller wrote.
+ */
 function absolute(server: string): string {
   const { location } = globalThis as { readonly location?: { readonly href: string } }
   const isRelative = /^[/.]/.test(server) && URL.canParse(server, location?.href)

@@ -1,12 +1,12 @@
 /**
- * The clock of a page.
+ * The clock for browsers.
  *
  * @module
  */
 
 import { sleepOn, systemClock, type Clock } from '@rollcall/runtime'
 
-/** Browsers have no `setImmediate`, and no timers for which a process does not wait. */
+/** A clock that avoids `setImmediate` and unreferenced timers, which browsers do not have. */
 export const browserClock: Clock = {
   ...systemClock,
   after: (ms, act) => systemClock.after(Math.max(ms, 1), act),

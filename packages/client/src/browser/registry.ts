@@ -1,5 +1,5 @@
 /**
- * What a page needs of the registry: to find services, and all calls.
+ * `connect` for browsers: service discovery, and a client for all other calls.
  *
  * @module
  */
@@ -17,14 +17,14 @@ import { browserClock } from './clock.ts'
 
 export interface ConnectOptions extends CommonConnectOptions {
   /**
-   * One or several URLs; the others are used when one fails. URLs that start with `/` or `.` are
-   * relative to the page, such as `/registry` behind a proxy with this prefix. Default: `/`, the
-   * origin of the page.
+   * One or several server URLs. If a server fails, the client uses the next. URLs that start with
+   * `/` or `.` are relative to the page, such as `/registry` behind a proxy with this prefix.
+   * Default: `/`, the origin of the page.
    */
   readonly server?: string | readonly string[]
 }
 
-/** `client` has all other calls: keys, leases, namespaces, resources. */
+/** Discovers services. Use `client` for all other calls: keys, leases, namespaces, resources. */
 export class Registry implements AsyncDisposable {
   readonly client: RollcallClient
   readonly #services: Services
@@ -34,7 +34,7 @@ export class Registry implements AsyncDisposable {
     this.#services = new Services({ ...options, attempt: plainAttempt })
   }
 
-  /** Follows a service. Services with the same filters share their connections. */
+  /** Watches a service. Services with the same filters share their connections. */
   service(name: string, filters: Filters = {}): Service {
     return this.#services.get(name, filters)
   }
@@ -50,7 +50,7 @@ export class Registry implements AsyncDisposable {
   }
 }
 
-/** Returns at once; the first call connects. */
+/** Creates a `Registry` and returns immediately. The first call opens a connection. */
 export function connect(options: ConnectOptions = {}): Registry {
   checkConnectOptions(options)
   const {

@@ -11,11 +11,12 @@ import type { Answer } from '../http/answers.ts'
 /** How fresh a read must be. */
 export interface ReadOptions {
   /**
-   * `view`, the default: what the node knows, which may be outdated. `linearizable`: includes every
-   * write that any node acknowledged before the call; throws `unavailable` without a majority.
+   * `view`, the default, reads the node's own copy of the catalog, which may be outdated.
+   * `linearizable` includes every write that any node acknowledged before the call, and throws
+   * `unavailable` if the cluster has no majority.
    */
   readonly consistency?: 'view' | 'linearizable'
-  /** The node waits up to 5 s until it has this revision, else it answers `unavailable`. */
+  /** The node waits up to 5 s until it has this revision, and otherwise answers `unavailable`. */
   readonly minRevision?: number
   /** Aborts the call, which then throws the signal's reason. */
   readonly signal?: AbortSignal
@@ -23,8 +24,9 @@ export interface ReadOptions {
 
 export interface WriteOptions {
   /**
-   * Up to 64 characters. Within ten minutes, the registry applies writes with the same key once.
-   * Default: random for each call. To repeat a write that threw `outcome_unknown`, send its key.
+   * Identifies the write, in up to 64 characters. Within ten minutes, the registry applies writes
+   * with the same key only once. Default: a random key for each call. To repeat a write that threw
+   * `outcome_unknown`, send the same key again.
    */
   readonly idempotencyKey?: string
   /** Aborts the call, which then throws the signal's reason. The write may have been applied. */

@@ -1,8 +1,9 @@
 /**
- * What the watches of keys and of namespaces share: where they resume after a lost connection.
+ * Tracks where a watch of keys or namespaces resumes after a lost connection.
  *
- * An event id received before the snapshot is complete is not safe to resume from, because the
- * remaining pages would be missed. A revision whose id was lost arrives again, so it is skipped.
+ * It is not safe to resume from an event id that arrived before the snapshot was complete, because
+ * the watch would miss the remaining pages. If a revision was delivered but its event id was lost,
+ * the server sends the revision again, and the feed skips it.
  *
  * @module
  */
@@ -16,7 +17,7 @@ type Resync = { readonly kind: 'resync'; readonly reason: ResyncReason }
 export abstract class CatalogFeed<Event> implements WatchFeed<Event | Resync> {
   abstract readonly kinds: ReadonlySet<string>
   lastEventId: string | undefined
-  /** The caller's revision, until an event id replaces it. */
+  /** The revision after which the caller asked to start. Cleared once an event id replaces it. */
   protected from: number | undefined
   /** Everything up to this revision was delivered. */
   protected delivered: number
@@ -31,15 +32,15 @@ export abstract class CatalogFeed<Event> implements WatchFeed<Event | Resync> {
 
   abstract path(): string
 
-  /** Takes a change or a page of the snapshot. Undefined: nothing to deliver. */
+  /** Converts a change or a snapshot page. Returns undefined if there is nothing to deliver. */
   protected abstract eventOf(message: EventMessage): Event | undefined
 
-  /** Without a point to resume from, the snapshot starts again. */
+  /** Starts the snapshot again if the new connection has no position to resume from. */
   connected(): void {
     if (this.from === undefined && this.lastEventId === undefined) this.restart()
   }
 
-  /** Nothing is safe to resume from until a new snapshot is complete. */
+  /** Discards the resume position. There is no new position until a new snapshot is complete. */
   restart(): void {
     this.from = undefined
     this.lastEventId = undefined

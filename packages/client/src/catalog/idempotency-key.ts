@@ -10,8 +10,9 @@ const WORD = 2 ** 32
 const BYTE_DIGITS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
 /**
- * Returns 32 hexadecimal digits: the low bits of the time, and 96 random bits. A node stores the keys
- * in their order, so those of one moment share a page of its file instead of changing one each.
+ * Returns 32 hexadecimal digits: the low bits of the time, and 96 random bits. A node stores
+ * idempotency keys in sorted order, so keys created at about the same time share a page of its
+ * database file instead of each changing a different page.
  */
 export function drawIdempotencyKey(random: Random, wallMs: number): string {
   return digitsOf(wallMs) + drawDigits(random) + drawDigits(random) + drawDigits(random)

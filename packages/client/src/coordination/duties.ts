@@ -1,5 +1,6 @@
 /**
- * The locks, leads and shards that a client must hand over before it ends.
+ * Tracks the running calls of `withLock`, `lead` and `work` (the duties), which a client must hand
+ * over before it closes.
  *
  * @module
  */
@@ -45,7 +46,10 @@ export class Duties {
     }
   }
 
-  /** Like `run`, for a duty that may last for the whole process: a hand-over is no error for it. */
+  /**
+   * Like `run`, for a duty that may last as long as the process. If a hand-over aborts the duty,
+   * resolves to undefined instead of throwing.
+   */
   async runUntilEnd<T>(
     options: DutyOptions,
     duty: (signal: AbortSignal) => Promise<T>,
@@ -66,7 +70,7 @@ export class Duties {
     await this.handOver()
   }
 
-  /** Aborts the running duties, and waits until each has ended or its grace is over. */
+  /** Aborts the running duties, and waits until each has stopped or its grace period is over. */
   async handOver(): Promise<void> {
     const message = this.#isClosed ? 'This client was closed.' : 'This process is about to end.'
     const ending = this.#ending

@@ -25,13 +25,13 @@ import { pathTo } from '../http/routes.ts'
 import type { LockListQuery } from './locks.ts'
 
 export interface CampaignRequest {
-  /** Unique among the candidates, 1 to 512 bytes. */
+  /** The candidate's name, which is unique in the election. 1 to 512 bytes. */
   readonly candidate: string
-  /** The candidate leaves the election with this lease. */
+  /** The candidate leaves the election when this lease expires or is revoked. */
   readonly lease: number
   /** Published while the candidate leads, such as its address. Default: empty. */
   readonly value?: Value
-  /** How long to wait for the lead, up to 5 min. Default: not at all. */
+  /** How long to wait for leadership, up to 5 min. Default: no waiting. */
   readonly waitMs?: number
   /** Aborts the call, which then throws the signal's reason. */
   readonly signal?: AbortSignal
@@ -43,7 +43,7 @@ export interface Leader {
   readonly token: number
   readonly value: Uint8Array
   readonly lease: number
-  /** When it joined the election. */
+  /** When the leader joined the election. */
   readonly since: number
 }
 
@@ -83,8 +83,8 @@ export class Elections {
   }
 
   /**
-   * Joins an election, and waits for the lead. A repeated call with the same candidate and lease
-   * keeps the place and the token. Throws `lease_lost`.
+   * Joins an election, and waits for leadership. A repeated call with the same candidate and lease
+   * keeps the candidate's position and token. Throws `lease_lost`.
    */
   async campaign(name: string, request: CampaignRequest): Promise<Campaign> {
     const { candidate, lease, value, waitMs = 0, signal } = request
@@ -106,7 +106,7 @@ export class Elections {
     await this.#calls.write('POST /elections/{name}/proclaim', { params: { name }, body }, options)
   }
 
-  /** Gives up the lead, or leaves the queue. Throws `not_holder`. */
+  /** Gives up leadership, or leaves the queue. Throws `not_holder`. */
   async resign(
     name: string,
     { candidate, token }: CandidateToken,
@@ -123,9 +123,9 @@ export class Elections {
   }
 
   /**
-   * Yields the election at once, and again whenever it has another leader or the leader another
-   * value, until `signal` aborts or the client is closed. Resumes after a lost connection. Changes
-   * further back in the queue are not reported.
+   * Yields the election immediately, and again whenever the leader or the leader's value changes,
+   * until `signal` aborts or the client is closed. Resumes after a lost connection. Changes further
+   * back in the queue are not reported.
    */
   watch(
     name: string,
@@ -134,7 +134,7 @@ export class Elections {
     return follow(this.#watchOptions, new LeaderFeed(name), signal)
   }
 
-  /** Reads one page of the elections that have a leader, by name. */
+  /** Reads one page of the elections that have a leader, sorted by name. */
   async list(query: ElectionListQuery = {}): Promise<ElectionList> {
     const { prefix, limit, cursor } = query
     const request = { query: { prefix, limit, cursor } }
@@ -149,7 +149,10 @@ export class Elections {
   }
 }
 
-/** Omits older states, which a node may send after a reconnect if it is behind. */
+/**
+ * The feed of an election watch. Skips outdated states, which a lagging node may send after a
+ * reconnect.
+ */
 class LeaderFeed implements WatchFeed<Election> {
   readonly kinds: ReadonlySet<string> = new Set(['leader'])
   readonly #name: string
@@ -174,7 +177,7 @@ class LeaderFeed implements WatchFeed<Election> {
     const election = data as ElectionView
     const { leader, revision } = election
     if (leader) {
-      // The tokens of leaders only grow.
+      // Each new leader has a greater token than the previous leader.
       const { token } = leader
       const { token: newest } = this.#newest
       if (token < newest || (token === newest && revision < this.#newest.revision)) return undefined

@@ -1,5 +1,5 @@
 /**
- * The calls that show who holds what, and those for sessions.
+ * The calls for sessions, and for listing holders (leases and sessions) and their keys.
  *
  * @module
  */
@@ -21,7 +21,10 @@ export interface HolderQuery extends ReadOptions {
   readonly name?: string
   /** Default: both kinds. */
   readonly kind?: HolderKind
-  /** Only those of a principal with its subjects, or of one subject. Needs nodes of 0.5.0. */
+  /**
+   * Only holders that belong to this principal (including its subjects) or to this one subject.
+   * Needs nodes of 0.5.0.
+   */
   readonly owner?: string
 }
 
@@ -32,7 +35,7 @@ export interface HeldKeyQuery extends ReadOptions {
   readonly session?: string
 }
 
-/** Leases, and the sessions of Consul's clients. Nodes before 0.4.0 answer `route_not_found`. */
+/** Leases and Consul sessions. Nodes before 0.4.0 answer `route_not_found`. */
 export class Holders {
   readonly #calls: Calls
 
@@ -40,7 +43,7 @@ export class Holders {
     this.#calls = calls
   }
 
-  /** Reads one page of holders, by name. */
+  /** Reads one page of holders, sorted by name. */
   async list(query: HolderQuery & Partial<PageQuery> = {}): Promise<HolderList> {
     const { name, kind, owner, limit, cursor } = query
     const request = { query: { name, kind, owner, limit, cursor } }
@@ -70,16 +73,17 @@ export class Holders {
   }
 
   /**
-   * Ends a session, which loses its keys. Throws `session_not_found`, also if this call ended the
-   * session, but the response was lost and the call was repeated.
+   * Ends a session, which then no longer holds its keys. Throws `session_not_found`. This error
+   * also occurs if the call ended the session, but was repeated because the response was lost.
    */
   async endSession(id: string, options: Pick<WriteOptions, 'signal'> = {}): Promise<void> {
     await this.#calls.send('DELETE /sessions/{id}', { params: { id }, ...options })
   }
 
   /**
-   * Ends all holders of an owner that the caller may end, and returns their number, which lacks those
-   * of a request whose response was lost. Needs nodes of 0.5.0.
+   * Ends all of an owner's leases and sessions that the caller may end, and returns how many it
+   * ended. If a response was lost, the count omits the holders that this request ended. Needs nodes
+   * of 0.5.0.
    */
   async endAll(
     { owner, kind }: { readonly owner: string; readonly kind?: HolderKind },

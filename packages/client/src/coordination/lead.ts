@@ -26,7 +26,7 @@ export interface LeadOptions extends PlaceOptions {
   readonly value?: Value
 }
 
-/** The lead while the work runs. */
+/** The leadership that `lead` passes to the work. */
 export interface OwnLead extends OwnPlace {
   /** Whether this process leads now. Check it before each action, since timers may be late. */
   readonly isLeading: boolean

@@ -69,7 +69,7 @@ export interface LeaseKeeperOptions {
   readonly onLost?: (error: RegistryError) => void
 }
 
-/** Renews one lease while `run` is active. The lease is unusable after that. */
+/** Renews one lease while `run` is active. The lease is unusable after `run` returns. */
 export class LeaseKeeper implements Actor {
   readonly #options: LeaseKeeperOptions
   readonly #clock: Clock
@@ -80,7 +80,7 @@ export class LeaseKeeper implements Actor {
   #ttlMs: number
   /** When the last confirmed renewal was sent. */
   #sentAtMs: number | undefined
-  /** When the lease is lost unless a renewal is confirmed before. */
+  /** The time at which the lease counts as lost, unless a renewal is confirmed first. */
   #lostAtMs = Infinity
   #disarm = () => {}
 
@@ -119,7 +119,9 @@ export class LeaseKeeper implements Actor {
     return this.#ttlMs
   }
 
-  /** The lease counts as lost this long before the end of its ttl, which leaves time to stop. */
+  /**
+   * The lease counts as lost this long before its ttl expires, so that the holder has time to stop.
+   */
   get marginMs(): number {
     return Math.max(MARGIN_MIN_MS, this.#ttlMs * MARGIN_RATIO)
   }
@@ -140,16 +142,17 @@ export class LeaseKeeper implements Actor {
   }
 
   /**
-   * Aborts `lost` now if its time has come. Call it before work begins: after a suspension of the
-   * process, an old answer may be handled before the timer fires.
+   * Aborts `lost` immediately if the renewal deadline has passed. Call this before work begins:
+   * after the process was suspended, an old response may be handled before the timer fires.
    */
   check(): void {
     if (this.#clock.monotonicMs() >= this.#lostAtMs) this.#lose(UNCONFIRMED)
   }
 
   /**
-   * Renews until `signal` aborts or the lease is lost. After an abort it revokes the lease, unless
-   * `atEnd` is `leave`, which takes up to 3 s. Rejects only on a bug. Call it once.
+   * Renews the lease until `signal` aborts or the lease is lost. After an abort, revokes the lease
+   * unless `atEnd` is `leave`; revoking takes up to 3 s. Rejects only on a bug. Call this method
+   * only once.
    */
   async run(signal: AbortSignal): Promise<void> {
     const stop = new LinkedSignal(signal, this.lost)
@@ -169,7 +172,7 @@ export class LeaseKeeper implements Actor {
     let waitMs = this.#sentAtMs === undefined ? 0 : this.#renewInMs(this.#sentAtMs)
     while (await this.#clock.sleep(waitMs, signal)) {
       const sentAtMs = this.#clock.monotonicMs()
-      // After a suspension of the process, this timer may fire before the one of `#arm`.
+      // After the process was suspended, this timer may fire before the timer of `#arm`.
       if (sentAtMs >= this.#lostAtMs) return this.#lose(UNCONFIRMED)
       try {
         const { ttlMs } = await this.#options.client.leases.keepAlive(this.id, {
@@ -182,7 +185,7 @@ export class LeaseKeeper implements Actor {
         if (signal.aborted) return
         if (!isRegistryError(error)) throw error
         if (error.code === 'lease_not_found') return this.#lose('it has ended', error)
-        // Also after a failure that does not pass: the ttl limits the attempts, and keeps them safe.
+        // Retry even after a permanent failure. This is safe, because the ttl limits the attempts.
         waitMs = this.#backoff.nextMs()
         const { code, message } = error
         this.#log.warn({ code, reason: message }, 'could not renew a lease, retrying')

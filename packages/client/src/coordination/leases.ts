@@ -20,14 +20,14 @@ import { everyItem } from '../http/pages.ts'
 export interface LeaseListQuery extends ReadOptions {
   /** Only leases whose name starts with this. */
   readonly name?: string
-  /** Up to 1,000, default 100. */
+  /** The page size: up to 1,000, default 100. */
   readonly limit?: number
   readonly cursor?: string
 }
 
 export type KeepAliveOptions = Pick<Call, 'timeoutMs' | 'signal'>
 
-/** Leases. A key that is put with a lease is deleted when the lease ends. */
+/** Leases. A key that is put with a lease is deleted when the lease expires or is revoked. */
 export class Leases {
   readonly #calls: Calls
 
@@ -48,7 +48,7 @@ export class Leases {
     return (await this.#calls.read('GET /leases/{id}', { params: { id } }, options)).body
   }
 
-  /** Reads one page of leases, by name and id. */
+  /** Reads one page of leases, sorted by name and id. */
   async list(query: LeaseListQuery = {}): Promise<LeaseList> {
     const { name, limit, cursor } = query
     return (await this.#calls.read('GET /leases', { query: { name, limit, cursor } }, query)).body
@@ -70,7 +70,7 @@ export class Leases {
     return (await this.#calls.send('POST /leases/{id}/keepalive', request)).body
   }
 
-  /** Renews up to 10,000 leases; `missing` are those that have ended. */
+  /** Renews up to 10,000 leases. `missing` lists the leases that have expired or were revoked. */
   async keepAliveMany(
     ids: readonly number[],
     options: KeepAliveOptions = {},
@@ -80,8 +80,8 @@ export class Leases {
   }
 
   /**
-   * Ends a lease and deletes its keys in one revision. Throws `lease_not_found`, also if this call
-   * ended the lease, but the response was lost and the call was repeated.
+   * Revokes a lease and deletes its keys in one revision. Throws `lease_not_found`. This error also
+   * occurs if the call revoked the lease, but was repeated because the response was lost.
    */
   async revoke(id: number, options: Pick<WriteOptions, 'signal'> = {}): Promise<void> {
     await this.#calls.send('DELETE /leases/{id}', { params: { id }, ...options })

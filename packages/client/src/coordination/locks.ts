@@ -18,11 +18,11 @@ import { everyItem } from '../http/pages.ts'
 import { waitText } from '../http/paths.ts'
 
 export interface LockRequest {
-  /** Unique among all that use the lock, 1 to 512 bytes. */
+  /** The owner's name, which is unique among the users of the lock. 1 to 512 bytes. */
   readonly owner: string
-  /** The owner loses the lock with this lease. */
+  /** The owner loses the lock when this lease expires or is revoked. */
   readonly lease: number
-  /** How long to wait for the lock, up to 5 min. Default: not at all. */
+  /** How long to wait for the lock, up to 5 min. Default: no waiting. */
   readonly waitMs?: number
   /** Stay in the queue if the lock is not free in time. */
   readonly keepsPlace?: boolean
@@ -33,7 +33,7 @@ export interface LockRequest {
 export interface LockListQuery extends ReadOptions {
   /** Only names that start with this. */
   readonly prefix?: string
-  /** Up to 1,000, default 100. */
+  /** The page size: up to 1,000, default 100. */
   readonly limit?: number
   readonly cursor?: string
 }
@@ -48,7 +48,8 @@ export class Locks {
 
   /**
    * Acquires a lock. A repeated call with the same owner and lease returns the same token. Throws
-   * `lock_held`, unless the owner keeps its place, and `lease_lost`.
+   * `lock_held` if the lock does not become free in time, unless `keepsPlace` is set. Also throws
+   * `lease_lost`.
    */
   async acquire(name: string, request: LockRequest): Promise<HeldLock | QueuedLock> {
     const { owner, lease, waitMs = 0, keepsPlace = false, signal } = request
@@ -82,7 +83,7 @@ export class Locks {
     return (await this.#calls.send('POST /locks/{name}/check', request)).body
   }
 
-  /** Reads one page of the locks that are held, by name. */
+  /** Reads one page of the locks that are held, sorted by name. */
   async list(query: LockListQuery = {}): Promise<LockList> {
     const { prefix, limit, cursor } = query
     return (await this.#calls.read('GET /locks', { query: { prefix, limit, cursor } }, query)).body

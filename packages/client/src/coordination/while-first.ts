@@ -1,9 +1,10 @@
 /**
  * Runs work while this process is the first in a queue: the owner of a lock, or a leader.
  *
- * The place in the queue ends with a lease. `LeaseKeeper` reports the loss of the lease before the
- * registry can let the next one begin, even if this process is cut off from the registry. A restore
- * of the catalog empties the queue but may keep the lease, so the token is checked regularly, too.
+ * The place in the queue is tied to a lease. `LeaseKeeper` reports the loss of the lease before the
+ * registry can let the next process begin, even if this process is cut off from the registry. A
+ * restore of the catalog empties the queue but may keep the lease, so the token is checked
+ * regularly, too.
  *
  * @module
  */
@@ -32,11 +33,14 @@ const RETRY_MAX_MS = 2_000
 
 /** The options that locks and elections share. */
 export interface PlaceOptions {
-  /** How long the others wait if this process crashes, default 15 s. In a cluster, at least 5 s. */
+  /**
+   * The ttl of the lease, which is how long other processes wait if this process crashes. Default:
+   * 15 s. In a cluster, at least 5 s.
+   */
   readonly ttlMs?: number
-  /** Aborts the wait in the queue, and the signal of the work. */
+  /** Aborts the wait in the queue, and also the signal that the work receives. */
   readonly signal?: AbortSignal
-  /** How long `close` waits for the work after it has aborted its signal, default 30 s. */
+  /** How long `close` waits for the work to stop after aborting the work's signal, default 30 s. */
   readonly graceMs?: number
 }
 
@@ -56,7 +60,7 @@ interface Turn {
   readonly me: string
   readonly lease: number
   readonly waitMs: number
-  /** Whether to stay in the queue if the time is over. */
+  /** Whether to stay in the queue after `waitMs` has elapsed. */
   readonly keepsPlace: boolean
   readonly signal: AbortSignal
 }
@@ -71,15 +75,21 @@ export interface Queue {
   readonly isFirst: (token: number, signal: AbortSignal) => Promise<boolean>
 }
 
-/** The first place in a queue, which is a lock or the lead, while the work runs. */
+/** What the work receives while this process holds a lock or is the leader. */
 export interface OwnPlace {
-  /** Aborts when the work must stop: the place is lost, the caller aborts, or the client closes. */
+  /**
+   * Aborts when the work must stop: the lock or the leadership is lost, the caller aborts, or the
+   * client closes.
+   */
   readonly signal: AbortSignal
-  /** Aborts only when the place is lost, early enough to stop before another process gets it. */
+  /**
+   * Aborts only when the lock or the leadership is lost, early enough for the work to stop before
+   * another process takes over.
+   */
   readonly lost: AbortSignal
   /**
    * The fencing token, which is greater than those of all earlier owners or leaders. Send it with
-   * each write, so that the resource can reject their writes.
+   * each write, so that the resource can reject writes with an older token.
    */
   readonly token: number
   /** How much time is left to stop when `lost` aborts because no registry answers. */
@@ -138,7 +148,7 @@ export async function whileFirst<T>(
   return isLost ? { kind: 'lost', reason: reasonOf(signal) } : outcome
 }
 
-/** Whether a wait has ended because of its lease, so that it may begin again with a new one. */
+/** Whether a wait failed because its lease is gone. The wait can then restart with a new lease. */
 export function isEndOfLease(error: unknown): boolean {
   return hasCode(error, 'lease_lost') || hasCode(error, 'lease_not_found')
 }
@@ -203,13 +213,13 @@ async function checkToken(
       return
     } catch (error) {
       if (signal.aborted) return
-      // The keeper of the lease reports a registry that does not answer.
+      // If the registry is unreachable, the lease keeper reports that.
       if (!isRegistryError(error)) throw error
     }
   }
 }
 
-/** Returns a name for this process and one purpose: host, process id and some random characters. */
+/** Returns a name for one use of a lock, election or group: host, process id and random digits. */
 export function ownName(random: Random): string {
   return `${hostname()}:${process.pid}:${drawDigits(random)}`
 }

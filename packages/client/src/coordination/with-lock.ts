@@ -45,7 +45,8 @@ export async function withLock<T>(
   const untilMs = clock.monotonicMs() + waitMs
   const leftMs = () => Math.max(0, untilMs - clock.monotonicMs())
   const backoff = new Backoff({ ...RETRY, random })
-  // Without a time limit, retry only after a registry has answered: its address may be wrong.
+  // Without a time limit, retry only after a registry has answered. Until then, its address may be
+  // wrong.
   let mayRetry = Number.isFinite(waitMs)
   for (;;) {
     const turn = whileFirst(parts, { ...options, queue, waitMs: leftMs() }, work)

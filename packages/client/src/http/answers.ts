@@ -21,7 +21,7 @@ export interface Answer {
   readonly body: unknown
   /** The raw body if bytes were expected, else empty. */
   readonly bytes: Uint8Array
-  /** Returns a header by its lower-case name. */
+  /** Returns a header by its lowercase name. */
   header(name: string): string | undefined
 }
 

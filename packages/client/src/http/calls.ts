@@ -1,6 +1,6 @@
 /**
- * The three ways to call a route. The compiler checks each request, and types its answer, by the
- * declaration of the route.
+ * The three ways to call a route: `send`, `read` and `write`. The compiler uses the route's
+ * declaration to check each request and to type the response.
  *
  * @module
  */
@@ -23,7 +23,10 @@ export interface CallsOptions {
   readonly log: Logger
 }
 
-/** Its methods are internal, so that the published types do not contain the table of routes. */
+/**
+ * Calls routes. The methods are internal, so that the published types do not contain the route
+ * table.
+ */
 export class Calls {
   readonly #options: CallsOptions
   #hasWarned = false
@@ -86,7 +89,9 @@ export class Calls {
     }
   }
 
-  /** Logs once that other nodes do not have the keys of this client. */
+  /**
+   * Warns once if only the node that answered has the write, because the nodes share no catalog.
+   */
   #warnIfLocal(answer: Answer): void {
     if (this.#hasWarned || answer.header(HEADERS.catalog) !== 'local') return
     this.#hasWarned = true

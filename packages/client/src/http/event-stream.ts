@@ -12,7 +12,7 @@ import type { OpenStream } from './http-transport.ts'
 /** Three times the server's ping interval of 15 s. */
 const SILENCE_MS = 45_000
 
-/** Larger than the snapshot of a service with 2 million instances; stops an endless event. */
+/** Limits an endless event. The snapshot of a service with 2 million instances still fits. */
 const EVENT_MAX_LENGTH = 2 ** 28
 
 export interface ReadOptions {

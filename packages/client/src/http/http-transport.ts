@@ -35,9 +35,12 @@ export interface HttpTransportOptions extends Surroundings {
   /** Closed with the transport. */
   readonly sender: Sender
   readonly servers: readonly string[]
-  /** A function is asked for each request. */
+  /** If this is a function, it is called for each request. */
   readonly token: string | (() => string | Promise<string>) | undefined
-  /** Whether the next token may come late, so that a refusal of the present one may pass. */
+  /**
+   * Whether the token is rotated. If so, a rejection may be temporary, because the new token may be
+   * late.
+   */
   readonly isTokenRotated: boolean
   readonly timeoutMs: number
 }
@@ -51,7 +54,7 @@ export interface Call {
   readonly body?: unknown
   /** A raw body, instead of `body`. */
   readonly bytes?: Uint8Array
-  /** A streamed body, instead of both. Called again for each server. */
+  /** A streamed body, instead of `body` or `bytes`. Called again for each server. */
   readonly upload?: () => AsyncIterable<Uint8Array>
   /** For `open`: the expected media type of the stream, default `text/event-stream`. */
   readonly streams?: string
@@ -71,7 +74,7 @@ export interface Call {
 export interface OpenStream {
   readonly server: Server
   readonly chunks: AsyncIterable<Uint8Array>
-  /** Returns a header by its lower-case name. */
+  /** Returns a header by its lowercase name. */
   header(name: string): string | undefined
   /** Aborts the stream; further reads throw `reason`. */
   end(reason?: Error): void
@@ -85,7 +88,10 @@ export class HttpTransport {
   readonly #options: HttpTransportOptions
   readonly #servers: Servers
   readonly #closing = new AbortController()
-  /** Until a call has succeeded, a refused token counts as wrong, not as late. */
+  /**
+   * Whether any call has succeeded. Until then, a rejected token counts as wrong, not as awaiting
+   * rotation.
+   */
   #wasAccepted = false
 
   constructor(options: HttpTransportOptions) {
@@ -111,10 +117,10 @@ export class HttpTransport {
   }
 
   /**
-   * Like `call`, for a write with an idempotency key. If a server may have applied the write
-   * without a response, only that server gets it again, within the timeout. Throws
-   * `outcome_unknown` if it does not answer. After `rate_limited` it waits as the server says, and
-   * tries again within the timeout.
+   * Like `call`, for a write with an idempotency key. If a response is lost and the server may have
+   * applied the write, repeats the write on that server only, within the timeout. Throws
+   * `outcome_unknown` if that server does not answer. After `rate_limited`, waits as long as the
+   * server says, and tries again within the timeout.
    */
   async callOnce(call: Call): Promise<Answer> {
     const { clock, random, timeoutMs } = this.#options
@@ -138,8 +144,8 @@ export class HttpTransport {
   }
 
   /**
-   * Like `call`, for a request that must not be applied twice and has no key. Throws
-   * `outcome_unknown` if a server may have applied it without a response.
+   * Like `call`, for a request that must not be applied twice and has no idempotency key. Throws
+   * `outcome_unknown` if the response is lost and the server may have applied the request.
    */
   upload(call: Call): Promise<Answer> {
     const ask = (server: Server) => this.#exchange(server, call)
@@ -168,7 +174,7 @@ export class HttpTransport {
     return false
   }
 
-  /** Prefers the next server from now on, unless another one is already preferred. */
+  /** Prefers the next server from now on, unless the preference has already moved from `server`. */
   leave(server: Server): void {
     if (!this.#servers.leave(server)) return
     const [next] = this.#servers.inTurn()
@@ -205,7 +211,7 @@ export class HttpTransport {
     throw noServer(failures)
   }
 
-  /** Logs a failure that the caller does not get. */
+  /** Logs the advice of a failure that is not thrown to the caller. */
   #advise(error: RegistryError): void {
     const reason = adviceIn(error)
     if (reason !== undefined) this.#options.log.warn({ reason }, 'cannot use a registry server')

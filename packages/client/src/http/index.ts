@@ -1,5 +1,5 @@
 /**
- * HTTP with the SDK's options for TLS, for commands that call other APIs than the native one.
+ * An HTTP client with the SDK's TLS options, for commands that call APIs other than the native API.
  *
  * @module
  */

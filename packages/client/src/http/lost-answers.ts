@@ -17,7 +17,7 @@ const MAX_MS = 1_000
 export interface AskAgainOptions {
   readonly clock: Clock
   readonly random: Random
-  /** In monotonic time. */
+  /** The deadline, in monotonic time. */
   readonly untilMs: number
   readonly signal: AbortSignal
 }
@@ -41,7 +41,8 @@ export async function askAgain<T>(
     try {
       return await ask()
     } catch (error) {
-      // A limit refuses a repetition before the node looks at its key.
+      // A node applies its limits before it reads the idempotency key, so the outcome is still
+      // unknown.
       if (signal.aborted || !(worthAnotherServer(error) || retryAfterMs(error))) throw error
       cause = error
     }

@@ -6,7 +6,7 @@
 
 import type { InstanceStatus } from '@rollcall/protocol'
 
-/** Default: the env and zone of the node. */
+/** An env and a zone. Each defaults to the node's own. */
 export interface Where {
   readonly env?: string
   readonly zone?: string
@@ -22,7 +22,7 @@ export interface InstanceAt extends Where {
 export interface Filters {
   readonly zone?: string
   readonly status?: InstanceStatus
-  /** The instance must have all these tags. Nodes before 0.5.0 take only one. */
+  /** The instance must have all these tags. Nodes before 0.5.0 accept only one tag. */
   readonly tag?: string | readonly string[]
   readonly version?: string
   /** The instance must have all these pairs. */
@@ -46,7 +46,7 @@ export function withQuery(path: string, query: Query): string {
   return pairs.length === 0 ? path : `${path}?${pairs.join('&')}`
 }
 
-/** Returns the parameter `wait` for a request that may wait so long. */
+/** Formats `waitMs` as the query parameter `wait`. Returns undefined if there is no wait. */
 export function waitText(waitMs: number): string | undefined {
   return waitMs > 0 ? `${Math.ceil(waitMs)}ms` : undefined
 }

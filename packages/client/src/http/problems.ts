@@ -43,7 +43,10 @@ export function errorOf({ status, body, server }: Refusal): RegistryError {
   return error
 }
 
-/** Returns whether at least one node has answered the failed call, so that its address is right. */
+/**
+ * Returns whether at least one node answered the failed call, which proves that its address is
+ * right.
+ */
 export function hasReachedNode(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.some(hasReachedNode)
   return isRegistryError(error) && (sentByNodes.has(error) || hasReachedNode(error.cause))
@@ -71,12 +74,15 @@ export function worthAnotherServer(error: unknown): boolean {
   return isRegistryError(error) && TRY_ELSEWHERE.has(error.code) && !isDone(error)
 }
 
-/** Returns whether the write was applied, but its answer is lost for good. */
+/** Returns whether the write was applied, but its response is permanently lost. */
 function isDone({ code, details }: RegistryError): boolean {
   return code === 'outcome_unknown' && details['revision'] !== undefined
 }
 
-/** Failures that may end by themselves. The SDK's loops may repeat each call, also after a conflict. */
+/**
+ * Transient failures. `revision_conflict` is included, because the calls in the SDK's retry loops
+ * are safe to repeat after a conflict.
+ */
 const PASSING: ReadonlySet<ErrorCode> = new Set([
   ...TRY_ELSEWHERE,
   'internal',
@@ -88,20 +94,22 @@ const PASSING: ReadonlySet<ErrorCode> = new Set([
 ])
 
 /**
- * Returns whether a failure may end without a change of the program, so that a loop should wait and
- * try again. Otherwise the request or the permission is the problem. Every loop that can give up
- * decides with this function. Renewals do not use it, since they retry after every failure.
+ * Returns whether a failure may be transient, so that a retry loop should wait and try again. If
+ * not, the request is invalid or not permitted.
+ *
+ * Every retry loop of the SDK that can give up decides with this function. Renewals do not use it,
+ * because they retry after every failure.
  */
 export function mayPass(error: unknown): boolean {
   return isRegistryError(error) && (PASSING.has(error.code) || awaitsToken(error))
 }
 
-/** Returns whether a node has refused a token whose replacement may only be late. */
+/** Returns whether a node has rejected a rotated token whose replacement may still arrive. */
 export function awaitsToken(error: unknown): boolean {
   return hasCode(error, 'unauthenticated') && error.details['awaitsToken'] === true
 }
 
-/** Returns the same refusal, for which `awaitsToken` is true. */
+/** Returns a copy of the error for which `awaitsToken` is true. */
 export function awaitingToken({ code, message, details }: RegistryError): RegistryError {
   return new RegistryError(code, message, { details: { ...details, awaitsToken: true } })
 }
@@ -117,8 +125,8 @@ export function mayBeDone({ code, details }: RegistryError): boolean {
 }
 
 /**
- * Returns whether an error refuses the right to this service. A batch or a watch of several services
- * is refused whole, for the first such service.
+ * Returns whether an error denies access to this service. A node rejects a batch or a watch of
+ * several services as a whole, and names only the first service that is denied.
  */
 export function refusesService(
   error: unknown,

@@ -19,22 +19,26 @@ export interface WatchOptions extends Surroundings {
 export interface WatchFeed<Event> {
   /** The path of the next connection. */
   path(): string
-  /** Called when a node refuses the path. Returns whether `path` now has a form for older nodes. */
+  /**
+   * Called when a node rejects the path. Returns true if `path` has switched to a form that older
+   * nodes accept.
+   */
   fallBack?(): boolean
   /** The value of `Last-Event-ID`. */
   readonly lastEventId: string | undefined
-  /** Called for each new connection. `isComplete`: false when the node may lack instances. */
+  /** Called for each new connection. `isComplete` is false if the node may lack instances. */
   connected(isComplete: boolean): void
   /** True when the delivered state may be outdated, and another connection may correct it. */
   readonly isOutdated?: boolean
   /** Delivered after each connection that has ended or failed. */
   readonly disconnected?: Event
-  /** Discards the point to resume from. */
+  /** Discards the resume position. */
   restart(): void
-  /** The known events. Others, as from newer servers, are ignored. */
+  /** The known event types. Other types, which newer servers may send, are ignored. */
   readonly kinds: ReadonlySet<string>
   /**
-   * Processes an event and advances the point to resume from. Undefined: nothing to deliver yet.
+   * Processes an event and advances the resume position. Returns undefined if there is nothing to
+   * deliver yet.
    */
   take(message: EventMessage): Event | undefined
 }

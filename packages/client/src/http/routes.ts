@@ -19,7 +19,10 @@ import type { Answer } from './answers.ts'
 import type { Call } from './http-transport.ts'
 import { withQuery, type Query } from './paths.ts'
 
-/** A list is a path: its parts are encoded, and its slashes are not. It may be empty. */
+/**
+ * The value of a path parameter. A list, which may be empty, stands for several path segments: each
+ * segment is encoded, and the slashes between them are not.
+ */
 type ParamValue = string | number | readonly string[]
 
 /** An optional field may also be undefined, which omits it, and a list may be read-only. */
@@ -27,7 +30,10 @@ type Loose<T> = {
   readonly [K in keyof T]: Readonly<T[K]> | (undefined extends T[K] ? undefined : never)
 }
 
-/** The part `Name` of a request: forbidden without fields, and optional if all of them are. */
+/**
+ * The part `Name` of a request. The part is forbidden if `T` has no fields, and optional if all
+ * fields of `T` are optional.
+ */
 type Part<Name extends string, T> = [keyof T] extends [never]
   ? Partial<Record<Name, never>>
   : Partial<T> extends T

@@ -10,7 +10,7 @@ export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE'
   /** The scheme, host and port. */
   readonly origin: string
-  /** With the query. */
+  /** The path, including the query. */
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | Uint8Array | AsyncIterable<Uint8Array> | null
@@ -23,7 +23,7 @@ export interface HttpRequest {
 /** A response whose body can be read once, in one of three ways. */
 export interface HttpResponse {
   readonly status: number
-  /** Returns a header by its lower-case name. */
+  /** Returns a header by its lowercase name. */
   header(name: string): string | undefined
   text(): Promise<string>
   bytes(): Promise<Uint8Array>
@@ -36,7 +36,7 @@ export interface Sender {
    * rejects if it fails.
    */
   send(request: HttpRequest): Promise<HttpResponse>
-  /** Absent in browsers, which hide why a connection has failed. */
+  /** Explains a TLS failure. Absent in browsers, which hide why a connection has failed. */
   readonly adviceOf?: typeof tlsAdviceOf
   /** Closes all connections. */
   close(): Promise<void>

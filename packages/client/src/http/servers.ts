@@ -8,14 +8,17 @@ import { invalidArgument } from '@rollcall/protocol'
 
 /** A registry node or a load balancer. */
 export interface Server {
-  /** For logs and errors; without credentials. */
+  /** The URL for logs and errors, without credentials. */
   readonly url: string
   readonly origin: string
   /** The prefix of every path; may be empty. */
   readonly base: string
 }
 
-/** Changes the preferred server only if that very server fails, so late failures have no effect. */
+/**
+ * The list of servers. The preference moves on only if the preferred server itself fails, so a late
+ * failure of a previous server has no effect.
+ */
 export class Servers {
   readonly #all: readonly Server[]
   #preferred = 0

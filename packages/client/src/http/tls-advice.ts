@@ -1,5 +1,5 @@
 /**
- * Says what to do about a failure of TLS.
+ * Gives advice for TLS failures.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import { isError } from '@rollcall/runtime'
 import type { Server } from './servers.ts'
 
-/** By the code of the error. The server has handled no request after any of these. */
+/** Advice by error code. After any of these errors, the server has not handled a request. */
 const ADVICE: readonly (readonly [code: RegExp, advice: (url: string) => string])[] = [
   [
     /SELF_SIGNED_CERT|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|^CERT_SIGNATURE_FAILURE/,
@@ -46,7 +46,10 @@ export interface TlsAdvice {
   readonly isUnsent: boolean
 }
 
-/** Returns undefined if the failure does not point to TLS. `code` is that of `error`. */
+/**
+ * Returns advice for a failure, or undefined if TLS does not seem to be the cause. `code` is the
+ * code of `error`.
+ */
 export function tlsAdviceOf({ url }: Server, code: string, error: unknown): TlsAdvice | undefined {
   if (url.startsWith('http:')) {
     const advice = `${url} closed the connection without an answer; if it serves TLS, use https://.`
@@ -61,7 +64,7 @@ export function tlsAdviceOf({ url }: Server, code: string, error: unknown): TlsA
   }
 }
 
-/** undici adds the counters of the socket to its error. */
+/** Whether the server sent no bytes at all. undici adds the socket's counters to its error. */
 function isClosedUnanswered(error: unknown): boolean {
   const { socket } = (error ?? {}) as { readonly socket?: { readonly bytesRead?: number } }
   return socket?.bytesRead === 0

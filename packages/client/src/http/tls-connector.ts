@@ -1,6 +1,6 @@
 /**
- * Opens connections with the authorities and the certificate of a client. Each new connection reads
- * their files again, so that a renewed certificate needs no restart.
+ * Opens connections with a client's CAs and certificate. Each new connection reads the files again,
+ * so that a renewed certificate needs no restart.
  *
  * @module
  */
@@ -38,7 +38,10 @@ export interface ConnectorOptions {
 
 interface Loaded {
   readonly texts: Texts
-  /** Has its own TLS sessions. A resumed one would keep the identity of an old certificate. */
+  /**
+   * Has its own TLS session cache, because a resumed session would keep an old certificate's
+   * identity.
+   */
   readonly connect: buildConnector.connector
   readonly expiresMs: number
 }
@@ -53,11 +56,14 @@ const CERTIFICATE = /-----BEGIN (TRUSTED )?CERTIFICATE-----[^-]+-----END [A-Z ]+
 
 export interface Connector {
   readonly connect: buildConnector.connector
-  /** Reads the files again. The number grows when the certificate of the client has changed. */
+  /** Reads the files again, and returns a number that grows when the client certificate changes. */
   readonly certificateVersion: () => number
 }
 
-/** Throws `invalid_argument` if the options are unusable now. Later it keeps the last good ones. */
+/**
+ * Creates a connector. Throws `invalid_argument` if the TLS options are unusable. If a file becomes
+ * unusable later, the connector keeps the last good contents.
+ */
 export function createConnector(options: ConnectorOptions): Connector {
   const { tls, serverCheck, timeoutMs, clock, log } = options
   const settings = { timeout: timeoutMs, ...(serverCheck && identityOf(serverCheck)) }
@@ -94,13 +100,13 @@ function identityOf({ name, isSkipped }: ServerCheck): Identity {
   if (name === undefined) return { ...skipped }
   return {
     ...skipped,
-    // The handshake has no place for an IP address.
+    // The server name in a TLS handshake (SNI) must not be an IP address.
     ...(isIP(name) === 0 && { servername: name }),
     checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate),
   }
 }
 
-/** Returns the PEM of each option, which may be a path. */
+/** Returns the PEM text of each TLS option. If an option is a path, reads the file. */
 export function readPems(tls: TlsOptions): Texts {
   const texts: Partial<Record<Field, string>> = {}
   for (const field of TLS_OPTIONS) {
@@ -121,12 +127,15 @@ function readFile(path: string, field: Field): Uint8Array {
   } catch (error) {
     reason = isError(error) && 'code' in error ? String(error.code) : 'not a path'
   }
-  // A key in another encoding must not appear in a log.
+  // The value may be a private key that is not in PEM format, and must not appear in a log.
   const shown = /^[\w+/=\s]{100,}$/.test(path) ? '' : ` ${path}`
   throw unusable(field, `${shown} cannot be read (${reason}); give the path of a PEM file, or PEM`)
 }
 
-/** PowerShell writes UTF-16, and YAML indents. OpenSSL reads neither. */
+/**
+ * Decodes PEM and removes its indentation. PowerShell writes UTF-16 and YAML indents text, but
+ * OpenSSL accepts neither.
+ */
 function pemText(content: string | Uint8Array, field: Field): string {
   const text = typeof content === 'string' ? content : decodePem(content, `The ${NOUNS[field]}`)
   return text.replaceAll(/^[ \t]+/gm, '')
@@ -155,7 +164,7 @@ function load(texts: Texts, settings: Settings): Loaded {
   }
 }
 
-/** Checks all certificates, since Node.js skips broken authorities without an error. */
+/** Returns the first certificate, but parses all, because Node.js silently skips broken CAs. */
 function firstCertificate(text: string, field: Field): X509Certificate {
   let first: X509Certificate | undefined
   try {

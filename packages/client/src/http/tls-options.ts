@@ -4,13 +4,16 @@
  * @module
  */
 
-/** Each is the path of a PEM file, which is read again for each new connection, or the PEM itself. */
+/**
+ * TLS options. Each value is either PEM content or the path of a PEM file. A file is read again for
+ * each new connection.
+ */
 export interface TlsOptions {
-  /** The authorities that may sign the certificates of servers. Default: those of Node.js. */
+  /** The CAs that may sign server certificates. Default: the CAs that Node.js trusts. */
   readonly ca?: string | Uint8Array | undefined
-  /** Identifies this client. Intermediate certificates follow it. */
+  /** The certificate that identifies this client, followed by any intermediate certificates. */
   readonly clientCert?: string | Uint8Array | undefined
-  /** The key of `clientCert`, unless that contains it. */
+  /** The private key of `clientCert`. Not needed if `clientCert` contains the key. */
   readonly clientKey?: string | Uint8Array | undefined
 }
 

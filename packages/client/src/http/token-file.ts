@@ -1,5 +1,6 @@
 /**
- * Reads a token from a file. Each request reads it again, so none carries a token that was replaced.
+ * Reads a token from a file. Each request reads the file again, so no request carries a token that
+ * was replaced.
  *
  * @module
  */
@@ -15,10 +16,13 @@ import {
 import { isSystemError, type Logger } from '@rollcall/runtime'
 import { isRegistryError } from './problems.ts'
 
-/** Enough for the longest token also in UTF-16, with space around it. */
+/** Enough for the longest token, even in UTF-16 and with surrounding whitespace. */
 const FILE_MAX_BYTES = 4 * LIMITS.tokenMaxLength
 
-/** Throws `invalid_argument` if the file is unusable now. Later the result keeps the last good token. */
+/**
+ * Returns a function that reads the token from the file. Throws `invalid_argument` if the file is
+ * unusable. If the file becomes unusable later, the function returns the last good token.
+ */
 export function followTokenFile(path: string, log: Logger): () => string {
   let token = readToken(path)
   let problem: string | undefined

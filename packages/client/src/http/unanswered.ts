@@ -29,7 +29,10 @@ export interface Failure {
   readonly error: RegistryError
 }
 
-/** Passes on aborts and bugs; any other failure means that the server is unavailable. */
+/**
+ * Converts the failure of a request to `unavailable`. An abort reason or the error for an invalid
+ * request is returned unchanged.
+ */
 export function unreachable(
   { server, error }: { readonly server: Server; readonly error: unknown },
   signal: AbortSignal,
@@ -50,14 +53,14 @@ export function unreachable(
   })
 }
 
-/** Returns what to do about a failure that waiting will not fix, such as one of TLS. */
+/** Returns the advice for a failure that waiting will not fix, such as a TLS failure. */
 export function adviceIn({ details: { advice } }: RegistryError): string | undefined {
   return typeof advice === 'string' ? advice : undefined
 }
 
 /**
- * Returns the error response of a single server, or one `unavailable` that names all servers. If
- * nodes have answered, its message begins with their reasons.
+ * Returns the error response of a single server, or an `unavailable` error that names all servers.
+ * If nodes have answered, the message begins with their reasons.
  */
 export function noServer(failures: readonly Failure[]): RegistryError {
   const [first] = failures
@@ -80,7 +83,7 @@ export function noServer(failures: readonly Failure[]): RegistryError {
   })
 }
 
-/** Returns each different message once. If there are several, each follows a node that sent it. */
+/** Joins the distinct error messages. If there are several, each is prefixed with a node's URL. */
 function reasonsOf(refusals: readonly Failure[]): string {
   const senders = new Map(refusals.map(({ server, error }) => [error.message, server]))
   return [...senders]

@@ -13,26 +13,27 @@ import { createConnector, type Connector, type ConnectorOptions } from './tls-co
 
 /** The timeout for the connection alone; the response may take longer. */
 const CONNECT_WITHIN_MS = 3_000
-/** A client with a certificate looks this often for a new one, while it sends requests. */
+/** How often a client that is sending requests checks whether its certificate has changed. */
 const LOOK_EVERY_MS = 1_000
 
 /** `reset` closes the connection after the response. */
 type Request = HttpRequest & { readonly reset?: true }
 
-/** Has its own connection pool, which `close` destroys. */
+/** Sends requests through its own connection pool, which `close` destroys. */
 export class UndiciSender implements Sender {
   readonly adviceOf = tlsAdviceOf
   readonly #connector: Connector
   readonly #clock: ConnectorOptions['clock']
   readonly #hasCertificate: boolean
-  /** Pools with an earlier certificate, until their open requests have ended. */
+  /** Pools that use a previous certificate. Each is kept until its open requests have finished. */
   readonly #retired = new Set<Agent>()
   #agent: Agent
   #certificateVersion = 0
   #lookedMs: number
   /**
-   * True after a refusal. A node judges a certificate once for each connection, so one that stays
-   * open would hide a correction forever.
+   * True after a 401 or 403, so that the next request closes its connection. A node verifies a
+   * certificate only once for each connection, so a correction would never take effect on a
+   * connection that stays open.
    */
   #closesNext = false
 
@@ -46,11 +47,14 @@ export class UndiciSender implements Sender {
   }
 
   #createAgent(): Agent {
-    // `HttpTransport` applies the timeouts; those of the agent would interrupt long polls.
+    // `HttpTransport` applies the timeouts; the agent's own timeouts would interrupt long polls.
     return new Agent({ connect: this.#connector.connect, headersTimeout: 0, bodyTimeout: 0 })
   }
 
-  /** A connection keeps its certificate, so a new one needs new connections before the old one is revoked. */
+  /**
+   * Replaces the pool when the client certificate has changed. A connection keeps the certificate
+   * with which it was opened, so it must be replaced before that certificate is revoked.
+   */
   #followCertificate(): void {
     const nowMs = this.#clock.wallMs()
     if (this.#agent.destroyed || Math.abs(nowMs - this.#lookedMs) < LOOK_EVERY_MS) return

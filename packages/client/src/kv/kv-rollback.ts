@@ -1,5 +1,5 @@
 /**
- * Brings back an earlier version of a key, as a new write.
+ * Rolls a key back to an earlier version, as a new write.
  *
  * @module
  */
@@ -26,14 +26,17 @@ export interface VersionedKeys {
 interface TypedValue {
   readonly key: string
   readonly value: Uint8Array
-  /** The flags that store the type. */
+  /** The flags that encode the type of a Nacos configuration. */
   readonly flags: string
 }
 
 export interface KvRollbackOptions {
-  /** The revision of a version. Default: the last value before the present state. */
+  /** The revision of the version to restore. Default: the last value before the current state. */
   readonly to?: number
-  /** Requires this modRevision, or with 0 that the key does not exist. Default: the one just read. */
+  /**
+   * Requires this modRevision; 0 requires that the key does not exist. Default: the modRevision
+   * that the rollback has just read.
+   */
   readonly ifRevision?: number
   /** Aborts the call, which then throws the signal's reason. The write may have been applied. */
   readonly signal?: AbortSignal
@@ -41,7 +44,7 @@ export interface KvRollbackOptions {
 
 export interface KvRolledBack {
   readonly key: string
-  /** The revision of the version that was brought back. */
+  /** The revision of the version that was restored. */
   readonly to: number
   /** Whether that version is a delete. */
   readonly deleted: boolean
@@ -75,7 +78,10 @@ export async function rollBack(
   return { key, to, deleted, revision }
 }
 
-/** Only a transaction can set flags. Returns its revision, or throws `revision_conflict` as a put does. */
+/**
+ * Puts a value with flags, which only a transaction can do. Returns the new revision, or throws
+ * `revision_conflict` as a put does.
+ */
 async function putWithType(
   kv: VersionedKeys,
   put: TypedValue,

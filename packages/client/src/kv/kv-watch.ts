@@ -54,7 +54,7 @@ export type KvWatchEvent =
 export class KvEventFeed extends CatalogFeed<KvWatchEvent> {
   readonly kinds = new Set(['kv-snapshot', 'kv', 'resync'])
   readonly #key: string | undefined
-  /** Undefined while the node selects the key. */
+  /** The prefix to watch. Undefined if the watch uses the parameter `key` instead. */
   #prefix: string | undefined
 
   constructor({ key, prefix = '', from }: KvWatchQuery) {
@@ -69,7 +69,10 @@ export class KvEventFeed extends CatalogFeed<KvWatchEvent> {
     return pathTo('GET /watch', { query: { key, kv, from: this.from } })
   }
 
-  /** A node before 0.4.0 refuses `key`. It gets the key as a prefix, and this feed drops the others. */
+  /**
+   * Nodes before 0.4.0 reject `key`. The feed then sends the key as a prefix, and drops the events
+   * of other keys.
+   */
   fallBack(): boolean {
     if (this.#prefix !== undefined || !this.#key) return false
     this.#prefix = this.#key
@@ -94,7 +97,7 @@ export class KvEventFeed extends CatalogFeed<KvWatchEvent> {
   #page({ revision, entries, more }: KvSnapshotEvent): KvWatchEvent | undefined {
     const first = this.notePage({ revision, more })
     const isOfPrefix = this.#key === undefined
-    // A key sorts first among those that start with it.
+    // A key sorts before all keys that it is a prefix of, so it can only be on the first page.
     if (!first && !isOfPrefix) return undefined
     return {
       kind: 'snapshot',

@@ -43,13 +43,15 @@ import { KvEventFeed, type KvWatchEvent, type KvWatchQuery } from './kv-watch.ts
 export interface KvEntry {
   readonly key: string
   readonly value: Uint8Array
-  /** Revision of its last put. */
+  /** The revision of the key's last put. */
   readonly modRevision: number
-  /** Revision of the put that created it. */
+  /** The revision of the put that created the key. */
   readonly createRevision: number
-  /** The lease with which the key ends. */
+  /** The lease to which the key is attached. The key is deleted together with the lease. */
   readonly lease?: number
-  /** The session that holds the key. Only a list has more than its id. */
+  /**
+   * The session that holds the key. `get` returns only the session's id; lists have its details.
+   */
   readonly session?: KeySession
 }
 
@@ -57,11 +59,13 @@ export interface KvEntry {
 export interface ListedKey
   extends Omit<KvEntry, 'value'>, Readonly<Pick<SentEntry, 'bytes' | 'changed' | 'lines'>> {
   readonly value?: Uint8Array
-  /** The flags of Consul's clients, in decimal, unless they are 0. */
+  /** The flags that Consul clients store with a key, in decimal. Absent if they are 0. */
   readonly flags?: string
 }
 
-/** Has no value if it is a delete, or if the value was not kept. */
+/**
+ * One version of a key. `value` is absent if the version is a delete, or if the value was not kept.
+ */
 export type KvVersionValue = Omit<KvVersion, 'valueBase64'> & { readonly value?: Uint8Array }
 
 export interface KvPage {
@@ -76,37 +80,49 @@ export interface KvPage {
 export interface KvListQuery extends ReadOptions {
   /** Default: every key. */
   readonly prefix?: string
-  /** Up to 1,000, default 100. */
+  /** The page size: up to 1,000, default 100. */
   readonly limit?: number
   readonly cursor?: string
   readonly keysOnly?: boolean
-  /** Keys that contain it after the prefix are returned as `folders`. */
+  /** Keys that contain this separator after the prefix are grouped into `folders`. */
   readonly separator?: string
-  /** Words that a key must all contain, in any letter case. A page may be empty before the last. */
+  /**
+   * Only keys that contain all of these words, ignoring case. A page may be empty even if more
+   * pages follow.
+   */
   readonly contains?: string
-  /** A text that a value must contain, in any letter case. Entries then have its `lines`. */
+  /**
+   * Only keys whose value contains this text, ignoring case. Entries then have the matching
+   * `lines`.
+   */
   readonly valueContains?: string
-  /** Entries also have the `bytes` of their value, and when they were `changed`. */
+  /** Adds to each entry the size of its value (`bytes`) and when it last changed (`changed`). */
   readonly details?: boolean
 }
 
 export interface KvPutOptions extends WriteOptions {
-  /** Requires this modRevision, or with 0 that the key does not exist; else `revision_conflict`. */
+  /**
+   * Requires this modRevision; 0 requires that the key does not exist. Otherwise the put throws
+   * `revision_conflict`.
+   */
   readonly ifRevision?: number
-  /** Deletes the key when this lease ends. Absent: detaches the key from its lease. */
+  /**
+   * Deletes the key when this lease expires or is revoked. Without this option, the put detaches
+   * the key from its current lease.
+   */
   readonly lease?: number
 }
 
 export interface KvDeleteOptions extends WriteOptions {
-  /** Requires this modRevision, else `revision_conflict`. */
+  /** Requires this modRevision. Otherwise the delete throws `revision_conflict`. */
   readonly ifRevision?: number
 }
 
-/** Keys of 1 to 1,900 bytes of UTF-8, values of up to 1 MiB. */
+/** The key-value store. Keys have 1 to 1,900 bytes of UTF-8, and values have up to 1 MiB. */
 export class Kv {
   /** The prefixes whose keys have a history. */
   readonly retention: KvRetention
-  /** The prefixes that refuse broken values. */
+  /** The prefixes under which the registry rejects values with syntax errors. */
   readonly syntax: KvSyntax
   readonly #calls: Calls
   readonly #watchOptions: WatchOptions
@@ -125,7 +141,9 @@ export class Kv {
     return answer && entryOf(key, answer)
   }
 
-  /** Throws `revision_conflict`, or `lease_not_found` if the lease has ended. */
+  /**
+   * Writes a key. Throws `revision_conflict`, or `lease_not_found` if the lease no longer exists.
+   */
   async put(key: string, value: Value, options: KvPutOptions = {}): Promise<KvPutAnswer> {
     const { ifRevision, lease } = options
     const request = { params: { key }, query: { ifRevision, lease }, bytes: bytesOf(value) }
@@ -139,7 +157,8 @@ export class Kv {
   }
 
   /**
-   * Deletes all keys with a prefix, which must not be empty. Throws `limit_exceeded` above 10,000.
+   * Deletes all keys with a prefix, which must not be empty. Throws `limit_exceeded` if there are
+   * more than 10,000 such keys.
    */
   async deletePrefix(
     prefix: string,
@@ -169,14 +188,17 @@ export class Kv {
     return everyItem('entries', (page) => this.list({ ...query, ...page }))
   }
 
-  /** Reads when a key last changed, and its last versions, the newest first, without their values. */
+  /**
+   * Reads when a key last changed, and its recent versions, newest first and without their values.
+   */
   async history(key: string, options: ReadOptions = {}): Promise<KvHistory> {
     return (await this.#calls.read('GET /kv-history/{key}', { params: { key } }, options)).body
   }
 
   /**
-   * Lists who watches a key, or has done so in the last day. `arrival` counts the running clients that
-   * have been sent its present version. Needs the right to write the key.
+   * Lists the clients that watch a key or have watched it in the last day. `arrival` counts the
+   * running clients that have been sent the key's current version. Needs the right to write the
+   * key.
    */
   async watchers(key: string, { limit }: { limit?: number } = {}): Promise<KeyWatchers> {
     return (await this.#calls.send('GET /kv-watchers/{key}', { params: { key }, query: { limit } }))
@@ -194,8 +216,9 @@ export class Kv {
   }
 
   /**
-   * Writes an earlier version again, without a lease. A Nacos configuration also gets the type of that
-   * version. Throws `key_not_found` if there is none, and `revision_conflict` if the key changes meanwhile.
+   * Writes an earlier version again, without a lease. A Nacos configuration also gets the type of
+   * that version. Throws `key_not_found` if there is no such version, and `revision_conflict` if
+   * the key changes meanwhile.
    */
   rollback(key: string, options: KvRollbackOptions = {}): Promise<KvRolledBack> {
     const keys: VersionedKeys = {
@@ -237,14 +260,20 @@ function entryOf(key: string, answer: Answer): KvEntry {
   }
 }
 
-/** The ETag is the revision in quotes. A proxy that compresses turns it into a weak ETag. */
+/**
+ * Reads the key's revision from the ETag, which is the revision in quotes. A compressing proxy
+ * turns it into a weak ETag.
+ */
 function taggedRevision(answer: Answer): number {
   const [, revision] = /^(?:W\/)?"(\d+)/.exec(answer.header('etag') ?? '') ?? []
   if (revision !== undefined) return Number(revision)
   throw new RegistryError('internal', 'The response of the registry has no revision for the key.')
 }
 
-/** Needs rights in the area `operator`. For each key, the rule with the longest prefix decides. */
+/**
+ * Retention rules, which say how many earlier versions of a key are kept. For each key, the rule
+ * with the longest matching prefix applies. The calls need rights in the area `operator`.
+ */
 export class KvRetention {
   readonly #calls: Calls
 
@@ -256,7 +285,10 @@ export class KvRetention {
     return (await this.#calls.read('GET /kv-retention', {}, options)).body
   }
 
-  /** Keeps up to 100 earlier versions of each key below a prefix. 0 excludes it from a shorter one. */
+  /**
+   * Keeps up to 100 earlier versions of each key below a prefix. With `versions` 0, the prefix is
+   * exempt from the rule of a shorter prefix.
+   */
   async set(prefix: string, versions: number): Promise<KvRetentionRule> {
     const request = { query: { prefix }, body: { versions } }
     return (await this.#calls.send('PUT /kv-retention', request)).body
@@ -269,7 +301,10 @@ export class KvRetention {
   }
 }
 
-/** A change needs the right to write all keys below the prefix. */
+/**
+ * Syntax rules, which make the registry reject malformed values below a prefix. Changing a rule
+ * needs the right to write all keys below its prefix.
+ */
 export class KvSyntax {
   readonly #calls: Calls
 
@@ -281,7 +316,10 @@ export class KvSyntax {
     return (await this.#calls.read('GET /kv-syntax', {}, options)).body
   }
 
-  /** From now on, a value below the prefix that is not valid in its format is `invalid_argument`. */
+  /**
+   * Adds a syntax rule. From now on, writing a value below the prefix fails with `invalid_argument`
+   * if the value is not valid in its format.
+   */
   async set(prefix: string): Promise<void> {
     await this.#calls.send('PUT /kv-syntax', { query: { prefix } })
   }

@@ -1,5 +1,5 @@
 /**
- * A JSON value in a key, as a program needs it: always current, and never broken.
+ * A setting: a JSON value in a key, which is kept up to date and ignores invalid edits.
  *
  * @module
  */
@@ -10,21 +10,25 @@ import { isRegistryError } from '../http/problems.ts'
 import type { KvPutEvent, KvWatchEvent } from './kv-watch.ts'
 import type { Kv } from './kv.ts'
 
-/** A refused watch is repeated, since a token or a rule may be corrected. */
+/**
+ * The delay before a rejected watch is retried. Someone may correct the token or an access rule.
+ */
 const REFUSED_PAUSE_MS = 15_000
-/** How many earlier versions a start reads, if the present one is broken. */
+/** How many earlier versions a new setting tries if the current version is invalid. */
 const EARLIER_MAX = 10
 
 export interface SettingOptions<T> {
   /** The value while the key does not exist, and until the first good value has arrived. */
   readonly default?: T
-  /** Receives the parsed JSON, and returns the value at once. Throws to refuse an edit. */
+  /**
+   * Receives the parsed JSON and synchronously returns the value. Throw an error to reject an edit.
+   */
   readonly parse?: (json: unknown) => T
 }
 
 export interface SettingParts extends ClockAndLog {
   readonly kv: Pick<Kv, 'watch' | 'history' | 'version'>
-  /** How long the first value may take. */
+  /** How long to wait for the first value. */
   readonly timeoutMs: number
   /** Ends the watch. */
   readonly closing: AbortSignal
@@ -35,7 +39,10 @@ interface Listeners<T> {
   readonly problem: Set<(problem: RegistryError) => void>
 }
 
-/** Keeps its last good value while no registry answers, and while the key has a broken value. */
+/**
+ * A watched JSON value in a key. The setting keeps its last good value while the registry is
+ * unreachable, and while the key has an invalid value.
+ */
 export class Setting<T = unknown> implements Disposable {
   readonly key: string
   readonly #parts: SettingParts
@@ -75,19 +82,22 @@ export class Setting<T = unknown> implements Disposable {
     return setting
   }
 
-  /** The last good value. Read it at each use. */
+  /** The last good value. Read this property at each use instead of keeping a copy. */
   get value(): T {
     return this.#value as T
   }
 
-  /** Why `value` is not that of the key, such as a broken edit. A lost connection is only logged. */
+  /**
+   * Why `value` differs from the key's value, for example because of an invalid edit. A lost
+   * connection is only logged.
+   */
   get problem(): RegistryError | undefined {
     return this.#problem
   }
 
   /**
-   * Calls `listener` with the present value or problem, and then with each new one. Returns a
-   * function that ends this.
+   * Calls `listener` with the current value or problem, and again whenever it changes. Returns a
+   * function that removes the listener.
    */
   on(event: 'change', listener: (value: T) => void): () => void
   on(event: 'problem', listener: (problem: RegistryError) => void): () => void
@@ -138,7 +148,7 @@ export class Setting<T = unknown> implements Disposable {
     if (problem) this.#warn(problem)
   }
 
-  /** Once the setting is open, a refusal no longer ends the watch. */
+  /** Watches the key. Once the setting is open, a rejected watch is retried instead of thrown. */
   async #follow(onRead: () => void): Promise<void> {
     const { kv, clock } = this.#parts
     const { signal } = this.#stop
@@ -179,7 +189,10 @@ export class Setting<T = unknown> implements Disposable {
     this.#report(outcome.problem)
   }
 
-  /** Gives a process that starts after a broken edit the value that running processes have kept. */
+  /**
+   * Uses the last valid version, so that a process that starts after an invalid edit gets the same
+   * value as the processes that were already running.
+   */
   async #useEarlier(modRevision: number): Promise<void> {
     const { kv } = this.#parts
     const options = { signal: this.#stop.signal }
@@ -204,7 +217,7 @@ export class Setting<T = unknown> implements Disposable {
       const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes)
       const json = parseJsonText(text, 'It')
       const parsed = this.#options.parse?.(json)
-      // A function that only checks returns nothing.
+      // A `parse` function that only validates returns nothing.
       return { value: parsed === undefined ? (json as T) : parsed }
     } catch (cause) {
       const message = `The value of "${key}" at revision ${revision} is not valid. ${messageOf(cause)}`

@@ -18,7 +18,7 @@ export type TxnCompare =
   | Exclude<SentCompare, { valueBase64: string }>
   | { readonly key: string; readonly value: Value }
 
-/** A branch must not write the same key twice. */
+/** One operation of a transaction. A branch must not write the same key twice. */
 export type TxnOperation =
   | Exclude<SentOperation, { put: object }>
   | {
@@ -26,14 +26,17 @@ export type TxnOperation =
         readonly key: string
         readonly value: Value
         readonly lease?: number
-        /** The flags of Consul's clients, in decimal. Default: the key keeps its flags. */
+        /**
+         * The flags that Consul clients store with a key, in decimal. Default: the key keeps its
+         * flags.
+         */
         readonly flags?: string
       }
     }
 
 /** An atomic transaction. */
 export interface Txn {
-  /** Up to 96. Default: none. */
+  /** The conditions, up to 96. Default: none. */
   readonly compares?: readonly TxnCompare[]
   /** Runs if all compares succeed. */
   readonly then?: readonly TxnOperation[]
@@ -49,7 +52,7 @@ export interface TxnAnswer {
   /** Whether all compares succeeded, so that `then` ran. */
   readonly succeeded: boolean
   readonly revision: number
-  /** One for each operation that ran, in order. */
+  /** One result for each operation that ran, in order. */
   readonly results: readonly TxnResult[]
 }
 

@@ -14,7 +14,10 @@ export interface KnownOptions<in out Name extends string> {
   readonly names: readonly Name[]
 }
 
-/** Stands for an argument that is data. The registry judges that, or it may have further fields. */
+/**
+ * Marks an argument that is data and is not checked here: the registry validates it, or it may have
+ * additional fields.
+ */
 export const _ = null
 
 export type KnownOf<Options> = KnownOptions<keyof NonNullable<Options> & string>
@@ -36,7 +39,9 @@ export type Table<Calls> = {
   >
 }
 
-/** A program that passes data as options could have any number of names. */
+/**
+ * Limits the warnings, since a program that passes data as options could have any number of names.
+ */
 const WARNINGS_MAX = 100
 
 const warned = new WeakMap<Logger, Set<string>>()
@@ -46,10 +51,10 @@ export function only<Name extends string>(...names: readonly Name[]): NoInfer<Kn
 }
 
 export interface OptionCheck {
-  /** Such as `kv.watch()`. */
+  /** The name of the call, such as `kv.watch()`. */
   readonly call: string
   readonly known: { readonly names: readonly string[] }
-  /** Default: stderr, also for a client that logs nothing else. */
+  /** Receives the warning. Default: stderr, even for a client that logs nothing else. */
   readonly log: Logger | undefined
 }
 
@@ -84,7 +89,10 @@ export function checkCalls<Calls extends object>(
   }
 }
 
-/** Once for all calls of a group, since one passes its options to another, as `every` to `list`. */
+/**
+ * Warns once for all calls of a group such as `kv`, because calls pass their options on, as `every`
+ * does to `list`.
+ */
 function warnOnce(
   { call, log = consoleLog }: OptionCheck,
   name: string,

@@ -5,7 +5,8 @@
  */
 
 /**
- * Concurrent requests. More for cancels, since a node may delay each by 200 ms to wait for a peer.
+ * The limits of concurrent requests. The limit for cancels is higher, because a node may delay each
+ * cancel by 200 ms to wait for a peer.
  */
 export const REGISTERS_AT_ONCE = 16
 export const CANCELS_AT_ONCE = 64

@@ -21,7 +21,10 @@ import type { TrackedRegistration, Renewable } from './registrar-state.ts'
 
 type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }
 
-/** Nodes of earlier releases reject `statusReason`. They must still receive the status. */
+/**
+ * Registers an instance. If the node rejects `statusReason`, as older nodes do, repeats the call
+ * without that field, so that the node still receives the status.
+ */
 export async function registerAtAnyRelease(
   client: RollcallClient,
   at: InstanceAt,
@@ -53,7 +56,10 @@ export async function renewAllowed(
   return { value: { renewed: 0, missing: [], superseded: [] } }
 }
 
-/** A proxy may answer with a page of its own. */
+/**
+ * Returns the results of a batch; empty if the response has none, as when a proxy sends its own
+ * page.
+ */
 export function resultsIn(answer: unknown): readonly RegistrationResult[] {
   const results = (answer as { results?: unknown } | null | undefined)?.results
   return Array.isArray(results) ? (results as RegistrationResult[]) : []
@@ -69,7 +75,10 @@ export async function outcomeOf<T>(call: Promise<T>): Promise<Outcome<T>> {
   }
 }
 
-/** The node has rejected the very session that it holds, which it does only after a cancel. */
+/**
+ * Returns the error for an instance that an operator has cancelled. The registrar detects this when
+ * a node rejects the same session that the node holds, which happens only after a cancel.
+ */
 export function cancelledByOther({
   registration: { service, id },
   session,
@@ -99,7 +108,7 @@ export const OF_REGISTRATIONS: BatchLimits = {
   maxBytes: 512 * 1024,
 }
 
-/** `sentOf` returns the value that counts for the size of an item. */
+/** Splits items into batches. `sentOf` returns the value whose JSON counts as the item's size. */
 export function requestsOf<T>(
   items: readonly T[],
   limits: BatchLimits,

@@ -15,12 +15,16 @@ export interface RegistrarOptions {
   readonly clock?: Clock
   readonly random?: Random
   readonly log?: Logger
-  /** Epoch milliseconds that distinguish this process from its predecessor. Default: now. */
+  /**
+   * The process start in epoch milliseconds, which distinguishes this process from an earlier
+   * process with the same instance id. Default: now.
+   */
   readonly session?: number
-  /** Called after each confirmed register, including repeated ones. */
+  /** Called each time a server confirms a registration, including a repeated registration. */
   onRegistered?(registration: Registration, instance: Instance): void
   /**
-   * Called after the registrar drops a registration: `superseded` by a newer process, or rejected.
+   * Called after the registrar drops a registration, because a newer process has replaced it
+   * (`superseded`) or a server has rejected it.
    */
   onLost?(registration: Registration, error: RegistryError): void
 }

@@ -21,8 +21,9 @@ import type {
 import { defined, type InstanceAt } from '../http/paths.ts'
 
 /**
- * Sessions that processes derive from the same time or the same rival differ by up to this, at random.
- * A node takes two processes with equal sessions for one.
+ * The range of the random offset in a session. Without the offset, two processes that derive their
+ * sessions from the same time or the same rival would get equal sessions, and a node would treat
+ * them as one process.
  */
 export const SESSION_SPREAD_MS = 250
 
@@ -45,7 +46,10 @@ export interface TrackedRegistration {
   registration: Registration
   session: number
   task: 'register' | 'cancel' | 'none'
-  /** The last response; undefined until the first after a registration or cancel. */
+  /**
+   * The instance in the last response. Undefined until the first response after the entry is added,
+   * or is put again after a cancel.
+   */
   confirmed: Instance | undefined
   /** A register was sent, so a server may have the instance even without a response. */
   attempted: boolean
@@ -130,7 +134,8 @@ export class RegistrarState {
   }
 
   /**
-   * Uses the env and zone of the first response, because the defaults of another node may differ.
+   * Returns the instance's location. Keeps the env and zone of the first response, because the
+   * defaults of another node may differ.
    */
   at({ registration, confirmed }: TrackedRegistration): InstanceAt {
     const at = confirmed ?? registration
@@ -148,7 +153,10 @@ export class RegistrarState {
     if (entry.task === 'register' && entry.registration === sent) this.#plan(entry, 'none')
   }
 
-  /** Takes a greater session if the first register was superseded, once. Returns whether it did. `spread` is from 0 to 1. */
+  /**
+   * Raises the session once if the first register was superseded. Returns whether it did. `spread`
+   * is a random number from 0 to 1.
+   */
   raiseSession(entry: TrackedRegistration, { details }: RegistryError, spread = 0): boolean {
     const { session } = details
     if (entry.confirmed || entry.sessionRaised || typeof session !== 'number') return false

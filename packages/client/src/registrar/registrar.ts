@@ -75,7 +75,7 @@ export class Registrar implements Actor {
   readonly #clock: Clock
   readonly #random: Random
   readonly #log: Logger
-  /** For failures of single requests, of which there may be many. */
+  /** Logs the failures of single requests without repeats, since there may be many. */
   readonly #failureLog: Logger
   readonly #options: RegistrarOptions
   readonly #state: RegistrarState
@@ -86,7 +86,7 @@ export class Registrar implements Actor {
   /** No requests are sent before this time, because no server answered. */
   #pausedUntilMs = 0
   #singlyUntilMs = 0
-  /** Since when no server answers. */
+  /** When all servers became unavailable. */
   #unavailableSinceMs: number | undefined
   #advice: string | undefined
   #hasSuccessor = false
@@ -130,12 +130,12 @@ export class Registrar implements Actor {
     this.#bell.ring()
   }
 
-  /** Makes `run` end with a last renewal in place of the cancels, for a process that follows. */
+  /** Makes `run` finish with a last renewal instead of cancels, so a successor can take over. */
   leaveToSuccessor(): void {
     this.#hasSuccessor = true
   }
 
-  /** Resolves when all changes so far are confirmed or dropped. Rejects if `run` ends before. */
+  /** Resolves when all changes so far are confirmed or dropped. Rejects if `run` returns first. */
   settled(): Promise<void> {
     return this.#settling.of(this.#state.pending)
   }
@@ -173,7 +173,8 @@ export class Registrar implements Actor {
   async #pass(signal: AbortSignal): Promise<void> {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs >= this.#renewAtMs) await this.#renewAll(signal)
-    // Renewals take precedence: entries that remain when one is due wait for the next pass.
+    // Renewals take precedence: when a renewal is due, the remaining entries wait for the next
+    // pass.
     const mayContinue = () => {
       const thenMs = this.#clock.monotonicMs()
       return !signal.aborted && thenMs >= this.#pausedUntilMs && thenMs < this.#renewAtMs
@@ -256,8 +257,8 @@ export class Registrar implements Actor {
     const outcome = await outcomeOf(this.#client.registerMany(items))
     const results = 'value' in outcome ? resultsIn(outcome.value) : []
     if (results.length !== entries.length) {
-      // An older node, a proxy with a lower limit, or one invalid item. A proxy may also just close
-      // the connection, so only a single request shows whether a server is available.
+      // The cause may be an older node, a proxy with a lower limit, or an invalid item. A proxy may
+      // also just drop the connection, so only a single register shows whether a server is up.
       const [first, ...rest] = entries
       if (!first || !mayContinue() || !(await this.#register(first))) return []
       this.#singlyUntilMs = this.#clock.monotonicMs() + SINGLY_MS
@@ -308,7 +309,8 @@ export class Registrar implements Actor {
     sent: Registration,
     error: RegistryError,
   ): boolean | 'again' {
-    // A new instance without room is refused. One that has lapsed waits until it gets a place again.
+    // If the registry is full, a new instance is lost. An instance that was confirmed before is
+    // retried until there is room again.
     const lacksRoom = error.code === 'engine_full' || error.details['what'] === 'instances'
     if (lacksRoom ? entry.confirmed : mayPass(error)) return this.#retry(error, entry)
     if (error.code === 'superseded') {
@@ -351,14 +353,14 @@ export class Registrar implements Actor {
     this.#log.info({ afterMs }, 'a registry server is available again')
   }
 
-  /** Schedules a retry: of all requests if no server answered, else only of the failed one. */
+  /** Schedules a retry: of all requests if no server answered, else only of the failed request. */
   #retry(error: RegistryError, entry?: TrackedRegistration): boolean {
     const nowMs = this.#clock.monotonicMs()
     if (worthAnotherServer(error)) {
       // Concurrent failures count as one.
       if (nowMs < this.#pausedUntilMs) return false
       this.#pausedUntilMs = nowMs + this.#backoff.nextMs()
-      // A server may return with a certificate that waiting will not fix.
+      // A server may come back with a bad certificate, which waiting will not fix.
       const advice = adviceIn(error) ?? this.#advice
       const isNews = this.#unavailableSinceMs === undefined || advice !== this.#advice
       if (isNews) this.#log.warn(factsOf(error), 'no registry server is available, retrying')

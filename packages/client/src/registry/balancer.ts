@@ -11,13 +11,13 @@ import { zoneAndIdOf } from '../services/missing-instances.ts'
 
 const SKIP_FIRST_MS = 1_000
 const SKIP_MAX_MS = 60_000
-/** After this time without a failure, the next one counts as the first again. */
+/** After this time without a failure, an instance's failure count starts from zero again. */
 const FORGIVE_AFTER_MS = 120_000
 
 interface Failures {
   readonly count: number
   readonly lastMs: number
-  /** A request is finding out whether the instance has recovered. */
+  /** True while a trial request tests whether the instance has recovered. */
   isOnTrial: boolean
 }
 
@@ -25,7 +25,7 @@ export interface BalancerOptions {
   readonly random: Random
   /** Within the site of the caller, instances in this zone are preferred. */
   readonly zone?: string | undefined
-  /** Other zones are used too while a smaller share of the preferred instances is usable. */
+  /** If the usable share of the preferred instances is below this, other zones are used too. */
   readonly spillBelow?: number | undefined
 }
 
@@ -49,7 +49,7 @@ export class Balancer {
     nowMs: number,
     { tried = [], sites }: ChoiceContext = {},
   ): Instance | undefined {
-    // If all have failed, all are used: the fault may be at the caller.
+    // If all instances have failed, all are used again, because the fault may be the caller's.
     const penaltyOf = (instance: Instance): number =>
       2 * Number(tried.some((each) => zoneAndIdOf(each) === zoneAndIdOf(instance))) +
       Number(this.#isSkipped(instance, nowMs))
@@ -61,8 +61,9 @@ export class Balancer {
   }
 
   /**
-   * Reports a request whose outcome will be known. If the instance has failed before, it is skipped
-   * until the returned function is called, so that a hung instance delays only one request.
+   * Call this before a request whose outcome will be reported. If the instance has failed before,
+   * other requests skip it until the returned function is called, so that a hung instance delays
+   * only one request.
    */
   trying(instance: Instance): () => void {
     const failures = this.#failures.get(zoneAndIdOf(instance))
@@ -74,8 +75,8 @@ export class Balancer {
   }
 
   /**
-   * Skips the instance for a while: longer with each failure. Requests that started before the end of
-   * that time belong to the failure that is already counted.
+   * Skips the instance for a while, with exponential backoff. A request that started before the
+   * previous backoff ended does not count as a new failure.
    */
   failed(instance: Instance, startedMs: number, nowMs: number): void {
     const place = zoneAndIdOf(instance)
@@ -103,7 +104,7 @@ export class Balancer {
     return failures && nowMs < failures.lastMs + FORGIVE_AFTER_MS ? failures : undefined
   }
 
-  /** The map is in the order of the last failures. */
+  /** Drops old failures. The map is ordered by the time of each instance's last failure. */
   #forget(nowMs: number): void {
     for (const place of this.#failures.keys()) {
       if (this.#recent(place, nowMs)) return

@@ -1,6 +1,6 @@
 /**
- * Cancels instances while the process exits. Its event loop has stopped by then, so another thread
- * sends the requests, and this one blocks until they are answered.
+ * Cancels instances while the process exits. The event loop has stopped by then, so a worker thread
+ * sends the requests, and the main thread blocks until they are answered.
  *
  * @module
  */
@@ -17,8 +17,9 @@ const WAIT_MAX_MS = 3_000
 const EACH_SERVER_MS = 1_000
 
 /**
- * Stores the number of failed cancels in `failed`. After 404 and 409, the instance is gone or has a
- * successor. It is text, since the bundler of a program would not know a second file of the SDK.
+ * The code of the worker thread, which stores the number of failed cancels in `failed`. 404 and 409
+ * count as success: the instance is gone or has a successor. The code is a string, because an
+ * application's bundler would not include a separate file of the SDK.
  */
 const THREAD = `
 import('node:worker_threads').then(async ({ workerData: { servers, paths, options, failed } }) => {
@@ -48,7 +49,10 @@ export interface ExitOptions extends TlsOptions {
   readonly log: Logger
 }
 
-/** Blocks for up to 3 s. Logs a failure, since an error would change the exit status. */
+/**
+ * Cancels the instances, blocking for up to 3 s. Logs a failure instead of throwing, because an
+ * error would change the exit status.
+ */
 export function cancelAtExit(instances: readonly PendingCancel[], options: ExitOptions): void {
   if (instances.length === 0) return
   const warn = (reason: string) => {
@@ -62,7 +66,7 @@ export function cancelAtExit(instances: readonly PendingCancel[], options: ExitO
   }
 }
 
-/** Returns whether all are confirmed. */
+/** Returns whether a server has confirmed every cancel. */
 function sendCancels(instances: readonly PendingCancel[], given: ExitOptions): boolean {
   const { tokenFile, log, token = tokenFile && followTokenFile(tokenFile, log)() } = given
   const { ca, clientCert: cert, clientKey: key = cert } = readPems(given)
@@ -76,7 +80,7 @@ function sendCancels(instances: readonly PendingCancel[], given: ExitOptions): b
     options: { method: 'DELETE', headers, ca, cert, key },
     failed,
   }
-  // Without the options of Node.js, which may load the program's own modules into each thread.
+  // Omit the Node.js options, which may preload the program's own modules into each thread.
   new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {} }).unref()
   Atomics.wait(failed, 0, PENDING, WAIT_MAX_MS)
   return Atomics.load(failed, 0) === 0

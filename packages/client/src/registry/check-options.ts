@@ -1,6 +1,6 @@
 /**
- * Checks the arguments of the SDK, so that a typing error does not pass unnoticed in JavaScript, and
- * that its message names the argument instead of a field of the HTTP API.
+ * Checks the arguments of SDK calls, so that a typo does not go unnoticed in JavaScript, and so
+ * that the error names the argument instead of a field of the HTTP API.
  *
  * @module
  */
@@ -9,7 +9,10 @@ import { closest, invalidArgument, isName, NAME_MAX_LENGTH } from '@rollcall/pro
 import type { Logger } from '@rollcall/runtime'
 import type { Where } from '../http/paths.ts'
 
-/** Throws `invalid_argument` with the name that was probably meant. `call` names the function. */
+/**
+ * Throws `invalid_argument` for an unknown option, and suggests the name that was probably meant.
+ * `call` names the function.
+ */
 export function checkOptions(call: string, options: object, known: readonly string[]): void {
   for (const name of Object.keys(options)) {
     if (!known.includes(name)) throw invalidArgument(unknownOption(call, name, known))
@@ -27,7 +30,7 @@ export function checkNames(service: string, id: string | undefined): void {
   if (id !== undefined) checkName('id', id)
 }
 
-/** `what` says what the name belongs to. */
+/** Throws `invalid_argument` for an invalid name. `what` is the kind of name, such as "id". */
 export function checkName(what: string, name: unknown): void {
   if (typeof name === 'string' && isName(name)) return
   throw invalidArgument(
@@ -40,11 +43,17 @@ export interface CommonConnectOptions extends Where {
   readonly server?: string | readonly string[]
   /** Required if the registry has a token. */
   readonly token?: string
-  /** The service of this program in the lists of consumers. Default: those that it registers. */
+  /**
+   * The service name under which nodes list this program as a consumer. Default: the services that
+   * the program registers.
+   */
   readonly consumer?: string
   /** How long a call waits for an answer, default 10 s. */
   readonly timeoutMs?: number
-  /** `pick()` also uses other zones while less than this share of the own zone is usable, default 0.5. */
+  /**
+   * If less than this share of the instances in the caller's zone is usable, `pick()` also uses
+   * other zones. Default: 0.5.
+   */
   readonly spillBelow?: number
   /** Default: warnings and errors on stderr, or in the console of the browser. */
   readonly log?: Logger
@@ -61,7 +70,7 @@ const OPTIONS = [
   'log',
 ] as const satisfies readonly (keyof CommonConnectOptions)[]
 
-/** Throws `invalid_argument` for an unknown option or a wrong number. */
+/** Throws `invalid_argument` for an unknown option or an invalid number. */
 export function checkConnectOptions(
   options: CommonConnectOptions,
   ofPlatform: readonly string[] = [],

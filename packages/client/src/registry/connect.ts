@@ -17,21 +17,26 @@ import { consoleLog } from './console-log.ts'
 import { Registry } from './registry.ts'
 import { signOffAtSignals } from './sign-off.ts'
 
-/** Each option has an environment variable, such as `ROLLCALL_SERVER`, for the case that it is absent. */
+/**
+ * The options of `connect`. An absent option falls back to its environment variable, such as
+ * `ROLLCALL_SERVER`. `timeoutMs`, `spillBelow` and `log` have no variable.
+ */
 export interface ConnectOptions extends CommonConnectOptions, TlsOptions {
   /**
-   * One or several URLs, or `HOST:PORT`; the others are used when one fails. Default: port 7070 of
-   * this machine.
+   * One or several servers, as URLs or `HOST:PORT`. If a server fails, the client uses the next.
+   * Default: port 7070 of this machine.
    */
   readonly server?: string | readonly string[]
-  /** The path of a file with the token. A new token in it needs no restart. */
+  /** The path of a file with the token. The token in the file can be replaced without a restart. */
   readonly tokenFile?: string
 }
 
 /**
- * Returns at once; the first call connects. A text or a list stands for the option `server`. When
- * the process receives SIGTERM or SIGINT, its registrations are cancelled, and it hands over its
- * locks, leads and shards.
+ * Creates a `Registry` and returns immediately. The first call opens a connection. A string or an
+ * array as the argument is short for the option `server`.
+ *
+ * When the process receives SIGTERM or SIGINT, the SDK cancels its registrations, and hands over
+ * its locks, leaderships and shards.
  */
 export function connect(given: ConnectOptions | string | readonly string[] = {}): Registry {
   const isServer = typeof given === 'string' || Array.isArray(given)

@@ -26,7 +26,10 @@ export type Attempt =
    */
   | { readonly kind: 'unsent' | 'broken' | 'timed_out' | 'withdrawn'; readonly error: unknown }
 
-/** Returns where an instance answers HTTP. The agent registers `tcp://`, whatever the protocol. */
+/**
+ * Returns the HTTP URL of an instance. `tcp://` counts as HTTP if the instance has no other scheme,
+ * because the agent registers `tcp://` for any protocol.
+ */
 export function httpAddress(addresses: readonly string[]): string | undefined {
   const named = addresses.find((address) => /^https?:/i.test(address))
   if (named !== undefined) return named
@@ -38,13 +41,16 @@ export function isRepeatable({ method = 'GET' }: RequestInit): boolean {
   return REPEATABLE.has(method.toUpperCase())
 }
 
-/** A stream can be read only once, and even a failed connection may have begun to read it. */
+/**
+ * Whether the body is a stream, which rules out a retry: a stream can be read only once, and even a
+ * failed connection may have begun to read it.
+ */
 export function hasStream({ body }: RequestInit): boolean {
   if (typeof body !== 'object' || body === null) return false
   return 'getReader' in body || Symbol.asyncIterator in body
 }
 
-/** Does not ask why a request has failed, which browsers hide. */
+/** Sends a request without classifying network failures, since browsers hide their cause. */
 export async function plainAttempt(url: string, init: RequestInit): Promise<Attempt> {
   try {
     return { kind: 'answered', response: await fetch(url, init) }
@@ -54,11 +60,14 @@ export async function plainAttempt(url: string, init: RequestInit): Promise<Atte
 }
 
 /**
- * A connection that fails after a redirect looks like one that fails at first, although the instance
- * has handled the request. So this function follows the first redirect itself where that matters.
+ * Sends a request and classifies its failure.
+ *
+ * If a connection fails after a redirect, `fetch` reports the same error as if the first connection
+ * had failed, although the instance has handled the request. So for requests that must not be
+ * repeated, this function follows the first redirect itself.
  */
 export async function attemptInNode(url: string, init: RequestInit): Promise<Attempt> {
-  // Neither can be copied for a second request.
+  // A stream or a `Request` cannot be copied for a second request.
   if (hasStream(init) || init instanceof Request) return await plainAttempt(url, init)
   const stopsAtRedirect = !isRepeatable(init) && (init.redirect ?? 'follow') === 'follow'
   let first: Response | undefined
@@ -75,7 +84,9 @@ function abortOf({ signal }: RequestInit): 'timed_out' | 'withdrawn' | undefined
   return fieldOf(signal.reason, 'name') === 'TimeoutError' ? 'timed_out' : 'withdrawn'
 }
 
-/** Node.js gives every network error a cause, and none to a wrong argument. */
+/**
+ * In Node.js, a network error always has a `cause`, and the error for an invalid argument has none.
+ */
 function failureOf(error: unknown): 'unsent' | 'broken' | 'withdrawn' {
   const cause = fieldOf(error, 'cause')
   if (cause === undefined) return 'withdrawn'

@@ -34,9 +34,15 @@ type PersistentOptions = Pick<RegisterBody, 'persistent' | 'checks' | 'removeAft
 export interface RegisterOptions extends UpdateOptions, PersistentOptions, Where {
   /** The port on which the service listens; required without `address`. */
   readonly port?: number
-  /** `scheme://host:port`, or several. Default: `http`, the address at which `port` answers, and `port`. */
+  /**
+   * The instance's address as `scheme://host:port`, or several addresses. Default:
+   * `http://HOST:PORT`, where `HOST` is the address of this machine at which `port` answers.
+   */
   readonly address?: string | readonly string[]
-  /** Default: the hostname and the port. For a persistent `address`, its host and port. */
+  /**
+   * The instance id. Default: the hostname and the port. For a persistent instance with `address`,
+   * the default is the host and port of that address.
+   */
   readonly id?: string
 }
 
@@ -69,24 +75,29 @@ export interface RegisteredInstancesOptions extends IdClaimsOptions {
   readonly host: () => Promise<Host>
 }
 
-/** An instance that stays registered until it is cancelled or, unless persistent, the registry is closed. */
+/**
+ * A registered instance. It stays registered until it is cancelled. An instance that is not
+ * persistent is also cancelled when the `Registry` is closed.
+ */
 export interface Registered extends AsyncDisposable {
   readonly service: string
-  /** A default id changes if another instance takes it. */
+  /** The instance id. A default id changes if another instance takes it. */
   readonly id: string
   /**
-   * Changes the named options, such as `status` or `metadata`. If the registry refuses them, throws
-   * and keeps the instance as it was.
+   * Changes the given options, such as `status` or `metadata`. If the registry rejects them, throws
+   * and leaves the instance unchanged.
    */
   update(options: UpdateOptions): Promise<void>
-  /** Signs off. */
+  /** Cancels (deregisters) the instance. */
   cancel(): Promise<void>
 }
 
 export class RegisteredInstances implements AsyncDisposable {
   readonly #options: RegisteredInstancesOptions
   readonly #claims: IdClaims
-  /** The refusals of content whose callers wait. */
+  /**
+   * For each body whose caller is waiting, the error with which the registry rejected it, if any.
+   */
   readonly #refusals = new Map<Body, RegistryError | undefined>()
   #running: RunningActor | undefined
 
@@ -101,9 +112,9 @@ export class RegisteredInstances implements AsyncDisposable {
   }
 
   /**
-   * Resolves when a server has confirmed the instance. Throws if one refuses it. If no server answers
-   * in time, resolves as well, since a service should start without its registry; the registration
-   * follows later.
+   * Resolves when a server has confirmed the instance, and throws if a server rejects it. Also
+   * resolves if no server answers in time, because a service should be able to start without its
+   * registry. The instance is then registered later.
    */
   async add(service: string, options: RegisterOptions): Promise<Registered> {
     checkRegistration(service, options)
@@ -143,7 +154,9 @@ export class RegisteredInstances implements AsyncDisposable {
     await this.#running?.[Symbol.asyncDispose]()
   }
 
-  /** Nothing repeats the request, so it throws if no server answers. */
+  /**
+   * Registers a persistent instance. Throws if no server answers, since the request is not retried.
+   */
   async #addPersistent(service: string, options: RegisterOptions): Promise<Registered> {
     const { port, address, id, env, zone, ...rest } = options
     const parts = { ...this.#options, host: await this.#options.host() }
@@ -196,7 +209,11 @@ export class RegisteredInstances implements AsyncDisposable {
     }
   }
 
-  /** Continues an instance of this process, unless that has other addresses and an id is left. */
+  /**
+   * Creates the claim of an instance. If this process has already registered the id, the new claim
+   * replaces the earlier claim. But if that claim has other addresses and a second id is available,
+   * the new claim takes the second id.
+   */
   #open(wanted: Omit<IdClaimOptions, 'onLost'>): IdClaim {
     const { service, ids, addresses } = wanted
     const [id, next] = ids
@@ -251,7 +268,7 @@ interface Content {
   wanted: Body
 }
 
-/** A reason belongs to the status with which it was given. */
+/** Applies an update. A new `status` clears the previous `statusReason`. */
 function changedBy(options: UpdateOptions, body: Body): Body {
   const { statusReason: _, ...withoutReason } = body
   return { ...(options.status === undefined ? body : withoutReason), ...options }

@@ -1,5 +1,5 @@
 /**
- * What a service needs of the registry: to register itself, and to find others.
+ * The high-level API, with which a service registers itself and discovers other services.
  *
  * @module
  */
@@ -25,7 +25,10 @@ import type { Service } from './service.ts'
 import { Services } from './services.ts'
 import type { SignOff } from './sign-off.ts'
 
-/** The sign-off may wait for the caller of `withLock`, if that leads or holds another lock. */
+/**
+ * Limits how long a failed `withLock` waits for the sign-off. The sign-off may itself be waiting
+ * for the caller of `withLock`, if that caller is a leader or holds another lock.
+ */
 const SIGN_OFF_WAIT_MS = 2_000
 
 const OF_SETTING: KnownOf<SettingOptions<unknown>> = only('default', 'parse')
@@ -34,14 +37,20 @@ export interface RegistryParts extends Where, RegisteredInstancesOptions {
   readonly spillBelow?: number | undefined
   /** The hostname of this machine. */
   readonly hostname?: string
-  /** Called with the first registration, lock, lead or work; disposed with the registry. */
+  /**
+   * Installs the sign-off handlers. Called at the first `register`, `withLock`, `lead` or `work`.
+   * The result is disposed when the registry is closed.
+   */
   readonly signOffWith: (
     signOff: () => Promise<void>,
     uncancelled: () => readonly PendingCancel[],
   ) => SignOff
 }
 
-/** `client` has all other calls: keys, leases, namespaces, resources. */
+/**
+ * Registers and discovers services. Use `client` for all other calls: keys, leases, namespaces,
+ * resources.
+ */
 export class Registry implements AsyncDisposable {
   readonly client: RollcallClient
   readonly #parts: RegistryParts
@@ -57,8 +66,8 @@ export class Registry implements AsyncDisposable {
   }
 
   /**
-   * Registers an instance of a service, and renews it until this process ends. Throws if the
-   * registry refuses it.
+   * Registers an instance of a service, and renews it until this process exits. Throws if the
+   * registry rejects the instance.
    */
   async register(service: string, options: RegisterOptions): Promise<Registered> {
     this.#begin()
@@ -69,14 +78,16 @@ export class Registry implements AsyncDisposable {
     return registered
   }
 
-  /** Follows a service. Services with the same filters share their connections. */
+  /** Watches a service. Services with the same filters share their connections. */
   service(name: string, filters: Filters = {}): Service {
     return this.#services.get(name, filters)
   }
 
   /**
-   * Follows a key with a JSON value, and resolves when it is read. Without a default, throws if the
-   * key is missing or broken, or if no registry answers in time. Always throws a refusal.
+   * Watches a key with a JSON value, and resolves once the value has been read.
+   *
+   * Without a `default`, throws if the key is missing or invalid, or if no registry answers in
+   * time. If the registry rejects the request, throws even with a `default`.
    */
   setting<T = unknown>(key: string, options: SettingOptions<T> = {}): Promise<Setting<T>> {
     const { clock, log, timeoutMs } = this.#parts
@@ -96,7 +107,7 @@ export class Registry implements AsyncDisposable {
     try {
       return await this.client.withLock(name, work, options)
     } catch (error) {
-      // Uncaught, the error would end the process before it has signed off.
+      // If uncaught, the error would terminate the process before it has signed off.
       const signedOff = this.#signOff?.settled() ?? Promise.resolve()
       await within(signedOff, { clock: this.#parts.clock, ms: SIGN_OFF_WAIT_MS }).catch(() => {})
       throw error
@@ -114,8 +125,8 @@ export class Registry implements AsyncDisposable {
   }
 
   /**
-   * Works on the shards of a worker group, and leaves it when this process ends or the registry is
-   * closed. See `RollcallClient.work`.
+   * Works on the shards of a worker group, and leaves the group when this process exits or the
+   * registry is closed. See `RollcallClient.work`.
    */
   async work(group: string, options: WorkOptions): Promise<void> {
     this.#begin()
@@ -123,8 +134,8 @@ export class Registry implements AsyncDisposable {
   }
 
   /**
-   * Cancels the registrations of this process, hands over its locks, leads and shards after their
-   * work has ended, and closes all connections. Safe to repeat.
+   * Cancels the registrations of this process, hands over its locks, leaderships and shards once
+   * their work has stopped, and closes all connections. Safe to repeat.
    */
   async close(): Promise<void> {
     await this.#leave()
@@ -135,7 +146,10 @@ export class Registry implements AsyncDisposable {
     return this.close()
   }
 
-  /** From now on, the end of this process must be reported. */
+  /**
+   * Installs the sign-off handlers, because from now on the registry must learn of this process's
+   * exit.
+   */
   #begin(): void {
     if (this.#services.isClosed) {
       throw new RegistryError('unavailable', 'This client was closed.')

@@ -1,6 +1,6 @@
 /**
- * One service, as a client of it needs it: its instances, always current, and one of them for the
- * next request.
+ * The client-side view of one service: it keeps the instances up to date, and chooses an instance
+ * for each request.
  *
  * @module
  */
@@ -20,15 +20,15 @@ import { hasStream, httpAddress, isRepeatable, type Attempt } from './http-attem
 import type { ServiceEvent, SharedWatches } from './shared-watches.ts'
 
 const ATTEMPTS_MAX = 3
-/** The instance or the way to it is broken, not the request. */
+/** These statuses mean that the instance or the route to it is broken, not the request. */
 const BROKEN_STATUS = new Set([502, 503, 504])
 
 /** An instance that was chosen for a request. */
 export interface Picked {
-  /** Its first address that this machine can use, such as `http://10.0.0.5:8080`. */
+  /** The instance's first address that this machine can use, such as `http://10.0.0.5:8080`. */
   readonly address: string
   readonly instance: Instance
-  /** Call this if the request failed, so that the next ones use other instances for a while. */
+  /** Call this if the request failed, so that later requests use other instances for a while. */
   readonly failed: () => void
 }
 
@@ -37,7 +37,7 @@ export type ChangeListener = (instances: readonly Instance[]) => void
 export interface ServiceOptions extends ClockAndLog {
   readonly watches: SharedWatches
   readonly balancer: Balancer
-  /** How long the first list may take. */
+  /** How long to wait for the first list of instances. */
   readonly timeoutMs: number
   /** The hostname of this machine. Undefined in a browser, which gets all addresses. */
   readonly hostname?: string
@@ -48,8 +48,8 @@ export interface ServiceOptions extends ClockAndLog {
 }
 
 /**
- * Follows the service from the first call on. While no registry answers, the last list stays in
- * use.
+ * The instances of one service. The first call starts a watch, which keeps them up to date. While
+ * the registry is unreachable, the last list stays in use.
  */
 export class Service {
   readonly name: string
@@ -73,8 +73,8 @@ export class Service {
   }
 
   /**
-   * Chooses an instance that is up: near, by weight, and not one that has just failed. Throws
-   * `service_not_found` if there is none.
+   * Chooses an instance that is up. Prefers nearby instances, respects weights, and avoids
+   * instances that have just failed. Throws `service_not_found` if no instance is usable.
    */
   async pick(): Promise<Picked> {
     await this.#listed()
@@ -91,9 +91,11 @@ export class Service {
   }
 
   /**
-   * Like the global `fetch`, with a path on an instance of the service. A request goes to another
-   * instance if no connection was made. If it may be repeated, it also does so after a broken
-   * connection, and after 502, 503 or 504. The `TypeError` of a network failure names the instances.
+   * Like the global `fetch`, but sends the request to `path` on an instance of the service.
+   *
+   * If no connection could be made, tries another instance. An idempotent request is also retried
+   * after a broken connection, and after 502, 503 or 504. A request with a stream as its body is
+   * never retried. After a network failure, the `TypeError` names the instances that were tried.
    */
   async fetch(path: string, init: RequestInit = {}): Promise<Response> {
     const calledMs = this.#options.clock.monotonicMs()
@@ -123,7 +125,7 @@ export class Service {
 
   /**
    * Calls `listener` with all instances, first with the current ones and then after each change.
-   * Returns a function that ends this.
+   * Returns a function that removes the listener.
    */
   on(_event: 'change', listener: ChangeListener): () => void {
     this.#listeners.add(listener)
@@ -193,7 +195,7 @@ export class Service {
       }
       this.#watch(onListed).then(reject, (error: unknown) => {
         reject(error)
-        // After the end, the last list stays in use. Otherwise the next call tries again.
+        // After a close, the last list stays in use. Otherwise the next call tries again.
         if (this.#options.closing.aborted) return
         this.#following = undefined
         if (isResolved) this.#report(error, 'cannot follow a service')
@@ -263,7 +265,10 @@ interface Outgoing {
   readonly calledMs: number
 }
 
-/** Keeps the type and the cause of a network error. Others, such as the reason of an abort, stay. */
+/**
+ * Adds the instances that were tried to a network error, and keeps its type and cause. Other
+ * errors, such as an abort reason, are returned unchanged.
+ */
 function errorOf(
   { kind, error }: Exclude<Attempt, { kind: 'answered' }>,
   service: string,
@@ -272,7 +277,7 @@ function errorOf(
   const isOfNetwork = kind === 'unsent' || kind === 'broken'
   if (!isOfNetwork || !isError(error) || error.name !== 'TypeError') return error
   const tried = [...new Set(outcomes)].join(', ')
-  // Programs may look for the words of the platform, such as "fetch failed".
+  // Keep the original message, because programs may match it, such as "fetch failed".
   const message = `${error.message}: no instance of "${service}" served the request; tried ${tried}.`
   return new TypeError(message, { cause: error.cause ?? error })
 }

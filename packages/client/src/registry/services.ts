@@ -30,7 +30,7 @@ const FILTERS = [
 export class Services {
   readonly #options: ServicesOptions
   readonly #known = new Map<string, Service>()
-  /** By their filters. */
+  /** The shared watches, keyed by their filters. */
   readonly #watches = new Map<string, SharedWatches>()
   readonly #closing = new AbortController()
 

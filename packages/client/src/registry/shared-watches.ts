@@ -1,9 +1,10 @@
 /**
  * Follows many services with few connections.
  *
- * The services of a watch cannot change, so services that are added later get a connection of their
- * own, and their lists at once. When there are several connections, a new one for all of their services
- * replaces them. A service changes to it with its first list there, so that no change is lost.
+ * The services of an open watch cannot change, so services that are added later get a new
+ * connection, and receive their lists immediately. When there are too many connections, one
+ * connection for all of their services replaces them. A service switches to that connection when
+ * its first snapshot arrives there, so that no change is lost.
  *
  * @module
  */
@@ -14,15 +15,17 @@ import type { Filters } from '../http/paths.ts'
 import { refusesService } from '../http/problems.ts'
 import type { WatchEvent } from '../services/watch.ts'
 
-/** More connections than this are joined. */
+/** If there are more connections than this, they are merged. */
 const CONNECTIONS_MAX = 4
 
 export type ServiceEvent = Exclude<WatchEvent, { kind: 'resync' }>
 
-/** The user of one service. */
+/** A subscriber to the events of one service. */
 export interface Follower {
   readonly service: string
-  /** The instances so far. The list of a node that has just started does not remove them. */
+  /**
+   * Returns the known instances. An incomplete list from a newly started node does not remove them.
+   */
   readonly known: () => Iterable<Instance>
   readonly take: (event: ServiceEvent) => void
 }
@@ -47,9 +50,9 @@ export interface SharedWatchesOptions {
 export class SharedWatches {
   readonly #options: SharedWatchesOptions
   readonly #connections = new Set<Connection>()
-  /** Opened together in the next turn. */
+  /** New followers, whose watch is opened together in the next microtask. */
   #added: Followed[] = []
-  /** Replaces others as soon as it has the lists of all its services. */
+  /** The merged connection, which replaces others once it has the lists of all its services. */
   #joining: Connection | undefined
   #isClosed = false
 
@@ -87,7 +90,7 @@ export class SharedWatches {
     this.#join()
   }
 
-  /** Opens one connection for the services of the smallest ones, if these are too many. */
+  /** If there are too many connections, opens one that replaces those with the fewest services. */
   #join(): void {
     if (this.#joining) return
     const bySize = [...this.#connections]
@@ -130,7 +133,7 @@ export class SharedWatches {
     this.#connections.delete(connection)
     if (this.#joining === connection) this.#joining = undefined
     const own = followed.filter(({ source }) => source === connection)
-    // The node refuses a whole watch for one service, which must not end the others.
+    // A node rejects a whole watch if one service is denied. The other services must continue.
     const refused = followed.find(({ service }) => refusesService(failure, { service }))
     const others = refused ? own.filter((each) => each !== refused) : []
     for (const each of own) if (!others.includes(each)) each.end(failure)

@@ -1,12 +1,14 @@
 /**
- * Signs off when the process is asked to end, and lets it end as it would without the SDK.
+ * Signs off (cancels registrations and hands over work) when the process receives SIGTERM or
+ * SIGINT, and then lets the process exit as it would without the SDK.
  *
  * The other listeners of the signal decide how the process ends:
  *
  * - There are none, or only those of `signal-exit`. The signal is sent again after the sign-off.
  * - They close their servers, and the process ends when nothing is left to do.
  * - They send the signal again, as NestJS does. It is held back until the sign-off is complete.
- * - They call `process.exit()`, as Next.js does. That cannot wait, so `atExit` does the most urgent.
+ * - They call `process.exit()`, as Next.js does. That cannot be delayed, so `atExit` does only the
+ *   most urgent steps.
  *
  * @module
  */
@@ -15,11 +17,13 @@ import type { EventEmitter } from 'node:events'
 import { pause, type Clock } from '@rollcall/runtime'
 
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const
-/** Marks the listeners of this module, also those of another copy of the package. */
+/** Marks the listeners of this module, including those of another copy of the package. */
 const SIGNS_OFF = Symbol.for('rollcall.signsOff')
 /** One Ctrl-C may arrive twice: from the terminal, and from a parent such as npm. */
 const ECHO_MS = 1_000
-/** A listener receives a signal only while something keeps the process running. */
+/**
+ * How long to keep the process alive after sending the signal again, so that listeners receive it.
+ */
 const DELIVERY_MS = 1_000
 
 type Signal = (typeof SIGNALS)[number]
@@ -37,13 +41,13 @@ export interface SignOffSteps {
 }
 
 export interface SignOff extends Disposable {
-  /** Resolves at once, or after the sign-off that a signal has begun. */
+  /** Resolves when a sign-off that a signal started is complete; immediately if there is none. */
   settled(): Promise<void>
 }
 
 /**
- * Calls `signOff` at the first signal; a later one ends the process at once. A program may have
- * several registries. The process then ends after the last of them has signed off.
+ * Calls `signOff` at the first signal. A later signal terminates the process immediately. If a
+ * program has several registries, the process exits after the last of them has signed off.
  */
 export function signOffAtSignals(
   process: SignalledProcess,
@@ -59,7 +63,7 @@ export function signOffAtSignals(
     }
     const hold = new SignalHold(process)
     begun = { atMs: clock.monotonicMs(), hold }
-    // Some listeners act only if they are the last ones, so they must not see this one.
+    // Some listeners act only if no other listener is left, so this listener must be removed.
     if (hasOwnHandler(process, signal)) stopListening()
     else hold.signal = signal
     signingOff = signOffAndEnd(hold)
@@ -81,7 +85,7 @@ export function signOffAtSignals(
     process.off('exit', atExit)
     if (hold.release()) await pause(clock, DELIVERY_MS)
   }
-  // First, because a listener that was added with `once` is removed before it is called.
+  // Run before other listeners, because a `once` listener is removed before it is called.
   for (const signal of SIGNALS) process.prependListener(signal, onSignal)
   return {
     [Symbol.dispose]: () => {
@@ -92,8 +96,9 @@ export function signOffAtSignals(
 }
 
 /**
- * The listeners of `signal-exit` do not count. They release lock files and kill children, which must
- * not happen before the work has ended. Its versions 3 and 4 publish their numbers for each other.
+ * Whether the program has its own listener for the signal. The listeners of `signal-exit` do not
+ * count: they release lock files and kill child processes, which must not happen before the work
+ * has stopped. Versions 3 and 4 of `signal-exit` publish their listener counts for each other.
  */
 function hasOwnHandler(process: SignalledProcess, signal: Signal): boolean {
   const ofSignalExit =
@@ -109,7 +114,7 @@ function countOf(emitter: unknown): number {
 
 /** Holds back a SIGTERM or SIGINT that the process sends to itself, by wrapping `process.kill`. */
 class SignalHold {
-  /** Sent at the release. */
+  /** The signal that `release` sends. */
   signal: Signal | undefined
   readonly #process: SignalledProcess
   readonly #unwrap: () => void

@@ -21,7 +21,10 @@ import {
 } from './ns-watch.ts'
 
 export interface NamespaceReadOptions extends ReadOptions {
-  /** Levels below the namespace, default 1; 0 for the namespace alone. Up to 10,000 namespaces. */
+  /**
+   * How many levels of descendants to read, default 1. With 0, reads only the namespace itself. A
+   * response has up to 10,000 namespaces.
+   */
   readonly depth?: number
 }
 
@@ -59,9 +62,9 @@ export class Namespaces {
   }
 
   /**
-   * Changes the name, parent, pattern or comment of a namespace, or the kind of an empty one. Its
-   * descendants move along. Throws `namespace_not_found`, `would_cycle`, `invalid_parent`,
-   * `already_exists`, `not_empty` or `revision_conflict`.
+   * Changes the name, parent, pattern or comment of a namespace, or the kind of an empty namespace.
+   * Descendants move with the namespace. Throws `namespace_not_found`, `would_cycle`,
+   * `invalid_parent`, `already_exists`, `not_empty` or `revision_conflict`.
    */
   async change(
     path: string,
@@ -92,7 +95,7 @@ export class Namespaces {
   }
 }
 
-/** The path of the root has no parts, which gives the routes at `/namespaces`. */
+/** Splits a path into segments. The root has none, which selects the routes at `/namespaces`. */
 function paramsOf(path: string): { path: string[] } {
   return { path: path === '' ? [] : path.split('/') }
 }

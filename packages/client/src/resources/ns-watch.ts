@@ -66,7 +66,10 @@ export class NamespaceEventFeed extends CatalogFeed<NamespaceWatchEvent> {
     return pathTo('GET /watch', { query: { ns: this.#path, from: this.from } })
   }
 
-  /** The last connection may have failed in the middle of a revision. */
+  /**
+   * Discards an incomplete revision, since the last connection may have failed in the middle of
+   * one.
+   */
   override connected(): void {
     this.#changes = []
     super.connected()

@@ -42,7 +42,7 @@ export interface ResourcePlace {
   readonly template?: boolean
 }
 
-/** A resource in one namespace; without `ns`, in all that have it. */
+/** Identifies a resource in one namespace or, without `ns`, in every namespace that has it. */
 export interface ResourceAt {
   readonly type: string
   readonly id: string
@@ -52,16 +52,19 @@ export interface ResourceAt {
 
 export interface ResourceListQuery extends ReadOptions {
   readonly type: string
-  /** For an inner namespace, the list contains all leaves below it. Default: the root. */
+  /**
+   * The namespace to list. For an inner namespace, the list covers all leaves below it. Default:
+   * the root.
+   */
   readonly ns?: string
   readonly template?: boolean
-  /** Up to 1,000, default 100. */
+  /** The page size: up to 1,000, default 100. */
   readonly limit?: number
   readonly cursor?: string
 }
 
 export interface IfRevision extends WriteOptions {
-  /** The expected revision, else `revision_conflict`. */
+  /** Requires this revision. Otherwise the write throws `revision_conflict`. */
   readonly ifRevision?: number
 }
 
@@ -101,7 +104,10 @@ export class Resources {
     return answer ? rowsOf(answer.body) : []
   }
 
-  /** Reads the rules for the agent of a machine; undefined if they are those of the token `after`. */
+  /**
+   * Reads the rules for a machine's agent. Resolves to undefined if the rules have not changed
+   * since the token `after`.
+   */
   async agentRules(
     hostname: string,
     options: ReadOptions & { readonly after?: string | undefined } = {},
@@ -121,7 +127,7 @@ export class Resources {
     )
   }
 
-  /** Adds a resource. Its default id is generated. */
+  /** Adds a resource. If it has no id, the registry generates one. */
   async add(
     place: ResourcePlace,
     resource: NewResource,
@@ -141,7 +147,10 @@ export class Resources {
     return (await this.#calls.write('PUT /resources/{type}', request, options)).body
   }
 
-  /** Merges properties, without `ns` in every namespace that has the resource. Returns all rows. */
+  /**
+   * Merges properties into a resource. Without `ns`, changes the resource in every namespace that
+   * has it. Returns all rows.
+   */
   async merge(
     at: ResourceAt,
     properties: PropertiesPatch,
@@ -151,7 +160,7 @@ export class Resources {
     return rowsOf((await this.#calls.write('PATCH /resources/{type}/{id}', request, options)).body)
   }
 
-  /** Deletes a resource, without `ns` from every namespace that has it. */
+  /** Deletes a resource. Without `ns`, deletes it from every namespace that has it. */
   async delete(at: ResourceAt, options: WriteOptions = {}): Promise<Deleted> {
     const write = this.#calls.write('DELETE /resources/{type}/{id}', targetOf(at), options)
     return await deletion('resource_not_found', write)
@@ -242,7 +251,7 @@ export interface SearchQuery extends ReadOptions {
   readonly type?: string
   /** The namespace to search, with its descendants. Default: the root. */
   readonly ns?: string
-  /** Up to 1,000, default 100. */
+  /** The page size: up to 1,000, default 100. */
   readonly limit?: number
   readonly cursor?: string
 }

@@ -7,7 +7,7 @@
 import { isLoopbackAddress, LIMITS, MACHINE_METADATA_KEY } from '@rollcall/protocol'
 import type { Body } from '../registrar/registrar-state.ts'
 
-/** Adds nothing to metadata that an earlier release would then refuse. */
+/** Adds a metadata pair, unless the metadata would then exceed the limits of earlier releases. */
 export function withOwnMetadata(body: Body, key: string, value: string): Body {
   const metadata = { [key]: value, ...body.metadata }
   const pairs = Object.entries(metadata)
@@ -17,15 +17,15 @@ export function withOwnMetadata(body: Body, key: string, value: string): Body {
   return fits ? { ...body, metadata } : body
 }
 
-/** Names the machine beside a loopback address. */
+/** If the instance has a loopback address, adds the machine's hostname to its metadata. */
 export function withMachine(body: Body, machine: string | undefined): Body {
   const isNeeded = machine !== undefined && body.addresses.some(isLoopbackAddress)
   return isNeeded ? withOwnMetadata(body, MACHINE_METADATA_KEY, machine) : body
 }
 
 /**
- * Returns `HOSTNAME:PORT`, and `HOSTNAME:HOST:PORT` for the case that another address has the same
- * port. Each is the same after a restart.
+ * Returns the default ids: `HOSTNAME:PORT`, and the fallback `HOSTNAME:HOST:PORT` in case another
+ * address has the same port. Both stay the same after a restart.
  */
 export function idsWithPort(hostname: string, address: string, port?: number): [string, string] {
   const id = idOfAddress(address)

@@ -22,7 +22,7 @@ export interface Host {
   readonly probe: Probe
 }
 
-/** `server`: the URL of the registry; undefined for the default. */
+/** Describes this machine. `server` is the URL of the registry, or undefined for the default. */
 export async function thisHost(server: string | undefined): Promise<Host> {
   return {
     hostname: hostname(),
@@ -32,7 +32,10 @@ export async function thisHost(server: string | undefined): Promise<Host> {
   }
 }
 
-/** Closes its connection in order, since a reset ends a server that does not handle socket errors. */
+/**
+ * Tests whether a port accepts connections. Closes the connection gracefully, because a reset
+ * crashes a server that does not handle socket errors.
+ */
 function probe(url: string, timeoutMs: number): Promise<boolean> {
   const { hostname: host, port: given } = new URL(url)
   const port = Number(given || 80)
@@ -47,7 +50,8 @@ function probe(url: string, timeoutMs: number): Promise<boolean> {
       resolve(false)
     })
     socket.once('connect', () => {
-      // The system may give a free port to the socket that dials it, which then reaches itself.
+      // If nothing listens on the port, the OS may assign it to this socket, which then connects to
+      // itself.
       if (socket.localPort === port && socket.localAddress === socket.remoteAddress) {
         resolve(false)
         socket.resetAndDestroy()

@@ -2,9 +2,10 @@
  * Chooses the id of one running program and keeps it, although other processes may want the same id.
  * The registrar sends the requests.
  *
- * Every node accepts every write, so an id cannot be reserved: the last process takes it. The process
- * that has lost the id repairs this. If the other one has other addresses, it is another instance, and
- * this one moves to its next id. Otherwise it is a successor, and this one waits until the id is free.
+ * Every node accepts every write, so an id cannot be reserved: the last process takes it. The
+ * process that has lost the id resolves the conflict. If the winner has other addresses, it is a
+ * different instance, and the loser moves to its next id. Otherwise the winner is a successor, and
+ * the loser waits until the id is free.
  *
  * @module
  */
@@ -20,7 +21,10 @@ import { instanceKey, type Body, type Registration } from '../registrar/registra
 import type { Registrar } from '../registrar/registrar.ts'
 import { withMachine } from './defaults.ts'
 
-/** Finds a process that started at the same time, long before a renewal would. */
+/**
+ * The delays before checks that this process still has the id. The checks detect a process that
+ * started at the same time, long before a renewal would.
+ */
 const CONFIRM_AFTER_MS = [300, 1_200, 4_800]
 const LOOK_EVERY_MS = 1_000
 const RETRY_REFUSED_MS = 30_000
@@ -32,14 +36,20 @@ export interface IdClaimOptions extends Where {
   readonly service: string
   /** The possible ids, the best first. */
   readonly ids: readonly [string, ...string[]]
-  /** All that this process may publish. A process with one of them is a predecessor or a successor. */
+  /**
+   * All addresses that this process may publish. Another process with one of them is a predecessor
+   * or a successor.
+   */
   readonly addresses: readonly string[]
   /** The hostname of this machine, which is published with a loopback address. */
   readonly machine?: string | undefined
   onRegistered?(instance: Instance, sent: Body): void
-  /** The instance is not listed for this process now. Not called again until it has been listed. */
+  /**
+   * Called when the instance is no longer listed for this process. Not called again until the
+   * instance has been listed again.
+   */
   onLost(error: RegistryError): void
-  /** The registry has refused this content. Called each time. */
+  /** Called each time the registry rejects the content. */
   onRefused?(sent: Body, error: RegistryError): void
 }
 
@@ -54,7 +64,7 @@ export class IdClaim {
   readonly #options: IdClaimOptions
   readonly #parts: Parts
   readonly #ending: LinkedSignal
-  /** The content of the caller for each content that was sent. */
+  /** Maps each body that was sent to the body that the caller gave. */
   readonly #offered = new WeakMap<Body, Body>()
   #id: string
   #body: Body | undefined
@@ -90,8 +100,8 @@ export class IdClaim {
   }
 
   /**
-   * Registers this content as soon as no other process is displaced without need. Content that is not
-   * ready replaces only a predecessor.
+   * Registers this content as soon as that does not needlessly displace another process. If
+   * `isReady` is false, the content replaces only a predecessor.
    */
   offer(body: Body, { isReady }: { readonly isReady: boolean }): void {
     this.#body = body
@@ -101,7 +111,7 @@ export class IdClaim {
       this.#enter('choosing', (s) => this.#choose(s))
   }
 
-  /** Whether an instance with one of the addresses is this one. */
+  /** Whether any of the addresses belongs to this instance. */
   isAt(addresses: readonly string[]): boolean {
     return addresses.some((address) => this.#options.addresses.includes(address))
   }
@@ -112,7 +122,7 @@ export class IdClaim {
     return 'error' in holders ? undefined : holders.some((each) => this.#isSame(each))
   }
 
-  /** Cancels the instance, for good. */
+  /** Cancels the instance permanently. */
   cancel(): void {
     if (this.#leavePlace()) this.#parts.registrar.remove(this.#at())
     this.abandon()
@@ -143,7 +153,10 @@ export class IdClaim {
     if (this.#state !== 'displaced') this.#report(error)
   }
 
-  /** Prefers the id of a predecessor, which would otherwise stay listed, and then a free one. */
+  /**
+   * Chooses an id. Prefers a predecessor's id, since the predecessor would otherwise stay listed,
+   * and then a free id.
+   */
   async #choose(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#parts
     const { ids: all, addresses } = this.#options
@@ -208,7 +221,7 @@ export class IdClaim {
     }
   }
 
-  /** An operator may have raised a limit or corrected a token. */
+  /** Retries after a delay, since an operator may have raised a limit or corrected a token. */
   async #retry(signal: AbortSignal): Promise<void> {
     if (await this.#parts.clock.sleep(RETRY_REFUSED_MS, signal)) this.#take(this.#id)
   }
@@ -231,7 +244,7 @@ export class IdClaim {
     this.#parts.registrar.put({ ...this.#at(), body: sent })
   }
 
-  /** Ends the work of the former state. */
+  /** Changes the state, aborts the previous state's work, and starts `work`. */
   #enter(state: State, work?: (signal: AbortSignal) => Promise<void>): void {
     this.#state = state
     this.#step?.abort()

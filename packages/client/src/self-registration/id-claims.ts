@@ -18,7 +18,7 @@ export interface IdClaimsOptions extends Surroundings {
 export class IdClaims implements Actor {
   readonly #options: IdClaimsOptions
   readonly #registrar: Registrar
-  /** By the instance that each one has, or waits for. */
+  /** The claims, keyed by the instance that each claim has or waits for. */
   readonly #places = new Map<string, IdClaim>()
   readonly #stopping = new AbortController()
 
@@ -51,7 +51,7 @@ export class IdClaims implements Actor {
     return new IdClaim(options, { ...parts, stopping: this.#stopping.signal })
   }
 
-  /** Returns the claim of this process that has an instance. */
+  /** Returns this process's claim of an instance, if any. */
   at(place: InstanceAt): IdClaim | undefined {
     return this.#places.get(instanceKey(place))
   }

@@ -15,7 +15,7 @@ const CONNECT_WITHIN_MS = 1_000
 
 /**
  * Returns the address of the network card that leads to the registry. If the registry is on this
- * machine or cannot be found, returns that of the first card.
+ * machine or cannot be found, returns the first card's address.
  */
 export async function ownAddress(server: string | undefined): Promise<string> {
   const towards = server === undefined || !URL.canParse(server) ? undefined : new URL(server)

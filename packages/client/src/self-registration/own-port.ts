@@ -11,13 +11,16 @@ const LOOPBACKS = ['127.0.0.1', '[::1]']
 const ANSWER_WITHIN_MS = 1_000
 const RETRY_FIRST_MS = 50
 const RETRY_MAX_MS = 2_000
-/** A program that registers before it listens usually does so by then. */
+/**
+ * When to warn about a silent port. A program that registers before it listens usually listens by
+ * then.
+ */
 const WARN_AFTER_MS = 10_000
 
 /** How others reach a program that this process registers. */
 export interface Endpoint {
   readonly port: OwnPort | undefined
-  /** All that may be published: the given addresses, and then those of the port. */
+  /** All addresses that may be published: the given addresses, followed by the port's URLs. */
   readonly addresses: readonly string[]
   /** The hostname that is published beside a loopback address. */
   readonly machine: string | undefined
@@ -29,7 +32,7 @@ export function endpointOf(
   { host, log }: { readonly host: Host; readonly log: Logger },
 ): Endpoint {
   const port = number === undefined ? undefined : new OwnPort(number, host, log)
-  // An address that a user gives to a registry on loopback needs no hostname.
+  // No hostname is needed if the user gave the address and the registry is on loopback.
   const machine = port || host.hasRemoteRegistry ? host.hostname : undefined
   return { port, addresses: [...given, ...(port?.urls ?? [])], machine }
 }
@@ -56,7 +59,10 @@ export class OwnPort {
     return [this.onCard, ...this.#onLoopback]
   }
 
-  /** Returns a loopback URL if the port answers only there, and undefined if it does not answer. */
+  /**
+   * Returns the URL at which the port answers: `onCard`, or a loopback URL if the port answers only
+   * there. Returns undefined if the port does not answer.
+   */
   async find(): Promise<string | undefined> {
     if (await this.#answers(this.onCard)) return this.onCard
     for (const url of this.#onLoopback) {

@@ -17,7 +17,7 @@ export interface PersistentWanted {
   readonly env?: string | undefined
   readonly zone?: string | undefined
   readonly id: string | undefined
-  /** Without the address of `port`. */
+  /** The registration, without the address that `port` adds. */
   readonly body: RegisterBody
   /** A port of this machine. */
   readonly port: number | undefined
@@ -29,7 +29,10 @@ export interface PersistentParts {
   readonly log: Logger
 }
 
-/** The default id does not depend on the machine that calls, so that a repeated call changes nothing. */
+/**
+ * Registers a persistent instance. Without `port`, the default id comes from the first address and
+ * does not depend on the calling machine, so that a repeated call changes nothing.
+ */
 export async function registerPersistent(
   { service, id: given, port, body: content, env, zone }: PersistentWanted,
   { client, host, log }: PersistentParts,

@@ -1,5 +1,6 @@
 /**
- * Adds the instances that the list of an incomplete node lacks, so that it removes none of them.
+ * Adds previously known instances to an incomplete list, so that a node that lacks instances does
+ * not make them disappear.
  *
  * @module
  */
@@ -32,7 +33,10 @@ export class WatchedInstances {
     }
   }
 
-  /** True when a snapshot of this connection lacked instances. They may have ended meanwhile. */
+  /**
+   * True if a snapshot of this connection lacked known instances, which were added. Those instances
+   * may be gone by now.
+   */
   get isPatched(): boolean {
     return this.#isPatched
   }
@@ -43,7 +47,9 @@ export class WatchedInstances {
     this.#isPatched = false
   }
 
-  /** Returns the snapshot, with the known instances that an incomplete one lacks. */
+  /**
+   * Records a snapshot and returns it. If it is incomplete, adds the known instances that it lacks.
+   */
   snapshot(event: SnapshotEvent): SnapshotEvent {
     const known = this.#isComplete ? undefined : this.#services.get(event.service)
     const instances = withMissing(event.instances, known?.values() ?? [])

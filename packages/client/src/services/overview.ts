@@ -1,5 +1,5 @@
 /**
- * The overview of a node: all services in brief, and what changes in its catalog.
+ * The overview stream of a node: summaries of all services, and changes in the catalog.
  *
  * @module
  */

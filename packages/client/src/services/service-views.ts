@@ -16,7 +16,7 @@ type Answer = AnswerTo<'GET /services/{service}'>
 
 interface Known {
   readonly view: ServiceView
-  /** True when it has instances that the last answer lacked. */
+  /** True if the view includes earlier instances that the last response lacked. */
   readonly isPatched: boolean
 }
 
@@ -35,7 +35,7 @@ export class ServiceViews {
     try {
       const answer = await read()
       if (answer.status !== 304) return this.#take(key, answer)
-      // The answer is complete now, so the added instances may have ended.
+      // If the node's answer is complete now, read again: the added instances may be gone.
       if (!known?.isPatched || !isComplete(answer)) return undefined
       return this.#take(key, await readNow())
     } catch (error) {

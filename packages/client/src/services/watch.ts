@@ -18,12 +18,12 @@ export type WatchEvent =
   | { readonly kind: 'resync'; readonly data: ResyncEvent }
 
 export interface WatchQuery extends Filters {
-  /** Up to 256. */
+  /** The names of the services to watch, up to 256. */
   readonly services: readonly string[]
   readonly env?: string
   /** A token of an earlier view or event. Yields only later changes. */
   readonly after?: string
-  /** Instances of an earlier watch, which the list of a node that may lack them does not remove. */
+  /** The instances from an earlier watch. A node's incomplete list does not remove them. */
   readonly known?: readonly Instance[]
   /** Ends the watch. */
   readonly signal: AbortSignal
@@ -80,9 +80,9 @@ export class ServiceFeed implements WatchFeed<WatchEvent> {
 }
 
 /**
- * Remembers the last event id that is safe to resume from, which needs the snapshots of all services.
- * A watcher that lost its connection between two snapshots starts over; it would otherwise never see
- * the second service.
+ * Remembers the last event id that is safe to resume from. An id is safe only after the snapshots
+ * of all services have arrived. If the connection is lost between two snapshots, the watch starts
+ * over, because it would otherwise never see the second service.
  */
 export class ResumePoint {
   readonly #services: readonly string[]

@@ -8,7 +8,10 @@ import { hasCode } from '@rollcall/protocol'
 import type { Login } from './login.ts'
 
 const RETRY_AFTER_MS = 3_000
-/** Only a new login helps after a refusal, which `renew` may find by then. */
+/**
+ * The retry delay after the issuer has rejected a renewal. Only a new login helps then, which
+ * `renew` may find by the next attempt.
+ */
 const RETRY_REFUSED_AFTER_MS = 60_000
 
 export interface CurrentLoginOptions {
@@ -30,8 +33,9 @@ export class CurrentLogin {
   }
 
   /**
-   * Begins a renewal if one is due, but waits for it only if the token has ended. So a slow issuer
-   * delays no heartbeat. Throws the error of that renewal.
+   * Returns the current token. Starts a renewal if one is due, but waits for it only if the token
+   * has expired, so that a slow issuer does not delay heartbeats. Throws if that awaited renewal
+   * fails.
    */
   async token(): Promise<string> {
     const nowMs = this.#options.wallMs()

@@ -1,6 +1,6 @@
 /**
- * Signs a person in through OpenID Connect, for the dashboard and the commands. It is no part of the
- * published SDK.
+ * Signs a person in through OpenID Connect, for the dashboard and the commands. It is not part of
+ * the published SDK.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The result of signing in, as plain data that a file or a tab can keep.
+ * The result of signing in, as plain data that a file or a browser tab can store.
  *
  * @module
  */
@@ -12,7 +12,10 @@ export interface Login {
   /** The JWT for the nodes. */
   readonly token: string
   readonly refreshToken?: string | undefined
-  /** Both times are on the clock of this machine, which may differ from that of the issuer. */
+  /**
+   * When to renew the token. This and `endsAtMs` use this machine's clock, which may differ from
+   * the issuer's clock.
+   */
   readonly renewAtMs: number
   readonly endsAtMs: number
 }
@@ -38,7 +41,10 @@ const RENEW_AFTER_RATIO = 0.7
  * ID token only if both lifetimes are about equal, where it corrects a backdated `iat`.
  */
 const SAME_LIFETIME_RATIO = 0.9
-/** `iat` is rounded down to a second, and a request takes time. */
+/**
+ * Treats a token as expired this much early, since `iat` is rounded down to a second and a request
+ * takes time.
+ */
 const END_EARLY_MS = 2_000
 
 /**
@@ -66,8 +72,9 @@ export function loginOf(issuer: SignInIssuer, tokens: Tokens, nowMs: number): Lo
 }
 
 /**
- * `iat` may be in the past: Entra ID dates it five minutes back. So the time that is left by the clock of
- * this machine counts, unless it is less than half of the whole. That clock is then probably wrong.
+ * Returns how long a token lasts. `iat` may be in the past: Entra ID backdates it by five minutes.
+ * So the result is the time until `exp` on this machine's clock. If that is less than half of the
+ * token's whole lifetime, the clock is probably wrong, and the whole lifetime is used.
  */
 function lifetimeOf(
   { iat, exp }: { readonly iat: unknown; readonly exp: number },
@@ -78,7 +85,7 @@ function lifetimeOf(
   return leftMs > wholeMs / 2 ? Math.min(leftMs, wholeMs) : wholeMs
 }
 
-/** Checks what was read from a file or a tab. */
+/** Validates a login that was read from a file or from a browser tab's storage. */
 export function isLogin(value: unknown): value is Login {
   const { issuer, token, renewAtMs, endsAtMs } = (value ?? {}) as Partial<Login>
   return (
@@ -87,7 +94,10 @@ export function isLogin(value: unknown): value is Login {
   )
 }
 
-/** Checks no signature: the node does. A token that is no JWT has no claims. */
+/**
+ * Decodes a JWT's claims without verifying the signature, which the node does. Returns no claims
+ * for a token that is not a JWT.
+ */
 function claimsOf(token: string): Claims {
   const [, payload = ''] = /^[\w-]+\.([\w-]+)\.[\w-]+$/.exec(token) ?? []
   if (payload.length % 4 === 1) return {}

@@ -34,13 +34,13 @@ export interface Attempt {
   readonly verifier: string
   readonly redirectUri: string
   /**
-   * The first is that of this visit, and the others follow if the issuer refuses it. Missing if the
-   * dashboard of 0.4.0 has begun the attempt.
+   * The values of `scope` to try. This visit uses the first, and the others follow if the issuer
+   * rejects it. Absent if the dashboard of 0.4.0 began the attempt.
    */
   readonly scopes?: readonly string[]
-  /** Only one, since Entra ID refuses a list. */
+  /** A single value, since Entra ID rejects a list. */
   readonly prompt: 'login' | 'consent' | undefined
-  /** The result of the last visit, while this one asks for its missing refresh token. */
+  /** The login from the previous visit, which had no refresh token. This visit asks for one. */
   readonly withoutRenewal?: Login
 }
 
@@ -56,12 +56,12 @@ export interface BeginOptions {
   readonly redirectUri: string
   /** Asks for a refresh token that outlives the person's session at the issuer. */
   readonly isOffline?: boolean
-  /** Makes the issuer ask who the person is, although it knows the browser. */
+  /** Makes the issuer authenticate the person again, even if the browser has a session there. */
   readonly asksAgain?: boolean
 }
 
 const TIMEOUT_S = 8
-/** The OAuth errors of an issuer that may answer later. */
+/** The OAuth errors that are transient. */
 const PASSING: ReadonlySet<string> = new Set(['server_error', 'temporarily_unavailable'])
 
 export class Provider {
@@ -89,7 +89,10 @@ export class Provider {
     return this.#visit({ redirectUri, scopes, prompt: asksAgain ? 'login' : undefined })
   }
 
-  /** Takes the address to which the issuer has sent the browser back. It may need another visit. */
+  /**
+   * Completes a visit. `returned` is the URL to which the issuer has redirected the browser.
+   * Returns the login, or another visit if one is needed.
+   */
   async finish(returned: URL, attempt: Attempt): Promise<Login | Visit> {
     const { state, verifier, scopes = [], withoutRenewal } = attempt
     const [scope = '', ...fewer] = scopes
@@ -103,8 +106,9 @@ export class Provider {
       return this.#visit({ ...attempt, scopes: fewer })
     }
     if (login.refreshToken !== undefined || withoutRenewal || !scope.includes(OFFLINE)) return login
-    // OpenID Connect lets an issuer ignore offline access without this prompt. It is not the first
-    // choice, since Entra ID needs none, and refuses it where only administrators may consent.
+    // OpenID Connect lets an issuer ignore offline access without this prompt. The first visit
+    // omits the prompt, since Entra ID does not need it, and rejects it where only administrators
+    // may consent.
     return this.#visit({ ...attempt, prompt: 'consent', withoutRenewal: login })
   }
 
@@ -138,7 +142,7 @@ export class Provider {
     return { ...next, refreshToken: next.refreshToken ?? refreshToken }
   }
 
-  /** Does nothing at an issuer that revokes no tokens. */
+  /** Revokes a refresh token. Does nothing if the issuer has no revocation endpoint. */
   async revoke(refreshToken: string): Promise<void> {
     if (this.#config.serverMetadata().revocation_endpoint === undefined) return
     const hint = { token_type_hint: 'refresh_token' }
@@ -242,9 +246,9 @@ interface Wish {
 }
 
 /**
- * Returns the values of `scope` to try, the best first. Discovery lists the scopes of the whole issuer,
- * which may still refuse one to this client or person without saying which. Groups give rights, so
- * they are omitted last.
+ * Returns the values of `scope` to try, the best first. The discovery document lists all scopes of
+ * the issuer, which may still deny a scope to this client or person without saying which. `groups`
+ * is omitted last, because groups give rights.
  */
 function scopeChoices({ configured, offered, isOffline }: Wish): string[] {
   const defaults = ['profile', 'email', 'groups', ...(isOffline ? [OFFLINE] : [])]

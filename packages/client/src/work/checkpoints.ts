@@ -13,14 +13,17 @@ import { retryBackoff, type WorkParts } from './retries.ts'
 import type { AssignedShard } from './shard-runs.ts'
 
 const RETRY_MAX_MS = 1_000
-/** A full or broken disk refuses writes but renews leases. It must not block a stop for good. */
+/**
+ * Limits the retries of a save. A node with a full or broken disk rejects writes but renews leases,
+ * which must not block a stop forever.
+ */
 const RETRY_FOR_MS = 15_000
 
 /** The saves of a shard that is being written. */
 interface Queue {
   /** Resolves when all saves have ended, with or without success. */
   ended: Promise<void>
-  /** The save that waits for its turn. A later one replaces its data. */
+  /** The save that waits for its turn. A later save replaces its data. */
   waiting?: { data: Uint8Array; readonly token: number; readonly stored: Promise<void> } | undefined
 }
 
@@ -39,13 +42,16 @@ export class Checkpoints {
     this.#lost = lost
   }
 
-  /** The token is the revision of the grant, which follows all saves of earlier owners. */
+  /**
+   * Reads a shard's checkpoint at the token's revision or later. The token is the revision at which
+   * the shard was granted, which comes after all saves of earlier owners.
+   */
   read({ id, token }: AssignedShard, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const minRevision = Math.max(token, this.#revision)
     return this.#parts.client.groups.checkpoint(this.#joined.group, id, { minRevision, signal })
   }
 
-  /** Resolves when this data is stored, or that of a later call. */
+  /** Resolves when this data, or the data of a later call, is stored. */
   async save({ id, token }: AssignedShard, value: Value): Promise<void> {
     // A copy, since the caller may use its buffer again.
     const data = Uint8Array.from(bytesOf(value))
@@ -67,7 +73,10 @@ export class Checkpoints {
     return stored
   }
 
-  /** Resolves when the saves of a shard have ended, also those that nobody awaits, or at the loss. */
+  /**
+   * Resolves when all saves of a shard have finished, including those that nobody awaits, or when
+   * the membership is lost.
+   */
   async settled(shard: string): Promise<void> {
     const queue = this.#queues.get(shard)
     if (!queue) return

@@ -1,5 +1,5 @@
 /**
- * The calls for worker groups. `work` combines those of a member.
+ * The calls for worker groups. `work` combines the calls that a member needs.
  *
  * @module
  */
@@ -27,7 +27,7 @@ import { waitText } from '../http/paths.ts'
 export interface GroupListQuery extends ReadOptions {
   /** Only groups whose name starts with this. */
   readonly prefix?: string
-  /** Up to 1,000, default 100. */
+  /** The page size: up to 1,000, default 100. */
   readonly limit?: number
   readonly cursor?: string
 }
@@ -40,7 +40,7 @@ export interface ShardListQuery extends Omit<GroupListQuery, 'prefix'> {
 export interface AssignmentQuery {
   /** The last generation that the member has received. */
   readonly after?: number
-  /** How long to wait for a later one, up to 5 min. Default: not at all. */
+  /** How long to wait for a later generation, up to 5 min. Default: no waiting. */
   readonly waitMs?: number
   /** Aborts the call, which then throws the signal's reason. */
   readonly signal?: AbortSignal
@@ -52,11 +52,14 @@ export interface Checkpoint {
   readonly token: number
   /** Up to 64 KiB. */
   readonly data: Value
-  /** Greater with each checkpoint of one token, so that a late request overwrites no later one. */
+  /**
+   * A number that increases with each checkpoint of the same token, so that a delayed request does
+   * not overwrite a newer checkpoint.
+   */
   readonly sequence?: number
 }
 
-/** A member of a group, by their names. */
+/** Identifies a member by the group's name and the member's name. */
 export type MemberAt = Pick<JoinedMember, 'group' | 'member'>
 
 /** Worker groups, which divide shards among their members. */
@@ -69,7 +72,7 @@ export class Groups {
 
   /**
    * Creates a group, or replaces its settings. Throws `revision_conflict` if the settings do not
-   * have the revision `ifRevision`; 0: if the group exists.
+   * have the revision `ifRevision`, or if `ifRevision` is 0 and the group exists.
    */
   async put(
     name: string,
@@ -85,7 +88,7 @@ export class Groups {
     return (await this.#calls.read('GET /groups/{name}', { params: { name } }, options)).body
   }
 
-  /** Reads one page of the groups, by name. */
+  /** Reads one page of the groups, sorted by name. */
   async list(query: GroupListQuery = {}): Promise<GroupList> {
     const { prefix, limit, cursor } = query
     return (await this.#calls.read('GET /groups', { query: { prefix, limit, cursor } }, query)).body
@@ -107,7 +110,7 @@ export class Groups {
     await this.#calls.write('DELETE /groups/{name}', { params: { name }, query }, options)
   }
 
-  /** Reads one page of the shards of a group, by id. */
+  /** Reads one page of the shards of a group, sorted by id. */
   async shards(name: string, query: ShardListQuery = {}): Promise<ShardList> {
     const { unassigned = false, limit, cursor } = query
     const filter = { unassigned: unassigned ? 'true' : undefined, limit, cursor } as const
@@ -129,15 +132,18 @@ export class Groups {
     return (await this.#calls.write('PUT /groups/{name}/members/{member}', request, options)).body
   }
 
-  /** Changes a member without its help, for example to drain it. Throws `member_not_found`. */
+  /**
+   * Changes a member from outside its process, for example to drain it. Throws `member_not_found`.
+   */
   async edit(at: MemberAt, patch: MemberPatch, options: WriteOptions = {}): Promise<void> {
     const request = { params: paramsOf(at), body: patch }
     await this.#calls.write('PATCH /groups/{name}/members/{member}', request, options)
   }
 
   /**
-   * Leaves a group. Stop the work before: others get the shards at once. If the member `returns`,
-   * they wait for the grace of the group; with `false`, its drain is forgotten.
+   * Leaves a group. Stop the work first, because other members get the shards immediately. If
+   * `returns` is true, the shards instead wait for the member during the group's grace period. If
+   * `returns` is false, the group forgets that the member was drained.
    */
   async leave(
     joined: JoinedMember,
@@ -149,7 +155,10 @@ export class Groups {
     await this.#calls.send('DELETE /groups/{name}/members/{member}', request)
   }
 
-  /** Reads the shards of a member; undefined if nothing is later than `after`. Throws `lease_lost`. */
+  /**
+   * Reads the shards that are assigned to a member. Resolves to undefined if there is no generation
+   * later than `after`. Throws `lease_lost`.
+   */
   async assignment(
     joined: JoinedMember,
     { after, waitMs = 0, signal }: AssignmentQuery = {},
@@ -160,7 +169,7 @@ export class Groups {
     return answer.status === 304 ? undefined : answer.body
   }
 
-  /** Confirms that the member has stopped all shards that are not in a generation. */
+  /** Confirms that the member has stopped all shards that this generation does not assign to it. */
   async acknowledge(
     joined: JoinedMember,
     generation: number,

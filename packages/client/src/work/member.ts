@@ -1,6 +1,6 @@
 /**
- * The memberships of one process in a worker group, one after the other: it joins, follows its
- * assignments, and leaves when all work has ended.
+ * Manages the successive memberships of one process in a worker group. In each membership, the
+ * process joins, follows its assignments, and leaves when all work has stopped.
  *
  * @module
  */
@@ -18,7 +18,10 @@ import { keepWorking, type RunShard } from './shard-work.ts'
 
 /** How long one request waits for another assignment. */
 const POLL_MS = 30_000
-/** Less than the second for which the shards of an ended membership wait in any group. */
+/**
+ * The retry delay while another process has the member's name. It is shorter than one second, the
+ * minimum time for which any group keeps the shards of an ended membership.
+ */
 const NAME_TAKEN_RETRY_MS = 500
 const LEAVE_MAX_MS = 3_000
 
@@ -36,7 +39,7 @@ export interface MemberOptions {
 export class Member {
   readonly #parts: WorkParts
   readonly #options: MemberOptions
-  /** A membership whose work has ended, as long as no node has confirmed the leave. */
+  /** The previous membership, whose work has stopped. Kept until a node confirms the leave. */
   #last: JoinedMember | undefined
   #joinAtMs = 0
 
@@ -45,7 +48,7 @@ export class Member {
     this.#options = options
   }
 
-  /** Works until the signal aborts. Rejects if the membership ends before, or does not begin. */
+  /** Works until the signal aborts. Rejects if joining fails, or if the membership ends first. */
   async work(onJoined: () => void): Promise<void> {
     const { client, clock, random, log } = this.#parts
     const { at, ttlMs, signal } = this.#options
@@ -67,7 +70,7 @@ export class Member {
     if (doubt.signal.aborted) throw reasonOf(doubt.signal)
   }
 
-  /** Waits while the lease of an earlier process with the same name lives. */
+  /** Joins the group. Waits while an earlier process with the same name still has a live lease. */
   async #join(lease: number, signal: AbortSignal): Promise<JoinedMember> {
     const { client, clock, log } = this.#parts
     const { at, body } = this.#options
@@ -101,7 +104,7 @@ export class Member {
       },
     })
     const reporter: Reporter = new Reporter(parts, { joined, runs, returns: isNamed })
-    // Both go on during an orderly stop.
+    // Following the assignments and reporting both continue during an orderly stop.
     using serving = new LinkedSignal(doubt.signal)
     const talking = [
       this.#follow(joined, { runs, reporter }, serving.signal),
@@ -112,7 +115,8 @@ export class Member {
       }),
     )
     await untilAborted(own)
-    // A restore ends all memberships at once. The others need their margin before this one returns.
+    // A restore ends all memberships at once. Other members need their margin to stop before this
+    // member joins again.
     this.#joinAtMs = parts.clock.monotonicMs() + keeper.marginMs
     const stopped = runs.stop()
     reporter.leave()

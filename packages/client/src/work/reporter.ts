@@ -40,7 +40,7 @@ export class Reporter {
   #assignment: Pick<AssignmentView, 'generation' | 'revoking'> = { generation: 0, revoking: [] }
   #isLeaving = false
   #sequence = 0
-  /** What the group knows, for comparison. */
+  /** What was last reported to the group, to detect changes. */
   readonly #told = { releases: '', failures: '', generation: 0 }
   #failuresAtMs = { sent: -Infinity, due: Infinity }
   readonly #bell = new Bell()
@@ -50,7 +50,7 @@ export class Reporter {
     this.#options = options
   }
 
-  /** Call it after the runs have followed the same assignment. */
+  /** Records an assignment. Call this after `ShardRuns.follow` with the same assignment. */
   follow({ generation, revoking }: AssignmentView): void {
     this.#assignment = { generation, revoking }
     this.look()

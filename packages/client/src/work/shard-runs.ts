@@ -1,6 +1,6 @@
 /**
- * Runs the work on the shards of one membership. Each assignment starts and stops runs. Others get a
- * shard only after its run has ended.
+ * Runs the work on the shards of one membership. Each assignment starts and stops runs. Other
+ * members get a shard only after its run has ended.
  *
  * @module
  */
@@ -27,7 +27,7 @@ interface Run {
 export class ShardRuns {
   readonly #options: ShardRunsOptions
   readonly #current = new Map<string, Run>()
-  /** The ends of runs that were stopped, by shard. */
+  /** By shard, a promise that resolves when its stopped run has finished. */
   readonly #ending = new Map<string, Promise<void>>()
 
   constructor(options: ShardRunsOptions) {

@@ -1,5 +1,6 @@
 /**
- * Keeps the work on one shard running. If it ends or fails, it begins again after a pause.
+ * Keeps the work on one shard running. If the work returns or throws, it is restarted after a
+ * pause.
  *
  * @module
  */
@@ -14,23 +15,29 @@ import { retryBackoff, type WorkParts } from './retries.ts'
 import type { AssignedShard } from './shard-runs.ts'
 
 const FAILED_PAUSE_MAX_MS = 30_000
-/** A run counts as good when it has lasted this much longer than the last one that failed. */
+/** A shard counts as recovered when a run has lasted this much longer than the last failed run. */
 const GOOD_AFTER_MS = 10_000
 const GOOD_AFTER_MAX_MS = 60_000
 
 export interface WorkShard {
   readonly id: string
-  /** What the source of the shards says about it, such as the address of an instance. */
+  /**
+   * The data that the group's shard source provides for the shard, such as an instance's address.
+   */
   readonly payload: string | undefined
 }
 
 /** A shard while this process works on it. */
 export interface OwnShard {
-  /** Aborts when the work has to stop. Unless `lost` aborts too, the next owner waits for its end. */
+  /**
+   * Aborts when the work has to stop. Unless `lost` aborts too, the next owner waits until the work
+   * has stopped.
+   */
   readonly signal: AbortSignal
   /**
-   * Aborts when the ownership is in doubt, because the lease or the membership has ended. Then only
-   * `marginMs` is left. It stays quiet during an orderly hand-over or stop.
+   * Aborts when this process may no longer own the shard, because the lease or the membership has
+   * ended. The work then has only `marginMs` to stop. Does not abort during an orderly hand-over or
+   * stop.
    */
   readonly lost: AbortSignal
   /**
@@ -45,8 +52,9 @@ export interface OwnShard {
   /** What the last owner has saved; undefined if there is nothing. */
   readonly checkpoint: Uint8Array | undefined
   /**
-   * Stores up to 64 KiB for the next owner, also after `signal` has aborted, until `run` has ended.
-   * Retries for 15 s, or until `lost` aborts. Throws `not_holder` if the shard was released.
+   * Stores a checkpoint of up to 64 KiB for the next owner. Can be called until `run` returns, even
+   * after `signal` has aborted. Retries for 15 s, or until `lost` aborts. Throws `not_holder` if
+   * the shard was released.
    */
   readonly save: (data: Value) => Promise<void>
 }

@@ -30,29 +30,35 @@ const DEFAULT_TTL_MS = 15_000
 /** How this process takes part in a group. */
 export interface WorkMember extends Omit<MemberBody, 'lease' | 'state'> {
   /**
-   * Default: another name for each process. With a fixed name, a process that restarts within the
-   * grace of the group gets its shards back.
+   * The member's name. Default: a different name for each process. With a fixed name, a process
+   * that restarts within the group's grace period gets its shards back.
    */
   readonly name?: string
 }
 
 export interface WorkOptions {
   /**
-   * Works on a shard until `signal` aborts. If it ends earlier or throws, it is called again after a
-   * pause. The registry shows what it throws.
+   * Works on a shard until `own.signal` aborts. If the function returns earlier or throws, it is
+   * called again after a delay. The errors that it throws are reported to the registry.
    */
   readonly run: (shard: WorkShard, own: OwnShard) => Promise<void> | void
   readonly member?: WorkMember
-  /** The settings with which the group is created if it does not exist. Else differences are logged. */
+  /**
+   * The settings with which to create the group if it does not exist. An existing group keeps its
+   * settings, and any differences are logged.
+   */
   readonly settings?: GroupSettings
   /**
-   * How long the shards have no owner if this process crashes, default 15 s. In a cluster, at least
-   * 5 s.
+   * The ttl of the lease, which is how long the shards have no owner if this process crashes.
+   * Default: 15 s. In a cluster, at least 5 s.
    */
   readonly ttlMs?: number
   /** Stops all work and leaves the group. */
   readonly signal?: AbortSignal
-  /** How long `close` waits for the work. Default: 30 s, and no limit after `connect`. */
+  /**
+   * How long `close` waits for the work to stop. Default: 30 s with `RollcallClient.work`, and no
+   * limit with `Registry.work`.
+   */
   readonly graceMs?: number
 }
 
@@ -86,7 +92,7 @@ export async function work(
   }
 }
 
-/** A service without an env is that of the client, as in all its other calls. */
+/** If the shard source is a service without an env, uses the client's env, as other calls do. */
 function inEnv(settings: GroupSettings, env: string | undefined): GroupSettings {
   const { source } = settings
   if (env === undefined || !source || !('service' in source)) return settings
@@ -99,7 +105,7 @@ interface GroupRequest {
   readonly signal: AbortSignal
 }
 
-/** Creates the group of a worker, or logs that the existing one has other settings. */
+/** Creates the worker's group, or logs a warning if the group exists with other settings. */
 async function ensureGroup({ client, log }: WorkParts, request: GroupRequest): Promise<void> {
   const { group, settings } = request
   const changes = settingChanges(await existing(client, request), settings)
