@@ -15,7 +15,7 @@ export interface Actor {
   run(signal: AbortSignal): Promise<void>
 }
 
-/** What most parts get from outside, so that a test can control and observe them. */
+/** The dependencies that most modules receive, so that a test can control and observe them. */
 export interface ClockAndLog {
   readonly clock: Clock
   readonly log: Logger
@@ -25,7 +25,7 @@ export interface Surroundings extends ClockAndLog {
   readonly random: Random
 }
 
-/** Combines actors into one. When one of them ends, the others are stopped. */
+/** Combines actors into one. When any of them returns or fails, the others are stopped. */
 export function together(...actors: readonly Actor[]): Actor {
   return {
     async run(signal) {
@@ -45,7 +45,7 @@ export function together(...actors: readonly Actor[]): Actor {
   }
 }
 
-/** Returns an actor that calls `act` at once, and again `ms` after each end. */
+/** Returns an actor that calls `act` immediately, and again `ms` after each call has finished. */
 export function repeating(clock: Clock, ms: number, act: Actor['run']): Actor {
   const run = async (signal: AbortSignal): Promise<void> => {
     do await act(signal)
@@ -54,7 +54,7 @@ export function repeating(clock: Clock, ms: number, act: Actor['run']): Actor {
   return { run }
 }
 
-/** A running actor. Disposing stops it and waits for its end; it is safe to repeat. */
+/** A running actor. Disposing stops the actor and waits until it has finished. Safe to repeat. */
 export interface RunningActor extends AsyncDisposable {
   /** Settles like the actor's `run`. */
   readonly ended: Promise<void>

@@ -19,7 +19,7 @@ export interface Clock {
   after(ms: number, act: () => void, kind?: 'background' | 'spare'): () => void
 }
 
-/** A timer of Node.js with a longer delay fires at once. */
+/** The longest delay of a Node.js timer. A timer with a longer delay fires immediately. */
 export const TIMER_MAX_MS = 2 ** 31 - 1
 
 export const systemClock: Clock = {

@@ -1,12 +1,15 @@
 /**
- * Recognizes errors, and those of the operating system, and asserts what must hold.
+ * Helpers for errors, including operating system errors, and for asserting invariants.
  *
  * @module
  */
 
 const ERROR_TAG = /^\[object (Error|DOMException)\]$/
 
-/** Also true for an error of another realm. Under Jest, the errors of Node.js itself are such. */
+/**
+ * Whether a value is an error, even from another realm. Under Jest, the errors that Node.js itself
+ * throws come from another realm.
+ */
 export function isError(value: unknown): value is Error {
   return value instanceof Error || ERROR_TAG.test(Object.prototype.toString.call(value))
 }
@@ -20,7 +23,10 @@ export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return isError(error) && 'syscall' in error
 }
 
-/** Resolves to undefined after a system error with one of the codes; by default, after any. */
+/**
+ * Resolves to undefined if `acting` fails with a system error that has one of the codes. Without
+ * `codes`, any system error counts.
+ */
 export async function unlessRefused<T>(
   acting: Promise<T>,
   codes?: readonly string[],
@@ -38,7 +44,7 @@ export function unlessMissing<T>(acting: Promise<T>): Promise<T | undefined> {
   return unlessRefused(acting, ['ENOENT'])
 }
 
-/** Returns `fallback` if `act` throws anything. Only for the reading of foreign data and systems. */
+/** Returns `fallback` if `act` throws. Use this only to read external data and systems. */
 export function tryOr<T>(fallback: T, act: () => T): T {
   try {
     return act()

@@ -1,6 +1,7 @@
 /**
- * Files that a process reads again when they change, also behind a replaced symbolic link. It polls,
- * since notifications are unreliable on the mounts that are typical for configuration.
+ * Files that a process reads again when they change, even behind a replaced symbolic link. The
+ * module polls, since change notifications are unreliable on the mounts that are typical for
+ * configuration.
  *
  * @module
  */
@@ -16,26 +17,32 @@ import { Pauses, type Reloads } from './reloads.ts'
 const LOOK_EVERY_MS = 200
 const FILE_MAX_BYTES = 8 * 1_024 * 1_024
 const MISSING = 'missing'
-/** Errors that say nothing about the file, so that the next look may succeed. */
+/** Transient errors that say nothing about the file, so the next poll may succeed. */
 const PASSING_ERRORS: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'EIO'])
 
 export interface FollowedFilesOptions<T> {
   /** For messages, such as `the access file`. */
   readonly what: string
   readonly paths: readonly string[]
-  /** Turns a file into text. `name` starts a sentence. Throws a `RegistryError`. */
+  /**
+   * Decodes a file. `name` is the start of an error message. Throws a `RegistryError` on failure.
+   */
   readonly decode: (bytes: Uint8Array, name: string) => string
   /** Gets the text and the bytes of each path. Throws a `RegistryError` if they are unusable. */
   readonly parse: (texts: readonly string[], files: readonly Uint8Array[]) => T | Promise<T>
   /**
    * Decides whether a new version replaces the current one, and returns the value to use. Throws a
-   * `RegistryError` to refuse it. Each look asks again, since the answer may depend on the time.
+   * `RegistryError` to refuse it. Each poll calls the function again for a refused version, since
+   * the answer may depend on the time.
    */
   readonly admit?: (next: T, current: T) => T
-  /** Makes a single file optional: the value while it is missing, and until it was usable once. */
+  /**
+   * Makes a single file optional. This value is used while the file is missing, and until the file
+   * has been usable once.
+   */
   readonly fallback?: T
   readonly lookEveryMs?: number
-  /** At a reload, a change is read at once, and so is a version that was unusable. */
+  /** On a reload, changed files are read immediately, and an unusable version is read again. */
   readonly reloads?: Reloads | undefined
   readonly clock: Pick<Clock, 'sleep'>
   readonly log: Logger
@@ -48,7 +55,9 @@ export class FollowedFiles<T> implements Actor {
   problem: string | undefined
   readonly #options: FollowedFilesOptions<T>
   readonly #listeners: ((current: T) => void)[] = []
-  /** The fingerprints of the version that was read last, and of the last look. */
+  /**
+   * The fingerprints of the version that was read last, and of the version that the last poll saw.
+   */
   #read: string
   #seen: string
   /** The version on disk, while `admit` refuses it. */
@@ -82,7 +91,10 @@ export class FollowedFiles<T> implements Actor {
     }
   }
 
-  /** Reads a change once two looks in a row have seen it, so that its writer can finish. */
+  /**
+   * Polls once. Reads a change only after two polls in a row have seen the same fingerprint, so
+   * that the writer can finish.
+   */
   async look(): Promise<void> {
     const before = this.#seen
     this.#seen = await fingerprintOf(this.#options.paths)
@@ -96,7 +108,10 @@ export class FollowedFiles<T> implements Actor {
     if (this.#seen !== this.#read || this.problem !== undefined) await this.#load()
   }
 
-  /** Uses the version on disk. `known` has it, if it was refused before. */
+  /**
+   * Loads the version on disk. `known` is that version, already parsed, if `admit` refused it
+   * before.
+   */
   async #load(known?: { readonly version: T }): Promise<void> {
     const { what, log, admit = (next) => next } = this.#options
     const fallback = this.#seen === MISSING ? this.#options.fallback : undefined

@@ -13,17 +13,19 @@ import { isError } from './errors.ts'
 import type { Clock } from './clock.ts'
 
 /**
- * The links of each source. They share one listener: Node warns at the eleventh listener of a
- * signal, and searches all of them when one is added.
+ * The linked signals of each source. They share one listener, because Node.js warns at a signal's
+ * eleventh listener, and searches all listeners whenever one is added.
  */
 const LINKS = new WeakMap<AbortSignal, Set<LinkedSignal>>()
 
-/** Aborts with the first of its sources, until released. The creator must release it. */
+/** A signal that aborts when any of its sources aborts. Its creator must release it. */
 export class LinkedSignal implements Disposable {
   readonly #controller = new AbortController()
   readonly #sources: readonly AbortSignal[]
   #stopTimer = () => {}
-  /** Cheaper than a listener of the signal for each race. */
+  /**
+   * The `reject` functions of pending races. Cheaper than adding an abort listener for each race.
+   */
   readonly #racing: ((reason: Error) => void)[] = []
 
   constructor(...sources: readonly (AbortSignal | undefined)[]) {
@@ -43,7 +45,10 @@ export class LinkedSignal implements Disposable {
     for (const reject of this.#racing.splice(0)) reject(reasonOf(this.signal))
   }
 
-  /** Aborts with `reason` after `ms`. Replaces an earlier limit. A function spares the cost of an unused error. */
+  /**
+   * Aborts with `reason` after `ms`. Replaces an earlier limit. If `reason` is a function, the
+   * error is created only when it is needed.
+   */
   limit(clock: Clock, ms: number, reason: Error | (() => Error)): void {
     this.lift()
     this.#stopTimer = clock.after(ms, () => {

@@ -1,6 +1,6 @@
 /**
- * An event of a part, for the parts that are created after it. A part that exists first is passed
- * to the constructor instead.
+ * The listeners of one event. A component uses this to notify components that are created after it.
+ * A component that already exists is passed to the constructor instead.
  */
 export class Listeners<Args extends readonly unknown[] = []> {
   readonly #all = new Set<(...args: Args) => void>()

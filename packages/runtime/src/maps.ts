@@ -15,7 +15,7 @@ interface Collection<Member> {
   delete(member: Member): unknown
 }
 
-/** Returns the value of a key. A missing one is created and stored first. */
+/** Returns the value of a key. If the key is missing, creates and stores a value first. */
 export function getOrAdd<Key, Value>(
   map: Table<Key, Value>,
   key: Key,
@@ -33,7 +33,9 @@ export function appendTo<Key, Item>(lists: Table<Key, Item[]>, key: Key, item: I
   else lists.set(key, [item])
 }
 
-/** Removes a member from the set or map of a key, and the key with its last member. */
+/**
+ * Removes a member from a key's set or map, and deletes the key if the collection is then empty.
+ */
 export function removeFrom<Key, Member>(
   collections: Table<Key, Collection<Member>>,
   key: Key,

@@ -8,13 +8,15 @@
 export interface MemoryHolder {
   /** An estimate that is at least the real size. The budget reads it often, so it must be a counter. */
   readonly heldBytes: number
-  /** Frees about this many bytes, starting with what is missed least. The holder may free less. */
+  /**
+   * Frees about this many bytes, starting with the least valuable data. The holder may free less.
+   */
   release(bytes: number): void
 }
 
 /** The budget, as one kind of working memory sees it. */
 export interface MemoryShare {
-  /** Counts a holder for the rest of the node's life. */
+  /** Adds a holder to the budget for as long as the node runs. */
   add(holder: MemoryHolder): void
   /** Frees less important memory if necessary, and returns whether the caller may take this many bytes. */
   makeRoom(bytes: number): boolean

@@ -8,7 +8,7 @@
 import { statfsSync } from 'node:fs'
 import { tryOr } from './errors.ts'
 
-/** By the type that Linux reports. */
+/** The names of network file systems, by the type number that Linux reports. */
 const NAMES: ReadonlyMap<number, string> = new Map([
   [0x69_69, 'NFS'],
   [0x51_7b, 'SMB'],

@@ -1,6 +1,6 @@
 /**
- * Returns an equal string with memory of its own. V8 stores a slice as a reference to the whole
- * string, so a name that is kept would also keep the request from which it was cut.
+ * Returns a copy of a string that shares no memory with the original. V8 stores a substring as a
+ * reference to the whole string, so keeping a name would also keep the request that it came from.
  */
 export function ownText(text: string): string {
   // This copy is the fastest and smallest, but UTF-8 cannot hold half a surrogate pair.

@@ -1,5 +1,5 @@
 /**
- * Requests to read files and rules again at once, as SIGHUP makes them.
+ * Requests to reload files and rules immediately, such as those that SIGHUP triggers.
  *
  * @module
  */
@@ -22,7 +22,10 @@ export class Reloads {
   }
 }
 
-/** The pauses of one loop. A reload ends a pause, or the next one if it comes between two. */
+/**
+ * The sleeps of one polling loop. A reload interrupts the current sleep. If the reload arrives
+ * between two sleeps, it interrupts the next.
+ */
 export class Pauses {
   /** Whether a reload has ended the last pause. */
   isReload = false

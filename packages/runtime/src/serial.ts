@@ -2,7 +2,9 @@
 export class Serial {
   #last: Promise<unknown> = Promise.resolve()
 
-  /** Starts `task` when all earlier tasks have ended. Its failure rejects only this call. */
+  /**
+   * Starts `task` when all earlier tasks have finished. If the task fails, only this call rejects.
+   */
   async run<T>(task: () => Promise<T>): Promise<T> {
     const result = this.#last.then(task)
     this.#last = result.catch(() => {})

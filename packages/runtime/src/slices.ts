@@ -8,7 +8,7 @@ import type { Clock } from './clock.ts'
 
 /** The length of a slice. */
 export const SLICE_MS = 10
-/** After this time, a slice has no room for a step that cannot be split. */
+/** Once a slice has run this long, it has no room for a long step that cannot be split. */
 const BEGUN_MS = 2
 /** Steps between two readings of the clock. */
 const STEPS_PER_LOOK = 64

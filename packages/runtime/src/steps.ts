@@ -8,14 +8,20 @@
 import type { Clock } from './clock.ts'
 import { Slices } from './slices.ts'
 
-/** Yields the number of steps since the last yield, or a promise through `awaited`. Each yield may pause. */
+/**
+ * Work that can be paused at each `yield`. The generator yields the number of steps since its last
+ * yield, or a promise through `awaited`.
+ */
 export type Steps<T = void> = Generator<number | Promise<unknown>, T, unknown>
 export type Later<T> = T | Promise<T>
 
 /** Work with fewer steps never pauses, however slow the machine is. */
 const AT_ONCE_STEPS = 1_024
 
-/** Runs the work. The first slice is short, since many requests may begin theirs in one turn of the event loop. */
+/**
+ * Runs the work. The first slice is short, since many requests may start their first slice in one
+ * turn of the event loop.
+ */
 export function stepwise<T>(
   clock: Pick<Clock, 'after' | 'monotonicMs'>,
   steps: Steps<T>,
@@ -41,7 +47,10 @@ async function goOn<T>(steps: Steps<T>, slices: Slices, first?: unknown): Promis
   }
 }
 
-/** The `await` of `Steps`. A rejection ends the work, without an exception in its generator. */
+/**
+ * The equivalent of `await` inside `Steps`. If the promise rejects, the work is abandoned; no
+ * exception is thrown inside the generator.
+ */
 export function* awaited<T>(result: Later<T>): Steps<T> {
   return result instanceof Promise ? ((yield result) as T) : result
 }

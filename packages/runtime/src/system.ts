@@ -1,5 +1,6 @@
 /**
- * Asks the operating system about processes and network cards. Any system may refuse to tell.
+ * Asks the operating system about processes and network cards. The system may deny any of these
+ * queries.
  *
  * @module
  */
@@ -8,10 +9,13 @@ import { readFileSync } from 'node:fs'
 import { networkInterfaces, type NetworkInterfaceInfo } from 'node:os'
 import { isSystemError, tryOr } from './errors.ts'
 
-/** A process, as a lock or a record names it. */
+/** Identifies a process in a lock or a record. */
 export interface ProcessIdentity {
   readonly pid: number
-  /** In ticks since the boot, because process ids are reused. Null if the system does not tell. */
+  /**
+   * When the process started, in ticks since boot. Needed because process ids are reused. Null if
+   * the system does not report it.
+   */
   readonly startedAt: string | null
 }
 
@@ -28,12 +32,15 @@ export function isRunning({ pid, startedAt }: ProcessIdentity): boolean {
   return seen.startedAt === startedAt && !seen.isEnded
 }
 
-/** Returns the addresses of all network cards; none in a sandbox that forbids the question. */
+/** Returns the addresses of all network cards; an empty list if a sandbox denies the query. */
 export function networkAddresses(): NetworkInterfaceInfo[] {
   return tryOr([], () => Object.values(networkInterfaces()).flatMap((ofCard) => ofCard ?? []))
 }
 
-/** Returns the text of a file in `/proc`, whose process may have ended or be another user's. */
+/**
+ * Reads a file in `/proc`. Returns undefined on failure, for example if the process has exited or
+ * belongs to another user.
+ */
 export function readProc(path: string): string | undefined {
   return tryOr(undefined, () => readFileSync(`/proc/${path}`, 'utf8'))
 }

@@ -1,7 +1,7 @@
 /**
- * The ways to wait. Code waits for a time with `clock.sleep`, or with `pause` if nothing can abort
- * the wait; for a call from elsewhere with `deferred`; and for either of the two with `within`, or
- * in a loop with a `Bell`.
+ * Helpers for waiting. To wait for a time, use `clock.sleep`, or `pause` if nothing can abort the
+ * wait. To wait for a call from elsewhere, use `deferred`. To wait for whichever comes first, use
+ * `within`, or a `Bell` in a loop.
  *
  * @module
  */
@@ -57,10 +57,16 @@ export function untilAborted(signal: AbortSignal): Promise<void> {
   })
 }
 
-/** Spares the stack trace of a default reason. The annotation lets the SDK for browsers omit it. */
+/**
+ * A shared abort reason, which saves the stack trace of a default reason. The annotation lets
+ * bundlers omit it from the browser SDK.
+ */
 const RUNG = /* @__PURE__ */ new Error('The bell has rung.')
 
-/** Ends the sleep of a single loop early. A ring between two sleeps ends the next one at once. */
+/**
+ * Wakes a single sleeping loop early. If the bell rings between two waits, the next wait returns
+ * immediately.
+ */
 export class Bell {
   #hasRung = false
   #wake: (() => void) | undefined

@@ -8,13 +8,15 @@ import type { Clock } from './clock.ts'
 import type { LogFields, Logger } from './logger.ts'
 
 const WITHIN_MS = 60_000
-/** Different lines with the same message at a time. Others are counted together. */
+/**
+ * How many different lines with the same message are tracked. Further lines are counted together.
+ */
 const LINES_MAX = 20
 
 /**
  * Returns a log that writes each line at once, but counts its repetitions. After a minute with
  * repetitions, it writes the line again with their number, `repeated`. Do not use it for lines that
- * alternate, such as the begin and the end of a state: the last one could be missing.
+ * alternate, such as the start and the end of a state, because the latest line could be missing.
  */
 export function withoutRepeats(log: Logger, clock: Pick<Clock, 'after'>): Logger {
   /** The repetitions of each line since it was last written. */
