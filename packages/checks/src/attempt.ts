@@ -1,10 +1,13 @@
 /**
- * One run of a check: what waits for it, and what must be closed when its time is up.
+ * One run of a check: its pending waits, and the resources to close when it times out.
  *
  * @module
  */
 
-/** Cheaper than an `AbortController`, which matters at a thousand checks a second. */
+/**
+ * Cancels one run of a check. Cheaper than an `AbortController`, which matters at a thousand checks
+ * a second.
+ */
 export class Attempt {
   readonly #release: () => void
   readonly #closers = new Set<(error: Error) => void>()
@@ -16,13 +19,13 @@ export class Attempt {
     this.#release = release
   }
 
-  /** Calls `close` if the attempt is broken off before `thing` has closed. */
+  /** Calls `close` if the attempt is aborted before `thing` has closed. */
   hold(thing: NodeJS.EventEmitter, close: () => void): void {
     this.#closers.add(close)
     thing.once('close', () => this.#drop(close))
   }
 
-  /** Like `new Promise`, but rejects when the attempt is broken off. */
+  /** Like `new Promise`, but rejects when the attempt is aborted. */
   wait<T>(
     begin: (resolve: (value: T) => void, reject: (error: Error) => void) => void,
   ): Promise<T> {
@@ -34,7 +37,9 @@ export class Attempt {
     }).finally(() => this.#drop(close))
   }
 
-  /** The result is known. A connection that is still closing keeps the time limit. */
+  /**
+   * Call this when the result is known. The timeout still applies to a connection that is closing.
+   */
   finish(): void {
     this.#isFinished = true
     if (this.#closers.size === 0) this.#release()

@@ -11,7 +11,10 @@ import type { Attempt } from './attempt.ts'
 import type { CommandSubject } from './plan.ts'
 import { problem, problemOfError, type Problem } from './problem.ts'
 
-/** Neither the arguments nor the output are published: both may contain secrets. */
+/**
+ * Runs a command check. The result contains neither the arguments nor the output, because both may
+ * contain secrets.
+ */
 export async function runCommand(
   { command: [program, ...words], label, variables }: CommandSubject,
   attempt: Attempt,
@@ -22,7 +25,8 @@ export async function runCommand(
       const child = spawn(program, words, {
         env: { ...process.env, ...variables },
         stdio: 'ignore',
-        // Its own process group, so that the programs that a script has started end with it.
+        // Use a separate process group, so that the children of a script are killed with the
+        // script.
         detached: process.platform !== 'win32',
         windowsHide: true,
       })

@@ -11,10 +11,10 @@ import type { Attempt } from './attempt.ts'
 import type { NetworkSubject } from './plan.ts'
 import { isShortage } from './problem.ts'
 
-/** The most bytes that are read only to close a connection in order. */
+/** The most bytes that are read and discarded in order to close a connection gracefully. */
 const DISCARDED_MAX_BYTES = 65_536
 
-/** Creating one takes longer than a check. */
+/** Shared by all checks, because creating a TLS context takes longer than a check. */
 let secureContext: SecureContext | undefined
 
 /** Connects to the first of the addresses that accepts. */
@@ -28,7 +28,7 @@ export async function connectToOne(
     try {
       return await connectTo(address, port, attempt)
     } catch (error) {
-      // The target may listen on just the address that could not be tried.
+      // Prefer a local shortage: the target may listen only on the address that could not be tried.
       if (firstError === undefined || isShortage(error)) firstError = error
     }
   }
@@ -41,7 +41,8 @@ function connectTo(host: string, port: number, attempt: Attempt): Promise<Socket
     attempt.hold(socket, () => socket.destroy())
     socket.on('error', reject)
     socket.once('connect', () => {
-      // The system may give a free port to the socket that dials it, which then reaches itself.
+      // If nothing listens on the port, the OS may assign it to this socket, which then connects to
+      // itself.
       if (socket.localPort === port && socket.localAddress === socket.remoteAddress) {
         socket.resetAndDestroy()
         reject(Object.assign(new Error('nothing listens'), { code: 'ECONNREFUSED' }))
@@ -66,7 +67,10 @@ export function secure(socket: Socket, subject: NetworkSubject, attempt: Attempt
   })
 }
 
-/** Reads what is left, since a reset ends a server that does not handle the errors of its sockets. */
+/**
+ * Reads and discards the remaining data. Closing with unread data would reset the connection, which
+ * crashes a server that does not handle socket errors.
+ */
 export function discard(rest: NodeJS.ReadableStream, socket: Socket): void {
   rest.on('data', () => {
     if (socket.bytesRead > DISCARDED_MAX_BYTES) socket.destroy()

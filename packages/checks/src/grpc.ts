@@ -13,7 +13,7 @@ import type { NetworkSubject } from './plan.ts'
 
 const FRAME_HEAD_BYTES = 5
 const ANSWER_MAX_BYTES = 1_024
-/** The keys of field 1 as a text and as a number. */
+/** The Protobuf tags of field 1: a string in the request, and a number in the response. */
 const SERVICE_FIELD = 0x0a
 const STATUS_FIELD = 0x08
 const SERVING_STATUSES = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN']
@@ -22,13 +22,16 @@ const CALL_STATUSES: ReadonlyMap<string, string> = new Map([
   ['12', 'has no gRPC health service'],
 ])
 
-/** Returns what is wrong with the answer, to follow the name of the target; undefined for `SERVING`. */
+/**
+ * Calls the health service. Returns undefined for `SERVING`, and otherwise a phrase that describes
+ * the fault and follows the target's name in a reason.
+ */
 export async function askHealth(
   socket: Socket,
   subject: NetworkSubject,
   attempt: Attempt,
 ): Promise<string | undefined> {
-  // Most processes never need it.
+  // Imported lazily, because most processes never need HTTP/2.
   const { connect } = await import('node:http2')
   return await attempt.wait((resolve, reject) => {
     const origin = `${subject.isTls ? 'https' : 'http'}://${subject.name ?? authorityOf(subject)}`
@@ -59,7 +62,7 @@ export async function askHealth(
 
 function requestFor(service: string): Buffer {
   const name = Buffer.from(service)
-  // Two groups of seven bits are enough for the longest target.
+  // A varint of two bytes is enough for the length of the longest target.
   const length = name.length < 0x80 ? [name.length] : [name.length | 0x80, name.length >> 7]
   const message = Buffer.concat([Buffer.from([SERVICE_FIELD, ...length]), name])
   const head = Buffer.alloc(FRAME_HEAD_BYTES)

@@ -12,7 +12,7 @@ export type Health = (
   | { readonly status: 'up'; readonly warning?: string }
   | { readonly status: 'starting' | 'down'; readonly reason: string }
 ) & {
-  /** The health of each check, where that is asked for. */
+  /** The health of each check. Present only if the caller asked for it with `hasParts`. */
   readonly parts?: readonly Health[] | undefined
 }
 
@@ -22,11 +22,14 @@ export const UNCHECKED = { status: 'starting', reason: 'the first check has not 
 /** The health that follows from one check. */
 export interface CheckStanding {
   readonly health: Health
-  /** The last results in a row that differ from `health`. */
+  /** How many results in a row have contradicted `health`. */
   readonly against: number
 }
 
-/** A check that has no result yet passes with its first success, and fails at its threshold. */
+/**
+ * Applies a result to a check's standing. A check that is still starting passes with its first
+ * success, and fails after `failures` failures in a row.
+ */
 export function afterResult(
   before: CheckStanding,
   problem: Problem | undefined,

@@ -1,9 +1,9 @@
 /**
  * Resolves the names of targets.
  *
- * Node.js resolves only two names at a time, and cannot cancel a lookup. So that a name whose server
- * hangs delays no other, each name has one lookup at most. While the resolver is slow or fails, its
- * last answer holds.
+ * Node.js resolves only two names at a time, and cannot cancel a lookup. Each name therefore has at
+ * most one pending lookup, so that a name whose DNS server hangs does not delay other names. While
+ * the resolver is slow or fails, its last answer stays in use.
  *
  * @module
  */
@@ -20,7 +20,7 @@ const UNKNOWN_NAME = new Set(['ENOTFOUND', 'EINVAL'])
 
 export type Lookup = (name: string) => Promise<readonly string[]>
 
-/** No addresses: the name does not exist. */
+/** The addresses of a name. An empty list means that the name does not exist. */
 type Addresses = readonly string[]
 
 export interface HostLookup {
@@ -38,7 +38,8 @@ interface Entry {
 /** IPv4 comes first, since programs listen on it more often. */
 export const systemLookup: Lookup = async (name) => {
   const found = await lookup(name, { all: true }).catch((error: unknown) => {
-    // glibc reports an unknown name if it has no file left for its settings. This then throws.
+    // If glibc has no file descriptor left to read its settings, it reports an unknown name. In
+    // that case, opening a file throws the real error.
     closeSync(openSync(devNull, 'r'))
     throw error
   })
@@ -55,7 +56,10 @@ export class HostNames {
     this.#lookup = find
   }
 
-  /** Never rejects. Waits for `patienceMs` if there is an earlier answer, and else without a limit. */
+  /**
+   * Resolves a name, and never rejects. If there is an earlier answer, waits up to `patienceMs` and
+   * then returns that answer. Otherwise waits without a limit.
+   */
   resolve(name: string, patienceMs: number): Promise<HostLookup> {
     if (this.#entries.size === REMEMBERED_MAX) this.#entries.clear()
     const entry = this.#entries.get(name) ?? {}

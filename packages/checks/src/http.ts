@@ -1,6 +1,6 @@
 /**
- * Sends the request of an HTTP check. It needs only the head of one answer, for which the client of
- * Node.js would cost as much as the connection.
+ * Sends the request of an HTTP check directly on the socket. A check needs only the head of one
+ * response, and the Node.js HTTP client would cost as much as the connection itself.
  *
  * @module
  */
@@ -12,10 +12,13 @@ import type { NetworkSubject } from './plan.ts'
 
 export const USER_AGENT = 'rollcall-check'
 
-/** With these, a body could be read as a second request. */
+/**
+ * Headers that a check may not set, because they could make a server read the body as a second
+ * request.
+ */
 const FRAMING = /^(?:connection|content-length|transfer-encoding)$/i
 
-/** Resolves with the head of the answer. The body is not looked at. */
+/** Sends the request, and resolves with the head of the response. The body is ignored. */
 export function send(
   socket: Socket,
   subject: NetworkSubject,
@@ -53,7 +56,7 @@ function requestText(subject: NetworkSubject): string {
 }
 
 const HEAD_MAX_CHARACTERS = 1_024 * 1_024
-/** The rest of a line is skipped. Of the headers, only a location is needed whole. */
+/** Longer lines are truncated. `Location` is the only header that is needed in full. */
 const LINE_MAX_CHARACTERS = 16_384
 const PROTOCOL = 'HTTP/'
 const STATUS_LINE = /^HTTP\/1\.\d ([1-9]\d\d)(?![^ \r])/
@@ -73,7 +76,10 @@ class HeadReader {
   /** Undefined before the status line. */
   #answer: HttpAnswer | undefined
 
-  /** Takes the next piece. Skips interim answers, and returns undefined while the head is incomplete. */
+  /**
+   * Reads the next chunk. Skips 1xx interim responses, and returns undefined while the head is
+   * incomplete.
+   */
   read(text: string): Outcome {
     for (let from = 0; from < text.length;) {
       const end = text.indexOf('\n', from)

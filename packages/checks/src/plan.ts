@@ -13,12 +13,14 @@ export interface CheckTiming {
   readonly successes: number
 }
 
-/** Passes if the program exits with 0. The API has no form for it, so only local files define it. */
+/**
+ * A check that passes if a program exits with 0. Only local files can define it; the API cannot.
+ */
 export interface CommandCheck extends Partial<CheckTiming> {
   readonly target?: never
-  /** The program and its arguments. No shell reads them. */
+  /** The program and its arguments. They are not interpreted by a shell. */
   readonly command: readonly [string, ...string[]]
-  /** Follows "the command" in a reason. Default: the file name of the program. */
+  /** The name that follows "the command" in a status reason. Default: the program's file name. */
   readonly label?: string
   /** Added to the environment of this process. */
   readonly variables?: Readonly<Record<string, string>>
@@ -50,7 +52,10 @@ export interface PlannedCheck extends CheckTiming {
   readonly subject: NetworkSubject | CommandSubject
 }
 
-/** `address` is the first address of the instance. Throws `invalid_argument`. */
+/**
+ * Completes a check with its defaults. `address` is the instance's first address. Throws
+ * `invalid_argument`.
+ */
 export function planCheck(
   check: (Check & Pick<NetworkSubject, 'http'>) | CommandCheck,
   address: string | undefined,

@@ -21,7 +21,7 @@ const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308])
 const STOPPED = 'the check was stopped'
 
 export interface ProbeRules {
-  /** Returns why an IP address must not be called. Asked before each connection. */
+  /** Called before each connection. Returns why the address must not be called, or undefined. */
   readonly refusal?: ((address: string, port: number) => string | undefined) | undefined
   readonly followsRedirects?: boolean | undefined
 }
@@ -43,7 +43,7 @@ export interface ProberOptions {
 interface Run extends ProbeRules {
   readonly attempt: Attempt
   readonly timeoutMs: number
-  /** The target that the user has named, also after a redirect. */
+  /** The original target as reasons show it, even after a redirect. */
   readonly shown: string
   readonly redirects: number
 }
@@ -53,7 +53,10 @@ export class Prober {
   readonly #names: HostNames
   readonly #log: Logger
   readonly #onFault: ProberOptions['onFault']
-  /** One listener for each signal: Node.js searches all listeners when one is added. */
+  /**
+   * The running attempts of each signal. They share one listener, because Node.js searches all
+   * listeners whenever one is added.
+   */
   readonly #attempts = new WeakMap<AbortSignal, Set<Attempt>>()
 
   constructor(clock: Clock, options: ProberOptions = {}) {
@@ -107,7 +110,8 @@ export class Prober {
   #begin(timeoutMs: number, signal: AbortSignal | undefined): Attempt {
     const others = signal && this.#attemptsOf(signal)
     const timeOut = () => attempt.breakOff(new Error(`timeout after ${timeoutMs / 1_000} s`))
-    // After a stall of this process, timers run before the answers that have arrived meanwhile.
+    // After a stall of this process, timers run before the responses that arrived meanwhile are
+    // read. So wait one more turn before timing out.
     const cancel = this.#clock.after(timeoutMs, () => this.#clock.after(0, timeOut), 'background')
     const attempt: Attempt = new Attempt(() => {
       cancel()
@@ -176,7 +180,10 @@ function shownUrl(subject: NetworkSubject): string {
   return `${kind}${isTls ? 's' : ''}://${authorityOf(subject)}${shownPath}`
 }
 
-/** Headers and body may be secret, so only the same server gets them. */
+/**
+ * Returns the HTTP options after a redirect. The headers and the body may be secret, so they are
+ * sent only to the same server.
+ */
 function httpAfter(status: number, from: NetworkSubject, to: NetworkSubject): HttpOptions {
   const { method = 'GET', headers = [], body = '', ...rest } = from.http ?? {}
   if (to.host !== from.host || to.port !== from.port || to.isTls !== from.isTls) return rest
@@ -188,7 +195,7 @@ function redirected(from: NetworkSubject, location: string): NetworkSubject | un
   const url = new URL(location, shownUrl(from))
   if (!/^https?:$/.test(url.protocol) || url.port === '0') return undefined
   const next = endpointOf(url.origin + url.pathname + url.search, undefined)
-  // The name stands for the same machine, whatever it resolves to.
+  // A redirect to the check's `name` means the same machine, whatever the name resolves to.
   const isSameHost = next.host === from.host || next.host === from.name
   if (!isSameHost) return next
   const { authorization: _secret, ...open } = from

@@ -7,7 +7,10 @@
 import { isError } from '@rollcall/runtime'
 
 export interface Problem {
-  /** The same for the same fault. It is published, so it contains no query, body or output. */
+  /**
+   * Describes the fault; the same fault always gives the same text. The text is published, so it
+   * contains no query, body or output.
+   */
   readonly reason: string
   /** Nothing listens, which is normal while a program starts. */
   readonly isClosed: boolean
@@ -17,9 +20,12 @@ export interface Problem {
   readonly isWarning?: boolean
 }
 
-/** This machine has no file, memory or process left. */
+/** The errors which mean that this machine has run out of files, memory or processes. */
 const SHORTAGES = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM', 'ENOSPC', 'EAGAIN'])
-/** It has no port or address to call from, forbids the call, or is writing the program of a check. */
+/**
+ * Other local errors: this machine has no port or address to connect from, it forbids the
+ * connection, or the check's program file is being written.
+ */
 const OBSTACLES = new Set([
   'EADDRNOTAVAIL',
   'EADDRINUSE',
@@ -29,12 +35,15 @@ const OBSTACLES = new Set([
   'ETXTBSY',
 ])
 
-/** A failure with a sentence of its own. */
+/** Returns a failure with the given reason. */
 export function problem(reason: string): Problem {
   return { reason, isClosed: false }
 }
 
-/** Names only the code of an error of a library, since its message may quote the target. */
+/**
+ * Converts an error to a failure. The reason has only the error's code, if there is one, because a
+ * library's message may quote the target.
+ */
 export function problemOfError(what: string, error: unknown): Problem {
   const cause = causeOf(error)
   return {

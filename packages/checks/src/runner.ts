@@ -16,7 +16,7 @@ import {
 import type { PlannedCheck } from './plan.ts'
 import type { ProbeOptions, Prober, ProbeRules } from './prober.ts'
 
-/** Checks that are added together begin this far apart, at most over their interval. */
+/** Checks that are added together start this far apart, but all start within one interval. */
 const BEGIN_EVERY_MS = 1
 
 export interface RunnerOptions<Key> {
@@ -28,9 +28,13 @@ export interface RunnerOptions<Key> {
 }
 
 export interface CheckOptions extends ProbeRules {
-  /** The health until the results differ, such as the one that another node has found. */
+  /**
+   * The initial health, such as what another node has found. It holds until results contradict it.
+   */
   readonly from?: Health | undefined
-  /** Whether the health has `parts`, so that a change of any check is a change. */
+  /**
+   * Whether to report each check's health in `parts`, and to call `onChange` when any part changes.
+   */
   readonly hasParts?: boolean
 }
 
@@ -59,7 +63,10 @@ export class CheckRunner<Key> {
     this.#options = options
   }
 
-  /** The same checks keep their timers and results. Others start from the present health. */
+  /**
+   * Sets the checks of an instance. If the checks are unchanged, they keep their timers and
+   * results. Otherwise they start from `from`, or else from the current health.
+   */
   set(key: Key, planned: readonly PlannedCheck[], checkOptions: CheckOptions = {}): void {
     const { from, hasParts = false, ...rules } = checkOptions
     const options = { ...rules, signal: this.#closing.signal }
@@ -91,7 +98,7 @@ export class CheckRunner<Key> {
     return this.#entries.get(key)?.health
   }
 
-  /** Stops all checks, also those that are running. */
+  /** Stops all checks, including those that are running. */
   close(): void {
     for (const key of this.#entries.keys()) this.delete(key)
     this.#closing.abort()
