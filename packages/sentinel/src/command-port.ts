@@ -1,6 +1,6 @@
 /**
- * Calls the command ports of machines, under the rule for calls and with limits of time, size and
- * concurrency. Each call has its own connection, since Sentinel closes it after the answer.
+ * Calls the command ports of Sentinel machines, if `refusal` allows it, with limits on time, size
+ * and concurrency. Each call has its own connection, since Sentinel closes it after the answer.
  *
  * @module
  */
@@ -16,14 +16,14 @@ export interface MachineAddress {
 }
 
 export interface Command {
-  /** Such as `getRules`. */
+  /** The name of the command, such as `getRules`. */
   readonly name: string
   readonly params?: Readonly<Record<string, string>>
   /** Default: GET. POST sends the parameters as a form. */
   readonly method?: 'GET' | 'POST'
   /** The limit for the answer. Default: 4 MiB. */
   readonly maxBytes?: number
-  /** Counts from the connection, not from the wait for a socket. Default: 3 s. */
+  /** The timeout, which excludes the wait for a free socket. Default: 3 s. */
   readonly timeoutMs?: number
 }
 
@@ -32,13 +32,15 @@ type CallOutcome = 'answered' | 'rejected' | 'timeout' | 'failed' | 'not_called'
 
 export interface CallFailure {
   readonly outcome: Exclude<CallOutcome, 'answered'>
-  /** May be published: it contains nothing of the body. */
+  /** Why the call failed. Safe to publish, because it contains nothing from the response body. */
   readonly reason: string
-  /** Of an answer that is `rejected`. */
+  /** The HTTP status, if the outcome is `rejected`. */
   readonly status?: number
   /** Whether the client lacks the module of this command. */
   readonly isUnknownCommand?: boolean
-  /** Whether the status is 404, which may also mean that no command has a path. */
+  /**
+   * Whether the status is 404, which may also mean that the application serves no command at all.
+   */
   readonly isNotFound?: boolean
   readonly isTooLarge?: boolean
 }
@@ -55,10 +57,13 @@ export interface CommandPortOptions<Callee> {
 
 const TIMEOUT_MS = 3_000
 const ANSWER_MAX_BYTES = 4 * 1_024 * 1_024
-/** Large answers share this memory. Small ones never fail because of them. */
+/** The memory that all pending responses share. When it is used up, only large responses fail. */
 const BUFFERED_MAX_BYTES = 128 * 1_024 * 1_024
 const SMALL_BYTES = 64 * 1_024
-/** Machines that have timed out may hang again. The other sockets stay free for the rest. */
+/**
+ * The share of the sockets for machines that have timed out and may hang again. The other sockets
+ * stay free for the other machines.
+ */
 const SUSPECT_SHARE = 0.5
 const SUSPECTS_MAX = 100_000
 const WAITING_MAX = 100_000
@@ -69,7 +74,7 @@ export class CommandPort<Callee extends MachineAddress> {
   readonly #suspects = new Set<string>()
   readonly #usual = new Lane()
   readonly #suspect = new Lane()
-  /** Ends a call that has a socket. */
+  /** For each call that has a socket, the function that finishes the call. */
   readonly #ends = new Set<(result: CallResult) => void>()
   #bufferedBytes = 0
   #isClosed = false
@@ -83,14 +88,14 @@ export class CommandPort<Callee extends MachineAddress> {
     return machine.port === 0 ? 'it reports no command port' : this.#options.refusal(machine)
   }
 
-  /** Never rejects. */
+  /** Sends a command to a machine. Never rejects. */
   async call(machine: Callee, command: Command): Promise<CallResult> {
     const result = await this.#inLane(machine, command)
     this.#options.onCall(result.outcome)
     return result
   }
 
-  /** Fails all calls, also later ones. */
+  /** Fails all pending and future calls. */
   close(): void {
     this.#isClosed = true
     for (const end of this.#ends) end(STOPPED)
@@ -158,7 +163,8 @@ export class CommandPort<Callee extends MachineAddress> {
           fail('too many machines send large answers at once')
         }
       })
-      // Old clients read a form only as far as it has arrived with the head.
+      // Send the head and the form together: old clients read only the part of a form that arrives
+      // with the head.
       socket.cork()
       for (const part of requestOf(host, command)) socket.write(part)
       socket.uncork()
@@ -182,7 +188,7 @@ class Lane {
   }
 }
 
-/** Thousands of machines may receive the same large command at once. */
+/** Caches encoded forms, since thousands of machines may receive the same large command at once. */
 const forms = new WeakMap<object, Buffer>()
 
 function requestOf(host: string, command: Command): readonly (string | Buffer)[] {
@@ -207,7 +213,10 @@ function resultOf(bytes: Buffer): CallResult {
   return { outcome: 'rejected', reason, status, isUnknownCommand, isNotFound }
 }
 
-/** With `spring-mvc`, the filters of the application come first, and it gets all unknown paths. */
+/**
+ * Returns advice for an HTTP status. With `spring-mvc`, the application's filters run first, and
+ * the application handles all unknown paths.
+ */
 function adviceFor(status: number): string {
   if (status === 404) {
     return '; spring-mvc needs its two beans, and no context path or servlet path; otherwise use simple-http'

@@ -7,9 +7,9 @@
  *   2026-12-24.lost.jsonl  a `LossRow` in each line
  * ```
  *
- * A line is in a file of its day in UTC. Lines are not sorted, since a machine may answer days late.
- * Fetchers append to the files, and delete old ones. After a crash, they cut off what they had
- * appended last, and write it again.
+ * Each line goes into a file for its day in UTC. Lines are not sorted, since a machine may answer
+ * days late. Fetchers append to the files, and delete old files. After a crash, a fetcher truncates
+ * what it appended last, and writes it again.
  *
  * @module
  */
@@ -18,20 +18,20 @@
 export interface SumRow {
   /** The start of the second, as `Date.toISOString` writes it. */
   readonly time: string
-  /** The stored name, with its escapes. */
+  /** The application's stored name, including its escapes. */
   readonly app: string
   readonly resource: string
   readonly machines: number
   readonly pass: number
   readonly block: number
-  /** Calls that ended, also with an error. */
+  /** The number of completed calls, including those that failed. */
   readonly success: number
   readonly exception: number
-  /** The mean of the calls that ended. */
+  /** The mean response time of the completed calls. */
   readonly averageMs: number
 }
 
-/** Seconds of a machine whose calls are missing. */
+/** Seconds for which a machine's metrics are missing. */
 export interface LossRow {
   readonly time: string
   readonly app: string
@@ -43,7 +43,7 @@ export interface LossRow {
 export interface DayFile {
   /** Such as `2026-12-24`. */
   readonly day: string
-  /** Counts the files of sums from 0. */
+  /** The number of a day's file of sums, starting at 0, or `lost` for the file of losses. */
   readonly part: number | 'lost'
 }
 
@@ -59,7 +59,7 @@ export function dayFileName({ day, part }: DayFile): string {
   return part === 0 ? `${day}.ndjson` : `${day}.${part}.ndjson`
 }
 
-/** Returns undefined for the name of another file. */
+/** Parses a file name. Returns undefined if it is not the name of a day file. */
 export function dayFileOf(name: string): DayFile | undefined {
   const [, day, part = '0', lost] = NAME.exec(name) ?? []
   return day === undefined ? undefined : { day, part: lost ? 'lost' : Number(part) }

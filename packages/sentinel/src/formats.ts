@@ -13,23 +13,23 @@ export interface MetricLine {
   readonly resource: string
   readonly passed: number
   readonly blocked: number
-  /** Calls that ended, also with an error. Sentinel calls them `success`. */
+  /** The number of completed calls, including those that failed. Sentinel calls this `success`. */
   readonly ended: number
   readonly failed: number
-  /** The mean of the calls that ended. */
+  /** The mean response time of the completed calls. */
   readonly responseMs: number
 }
 
 export interface MetricPage {
   readonly lines: readonly MetricLine[]
-  /** Of the lines from the log, as Sentinel counts them for `maxLines`. */
+  /** The number of lines that came from the log, as Sentinel counts them for `maxLines`. */
   readonly count: number
   readonly unreadable: number
 }
 
 export interface KnownResources {
   readonly names: ReadonlySet<string>
-  /** The clock of the machine. Undefined if it knows no resource. */
+  /** The time on the machine's clock. Undefined if the machine knows no resource. */
   readonly nowMs: number | undefined
 }
 
@@ -46,7 +46,9 @@ const PSEUDO = new Set(['__total_inbound_traffic__', ...APPENDED])
 /** Later versions append fields. The response time is negative after a clock has gone back. */
 const LINE =
   /^(\d{1,15})\|([^|]+)\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})\|(-?\d{1,12})(?:\||\r?$)/
-/** Twice the most that Sentinel returns for `maxLines`, since it completes the last second. */
+/**
+ * Twice the largest `maxLines`, because Sentinel returns extra lines to complete the last second.
+ */
 const LINES_MAX = 24_000
 
 /** Returns the name that a resource has in the metric log, where `|` separates the fields. */
@@ -56,7 +58,7 @@ export function loggedName(resource: string): string {
 
 /** Returns undefined if the text is not an answer of `metric`. */
 export function metricPageOf(text: string): MetricPage | undefined {
-  // Early versions say so instead of answering with nothing.
+  // Early Sentinel versions answer "No metrics" instead of an empty body.
   const rows = text.startsWith('No metrics') ? [] : text.split('\n', LINES_MAX).filter(Boolean)
   const lines: MetricLine[] = []
   let unreadable = 0

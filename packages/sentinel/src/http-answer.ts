@@ -1,6 +1,7 @@
 /**
- * Reads the answer of a command port. The parser of Node.js cannot: `simple-http` counts
- * `Content-Length` in the default character set of its JVM, and sends the body in another. Pure.
+ * Parses the HTTP response of a command port. The Node.js parser cannot be used, because
+ * `simple-http` computes `Content-Length` in its JVM's default character set, but sends the body in
+ * another. Pure.
  *
  * @module
  */
@@ -18,7 +19,9 @@ const STATUS_LINE = /^HTTP\/1\.\d (\d{3})\b/
 const LENGTH = /\ncontent-length: *(\d+)/i
 const CHUNKED = /\ntransfer-encoding: *chunked/i
 const CHARSET = /\ncontent-type:[^\n]*charset=(gbk|gb2312|gb18030|big5|iso-8859-1)/i
-/** Sentinel's own servers send no date. */
+/**
+ * Recognizes a servlet container by its `Date` header, which Sentinel's own servers do not send.
+ */
 const OF_SERVLET = /\ndate:/i
 
 /** Returns the size of a whole answer that starts with these bytes, if its head gives one. */
@@ -28,7 +31,7 @@ export function announcedBytes(start: Buffer): number | undefined {
   return length === undefined ? undefined : head.length + Number(length)
 }
 
-/** Returns undefined for bytes that are no HTTP, or only a part of an answer. */
+/** Parses a response. Returns undefined if the bytes are not HTTP, or are incomplete. */
 export function answerIn(bytes: Buffer): HttpAnswer | undefined {
   const head = headOf(bytes)
   const status = STATUS_LINE.exec(head)?.[1]
@@ -43,7 +46,9 @@ export function answerIn(bytes: Buffer): HttpAnswer | undefined {
   return { status: Number(status), text }
 }
 
-/** With its empty line. Empty if it is incomplete. */
+/**
+ * Returns the response head, including the empty line. Returns an empty string if it is incomplete.
+ */
 function headOf(bytes: Buffer): string {
   const end = bytes.subarray(0, HEAD_MAX_BYTES).indexOf(HEAD_END)
   return end === -1 ? '' : bytes.toString('latin1', 0, end + HEAD_END.length)

@@ -18,21 +18,24 @@ import {
   type MetricLine,
 } from './formats.ts'
 
-/** The last second that was read, by the clock of the machine, and how many of its lines. */
+/** The last second that was read, on the machine's clock, and how many of its lines were read. */
 export interface LogPosition {
   readonly atMs: number
   readonly lines: number
 }
 
 export interface LogPage {
-  /** The lines after the former position, with the times of this process's clock. */
+  /** The lines after the previous position. Their times are converted to this process's clock. */
   readonly lines: readonly MetricLine[]
   readonly isLast: boolean
-  /** Whether the log lacks the second of the former position, since it was deleted or is new. */
+  /**
+   * Whether the log lacks the second of the previous position, because the log was deleted or is
+   * new.
+   */
   readonly hasGap: boolean
   readonly unreadable: number
   readonly isGarbled: boolean
-  /** Whether its times go back, as when several processes write to the same files. */
+  /** Whether the lines' times go backwards, as when several processes write to the same files. */
   readonly isUnordered: boolean
 }
 
@@ -45,9 +48,11 @@ export interface LogProblem {
 export type CallMachine = (command: Command) => Promise<CallResult>
 
 const COMPARE_CLOCKS_EVERY_MS = 60_000
-/** A smaller difference between the clocks is not corrected, since seconds have no parts. */
+/**
+ * A smaller difference between the clocks is not corrected, since the log has only whole seconds.
+ */
 const CLOCK_TOLERANCE_MS = 1_000
-/** Sentinel takes no greater `maxLines`. */
+/** The largest `maxLines` that Sentinel accepts. */
 const LINES_MAX = 12_000
 const BAD_REQUEST = 400
 
@@ -62,17 +67,19 @@ export class MetricLog {
     this.#clock = clock
   }
 
-  /** The clock of the machine minus that of this process, in whole seconds. */
+  /** The machine's clock minus this process's clock, rounded to whole seconds. */
   get offsetMs(): number {
     return this.#offsetMs
   }
 
-  /** True until the machine has shown its clock. It cannot do so before it has a resource. */
+  /** True until the machine has reported its time, which it can do only once it has a resource. */
   get isOffsetAssumed(): boolean {
     return this.#isOffsetAssumed
   }
 
-  /** Continues where another reader was, and gives the lines the same times as it would. */
+  /**
+   * Continues from another reader's position and clock offset, so that lines get the same times.
+   */
   resume(position: LogPosition, offsetMs: number, isOffsetAssumed = false): void {
     this.position = position
     this.#offsetMs = offsetMs
@@ -80,7 +87,10 @@ export class MetricLog {
     if (!this.#isOffsetAssumed) this.#comparedMs = this.#clock.monotonicMs()
   }
 
-  /** Calls the machine at most once a minute. Only `clusterNode` shows its clock in every version. */
+  /**
+   * Measures the machine's clock offset, at most once a minute. Uses `clusterNode`, the only
+   * command that reports the time in every Sentinel version.
+   */
   async compareClocks(call: CallMachine): Promise<LogProblem | undefined> {
     const clock = this.#clock
     if (clock.monotonicMs() - this.#comparedMs < COMPARE_CLOCKS_EVERY_MS) return undefined
@@ -97,7 +107,7 @@ export class MetricLog {
     const fits = (offsetMs: number): boolean =>
       offsetMs > leastMs - CLOCK_TOLERANCE_MS && offsetMs < mostMs + CLOCK_TOLERANCE_MS
     const offsetMs = [this.#offsetMs, 0].find(fits) ?? secondOf(leastMs + 500)
-    // Before the first line, the position is a time of this process, with the former offset.
+    // Until a line has been read, the position is this process's time plus the previous offset.
     const { atMs, lines } = this.position
     if (lines === 0) this.position = { atMs: atMs + offsetMs - this.#offsetMs, lines }
     this.#offsetMs = offsetMs
@@ -105,7 +115,7 @@ export class MetricLog {
     return undefined
   }
 
-  /** Reads about `count` further lines, and moves the position behind them. */
+  /** Reads about `count` further lines, and moves the position past them. */
   async read(call: CallMachine, count: number): Promise<LogPage | LogProblem> {
     const before = this.position
     // With `endTime`, Sentinel would ignore `maxLines`.
@@ -131,7 +141,9 @@ export class MetricLog {
     return { lines, isLast, hasGap, unreadable, isGarbled: isGarbled(result.text), isUnordered }
   }
 
-  /** Returns the lines after the position. It stops at a line that the machine cannot have yet. */
+  /**
+   * Returns the lines after the position. Stops at a line whose time is in the machine's future.
+   */
   #take(all: readonly MetricLine[]): Pick<LogPage, 'lines' | 'isUnordered'> & { isCut: boolean } {
     const latestMs = this.#clock.wallMs() + CLOCK_TOLERANCE_MS + this.#offsetMs
     const lines: MetricLine[] = []

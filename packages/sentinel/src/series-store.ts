@@ -1,5 +1,5 @@
 /**
- * Sends requests to Prometheus or its equal. Its errors and `shownUrl` contain no secret.
+ * Sends requests to Prometheus or a compatible store. Errors and `shownUrl` contain no secrets.
  *
  * @module
  */
@@ -28,9 +28,12 @@ import {
 export interface StoreSettings {
   /** May contain `USER:PASSWORD@`. */
   readonly url: string
-  /** Has a line `Name: value` for each header. It is read for each request, so a token may change. */
+  /**
+   * A file with a line `Name: value` for each header. It is read for each request, so a token in it
+   * can be rotated.
+   */
   readonly headersFile?: string | undefined
-  /** The authorities of an https server, as PEM. Default: those of Node.js. */
+  /** A PEM file with the CAs for an https server. Default: the CAs that Node.js trusts. */
   readonly caFile?: string | undefined
 }
 
@@ -94,8 +97,9 @@ export class SeriesStore implements Disposable {
   }
 
   /**
-   * Returns an answer with any status, and follows no redirect. Else rejects with `unavailable`,
-   * whose detail `tls` is `absent` or `untrusted` for these two mistakes.
+   * Sends a request and returns the response, whatever its status. Does not follow redirects. If
+   * the request fails, rejects with `unavailable`. The detail `tls` is then `absent` if the server
+   * does not speak TLS, and `untrusted` if its certificate is rejected.
    */
   async post(call: StoreRequest): Promise<StoreAnswer> {
     using limited = new LinkedSignal(call.signal)
@@ -125,7 +129,7 @@ export class SeriesStore implements Disposable {
     const url = new URL(this.#parts.url)
     if (path !== undefined) url.pathname = url.pathname.replace(/\/+$/, '') + path
     const own = await headersIn(this.#parts.headersFile)
-    // A proxy may admit only a certain user agent, so the file can replace that header alone.
+    // A proxy may require a certain user agent, so this is the only header that the file overrides.
     const agent = own['user-agent'] ?? call.headers['user-agent'] ?? 'rollcall'
     const headers = { ...own, ...call.headers, 'user-agent': agent }
     const options = { method: 'POST', headers, agent: this.#parts.agent, signal }
@@ -136,7 +140,10 @@ export class SeriesStore implements Disposable {
   }
 }
 
-/** The error for a host with several addresses has no message, and those of OpenSSL are long. */
+/**
+ * Returns a short reason for a failure. The error for a host with several addresses has no message,
+ * and OpenSSL's messages are long.
+ */
 function failureOf(error: unknown): { reason: string; tls?: 'absent' | 'untrusted' } {
   const code = fieldOf(error, 'code')
   if (typeof code !== 'string') return { reason: messageOf(error) }

@@ -1,15 +1,17 @@
 /**
- * The series that fetchers send to Prometheus or its equal, and that a node queries. Pure.
+ * The series that fetchers send to Prometheus or a compatible store, and that a node queries. Pure.
  *
- * Each is a counter with the labels `app` (the original name), `machine` and `resource`. A sample at
- * the time T is the total of all seconds that have ended by T. So a sample that is sent twice
- * changes no sum, and one that is refused only moves its calls to the next one.
+ * Each series is a counter with the labels `app` (the original name), `machine` and `resource`. A
+ * sample at the time T is the total of all seconds that have ended by T. So a sample that is sent
+ * twice changes no sum, and if a sample is rejected, its calls only move to the next sample.
  *
- * A counter has samples only while it grows: one in each step of its resolution in which it has
- * grown, at the end of the last such second, and maybe more. When it begins, or grows again after
- * more than `idleMs`, a sample with the total so far comes first. So its growth in a range of whole
- * steps is its last value in the range, minus its last value in the `idleMs` before the range or,
- * without one, its least value in the range.
+ * A counter has samples only while it grows. Each step in which the counter grew has at least one
+ * sample, at the end of the last second with growth. When a counter starts, or grows again after
+ * more than `idleMs`, a sample with the total so far comes first.
+ *
+ * So the growth in a range of whole steps is the last value in the range minus a baseline. The
+ * baseline is the last value in the `idleMs` before the range or, if there is none, the smallest
+ * value in the range.
  *
  * @module
  */
@@ -17,17 +19,20 @@
 import { SENTINEL_OTHER_RESOURCES } from '@rollcall/protocol'
 
 export const COUNTS = ['passed', 'blocked', 'ended', 'failed', 'totalMs'] as const
-/** `totalMs` is the time of the calls that ended. Its series counts seconds. */
+/**
+ * The name of a counter. `totalMs` is the total response time of the completed calls; its series is
+ * in seconds.
+ */
 export type Count = (typeof COUNTS)[number]
 
 export interface Resolution {
-  /** Steps begin at its multiples since the epoch. */
+  /** The length of a step. Steps begin at multiples of this length since the epoch. */
   readonly stepMs: number
   readonly idleMs: number
   readonly names: Readonly<Record<Count, string>>
 }
 
-/** These series get a sample after each call of the machine that brings new seconds. */
+/** The fine series, which get a sample whenever a fetch from the machine returns new seconds. */
 export const FINE: Resolution = { stepMs: 10_000, idleMs: 60_000, names: namesWith('') }
 
 /**
@@ -45,7 +50,7 @@ export const LOST_SECONDS = 'sentinel_lost_seconds_total'
  */
 export const RESTART_GAP_MS = 7_200_000
 
-/** Stands for the resources of a machine beyond the limit. */
+/** The resource name under which a machine's resources beyond the limit are counted together. */
 export const OTHER_RESOURCES: string = SENTINEL_OTHER_RESOURCES
 
 function namesWith(suffix: string): Resolution['names'] {

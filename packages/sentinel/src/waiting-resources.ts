@@ -13,15 +13,18 @@ import { itemsOf } from '@rollcall/runtime'
 /** The checksum of a name, and the calls that count for it. */
 export type SavedCalls = readonly [checksum: number, calls: number]
 
-/** The saved form of this many resources takes at most 1,700 bytes. */
+/** The most resources that are tracked. Their saved form takes at most 1,700 bytes. */
 const TRACKED_MAX = 100
 /** The calls that a resource needs to enter an empty reserve. */
 const BUSY_CALLS = 10
-/** That number doubles as the reserve fills, so that slightly busy resources cannot take all of it. */
+/**
+ * How often `BUSY_CALLS` doubles as the reserve fills, so that slightly busy resources cannot take
+ * the whole reserve.
+ */
 const DOUBLINGS = 5
 const CALLS_MAX = BUSY_CALLS * 2 ** DOUBLINGS
 
-/** Counts calls with the frequent-items algorithm of Misra and Gries, which never counts too many. */
+/** Counts calls with the frequent-items algorithm of Misra and Gries, which never overcounts. */
 export class WaitingResources {
   readonly #calls: Map<number, number>
 
