@@ -1,6 +1,6 @@
 /**
- * Addresses: their hosts and ports, and which addresses of an instance are of use to a caller. A
- * loopback address works only on the machine of the instance; `docs/reference/services.md` has the rule.
+ * Addresses: their hosts and ports, and which addresses of an instance a caller can use. A loopback
+ * address works only on the machine of the instance; `docs/reference/services.md` has the rule.
  *
  * @module
  */
@@ -8,12 +8,12 @@
 import { invalidArgument } from './errors.ts'
 import { PORT_MAX } from './limits.ts'
 
-/** The metadata with the real hostname of the machine, since `hostname` may be any name. */
+/** The metadata key for the machine's real hostname, since the field `hostname` may be any name. */
 export const MACHINE_METADATA_KEY = 'rollcall.machine'
 
 const OCTET = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)'
 const LOOPBACK_NAME_OR_IPV4 = new RegExp(`^(?:localhost|127(?:\\.${OCTET}){3})$`, 'i')
-/** As a URL writes them: `::1`, and 127.0.0.0/8 mapped to IPv6. */
+/** The IPv6 loopback addresses in URL form: `::1`, and 127.0.0.0/8 mapped to IPv6. */
 const LOOPBACK_IPV6 = /^\[::(?:1|ffff:7f[0-9a-f]{2}:[0-9a-f]{1,4})\]$/
 const HOST = /^[^:/]+:\/\/(?:[^/@]*@)?(\[[^\]]*\]|[^:/?#]*)/
 
@@ -78,8 +78,8 @@ const HOST_AND_PORT = /^(?:[\w.-]+|\[[\da-f:.]+\]):\d+$/i
 type TlsFiles = Readonly<Partial<Record<'ca' | 'clientCert' | 'clientKey', unknown>>>
 
 /**
- * Lets clients name a node as `HOST:PORT`, as nodes name each other. Adds `https://` for a client
- * with a file for TLS, and otherwise `http://`. Other texts stay.
+ * Converts `HOST:PORT`, the form in which nodes name each other, to a URL. Adds `https://` if the
+ * client has any TLS option, and otherwise `http://`. Returns any other text unchanged.
  */
 export function serverUrl(text: string, tls: TlsFiles): string {
   const isPlain = (tls.ca ?? tls.clientCert ?? tls.clientKey) === undefined

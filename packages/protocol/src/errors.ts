@@ -119,10 +119,10 @@ export function unlessCode(code: Expected, act: () => unknown): unknown {
   }
 }
 
-/** `any` stands for all codes, but never for a bug. */
+/** The code to ignore. `any` matches every `RegistryError`, but no other error. */
 type Expected = ErrorCode | 'any'
 
-/** Returns a `RegistryError`, and throws any other error, which is a bug. */
+/** Returns the error if it is a `RegistryError`. Rethrows any other error, which is a bug. */
 export function unlessBug(error: unknown): RegistryError {
   if (error instanceof RegistryError) return error
   throw error
@@ -153,7 +153,10 @@ export function checkLimit(what: string, limit: number, actual: number): void {
   if (actual > limit) throw limitExceeded(what, limit, actual)
 }
 
-/** Like `limitExceeded`, where a smaller request does not help. `setting` raises the limit. */
+/**
+ * Like `limitExceeded`, for a limit that a smaller request cannot avoid. `setting` names the
+ * configuration setting that raises the limit.
+ */
 export function settingExceeded(
   setting: string,
   details: { readonly what: string; readonly limit: number; readonly actual: number },
@@ -165,7 +168,7 @@ export function settingExceeded(
 
 export const REFUSAL_CODES: readonly string[] = ['forbidden', 'unauthenticated']
 
-/** Whether the code of an error, or the result of a line, means that the caller lacked a right. */
+/** Whether an error code, or the result of an audit line, means that the caller lacked a right. */
 export function isRefusalCode(code: string): boolean {
   return REFUSAL_CODES.includes(code)
 }

@@ -7,8 +7,8 @@
  * ends there. A code is a UTF-16 unit in base 36: three digits below U+A200, which includes Chinese
  * and Japanese, and else `z` and three digits.
  *
- * The form of a character depends only on the characters before it. So the escape of a prefix is a
- * prefix of the escape, and rights and filters by prefix work on stored names.
+ * The encoding of a character depends only on the characters before it. So the escape of a prefix
+ * is a prefix of the escape, and rights and filters by prefix work on stored names.
  *
  * @module
  */
@@ -22,7 +22,10 @@ const DIGITS = 3
 /** The first unit whose code would start with `w`. */
 const WIDE_FROM = 0xa200
 
-/** Also a digit after `ESCAPE`, which would read as a code, and the dot of the reserved `infra.`. */
+/**
+ * Matches the characters to escape. These include a base-36 digit after `ESCAPE`, which would be
+ * read as a code, and the dot of the reserved prefix `infra.`.
+ */
 const REJECTED = /(?:[^A-Za-z0-9._:/-]|^\/|(?<=\.|^infra)\.|(?<=:_:)[0-9a-z])+/g
 const RUN = /:_:([0-9a-z]+):?/g
 const CODE = /(z?)([0-9a-z]{3})/g
@@ -43,7 +46,9 @@ export function escapeName(original: string): string {
   })
 }
 
-/** The reverse of `escapeName`. Returns every text that `escapeName` does not produce as it is. */
+/**
+ * The reverse of `escapeName`. A text that `escapeName` cannot have produced is returned unchanged.
+ */
 export function originalName(stored: string): string {
   if (!stored.includes(ESCAPE) || stored.length > LIMITS.nameMaxLength) return stored
   const original = stored.replace(RUN, (_run, codes: string) => codes.replace(CODE, unitOf))
@@ -55,7 +60,10 @@ export function storedName(typed: string): string {
   return isName(typed) ? typed : escapeName(typed)
 }
 
-/** Returns the original name if a person can read it and type it for `storedName`, and else `stored`. */
+/**
+ * Returns the name to display: the original name if it is readable and `storedName` maps it back to
+ * `stored`, and otherwise `stored`.
+ */
 export function shownName(stored: string): string {
   const original = originalName(stored)
   return original === stored || isName(original) || UNREADABLE.test(original) ? stored : original
@@ -70,8 +78,9 @@ export function withShownNames(text: string): string {
 }
 
 /**
- * Returns a text that is equal for all stored names that some protocol takes for one. Eureka and
- * Consul ignore case. DNS also reads `.`, `_`, `:` and `/` as `-`, since many resolvers accept only that.
+ * Returns a key that is equal for all stored names that some protocol treats as the same name.
+ * Eureka and Consul ignore case. DNS also treats `.`, `_`, `:` and `/` as `-`, since many resolvers
+ * accept only `-`.
  */
 export function foldName(stored: string): string {
   const name = stored.includes(ESCAPE) ? escapeName(originalName(stored).toUpperCase()) : stored
@@ -79,8 +88,9 @@ export function foldName(stored: string): string {
 }
 
 /**
- * The folded ends of a name of several DNS labels: `api-eu` and `eu` of `pay.api.eu`. A resolver may
- * ask for each before the whole name. A part of more than 63 characters takes several labels.
+ * Returns the folded suffixes of a name with several DNS labels: `api-eu` and `eu` for
+ * `pay.api.eu`. A resolver may query each suffix before the whole name. A part of more than 63
+ * characters takes several labels.
  */
 export function foldedEnds(name: string): string[] {
   return [...name.matchAll(/[^.]{1,63}/g)].slice(1).map(({ index }) => foldName(name.slice(index)))

@@ -1,6 +1,6 @@
 /**
- * The constants of the HTTP API. A module without schemas, so that the SDK does not contain their
- * library.
+ * The constants of the HTTP API. This module has no schemas, so that the SDK does not bundle the
+ * schema library.
  *
  * @module
  */
@@ -12,7 +12,7 @@ export const HEADERS = {
   token: 'x-rollcall-token',
   /** In lists of services and instances: why live instances may be missing, `starting` or `isolated`. */
   incomplete: 'x-rollcall-incomplete',
-  /** The revision that the response reflects, or that of the write. */
+  /** The revision that the response reflects, or the revision of the write. */
   revision: 'x-rollcall-revision',
   /** `behind`: reads on this node may not include the write yet. */
   view: 'x-rollcall-view',
@@ -28,13 +28,19 @@ export const HEADERS = {
   minRevision: 'x-rollcall-min-revision',
   /** In requests: a repeated write with the same key is applied once. */
   idempotencyKey: 'idempotency-key',
-  /** In requests: the number of a checkpoint among those of its owner. A late one is ignored. */
+  /**
+   * In requests: the sequence number of a checkpoint for its owner. A late checkpoint is ignored.
+   */
   sequence: 'x-rollcall-sequence',
   /** In requests: the zone of the caller, whose instances are listed first. */
   zone: 'x-rollcall-zone',
-  /** In watches: the client handles a 503 itself, which a browser's `EventSource` does not. */
+  /**
+   * In watch requests: marks a client that handles a 503 itself, unlike a browser's `EventSource`.
+   */
   client: 'x-rollcall-client',
-  /** In requests: the services of the caller, as `NAME` or `NAME@ENV` with commas, or `NO_CONSUMER`. */
+  /**
+   * In requests: the caller's services, as comma-separated `NAME` or `NAME@ENV`, or `NO_CONSUMER`.
+   */
   consumer: 'x-rollcall-consumer',
 } as const
 

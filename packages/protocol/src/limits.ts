@@ -4,7 +4,7 @@
  * @module
  */
 
-// These stand outside `LIMITS`, so that the SDK for browsers can omit that table.
+// These constants are outside `LIMITS`, so that the browser SDK can omit that table.
 export const NAME_MAX_LENGTH = 128
 export const PAGE_MAX = 1_000
 export const PORT_MAX = 65_535
@@ -21,14 +21,20 @@ export const LIMITS = {
   metadataMaxPairs: 128,
   /** UTF-8 bytes of all keys and values together. Consul takes 40 KiB. */
   metadataMaxBytes: 49_152,
-  /** What nodes of every release accept. Clients add metadata of their own only within this. */
+  /**
+   * The metadata limits that nodes of every release accept. Clients add their own metadata only
+   * within these limits.
+   */
   portableMetadataMaxPairs: 64,
   portableMetadataMaxBytes: 4_096,
   tagsMax: 256,
-  /** The rules of Traefik are tags. */
+  /** Large, because Traefik's routing rules are stored as tags. */
   tagMaxLength: 4_096,
   allTagsMaxLength: 49_152,
-  /** A node of 0.2.0 does not count this fact when it fills a message with 1,000 records. */
+  /**
+   * Characters of an instance's fields that belong to another protocol. A node of 0.2.0 does not
+   * count these fields when it fills a message with 1,000 records.
+   */
   foreignMaxLength: 6_144,
   addressesMax: 16,
   addressMaxLength: 512,
@@ -44,7 +50,7 @@ export const LIMITS = {
   checkTimeoutMinMs: 100,
   checkTimeoutMaxMs: 60_000,
   checkThresholdMax: 100,
-  /** What a check with a key shows of its last report or call. */
+  /** Characters that a check with its own state shows of the output of its last report or run. */
   checkOutputMaxLength: 256,
   heartbeatsMax: 10_000,
   registrationsMax: 1_000,
@@ -54,7 +60,10 @@ export const LIMITS = {
   watchServicesMax: WATCH_SERVICES_MAX,
   /** September 2020. A smaller session cannot be epoch milliseconds. */
   sessionMin: 1_600_000_000_000,
-  /** Clocks of clients may be wrong. Nodes accept stamps up to a day ahead of their own clock, which differs too. */
+  /**
+   * How far a session may be ahead of the node's clock, since client clocks may be wrong. Nodes
+   * accept timestamps up to a day ahead, and their own clocks differ too.
+   */
   sessionAheadMaxMs: 23 * 3_600_000,
 
   /** UTF-8 bytes of a key. */
@@ -88,7 +97,10 @@ export const LIMITS = {
   minRevisionWaitMs: 5_000,
 } as const
 
-/** How many errors of failing shards a worker group keeps. It counts all failing shards. */
+/**
+ * How many errors of failing shards a worker group keeps. Its count of failing shards is not
+ * limited.
+ */
 export const FAILURE_LIMITS = {
   /** The shards with their errors in the report of a member. */
   perMember: 20,

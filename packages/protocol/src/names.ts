@@ -1,6 +1,6 @@
 /**
  * The grammar of names (services, envs, zones and instance ids) and of other texts in requests.
- * Each pattern has words in `forms.ts`.
+ * `forms.ts` has a description of each pattern for messages.
  *
  * @module
  */
@@ -23,12 +23,12 @@ export const ADDRESS_PATTERN =
   '^[A-Za-z][A-Za-z0-9+.-]*://(\\[[0-9A-Fa-f:.%]+\\]|[A-Za-z0-9._-]+):[0-9]{1,5}(/\\S*)?$'
 
 export const HOST_NAME_PATTERN = '^[A-Za-z0-9._-]+$'
-/** The annotation lets the SDK for browsers omit it. */
+/** Matches a host name. The annotation lets bundlers omit it from the browser SDK. */
 export const HOST_NAME: RegExp = /* @__PURE__ */ new RegExp(HOST_NAME_PATTERN)
 
 /**
- * The name of a namespace, which is one step of a path. The catalog judges the characters beyond
- * ASCII, since many readers of JSON schemas lack the classes of Unicode.
+ * The name of a namespace, which is one segment of a path. The catalog validates non-ASCII
+ * characters, since many JSON Schema implementations lack Unicode character classes.
  */
 export const NAMESPACE_NAME_PATTERN = '^[^\\x00-,./:-`{-\\x7f]+$'
 
@@ -47,9 +47,9 @@ export function isAtOrBelow(path: string, top: string): boolean {
 export const RESERVED_PREFIX = 'infra.'
 export const MACHINE_SERVICE = 'infra.machine'
 export const DISCOVERY_SERVICE = 'infra.discovery'
-/** Has an instance for each node of Consul's API that exists apart from its services. */
+/** The service with an instance for each Consul node that exists independently of its services. */
 export const CONSUL_NODE_SERVICE = 'infra.consul-node'
-/** Has an instance for each `rollcall mirror`, with `MIRROR_KEYS` in its metadata. */
+/** The service with an instance for each `rollcall mirror`. Its metadata has the `MIRROR_KEYS`. */
 export const MIRROR_SERVICE = 'infra.mirror'
 export const MIRROR_KEYS = {
   system: 'system',
@@ -83,9 +83,12 @@ export function isForApplications(protocol: string | undefined): boolean {
   return protocol === 'eureka' || protocol === 'nacos' || protocol === 'sentinel'
 }
 
-/** The metadata of an instance that names its checks, separated by spaces. */
+/** The metadata key that lists an instance's checks, separated by spaces. */
 export const CHECKS_METADATA_KEY = 'rollcall.checks'
-/** The metadata that marks a drain as Consul's maintenance of a service or a node. It has the reason. */
+/**
+ * The metadata key that marks a drain as Consul's maintenance mode of a service.
+ * `NODE_MAINTENANCE_KEY` does so for a node. The value is the reason.
+ */
 export const MAINTENANCE_KEY = 'rollcall.maintenance'
 export const NODE_MAINTENANCE_KEY = 'rollcall.node-maintenance'
 
@@ -96,12 +99,16 @@ export function markedProtocol(metadata: object): 'consul' | 'nacos' | undefined
 }
 
 /**
- * Releases before 0.6.0 stored the overrides of this protocol like an operator's, and its
- * deregistration ended both. It still ends the overrides that such a release has set.
+ * Releases before 0.6.0 stored this protocol's status overrides like an operator's, and a
+ * deregistration through this protocol removed both kinds. A deregistration still removes the
+ * overrides that such a release has set.
  */
 export const ONCE_UNLABELLED_PROTOCOL = 'eureka'
 
-/** The metadata of an instance that the mirror has copied from Kubernetes. The last two are `NAMESPACE/NAME`. */
+/**
+ * The metadata keys of an instance that the mirror has copied from Kubernetes. The values of
+ * `service` and `pod` are `NAMESPACE/NAME`.
+ */
 export const KUBERNETES_KEYS = {
   cluster: 'kubernetes-cluster',
   service: 'kubernetes-service',

@@ -58,7 +58,10 @@ export const Field = {
   String: (description: string): TString => Type.String({ description }),
 }
 
-/** Properties that may be absent. Each takes the arguments of its namesake in `Type` or `Field`. */
+/**
+ * Properties that may be absent. Each builder takes the same arguments as the builder of that name
+ * in `Type` or `Field`.
+ */
 export const Optional = {
   Array: <T extends TSchema>(item: T, about?: About<TArrayOptions>): TOptional<TArray<T>> =>
     Type.Optional(Type.Array(item, optionsOf(about))),

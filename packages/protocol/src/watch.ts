@@ -125,7 +125,10 @@ export const NsEvent = Type.Object({
     Type.Literal(true, { description: 'Another event of the same revision follows.' }),
   ),
 })
-/** `moved` also stands for a rename. No events follow for the descendants, which move along. */
+/**
+ * A namespace event. `moved` also covers a rename. Descendants move with the namespace, and get no
+ * events of their own.
+ */
 export type NsEvent = { revision: number; path: string; more?: true } & (
   | { kind: 'created' | 'changed' | 'moved'; namespace: Namespace }
   | { kind: 'deleted'; id: string }

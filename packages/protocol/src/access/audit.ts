@@ -45,14 +45,17 @@ export interface AuditQuery {
   readonly limit?: number | undefined
 }
 
-/** The areas in which one name has lines of its own. */
+/** The areas in which the audit log can be filtered by one exact name. */
 export const AUDIT_AREAS = ['services', 'keys', 'namespaces'] as const
 
 export type AuditArea = (typeof AUDIT_AREAS)[number]
 
-/** A line must match all that is given. */
+/** A filter for audit lines. A line must match every field that is set. */
 export interface AuditFilter extends Omit<AuditQuery, 'limit'> {
-  /** A part of `principal`, `subject`, `user` or `token`, in any letter case. */
+  /**
+   * Matches lines whose `principal`, `subject`, `user` or `token` contains this text, ignoring
+   * case.
+   */
   readonly person?: string | undefined
   /** Makes `name` the whole name of one service, key or namespace. */
   readonly area?: AuditArea | undefined

@@ -1,9 +1,11 @@
 /**
- * Decides what a list of policies allows. The rule with the longest prefix decides. Among equally
- * long ones `none` wins, and otherwise the highest level. What no rule names is refused.
+ * Decides what a list of policies allows. The rule with the longest prefix applies. If several
+ * rules have equally long prefixes, `none` wins, and otherwise the highest level. If no rule
+ * matches, access is denied.
  *
- * Clients find a service in other spellings too. So a write of a service must be allowed twice: as it
- * is spelled, and with `foldName` applied to the name, the env and all rules.
+ * Clients can also find a service under other spellings of its name. So a write to a service must
+ * pass two checks: with the name as it is spelled, and with `foldName` applied to the name, the env
+ * and all rules.
  *
  * @module
  */
@@ -42,7 +44,10 @@ export interface Need {
   readonly area: Area
   readonly may: Exclude<Level, 'none'>
   readonly name: string
-  /** Only for services. With `below`, its absence means all envs, or any. */
+  /**
+   * Only for services. If `below` is set and `env` is absent, `all` covers every env, and `some`
+   * needs any one env.
+   */
   readonly env?: string | undefined
   /** Makes `name` a prefix. The right is needed for `all` names that start with it, or for `some`. */
   readonly below?: 'all' | 'some' | undefined
@@ -54,13 +59,13 @@ export interface Decision {
   readonly rule: AccessRule | undefined
 }
 
-/** `spellings` has the rules of `services` under their folded prefixes. */
+/** An index of a policy. `spellings` has the rules of `services` under their folded prefixes. */
 type Part = Area | 'spellings'
 
 /** The rules of one part of a policy. */
 interface Index {
   readonly byPrefix: Map<string, AccessRule[]>
-  /** Of the prefixes, the longest first. */
+  /** The distinct lengths of the prefixes, longest first. */
   readonly lengths: number[]
   readonly envs: Set<string>
 }
@@ -124,7 +129,10 @@ export class Rights {
   /** Whether every call is allowed, so that none needs a decision. */
   readonly isAll: boolean
   readonly isNone: boolean
-  /** The rights of further principals of the same caller. A rule of one never limits another. */
+  /**
+   * The rights of the caller's other principals. One principal's rule never restricts another
+   * principal.
+   */
   readonly others: readonly Rights[]
   readonly #policies: readonly Policy[]
 
@@ -169,7 +177,7 @@ export class Rights {
       const folded = this.#match('spellings', { key: foldName(name), env })
       return grants(folded, need) ? own : folded
     }
-    // One place that refuses decides for `all`, and one that allows decides for `some`.
+    // For `all`, one denied place settles the result. For `some`, one allowed place does.
     const decides = (rule: AccessRule | undefined) => grants(rule, need) === (below === 'some')
     if (decides(own)) return own
     for (const place of this.#placesBelow(area, { key, env })) {
@@ -185,7 +193,9 @@ export class Rights {
     return best
   }
 
-  /** Every name below a prefix has the same rule as one of these places. */
+  /**
+   * Yields the places to test for a prefix. Every name below it has the same rule as one of them.
+   */
   *#placesBelow(area: Area, place: Place): Iterable<Place> {
     const named = this.#policies.flatMap((policy) => [...policy.envs(area)])
     const envs = place.env === undefined ? new Set([undefined, ...named]) : [place.env]
@@ -199,8 +209,9 @@ export class Rights {
 }
 
 /**
- * A slash at the end makes the prefix of a namespace end at a whole segment. The catalog finds a
- * namespace in every normal form of Unicode, so a rule must too.
+ * Returns the key under which a name is matched. A namespace gets a trailing slash, so that a
+ * prefix matches only whole segments. It is also normalized, because the catalog finds a namespace
+ * in every Unicode normal form.
  */
 function keyOf(area: Area, name: string): string {
   return area === 'namespaces' && name !== '' ? `${name.normalize()}/` : name

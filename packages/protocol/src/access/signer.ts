@@ -19,8 +19,8 @@ interface Signer {
 const SEPARATOR = '\n'
 
 /**
- * Returns a signer as one name, since instances have room for no more on disk and between the nodes
- * of earlier releases. A signer that does not fit loses its end.
+ * Encodes a signer as a single name, because an instance has room for only one name on disk and in
+ * messages between nodes of earlier releases. A signer that does not fit is truncated.
  */
 export function signatureOf({ principal, subject, user = '' }: Signer): string {
   if (subject === undefined) return principal

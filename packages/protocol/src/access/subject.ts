@@ -1,5 +1,5 @@
 /**
- * The fields in which answers name the bearer of a token of an issuer.
+ * The response fields that identify a caller who has presented an issuer's token.
  *
  * @module
  */

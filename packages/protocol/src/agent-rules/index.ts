@@ -1,6 +1,6 @@
 /**
- * The rules of the agent, as a file and as resources. It is an entry of its own, since it needs a
- * parser for YAML.
+ * Parses the agent's rules from a file and from resources. This is a separate entry point, because
+ * it needs a YAML parser.
  *
  * @module
  */

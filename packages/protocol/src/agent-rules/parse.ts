@@ -12,7 +12,7 @@ import { Values } from './values.ts'
 
 /** The properties that contain YAML. The others are plain text. */
 const STRUCTURED: ReadonlySet<string> = new Set(['match', 'tags', 'metadata', 'checks'])
-/** An editor does not show these, and the parser reports only their consequences. */
+/** Faults that an editor does not show, and of which the parser reports only the consequences. */
 const HIDDEN_CAUSES: readonly (readonly [RegExp, string])[] = [
   [/^ *(- *)?(\w+:)?\u00A0/m, 'the line has a no-break space; replace it with a space'],
   [/[\0\uFFFD]/, 'the text is not UTF-8; save the file as UTF-8'],
@@ -45,7 +45,10 @@ export function parseRuleFile(path: string, text: string): readonly AgentRule[] 
   return read ?? []
 }
 
-/** Throws `invalid_argument`, also for everything that only a file may contain. */
+/**
+ * Parses a rule from a resource's properties. Throws `invalid_argument` if the rule is invalid, or
+ * uses a feature that is allowed only in a file.
+ */
 export function parseRuleResource(
   place: string,
   properties: Readonly<Record<string, string>>,

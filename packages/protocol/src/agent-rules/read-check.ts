@@ -32,7 +32,7 @@ const THRESHOLDS = [1, LIMITS.checkThresholdMax] as const
 const TARGET = new RegExp(`^\\P{C}{1,${LIMITS.checkTargetMaxLength}}$`, 'u')
 const HOST = new RegExp(`^[A-Za-z0-9._-]{1,${LIMITS.hostnameMaxLength}}$`)
 
-/** Stands for the address of a listener. */
+/** A placeholder for a listener's address, used to validate a target. */
 const ANY_ADDRESS = 'tcp://127.0.0.1:1'
 
 export function readCheck(values: Values, item: Item, isRemote: boolean): RuleCheck | undefined {
@@ -103,7 +103,7 @@ function readCommand(
     values.one(word, (text) => (text.includes('\0') ? undefined : text), form),
   )
   const [program = '', ...args] = words ?? []
-  // No shell splits a single text.
+  // Reject a command line in a single string, because no shell will split it.
   const isLine = yaml.list(command)[0] === command && /\s/.test(program)
   if (program !== '' && !isLine) return [program, ...args]
   if (command.node) yaml.report(command, form)

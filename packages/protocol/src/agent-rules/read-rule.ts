@@ -1,5 +1,6 @@
 /**
- * Reads one rule. A mistake could rename or hide the services of a fleet, so it guesses nothing.
+ * Reads one rule. A mistake could rename or hide the services of a fleet, so the reader never
+ * guesses.
  *
  * @module
  */
@@ -19,7 +20,7 @@ export type RuleFields = Record<(typeof RULE_KEYS)[number], Item>
 const PATTERN = new RegExp(`^\\P{C}{1,${RULE_LIMITS.patternLength}}$`, 'u')
 const TAG = new RegExp(`^\\P{C}{1,${LIMITS.tagMaxLength}}$`, 'u')
 const SCHEME = /^[a-z][a-z\d+.-]{0,31}$/i
-/** The agent sets these keys, and JSON objects handle the last one specially. */
+/** The agent sets these keys itself, except `__proto__`, which is special in JavaScript objects. */
 const RESERVED_KEY = /^(pid|command|user|bind|rollcall\..*|__proto__)$/
 
 export function readRule(

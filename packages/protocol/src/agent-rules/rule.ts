@@ -1,5 +1,5 @@
 /**
- * A rule of the agent: which listeners it takes, and how they are registered.
+ * A rule of the agent: which listeners it matches, and how they are registered.
  *
  * @module
  */
@@ -8,20 +8,23 @@ import type { Check } from '../services/check.ts'
 
 export const RULE_LIMITS = {
   rulesInFile: 1_000,
-  /** Values of one condition. */
+  /** The most values in one condition. */
   values: 64,
   patternLength: 256,
-  /** Tags and metadata leave room for those that the agent adds. */
+  /** The limits for tags and metadata leave room for the entries that the agent adds. */
   tags: 32,
   metadataPairs: 32,
   metadataBytes: 1_024,
-  /** All properties of a resource. */
+  /** The total size of a resource's properties. */
   resourceBytes: 8_192,
 } as const
 
 export const TEXT_CONDITIONS = ['program', 'command', 'user', 'unit', 'container'] as const
 
-/** Each condition must hold, with one of its values. Texts may contain the wildcard `*`. */
+/**
+ * A listener must match every condition, with any one of the condition's values. Texts may contain
+ * the wildcard `*`.
+ */
 export type Conditions = Partial<Record<(typeof TEXT_CONDITIONS)[number], readonly string[]>> & {
   readonly port?: readonly (readonly [first: number, last: number])[]
 }
@@ -36,7 +39,7 @@ export type RuleCheck =
 export interface AgentRule {
   /** Where it is written: `FILE:LINE`, or the namespace and id of a resource. */
   readonly place: string
-  /** True for a resource. Its writer has no rights on the machine. */
+  /** True if the rule comes from a resource, whose author has no rights on the machine. */
   readonly isRemote: boolean
   readonly match: Conditions
   readonly ignore?: boolean

@@ -1,6 +1,6 @@
 /**
- * Reads the single values of a rule. Each reader reports a wrong value, and returns undefined for a
- * wrong or a missing one.
+ * Reads the individual values of a rule. Each method reports an invalid value, and returns
+ * undefined if the value is invalid or missing.
  *
  * @module
  */
@@ -18,7 +18,10 @@ export class Values {
     this.yaml = yaml
   }
 
-  /** `null` and `~` without quotes are no values, since their writer does not mean the text. */
+  /**
+   * Reads one value. Unquoted `null` and `~` are invalid, since the author does not mean them as
+   * text.
+   */
   one<T>(item: Item, parse: (text: string) => T | undefined, problem: string): T | undefined {
     if (item.isMissing) return undefined
     const isPlain = isScalar(item.node) && item.node.type === 'PLAIN'

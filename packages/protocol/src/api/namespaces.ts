@@ -27,7 +27,7 @@ const READ = {
     }),
     ...FRESHNESS,
   },
-  // The schema describes one level of children, and the type all of them.
+  // The schema describes one level of children, while the type describes all levels.
   answers: { 200: Type.Unsafe<NamespaceTree>(NamespaceTree) },
 } as const
 

@@ -1,5 +1,5 @@
 /**
- * What the table says about one route.
+ * The declaration of one route in the route table.
  *
  * @module
  */
@@ -16,8 +16,9 @@ export interface Media<Parsed = unknown> {
 }
 
 /**
- * A request that succeeds after the examples of the routes before it. `$NAME` stands for a value
- * from an earlier answer; as a whole field of the body, it is a number.
+ * An example request, which succeeds if the examples of the earlier routes have run. `$NAME` stands
+ * for a value from an earlier response. If `$NAME` is a whole field of the body, the value is a
+ * number.
  */
 interface Example {
   /** The values of the parameters in the path. */
@@ -25,7 +26,7 @@ interface Example {
   readonly query?: string
   /** JSON, or a text for a route that takes `Media`. */
   readonly body?: unknown
-  /** The variables that later examples take from the answer, each with its field. */
+  /** The variables that later examples can use, each mapped to the response field that sets it. */
   readonly gives?: Readonly<Record<string, string>>
 }
 
@@ -34,26 +35,26 @@ export interface Route {
   readonly id: string
   /** One line without a full stop. */
   readonly summary: string
-  /** Markdown: all that the summary and the descriptions of the fields do not say. */
+  /** Markdown with the details that are not in the summary or in the field descriptions. */
   readonly description?: string
   /** The right that a caller needs. The operations enforce it, and a test compares the two. */
   readonly needs: `${Exclude<Level, 'none'>} ${Area}` | 'nothing'
-  /** The same level in one of these areas is enough too. */
+  /** Other areas in which a right of the same level also suffices. */
   readonly orIn?: readonly Area[]
-  /** Its tags in OpenAPI besides that of its section. */
+  /** The route's OpenAPI tags in addition to its section's tag. */
   readonly moreTags?: readonly string[]
   /** Whether a client must send an `Idempotency-Key` to repeat the request safely. */
   readonly isKeyed?: true
   readonly params?: TProperties
-  /** The last parameter, if it may contain slashes. A handler finds it under the name `*`. */
+  /** The name of the last path parameter, if it may contain slashes. A handler reads it as `*`. */
   readonly rest?: string
-  /** Other parameters are rejected, unless this is a schema that allows them. */
+  /** The query parameters. Others are rejected, unless this is a schema that allows them. */
   readonly query?: TProperties | TObject
   readonly headers?: TObject
   readonly body?: TSchema | Media
-  /** By status; null for an answer without a body. */
+  /** The response schemas by status; null for a response without a body. */
   readonly answers: Readonly<Record<number, TSchema | Media | null>>
-  /** Besides the errors of all routes. */
+  /** The route's error codes, in addition to the codes that every route can return. */
   readonly errors?: readonly ErrorCode[]
   /** Default: the route as it is, without a query or a body. */
   readonly example?: Example

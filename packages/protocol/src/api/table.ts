@@ -43,7 +43,7 @@ const SECTIONS = {
 }
 type Sections = typeof SECTIONS
 
-/** The tag in OpenAPI of a section, where that is not its name. */
+/** The OpenAPI tags of the sections whose tag differs from their name. */
 const TAGS: Readonly<Record<string, string>> = {
   holders: 'leases',
   watch: 'services',

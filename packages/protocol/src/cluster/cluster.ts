@@ -56,7 +56,7 @@ export type EtcdMemberView = Static<typeof EtcdMemberView>
 const OWN_MEMBER_STATES = ['empty', 'starting', 'running', 'failed', 'removed'] as const
 const FOUNDING_STATES = ['undecided', 'never', 'possible', 'claimed'] as const
 
-/** The etcd member of the node that answers. Nodes read it of each other, too. */
+/** The etcd member of the node that answers. Nodes also read this view from each other. */
 export const OwnMemberView = Type.Object({
   state: Type.Enum([...OWN_MEMBER_STATES], {
     description:

@@ -11,7 +11,11 @@ import type { OverdueList, Protected } from '../services/service.ts'
 import type { TrafficState } from '../services/traffic.ts'
 import type { CatalogState } from './cluster.ts'
 
-/** `older`: up, but without the version that was rolled out last. `gone`: within the last 15 minutes, or two hours with `lostAt`. */
+/**
+ * The state of an instance in the overview. `older`: up, but not on the version that was rolled out
+ * last. `gone`: removed within the last 15 minutes, or within two hours if the service has
+ * `lostAt`.
+ */
 export type RollState = TrafficState | 'older' | 'gone'
 
 /** The instances of a service with the same zone and state. */
@@ -19,11 +23,11 @@ export interface RollGroup {
   readonly zone: string
   readonly state: RollState
   readonly count: number
-  /** Up to 100 of them. */
+  /** The ids of up to 100 of the instances. */
   readonly ids: readonly string[]
   /** Up to 1,000 of their machines. Only in the states `down`, `held` and `unreachable`. */
   readonly hostnames?: readonly string[]
-  /** Up to 3 different values of their `statusReason`. Only in the same states. */
+  /** Up to 3 distinct values of `statusReason`. Present in the same states as `hostnames`. */
   readonly reasons?: readonly string[]
 }
 
@@ -39,11 +43,11 @@ export interface GoneInstance {
 export interface WarnedInstance {
   readonly zone: string
   readonly id: string
-  /** The start of the note of the first such check, or else its id. */
+  /** The beginning of the first warning check's note, or the check's id if it has no note. */
   readonly note: string
 }
 
-/** A service in brief. One without groups has ceased to exist. */
+/** A summary of a service. A summary without groups means that the service no longer exists. */
 export interface ServiceRoll {
   readonly env: string
   readonly service: string
@@ -51,20 +55,23 @@ export interface ServiceRoll {
   /** Epoch milliseconds. */
   readonly changedAt: number
   readonly protected: Protected
-  /** Up to 3, the one that was rolled out last first. */
+  /** Up to 3 versions, the most recently rolled out first. */
   readonly versions: readonly string[]
   readonly groups: readonly RollGroup[]
-  /** The latest 100, newest first. */
+  /** The last 100 instances that were removed, newest first. */
   readonly gone: readonly GoneInstance[]
-  /** Up to 100; absent without any. */
+  /** Up to 100 instances with a warning; absent if there are none. */
   readonly warnings?: readonly WarnedInstance[]
-  /** With up to 100 instances; absent without any. They also count in the groups of their status. */
+  /**
+   * The number of overdue instances, and up to 100 of them; absent if there are none. They are also
+   * counted in the groups of their status.
+   */
   readonly overdue?: Pick<OverdueList, 'count' | 'instances'>
   /** Epoch milliseconds. Only if no instance is left, and the last one ended without a cancel. */
   readonly lostAt?: number
 }
 
-/** Event `services`: first all services, then those that change. */
+/** The event `services`. It first lists all services, and then the services that change. */
 export interface RollEvent {
   readonly services: readonly ServiceRoll[]
   /** Whether services of the first list are still to come. */
@@ -87,13 +94,16 @@ export interface NodeStatus {
   readonly sessions?: number
 }
 
-/** `leases` includes sessions, `elections` locks, and `namespaces` their resources and templates. */
+/**
+ * A part of the catalog. `leases` includes sessions, `elections` includes locks, and `namespaces`
+ * includes resources and templates.
+ */
 export type CatalogPart = 'keys' | 'leases' | 'elections' | 'groups' | 'namespaces'
 
 export interface KeyChange {
   readonly key: string
   readonly revision: number
-  /** Epoch milliseconds at which this node saw it. */
+  /** When this node saw the change, in epoch milliseconds. */
   readonly at: number
   /** The first 200 bytes of the value as UTF-8; null if the key was deleted. */
   readonly preview: string | null
@@ -102,9 +112,9 @@ export interface KeyChange {
 /** Event `catalog`: which parts have changed, so that a client reads them again. */
 export interface CatalogEvent {
   readonly parts: readonly CatalogPart[]
-  /** Up to 100, oldest first. */
+  /** Up to 100 key changes, oldest first. */
   readonly keys: readonly KeyChange[]
-  /** Changes of keys that did not fit. */
+  /** The number of key changes that did not fit into `keys`. */
   readonly omitted: number
 }
 

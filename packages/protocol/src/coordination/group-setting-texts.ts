@@ -1,6 +1,6 @@
 /**
- * Names the settings of worker groups in messages, as options of `rollcall group set` where it has
- * them.
+ * Names the settings of worker groups in messages, as options of `rollcall group set` where such an
+ * option exists.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 import { shownName } from '../escaped-names.ts'
 import type { GroupSettings, ShardSource } from './group.ts'
 
-/** The settings of a group that does not name them. */
+/** The defaults for settings that a group does not specify. */
 export const GROUP_DEFAULTS = { debounceMs: 1_000, graceMs: 0, cooldownMs: 300_000 } as const
 
 export interface SettingChange {
@@ -21,7 +21,7 @@ export interface SettingChange {
 
 const NAMES = ['source', 'affinity', 'debounceMs', 'graceMs', 'elastic'] as const
 
-/** Returns the settings in `wanted` that `actual` has with another value. */
+/** Returns the settings in `wanted` whose value differs in `actual`. */
 export function settingChanges(actual: GroupSettings, wanted: GroupSettings): SettingChange[] {
   return NAMES.filter((name) => wanted[name] !== undefined).flatMap((name) => {
     const from = settingText(actual, name)
@@ -71,7 +71,7 @@ function sourceText(source: ShardSource): string {
   return `--service ${shellWord(shownName(source.service))}${env}`
 }
 
-/** The order of a list has no meaning. */
+/** Returns a text for comparing shard lists, regardless of their order. */
 function listOf(source: ShardSource): string {
   const shards = 'shards' in source ? source.shards : []
   return shards

@@ -7,7 +7,7 @@
 import { NACOS_PREFIX, NACOS_TYPES, nacosTypeOf } from '../nacos/config.ts'
 import type { KvHistory, KvVersion } from './kv.ts'
 
-/** The formats with their names for people. */
+/** The formats with their display names. */
 export const KEY_FORMATS = {
   json: 'JSON',
   yaml: 'YAML',
@@ -18,8 +18,9 @@ export const KEY_FORMATS = {
 export type KeyFormat = keyof typeof KEY_FORMATS
 
 /**
- * Returns the type of a configuration of Nacos, or else the format of the extension. The type `text`
- * says nothing, since Nacos' clients send it by default. Other keys may use their flags for anything.
+ * Returns the format of a key's value: the type of a Nacos configuration, or else the format that
+ * the key's extension implies. The type `text` is ignored, since Nacos clients send it by default.
+ * The flags of other keys are ignored too, since they may mean anything.
  */
 export function keyFormatOf(key: string, flags?: string): KeyFormat | undefined {
   const types = [nacosTypeOf(key, key.startsWith(NACOS_PREFIX) ? flags : '0'), nacosTypeOf(key)]
@@ -28,7 +29,8 @@ export function keyFormatOf(key: string, flags?: string): KeyFormat | undefined 
 
 /**
  * Returns the flags that store the type of a Nacos configuration, and undefined for any other key.
- * Flags that name no type belong to a Consul client. They leave the type to the extension, like `"0"`.
+ * Flags that name no type belong to a Consul client. They count as `"0"`, which means that the
+ * extension decides the type.
  */
 export function typeFlagsOf(key: string, flags: string): string | undefined {
   if (!key.startsWith(NACOS_PREFIX)) return undefined
@@ -51,7 +53,10 @@ export function flagsToRestore(
 export interface SyntaxFault {
   readonly line: number
   readonly column: number
-  /** Starts in lower case, and has no full stop. It may name an element or a tag, but quotes no value. */
+  /**
+   * Starts in lowercase, and has no full stop. It may name an element or a tag, but quotes no
+   * value.
+   */
   readonly reason: string
 }
 

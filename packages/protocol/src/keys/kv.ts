@@ -23,7 +23,9 @@ export const LeaseId = Type.Integer({
 /** The catalog checks the length in bytes, which causes `limit_exceeded`. */
 export const Key = Type.String({ minLength: 1, description: '1 to 1,900 bytes of UTF-8.' })
 
-/** A number of JSON would round them. The catalog checks the range. */
+/**
+ * A key's flags as a string, because a JSON number would round them. The catalog checks the range.
+ */
 export const KeyFlags = Field.String(
   'The [flags of Consul](consul.md#keys-and-sessions) as a decimal text of up to 64 bits, such as `"42"`. A list omits 0.',
 )

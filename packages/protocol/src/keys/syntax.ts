@@ -1,6 +1,6 @@
 /**
  * Whether the value of a key is valid in its format. The node, the commands and the editor all use
- * this check. The time of a parser grows with the value, and it cannot pause.
+ * this check. Parsing is synchronous, and takes longer for larger values.
  *
  * @module
  */
@@ -39,7 +39,7 @@ export function syntaxFaultOf(
 ): SyntaxFault | undefined {
   const { decoded, isDamaged } =
     typeof value === 'string' ? { decoded: value, isDamaged: false } : decode(format, value)
-  // In properties, Spring takes a byte-order mark for the start of a key, even before a `#`.
+  // In properties, Spring reads a byte-order mark as the start of a key, even before a `#`.
   const unmarked = format === 'properties' ? decoded : decoded.replace(/^\uFEFF/, '')
   const lines = unmarked.replaceAll(/\r\n?/g, '\n')
   const mayBeFilledIn = format === 'yaml' && !key.startsWith(NACOS_PREFIX)
@@ -64,7 +64,9 @@ export function syntaxRefusal(key: string, format: KeyFormat, fault: SyntaxFault
   )
 }
 
-/** Properties may have any encoding of single bytes, and XML the one that it declares. */
+/**
+ * Decodes a value. Properties may use any single-byte encoding, and XML uses its declared encoding.
+ */
 function decode(format: KeyFormat, bytes: Uint8Array): { decoded: string; isDamaged: boolean } {
   const lenient = new TextDecoder('utf-8', { ignoreBOM: format === 'properties' }).decode(bytes)
   if (format === 'properties') return { decoded: lenient, isDamaged: false }

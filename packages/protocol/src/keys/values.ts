@@ -7,7 +7,10 @@
 /** Bytes, or text that is stored as UTF-8. */
 export type Value = Uint8Array | string
 
-/** Programs for Node.js receive a `Buffer`, which also converts faster. Browsers have none. */
+/**
+ * Uses `Buffer` where it exists: Node.js programs receive one, and it converts faster. Browsers
+ * have no `Buffer`.
+ */
 const environment = globalThis as { readonly Buffer?: BufferConstructor }
 
 export function bytesOf(value: Value): Uint8Array {

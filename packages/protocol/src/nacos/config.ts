@@ -18,7 +18,10 @@ export interface NacosConfigName {
   readonly dataId: string
 }
 
-/** The flags of a key are the position of its type, counted from 1. Only append to this list. */
+/**
+ * The types of configurations. A key's flags are the position of its type in this list, counted
+ * from 1, so only append to the list.
+ */
 export const NACOS_TYPES = ['text', 'properties', 'yaml', 'json', 'xml', 'html', 'toml'] as const
 export type NacosConfigType = (typeof NACOS_TYPES)[number]
 
@@ -34,8 +37,8 @@ const MAX_LENGTHS = { namespace: 128, group: 128, dataId: 256 } as const
 const NO_TEXT = /[\p{Cc}\p{Cs}]/u
 
 /**
- * Returns the key of a configuration. The namespaces `""`, `public` and `env`, the env of the node,
- * are one, as they are for services. Throws `invalid_argument`.
+ * Returns the key of a configuration. As for services, `""`, `public` and the node's `env` all name
+ * the same namespace. Throws `invalid_argument`.
  */
 export function nacosKey(name: NacosConfigName, env: string): string {
   const { namespace: given, group, dataId } = name
@@ -49,7 +52,10 @@ export function nacosKey(name: NacosConfigName, env: string): string {
 interface NameContext {
   /** The env of the node. */
   readonly env: string | undefined
-  /** The key from which this one is copied. A missing group is probably its group. */
+  /**
+   * The key from which this key is copied. If the group is missing, the source's group is
+   * suggested.
+   */
   readonly source?: string | undefined
 }
 
@@ -73,7 +79,7 @@ export function nacosNameWarning(key: string, { env, source }: NameContext): str
   return `Nacos clients cannot read ${JSON.stringify(key)}, because ${reason}. Use ${JSON.stringify(name)}.`
 }
 
-/** Returns the type that the flags of a key name, or else its extension. The default is `text`. */
+/** Returns the type that a key's flags or else its extension indicate. The default is `text`. */
 export function nacosTypeOf(key: string, flags = '0'): NacosConfigType {
   const extension = /\.(\w+)$/.exec(key)?.[1] ?? ''
   return NACOS_TYPES[Number(flags) - 1] ?? SPELLINGS.get(extension.toLowerCase()) ?? 'text'
@@ -98,6 +104,6 @@ function faultOf(field: keyof NacosConfigName, text: string): string | undefined
   if (text.length > MAX_LENGTHS[field]) return `must have at most ${MAX_LENGTHS[field]} characters`
   if (text.trim() === '') return 'is missing'
   if (NO_TEXT.test(text)) return 'must be text without control characters'
-  // With a slash in another part, two configurations could have one key.
+  // With a slash in the namespace or the group, two configurations could get the same key.
   return field !== 'dataId' && text.includes('/') ? 'must not contain "/"' : undefined
 }

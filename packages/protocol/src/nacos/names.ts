@@ -11,20 +11,20 @@ export const NACOS_DEFAULT_GROUP = 'DEFAULT_GROUP'
 export const NACOS_SEPARATOR = '@@'
 export const NACOS_WEIGHT_MAX = 10_000
 
-/** The keys of the metadata that time the heartbeats of an instance. */
+/** The metadata keys that set the heartbeat timing of an instance. */
 export const NACOS_BEAT_KEYS = {
   interval: 'preserved.heart.beat.interval',
   timeout: 'preserved.heart.beat.timeout',
   delete: 'preserved.ip.delete.timeout',
 } as const
 
-/** A service as a client of Nacos spells it. */
+/** A service name as Nacos clients write it. */
 export interface GroupAndName {
   readonly group: string
   readonly name: string
 }
 
-/** Clients also send an empty text for the default namespace. */
+/** Whether this is the default namespace, for which clients may also send an empty string. */
 export function isNacosPublic(namespace: string): boolean {
   return namespace === '' || namespace === NACOS_PUBLIC
 }

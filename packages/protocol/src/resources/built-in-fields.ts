@@ -1,9 +1,9 @@
 /**
  * The built-in descriptions of alarms and collects: what lodastack's services need to use them.
  *
- * Unlike a schema, fields reject no write of the native API, and nothing that follows from them has to
- * be stored. Faults and defaults are computed for each read, so they also apply to resources from
- * backups and from nodes of other releases.
+ * Unlike a schema, fields reject no write of the native API, and nothing that is derived from them
+ * has to be stored. Faults and defaults are computed for each read, so they also apply to resources
+ * from backups and from nodes of other releases.
  *
  * @module
  */
@@ -46,7 +46,10 @@ const ALARM_FIELDS: readonly ResourceField[] = [
   { name: 'rp', description: 'The retention policy in InfluxDB.', default: 'loda' },
 ]
 
-/** Collects of these types have a name of the user. All others measure the system and have fixed names. */
+/**
+ * The user names the collects of these types. All other types measure the system and have fixed
+ * names.
+ */
 const NAMED_TYPES: readonly string[] = ['PROC', 'PORT', 'PLUGIN', 'API']
 
 const COLLECT_FIELDS: readonly ResourceField[] = [
@@ -55,7 +58,8 @@ const COLLECT_FIELDS: readonly ResourceField[] = [
     required,
     description: 'Unique in the namespace.',
     example: 'nginx',
-    // Dots separate the parts of a measurement. Those of a process, as in python2.7, become dashes.
+    // Dots separate the parts of a measurement, so dots in a process name (python2.7) become
+    // dashes.
     formats: NAMED_TYPES.map((type) => ({
       when: { measurement_type: type },
       pattern: `^(${type}\\.|[A-Za-z0-9_${type === 'PROC' ? '.' : ''}-]+$)`,
@@ -106,7 +110,10 @@ export function withDerived(type: string, properties: Properties): Properties {
   return derived
 }
 
-/** Agents name measurements after their collect, which must show its type: `PROC.nginx`, `PORT.web.80`. */
+/**
+ * Returns a collect's full name, such as `PROC.nginx` or `PORT.web.80`. Agents name measurements
+ * after their collect, so the name must include the type.
+ */
 function fullName({ measurement_type: type = '', name = '', port = '' }: Properties): string {
   if (!NAMED_TYPES.includes(type) || name.startsWith(`${type}.`)) return name
   return [type, name.replaceAll('.', '-'), ...(type === 'PORT' ? [port] : [])].join('.')

@@ -24,8 +24,9 @@ export function fieldFaults(
 }
 
 /**
- * Returns the faults that a change causes: in the properties that it changes, and in those that had
- * none. So an incomplete resource can be repaired in steps. Without `before`, the resource is new.
+ * Returns the faults that a change introduces: faults in the properties that it changes, and in
+ * properties that had no fault before. This lets users repair an incomplete resource in steps.
+ * Without `before`, the resource is new.
  */
 export function addedFaults(
   fields: readonly ResourceField[],

@@ -14,7 +14,7 @@ import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 const NAMESPACE_KINDS = ['leaf', 'inner'] as const
 export type NamespaceKind = (typeof NAMESPACE_KINDS)[number]
 
-/** The kinds in words for people. */
+/** The display names of the kinds. */
 export const KIND_WORDS: Readonly<Record<NamespaceKind, string>> = { leaf: 'leaf', inner: 'branch' }
 
 const Name = Type.String({

@@ -1,5 +1,5 @@
 /**
- * The conditions of a search, and their text. Browsers load it, so it has no schemas.
+ * The conditions of a search, and their text form. Browsers load this module, so it has no schemas.
  *
  * @module
  */
@@ -17,9 +17,12 @@ export interface SearchCondition {
   readonly mode?: SearchMode
 }
 
-/** They stand before the "=" of a condition, as in the selectors of CSS. */
+/** The sign before the "=" of a condition for each mode, as in CSS selectors. */
 const SIGNS = { exact: '', prefix: '^', contains: '*', regex: '~' } as const
-/** A key escapes the signs of other operators too, so that `a!=b` is an error and not a search. */
+/**
+ * A key must also escape the signs of unsupported operators, so that `a!=b` is an error, not a
+ * search.
+ */
 const CONDITION = /^((?:[^\\=^*~!<>$]|\\.)*)([\^*~]?)=(.*)$/s
 
 /** Reads a text such as `hostname^=db-`. Throws `invalid_argument`. */

@@ -1,5 +1,5 @@
 /**
- * The reasons for which a client of Sentinel ignores a rule whose fields are each valid.
+ * The reasons for which a Sentinel client ignores a rule whose fields are each valid.
  *
  * @module
  */
@@ -19,7 +19,7 @@ interface Match {
   readonly matchStrategy?: number
 }
 
-/** The bits of Java's whole numbers, by the names that clients know. */
+/** The bit widths of Java's integer types, by the type names that clients accept. */
 const BITS = new Map([
   ['byte', 8],
   ['java.lang.Byte', 8],
@@ -34,7 +34,7 @@ const NO_PATTERN =
   'is no regular expression of Java; write .* for any text, and \\ before a literal { ( or ['
 const FRACTION = /^(?:double|float|java\.lang\.(?:Double|Float))$/
 
-/** Returns undefined for a rule that clients use. */
+/** Returns why clients would ignore a rule, or undefined if they would use it. */
 export function faultOf(kind: SentinelRuleKind, rule: SentinelRule): Fault | undefined {
   if (kind === 'system') return ofSystem(rule)
   if (kind === 'gateway') return ofAttribute(rule)
@@ -48,7 +48,9 @@ export function faultOf(kind: SentinelRuleKind, rule: SentinelRule): Fault | und
   return ofCallers(kind, rule) ?? ofPattern(rule) ?? ofWindow(rule) ?? ofItems(rule)
 }
 
-/** Returns a check for the rules of one list, in their order, against the earlier ones. */
+/**
+ * Returns a function that checks each rule of a list, in order, for conflicts with earlier rules.
+ */
 export function conflictsIn(
   kind: SentinelRuleKind,
 ): (rule: SentinelRule, index: number) => Fault | undefined {
@@ -87,7 +89,7 @@ function ofPaths({ predicateItems }: SentinelRule): Fault | undefined {
   for (const [at, { pattern = '', matchStrategy }] of paths.entries()) {
     const field = `predicateItems[${at}].pattern`
     if (matchStrategy === 2 && !isJavaPattern(pattern)) return { field, reason: NO_PATTERN }
-    // Sentinel names 1 "prefix", but reads a pattern of Ant.
+    // Sentinel calls strategy 1 "prefix", but reads the pattern as an Ant path pattern.
     if (matchStrategy === 1 && !/[*?]|\{[^{]*\}/.test(pattern)) {
       return { field, reason: 'has no wildcard, so it matches no path; end it with /**' }
     }
@@ -95,7 +97,10 @@ function ofPaths({ predicateItems }: SentinelRule): Fault | undefined {
   return undefined
 }
 
-/** As the last of a list, such a rule even turns off all others. */
+/**
+ * Rejects a system rule without a limit. As the last in a list, such a rule even disables the
+ * others.
+ */
 function ofSystem(rule: SentinelRule): Fault | undefined {
   const limits = Object.entries(SENTINEL_RULE_FIELDS.system)
     .filter(([, field]) => field.default === -1)
@@ -104,7 +109,10 @@ function ofSystem(rule: SentinelRule): Fault | undefined {
   return { field: '', reason: `sets no limit; give it one of ${limits.join(', ')}` }
 }
 
-/** A client compares the names exactly, so a caller that is denied in "a, b" would pass. */
+/**
+ * Rejects spaces around caller names. Clients compare names exactly, so with the deny list "a, b",
+ * caller "b" would pass.
+ */
 function ofCallers(kind: SentinelRuleKind, { limitApp }: SentinelRule): Fault | undefined {
   const field = 'limitApp'
   if (typeof limitApp !== 'string' || limitApp.trim() === '') return undefined
@@ -161,7 +169,7 @@ function ofItems({ paramFlowItemList = [] }: SentinelRule): Fault | undefined {
   return { field: `paramFlowItemList[${at}].object`, reason }
 }
 
-/** Clients read the values of all other types as texts. */
+/** Whether the text is a valid value of the Java type. Clients read all other types as strings. */
 function isValueOf(type: string, text: string): boolean {
   const bits = BITS.get(type)
   if (bits !== undefined) {

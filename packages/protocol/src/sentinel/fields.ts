@@ -1,5 +1,5 @@
 /**
- * The fields of Sentinel's rules, as its clients 1.6 to 1.8 read them. The check of rules and the
+ * The fields of Sentinel's rules, as its clients 1.6 to 1.8 read them. Rule validation and the
  * forms use this table.
  *
  * @module
@@ -8,7 +8,7 @@
 import type { SentinelRule, SentinelRuleKind } from './sentinel.ts'
 
 export interface SentinelField {
-  /** `int` and `long` are those of Java. `object` and `list` have `fields`. */
+  /** `int` and `long` are the Java types. `object` and `list` have `fields`. */
   readonly type: 'text' | 'number' | 'int' | 'long' | 'boolean' | 'object' | 'list'
   readonly label: string
   readonly meaning?: string
@@ -19,16 +19,19 @@ export interface SentinelField {
   readonly max?: number
   /** The valid numbers, with their meanings. */
   readonly choices?: Readonly<Record<number, string>>
-  /** The field has an effect only if these others have one of the values. Else its bounds do not count. */
+  /**
+   * The field has an effect only if each of these other fields has one of the listed values.
+   * Otherwise its bounds are not checked.
+   */
   readonly when?: Readonly<Record<string, readonly (number | boolean)[]>>
-  /** Forms can hide it. */
+  /** Whether the field is rarely used, so that forms can hide it. */
   readonly isRare?: boolean
-  /** Of a list: a client keeps each item once, and in any order. */
+  /** For a list: whether clients treat it as a set, without duplicates or order. */
   readonly isSet?: boolean
   readonly fields?: SentinelFields
 }
 
-/** By name, in the order for forms and for storage. */
+/** Fields by name, in the order in which they are shown in forms and stored. */
 export type SentinelFields = Readonly<Record<string, SentinelField>>
 
 /** Whether a field has an effect in a rule. `fields` are the field and its siblings. */
@@ -221,7 +224,7 @@ const authority: SentinelFields = {
   ...COMMON,
 }
 
-/** A gateway turns each of its rules into a parameter rule, so both kinds have these. */
+/** A gateway converts its rules to parameter rules, so both kinds share the following fields. */
 const gradeInPeriod: SentinelField = {
   ...grade,
   choices: { 0: 'concurrent calls', 1: 'calls per period' },
@@ -301,7 +304,7 @@ const gateway: SentinelFields = {
         meaning: 'Empty: all values.',
         default: '',
       },
-      // Sentinel names 1 "prefix", but ignores the pattern of such a rule.
+      // Sentinel calls strategy 1 "prefix", but ignores the pattern of such a rule.
       matchStrategy: choice('Match as', {
         0: 'the whole value',
         2: 'a regular expression',

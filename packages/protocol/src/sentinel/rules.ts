@@ -21,13 +21,13 @@ const RULES_MAX = 10_000
 /** Resources can be SQL statements, or signatures of methods. */
 const TEXT_MAX = 16_384
 
-/** The original dashboard adds these, and a number of its own as `id`. */
+/** The fields that Sentinel's own dashboard adds. It also adds its own number as `id`. */
 const OF_DASHBOARD = ['app', 'ip', 'port', 'gmtCreate', 'gmtModified']
 /** The state of a circuit breaker, which clients before 1.8 report with its rule. */
 const OF_STATE = ['passCount', 'cut']
 /** The original dashboard before 1.6.3 has another name for this field. */
 const RENAMED = new Map([['avgLoad', 'highestSystemLoad']])
-/** The seconds of each `intervalUnit` of the original dashboard. */
+/** The length in seconds of each `intervalUnit` of Sentinel's own dashboard. */
 const UNITS_SEC = [1, 60, 3_600, 86_400]
 
 const DECIMAL = /^-?\d+(?:\.\d+)?$/
@@ -74,8 +74,9 @@ export function readSentinelRules(
 }
 
 /**
- * Drops the `index` that a gateway adds, and the `id` that it lacks. Converts the period of the
- * original dashboard, which a gateway would ignore.
+ * Normalizes a gateway rule. Drops `index`, which a gateway adds, and `id`, which gateway rules do
+ * not have. Converts the period from the format of Sentinel's own dashboard, which a gateway would
+ * ignore.
  */
 function ofGateway(given: SentinelRule, place: Place): SentinelRule {
   const { paramItem, interval, intervalUnit = 0, ...others } = given
@@ -154,7 +155,10 @@ function readValue(field: SentinelField, given: unknown, place: Place): unknown 
   return value
 }
 
-/** As in the parser of the clients, numbers and switches may be in quotes, and texts without. */
+/**
+ * Converts a value like the clients' parser: numbers and booleans may be quoted, and strings may be
+ * given as numbers or booleans.
+ */
 function converted(
   type: SentinelField['type'],
   given: unknown,

@@ -19,7 +19,7 @@ export const SENTINEL_RULE_KINDS = [
 ] as const
 export type SentinelRuleKind = (typeof SENTINEL_RULE_KINDS)[number]
 
-/** Whether only gateways take this kind: their flow rules, and their API groups. */
+/** Whether only gateways use this kind of rule. These are gateway flow rules and API groups. */
 export function isGatewayKind(kind: SentinelRuleKind): boolean {
   return kind === 'gateway' || kind === 'api'
 }

@@ -73,7 +73,10 @@ export function hasOwnHost(target: string): boolean {
   return AUTHORITY.test(target)
 }
 
-/** `address` is the first address of the instance. Throws `invalid_argument`. */
+/**
+ * Parses the target of a check. `address` is the instance's first address. Throws
+ * `invalid_argument`.
+ */
 export function endpointOf(target: string, address: string | undefined): Endpoint {
   const [, name = '', rest = ''] = /^([a-z]+)(?::(?:\/\/[^/?#]*|(?=\/))(.*))?$/s.exec(target) ?? []
   const scheme = SCHEMES.get(name)
@@ -100,7 +103,10 @@ export function endpointOf(target: string, address: string | undefined): Endpoin
   return hasUser ? { ...endpoint, authorization: basicOf(url) } : endpoint
 }
 
-/** `URL` has escaped all bytes beyond ASCII, and `btoa` takes one character for each byte. */
+/**
+ * Returns the Basic credentials of a URL. `URL` has percent-encoded all non-ASCII bytes, and `btoa`
+ * needs one character for each byte.
+ */
 function basicOf({ username, password }: URL): string {
   const byteOf = (_escape: string, hex: string): string =>
     String.fromCodePoint(Number.parseInt(hex, 16))

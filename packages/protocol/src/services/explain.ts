@@ -44,7 +44,7 @@ export const HISTORY_EVENTS = [
 ] as const
 export type HistoryEventName = (typeof HISTORY_EVENTS)[number]
 
-/** The events in words for people. */
+/** The display texts of the events. */
 export const EVENT_WORDS: Readonly<Record<HistoryEventName, string>> = {
   registered: 'registered',
   replaced: 'replaced by a new process or connection',

@@ -11,7 +11,9 @@
 import type { SiteChoice } from './service.ts'
 import { trafficRankOf, type TrafficFacts } from './traffic.ts'
 
-/** Callers also use more distant instances while a smaller share of the nearest ones is healthy. */
+/**
+ * If the healthy share of the nearest instances is below this, callers also use more distant ones.
+ */
 const SPILL_BELOW = 0.5
 /** Greater than any finite result of `trafficRankOf`. */
 const RANKS = 8
@@ -23,12 +25,15 @@ export interface OfferFacts extends TrafficFacts {
 }
 
 export interface OfferCaller<Facts> {
-  /** The node's choice for the service. Without it, the caller may use all sites. */
+  /** The node's choice of sites for the service. Without it, the caller may use all sites. */
   readonly sites?: SiteChoice | undefined
   /** The zone of the caller. If that is the name of a linked site, the caller is at that site. */
   readonly zone?: string | undefined
   readonly spillBelow?: number | undefined
-  /** A whole number. An instance is offered only if no usable instance has a lower penalty. */
+  /**
+   * Returns an instance's penalty, a whole number. An instance is offered only if no usable
+   * instance has a lower penalty.
+   */
   readonly penaltyOf?: (instance: Facts) => number
 }
 
@@ -100,7 +105,10 @@ function atAllowedSites<Facts extends OfferFacts>(
   return isBound ? instances.filter(({ homeZone }) => homeZone === chosen) : instances
 }
 
-/** The weight within a group. A group has the weight 0 only if all its instances have, and they share equally. */
+/**
+ * Returns an instance's weight within its group. An instance with weight 0 is offered only if its
+ * whole group has weight 0. The instances then share the traffic equally.
+ */
 export function offeredWeightOf({ weight, exactWeight = weight }: TrafficFacts): number {
   return exactWeight || 1
 }

@@ -1,5 +1,5 @@
 /**
- * The answer of `GET /services/{service}/timeline`: why a service was short of instances.
+ * The answer of `GET /services/{service}/timeline`: why a service had too few instances.
  *
  * @module
  */

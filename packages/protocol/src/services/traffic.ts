@@ -8,8 +8,9 @@
 import type { InstanceStatus } from './instance.ts'
 
 /**
- * `up` gets traffic by its weight. The next three are the reserve, in this order: they get traffic only
- * while no instance is in a better state. The last three never get any.
+ * The traffic states. `up` gets traffic according to its weight. `zero_weight`, `held` and
+ * `unreachable` are the reserve, in this order: they get traffic only while no instance is in a
+ * better state. The other states never get traffic.
  */
 export const TRAFFIC_STATES = [
   'up',
@@ -25,7 +26,10 @@ export type TrafficState = (typeof TRAFFIC_STATES)[number]
 /** The states that are faults. The others are intended. */
 export const FAILING_STATES: readonly TrafficState[] = ['down', 'unreachable', 'held']
 
-/** The fields of an instance that decide. A check that warns and an overdue heartbeat change nothing. */
+/**
+ * The fields of an instance that determine its traffic state. A check's warning and an overdue
+ * heartbeat have no effect on it.
+ */
 export interface TrafficFacts {
   readonly status: InstanceStatus
   readonly weight: number
@@ -43,7 +47,10 @@ export function trafficStateOf(instance: TrafficFacts): TrafficState {
   return instance.weight > 0 ? 'up' : 'zero_weight'
 }
 
-/** Only the instances with the lowest rank in a service get traffic, and none with `Infinity`. */
+/**
+ * Returns an instance's rank. Only the instances with the lowest rank in a service get traffic, and
+ * an instance with the rank `Infinity` never does.
+ */
 export function trafficRankOf(instance: TrafficFacts): number {
   const { status, unreachableSince, heldSince, weight } = instance
   if (status !== 'up') return Infinity
@@ -54,7 +61,9 @@ export function trafficRankOf(instance: TrafficFacts): number {
   )
 }
 
-/** Formats a share as a percentage. Only no traffic is 0%, and only all of it is 100%. */
+/**
+ * Formats a share as a percentage. Never rounds to 0% or 100% unless the share is exactly 0 or 1.
+ */
 export function shareText(share: number): string {
   if (share > 0 && share < 0.001) return '<0.1%'
   return share > 0.999 && share < 1 ? '>99.9%' : `${Number((share * 100).toFixed(1))}%`

@@ -16,12 +16,15 @@ import {
 } from '../names.ts'
 import { DURATION_PATTERN } from './times.ts'
 
-/** The keywords of JSON Schema that have words. A test rejects routes with other keywords. */
+/**
+ * The JSON Schema keywords that this module can describe. A test rejects routes with other
+ * keywords.
+ */
 export interface Shape {
   readonly type?: string
   readonly const?: unknown
   readonly enum?: readonly unknown[]
-  /** The first is shown in messages. */
+  /** Messages show the first example. */
   readonly examples?: readonly unknown[]
   readonly anyOf?: readonly Shape[]
   readonly pattern?: string
@@ -34,7 +37,7 @@ export interface Shape {
   readonly maxItems?: number
   readonly required?: readonly string[]
   readonly properties?: Readonly<Record<string, Shape>>
-  /** Only patterns that are a prefix and any rest, such as `^.*$`. */
+  /** Only patterns that consist of a prefix and a wildcard, such as `^.*$`, are supported. */
   readonly patternProperties?: Readonly<Record<string, Shape>>
   readonly additionalProperties?: boolean
 }

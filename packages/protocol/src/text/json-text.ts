@@ -17,7 +17,9 @@ export interface TextFault {
   readonly reason: string
 }
 
-/** `name` starts a sentence. Throws `invalid_argument` with the line and the column. */
+/**
+ * Parses JSON. Throws `invalid_argument` with the line and the column; `name` starts its message.
+ */
 export function parseJsonText(text: string, name: string): unknown {
   try {
     return JSON.parse(text)
@@ -55,7 +57,7 @@ class Scanner {
     this.#text = text
   }
 
-  /** Returns the place of the first fault, and what should stand there. */
+  /** Returns the position of the first fault, and what was expected there. */
   firstFault(): TextFault {
     for (;;) {
       const fault = (this.#open.at(-1) === '}' ? this.#name() : undefined) ?? this.#value()

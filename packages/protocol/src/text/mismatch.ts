@@ -1,6 +1,7 @@
 /**
  * Finds the part of a value that a schema rejects, and says why. A compiled validator decides
- * whether a value is valid; its errors quote the schema, and list every alternative of a union.
+ * whether a value is valid, but its errors are not shown, because they quote the schema, and list
+ * every alternative of a union.
  *
  * @module
  */
@@ -146,7 +147,7 @@ function fromText({ type }: Shape, value: unknown): unknown {
   return isNumber ? Number(value) : value
 }
 
-/** Shows the value only where it cannot be free content, which may be secret. */
+/** Describes a value for a message. Omits content that may be free text, which could be secret. */
 function shown(shape: Shape, value: unknown): string {
   if (Array.isArray(value)) return shape.type === 'array' ? `${value.length} items` : 'a list'
   if (isObject(value)) return 'an object'

@@ -7,19 +7,23 @@
 import { invalidArgument } from '../errors.ts'
 
 export interface TextOptions {
-  /** Starts a sentence, such as `The file "a.csv"`. */
+  /** The subject that starts an error message, such as `The file "a.csv"`. */
   readonly name: string
   /** A label of the Encoding Standard, such as `windows-1252`. A byte-order mark wins over it. */
   readonly encoding?: string | undefined
-  /** How the user can name an encoding here, such as `--encoding`. */
+  /** The option with which the user can name an encoding, such as `--encoding`. */
   readonly option?: string | undefined
-  /** For a format whose values may contain line ends. By default, each becomes `\n`. */
+  /**
+   * Keeps the line ends, for a format whose values may contain them. By default, each becomes `\n`.
+   */
   readonly keepsLineEnds?: boolean | undefined
-  /** For a format with comments, in which invalid bytes do no harm. Must keep the line ends. */
+  /**
+   * Removes the format's comments, in which invalid bytes are harmless. Must keep the line ends.
+   */
   readonly withoutComments?: ((text: string) => string) | undefined
 }
 
-/** Longer marks come first. */
+/** The byte-order marks, longest first. */
 const MARKS: readonly (readonly [string, readonly number[]])[] = [
   ['utf-32', [0xff, 0xfe, 0, 0]],
   ['utf-32', [0, 0, 0xfe, 0xff]],
@@ -42,7 +46,10 @@ export function certificateBlocks(text: string): string[] {
   return text.match(CERTIFICATE) ?? []
 }
 
-/** Never guesses an encoding that a file does not show. Throws `invalid_argument` with the line. */
+/**
+ * Decodes a text file, as UTF-8 unless the file or the options indicate another encoding. Never
+ * guesses. Throws `invalid_argument` with the line.
+ */
 export function decodeText(bytes: Uint8Array, options: TextOptions): string {
   const { name } = options
   const other = startOf(bytes, OTHER_FILES)
@@ -94,7 +101,9 @@ function startOf<Value>(
   return starts.find(([, start]) => start.every((byte, at) => bytes[at] === byte))?.[0]
 }
 
-/** Text in other encodings has no zero bytes. */
+/**
+ * Detects UTF-16 without a byte-order mark by a zero byte, which other encodings do not contain.
+ */
 function unmarkedUtf16([first, second]: Uint8Array): string | undefined {
   if (first === undefined || second === undefined || (first === 0) === (second === 0)) {
     return undefined
@@ -120,7 +129,10 @@ function decoded(bytes: Uint8Array, encoding: string, isPart = false): string | 
   }
 }
 
-/** Searches the longest valid start, since a decoder does not say where it has failed. */
+/**
+ * Finds the line of the first invalid byte by binary search, since a decoder does not report where
+ * it failed.
+ */
 function lineOfFault(bytes: Uint8Array, encoding: string): number {
   let valid = 0
   let invalid = bytes.length + 1

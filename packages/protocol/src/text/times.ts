@@ -16,7 +16,9 @@ const MS_PER_UNIT: Readonly<Record<string, number>> = {
   w: 604_800_000,
 }
 
-/** A number without a unit is milliseconds. Returns undefined for a text that is no duration. */
+/**
+ * Parses a duration. A number without a unit is milliseconds. Returns undefined for invalid text.
+ */
 export function durationMsOf(text: string): number | undefined {
   const [, count, unit = 'ms'] = DURATION.exec(text) ?? []
   const perUnit = MS_PER_UNIT[unit]
@@ -29,7 +31,7 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   GiB: 2 ** 30,
 }
 
-/** A number without a unit is bytes. Returns undefined for a text that is no size. */
+/** Parses a size. A number without a unit is bytes. Returns undefined for invalid text. */
 export function byteCountOf(text: string): number | undefined {
   const [, digits, unit = ''] = /^(\d+) ?([KMG]iB)?$/.exec(text) ?? []
   const bytes = Number(digits) * (BYTES_PER_UNIT[unit] ?? 1)
@@ -39,14 +41,14 @@ export function byteCountOf(text: string): number | undefined {
 const DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d))?$/
 
 /**
- * Reads the date of a static token, as the access file has it. A day means its start in UTC. A time
- * needs its zone, so that all nodes agree.
+ * Parses the date of a static token in the access file. A date without a time means the start of
+ * that day in UTC. A time must have a time zone, so that all nodes agree.
  */
 export function tokenDateMsOf(text: string): number | undefined {
   const [, day] = DATE.exec(text) ?? []
   const ms = Date.parse(text)
   if (day === undefined || Number.isNaN(ms)) return undefined
-  // JavaScript takes February 30 for a day in March.
+  // JavaScript parses February 30 as a day in March.
   return new Date(day).toISOString().startsWith(day) ? ms : undefined
 }
 

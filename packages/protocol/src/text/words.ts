@@ -25,8 +25,8 @@ export function capitalized(text: string): string {
 }
 
 /**
- * Returns the most similar name, if at most half of its letters differ. The first letter is rarely
- * wrong.
+ * Returns the most similar name, if at most half of its letters differ. In a tie, prefers a name
+ * with the same first letter, which is rarely mistyped.
  */
 export function closest(name: string, known: readonly string[]): string | undefined {
   const startsAlike = ({ each }: { readonly each: string }) => Number(each[0] === name[0])

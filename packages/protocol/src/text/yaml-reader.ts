@@ -12,7 +12,7 @@ export { decodeYaml, YamlDocument } from './yaml-document.ts'
 
 const PROBLEMS_SHOWN = 20
 
-/** A value of the file. A missing one has the position of its parent. */
+/** A value in the file. A missing value has the position of its parent. */
 export interface Item {
   /** Undefined for a missing or empty value. */
   readonly node: Node | undefined
@@ -27,7 +27,7 @@ export class YamlReader {
   readonly #path: string | undefined
   readonly #document: YamlDocument
 
-  /** `path` is only for messages. Without it, they name no line. */
+  /** `path` is used only in messages. Without a path, messages have no line number. */
   constructor(path: string | undefined, text: string) {
     this.#path = path
     this.#document = new YamlDocument(text.replaceAll(/\r\n?/g, '\n'), 'text')
@@ -69,7 +69,7 @@ export class YamlReader {
     const entries = this.entries(item, what)
     for (const [name, entry] of entries) {
       if (keys.some((key) => key === name)) continue
-      // A key that is no word may be a secret in the wrong place.
+      // A key that is not a plain word may be a misplaced secret, so the message omits it.
       const shown = /^[a-z]{1,16}$/i.test(name) ? `the key "${name}"` : 'an unknown key'
       this.report(entry, `${what} has ${shown}; use ${keys.join(', ')}`)
     }
@@ -88,7 +88,10 @@ export class YamlReader {
     return item.node ? [item] : []
   }
 
-  /** Returns what `parse` makes of a text, and reports `problem` for everything else. */
+  /**
+   * Parses a scalar with `parse`. Reports `problem` if the item is not a scalar or `parse` rejects
+   * it.
+   */
   text<T>(item: Item, parse: (text: string) => T | undefined, problem: string): T | undefined {
     const value = isScalar(item.node) ? parse(String(item.node.value)) : undefined
     if (value === undefined) this.report(item, problem)

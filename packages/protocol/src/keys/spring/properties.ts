@@ -7,7 +7,7 @@
 
 import type { TextFault } from '../../text/json-text.ts'
 
-/** Spring takes a line for a comment even if its first character is escaped. */
+/** Spring treats a line as a comment even if its first character is escaped. */
 const COMMENT_START = /(?:[ \t\f]*\\\n)*([ \t\f]*)\\?([#!])/y
 /** A character or an escape. A backslash at the end of a line continues the line. */
 const CHARACTER = /(?:\\\n[ \t\f]*)*(\\u[\da-fA-F]{4}|\\?[^\n])?/y
@@ -58,8 +58,8 @@ class Reader {
   }
 
   /**
-   * Reads the start of a comment, and stays in its line. To recognize `#---`, Spring reads the first
-   * few characters of a comment with their escapes, so it refuses `# \users`.
+   * Reads the start of a comment without leaving its line. To recognize `#---`, Spring reads the
+   * first few characters of a comment with their escapes, so it refuses `# \users`.
    */
   readComment(isAtLineStart: boolean): CommentKind {
     let hyphens = 0

@@ -19,7 +19,9 @@ const FLOW_REASON =
 const DEPTH_MAX = 50
 const KEY_MAX_LENGTH = 1_024
 
-/** Stand for the characters of a scalar, and for its last character. Neither is valid in a file. */
+/**
+ * Placeholders for a scalar's characters and for its last character. Neither is valid in a file.
+ */
 const SCALAR = '\uFFFE'
 const SCALAR_END = '\uFFFF'
 
@@ -115,7 +117,7 @@ class Layout {
       this.faults.push(...faultsOf(source.replace(/[\n#][^]*/, ''), HEADER_RULES, start))
     else if (source.startsWith('"')) this.#escapes(source, start)
     const gap = this.#text.slice(this.#end, start)
-    // At the start of an entry, a question mark is valid: Spring takes it for the sign of a key.
+    // At the start of an entry, a question mark is valid: Spring reads it as the key indicator.
     if (isInFlow && source.startsWith('?') && gap.trimEnd().endsWith(':'))
       this.faults.push({ offset: start, reason: FLOW_REASON })
     let after = start + source.length

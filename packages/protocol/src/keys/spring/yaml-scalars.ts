@@ -28,7 +28,10 @@ const BASE_64 = /^[a-z\d+/]*={0,2}$/i
 const TIMESTAMP =
   /^\d{4}-\d\d?-\d\d?(?:(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::(?:\d\d)?)?))?)?$/
 
-/** For each type, returns a text that equal values share, or undefined if the value is not valid. */
+/**
+ * For each type, a function that returns a canonical form of a value, or undefined if it is
+ * invalid.
+ */
 const READERS: ReadonlyMap<string, (value: string) => string | undefined> = new Map([
   ['str', (value: string): string | undefined => `str ${value}`],
   ['null', () => 'null'],
@@ -44,7 +47,10 @@ export function typeOfTag(tag: string): string {
   return tag.startsWith(STANDARD_PREFIX) ? tag.slice(STANDARD_PREFIX.length) : `!${tag}`
 }
 
-/** Returns a type such as `str` or `int`. The tag `!` alone makes Spring guess even in quotes. */
+/**
+ * Returns a type such as `str` or `int`. With the bare tag `!`, Spring infers the type even of a
+ * quoted scalar.
+ */
 export function scalarTypeOf({ tag, style, value }: YamlScalar): string {
   if (tag && tag.name !== '!') return typeOfTag(tag.name)
   if ((!tag && style !== 'plain') || value.length > IMPLICIT_MAX_LENGTH) return 'str'

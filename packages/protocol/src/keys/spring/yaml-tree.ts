@@ -129,7 +129,8 @@ class TreeBuilder {
     const tag = name === null ? undefined : { name, offset: tagOffset }
     const first = this.#text.charAt(start)
     const inner = children[0]?.node
-    // The parser first reads a node as the key of a mapping. If no colon follows, it reports it twice.
+    // The parser first tries to read a node as a mapping key. If no colon follows, the parser
+    // reports the node twice.
     if (inner && result === null) return tag ? { ...inner, tag } : inner
     if (kind === 'scalar') {
       const style = STYLES[first] ?? 'plain'

@@ -90,7 +90,7 @@ class Values {
     // A set also visits what is added during the loop.
     const sources = new Set([node])
     for (const source of sources) {
-      // If a mapping is written directly after `<<`, Spring does not take its keys for strings.
+      // If a mapping is written directly after `<<`, Spring does not treat its keys as strings.
       const isInline = !Object.values(this.#checked).some((nodes) => nodes.has(source))
       for (const pair of source.pairs) {
         const [key, value] = pair
@@ -131,7 +131,10 @@ class Values {
     return node.kind === 'scalar' ? scalarTypeOf(node) : undefined
   }
 
-  /** Returns a number that equal keys share. A text would grow exponentially with nested aliases. */
+  /**
+   * Returns a number that is the same for equal keys. A string would grow exponentially with nested
+   * aliases.
+   */
   #identityOf(written: YamlNode): number {
     const node = this.#resolved(written)
     const known = this.#identities.get(node)

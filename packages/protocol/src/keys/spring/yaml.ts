@@ -15,7 +15,7 @@ import { valueFaultsOf } from './yaml-values.ts'
 /** Spring refuses these characters everywhere, even in comments. */
 const UNPRINTABLE = /[^\t\n -~\u0085\u00A0-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/u
 
-/** Clearer reasons for those of `js-yaml`, some of which quote the value. */
+/** Clearer replacements for the messages of `js-yaml`, some of which quote the value. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [/\btag\b/, TAG_REASON],
   [/\balias\b/, 'a value that starts with * needs quotes, or an anchor'],
