@@ -87,7 +87,7 @@ function readKept(): string | Login | undefined {
 
 async function renew({ issuer, refreshToken }: Login): Promise<Login> {
   if (refreshToken === undefined)
-    throw new RegistryError('unauthenticated', `The issuer "${issuer.name}" does not renew it.`)
+    throw new RegistryError('unauthenticated', `The issuer "${issuer.name}" does not renew logins.`)
   const next = await (await openProvider(issuer)).renew(refreshToken)
   // The person may have signed out in the meantime.
   if (isLogin(readKept())) sessionStorage.setItem(KEY, JSON.stringify(next))

@@ -33,7 +33,10 @@ export async function signInInWindow(issuer: SignInIssuer): Promise<Login> {
   sessionStorage.setItem(NAME, '')
   const opened = open('', '_blank', 'popup,width=520,height=680')
   sessionStorage.removeItem(NAME)
-  if (!opened) throw new Error('The browser has blocked the window for signing in. Allow it.')
+  if (!opened)
+    throw new Error(
+      'The browser has blocked the window for signing in. Allow pop-ups for this site.',
+    )
   const channel = new BroadcastChannel(NAME)
   let visit: Visit | undefined
   try {

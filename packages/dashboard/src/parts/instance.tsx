@@ -30,7 +30,7 @@ export function Silence({
   const nowMs = now.use()
   return (
     <small>
-      {lastRenewedAt !== undefined && `none for ${span(nowMs - lastRenewedAt)}; `}
+      {lastRenewedAt !== undefined && `no heartbeat for ${span(nowMs - lastRenewedAt)}; `}
       still listed as {words(status)}, expires in {span(expiresAt - nowMs)}
     </small>
   )

@@ -46,7 +46,7 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
   if (!value) return <Failure error={error} />
   const cut = beyondScan && (
     <p className="empty">
-      The list is long. After its first {number(SCAN_MAX)} entries, the filter finds only{' '}
+      The list is long. Beyond its first {number(SCAN_MAX)} entries, the filter finds only{' '}
       {beyondScan}.
     </p>
   )

@@ -131,7 +131,7 @@ function TokenForm({ isOnlyWay, canSkip, onToken }: TokenFormProps): ReactNode {
           ref={isOnlyWay ? focus : undefined}
           required
           pattern="[!-~]+"
-          title="A token has only letters, digits and punctuation of ASCII, and no spaces."
+          title="A token contains only ASCII letters, digits and punctuation, and no spaces."
           value={token}
           onChange={({ target }) => setTyped(target.value.trim())}
         />

@@ -117,7 +117,9 @@ function Aside({ principal }: { readonly principal: PrincipalView }): ReactNode 
           </p>
         ))}
         <p className="soft">
-          {limits.length > 0 ? 'Writes and watchers are those of this node.' : 'It has no limits.'}
+          {limits.length > 0
+            ? 'Writes and watchers are counted on this node only.'
+            : 'It has no limits.'}
         </p>
       </Card>
       {Object.entries(lists).map(

@@ -87,7 +87,10 @@ export function PrincipalsPage({ q = '' }: Params): ReactNode {
   return (
     <Page
       title="Principals"
-      lead={all && `The access file has ${count(all.length, 'principal')}. Edit it to change them.`}
+      lead={
+        all &&
+        `The access file has ${count(all.length, 'principal')}. Edit the file to change them.`
+      }
       actions={<Filter label="Filter principals" />}
     >
       <Caveats list={list} />
@@ -121,7 +124,9 @@ export function Caveats({ list }: { readonly list: PrincipalList | undefined }):
 export function limitText({ limit, max, used }: LimitUse): string {
   const amount = limit.endsWith('Bytes') ? size : number
   const start = used === undefined ? 'at most' : `${amount(used)} of`
-  return `${start} ${amount(max)} ${LIMIT_WORDS[limit]}`
+  const plural = LIMIT_WORDS[limit]
+  const isSingular = max === 1 && amount === number
+  return `${start} ${amount(max)} ${isSingular ? plural.replace(/(?<=ch)es\b|s\b/, '') : plural}`
 }
 
 function credentialsOf({ tokens, claims, certificates, networks }: PrincipalView): string {

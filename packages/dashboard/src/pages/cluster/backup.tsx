@@ -47,7 +47,7 @@ export function BackupPage(): ReactNode {
   return (
     <Page
       title="Backup"
-      lead="A backup contains the catalog (keys, namespaces and rules) as it is at one moment. Of the instances it contains only the persistent ones, since clients register the others again."
+      lead="A backup contains the catalog (keys, namespaces and rules) as it is at one moment. It includes persistent instances, but no other instances, since their clients register them again."
       error={error}
       aside={
         <CommandCard>
@@ -99,7 +99,7 @@ async function askToRestore(file: File, consulServices: boolean): Promise<void> 
   ask(
     {
       label: 'Restore',
-      effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, by ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. Only another backup can undo it.`,
+      effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, with ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. You can undo this only by restoring another backup.`,
       warning: restoreWarnings(checked).join(' '),
       progress: <Restoring />,
       async run() {

@@ -88,7 +88,8 @@ export function ClusterPage(): ReactNode {
         cluster && (
           <>
             <b>{cluster.instances.alive}</b> of {count(cluster.instances.members, 'node')} alive in
-            zone {cluster.zone}, as {cluster.node} sees it. It runs version {cluster.version}.
+            zone {cluster.zone}, as {cluster.node} sees it. That node runs version {cluster.version}
+            .
           </>
         )
       }
@@ -150,7 +151,7 @@ function Engine({
   return (
     <Card title="Catalog">
       <p className="soft">
-        It stores keys, namespaces, leases and rules. Its revision grows with each write.
+        The catalog stores keys, namespaces, leases and rules. Its revision grows with each write.
       </p>
       <Facts
         of={{
@@ -169,13 +170,13 @@ function Engine({
 function RemoveMember({ id, stopped, planes }: Member): ReactNode {
   const catalog =
     (stopped ?? planes.catalog)
-      ? ' Its member of the catalog is removed too, and cannot return with its data.'
+      ? ' Its catalog member is removed too, and cannot rejoin with its existing data.'
       : ''
   return (
     <Action
       needs={writing('operator', '')}
       label="Remove"
-      effect={`${id} no longer counts as a member, on any node.${catalog} Remove it only if it will not return.`}
+      effect={`${id} no longer counts as a member, on any node.${catalog} Remove the node only if it will not return.`}
       run={() => api().removeMember(id)}
       done={`Removed ${id}.`}
     />
@@ -187,7 +188,7 @@ function RemoveZone({ zone, instances }: ZoneView): ReactNode {
     <Action
       needs={writing('operator', '')}
       label="Remove"
-      effect={`This removes zone ${zone} and ${count(instances, 'instance')} from all nodes of this zone. It returns if its nodes connect again.`}
+      effect={`This removes zone ${zone} and ${count(instances, 'instance')} from all nodes of this zone. The removed zone reappears if its nodes connect again.`}
       run={() => api().removeZone(zone)}
       done={`Removed zone ${zone}.`}
     />

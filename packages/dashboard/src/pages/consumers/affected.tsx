@@ -34,7 +34,7 @@ function sentencesOf(answer: ServiceConsumers): string {
       : `No consumer of ${name} is known.`,
     readAllTotal > 0 &&
       `It may also be used by ${count(readAllTotal, 'caller')} fetching all services.`,
-    !complete && 'Callers of a part of the last day may be missing.',
+    !complete && 'Some callers from the last day may be missing.',
   ]
     .filter(Boolean)
     .join(' ')

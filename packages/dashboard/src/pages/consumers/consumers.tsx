@@ -73,7 +73,9 @@ export function Consumers({
   return (
     <>
       {silent.length > 0 && (
-        <p className="notice">The callers of node {some(silent)} are missing.</p>
+        <p className="notice">
+          The callers of {silent.length === 1 ? 'node' : 'nodes'} {some(silent)} are missing.
+        </p>
       )}
       <Neighbourhood
         {...value}
@@ -84,7 +86,7 @@ export function Consumers({
       {readAllTotal > 0 && (
         <>
           <h2>Callers that fetch all services</h2>
-          <p className="soft">They may or may not use this one.</p>
+          <p className="soft">These callers may or may not use this service.</p>
           <Callers
             label="Callers of all services"
             callers={readAll}
@@ -142,7 +144,7 @@ function Callers({ label, callers, sum, env, q }: CallersProps): ReactNode {
     <>
       {sum > callers.length && (
         <p className="soft">
-          The table and its filter have the latest {number(callers.length)} of{' '}
+          The table and its filter cover only the latest {number(callers.length)} of{' '}
           {count(sum, 'caller')}.
         </p>
       )}

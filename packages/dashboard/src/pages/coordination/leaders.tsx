@@ -46,7 +46,7 @@ export function LeadersPage(): ReactNode {
   return (
     <Page
       title="Leaders and locks"
-      lead="One process at a time holds each of them. To hand one over, open its holder, and revoke the lease or end the session. Each new holder gets a higher fencing token, by which other systems can refuse an earlier one."
+      lead="Each leadership or lock is held by one process at a time. To force a handover, open the holder, and revoke the lease or end the session. Each new holder gets a higher fencing token, which lets other systems reject requests from an earlier holder."
     >
       <h2>Leaders</h2>
       <Table

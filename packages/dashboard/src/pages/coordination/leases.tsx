@@ -89,7 +89,7 @@ export function LeasesPage({ q: name = '' }: Params): ReactNode {
   return (
     <Page
       title="Leases and sessions"
-      lead={`${scope}. A lease ends when its client stops renewing it, and so do its keys, locks and shards. Clients of Consul lock keys with sessions.`}
+      lead={`${scope}. A lease expires when its client stops renewing it. Its keys are then deleted, and its locks and shards are released. Consul clients lock keys with sessions.`}
       actions={<Filter label="Filter leases and sessions" />}
     >
       <Table
@@ -115,7 +115,7 @@ export function LeasePage({ id = '' }: Params): ReactNode {
       above={<a href={to('leases')}>Leases and sessions</a>}
       lead={
         lease &&
-        `Lease ${id} ends in ${span(lease.remainingMs)} unless it is renewed. Each renewal lasts ${span(lease.ttlMs)}.`
+        `Lease ${id} expires in ${span(lease.remainingMs)} unless it is renewed. Each renewal lasts ${span(lease.ttlMs)}.`
       }
       actions={
         lease && (

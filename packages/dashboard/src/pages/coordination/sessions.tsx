@@ -84,8 +84,8 @@ export function SessionPage({ id = '' }: Params): ReactNode {
       lead={
         session &&
         (session.remainingMs === undefined
-          ? 'This session has no time to live. It keeps its keys until it is ended, also if its client has stopped.'
-          : `This session ends in ${span(session.remainingMs)} unless it is renewed. It lasts twice its time to live.`)
+          ? 'This session has no time to live. It keeps its keys until it is ended, even if its client has stopped.'
+          : `This session expires in ${span(session.remainingMs)} unless it is renewed. Each renewal lasts twice its time to live.`)
       }
       error={error}
       actions={
@@ -93,7 +93,7 @@ export function SessionPage({ id = '' }: Params): ReactNode {
           <Action
             needs={ending}
             label="End session"
-            effect={`This ends the session, and ${session.atEnd}s ${held}. After ${span(session.lockDelayMs)}, other clients can lock them, possibly before its own client has stopped.`}
+            effect={`This ends the session, and ${session.atEnd}s ${held}. After ${span(session.lockDelayMs)}, other clients can take its locks, possibly before the session's client has stopped.`}
             run={() => api().holders.endSession(id)}
             done={`Ended session ${quoted(session.name || id)}.`}
             next={to('leases')}

@@ -88,7 +88,7 @@ export function HistoryOffer({
         </button>
         <small>
           Keeps {count(VERSIONS, 'earlier version')} of each key that starts with {quoted(prefix)}.
-          All who may read a key can read them, also after a delete.
+          Anyone who may read a key can read its versions, even after it is deleted.
         </small>
       </p>
       <Failure error={error} />

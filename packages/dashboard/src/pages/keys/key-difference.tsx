@@ -27,7 +27,8 @@ export function ValueDifference({
   if (from !== undefined && to !== undefined) return <Difference before={from} after={to} />
   return (
     <p className="soft">
-      A value is not text. Its size goes from {size(before.length)} to {size(after.length)}.
+      At least one value is not text. The size goes from {size(before.length)} to{' '}
+      {size(after.length)}.
     </p>
   )
 }

@@ -63,7 +63,9 @@ export function Changes({ matches }: { readonly matches: (key: string) => boolea
         ))}
       </ol>
       {omitted > 0 && (
-        <p className="soft">{count(omitted, 'change')} of any key came too fast for this list.</p>
+        <p className="soft">
+          {count(omitted, 'change')} (to any key) arrived too fast to be listed.
+        </p>
       )}
     </Card>
   )

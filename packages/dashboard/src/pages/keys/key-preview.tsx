@@ -116,7 +116,10 @@ function Changes({ plan, onApply }: PlanProps<KeyPlan>): ReactNode {
           {label && writes.length === 0 && `There is nothing to ${request.kind}. `}
           {changed > 0 &&
             `The target has ${count(changed, 'key')} with other content, marked with −. `}
-          {changed > 0 && label && request.skipsChanged && 'Choose Overwrite to replace it.'}
+          {changed > 0 &&
+            label &&
+            request.skipsChanged &&
+            'Choose Overwrite to replace that content.'}
           {!label && pairs.every(({ state }) => state === 'equal') && 'Both sides are equal.'}
           {request.kind === 'delete' && 'Only a key with a history can be brought back.'}
         </p>

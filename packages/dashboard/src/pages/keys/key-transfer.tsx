@@ -33,8 +33,8 @@ const LEADS: Readonly<Record<Task, string>> = {
   copy: 'A copy keeps types and flags. Nothing changes before you have seen the preview.',
   move: 'A move keeps types and flags. The history stays with the old name.',
   compare: 'The preview shows how the target differs, and writes nothing.',
-  import: 'Reads a file of an export, also one of Consul. The preview shows what would change.',
-  export: 'Downloads the keys that you may read, in the format of Consul.',
+  import: 'Reads a file exported from Rollcall or Consul. The preview shows what would change.',
+  export: 'Downloads the keys that you may read, in Consul’s export format.',
   delete: 'The preview counts and lists the keys. Nothing is deleted before you confirm it.',
 }
 
@@ -110,7 +110,7 @@ function Import({ name }: Named): ReactNode {
   const [target, targetField] = useText('With the folder', name)
   const read = (): [KeyRequest, readonly string[]] => {
     if (!file) throw new Error('Choose a file first.')
-    if (/\.zip$/i.test(file.name)) throw new Error('Use rollcall kv import for an export of Nacos.')
+    if (/\.zip$/i.test(file.name)) throw new Error('Use rollcall kv import for a Nacos export.')
     const folders = { from, to: target }
     const { keys, warnings } = parseKeyFile(file.bytes, `The file "${file.name}"`, folders)
     return [{ kind: 'import', keys }, warnings]

@@ -133,7 +133,7 @@ function Lead({ entry, history, holder, isText }: KeyProps): ReactNode {
       )}
       {entry?.lease && (
         <>
-          It ends with lease <LeaseLink id={entry.lease} />.{' '}
+          It expires with lease <LeaseLink id={entry.lease} />.{' '}
         </>
       )}
       {holder && (
@@ -143,7 +143,7 @@ function Lead({ entry, history, holder, isText }: KeyProps): ReactNode {
       )}
       {entry &&
         !isText &&
-        'The value is not text in UTF-8, so it cannot be edited here. Its start is shown in hexadecimal.'}
+        'The value is not UTF-8 text, so it cannot be edited here. Its start is shown in hexadecimal.'}
     </>
   )
 }
@@ -167,7 +167,7 @@ function Actions({
         effect={`This deletes ${quoted(key)}, unless another client changes it first.`}
         warning={
           holder &&
-          `${heldSentence(holder)} A delete frees the lock at once, possibly before its client has stopped.`
+          `${heldSentence(holder)} A delete frees the lock at once, possibly before the session's client has stopped.`
         }
         run={(_, attempt) => api().kv.delete(key, { ifRevision, ...attempt })}
         done={`Deleted ${quoted(key)}.`}

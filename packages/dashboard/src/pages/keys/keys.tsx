@@ -51,7 +51,7 @@ function columnsIn(folder: string): readonly Column<Row>[] {
           )}
           {lease && (
             <small>
-              ends with lease <LeaseLink id={lease} />
+              expires with lease <LeaseLink id={lease} />
             </small>
           )}
         </>

@@ -90,7 +90,7 @@ function drainPlan(label: string, { hostname, own, denied }: Changes): Plan {
 function returnPlan(label: string, { hostname, own, denied }: Changes): Plan {
   return {
     label,
-    effect: `This puts ${count(own.length, 'instance')} on ${hostname} back in service: ${namesOf(own)}. Those that are up receive requests again.${denied}`,
+    effect: `This puts ${count(own.length, 'instance')} on ${hostname} back in service: ${namesOf(own)}. Instances that are up receive requests again.${denied}`,
     async run() {
       const text = report('Put back', await override(own), namesOf)
       remember(hostname, [])

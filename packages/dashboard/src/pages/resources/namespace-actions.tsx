@@ -43,7 +43,7 @@ export function NamespaceActions({ tree }: { readonly tree: Subtree }): ReactNod
         <Action
           needs={whole}
           label="Delete"
-          effect={`This deletes ${path} with ${contentOf(tree)}. It is refused while it contains namespaces or machines.`}
+          effect={`This deletes ${path} with ${contentOf(tree)}. A namespace cannot be deleted while it contains namespaces or machines.`}
           run={() => api().namespaces.delete(path)}
           done={`Deleted ${path}.`}
           next={to('namespaces', { ns: parentOf(path) })}

@@ -187,7 +187,7 @@ function Content({
 
 function leadOf(tree: Subtree): string {
   if (!tree.isWhole)
-    return 'It has too many namespaces for one tree, so this page shows and filters one level.'
+    return 'There are too many namespaces for one tree, so this page shows and filters only one level.'
   const sum = countsOf(tree).reduce((all, [, ofType]) => all + ofType, 0)
   const below =
     tree.kind === 'inner' ? ` in ${count(everyBelow(tree).length - 1, 'namespace')}` : ''

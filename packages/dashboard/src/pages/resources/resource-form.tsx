@@ -83,7 +83,7 @@ function AddForm({
       label={label}
       effect={
         template
-          ? 'Namespaces that are created here from now on get a copy.'
+          ? 'Namespaces that are created here from now on get a copy of this template.'
           : `This adds one resource to ${isFixed ? ns : 'the namespace that you choose'}.`
       }
       run={async (_, attempt) => {

@@ -131,7 +131,7 @@ function Actions(resource: Placed): ReactNode {
       <Action
         needs={writing('namespaces', ns)}
         label="Delete"
-        effect={`This deletes ${name} from ${ns || 'the root'}. Other namespaces keep theirs.`}
+        effect={`This deletes ${name} from ${ns || 'the root'}. Copies in other namespaces are kept.`}
         run={() => api().resources.delete(resource)}
         done={`Deleted ${name}.`}
         next={to('namespaces', { ns })}

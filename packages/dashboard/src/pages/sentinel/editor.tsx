@@ -95,7 +95,7 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
       const isGone = moveTo(await readLatest(base), 'Changed meanwhile:') < 0 && index >= 0
       const next = isGone
         ? 'This rule is gone, so Save now adds it'
-        : 'Save now applies your input to them'
+        : 'Save now applies your input to the changed rules'
       throw new Error(
         `Another client has changed the ${name}s as shown above, so nothing was saved. ${next}.`,
         { cause: thrown },
@@ -160,7 +160,7 @@ function FirstSave({
     <>
       <p className="notice">
         <span>
-          No {name}s are stored yet. Saving replaces all those that the machines have from their
+          No {name}s are stored yet. Saving replaces all {name}s that the machines have from their
           code or another source.
         </span>
         <button type="button" onClick={() => void adopt().catch(setResult)}>

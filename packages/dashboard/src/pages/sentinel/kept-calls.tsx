@@ -48,7 +48,7 @@ export function KeptCalls(props: CallsProps): ReactNode {
       {lostSeconds > 0 && (
         <p className="notice">
           The sums lack {count(lostSeconds, 'second')} that the fetchers could not get from a
-          machine. Their log says why.
+          machine. The fetchers’ log says why.
         </p>
       )}
       {points.length > 0 && (
@@ -81,7 +81,10 @@ export function KeptCalls(props: CallsProps): ReactNode {
 function HowToKeep(): ReactNode {
   return (
     <Card title="This node has no metrics beyond five minutes">
-      <p>On a single machine, let a fetcher write them to a folder, and the node read it:</p>
+      <p>
+        On a single machine, run a fetcher that writes the metrics to a folder, and let the node
+        read that folder:
+      </p>
       <code className="command">rollcall sentinel fetch --store DIR</code>
       <code className="command">rollcall server --sentinel-store DIR</code>
       <p>For a cluster, keep them in Prometheus or VictoriaMetrics:</p>

@@ -79,7 +79,9 @@ function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string })
   const mayWrite = useMay()(writing('sentinel', app))
   const matches = matcher<Row>(q, ([, rule]) => [resourceOf(rule), ruleSentence(kind, rule)])
   const none =
-    revision === 0 ? 'None are stored, so machines keep their own.' : 'Machines have none.'
+    revision === 0
+      ? 'None are stored, so machines keep their own.'
+      : 'The stored list is empty, so machines have none.'
   return (
     <section aria-label={title}>
       <div className="titled">
@@ -89,7 +91,7 @@ function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string })
           <Action
             needs={writing('sentinel', app)}
             label="Stop managing"
-            effect={`This deletes ${count(rules.length, `stored ${name}`)}. Running machines keep what they have, and a restarted one has only its own.`}
+            effect={`This deletes ${count(rules.length, `stored ${name}`)}. Running machines keep their current rules. After a restart, a machine has only its own rules.`}
             run={(_, attempt) => deleteRules(base, attempt)}
             done={`Rollcall no longer sends ${name}s.`}
           />

@@ -79,7 +79,7 @@ function askToUndrain(instances: readonly Instance[], onDone?: () => void): void
   const back = returnOf(instances)
   ask({
     label: 'Undrain',
-    effect: `This puts ${count(back.length, 'instance')} back in service: ${idsOf(back)}. Those that are up receive requests again.`,
+    effect: `This puts ${count(back.length, 'instance')} back in service: ${idsOf(back)}. Instances that are up receive requests again.`,
     run: () => carryOut('Put back', back, onDone),
   })
 }

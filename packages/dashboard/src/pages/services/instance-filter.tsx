@@ -27,7 +27,7 @@ export function InstanceFilter({ label, known }: InstanceFilterProps): ReactNode
         className="instance-filter"
         aria-label={label}
         placeholder={`${label}, e.g. tag:blue version:1.4`}
-        title={`Words are searched in the rows. To select instances exactly, write ${EXAMPLES}.`}
+        title={`Plain words match any text in a row. To select instances exactly, write ${EXAMPLES}.`}
         // Attach the list only if it has entries: with a list, the arrow keys no longer move to the
         // table's rows.
         list={completions.length > 0 ? 'completions' : undefined}

@@ -160,7 +160,7 @@ function Details({ instance, share }: InstanceWithShare): ReactNode {
             ? `none: it is persistent, and kept by ${tracker} until it is cancelled`
             : instance.connected
               ? `none: it lives until its connection to ${tracker} closes`
-              : `received by ${tracker}; it expires after ${span(ttlMs)} without one`,
+              : `received by ${tracker}; it expires after ${span(ttlMs)} without a heartbeat`,
         }}
       />
       {checkStates.length > 0 && (
@@ -244,7 +244,7 @@ function Actions({
       <Action
         needs={needs}
         label={persistent ? 'Cancel registration' : 'Delete'}
-        effect={`This cancels ${id}. ${left} ${persistent ? 'Its checks end, and it does not return by itself.' : 'If its client still runs, it may register again.'}`}
+        effect={`This cancels ${id}. ${left} ${persistent ? 'Its checks stop, and it does not register again by itself.' : 'If its client still runs, it may register again.'}`}
         run={() => api().cancel(instance)}
         done={`Cancelled ${id}.`}
       >

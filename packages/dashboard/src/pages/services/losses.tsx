@@ -70,13 +70,16 @@ export function Protection({
         Protection keeps {held} of{' '}
         <a href={to('service', { env, service })}>{originalName(service)}</a> listed for up to{' '}
         {left}, although the heartbeats have stopped:{' '}
-        {isIsolated ? 'this node is cut off' : 'so many at once suggest a network failure'}.
+        {isIsolated
+          ? 'this node is cut off'
+          : 'so many missing heartbeats at once suggest a network failure'}
+        .
       </span>
       {!isIsolated && (
         <Action
           needs={writing('services', service, { env })}
           label="Let them go"
-          effect={`This ends the protection of ${originalName(service)}, and removes ${held}. Those that still run return when their clients register again.`}
+          effect={`This ends the protection of ${originalName(service)}, and removes ${held}. Instances that are still running return when their clients register again.`}
           run={() => api().protect(service, 'end', { env })}
           done={`Ended the protection of ${originalName(service)}.`}
         >

@@ -209,6 +209,7 @@ function Lead({
   readonly href: (state: string) => string
 }): ReactNode {
   const groups = services.flatMap((service) => service.groups)
+  const up = total(groups, 'up', 'older')
   const gone = total(groups, 'gone')
   const failing = services.filter(isFailing).length
   const empty = services.filter((service) => hasState(service, NONE_UP)).length
@@ -217,8 +218,9 @@ function Lead({
   const have = (sum: number): string => `${count(sum, 'service')} ${sum === 1 ? 'has' : 'have'}`
   return (
     <>
-      <b>{number(total(groups, 'up', 'older'))}</b> of {count(listed(groups), 'instance')} in{' '}
-      {count(services.length, 'service')} are up. {failing > 0 && <b>{have(failing)} failures. </b>}
+      <b>{number(up)}</b> of {count(listed(groups), 'instance')} in{' '}
+      {count(services.length, 'service')} {up === 1 ? 'is' : 'are'} up.{' '}
+      {failing > 0 && <b>{have(failing)} failures. </b>}
       {empty > 0 && <a href={href(NONE_UP)}>{have(empty)} no instance up.</a>}{' '}
       {overdue > 0 && <a href={href('overdue')}>{overdueText(overdue)}.</a>}{' '}
       {warning > 0 && `${have(warning)} warnings. `}

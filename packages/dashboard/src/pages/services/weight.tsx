@@ -77,7 +77,7 @@ export function weightPlans(instance: Instance): Plan[] {
   }
   const change: Plan = {
     label: 'Change weight',
-    effect: `Clients divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new one as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
+    effect: `Clients divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new weight as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
     fields: [{ label: 'Weight', kind: 'fraction', value: weightOf(instance) }],
     run: ([text]) =>
       set({ [Number.isInteger(Number(text)) ? 'weight' : 'exactWeight']: Number(text) }),

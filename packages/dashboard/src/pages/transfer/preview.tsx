@@ -53,7 +53,8 @@ interface PreviewProps<Plan> {
 
 /** The size limit for files. The browser keeps the file, its content and the plan in memory. */
 const FILE_MAX_BYTES = 64 * 2 ** 20
-export const RESUME = 'The changes that were written stay. A new preview shows the rest.'
+export const RESUME =
+  'The changes already written are kept. A new preview shows the remaining changes.'
 
 /**
  * Returns the chosen file and its input field. If a file is too large, the error suggests
