@@ -64,7 +64,9 @@ import type { NodeParts, SharedParts } from './shared/front.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Whether only the size of the whole head limits the URL. */
+    /**
+     * Whether the URL is exempt from `URL_MAX_LENGTH`, and limited only by the size of the head.
+     */
     takesLongUrl?: boolean
   }
   interface FastifyRequest {
@@ -93,11 +95,14 @@ export interface AppOptions extends NodeParts {
   readonly consul: ConsulCalls
   /** The time since this process was last paused. */
   readonly sinceStallMs: () => number
-  /** Accept connections of other nodes, which prove the cluster secret instead of sending a token. */
+  /**
+   * These accept connections from other nodes, which prove that they know the cluster secret
+   * instead of sending a token.
+   */
   readonly peers?: readonly PeerAcceptor[]
   /** Returns the certificate of this node. Undefined: other nodes cannot connect with TLS. */
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
-  /** Undefined: clients cannot connect with TLS. */
+  /** The TLS settings for clients. If undefined, clients cannot connect with TLS. */
   readonly tls?: ClientTls | undefined
   readonly admitBrowser: AdmitBrowser
   readonly accessFile?: AdmissionOptions['accessFile']
@@ -106,11 +111,11 @@ export interface AppOptions extends NodeParts {
   readonly order: ServiceOrder
   /** Counts the connections of all ports. */
   readonly room: ConnectionRoom
-  /** Sent to the clients of `bilibili/`. */
+  /** The traffic plans that are sent to clients of the `bilibili/` front. */
   readonly trafficPlans?: TrafficPlans | undefined
 }
 
-/** A path parameter contains a percent-encoded name, with up to three characters for one. */
+/** A path parameter contains a percent-encoded name, so one character may take up to three. */
 const PARAM_MAX_LENGTH = 2_048
 /** How long a connection may be idle after the longest wait before it counts as stuck. */
 const STUCK_AFTER_WAIT_MS = 60_000
@@ -136,10 +141,12 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   const app = fastify({
     bodyLimit: limits.bodyMaxBytes,
     routerOptions: { maxParamLength: PARAM_MAX_LENGTH },
-    // Scripts append a path to an address that ends in a slash. Consul and Eureka accept that.
+    // Scripts append a path to an address that ends in a slash, which doubles the slash. Consul and
+    // Eureka accept such URLs.
     rewriteUrl: ({ url = '' }) => url.replace(/^\/(?=\/(?:v1|eureka|nacos)\/)/, ''),
     forceCloseConnections: 'idle',
-    // Requests that arrive during the shutdown get the usual answers; readiness explains rejections.
+    // Requests that arrive during shutdown get the usual answers; the readiness check explains any
+    // rejection.
     return503OnClosing: false,
     // No hook runs for a path that the router cannot decode.
     frameworkErrors: (error, request, reply) => {
@@ -217,7 +224,7 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
   app.decorateRequest('hasAwaitedForm', false)
   app.addHook('onRequest', (request, reply, done) => {
     void reply.header(HEADERS.node, node)
-    // The hooks of an answer also run for a refused request.
+    // Set a default, since the response hooks also run for a refused request.
     request.operations = options.operationsOf(CALLERS.anonymous)
     admit(request, reply, (failure, caller) => {
       if (caller) request.operations = options.operationsOf(caller)
@@ -257,7 +264,7 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
   })
 }
 
-/** The protocols that answer even the errors outside their routes in their own format. */
+/** The protocols that use their own error format even for errors outside their routes. */
 const OWN_ERRORS = [
   ['/eureka/', sendEurekaError],
   ['/v1/', sendConsulFailure],

@@ -1,5 +1,5 @@
 /**
- * Error answers of the protocols that have a format of their own.
+ * Error handling for the protocols that have their own error format.
  *
  * @module
  */
@@ -14,18 +14,20 @@ import { isOverLimit } from '../../security/index.ts'
 /** A request that failed. */
 export interface FailedRequest {
   readonly request: FastifyRequest
-  /** Undefined for a bug. */
+  /** The expected error. Undefined if the request failed because of a bug. */
   readonly failure: RegistryError | undefined
   /**
-   * Defined if the caller lacks a right, or is at a limit. A protocol that otherwise always answers
-   * with 200 must send this status, since clients that ignore the body would take it for a success.
+   * Defined if the caller lacks a right or has reached a limit. Even a protocol that otherwise
+   * always answers with 200 must send this status, since clients that ignore the body would take a
+   * 200 for a success.
    */
   readonly refusal: { readonly status: number; readonly message: string } | undefined
 }
 
 /**
- * Answers every error of the routes that follow, also `not_ready`, with `answer`, which has the format
- * of the protocol. Requests that `admission.ts` rejects do not reach it.
+ * Answers every error of the routes that are added after this call, including `not_ready`, by
+ * calling `answer`, which writes the protocol's error format. Requests that `admission.ts` rejects
+ * do not reach `answer`.
  */
 export function answerFailures(
   api: FastifyInstance,
@@ -41,13 +43,16 @@ export function answerFailures(
   })
 }
 
-/** A reserved name is `forbidden` too, but for every principal. */
+/**
+ * Recognises errors about the caller by their details. The code is not enough: using a reserved
+ * name is `forbidden` too, but that applies to every principal.
+ */
 function refusalIn({ code, message, details }: RegistryError): FailedRequest['refusal'] {
   const isRefused = code === 'unauthenticated' || 'principal' in details
   return isRefused ? { status: STATUS_OF[code], message: withShownNames(message) } : undefined
 }
 
-/** Rejects the requests to the routes that follow while the node is not ready. */
+/** Rejects requests while the node is not ready. Applies to the routes added after this call. */
 export function mustBeReady(api: FastifyInstance, readiness: Readiness): void {
   api.addHook('onRequest', (_request, _reply, done) => {
     readiness.check()

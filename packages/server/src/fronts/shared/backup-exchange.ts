@@ -31,7 +31,7 @@ interface Upload {
   readonly bytes: number | undefined
 }
 
-/** A form wraps the backup in lines of its own, which are not valid in a backup. */
+/** Matches multipart forms, which wrap the backup in extra lines that are not valid in a backup. */
 const FORM = /^multipart\//i
 
 /** Passes each body on as a stream, whatever its content type is: a backup is too large for memory. */
@@ -90,8 +90,8 @@ interface RestoreFromOptions {
 type Restored = RestoreAnswer & Partial<SubtreeAnswer>
 
 /**
- * Restores from the body, which `takeStreams` leaves unread, and logs the client and the result.
- * Rejects as `Backups.restore`.
+ * Restores a backup from the request body, which `takeStreams` leaves unread, and logs the client
+ * and the result. Rejects with the same errors as `Backups.restore`.
  */
 export async function restoreFrom(
   options: FrontOptions,
@@ -157,7 +157,10 @@ function backupUpload(request: FastifyRequest, bytesMax: number): Upload {
   return { chunks: whole, bytes: Number.isNaN(announced) ? undefined : announced }
 }
 
-/** Keeps the connection open when the reader stops early, since the error is sent over it. */
+/**
+ * Yields the request body. If the reader stops early, the connection stays open so that the error
+ * can be sent.
+ */
 async function* received(request: FastifyRequest): AsyncGenerator<Uint8Array, void, undefined> {
   const stream = request.body instanceof Readable ? request.body : Readable.from([])
   try {

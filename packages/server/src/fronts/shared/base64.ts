@@ -1,5 +1,5 @@
 /**
- * Values inside JSON (RFC 4648, section 4).
+ * Decodes binary values that are sent as base64 inside JSON (RFC 4648, section 4).
  *
  * @module
  */

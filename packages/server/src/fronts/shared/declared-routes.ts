@@ -20,7 +20,7 @@ import { Type } from 'typebox'
 import { declareFrequent, type FrequentCall, type PlainRequest } from '../../http/frequent-calls.ts'
 import { PROBLEM_TYPE } from '../../http/problem.ts'
 
-/** The parts of a request, in the form that the types of the framework take. */
+/** The parts of a request, in the shape that the framework's generic types expect. */
 interface PartsOf<L extends Line> {
   Params: RouteAt<L> extends { rest: string } ? { '*': string } : ParamsOf<L>
   Querystring: QueryOf<L>
@@ -48,10 +48,13 @@ export class WithStatus<Status, Body = undefined> {
 export const NO_CONTENT = new WithStatus<204>(204)
 export const NOT_MODIFIED = new WithStatus<304>(304)
 
-/** The handler has sent the answer itself, as a stream or from cached bytes. */
+/** A handler returns this if it has sent the answer itself, as a stream or from cached bytes. */
 export const SENT = Symbol('sent')
 
-/** A value that gives the same JSON as a `T`: it may be read-only, and have undefined for an absent field. */
+/**
+ * A value that serialises to the same JSON as a `T`. It may be read-only, and an absent field may
+ * be undefined.
+ */
 type Sendable<T> = unknown extends T
   ? T
   : { readonly [K in keyof T]: Sendable<T[K]> | (undefined extends T[K] ? undefined : never) }
@@ -62,7 +65,7 @@ type Returned<Answer> = Answer extends { status: infer Status; body: infer Body 
     : WithStatus<Status, Sendable<Body>>
   : never
 
-/** What the handler of a route returns: the body of the answer 200, or another declared answer. */
+/** What a route handler returns: the body of a 200 answer, or another declared answer. */
 export type ResultOf<L extends Line> = Returned<AnswerOf<L>> | typeof SENT
 
 export type Handler<L extends Line> = (

@@ -22,12 +22,14 @@ export function statusBitOf({ record }: ShownInstance): number {
   return effectiveStatus(record) === 'up' ? UP : WAITING
 }
 
-/** Converts epoch milliseconds. */
+/** Converts epoch milliseconds to nanoseconds. */
 export function nanosecondsOf(ms: number): bigint {
   return BigInt(ms) * NANOSECONDS_PER_MS
 }
 
-/** Returns the time of the last change of a service, which increases with every change; 0 for none. */
+/**
+ * Returns when a service last changed, or 0 if it never has. The value increases with every change.
+ */
 export function lastChangeOf({
   changedAtMs,
   changedSeq,
@@ -48,7 +50,10 @@ export interface OuterTimes {
   readonly renewedAtMs: number | undefined
 }
 
-/** Encodes the five times of an instance as fields of JSON, under the names that these protocols share. */
+/**
+ * Encodes the five timestamps of an instance as JSON fields, with the names that both protocols
+ * use.
+ */
 export function encodeTimes(shown: ShownInstance, { latest, renewedAtMs }: OuterTimes): string {
   const { registeredAtMs, upSinceMs, contentVersion } = shown.record.content
   const changed = String(latest)

@@ -1,6 +1,6 @@
 /**
- * Statuses for the protocols whose clients know only a few: each error gets the closest status that
- * they handle.
+ * HTTP statuses for protocols whose clients know only a few statuses. Each error gets the closest
+ * status that those clients handle.
  *
  * @module
  */
@@ -21,7 +21,10 @@ export const PLAIN_STATUS_OF: Readonly<Record<ErrorCode, number>> = {
   rate_limited: 503,
 }
 
-/** Builds the table of a protocol whose own codes follow from the statuses of the native API. */
+/**
+ * Builds the table of error codes for a protocol whose codes can be derived from the HTTP statuses
+ * of the native API.
+ */
 export function codesByStatus(codeOf: (status: number) => number): Record<ErrorCode, number> {
   const entries = Object.entries(STATUS_OF).map(([code, status]) => [code, codeOf(status)])
   return Object.fromEntries(entries) as Record<ErrorCode, number>

@@ -1,6 +1,6 @@
 /**
- * The long polls of all fronts. A wait ends with the change, on timeout, when the token of the
- * client expires, when the client disconnects or when the node stops.
+ * Manages the long polls of all fronts. A wait ends when the awaited change happens, on timeout,
+ * when the client's token expires, when the client disconnects or when the node stops.
  *
  * @module
  */
@@ -17,28 +17,33 @@ export interface PollWaitsOptions {
   readonly order: Pick<ServiceOrder, 'waiting'>
 }
 
-/** Subscribes to changes, which arrive after the call; returns a function that unsubscribes. */
+/** Subscribes to the changes that happen after the call. Returns a function that unsubscribes. */
 export type ChangeSubscription<News> = (tell: (news: News) => void) => () => void
 
-/** A wait that counts as several watchers. Any other is given as its milliseconds. */
+/**
+ * A wait that counts as several watchers. An ordinary wait is passed as a number of milliseconds.
+ */
 export interface Wait {
   readonly waitMs: number
   readonly watchers: number
-  /** The number of its services or keys. */
+  /** The number of services or keys that the request waits for. */
   readonly subjects: number
 }
 
-/** An answer takes up to 0.1 ms. If a change ends more waits, the others end in later turns. */
+/**
+ * The most waits that a change ends in one turn of the event loop; the rest end in later turns.
+ * Each answer takes up to 0.1 ms.
+ */
 export const ENDS_PER_TURN = 100
 
 export class PollWaits {
   readonly #options: PollWaitsOptions
   #count = 0
-  /** The calls of `soon` since the current change began. */
+  /** The number of calls to `soon` since the current change began. */
   #asked = 0
-  /** Whether a call of `soon` runs, whose wait may then end without a further turn. */
+  /** Whether a callback passed to `soon` is running. Its wait may then end without another turn. */
   #isDue = false
-  /** The calls for later turns. */
+  /** The callbacks that are deferred to later turns of the event loop. */
   readonly #later = new Set<() => void>()
 
   constructor(options: PollWaitsOptions) {
@@ -51,8 +56,9 @@ export class PollWaits {
   }
 
   /**
-   * Resolves with the change, or undefined without one. It subscribes before it returns, so a caller
-   * that has just read the state misses no change. Throws `too_many_watchers`, `shutting_down`.
+   * Waits for a change and resolves with it, or with undefined if none happens. Subscribes before
+   * it returns, so a caller that has just read the state misses no change. Throws
+   * `too_many_watchers`, `shutting_down`.
    */
   wait<News>(
     waiting: WaitingRequest,
@@ -93,8 +99,9 @@ export class PollWaits {
   }
 
   /**
-   * Calls `act` at once on an idle node, and as spare work on a busy one. Further calls with the same
-   * function until then have no effect, so a waiter looks once at many changes.
+   * Calls `act` at once if the node is idle, or later as spare work if the node is busy. Passing
+   * the same function again before it has run has no effect, so a waiter checks many changes at
+   * once.
    */
   soon(act: () => void): void {
     if (this.#asked === 0) queueMicrotask(() => (this.#asked = 0))

@@ -3,7 +3,10 @@ import type { PlainRequest } from '../../http/frequent-calls.ts'
 import type { LookUps, ReadingProtocol, Operations } from '../../operations/index.ts'
 import { ownerOf } from '../../security/index.ts'
 
-/** Returns the place to note what a request reads. Clients of every protocol can name their service. */
+/**
+ * Returns the object that records what a request reads. In every protocol, a client can name its
+ * own service in a header.
+ */
 export function lookUpsOf(
   { operations, headers }: Pick<PlainRequest, 'operations' | 'headers'>,
   protocol: ReadingProtocol,
@@ -12,7 +15,10 @@ export function lookUpsOf(
   return operations.lookUps(protocol, typeof claim === 'string' ? claim : undefined)
 }
 
-/** Equal for callers that see the same keys and sessions. Rights alone are not enough, since a session has an owner. */
+/**
+ * Returns a string that is equal for callers that see the same keys and sessions. Equal rights are
+ * not enough, since a session has an owner.
+ */
 export function viewerOf({ caller }: Operations): string {
   const { rights } = caller
   return rights.isAll ? 'all' : JSON.stringify([rights.digest, ownerOf(caller)])

@@ -1,6 +1,6 @@
 /**
- * Errors of renewals. A client registers again only after `…_not_found`, so an error about the form
- * of its request must not hide that its instance or lease is gone.
+ * Error handling for renewals. A client registers again only after `…_not_found`, so an error about
+ * a malformed request must not hide that the client's instance or lease is gone.
  *
  * @module
  */
@@ -22,8 +22,8 @@ const GONE: ReadonlySet<ErrorCode> = new Set(['instance_not_found', 'lease_not_f
 type LookUp = (request: FastifyRequest) => unknown
 
 /**
- * Handles the errors of a renewal route. Replaces an error about the form of the request with
- * `…_not_found` if the instance or lease is gone.
+ * Handles the errors of a renewal route. If the request is malformed and its instance or lease is
+ * also gone, the error is replaced with `…_not_found`.
  */
 export function goneFirst(
   lookUp: LookUp,

@@ -1,6 +1,6 @@
 /**
- * Whether the nodes of the cluster have separate catalogs. Then a key that is written on one node
- * does not exist on the others, and two clients can hold the same lock.
+ * Detects whether each node of the cluster has its own catalog. In that case, a key written on one
+ * node does not exist on the others, and two clients can hold the same lock.
  *
  * @module
  */
@@ -24,7 +24,7 @@ const LOCK_HARM = 'grant the same lock or elect different leaders'
 /** Rejects requests that only make sense if all nodes have the same catalog. */
 export const mustShareCatalog = mustShare(LOCK_HARM)
 
-/** The same for writes of Sentinel's rules. */
+/** Rejects writes of Sentinel rules unless all nodes have the same catalog. */
 export const mustShareRules = mustShare('send different rules to the machines of one application')
 
 /** The check of `mustShareCatalog`, for a route that grants a lock only with some of its requests. */
@@ -41,7 +41,10 @@ function mustShare(harm: string): preHandlerHookHandler {
   }
 }
 
-/** Returns the error for a change of the members of a catalog that this registry does not manage. */
+/**
+ * Returns the error for an attempt to change the catalog's members when this registry does not
+ * manage them.
+ */
 export function notACluster(catalog: Pick<Catalog, 'status'>): RegistryError {
   const { engine } = catalog.status()
   const message =

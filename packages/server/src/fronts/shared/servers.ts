@@ -1,5 +1,5 @@
 /**
- * The nodes of Rollcall as Consul's clients see its servers and its data centre.
+ * Presents Rollcall's nodes and sites to Consul clients as servers and data centres.
  *
  * @module
  */
@@ -7,15 +7,24 @@
 import { DISCOVERY_SERVICE, originalName } from '@rollcall/protocol'
 import { hostAndPortOf, type Operations } from '../../operations/index.ts'
 
-/** The data centre of a caller that names no site. It is the same on all nodes, since clients change nodes. */
+/**
+ * The data centre of a caller that names no site. It is the same on all nodes, since clients switch
+ * between nodes.
+ */
 export const DATACENTER = 'dc1'
 
-/** False on a node without links and with the policy `all`, whose zone is just one that instances may declare. */
+/**
+ * Whether this node distinguishes sites. False if it has no links to other sites and has the policy
+ * `all`; its zone is then just one of the zones that instances may declare.
+ */
 export function knowsSites({ instances }: Pick<Operations, 'instances'>): boolean {
   return instances.place.sites !== 'all' || instances.siteNames().length > 1
 }
 
-/** Whether each site is a data centre with the name of its zone, also for callers that name none. */
+/**
+ * Whether each site appears as a data centre named after its zone, even to callers that name no
+ * data centre.
+ */
 export function hasSiteNames({ instances }: Operations): boolean {
   return instances.place.sites !== 'all' && instances.siteNames().length > 1
 }
@@ -29,7 +38,10 @@ export function datacentersOf(operations: Operations): readonly string[] {
   return hasSiteNames(operations) ? operations.instances.siteNames() : [DATACENTER]
 }
 
-/** Whether a name is `dc1` and means the same as no data centre. A site with that name may take it over. */
+/**
+ * Whether a name is `dc1` and is equivalent to naming no data centre. If a site is called `dc1`,
+ * the name may refer to that site instead.
+ */
 export function isDefaultDatacenter(name: string | undefined, { instances }: Operations): boolean {
   if (name !== DATACENTER) return false
   return instances.place.sites === 'all' || !instances.siteNames().includes(name)
@@ -41,7 +53,7 @@ export interface Server {
   readonly port: number
 }
 
-/** In the order of their names, so that all nodes name the same leader. */
+/** Returns the nodes of this site, sorted by name so that all nodes report the same leader. */
 export function serversOf({ instances }: Operations): Server[] {
   const { own } = instances.snapshot({ env: instances.place.env, service: DISCOVERY_SERVICE })
   return [...own]

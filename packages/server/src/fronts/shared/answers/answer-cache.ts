@@ -1,6 +1,7 @@
 /**
- * The encoded answers of all fronts, and what the fronts keep to encode the next ones. A value is made
- * once for each state, however many requests ask for it. ADR 48 has the reasons.
+ * Caches the encoded answers of all fronts, and the data that the fronts keep to encode later
+ * answers. A value is computed once for each state, however many requests ask for it. ADR 48 has
+ * the reasons.
  *
  * @module
  */
@@ -22,41 +23,50 @@ import type { SharedBody, Slot } from './shared-body.ts'
 const MAX_BYTES = 256 * 1_024 * 1_024
 /** A value that is not read between two sweeps is dropped. No blocking query waits longer. */
 export const SWEEP_EVERY_MS = 600_000
-/** An estimate for the objects of an entry. */
+/** The estimated memory overhead of an entry's objects. */
 const ENTRY_BYTES = 2_048
 
 export interface SizedValue {
   readonly heldBytes: number
-  /** Whether it lives only until the next full collection after its last use. */
+  /**
+   * Whether the cache holds the value only weakly, so that the first full garbage collection after
+   * its last use frees it.
+   */
   readonly isBrief?: boolean
 }
 
-/** Undefined identifies no state, so the value is not kept. */
+/**
+ * Identifies the state from which a value was made. If it is undefined, the value is not cached.
+ */
 type Version = number | string | undefined
 
 export interface CacheRecipe<Value extends SizedValue> {
   /**
-   * Starts with the name of the front, and contains all that the value depends on except the state.
-   * It contains the rights of the caller, unless `version` throws for a caller that may not read it.
+   * The cache key. It starts with the name of the front, and contains everything that the value
+   * depends on except the state. It must include the caller's rights, unless `version` throws for a
+   * caller that may not read the value.
    */
   readonly id: string
-  /** Identifies the current state. The first step of `make` follows without a pause. */
+  /** Identifies the current state. The first step of `make` runs synchronously after this call. */
   version(): Version
-  /** Calls with one id never overlap. The result may contain changes after the version. */
+  /**
+   * Computes the value. Calls for the same id never overlap. The result may include changes that
+   * are newer than the version.
+   */
   make(slot: Slot, before: Value | undefined): Steps<Value>
 }
 
 interface Entry {
   readonly version: Version
   readonly value: SizedValue | WeakRef<SizedValue>
-  /** The number of sweeps before its last read. */
+  /** The sweep count when the entry was last read. */
   readAt: number
 }
 
 interface PendingValue {
   readonly version: Version
   readonly value: Promise<SizedValue>
-  /** Requests that came after a further change share the next value. */
+  /** The next value, which is shared by the requests that arrived after a further change. */
   next?: Promise<SizedValue>
   latest: CacheRecipe<SizedValue>
 }
@@ -82,7 +92,10 @@ export class AnswerCache implements Actor, MemoryHolder {
     while (this.heldBytes > goalBytes) this.#entries.pop()
   }
 
-  /** Returns a value with all changes up to now: at once, unless it takes more than a slice to make. */
+  /**
+   * Returns a value that includes all changes up to now. Returns a promise only if computing the
+   * value takes more than one time slice.
+   */
   get<Value extends SizedValue>(wanted: CacheRecipe<Value>): Later<Value> {
     const { id } = wanted
     const version = wanted.version()
@@ -112,18 +125,18 @@ export class AnswerCache implements Actor, MemoryHolder {
     return andThen(this.get(wanted), (body) => body.answer(acceptsGzip(request)))
   }
 
-  /** Returns the last value with this id, whatever its state is. */
+  /** Returns the most recent value with this id, even if it is out of date. */
   last(id: string): SizedValue | undefined {
     return keptValueOf(this.#read(id))
   }
 
-  /** Keeps a value for `last`, or drops it. */
+  /** Stores a value that `last` will return. Passing undefined removes the stored value. */
   keep(id: string, value: SizedValue | undefined): void {
     if (value) this.#store(id, value, undefined)
     else this.#entries.delete(id)
   }
 
-  /** Drops the values that no request reads. */
+  /** Periodically drops the values that no request has read. */
   async run(signal: AbortSignal): Promise<void> {
     while (await this.#clock.sleep(SWEEP_EVERY_MS, signal))
       await stepwise(this.#clock, this.#sweep())
@@ -146,7 +159,7 @@ export class AnswerCache implements Actor, MemoryHolder {
     return (making.next ??= making.value.then(again, again))
   }
 
-  /** A method of its own, so that the slot does not keep the request in memory. */
+  /** This is a separate method so that the slot's closure does not keep the request in memory. */
   #slotOf(id: string): Slot {
     const resized = (): void => {
       const entry = this.#entries.peek(id)
@@ -181,7 +194,7 @@ export function budgetFor(limitBytes: number): number {
   return Math.min(MAX_BYTES, Math.floor(limitBytes / 8))
 }
 
-/** For `make`, if the work needs no pause. */
+/** Wraps a finished value in `Steps`, for a `make` function that never needs to pause. */
 export function* atOnce<Value>(value: Value): Steps<Value> {
   yield 1
   return value

@@ -1,6 +1,6 @@
 /**
- * All instances of the node by service name, for protocols with a request for everything.
- * The answer is a stream, so it is never whole in memory.
+ * Lists all instances on the node by service name, for protocols that can fetch the whole registry.
+ * The answer is streamed, so it is never in memory as a whole.
  *
  * @module
  */
@@ -21,10 +21,10 @@ import { lastChangeOf } from '../discovery-instances.ts'
 export interface ByName {
   readonly clock: Clock
   readonly scope?: SiteScope
-  /** The text before and after the object of lists. */
+  /** The text before and after the JSON object that holds the lists. */
   readonly before: string
   readonly after: string
-  /** JSON of one instance; `latest` is its service's last change, in nanoseconds. */
+  /** Encodes an instance as JSON. `latest` is when its service last changed, in nanoseconds. */
   readonly encode: (shown: ShownInstance, latest: bigint) => string
 }
 
@@ -33,7 +33,7 @@ export interface ByName {
  * machines of Sentinel clients, whose addresses do not accept the requests of the service.
  */
 export function streamByName(instances: Instances, byName: ByName): Readable {
-  // Before the stream, so that a refusal can still be the answer.
+  // List the services before the stream starts, so that an error can still be sent as the answer.
   const services = instances.list({})
   return streamOf(byName.clock, piecesOf(instances, services, byName))
 }
@@ -48,7 +48,8 @@ function* piecesOf(
     if (env !== SENTINEL_ENV) appendTo(named, service, { env, service })
     yield ''
   }
-  // The last change of a service when its list began. A later time could cover a change that the list lacks.
+  // When the current service last changed, read as its list begins. A later time could cover a
+  // change that is missing from the list.
   let latest = 0n
   function* inServices(keys: readonly ServiceKey[]): Iterable<ShownInstance> {
     for (const key of keys) {

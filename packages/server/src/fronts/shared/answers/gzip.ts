@@ -31,7 +31,7 @@ export function acceptsGzip({ headers }: Pick<IncomingMessage, 'headers'>): bool
   return typeof accepted === 'string' && /\bgzip\b(?!\s*;\s*q=0(\.0+)?\s*(,|$))/.test(accepted)
 }
 
-/** Does for an answer of the fast path what `gzipAnswers` does for the routes. */
+/** Compresses a fast-path answer, as `gzipAnswers` does for ordinary routes. */
 export function compress(answer: PlainAnswer, asked: IncomingHttpHeaders): PlainAnswer {
   if (!isToCompress(answer, asked)) return answer
   const headers = { ...answer.headers, 'content-encoding': 'gzip', vary: VARY }
@@ -55,7 +55,10 @@ export function gzipAnswers(app: FastifyInstance): void {
   })
 }
 
-/** Decompresses bodies before they are parsed. The limit of the route holds before and after that. */
+/**
+ * Decompresses request bodies before they are parsed. The route's body limit applies to both the
+ * compressed and the decompressed size.
+ */
 export function gunzipBodies(app: FastifyInstance): void {
   app.addHook('preParsing', async (request, _reply, payload) => {
     const { headers } = request
@@ -87,7 +90,10 @@ function isText(payload: unknown, type: unknown): payload is string | Buffer {
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Whether the route gets its body as it was sent, such as a stream that it decompresses itself. */
+    /**
+     * Whether the route receives its body unchanged, for example as a stream that the route
+     * decompresses itself.
+     */
     streamsBody?: boolean
   }
 }

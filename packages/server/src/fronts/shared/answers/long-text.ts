@@ -1,5 +1,5 @@
 /**
- * Answers whose length grows with the registry.
+ * Builds and streams answers whose length grows with the registry.
  *
  * @module
  */
@@ -8,9 +8,12 @@ import { Readable } from 'node:stream'
 import { andThen, Slices, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import { piecesOf, type Piece } from './pieces.ts'
 
-/** Longer text leaves the heap at once, so that the collector need not copy it. */
+/**
+ * Text of this length is moved off the heap at once, so that the garbage collector need not copy
+ * it.
+ */
 const PART_LENGTH = 64 * 1_024
-/** A piece counts as one more step of a slice for each this many characters. */
+/** For time slicing, a piece counts as one extra step per this many characters. */
 const STEP_LENGTH = 256
 
 /** Collects text, and encodes it part by part. */
@@ -36,7 +39,7 @@ export class LongText {
     return this
   }
 
-  /** Adds an item of a list, with a comma before each but the first. */
+  /** Adds a list item, preceded by a comma unless it is the first. */
   addItem(item: string | LongText): this {
     this.#rest += this.#separator
     this.#separator = ','
@@ -59,7 +62,10 @@ export class LongText {
   }
 }
 
-/** Joins pieces in slices. Yield an empty piece for an omitted item, so that a search pauses too. */
+/**
+ * Joins pieces of text in time slices. The iterable should yield an empty piece for each item that
+ * it omits, so that a long search without matches also pauses.
+ */
 export function joinInSlices(clock: Clock, pieces: Iterable<string>): Buffer | Promise<Buffer> {
   return andThen(stepwise(clock, collected(pieces)), (text) => text.bytes())
 }
@@ -94,7 +100,10 @@ export function* collected(pieces: Iterable<string>): Steps<LongText> {
   return text
 }
 
-/** A fast client accepts each write at once, so waiting for the socket would not end the turn. */
+/**
+ * Joins pieces into chunks, and pauses after each time slice. A fast client accepts each write at
+ * once, so waiting for the socket would not yield to the event loop.
+ */
 async function* chunksOf(slices: Slices, pieces: Iterable<string>): AsyncIterable<string> {
   let chunk = ''
   for (const piece of pieces) {

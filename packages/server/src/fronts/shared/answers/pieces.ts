@@ -1,6 +1,7 @@
 /**
- * A text in pieces. Pieces that were compressed separately form one gzip stream, so a change compresses
- * only one piece again. Several gzip members would be simpler, but Java's reader may stop after any member.
+ * Stores a text in pieces. The pieces are compressed separately but form one gzip stream, so after
+ * a change only the changed piece is compressed again. Several gzip members would be simpler, but
+ * Java's reader may stop after any member.
  *
  * @module
  */
@@ -9,21 +10,27 @@ import { constants, crc32, deflateRawSync, inflateRawSync } from 'node:zlib'
 
 /** Compressing a piece of this length takes at most a few milliseconds. */
 const PIECE_MAX_BYTES = 128 * 1_024
-/** An estimate for the objects of a piece. */
+/** The estimated memory overhead of a piece's objects. */
 const PIECE_BYTES = 400
 
 const GZIP_HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff])
 const FINAL_BLOCK = [3, 0]
-/** A call of zlib costs about 0.1 ms, so a shorter text becomes a block without compression. */
+/** A zlib call costs about 0.1 ms, so a shorter text is stored as an uncompressed block. */
 const DEFLATE_MIN_BYTES = 256
 const BLOCK_HEAD_BYTES = 5
 /** Prefers speed over size: bodies change often, and compression delays other requests. */
 const LEVEL = 3
-/** Sending a long list to its readers costs more than compressing the piece that has changed. */
+/**
+ * The compression level for large pieces. Sending a long list to its readers costs more than
+ * compressing the piece that has changed.
+ */
 const LARGE_LEVEL = 6
-/** Up to this length, zlib gets less than half of its usual memory, which it clears for each call. */
+/**
+ * For texts up to this length, zlib is given less than half of its usual memory, because it clears
+ * that memory on each call.
+ */
 const SMALL_BYTES = 48 * 1_024
-/** Polynomials have the coefficient of x⁰ in the highest bit, as CRC-32 has. */
+/** The CRC-32 polynomial. As in CRC-32, the highest bit holds the coefficient of x⁰. */
 const POLYNOMIAL = 0xed_b8_83_20
 const ONE = 0x80_00_00_00
 const ONE_BYTE = ONE >>> 8
@@ -36,7 +43,7 @@ interface Checksum {
 
 /** An immutable text, which is compressed at most once. */
 export class Piece {
-  /** The bytes of the plain text. */
+  /** The length of the plain text, in bytes. */
   readonly length: number
   #plain: Buffer | undefined
   #packed: Buffer | undefined
@@ -69,7 +76,10 @@ export class Piece {
     return (this.#plain ??= this.read())
   }
 
-  /** Returns deflate blocks that end at a byte and are not final. Drops a plain text that no client needs. */
+  /**
+   * Returns the text as byte-aligned deflate blocks, none of which is marked final. Frees the plain
+   * text if no client needs it.
+   */
   packed(): Buffer {
     if (this.#packed) return this.#packed
     this.checksum()
@@ -83,7 +93,7 @@ export class Piece {
   }
 }
 
-/** Divides a text. The pieces of a buffer share its memory. */
+/** Splits a text into pieces. If the text is a buffer, the pieces share its memory. */
 export function piecesOf(given: Buffer | string): Piece[] {
   const text = bytesOf(given)
   const pieces: Piece[] = []
@@ -109,7 +119,10 @@ export function gzipOf(pieces: readonly Piece[], length: number): Buffer[] {
   return [GZIP_HEADER, ...pieces.map((piece) => piece.packed()), trailer]
 }
 
-/** Copies into a buffer that keeps no larger one in memory, as those of zlib and of Node's pool do. */
+/**
+ * Concatenates buffers into a new allocation of the exact size. A buffer from zlib or from the
+ * Node.js pool would keep a larger allocation in memory.
+ */
 export function joinBuffers(buffers: readonly Buffer[]): Buffer {
   const whole = Buffer.allocUnsafeSlow(lengthOf(buffers))
   let at = 0
@@ -121,7 +134,7 @@ export function lengthOf(items: readonly { readonly length: number }[]): number 
   return items.reduce((sum, { length }) => sum + length, 0)
 }
 
-/** Node takes a short buffer from its pool. */
+/** Converts a text to bytes. Node.js allocates short buffers from its pool, so those are copied. */
 function bytesOf(text: Buffer | string): Buffer {
   if (typeof text !== 'string') return text
   const bytes = Buffer.from(text)
@@ -141,7 +154,7 @@ function deflated(plain: Buffer): Buffer {
     level: isSmall ? LEVEL : LARGE_LEVEL,
     windowBits: isSmall ? 13 : 15,
     memLevel: isSmall ? 5 : 8,
-    // Node takes a buffer below 4 KiB from its pool.
+    // Node.js allocates a buffer below 4 KiB from its pool.
     chunkSize: isSmall ? 4_000 : constants.Z_DEFAULT_CHUNK,
   })
   return joinBuffers([blocks])
@@ -155,7 +168,7 @@ function shiftOf(length: number): number {
   return shift
 }
 
-/** Multiplies two polynomials modulo that of CRC-32. */
+/** Multiplies two polynomials modulo the CRC-32 polynomial. */
 function times(left: number, right: number): number {
   let product = 0
   for (let bits = left | 0, term = right; bits !== 0; bits <<= 1) {

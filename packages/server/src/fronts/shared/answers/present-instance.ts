@@ -70,7 +70,9 @@ function presentClientValues({ record }: ShownInstance): Pick<Instance, 'clientV
   return Object.keys(clientValues).length > 0 ? { clientValues } : {}
 }
 
-/** Adds what lists omit. `lastRenewedAtMs` is known only to the home node. */
+/**
+ * Presents an instance with the fields that lists omit. Only the home node knows `lastRenewedAtMs`.
+ */
 export function presentInDetail(shown: ShownInstance, lastRenewedAtMs?: number): Instance {
   const { principal, address } = registrantOf(shown.record.content)
   const registeredBy = { ...(principal && signerOf(principal)), ...(address && { address }) }
@@ -87,7 +89,10 @@ export function presentProtection(state: ProtectionState | null): Protected {
   return { reason, since: sinceMs, held, endsAt: endsAtMs }
 }
 
-/** Returns the current state of an instance, for work in slices: the instance itself may end meanwhile. */
+/**
+ * Returns a copy of an instance's current state, for work that runs in time slices. The instance
+ * itself may be removed while that work is paused.
+ */
 export function fixedInstance(shown: ShownInstance): ShownInstance {
   const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
   const fixed = { service, zone, id, record, revision, heldSinceMs }

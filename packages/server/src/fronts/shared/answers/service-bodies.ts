@@ -1,6 +1,7 @@
 /**
- * The bodies of services in the forms of all fronts. All callers share them: each read asks the
- * operations of its caller for the revision, so a caller gets only what it may read.
+ * Caches the response bodies of services in the formats of all fronts. All callers share the
+ * bodies. Each read gets the revision through its caller's operations, which check rights, so a
+ * caller receives only what it may read.
  *
  * @module
  */
@@ -45,9 +46,12 @@ export interface ServiceBody extends BufferedBody {
   readonly instancesAt: number
 }
 
-/** The form of a service in another protocol. */
+/** Describes how another protocol encodes a service. */
 export interface Form<Body extends BufferedBody> {
-  /** Starts with the name of the front, and contains all that the body depends on except the snapshot. */
+  /**
+   * Part of the cache key. It starts with the name of the front, and contains everything that the
+   * body depends on except the snapshot.
+   */
   readonly id: string
   readonly scope?: SiteScope
   encode(snapshot: ServiceSnapshot, slot: Slot): Steps<Body>
@@ -68,7 +72,10 @@ export class ServiceBodies {
     })
   }
 
-  /** Returns the current state of a service. A promise may have changes after its revision. */
+  /**
+   * Returns the current state of a service in the given form. If the result is a promise, the body
+   * may include changes that are newer than its revision.
+   */
   inForm<Body extends BufferedBody>(
     instances: Instances,
     key: ServiceKey,
@@ -83,7 +90,10 @@ export class ServiceBodies {
   }
 }
 
-/** The ETag is weak, since the token is the same for every encoding. */
+/**
+ * Returns the headers that carry a service's token. The ETag is weak, since the token is the same
+ * for every encoding.
+ */
 export function tokenHeaders(token: string): PlainAnswer['headers'] {
   return { etag: `W/"${token}"`, [HEADERS.token]: token }
 }

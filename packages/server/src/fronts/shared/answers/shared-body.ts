@@ -1,6 +1,7 @@
 /**
- * One text for many clients. All get the same answer object, which is compressed when the first of them
- * accepts that. A long answer is sent piece by piece, so a slow client holds a reference, not a copy.
+ * A response body that many clients share. All clients get the same answer object, and the body is
+ * compressed when the first client accepts gzip. A long answer is sent piece by piece, so a slow
+ * client holds a reference, not a copy.
  *
  * @module
  */
@@ -11,26 +12,29 @@ import { GZIP_MIN_BYTES, VARY } from './gzip.ts'
 import { collected } from './long-text.ts'
 import { gzipOf, joinBuffers, lengthOf, type Piece } from './pieces.ts'
 
-/** A longer text that is compressed already is decompressed for each client that needs that. */
+/**
+ * The longest plain text that is kept. If a longer text is already compressed, it is decompressed
+ * again for each client that does not accept gzip.
+ */
 export const PLAIN_MAX_BYTES = 16 * 1_024 * 1_024
-/** A longer answer has `parts`. */
+/** An answer longer than this is sent as `parts` instead of one buffer. */
 const JOINED_MAX_BYTES = 256 * 1_024
 /** Up to this length, the `parts` may be written at once. A longer write would delay other requests. */
 const ONE_WRITE_MAX_BYTES = 2 * 1_024 * 1_024
-/** Shorter pieces are written together, since each write is a call of the system. */
+/** Shorter pieces are written together, since each write is a system call. */
 const CHUNK_MIN_BYTES = 16_384
 /** Compressing this many bytes counts as one step of a slice. */
 const STEP_BYTES = 256
 
-/** The place of a body in the cache. */
+/** Links a body to its cache entry. */
 export interface Slot {
   readonly clock: Clock
-  /** Counts the bytes of the body again. Absent for a body that the cache does not keep. */
+  /** Tells the cache to recount the body's size. Absent if the body is not cached. */
   readonly resized?: () => void
 }
 
 export interface AnswerHead extends Pick<PlainAnswer, 'status' | 'headers'> {
-  /** A shorter text is sent plain to all clients. Default: `GZIP_MIN_BYTES`. */
+  /** A text shorter than this is never compressed. Default: `GZIP_MIN_BYTES`. */
   readonly gzipMinBytes?: number
 }
 
@@ -95,7 +99,7 @@ export class SharedBody {
     const { status } = this.#head
     const length = lengthOf(buffers)
     if (length <= JOINED_MAX_BYTES) {
-      // The fast path keeps another copy with its head.
+      // The fast path keeps another copy of the body, joined with the response head.
       this.#grow(buffers.length > 1 ? 2 * length : length)
       const body = buffers.length > 1 ? joinBuffers(buffers) : (buffers[0] as Buffer)
       return { status, headers, body, isShared: true }
@@ -111,11 +115,11 @@ export class SharedBody {
   #forOneWrite(buffers: readonly Buffer[], length: number): readonly Buffer[] | undefined {
     if (length > ONE_WRITE_MAX_BYTES) return undefined
     if (length >= buffers.length * CHUNK_MIN_BYTES) return buffers
-    // A body that the cache does not keep has a single reader, for which joining would not pay.
+    // A body that is not cached has a single reader, so joining is not worth the copy.
     return this.#slot.resized ? [joinBuffers(buffers)] : undefined
   }
 
-  /** Counts the pieces again, and further bytes that were joined from them. */
+  /** Recounts the size of the pieces, and adds the bytes of buffers that were joined from them. */
   #grow(joinedBytes: number): void {
     this.#joinedBytes += joinedBytes
     this.#heldBytes = this.#count()
@@ -130,7 +134,10 @@ export class SharedBody {
     return { length: lengthOf(items), chunks: () => this.#chunksOf(items, read) }
   }
 
-  /** A fast client accepts each write at once, so waiting for the socket would not end the turn. */
+  /**
+   * Yields the body in chunks, and pauses after each time slice. A fast client accepts each write
+   * at once, so waiting for the socket would not yield to the event loop.
+   */
   async *#chunksOf<Item>(items: readonly Item[], read: Read<Item>): AsyncGenerator<Buffer> {
     const slices = new Slices(this.#slot.clock)
     const held: Buffer[] = []
@@ -148,7 +155,9 @@ export class SharedBody {
 
 type Read<Item> = (item: Item) => Buffer
 
-/** Returns the answer to one request, in parts if it is long. `texts` must not change. */
+/**
+ * Returns an uncached answer for a single request, in parts if it is long. `texts` must not change.
+ */
 export function ownAnswer(
   { clock, takesGzip }: { readonly clock: Clock; readonly takesGzip: boolean },
   head: AnswerHead,
@@ -162,7 +171,10 @@ export function ownAnswer(
 /** The last result of `withHeader` for each shared answer. */
 const variants = new WeakMap<PlainAnswer, PlainAnswer>()
 
-/** Returns the same body with a header that not all its clients get. Those that get it share the result. */
+/**
+ * Returns the same body with an extra header that only some clients get. Those clients share the
+ * returned answer.
+ */
 export function withHeader(
   answer: Later<PlainAnswer>,
   name: string,

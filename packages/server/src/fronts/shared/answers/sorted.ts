@@ -3,7 +3,9 @@ import type { Steps } from '@rollcall/runtime'
 /** Shorter runs are sorted in one step. */
 const RUN_LENGTH = 512
 
-/** A merge sort, since the sort of arrays cannot pause. */
+/**
+ * Sorts in steps that can pause. It is a merge sort, since the built-in array sort cannot pause.
+ */
 export function* sorted<Item extends object>(
   items: readonly Item[],
   compare: (a: Item, b: Item) => number,

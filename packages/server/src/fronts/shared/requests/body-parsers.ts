@@ -12,7 +12,7 @@ import { inLine, tryJson, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { refusal } from '../../../http/problem.ts'
 
-/** The second is the type of a merge patch (RFC 7396). */
+/** The JSON content types. The second is for merge patches (RFC 7396). */
 const JSON_TYPES = ['application/json', 'application/merge-patch+json']
 /** Parsing and validating a longer body may take milliseconds. */
 export const LONG_BODY_CHARS = 65_536
@@ -63,21 +63,25 @@ function hasBytes(payload: IncomingMessage): Promise<boolean> {
   ])
 }
 
-/** Replaces the framework's parsers: a handler gets each body in one form, whatever its content type is. */
+/**
+ * Replaces the framework's parsers, so that handlers get every body as bytes or as text, whatever
+ * its content type is.
+ */
 export function takeAnyBody(app: FastifyInstance, form: 'bytes' | 'text'): void {
   app.removeAllContentTypeParsers()
-  // With `parseAs: 'string'`, the framework refuses invalid UTF-8, whose length changes.
+  // With `parseAs: 'string'`, the framework would reject invalid UTF-8, since decoding changes its
+  // length.
   app.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
     done(null, form === 'text' ? bytes.toString() : bytes)
   })
 }
 
 export interface JsonBodies {
-  /** Types to parse as JSON; `*` means every type without a parser, and a missing one. */
+  /** The content types to parse as JSON. `*` matches any type without a parser, and no type. */
   readonly types: string | string[]
   /** Schedules long bodies that arrive together in separate turns of the event loop. */
   readonly clock: Pick<Clock, 'after'>
-  /** Rejects invalid UTF-8. The servers of other protocols replace it with U+FFFD. */
+  /** Whether to reject invalid UTF-8. The servers of other protocols replace it with U+FFFD. */
   readonly isStrict?: boolean
 }
 
@@ -106,13 +110,16 @@ export function takeAsJson(app: FastifyInstance, { types, clock, isStrict }: Jso
   })
 }
 
-/** Describes the fault of a text that the framework's parser has refused. */
+/** Explains why the framework's parser has rejected a text. */
 function faultOf(text: string): string {
   if (tryJson(text.replace(/^\uFEFF/, '')) === undefined) return 'The body is not JSON.'
   return 'The body has the key "__proto__", or "prototype" inside "constructor"; remove or rename it.'
 }
 
-/** A body may be a file, as with `curl --data-binary`. Only a suspect one is decoded twice. */
+/**
+ * Decodes a body as UTF-8, or returns an error. A body may be a file, as with `curl --data-binary`.
+ * Only a body whose text contains U+FFFD is decoded a second time.
+ */
 function strictText(bytes: Buffer): string | RegistryError {
   const text = bytes.toString()
   if (!text.includes('\uFFFD')) return text

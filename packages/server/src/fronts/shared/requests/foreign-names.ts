@@ -1,5 +1,6 @@
 /**
- * The names of protocols that allow any text as a name. Operations get only their escaped form.
+ * Handles names in the protocols that allow any text as a name. Operations receive only the escaped
+ * form of such a name.
  *
  * @module
  */
@@ -16,10 +17,13 @@ import {
 
 const { nameMaxLength } = LIMITS
 
-/** Returns why a text cannot be a name, to follow the name of its field; undefined if it can. */
+/**
+ * Returns why a text is not a valid name, as a phrase that follows the field name in an error
+ * message. Returns undefined if the text is valid.
+ */
 export function faultOfName(text: string): string | undefined {
   if (text === '') return 'is missing'
-  // Decoders turn invalid bytes into this character, so different names would become one.
+  // Decoders turn invalid bytes into this character, so different names would collide.
   if (text.includes('\uFFFD')) return 'is not valid UTF-8'
   if (text.length <= nameMaxLength && escapeName(text).length <= nameMaxLength) return undefined
   return `is too long: use at most ${nameMaxLength} letters and digits, or 41 Chinese characters`

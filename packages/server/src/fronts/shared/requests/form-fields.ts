@@ -54,14 +54,17 @@ export class FormFields {
   }
 }
 
-/** The value of a file is its content. Rejects with `invalid_argument`. */
+/**
+ * Parses a multipart form. The value of a file field is the file's content. Rejects with
+ * `invalid_argument`.
+ */
 async function readMultipart(body: Buffer, type: string): Promise<URLSearchParams> {
   const fields = new URLSearchParams()
   try {
     const parser = new Busboy({
       headers: { 'content-type': type },
       isPartAFile: () => false,
-      // The limit of the body applies. The parser would cut a longer value without an error.
+      // Only the body limit applies. The parser would silently truncate a value above `fieldSize`.
       limits: { fieldSize: body.length },
     })
     await new Promise((resolve, reject) => {

@@ -30,7 +30,7 @@ export interface InstanceFilter {
 }
 
 const EVERYTHING: InstanceFilter = { key: '', fits: () => true }
-/** The fast path passes the same object for the same query. */
+/** Caches the filter of each query object. The fast path reuses the object for the same query. */
 const filters = new WeakMap<FilterQuery, InstanceFilter>()
 
 /** Reads the filter from a validated query. */
@@ -60,7 +60,7 @@ function filterOf(query: FilterQuery, near: string | undefined): InstanceFilter 
   }
 }
 
-/** Reads the filter for tags, version and metadata. Each value must be equal, also in letter case. */
+/** Reads the filter for tags, version and metadata. Values must match exactly, including case. */
 export function factsFilter(query: Pick<FilterQuery, 'tag' | 'version'>): FactsFilter {
   const { version } = query
   const tags = [...new Set(listOf(query.tag))].sort()

@@ -1,6 +1,6 @@
 /**
- * JSON bodies as the originals of `lodastack/` and `article/` read them: field names are
- * case-insensitive, and null counts as absent.
+ * Reads JSON bodies as the original servers of the `lodastack/` and `article/` protocols do: field
+ * names are case-insensitive, and null counts as absent.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 import { invalidArgument, isObject } from '@rollcall/protocol'
 import type { Properties } from '../../../operations/index.ts'
 
-/** One object of a body. */
+/** A JSON object in a request body. */
 export class Body {
   readonly #fields: ReadonlyMap<string, unknown>
 

@@ -1,9 +1,9 @@
 /**
  * Answers 405 instead of 404 if a path exists but does not support the method.
  *
- * Routes for all unsupported methods would slow the start of a node. So a hook answers the requests
- * that match no route. A method gets a route only where it would match another path, as
- * `DELETE /leases/keepalive` matches `/leases/:id`.
+ * Adding routes for all unsupported methods would slow the start of a node, so a hook answers the
+ * requests that match no route. An unsupported method gets a route only if the request would
+ * otherwise match another path, as `DELETE /leases/keepalive` matches `/leases/:id`.
  *
  * @module
  */
@@ -11,7 +11,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { refusal } from '../../../http/problem.ts'
 
-/** Call it before the first route, and the function that it returns after the last one. */
+/**
+ * Sets up the 405 answers. Call this function before adding the first route, and call the function
+ * that it returns after adding the last route.
+ */
 export function refuseOtherMethods(app: FastifyInstance): () => void {
   const methodsByUrl = new Map<string, Set<string>>()
   const sharedWith = new Map<string, string>()
@@ -20,7 +23,8 @@ export function refuseOtherMethods(app: FastifyInstance): () => void {
   const allowedAt = (url: string): readonly string[] =>
     [url, sharedWith.get(url) ?? ''].flatMap((one) => [...(methodsByUrl.get(one) ?? [])]).sort()
   app.addHook('onRoute', ({ url, method, schema, config, prefix }) => {
-    // A wildcard outside the native API, such as that of `/docs`, matches any file; a missing one is 404.
+    // A wildcard route outside the native API, such as the one for `/docs`, matches any file name.
+    // A missing file must stay a 404.
     if (!isCollecting || (url.includes('*') && schema?.operationId === undefined)) return
     const methods = methodsByUrl.get(url) ?? new Set()
     methodsByUrl.set(url, methods)
@@ -28,7 +32,7 @@ export function refuseOtherMethods(app: FastifyInstance): () => void {
     const shared = config?.sharesPathWith
     if (shared !== undefined) sharedWith.set(url, `${prefix}${shared}`)
   })
-  // Before the body is parsed, since an error about the body would mislead.
+  // Check before the body is parsed, since an error about the body would be misleading.
   app.addHook('onRequest', (request, reply, done) => {
     if (request.is404) {
       patterns ??= patternsOf([...methodsByUrl.keys()])
@@ -64,7 +68,10 @@ function refuse(request: FastifyRequest, reply: FastifyReply, allowed: readonly 
   throw refusal('method_not_allowed', `This path does not support ${request.method}; use ${allow}.`)
 }
 
-/** In the order of the router: a fixed name before a parameter, and that before a wildcard. */
+/**
+ * Returns a pattern for each URL, in the router's order of precedence: fixed names, then
+ * parameters, then wildcards.
+ */
 function patternsOf(urls: readonly string[]): (readonly [string, RegExp])[] {
   // `}` and `~` sort after all characters of fixed names.
   const rankOf = (url: string): string => url.replaceAll(/:\w+/g, '}').replace('*', '~')
@@ -79,8 +86,8 @@ function patternsOf(urls: readonly string[]): (readonly [string, RegExp])[] {
 declare module 'fastify' {
   interface FastifyContextConfig {
     /**
-     * A path with a parameter that also matches this path. Requests with other methods go to that
-     * path, so that the parameter may have any value.
+     * A path with a parameter that also matches this route's path. Requests with other methods are
+     * routed to that path, so that its parameter may have any value.
      */
     sharesPathWith?: string
   }

@@ -20,7 +20,10 @@ const NOUNS: Readonly<Record<RequestPart, string>> = {
 /** The router's name for the rest of a path. */
 const REST = '*'
 
-/** The pattern for the names of a record is `^.*$`, which must also cover names with line breaks. */
+/**
+ * Compiles patterns with the `s` flag. The pattern for a record's keys is `^.*$`, which must also
+ * match keys with line breaks.
+ */
 const dotAll = Object.assign((pattern: string) => new RegExp(pattern, 'su'), { code: 'dotAll' })
 // A test validates the schemas themselves, so that a node does not have to at each start.
 const OPTIONS = {
@@ -35,7 +38,7 @@ const OPTIONS = {
 const OF_BODIES = new Ajv({ ...OPTIONS, coerceTypes: false })
 const OF_QUERIES = new Ajv({ ...OPTIONS, coerceTypes: true })
 
-/** The common names for the framework's parts of a request. */
+/** Maps the framework's names for the parts of a request to the names used in errors. */
 const PARTS: Readonly<Record<string, RequestPart>> = {
   querystring: 'query',
   params: 'path',
@@ -50,7 +53,10 @@ export function validateStrictly(app: FastifyInstance): void {
 
 type Validator = (data: unknown) => true | { readonly error: RegistryError }
 
-/** Compiles on first use: all schemas would take half of the time that a node needs to start. */
+/**
+ * Returns a validator that compiles its schema on first use. Compiling all schemas would take half
+ * of a node's start-up time.
+ */
 export function compile(route: { schema: AnySchema; httpPart?: string }): Validator {
   const { schema, httpPart = '' } = route
   const part = PARTS[httpPart] ?? 'body'
@@ -77,7 +83,7 @@ function subjectOf(part: RequestPart, path: readonly (string | number)[]): strin
   return `The ${NOUNS[part]} "${steps.join('').replace(/^\./, '')}"`
 }
 
-/** `details.field` escapes names as a JSON pointer does. */
+/** Escapes a name for `details.field`, as in a JSON pointer. */
 function escaped(step: string | number): string {
   return String(step).replaceAll('~', '~0').replaceAll('/', '~1')
 }
