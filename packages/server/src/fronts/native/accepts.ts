@@ -10,10 +10,11 @@ import { PROBLEM_TYPE, refusal } from '../../http/problem.ts'
 const JSON_ONLY = ['application/json']
 
 /**
- * Throws `not_acceptable`. A route that answers with anything but JSON declares that in `config.answers`.
+ * Throws `not_acceptable` if the request does not accept the route's media type. A route that
+ * answers with anything but JSON declares its types in `config.answers`.
  *
- * The type of errors passes on every route. Generated clients ask for it alone if it is the only
- * type that OpenAPI lists for the route, or the only one that is JSON.
+ * The media type of errors is allowed on every route. Generated clients accept only that type if it
+ * is the only type, or the only JSON type, that OpenAPI lists for the route.
  */
 export function mustAccept(request: FastifyRequest): void {
   const types = request.routeOptions.config.answers ?? JSON_ONLY

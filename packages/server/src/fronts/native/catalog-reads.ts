@@ -1,5 +1,6 @@
 /**
- * How fresh a read of the catalog is, and the headers with the revision of a read or a write.
+ * Enforces how fresh a catalog read must be, and sets the headers that report the revision of a
+ * read or a write.
  *
  * @module
  */
@@ -41,7 +42,7 @@ export function readRoute<L extends Line>(
   })
 }
 
-/** Makes a write with the idempotency key of its request, and sets the headers of its revision. */
+/** Performs a write with the request's idempotency key, and sets the revision headers. */
 export async function commit<Result extends WriteOutcome>(
   reply: FastifyReply,
   write: (how: { readonly idempotency: Idempotency | undefined }) => Promise<Result>,

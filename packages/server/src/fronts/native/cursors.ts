@@ -17,7 +17,10 @@ export type ListIdentity = readonly (string | boolean | undefined)[]
 
 const DIGEST_LENGTH = 12
 
-/** Reads the size of a page and the place after which it begins. Throws `limit_exceeded`, `invalid_argument`. */
+/**
+ * Reads the page size and the position after which the page begins. Throws `limit_exceeded`,
+ * `invalid_argument`.
+ */
 export function pageOf(
   query: PageQuery,
   list: ListIdentity,
@@ -51,7 +54,7 @@ export function cursorText(cursor: string, start: string = ''): string {
   throw foreignCursor()
 }
 
-/** The error for a cursor that the list has not returned. */
+/** Returns the error for a cursor that does not belong to the requested list. */
 export function foreignCursor(): RegistryError {
   const message = 'The cursor does not belong to this list; omit it to start from the first page.'
   return invalidArgument(message, { field: 'cursor' })

@@ -12,7 +12,10 @@ import { CALLERS, ownerOf } from '../../security/index.ts'
 
 const KEY = new RegExp(`^[!-~]{1,${LIMITS.idempotencyKeyMaxLength}}$`)
 
-/** Returns the key of a request with a digest that detects its reuse for another request; undefined without a key. */
+/**
+ * Returns the request's idempotency key, with a digest of the request that detects reuse of the key
+ * for a different request. Returns undefined if the request has no key.
+ */
 export function idempotencyOf(
   request: Pick<FastifyRequest, 'method' | 'url' | 'headers' | 'body' | 'operations'>,
 ): Idempotency | undefined {
@@ -23,7 +26,8 @@ export function idempotencyOf(
     throw invalidArgument(message, { field: `headers.${HEADERS.idempotencyKey}` })
   }
   const principal = ownerOf(request.operations.caller)
-  // The token keeps its keys when the node gets an access file.
+  // Record no principal for the root token, so that its idempotency keys stay valid when the node
+  // gets an access file.
   const isRoot = principal === CALLERS.root.principal
   return { key, request: digestOf(request), principal: isRoot ? undefined : principal }
 }
@@ -32,6 +36,6 @@ function digestOf({ method, url, body }: Pick<FastifyRequest, 'method' | 'url' |
   const line = `${method} ${url}\n`
   if (Buffer.isBuffer(body))
     return hash('sha256', Buffer.concat([Buffer.from(line), body]), 'base64')
-  // The parsed body, so that different whitespace does not make a different request.
+  // Hash the parsed body, so that different whitespace does not make a different request.
   return hash('sha256', body === undefined ? line : line + JSON.stringify(body), 'base64')
 }

@@ -66,7 +66,8 @@ const catalogRoutes: Routes = async (app, options) => {
   app.addHook('onSend', async ({ method, operations }, reply) => {
     const isWritten = !READS.has(method) && reply.statusCode < 400
     if (isWritten && areSeparate(operations)) void reply.header(HEADERS.catalog, 'local')
-    // Errors carry it too: after a conflict, the client reads again from this revision on.
+    // Errors carry the revision too: after a conflict, the client reads again from this revision
+    // on.
     if (reply.hasHeader(HEADERS.revision)) return
     void reply.header(HEADERS.revision, operations.catalog.status().viewRevision)
   })

@@ -74,7 +74,7 @@ export async function pollService(
     return instances.subscribe(key, () => waits.soon(look))
   })
   if (news) return { body: news, isNews: true }
-  // The token of a timeout must not skip a change that is still being encoded.
+  // The token that is returned on timeout must not skip a change that is still being encoded.
   const body = await read()
   return { body, isNews: body !== first && differs(body) }
 }
@@ -84,7 +84,7 @@ function hasServiceNews(instances: Instances, { key, after }: ServicePoll): bool
   if (after === undefined) return known
   const resumption = instances.resume(key, after)
   if (resumption.kind === 'changes') return resumption.changes.changed.size > 0
-  // A node that does not know the service keeps the client waiting, whatever its token is.
+  // If this node does not know the service, the client keeps waiting, whatever its token is.
   return known
 }
 

@@ -9,7 +9,10 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import { refusal } from '../../http/problem.ts'
 
-/** Throws `precondition_failed` unless a write may replace the content with this tag; undefined if there is none. */
+/**
+ * Throws `precondition_failed` unless a write may replace the content that has this ETag. `tag` is
+ * undefined if the content does not exist.
+ */
 export type CheckTag = (tag: string | undefined) => void
 
 type Name = 'if-match' | 'if-none-match'
@@ -80,7 +83,7 @@ function preconditionFailed(header: string, current: string | undefined): Regist
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Whether a route for writes supports `If-Match` and `If-None-Match`. */
+    /** Whether a write route supports `If-Match` and `If-None-Match`. */
     checksTags?: boolean
   }
 }

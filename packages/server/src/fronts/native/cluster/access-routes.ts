@@ -1,6 +1,6 @@
 /**
- * Who may call: the principals, and where browsers and commands let people sign in. The node takes no
- * part in the sign-in itself.
+ * Routes about access: the list of principals, and the issuers at which browsers and commands let
+ * people sign in. The node takes no part in the sign-in itself.
  *
  * @module
  */
@@ -42,7 +42,10 @@ export const signInRoutes: Routes = async (app, { issuers, authorize }) => {
   }))
 }
 
-/** Judges no token, since a refusal here gets no line in the audit log. */
+/**
+ * Whether the request has no token and would be refused without one. A token is never verified
+ * here, since its refusal would not be recorded in the audit log.
+ */
 function needsToken(request: FastifyRequest, authorize: Authorize): boolean {
   const credentials = credentialsOf(request, '', request.raw.socket)
   if (credentials.authorizationHeader !== undefined) return false

@@ -1,7 +1,7 @@
 /**
- * The leader and the members of the catalog. An engine of one machine leads itself and has no other
- * members, and an external etcd manages its own. Then the routes that change members answer with
- * `not_a_cluster`.
+ * Routes for the catalog's leader and members. A single-machine engine is its own leader and has no
+ * other members, and an external etcd manages its own members. In both cases, the routes that
+ * change members answer with `not_a_cluster`.
  *
  * @module
  */

@@ -63,7 +63,7 @@ export const clusterRoutes: Routes = async (app, options) => {
   }))
 
   await app.register(async (ready) => {
-    // Before it has heard from the others, a node would treat them as dead or unknown.
+    // Until a node has heard from the other nodes, it would treat them as dead or unknown.
     ready.addHook('onRequest', async () => readiness.check())
 
     route(ready, 'DELETE /cluster/zones/{zone}', ({ operations, params: { zone }, raw }) => {
@@ -76,7 +76,8 @@ export const clusterRoutes: Routes = async (app, options) => {
       const { cluster, catalogMembers } = request.operations
       const { id } = request.params
       const address = cluster.members().find((member) => member.id === id)?.address
-      // First, since only this can fail, and the node then stays a member of both planes.
+      // Remove the catalog member first. Only this step can fail, and if it does, the node stays a
+      // member of both planes.
       const hadCatalog = (await catalogMembers?.remove(id)) === true
       const remove = (): 'left' | 'dead' => cluster.removeMember(id)
       // A node that has been silent for a day is a member of the catalog only.
@@ -156,7 +157,10 @@ function presentCatalog(
   }
 }
 
-/** The member of a stopped node does not run, also if this node cannot probe it. */
+/**
+ * Marks the etcd member of a stopped node as failed if its state is unknown. Such a member is not
+ * running, even if this node cannot probe it.
+ */
 function failingStopped(cluster: EngineCluster, nodes: readonly ClusterNode[]): EngineCluster {
   const members = cluster.members.map((member): EngineMember => {
     const isStopped = nodes.find(({ id }) => id === member.name)?.isStopped === true
@@ -173,7 +177,10 @@ function toleranceOf({ members, leader }: EngineCluster): number {
   return Math.max(0, running - Math.floor(voters.length / 2) - 1)
 }
 
-/** Omits the members if the etcd user has no permission to read the leader (null): their roles are unknown. */
+/**
+ * Presents etcd's version and members. Omits them if the etcd user may not read the leader
+ * (`leader` is null), since the members' roles are then unknown.
+ */
 function presentEtcd({
   version,
   members,
@@ -192,7 +199,7 @@ function roleOf({ id, hasVote }: EngineMember, leader: string | null | undefined
   return hasVote ? 'follower' : 'learner'
 }
 
-/** The etcd member of a node has the id of the node as its name. */
+/** Presents the etcd member of a node, which is named after the node's id. */
 function presentCatalogMember(
   node: string,
   { members, leader }: EngineCluster,

@@ -73,7 +73,7 @@ async function readElection(
   const { after, wait } = request.query
   await readable(request, reply)
   if (request.method === 'GET' && request.accepts().type([...ANSWERS]) === EVENTS) {
-    // Before the stream opens, while the request can still be refused.
+    // Check the right before the stream opens, while the request can still be refused.
     request.operations.demand('catalog.leaders.subscribe', [
       { area: 'coordination', may: 'read', name },
     ])

@@ -31,7 +31,7 @@ import {
 } from '../../../operations/index.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
-/** Returns one page of the groups, by name. */
+/** Returns one page of the groups, sorted by name. */
 export function groupPageOf(
   { catalog: { groups }, coordinator }: Operations,
   query: QueryOf<'GET /groups'>,
@@ -119,7 +119,7 @@ function failuresOf(group: GroupEntry): ShardFailure[] {
     .sort((left, right) => left.since - right.since)
 }
 
-/** Returns one page of the shards of a group, by id. */
+/** Returns one page of the shards of a group, sorted by id. */
 export function shardPageOf(
   { catalog, coordinator }: Operations,
   { name, ...query }: QueryOf<'GET /groups/{name}/shards'> & { readonly name: string },

@@ -91,7 +91,7 @@ async function nextAssignment(
   if (first || waitMs === 0) return first
   await waits.wait<true>(waitingOf(reply), waitMs, (tell) =>
     groups.subscribe(membership.group, () => {
-      // An error of `look` is an answer too.
+      // If `look` throws, end the wait too, so that the client gets the error.
       if (tryOr(true, () => look() !== undefined)) tell(true)
     }),
   )

@@ -1,5 +1,5 @@
 /**
- * Worker groups, their shards, and the checkpoints of those.
+ * Routes for worker groups, their shards, and the shards' checkpoints.
  *
  * @module
  */
@@ -74,7 +74,10 @@ function specOf({ elastic, ...settings }: GroupSettings): GroupSpec {
   return elastic ? { ...spec, elastic: { cooldownMs, ...elastic } } : spec
 }
 
-/** It is a header, because nodes of 0.2.0 refuse a body with another field. */
+/**
+ * Parses the sequence number of a checkpoint. It is sent as a header, because nodes of 0.2.0 reject
+ * a body with an unknown field.
+ */
 function sequenceOf(header: string | string[] | undefined): number | undefined {
   if (header === undefined) return undefined
   if (typeof header === 'string' && /^\d{1,15}$/.test(header)) return Number(header)

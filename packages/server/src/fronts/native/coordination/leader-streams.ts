@@ -1,7 +1,8 @@
 /**
- * Elections as JSON, and as server-sent events: the current leader, and each later one.
+ * Presents elections as JSON, and streams the current leader and each later leader as server-sent
+ * events.
  *
- * An event contains the whole state, so a slow client only gets the latest one.
+ * An event contains the whole state, so a slow client gets only the latest event.
  *
  * @module
  */
@@ -39,7 +40,7 @@ export function streamLeaders(options: FrontOptions, reply: FastifyReply, name: 
   raw.write(PREAMBLE)
   let sent = request.headers['last-event-id']
   const send = () => {
-    // `drain` follows.
+    // The `drain` event will call this function again.
     if (raw.writableNeedDrain) return
     const election = presentElection(name, leaders.queue(name))
     const id = String(election.revision)

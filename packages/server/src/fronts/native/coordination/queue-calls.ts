@@ -1,5 +1,6 @@
 /**
- * What the routes of locks and of elections share. Each is a queue whose first place holds or leads.
+ * Code shared by the lock routes and the election routes. Locks and elections are both queues, in
+ * which the first candidate holds the lock or is the leader.
  *
  * @module
  */
@@ -20,13 +21,16 @@ interface Entering {
   readonly candidate: string
   readonly lease: number
   readonly value?: Uint8Array | undefined
-  /** Whether the candidate stays in the queue if it is not the first in time. */
+  /**
+   * Whether the candidate stays in the queue if it has not reached the front when the wait ends.
+   */
   readonly keepsPlace: boolean
 }
 
 /**
- * Enters a queue, and waits for its first place as long as the parameter `wait` says. `position` is how
- * many are then still ahead. Throws `lease_lost` or `not_holder` if the candidate has left the queue.
+ * Adds a candidate to a queue, and waits up to the duration in the `wait` parameter for it to reach
+ * the front. `position` is the number of candidates that are still ahead afterwards. Throws
+ * `lease_lost` or `not_holder` if the candidate has left the queue.
  */
 export async function enterAndWait(
   { waits, limits }: FrontOptions,
@@ -53,7 +57,7 @@ export async function enterAndWait(
     isStaying ||= position === 0
     return { token, position }
   } finally {
-    // It may have left already.
+    // The candidate may have left the queue already.
     if (!isStaying) await unlessCode('not_holder', () => queues.leave(place))
   }
 }

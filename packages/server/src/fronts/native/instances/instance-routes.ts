@@ -26,7 +26,7 @@ import type { Routes } from '../../shared/front.ts'
 
 type AboutInstance = Omit<PlainRequestTo<'GET /services/{service}/instances/{id}'>, 'body'>
 
-/** The env defaults to that of the node. */
+/** Returns the instance that a request refers to. The env defaults to the node's env. */
 function at({ operations, params: { service, id }, query }: AboutInstance): InstanceRef {
   return { env: query.env ?? operations.instances.place.env, service, zone: query.zone, id }
 }
@@ -88,7 +88,10 @@ export const instanceRoutes: Routes = async (app, options) => {
   })
 }
 
-/** In the plane, a weight may have a fraction, and null is that of the client. */
+/**
+ * Converts a patch for the instance plane, which has a single `weight` field. That weight may be
+ * fractional, and null restores the client's own weight.
+ */
 function patchOf({ weight, exactWeight, resetWeight, ...patch }: PatchBody): PatchBody {
   const given = [weight === null ? 1 : weight, exactWeight, resetWeight ? null : undefined]
   const [wanted, another] = given.filter((one) => one !== undefined)

@@ -1,5 +1,6 @@
 /**
- * Services: the list, reads of one service, at once or as a long poll, and its protection.
+ * Routes for services: listing them, reading one at once or with a long poll, and controlling its
+ * protection.
  *
  * @module
  */
@@ -38,7 +39,8 @@ export const serviceRoutes: Routes = async (app, options) => {
   const { bodies, limits, clock } = options
 
   await app.register(async (reads) => {
-    // Also marks 404 and 304, since an unknown service may not have arrived yet.
+    // Set the header on 404 and 304 too, since an unknown service may not have reached this node
+    // yet.
     reads.addHook('onSend', async ({ operations }, reply) => {
       const { gap } = operations.instances
       if (gap) reply.header(HEADERS.incomplete, gap)
@@ -121,12 +123,12 @@ function notModified({ token }: ServiceBody, { gap }: Instances): PlainAnswer<ne
 }
 
 /**
- * Returns the error for an unknown service. Its `details` contain a token to wait with, the other envs
- * that have a service of this name, the zones from which it is not copied, and `incomplete` if the
- * service may not have arrived yet.
+ * Returns the error for an unknown service. Its `details` contain a token to wait with, the other
+ * envs that have a service of this name, the zones that have the service but from which it is not
+ * copied, and `incomplete` if the service may not have reached this node yet.
  */
 function serviceNotFound(instances: Instances, key: ServiceKey, token: string): RegistryError {
-  // The machines of a Sentinel client are not its service.
+  // The machines that Sentinel clients report are not instances of the service.
   const elsewhere = instances.elsewhere(key).filter(({ env }) => env !== SENTINEL_ENV)
   const hint =
     elsewhere.length > 0

@@ -1,5 +1,6 @@
 /**
- * The last versions of a key, and the rules for prefixes: of history and of syntax.
+ * Routes for the recent versions of a key, and for the retention rules and syntax rules of
+ * prefixes.
  *
  * @module
  */

@@ -25,7 +25,10 @@ type KvPageQuery = Omit<QueryOf<'GET /kv'>, 'keysOnly' | 'details'> & {
 /** A page ends with the value that exceeds this size, even if `limit` allows more entries. */
 const PAGE_MAX_BYTES = 4 * 1_024 * 1_024
 
-/** After more revisions, encoding a page again is cheaper than a search for its changes. */
+/**
+ * If a cached page is more revisions behind than this, encoding it again is cheaper than searching
+ * for changes.
+ */
 const REVISIONS_MAX = 256
 /** The parameters on which a page depends, besides its prefix. */
 const OF_PAGE = ['limit', 'cursor', 'keysOnly', 'separator', 'contains', 'valueContains', 'details']
@@ -33,7 +36,7 @@ const HEAD = { status: 200, headers: JSON_HEADERS }
 
 interface Page extends SharedBody {
   readonly revision: number
-  /** Whether it describes a session, which may change without its keys. */
+  /** Whether the page describes a session, which may change while its keys stay the same. */
   readonly hasSessions: boolean
 }
 
@@ -51,7 +54,8 @@ export function kvPageAnswer(
     revision - before.revision <= REVISIONS_MAX &&
     kv.changesSince(prefix, before.revision)?.length === 0
   const make = (slot: Slot, before: Page | undefined): Steps<Page> => {
-    // The revision ends the text, so a write of another key leaves the other pieces as they are.
+    // The revision is the last piece of the text, so the other pieces can be reused after a write
+    // to an unrelated key.
     const page = before && isSame(before) ? undefined : kvPageOf(kv, query, limits.pageMax)
     const pieces = page ? piecesOf(JSON.stringify(page).slice(0, -1)) : before?.pieces.slice(0, -1)
     const body = new SharedBody(slot, HEAD, [
@@ -67,7 +71,7 @@ export function kvPageAnswer(
   return answers.answer({ id, version: () => revision, make }, request)
 }
 
-/** `next` is the cursor of the following page. */
+/** Returns one page of keys. `next` is the cursor of the following page. */
 function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvList, 'revision'> {
   const { prefix = '', cursor } = query
   const limit = pageSizeOf(query, pageMax)

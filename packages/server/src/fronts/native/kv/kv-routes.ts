@@ -134,7 +134,7 @@ function valueAnswer(
   headers[HEADERS.createRevision] = createRevision
   if (point.staleMs !== undefined) headers[HEADERS.stale] = Math.round(point.staleMs)
   if (lease > 0) headers[HEADERS.lease] = lease
-  // A restored backup may name any holder.
+  // A restored backup may contain any text as a session id, even text that is invalid in a header.
   if (session !== undefined && VISIBLE.test(session)) headers[HEADERS.session] = session
   const seen = request.headers['if-none-match']
   if (seen !== undefined && isSeen(seen, String(modRevision))) return { status: 304, headers }

@@ -1,6 +1,6 @@
 /**
- * Follows both planes for the viewers with equal rights. It exists only while there are viewers, so a node without them
- * does no work for it.
+ * Follows the changes in both planes for a group of viewers with equal rights. An overview exists
+ * only while it has viewers, so a node without viewers does no work for it.
  *
  * @module
  */
@@ -24,13 +24,19 @@ export interface OverviewOptions {
   readonly clock: Clock
 }
 
-/** The cluster and the time report no changes, so they are checked at this interval. */
+/**
+ * Changes of the cluster and the passing of time raise no events, so they are polled at this
+ * interval.
+ */
 const LOOK_EVERY_MS = 1_000
 /** Each survey of overdue heartbeats visits all instances, and asks the other nodes. */
 const SURVEY_EVERY_MS = 3_000
-/** The first change is sent at once, and those of this time together. */
+/** The first change is sent at once. Further changes within this time are sent together. */
 const PAUSE_MS = 40
-/** The pause is also this multiple of the last delivery, which limits its share of the event loop. */
+/**
+ * The pause also lasts at least this multiple of the last delivery's duration, which limits the
+ * overview's share of the event loop.
+ */
 const REST_FACTOR = 9
 const PREVIEW_BYTES = 200
 
@@ -86,7 +92,7 @@ export class Overview {
     for (const unsubscribe of this.#subscriptions) unsubscribe()
   }
 
-  /** A viewer may have no right at all in an area. */
+  /** Returns the result of `read`, or nothing if the viewers have no right to read in the area. */
   #ifReadable<T>(area: Area, read: () => Iterable<T>): Iterable<T> {
     return this.#options.operations.caller.rights.allows(toReadSome(area)) ? read() : []
   }

@@ -1,5 +1,5 @@
 /**
- * The roll calls of services as JSON, encoded once per change and shared by all viewers.
+ * Caches each service's roll call as JSON, encoded once per change and shared by all viewers.
  *
  * @module
  */
@@ -22,7 +22,9 @@ const NOTE_LENGTH = 200
 export class Rolls {
   readonly #instances: Instances
   readonly #encoded = new Map<string, string>()
-  /** Services with an instance that is gone. */
+  /**
+   * The services whose roll call lists an instance that is gone, and when that roll call expires.
+   */
   readonly #expiring = new Map<string, { readonly key: ServiceKey; readonly atMs: number }>()
   #overdue = new Map<string, OverdueService>()
 
@@ -70,7 +72,7 @@ export class Rolls {
       .map(([, { env, service }]) => ({ env, service }))
   }
 
-  /** The services that have changed by time alone. */
+  /** Returns the services whose cached roll call has expired. */
   expired(wallMs: number): ServiceKey[] {
     return [...this.#expiring.values()].filter(({ atMs }) => atMs <= wallMs).map(({ key }) => key)
   }
@@ -80,7 +82,10 @@ function membersOf(overdue: OverdueService | undefined): string {
   return JSON.stringify([overdue?.count, overdue?.instances.map(({ zone, id }) => [zone, id])])
 }
 
-/** An instance may have ended, or got protection, since the last survey. */
+/**
+ * Drops the overdue instances that were removed, or are now held by protection, since the last
+ * survey.
+ */
 function stillListed(
   overdue: OverdueService | undefined,
   shown: Iterable<ShownInstance>,

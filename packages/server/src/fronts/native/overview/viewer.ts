@@ -18,13 +18,13 @@ const KEYS_MAX = 100
  * receives only their latest state.
  */
 export class News {
-  /** By their text, oldest first. */
+  /** The changed services, keyed by `serviceKeyText`, oldest first. */
   readonly services = new Map<string, ServiceKey>()
   readonly parts = new Set<CatalogPart>()
   #keys: KeyChange[] = []
   #omitted = 0
 
-  /** Calls `change` only if there is room for it. */
+  /** Records a key change. Calls `change` only if the list has room for it. */
   addKey(change: () => KeyChange): void {
     if (this.#keys.length < KEYS_MAX) this.#keys.push(change())
     else this.#omitted += 1
@@ -47,16 +47,19 @@ export class News {
   }
 }
 
-/** A page ends at this length, or with a slice, so that other requests are served in between. */
+/**
+ * A page ends at this length or when its time slice is over, so that other requests are served
+ * between pages.
+ */
 const PAGE_LENGTH = 128 * 1_024
-/** The steps of a slice that a service counts as. */
+/** The number of steps that one service counts as in a time slice. */
 const SERVICE_STEPS = 32
 
 export interface ViewerOptions {
   readonly raw: ServerResponse
   readonly services: Iterable<ServiceKey>
   readonly rolls: Rolls
-  /** Returns JSON. */
+  /** Returns the node's status as JSON. */
   readonly status: () => string
   readonly clock: Clock
 }
@@ -64,7 +67,9 @@ export interface ViewerOptions {
 export class Viewer {
   readonly news = new News()
   readonly #options: ViewerOptions
-  /** How many services of the first list are left; undefined before its first page. */
+  /**
+   * How many services of the initial list are still to be sent; undefined before the first page.
+   */
   #left: number | undefined
   #isQueued = false
   #status = ''
@@ -92,7 +97,10 @@ export class Viewer {
     if (raw.write(Buffer.concat(frames)) && this.news.services.size > 0) this.#sendSoon()
   }
 
-  /** One page in each turn of the event loop, however many viewers and reasons there are. */
+  /**
+   * Schedules the next page. Only one page is sent in each turn of the event loop, however many
+   * viewers there are and however often this method is called.
+   */
   #sendSoon(): void {
     if (this.#isQueued) return
     this.#isQueued = true

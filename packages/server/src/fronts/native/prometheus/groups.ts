@@ -19,7 +19,7 @@ export interface Subject {
   readonly id: string
   readonly status: InstanceStatus
   readonly facts: Whereabouts & { readonly version: string }
-  /** The namespaces of its machine, sorted. */
+  /** The namespaces of the subject's machine, sorted. */
   readonly namespaces: readonly string[]
   /** For a machine: the properties of its resources. */
   readonly properties?: Pairs
@@ -27,7 +27,10 @@ export interface Subject {
 
 const META = '__meta_rollcall_'
 
-/** Uses the first place with HTTP, or else the first. Undefined without a place or a port. */
+/**
+ * Returns the subject's target group, using its first HTTP or HTTPS address, or else its first
+ * address. Returns undefined if there is no address or no port.
+ */
 export function targetGroupOf(
   subject: Subject,
   places: readonly ListenPlace[],
@@ -60,12 +63,15 @@ export function targetGroupOf(
   return { targets: [`${host}:${port}`], labels }
 }
 
-/** With a comma at both ends, so that `.*,NAME,.*` finds any item. */
+/** Joins items with commas and adds a comma at both ends, so that `.*,NAME,.*` matches any item. */
 function joined(items: readonly string[]): string {
   return items.length === 0 ? '' : `,${items.join(',')},`
 }
 
-/** `a.b` and `a_b` become the same label. The key that is already a valid label wins, or else the smallest. */
+/**
+ * Adds a label for each pair. Keys such as `a.b` and `a_b` map to the same label; the key that is
+ * already a valid label wins, or else the key that sorts first.
+ */
 function addPairs(labels: Record<string, string>, prefix: string, pairs: Pairs): void {
   for (const key of Object.keys(pairs).sort()) {
     const name = key.replaceAll(/\W/g, '_')

@@ -77,7 +77,10 @@ function checkReading({
   if (query.ns !== undefined) catalog.namespaces.get(query.ns)
 }
 
-/** Reads each list at its turn, and continues at the speed of the client. */
+/**
+ * Encodes the targets as JSON. Each list is read only when it is reached, and encoding proceeds at
+ * the speed of the client.
+ */
 async function* encode(
   lists: readonly (() => Promise<Subject[]> | Subject[])[],
   { operations, query, slices }: TargetsRequest,

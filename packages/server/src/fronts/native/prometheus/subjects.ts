@@ -51,7 +51,7 @@ export function servicesOf({ operations: { instances }, query }: TargetsRequest)
   const names = [...new Set(listOf(query.service))].sort()
   if (names.length > 0 && env !== '*') {
     const keys = names.map((service) => ({ env, service }))
-    // Refuses before the answer begins.
+    // Check the rights now, so that a refusal comes before the answer begins.
     for (const key of keys) instances.revisionOf(key)
     return keys
   }
@@ -89,7 +89,7 @@ export async function machinesOf(reading: TargetsRequest): Promise<Subject[]> {
     if (subject.id.startsWith(prefix) && !machines.has(key))
       machines.set(key, asMachine(subject, rows))
   }
-  // The right to read the tree is enough for the machines in it.
+  // The right to read the namespace tree is enough to see the machines in it.
   const envs = reading.hasCatalog
     ? operations.machineReports.envs()
     : instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })
@@ -112,7 +112,7 @@ export async function machinesOf(reading: TargetsRequest): Promise<Subject[]> {
   return [...machines.values()]
 }
 
-/** Returns the rows of each hostname, the deciding ones first. */
+/** Returns the machine resources of each hostname, with those in guest leaves last. */
 async function resourcesOf(reading: TargetsRequest): Promise<Map<string, readonly Resource[]>> {
   const { operations, slices, hasCatalog } = reading
   const rows = new Map<string, readonly Resource[]>()
@@ -147,7 +147,7 @@ function subjectOf(shown: ShownInstance, namespaces: readonly string[]): Subject
   }
 }
 
-/** Its addresses have the port 0, which the query replaces. */
+/** Converts a subject to a machine. Its address has port 0, which the query's `port` replaces. */
 function asMachine(subject: Subject, rows: readonly Resource[]): Subject {
   const { facts } = subject
   const properties = rows.reduceRight((all, row) => ({ ...all, ...row.properties }), {})
@@ -158,7 +158,7 @@ function asMachine(subject: Subject, rows: readonly Resource[]): Subject {
   return { ...subject, facts: { ...facts, addresses }, namespaces, properties }
 }
 
-/** Throws for parameters that do not fit together, since an empty list would hide the mistake. */
+/** Throws for an invalid combination of parameters, since an empty list would hide the mistake. */
 export function checkQuery({ kind, port, service, prefix, ns, catalog }: TargetsQuery): void {
   const refuse = (name: string, message: string): never => {
     throw invalidArgument(message, { field: `query.${name}` })

@@ -1,7 +1,7 @@
 /**
- * Encodes JSON directly to bytes. `JSON.stringify` builds a string from parts, which is flattened to
- * get its length and copied again to be sent: garbage of three times the size of an answer, and each
- * collection of it visits every page of the heap.
+ * Encodes JSON directly to bytes. `JSON.stringify` builds a string from parts, which is flattened
+ * to get its length and copied again to be sent. That creates garbage of three times the size of
+ * the answer, and each garbage collection visits every page of the heap.
  *
  * @module
  */
@@ -9,7 +9,7 @@
 /** The largest buffer that is reused for the next answer. */
 const KEPT_BYTES = 1_048_576
 const START_BYTES = 65_536
-/** One UTF-16 unit as `\uXXXX`. */
+/** The longest encoding of one UTF-16 code unit, which is `\uXXXX`. */
 const UNIT_MAX_BYTES = 6
 const QUOTES_BYTES = 2
 

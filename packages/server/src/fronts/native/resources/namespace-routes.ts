@@ -35,8 +35,8 @@ export const namespaceRoutes: FastifyPluginAsync = async (app) => {
     return NO_CONTENT
   })
 
-  // These two never succeed, so they are not declared. The catalog rejects a change of the root
-  // with an error that explains why.
+  // These two routes never succeed, so the API does not declare them. The catalog rejects a change
+  // to the root with an error that explains why.
   const schema = { querystring: Type.Object({}, { additionalProperties: false }) }
   app.patch<{ Body: NamespacePatch }>(
     '/namespaces',

@@ -1,6 +1,6 @@
 /**
- * Writes of many resources in one transaction: replace, batch, move, copy. Also the two reads that
- * prepare a batch: its check, and the placement of machines.
+ * Routes that write many resources in one transaction: replace, batch, move and copy. Also two
+ * reads that help to prepare a batch: checking it, and finding where machines would be placed.
  *
  * @module
  */

@@ -101,7 +101,7 @@ function resourceNotFound(type: string, id: string, ns: string | undefined): Reg
   return new RegistryError('resource_not_found', message, { details })
 }
 
-/** The rules for the agent of a machine. Each agent asks every few seconds. */
+/** Serves the rules for a machine's agent. Each agent polls every few seconds. */
 export const agentRuleRoutes: FastifyPluginAsync = async (app) => {
   readRoute(app, 'GET /agent-rules', ({ operations, query: { hostname, after } }) => {
     const { namespaces, guests, rules } = operations.catalog.machines.agentRules(hostname)

@@ -1,6 +1,6 @@
 /**
- * The list of Sentinel's applications, and the resources and metrics that nodes read from the
- * machines of one.
+ * Routes for the list of Sentinel applications, and for the resources and metrics that nodes read
+ * from an application's machines.
  *
  * @module
  */
@@ -18,11 +18,11 @@ import { JSON_TYPE } from '../../shared/json-type.ts'
 import type { Routes } from '../../shared/front.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
-/** A client of Sentinel tracks up to 6,000 resources. */
+/** A Sentinel client tracks up to 6,000 resources. */
 const RESOURCES = { what: 'resources of Sentinel in an answer', usual: 1_000, max: 10_000 }
 const CHARTS = { what: 'resources with metrics in an answer', usual: 20, max: 200 }
 
-/** The steps of a slice that an application counts as. */
+/** The number of steps that one application counts as in a time slice. */
 const APP_STEPS = 32
 
 export const appRoutes: Routes = async (app, { limits, clock }) => {

@@ -1,6 +1,6 @@
 /**
- * The machines of an application: whether they have the stored rules, the adoption of their own
- * rules, and their removal.
+ * Routes for the machines of a Sentinel application: checking whether they have the stored rules,
+ * adopting the rules that a machine has, and removing machines.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { route, type RequestTo } from '../../shared/declared-routes.ts'
 import { mustShareRules } from '../../shared/separate-catalogs.ts'
 import { readRoute, tellWritten } from '../catalog-reads.ts'
 
-/** These errors concern one kind, so the other kinds are still adopted. */
+/** These errors concern only one kind of rule, so the other kinds are still adopted. */
 const OF_ONE_KIND = ['invalid_argument', 'limit_exceeded', 'revision_conflict']
 
 export const machineRoutes: FastifyPluginAsync = async (app) => {
@@ -50,7 +50,8 @@ async function adopt(
   for (const found of held.kinds) {
     const { kind } = found
     const isLacking = 'reason' in found && found.lacksModule === true && found.isUnread !== true
-    // Most machines are no gateways, so an adoption of all kinds does not mention it.
+    // Most machines are not gateways, so missing gateway rules are not reported when all kinds are
+    // adopted.
     if (isLacking && isGatewayKind(kind) && !body.kinds) continue
     const skip = (reason: string, failed = false) => adoption.skipped.push({ kind, reason, failed })
     if ('reason' in found) skip(found.reason, found.lacksModule !== true)

@@ -31,7 +31,7 @@ interface CatalogTopicOptions {
   readonly turns: Turns
 }
 
-/** Writes to sockets that one topic may cause in a millisecond. */
+/** The most socket writes that one topic may cause per millisecond. */
 const WRITES_PER_MS = 50
 /** The longest delay of a change. */
 const COLLECT_MAX_MS = 100
@@ -83,7 +83,9 @@ export class CatalogTopic implements PagedTopic {
     return source.snapshot(this, turns)
   }
 
-  /** Returns the changes after `revision`, or the reason why only a snapshot helps. */
+  /**
+   * Returns the changes after `revision`, or the reason why the watcher needs a snapshot instead.
+   */
   missed(revision: number): TopicOpening | ResyncReason {
     const missed = this.#options.source.since(revision)
     return typeof missed === 'string'

@@ -1,7 +1,8 @@
 /**
- * Watches of a browser's `EventSource`. It reconnects when a stream ends, but gives up after any other
- * answer, even a 503. So a node that cannot serve it yet also answers with a stream: it either stays
- * open while the node starts, or ends at once with the time to reconnect.
+ * Serves watches to a browser's `EventSource`, which reconnects when a stream ends but gives up
+ * after any other answer, even a 503. So a node that cannot serve the watch yet still answers with
+ * a stream. That stream either stays open while the node starts, or ends at once and tells the
+ * browser when to reconnect.
  *
  * @module
  */
@@ -24,7 +25,10 @@ export interface Exchange {
 
 const COMMENT = ': this node is starting\n\n'
 
-/** Excludes the SDK, which identifies itself in a browser too: after a 503, it tries the next server. */
+/**
+ * Whether a request comes from an `EventSource`. The SDK does not count: it identifies itself even
+ * in a browser, and tries the next server after a 503.
+ */
 export function isEventSource(headers: IncomingHttpHeaders): boolean {
   const acceptsEvents = headers.accept?.includes('text/event-stream') === true
   return acceptsEvents && headers[HEADERS.client] === undefined && isFromBrowser(headers)
@@ -41,7 +45,8 @@ export async function watchWhenReady(
     if (options.readiness.isReady || (await untilReady(options, exchange))) await watch()
   } catch (error) {
     const retryAfterS = error instanceof RegistryError ? RETRY_AFTER_S[error.code] : undefined
-    // If the stream is already open, the client gets the status of other failures when it reconnects.
+    // If the stream is already open, it is too late to send a status. The client gets the status of
+    // a permanent failure when it reconnects.
     if (retryAfterS === undefined && !reply.raw.headersSent) throw error
     openStream(options, reply)
     reply.raw.end(`retry: ${(retryAfterS ?? 1) * 1_000}\n\n`)

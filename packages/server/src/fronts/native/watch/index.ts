@@ -73,8 +73,8 @@ export const watchRoutes: Routes = async (app, given) => {
 }
 
 /**
- * Topics read with the operations of their first watcher, and only once the stream is open. So each
- * watcher is checked here, before it gets a status.
+ * Checks a watcher's rights before the response status is sent. The topics cannot do this: they
+ * read with the operations of their first watcher, and only after the stream has opened.
  */
 function checkRights(operations: Operations, query: WatchQuery): void {
   const { instances } = operations
@@ -194,7 +194,7 @@ function pathsOf({ ns }: WatchQuery): PathSet | undefined {
   return paths.length > 0 ? new PathSet(paths) : undefined
 }
 
-/** Throws `invalid_argument` for `from` without keys and namespaces. */
+/** Throws `invalid_argument` if `from` is given for a watch without keys or namespaces. */
 function checkFrom({ key, kv, ns, from }: WatchQuery): void {
   if (from === undefined || (key ?? kv ?? ns) !== undefined) return
   const message = '"from" applies to keys and namespaces only; add "key", "kv" or "ns", or omit it.'

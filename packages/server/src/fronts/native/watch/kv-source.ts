@@ -1,5 +1,5 @@
 /**
- * The keys of a watch.
+ * The topic source for the keys of a watch.
  *
  * @module
  */
@@ -28,7 +28,10 @@ import {
 } from './topic.ts'
 import type { Turns } from './turns.ts'
 
-/** Throws if the caller may read no key below one of the prefixes, before a stream is open. */
+/**
+ * Returns the source for a set of prefixes. Throws before a stream is opened if the caller may not
+ * read any key below one of the prefixes.
+ */
 export function kvSource(catalog: Catalog, prefixes: PrefixSet): TopicSource {
   const { kv } = catalog
   for (const prefix of [...prefixes.prefixes, ...prefixes.keys]) kv.list({ prefix, limit: 0 })
@@ -48,7 +51,10 @@ export function kvSource(catalog: Catalog, prefixes: PrefixSet): TopicSource {
   }
 }
 
-/** A revision that this catalog has not reached belongs to another catalog, or to one that was lost. */
+/**
+ * Returns why the changes since a revision are unknown. A revision that this catalog has not
+ * reached belongs to another catalog, or to a catalog that was lost.
+ */
 export function whyUnknown(catalog: Catalog, revision: number): ResyncReason {
   return revision > catalog.status().viewRevision ? 'other_node' : 'compacted'
 }
@@ -110,7 +116,8 @@ class KvSnapshot extends PagedSnapshot {
     if (!this.#keys.includes(prefix)) {
       return kv.list({ prefix, after: this.#after, limit: STEP_MAX_ENTRIES })
     }
-    // A key sorts first among those that start with it. Only a list has its flags and its session.
+    // A key sorts first among the keys that start with it. Only `list` returns a key's flags and
+    // session.
     const { entries } = kv.list({ prefix, limit: 1 })
     return { entries: entries.filter(({ key }) => key === prefix), more: false }
   }

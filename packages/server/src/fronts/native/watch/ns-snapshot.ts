@@ -17,7 +17,10 @@ import type { PathSet } from './path-set.ts'
 import type { Turns } from './turns.ts'
 import { STEP_MAX_BYTES, STEP_MAX_ENTRIES, type PagedTopic } from './topic.ts'
 
-/** Resources to read at once. Resources may be long, and a list that was read cannot be split between pages. */
+/**
+ * How many resources are read at once. Resources may be long, and the result of a read cannot be
+ * split between pages.
+ */
 const ROWS_AT_ONCE = 64
 
 export interface NsSnapshotOptions {
@@ -93,7 +96,7 @@ export class NsSnapshot extends PagedSnapshot {
   ): void {
     const { path, kind } = namespace
     const template = kind === 'inner'
-    // The place in a list depends on the path, so after a move the list starts again.
+    // A position in the list depends on the path, so the list starts again after a move.
     const after = current.after?.path === path ? current.after.place : undefined
     const query = { type, ns: path, template, after, limit: page.free }
     const found = this.#catalog.resources.list(query)

@@ -1,5 +1,5 @@
 /**
- * The namespaces at the paths of a watch and below, with their resources.
+ * The topic source for the namespaces at and below the paths of a watch, with their resources.
  *
  * @module
  */

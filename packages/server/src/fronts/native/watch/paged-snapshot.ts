@@ -1,17 +1,17 @@
 import type { TopicOpening, PagedTopic, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
-/** One page, and whether its prefix or path has another. */
+/** One page of a snapshot, and whether more pages follow for the same prefix or path. */
 export interface SnapshotStep {
   readonly frame: TopicFrame
   readonly more: boolean
 }
 
 /**
- * A snapshot of some prefixes or paths, page by page. A page is read when the client has accepted the
- * previous one, so a snapshot of a million keys is never whole in memory. It has the state at the time
- * of its read. Later changes are sent between the pages, so a client that applies all events in order
- * ends with the current state.
+ * A snapshot of some prefixes or paths, page by page. A page is read when the client has accepted
+ * the previous page, so a snapshot of a million keys is never in memory as a whole. Each page shows
+ * the state at the time when it was read. Later changes are sent between the pages, so a client
+ * that applies all events in order ends up with the current state.
  */
 export abstract class PagedSnapshot implements TopicOpening {
   readonly isLong = true

@@ -18,19 +18,19 @@ export class PathSet {
     )
   }
 
-  /** Equal for equal sets. */
+  /** A string that is the same for equal sets. */
   get text(): string {
     return JSON.stringify(this.paths)
   }
 
-  /** Whether a path is one of them or below one. */
+  /** Whether a path is a watched path or is below one. */
   has(path: string): boolean {
     return this.paths.some((watched) => isAtOrBelow(path, watched))
   }
 
   /**
-   * Returns the changes of a revision that concern the watch, if any. `moved_in`: a namespace moved
-   * to a watched path with its whole subtree, which the watchers do not know.
+   * Returns the changes of a revision that concern the watch, if any. Returns `moved_in` if a
+   * namespace has moved to a watched path, since the watchers do not know its subtree.
    */
   of({
     revision,
@@ -54,7 +54,8 @@ export class PathSet {
     if (change.kind !== 'moved') return false
     const to = change.namespace.path
     if (this.#isAboveOne(to)) return true
-    // Also from another watched path, since the snapshot may not have reached the subtree yet.
+    // A move from another watched path counts too, since the snapshot may not have reached the
+    // subtree yet.
     const into = this.paths.find((watched) => isAtOrBelow(to, watched))
     return into !== undefined && !isAtOrBelow(change.path, into)
   }

@@ -9,7 +9,7 @@ import type { Kv, KvChanges } from '../../../operations/index.ts'
 /** Drops prefixes and keys that start with another prefix, so that each key is covered once. */
 export class PrefixSet {
   readonly prefixes: readonly string[]
-  /** Watched without the keys that start with them. */
+  /** Keys that are watched exactly, not as prefixes. */
   readonly keys: readonly string[]
   /** The longest common prefix. */
   readonly common: string
@@ -23,7 +23,7 @@ export class PrefixSet {
     this.common = commonStart([...this.prefixes, ...this.keys])
   }
 
-  /** Equal for equal sets. */
+  /** A string that is the same for equal sets. */
   get text(): string {
     return JSON.stringify([this.prefixes, this.keys])
   }

@@ -37,14 +37,23 @@ export class ServiceTopic implements WatchTopic {
   readonly part = 'services'
   readonly #options: ServiceTopicOptions
   readonly #listeners = new Set<TopicListener>()
-  /** The instances that match the filter, to send one removal when an instance no longer does. */
+  /**
+   * The instances that match the filter. They are tracked to send a single removal when an instance
+   * stops matching.
+   */
   #fitting = new Set<string>()
   /** Until `#fitting` is complete, any instance may have matched. */
   #isComplete = false
-  /** The choice of sites that all watchers have. A change of it is an event, whatever the filter. */
+  /**
+   * The choice of sites that the watchers last received. A change of this choice is always sent as
+   * an event, whatever the filter.
+   */
   #sites: SiteChoice | undefined
   #unsubscribe: (() => void) | undefined
-  /** Watchers that connect together share it. It is as large as the service, so it is not kept longer. */
+  /**
+   * The last snapshot, which is shared by watchers that connect at the same time. It is as large as
+   * the service, so it is held only weakly.
+   */
   #snapshot: WeakRef<{ readonly body: ServiceBody; readonly frame: TopicFrame }> | undefined
   readonly #setBytes: (bytes: number) => void
 
@@ -100,11 +109,15 @@ export class ServiceTopic implements WatchTopic {
     return encoded && new ServiceOpening(this, [encoded])
   }
 
-  /** Adds the changes since the body was begun. Returns undefined if they are no longer known. */
+  /**
+   * Returns the body as a snapshot, followed by the changes since its encoding began. Returns
+   * undefined if those changes are no longer known.
+   */
   #framesOf(body: ServiceBody): TopicFrame[] | undefined {
     const { instances, key } = this.#options
     const whole = this.#snapshotOf(body)
-    // The watcher ignores the pending changes, which these frames contain.
+    // Flush the pending changes now, while the watcher still ignores changes. The frames below
+    // already contain them.
     instances.flush(key)
     if ((instances.revisionOf(key) ?? 0) === body.revision) return [whole]
     const resumption = instances.resume(key, body.token)
@@ -125,7 +138,10 @@ export class ServiceTopic implements WatchTopic {
     this.#setBytes(this.isWatched ? this.#fitting.size * TOPIC_BYTES.ofInstance : 0)
   }
 
-  /** Has removals for all instances that do not match now: a superfluous removal is harmless. */
+  /**
+   * Encodes missed changes, with a removal for every changed instance that does not match the
+   * filter now. A superfluous removal is harmless.
+   */
   #missedFrame(changes: ServiceChanges): TopicFrame | undefined {
     return this.#changeFrame(changes, () => true)
   }
@@ -207,8 +223,8 @@ function snapshotFrame({ known, head, json, instancesAt, token }: ServiceBody): 
 }
 
 /**
- * Brings one watcher up to date with a service. Waits until it has all its frames, which the stream
- * then sends without a pause.
+ * Brings one watcher up to date with a service. The opening waits until all its frames are ready,
+ * and the stream then sends them without a pause.
  */
 class ServiceOpening implements TopicOpening {
   readonly isLong = false

@@ -1,5 +1,6 @@
 /**
- * Counts the memory of the topics that watchers share. `Waiters` counts what each watcher has for itself.
+ * Counts the memory of the topics that watchers share. `Waiters` counts the memory of each
+ * individual watcher.
  *
  * @module
  */

@@ -1,9 +1,9 @@
 /**
  * A topic is something to watch. Each event is encoded once for all watchers of the topic.
  *
- * A watcher first receives an `Opening`, which brings it up to date, and then each change. A long
- * opening is read step by step as the client accepts it. Changes in the meantime are either sent
- * between the steps or included in a later step.
+ * A watcher first receives a `TopicOpening`, which brings it up to date, and then each change. A
+ * long opening is read step by step as the client accepts it. Changes in the meantime are either
+ * sent between the steps or included in a later step.
  *
  * @module
  */
@@ -17,7 +17,7 @@ export interface TopicFrame {
   readonly earlier?: Buffer
   /** The last or only event. */
   readonly event: Buffer
-  /** All events with their ids, for watchers of this topic alone. */
+  /** All events with their ids, for watchers that watch only this topic. */
   readonly eventWithId: Buffer
   /** The number of changes in the events; 0 for a snapshot. */
   readonly changes: number
@@ -25,7 +25,7 @@ export interface TopicFrame {
   readonly revision?: number
   /**
    * In an opening: whether more frames must follow before the watcher may resume from this point.
-   * Undefined: only the next call of `next` shows that.
+   * If undefined, only the next call of `next` can tell.
    */
   readonly more?: boolean
 }
@@ -50,7 +50,7 @@ export interface TopicOpening {
   readonly needsChanges: boolean
   /** Whether to wait until the client accepts a frame. A short opening is sent at once. */
   readonly isLong: boolean
-  /** Returns whether `next` may be called now. If not, calls `then` when it may. */
+  /** Returns whether `next` may be called now. If not, calls `then` once `next` may be called. */
   mayGoOn(then: () => void): boolean
 }
 
@@ -67,7 +67,7 @@ export interface WatchTopic {
 export const STEP_MAX_ENTRIES = 1_000
 export const STEP_MAX_BYTES = 256 * 1_024
 
-/** The changes that one revision made to the part. */
+/** The changes that one revision made to the watched part of the catalog. */
 export interface EncodableRevision {
   readonly revision: number
   encode(): TopicFrame
@@ -75,7 +75,7 @@ export interface EncodableRevision {
 
 /** What snapshots and missed changes need of their topic. */
 export interface PagedTopic extends WatchTopic {
-  /** The snapshot, if it fits in one page and nothing has changed since. */
+  /** The cached snapshot, if it fits in one page and nothing has changed since it was read. */
   page: TopicFrame | undefined
   flush(): void
 }
@@ -85,7 +85,9 @@ export interface TopicSource {
   readonly part: Exclude<WatchPart, 'services'>
   /** Reports every later revision. Read the current state right after the call. */
   subscribe(listener: TopicListener<EncodableRevision>): () => void
-  /** Returns the changes after `revision`, or the reason why only a snapshot helps. */
+  /**
+   * Returns the changes after `revision`, or the reason why the watcher needs a snapshot instead.
+   */
   since(revision: number): readonly EncodableRevision[] | ResyncReason
   /** Returns the whole part, read step by step. Each step first flushes the topic. */
   snapshot(topic: PagedTopic, turns: Turns): TopicOpening

@@ -7,7 +7,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 
-/** The time for all steps of one turn. */
+/** The time budget for all steps in one turn of the event loop. */
 const TURN_MS = 10
 
 export class Turns {

@@ -1,5 +1,5 @@
 /**
- * The watchers with equal rights: their topics, their streams and the pings.
+ * Holds the topics and streams of all watchers that have equal rights, and pings the streams.
  *
  * @module
  */
@@ -30,7 +30,7 @@ export interface WatchHubOptions {
   readonly instances: Instances
   readonly bodies: ServiceBodies
   readonly clock: Clock
-  /** Contains the hub while it has streams. */
+  /** The set of hubs that have streams. This hub adds and removes itself. */
   readonly active: Set<WatchHub>
   readonly memory: TopicMemory
 }
@@ -65,7 +65,7 @@ export class WatchHub {
   topics(keys: readonly ServiceKey[], filter: InstanceFilter): ServiceTopic[] {
     const { instances, bodies, clock, memory } = this.#options
     const shared = { instances, bodies, clock, memory, turns: this.#turns }
-    // Without a stream, no ping removes the topics of watchers that were refused.
+    // Without a stream no ping runs, so the topics of refused watchers must be removed here.
     if (this.#streams.size === 0) this.#forgetUnwatched()
     return keys.map((key) => {
       const text = `${serviceKeyText(key)} ${filter.key}`
@@ -114,7 +114,10 @@ export class WatchHub {
     this.#forgetUnwatched()
   }
 
-  /** Runs with the pings, so that a topic without watchers is kept for a while: they often reconnect. */
+  /**
+   * Removes the topics without watchers. This runs with the pings instead of at once, since
+   * watchers often reconnect.
+   */
   #forgetUnwatched(): void {
     for (const topics of [this.#services, this.#ofCatalog]) {
       for (const [text, topic] of topics) if (!topic.isWatched) topics.delete(text)

@@ -1,9 +1,9 @@
 /**
  * The ids of watch events, from which a client resumes.
  *
- * An id has a point for each watched kind: `TOKEN~KV.NS`. TOKEN is a token of the instance plane, KV
- * and NS are the revisions up to which keys and namespaces were sent. A watch of one kind has only
- * that part, without separators.
+ * An id has a position for each watched kind: `TOKEN~KV.NS`. TOKEN is a token of the instance
+ * plane; KV and NS are the revisions up to which keys and namespaces were sent. If a watch includes
+ * only one kind, its id is just that part, without separators.
  *
  * @module
  */
@@ -38,9 +38,10 @@ export function formatWatchId({ token, kv, ns }: WatchPoint): string {
 const PARTS = /^(?:([^~]+)~)?([0-9]{1,16})(?:\.([0-9]{1,16}))?$|^([^~]*[^~0-9][^~]*)$/
 
 /**
- * Parses the id of a watch of these kinds; the instance plane checks the token. Throws
- * `invalid_argument` for an id that such a watch cannot have. A watch that includes services also
- * accepts an id with one part, and starts with a snapshot of the others.
+ * Parses the event id of a watch that includes the given kinds; the instance plane checks the
+ * token. Throws `invalid_argument` for an id that such a watch cannot have. A watch that includes
+ * services also accepts an id with only one part, and then starts with a snapshot of the other
+ * kinds.
  */
 export function parseWatchId(text: string, of: WatchKinds): WatchPoint {
   if (text === NOTHING_ID) return {}
@@ -58,7 +59,10 @@ export function parseWatchId(text: string, of: WatchKinds): WatchPoint {
   )
 }
 
-/** Ignores a single revision for a watch of keys and namespaces, since it is ambiguous. */
+/**
+ * Assigns the revisions of an id to keys and namespaces. If a watch includes both and the id has
+ * only one revision, that revision is ambiguous and is ignored.
+ */
 function revisionsOf(
   of: WatchKinds,
   first: string | undefined,

@@ -36,7 +36,10 @@ export function planOf(instances: Instances, { services, ofCatalog, point }: Beg
 
 type OpeningStep = TopicOpening | ResyncReason
 
-/** Returns the missed changes. If one service must start over, all of them do. */
+/**
+ * Returns the steps that send the missed changes. If one service needs a new snapshot, all services
+ * get one.
+ */
 function ofServices(
   instances: Instances,
   topics: readonly ServiceTopic[],

@@ -8,7 +8,10 @@
 import type { Writable } from 'node:stream'
 import { appendTo, type MemoryHolder, type MemoryShare } from '@rollcall/runtime'
 
-/** The objects of one waiting write. Unlike the bytes of its event, they are not shared. */
+/**
+ * The memory of the objects of one pending write. Unlike the event's bytes, they are not shared
+ * between streams.
+ */
 const WRITE_BYTES = 400
 
 export class WatchQueues implements MemoryHolder {
@@ -38,7 +41,7 @@ export class WatchQueues implements MemoryHolder {
     appendTo(this.#queues, stream, event)
   }
 
-  /** Forgets the events of a stream, which has read them or has ended. */
+  /** Forgets the events of a stream after the client has read them or the stream has ended. */
   clear(stream: Writable): void {
     for (const event of this.#queues.get(stream) ?? []) {
       const others = (this.#readers.get(event) ?? 0) - 1
@@ -49,7 +52,10 @@ export class WatchQueues implements MemoryHolder {
     this.#queues.delete(stream)
   }
 
-  /** A socket cannot take back a write, so this disconnects the slowest watchers. They resume. */
+  /**
+   * Frees memory by disconnecting the slowest watchers, since a write to a socket cannot be taken
+   * back. Those watchers reconnect and resume.
+   */
   release(bytes: number): void {
     const goalBytes = this.#bytes - bytes
     for (const stream of this.#queues.keys()) {

@@ -18,30 +18,33 @@ import type { WatchQueues } from './watch-queues.ts'
 
 export interface WatchStreamOptions {
   /**
-   * The answer to the request. It joins the writes of a turn by itself. Do not cork it: Node.js 24 may
-   * then never emit `drain`.
+   * The HTTP response. It already batches the writes of one event loop turn. Do not cork it:
+   * Node.js 24 may then never emit `drain`.
    */
   readonly raw: Writable
   readonly topics: readonly WatchTopic[]
   /**
-   * Returns the id for everything that the topics have delivered. `sent`: the last revision that
-   * this stream has sent, for each part of the catalog.
+   * Returns the event id that covers everything that the topics have delivered. `sent` has the last
+   * revision that this stream has sent for each part of the catalog.
    */
   readonly deliveredToken: (sent: ReadonlyMap<WatchPart, number>) => string
   readonly queueMaxChanges: number
   readonly queueMaxBytes: number
   readonly queues: WatchQueues
-  /** Counts a long event that the client has not read, until the result is called. */
+  /** Counts a long event as unread, until the returned function is called. */
   readonly hold: (bytes: Buffer) => () => void
   readonly onResync: (reason: ResyncReason) => void
 }
 
-/** The steps before the stream sends changes only: openings, and the reasons for new snapshots. */
+/**
+ * The steps that a stream takes before it sends only changes: openings, and `resync` events that
+ * give the reason for a new snapshot.
+ */
 export type WatchPlan = readonly (TopicOpening | ResyncEvent)[]
 
 /**
- * Replaces the last id of the client. If it resumed from that id after half of a snapshot, it would
- * receive changes to a state that it has discarded.
+ * An id line that replaces the client's last event id. If the client resumed from its old id after
+ * half of a snapshot, it would receive changes to a state that it has discarded.
  */
 const RESYNC_ID = idLine(NOTHING_ID)
 
@@ -71,7 +74,7 @@ export class WatchStream {
     return this.#options.topics.some((topic) => topic.part === part)
   }
 
-  /** Whether no event waits for the client to read. */
+  /** Whether the client has been sent everything, with no event still queued or planned. */
   hasSentAll(): boolean {
     return !this.#isBehind && this.#plan.length === 0 && this.#queuedBytes === 0
   }
@@ -129,7 +132,8 @@ export class WatchStream {
     const changes = this.#queuedChanges + change.changes
     const isFull = (): boolean =>
       bytes > queueMaxBytes || changes > queueMaxChanges || !queues.hasRoom(change.eventWithId)
-    // An empty queue accepts a change of any size, which could never be sent otherwise.
+    // An empty queue accepts a change of any size, since a very large change could otherwise never
+    // be sent.
     if (this.#queuedBytes > 0 && isFull()) {
       this.#isBehind = true
       this.#plan = []
@@ -218,8 +222,9 @@ export class WatchStream {
   }
 
   /**
-   * Writes events. The last one has an id if the client may resume from it. The id of a stream with
-   * several topics covers all of them, so there is none before the first snapshots are complete.
+   * Writes events. The last event gets an id if the client may resume from it. In a stream with
+   * several topics, the id covers all topics, so no id is sent until the first snapshots are
+   * complete.
    */
   #write(topic: WatchTopic, frame: TopicFrame, mayResume: boolean): boolean {
     const { raw, topics, deliveredToken } = this.#options
