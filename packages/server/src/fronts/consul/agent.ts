@@ -1,6 +1,7 @@
 /**
- * Ids in Consul are local to an agent. Rollcall has no agents, so the address of a caller stands for
- * one. `docs/adr/0036-consul-ids-and-agents.md` has the reasons.
+ * Identifies the Consul agent of a caller. In Consul, ids are local to an agent. Rollcall has no
+ * agents, so the caller's address stands for its agent. `docs/adr/0036-consul-ids-and-agents.md`
+ * has the reasons.
  *
  * @module
  */
@@ -18,26 +19,32 @@ let here: Agent | undefined
 
 export function agentOf(request: Asking): Agent {
   const { operations, socket, headers } = request
-  // Mirrors on all machines share their copies.
+  // Ignore a mirror's forwarded address, since the mirrors on all machines share their copies.
   const forwarded = isMirror(request) ? undefined : operations.caller.forwardedMachine
   const known = forwarded ?? directAddress(socket.remoteAddress, headers)
   const address = known?.replace(/^::ffff:(?=.*\.)|%.*/, '')
   if (address !== '127.0.0.1' && address !== '::1') return { name: address ?? PROXY, address }
-  // The clients of the nodes on other machines have this address too.
+  // Local clients of nodes on other machines have the loopback address too, so use the hostname.
   return (here ??= { name: hostname(), address: '127.0.0.1' })
 }
 
-/** The address that the checks of a registration may call. */
+/** Returns the sender's address, which the checks of its registration are allowed to call. */
 export function senderOf({ socket, headers }: Asking): string | undefined {
   return directAddress(socket.remoteAddress, headers)
 }
 
-/** The name that the caller knows as its own. Behind a proxy, it is that of the server. */
+/**
+ * Returns the Consul node name that the caller knows as its own. Behind a proxy, this is the
+ * server's name.
+ */
 export function ownNodeName(request: Asking): string {
   return agentOf(request).name || request.operations.instances.place.node
 }
 
-/** Returns the node of the caller or of a server, if it has this name. `agent/self` names both. */
+/**
+ * Returns the caller's Consul node or a server's, if it has this name. Clients learn both names
+ * from `agent/self`.
+ */
 export function agentNamed(request: Asking, name: string): NodeFields | undefined {
   const agent = agentOf(request)
   if (agent.name.toLowerCase() === name.toLowerCase()) return nodeOfAgent(agent)

@@ -22,7 +22,7 @@ const TEXT_HEADERS = {
   'x-content-type-options': 'nosniff',
 }
 
-/** Completes the refusal of an address that a check would call. */
+/** A hint that is appended to the error when a check may not call an address. */
 const WITHOUT_CALLS =
   ' A TTL check needs no call; in Spring, set spring.cloud.consul.discovery.heartbeat.enabled.'
 
@@ -49,12 +49,15 @@ export function indexedAnswer(index: number, json: string | Buffer): PlainAnswer
   return { status: 200, headers: { 'content-type': JSON_TYPE, ...indexHeaders(index) }, body: json }
 }
 
-/** The error for a feature of Consul that Rollcall lacks. `wayOut` completes the sentence. */
+/**
+ * Returns the error for a Consul feature that Rollcall lacks. `wayOut` ends the message by saying
+ * what to do instead.
+ */
 export function unsupported(feature: string, wayOut: string): RegistryError {
   return invalidArgument(`Rollcall does not support ${feature}; ${wayOut}.`, { feature })
 }
 
-/** Sends an error. Undefined stands for a bug. */
+/** Sends an error in Consul's format. An undefined `failure` means a bug. */
 export function sendFailure(reply: FastifyReply, failure: RegistryError = INTERNAL): FastifyReply {
   const { status, headers, body } = tooLarge(failure, reply.request.url) ?? answerTo(failure)
   void reply.headers(retryHeader(failure))
@@ -64,9 +67,10 @@ export function sendFailure(reply: FastifyReply, failure: RegistryError = INTERN
 }
 
 /**
- * Refuses a size as Consul does in its routes of keys. OpenTofu splits its state after "too large".
- * Vault looks for "Value exceeds" after a put, and for "is too large" after a transaction.
- * Smaller parts do not help a principal at its limit.
+ * Returns Consul's answer to a key request that exceeds a size limit, or undefined for other
+ * errors. Clients match the text: OpenTofu splits its state after "too large", and Vault looks for
+ * "Value exceeds" after a put and for "is too large" after a transaction. A principal that has
+ * reached its own limit does not get this answer, since smaller parts would not help it.
  */
 function tooLarge(failure: RegistryError, url: string): PlainAnswer | undefined {
   const { code, message, details } = failure
@@ -76,7 +80,10 @@ function tooLarge(failure: RegistryError, url: string): PlainAnswer | undefined 
   return textAnswer(413, `${start} is too large. ${message}`)
 }
 
-/** Clients recognize a missing right by the status and by the first words. */
+/**
+ * Converts an error to an answer. Clients recognise a missing right by the status and by the first
+ * words of the text.
+ */
 function answerTo({ code, message, details }: RegistryError): PlainAnswer {
   if (code === 'unauthenticated') {
     return textAnswer(403, 'Permission denied: send a valid token in the header "X-Consul-Token".')
@@ -85,7 +92,10 @@ function answerTo({ code, message, details }: RegistryError): PlainAnswer {
   return textAnswer(statusOf(code), code === 'forbidden' ? `Permission denied: ${text}` : text)
 }
 
-/** Consul's clients retry after 500. After 503 they give up, and with it their lock or leadership. */
+/**
+ * Returns a status of at most 500. Consul clients retry after 500, but after 503 they give up and
+ * lose their lock or leadership.
+ */
 function statusOf(code: ErrorCode): number {
   return Math.min(PLAIN_STATUS_OF[code], 500)
 }

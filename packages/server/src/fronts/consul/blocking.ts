@@ -1,5 +1,6 @@
 /**
- * Blocking queries: a read with `index` waits until its result differs from the one with that index.
+ * Blocking queries: a read with `index` waits until its result differs from the result that had
+ * that index.
  *
  * @module
  */
@@ -11,20 +12,27 @@ import type { ConsulOptions } from './options.ts'
 import type { Query } from './query.ts'
 
 /**
- * How long a node waits with an index that it cannot place. It may be about to receive the change
- * that the client has seen, and a client that alternates between nodes that disagree must not spin.
+ * How long a query waits if the node cannot relate the query's index to its own state. The node may
+ * be about to receive the change that the client has seen, and a client that alternates between
+ * nodes that disagree must not spin.
  */
 export const UNPLACED_WAIT_MS = 250
 
 export interface BlockingResult {
-  /** With the headers of its index. No getter: V8 would keep the request until a full collection. */
+  /**
+   * Returns the answer with its index headers. It is not a getter, since V8 would then keep the
+   * request in memory until a full garbage collection.
+   */
   answer(): Later<PlainAnswer>
   /** How the result relates to the index of the query. `unplaced`: the client may be ahead of this node. */
   readonly since: 'same' | 'changed' | 'unplaced'
 }
 
 export interface BlockingRead {
-  /** Runs once at the start and after each wake-up, so it must be cheap if nothing has changed. */
+  /**
+   * Reads the result. It runs at the start and after each wake-up, so it must be cheap if nothing
+   * has changed.
+   */
   read(): BlockingResult
   /** Calls `wake` after each change that may matter, never during this call. Returns a function that unsubscribes. */
   listen(wake: () => void): () => void
@@ -54,7 +62,8 @@ export async function answerBlocking(
     if (leftMs <= 0) break
     const isWoken = await waits.wait<true>(waiting, leftMs, (tell) => {
       const look = (): void => {
-        // An error must not reach the feed of changes. The next read throws it to the request.
+        // An error must not reach the change feed. Wake the request instead; its next read throws
+        // the error.
         if (tryOr(true, () => watched.read().since !== since)) tell(true)
       }
       return watched.listen(() => waits.soon(look))

@@ -21,7 +21,7 @@ const TEXT_MAX_LENGTH = 64
 
 /** Returns whole milliseconds, rounded up. Throws `invalid_argument`, also for a negative duration. */
 export function durationMsOf(field: string, text: string): number {
-  // Go's client sends `0s` for each duration that is not set.
+  // The Go client sends `0s` for each duration that is not set.
   if (text === '0' || text === '0s') return 0
   let ms = 0
   let length = 0

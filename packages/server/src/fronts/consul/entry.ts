@@ -1,5 +1,6 @@
 /**
- * Any instance as Consul's node, service and checks, without their indexes. Pure.
+ * Converts an instance of any protocol to a Consul node, service and checks, without their indexes.
+ * All functions are pure.
  *
  * @module
  */
@@ -75,7 +76,7 @@ export interface ConsulCheck {
 
 export interface ConsulEntry {
   readonly Node: ConsulNode
-  /** Has no `ID` in the entry of a node itself. */
+  /** In the entry of a node itself, the service's `ID` is empty. */
   readonly Service: ConsulService
   /** The checks of the node come first. */
   readonly Checks: readonly ConsulCheck[]
@@ -128,13 +129,16 @@ export function consulEntryOf(
   return { Node: nodeOf(registration, datacenter), Service: service, Checks: checks }
 }
 
-/** The entry of a node that has no registration, but that `agent/self` names. */
+/** Returns the entry of a Consul node that has no registration, but that `agent/self` names. */
 export function entryOfAgent(node: NodeFields, datacenter: string): ConsulEntry {
   const Checks = [{ Node: node.node, Notes: '', Type: '', Definition: {}, ...SERF_HEALTH }]
   return { Node: nodeOf({ id: NODE_ID, ...node }, datacenter), Service: NO_SERVICE, Checks }
 }
 
-/** Returns the registration of an instance, or the one that an instance of another protocol would have. */
+/**
+ * Returns the Consul registration of an instance. For an instance of another protocol, derives the
+ * registration that it would have.
+ */
 export function registrationOf(storedId: string, content: Content): Registration {
   const own = registrationIn(content.foreign)
   if (own) return own
@@ -194,7 +198,10 @@ function taggedAs<T>(address: string, value: T): Record<string, T> {
   return version === 6 ? { lan_ipv6: value, wan_ipv6: value } : {}
 }
 
-/** `serfHealth`, and the copies of the other checks of the node that the record of a service has. */
+/**
+ * Returns the node's checks: `serfHealth`, and the copies of other node checks that are stored in
+ * the service's record.
+ */
 function nodeStatesOf({ record }: ShownInstance, registration: Registration): CheckState[] {
   const all = statusOverride(record) === 'up' ? [] : (record.content.persistence?.checks ?? [])
   const isFollowed = registration.machine !== undefined
@@ -230,7 +237,8 @@ function statesOf(instance: ShownInstance, registration: Registration, name: str
     override === undefined ? record.content.status === 'out_of_service' : override !== 'up'
   const kinds = maintenanceOf(instance)
   if (isDrained && kinds.length === 0 && !isNode(registration)) kinds.push([MAINTENANCE_KEY, ''])
-  // Clients apply the check of a node to all its services, and any caller can name a node.
+  // Clients apply a node's check to all services of that node, and any caller can name a node. So
+  // node maintenance is shown as such only for a registration on the agent's own node.
   const isOnOwnNode = registration.via === undefined && hasRegistration(record.content)
   return [
     ...states,
@@ -251,7 +259,7 @@ function maintenanceState(kind: MaintenanceKey, reason: string, id: string): Che
     : { CheckID: NODE_CHECKS.maintenance, Name: 'Node Maintenance Mode', ...state, ...OF_NODE }
 }
 
-/** A check without a state of its own has that of the instance. */
+/** Returns the result of a check. A check without its own state takes the state of the instance. */
 function resultOf(
   own: InstanceCheck | undefined,
   content: Content,

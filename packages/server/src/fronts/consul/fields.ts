@@ -1,6 +1,6 @@
 /**
- * The JSON objects of requests. Clients write the keys in any case, with or without underscores, and
- * send `null` for a field that is not set.
+ * Reads the JSON objects of requests. Clients write the keys in any case, with or without
+ * underscores, and send `null` for a field that is not set.
  *
  * @module
  */
@@ -12,11 +12,14 @@ import { refusal } from '../../http/problem.ts'
 import { durationMsOf } from './durations.ts'
 
 const SHOWN_MAX_LENGTH = 64
-/** A registration sends and reads about a hundred keys, nearly always the same ones. */
+/**
+ * Caches the result of `fold`. A registration sends and reads about a hundred keys, nearly always
+ * the same ones.
+ */
 const foldedKeys = new Memo<string>(1_024)
 
 interface Field {
-  /** As it was sent. */
+  /** The key as the client sent it. */
   readonly key: string
   readonly value: unknown
   isRead: boolean
@@ -31,9 +34,12 @@ export function jsonIn(body: unknown): unknown {
   throw refusal('invalid_json', 'Request decode failed: the body is not JSON.')
 }
 
-/** Each method returns undefined for a field that is not set, and throws `invalid_argument` for another type. */
+/**
+ * The fields of a JSON object. Each accessor returns undefined for a field that is not set, and
+ * throws `invalid_argument` for a field of the wrong type.
+ */
 export class BodyFields {
-  /** By the folded key. */
+  /** The fields by their folded key: lowercase, without underscores. */
   readonly #fields = new Map<string, Field>()
   readonly #path: string
 
@@ -73,7 +79,10 @@ export class BodyFields {
     )
   }
 
-  /** Reads a text such as `10s`, or a number of nanoseconds. The empty text is not set. */
+  /**
+   * Reads a duration: a string such as `10s`, or a number of nanoseconds. An empty string counts as
+   * not set.
+   */
   durationMs(name: string): number | undefined {
     const value = this.raw(name)
     if (value === undefined || value === '') return undefined
@@ -89,7 +98,7 @@ export class BodyFields {
     )
   }
 
-  /** Reads an object whose keys belong to the user, such as `Meta`. */
+  /** Reads an object whose keys are chosen by the user, such as `Meta`. */
   textMap(name: string): Record<string, string> | undefined {
     const fits = (value: unknown): value is Record<string, string> =>
       isObject(value) && Object.values(value).every(isText)

@@ -10,7 +10,10 @@ const TEXTS = ['text'] as const
 const MAP = { '*': 'text' } as const
 const WEIGHTS = { Passing: 'number', Warning: 'number' } as const
 const ADDRESSES = { '*': { Address: 'text', Port: 'number' } } as const
-/** No instance is part of a mesh. Clients use these fields to leave out those that are. */
+/**
+ * No instance is part of a service mesh, but clients filter on these fields to exclude mesh
+ * services.
+ */
 const CONNECT = { Native: 'flag' } as const
 
 const PLACE = {

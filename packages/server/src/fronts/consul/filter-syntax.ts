@@ -11,7 +11,10 @@ const FILTER_LIMITS = { characters: 8_192, conditions: 256, depth: 32, patterns:
 
 export interface Condition {
   readonly kind: 'equals' | 'empty' | 'contains' | 'matches'
-  /** For `!=` and the forms with `not`. Over a list of objects, this differs from a `not` around the condition. */
+  /**
+   * True for `!=` and the operators with `not`. On a list of objects, this differs from a `not`
+   * around the whole condition.
+   */
   readonly isNegated: boolean
   readonly selector: readonly string[]
   readonly value: string

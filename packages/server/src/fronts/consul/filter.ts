@@ -1,6 +1,6 @@
 /**
- * Applies a filter to the objects of an answer. The selectors are checked against the shape of these
- * objects first, so that a misspelled one is refused even if there are none.
+ * Applies a filter to the objects of an answer. The selectors are first checked against the shape
+ * of these objects, so a misspelled selector is rejected even if the answer is empty.
  *
  * @module
  */
@@ -9,10 +9,16 @@ import { limitExceeded } from '@rollcall/protocol'
 import { compilePattern } from '../../operations/index.ts'
 import { badFilter, parseFilter, quoted, type Condition, type Expression } from './filter-syntax.ts'
 
-/** Instructions of the patterns times characters of the texts, for one answer. */
+/**
+ * Limits the work of pattern matching for one answer. A match costs the pattern's instruction count
+ * times the text's length.
+ */
 const PATTERN_STEPS_MAX = 50_000_000
 
-/** A list has the shape of its items. An object with the key `*` is a map. */
+/**
+ * Describes the fields that a filter can select. A list is written as `[shape of its items]`, and a
+ * map as an object with the key `*`.
+ */
 export type Shape =
   | 'text'
   | 'number'
@@ -24,7 +30,7 @@ export interface Filter {
   readonly isEmpty: boolean
   /** Throws `limit_exceeded`. */
   matches(value: unknown): boolean
-  /** Begins another answer. */
+  /** Resets the pattern matching budget for the next answer. */
   reset(): void
 }
 
@@ -34,7 +40,10 @@ interface Budget {
   steps: number
 }
 
-/** An empty text matches everything. Throws `invalid_argument` and `limit_exceeded`. */
+/**
+ * Compiles a filter expression. An empty text matches everything. Throws `invalid_argument` and
+ * `limit_exceeded`.
+ */
 export function compileFilter(text: string, shape: Shape): Filter {
   const budget: Budget = { steps: 0 }
   return {
@@ -59,7 +68,10 @@ function testOf(expression: Expression, shape: Shape, budget: Budget): Test {
 
 type Asked = Condition & { readonly budget: Budget }
 
-/** Follows the selector from its part `at`. A list of objects matches if one of them does. */
+/**
+ * Compiles the rest of a selector, starting with the part at index `at`. A list of objects matches
+ * if any of its objects matches.
+ */
 function below(shape: Shape, at: number, asked: Asked): Test {
   const { selector, kind, isNegated } = asked
   const key = selector[at]
@@ -84,7 +96,9 @@ function below(shape: Shape, at: number, asked: Asked): Test {
   return (map) => (own(map, key) === undefined ? withoutKey : test(own(map, key)))
 }
 
-/** A field that an answer omits has its zero value. */
+/**
+ * Compiles the comparison of a selected value. A field that the answer omits has its zero value.
+ */
 function comparison(shape: Shape, asked: Asked): Test {
   const { kind, value: wanted, selector } = asked
   if (shape === 'text') return textComparison(asked)

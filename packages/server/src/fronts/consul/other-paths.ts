@@ -10,7 +10,10 @@ import type { FastifyInstance } from 'fastify'
 import { startOfPath } from '../../http/callers/audit-refusal.ts'
 import { unsupported } from './answers.ts'
 
-/** The start of the path below `/v1`, the feature, and what to do instead. */
+/**
+ * For each unsupported feature: the start of its path below `/v1`, its name, and what to do
+ * instead.
+ */
 const FEATURES: readonly (readonly [RegExp, string, string])[] = [
   [
     /^(?:(?:agent\/|catalog\/|health\/)?connect|config|discovery-chain|health\/ingress|catalog\/gateway-services)\b/,
@@ -38,7 +41,10 @@ const FEATURES: readonly (readonly [RegExp, string, string])[] = [
   ],
 ]
 
-/** The status is not 404, which clients take for an empty result. */
+/**
+ * Rejects the paths that have no route. The status is not 404, since clients take 404 for an empty
+ * result.
+ */
 export function refuseOtherRoutes(api: FastifyInstance): void {
   api.setNotFoundHandler(({ method, url }) => {
     const path = startOfPath(url)
@@ -51,7 +57,10 @@ export function refuseOtherRoutes(api: FastifyInstance): void {
 }
 
 const SHOWN_MAX_LENGTH = 600
-/** Ids of services may have any slashes. */
+/**
+ * Matches a doubled slash after `/v1`, and a doubled or missing slash in a key path. Other paths
+ * are not matched, since service ids may contain any slashes.
+ */
 const ODD = /^\/v1\/(?:\/|kv(?:\?|$|(?:\/[^?]*)?\/\/))/
 
 export function hasOddSlashes(url: string): boolean {
@@ -59,8 +68,9 @@ export function hasOddSlashes(url: string): boolean {
 }
 
 /**
- * A client builds such a path from a key like `/config/web`, and Consul redirects it to the key without
- * that slash. A write is refused instead, since most clients would not repeat it after a redirect.
+ * Redirects reads whose path has a doubled or missing slash. A client builds such a path from a key
+ * like `/config/web`, and Consul redirects it to the key without that slash. A write is rejected
+ * instead, since most clients would not repeat it after a redirect.
  */
 export function redirectOddSlashes(api: FastifyInstance): void {
   api.addHook('onRequest', ({ method, url }, reply, done) => {

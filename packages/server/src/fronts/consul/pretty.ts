@@ -1,5 +1,5 @@
 /**
- * `?pretty`: indents an answer in JSON as Consul does.
+ * `?pretty`: indents a JSON answer as Consul does.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { Slices, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
-/** Consul ignores the value. */
+/** Matches the `pretty` parameter with any value, since Consul ignores the value. */
 const PRETTY = /^[^?]*\?(?:.*&)?pretty(?:[=&]|$)/
 /** A longer answer is indented while it is sent. */
 const CHUNK_BYTES = 65_536
@@ -63,12 +63,15 @@ async function* indented(
   yield END
 }
 
-/** Works on the bytes, since parsing would round the flags of keys. A chunk may end anywhere. */
+/**
+ * Indents JSON byte by byte, since parsing it would round the flags of keys. A chunk may end
+ * anywhere.
+ */
 class Indenter {
   #depth = 0
   #isInString = false
   #isEscaped = false
-  /** After an opening bracket. An empty array or object stays on one line. */
+  /** Whether the last byte was an opening bracket. An empty array or object stays on one line. */
   #hasOpened = false
 
   next(json: Buffer): Buffer {
@@ -80,7 +83,7 @@ class Indenter {
     }
     for (let at = 0; at < json.length; at += 1) {
       const byte = json[at] as number
-      // One byte may need two new lines.
+      // One byte may need two line breaks.
       const room = 2 * INDENT * (this.#depth + 1)
       if (length + room > out.length) out = Buffer.concat([out], 2 * out.length + room)
       if (this.#isInString) {

@@ -1,5 +1,6 @@
 /**
- * The query of a request. Like Consul, it takes the first of repeated values and ignores unknown names.
+ * Parses the query string of a request. Like Consul, it uses the first value of a repeated
+ * parameter and ignores unknown parameters.
  *
  * @module
  */
@@ -16,18 +17,24 @@ const TRUE = /^(?:|1|t|T|true|True|TRUE)$/
 const FALSE = /^(?:0|f|F|false|False|FALSE)$/
 
 type Asking = Pick<PlainRequest, 'url' | 'operations'>
-/** Only instances cross sites, so only their lists take the name of another site. */
+/**
+ * Which sites `dc` may name. Only instances are copied between sites, so only lists of instances
+ * accept the name of a linked site.
+ */
 type Sites = 'own' | 'linked'
 
 export class Query {
   /** The index that the client has; 0 if the request does not block. */
   readonly index: number
   readonly waitMs: number
-  /** The linked site, or the own one, that `dc` names. */
+  /** The site that `dc` names: a linked site or this node's own site. */
   readonly site: string | undefined
   readonly #values: URLSearchParams | undefined
 
-  /** Throws `invalid_argument`, also for another namespace, partition or peer, and a site beyond `sites`. */
+  /**
+   * Throws `invalid_argument` for an invalid query. That includes another namespace, partition or
+   * peer, and a site that `sites` does not allow.
+   */
   constructor({ url, operations }: Asking, sites: Sites = 'own') {
     const at = url.indexOf('?')
     this.#values = at === -1 ? undefined : new URLSearchParams(url.slice(at + 1))
@@ -39,12 +46,15 @@ export class Query {
     if (this.#values) this.#check()
   }
 
-  /** Whether the name is present, with any value. Consul reads `recurse`, `keys` and `raw` so. */
+  /**
+   * Whether the parameter is present, with any value. This is how Consul reads `recurse`, `keys`
+   * and `raw`.
+   */
   has(name: string): boolean {
     return this.#values?.has(name) === true
   }
 
-  /** Returns the empty text for a missing name. */
+  /** Returns the parameter's value, or an empty string if it is missing. */
   text(name: string): string {
     return this.#values?.get(name) ?? ''
   }
@@ -53,7 +63,7 @@ export class Query {
     return this.#values?.getAll(name) ?? []
   }
 
-  /** A name without a value is true. Throws `invalid_argument`. */
+  /** Reads a boolean parameter. A parameter without a value is true. Throws `invalid_argument`. */
   flag(name: string): boolean {
     if (!this.has(name) || FALSE.test(this.text(name))) return false
     if (TRUE.test(this.text(name))) return true
@@ -74,7 +84,10 @@ export class Query {
   }
 }
 
-/** Returns the site that a data centre stands for; undefined if it means the same as none. Throws `invalid_argument`. */
+/**
+ * Returns the site that a data centre stands for; undefined if the name is equivalent to naming no
+ * data centre. Throws `invalid_argument`.
+ */
 export function checkDatacenter(
   name: string,
   operations: Asking['operations'],
@@ -94,7 +107,10 @@ export function checkDatacenter(
   )
 }
 
-/** An index above 2^53 is none of ours, so its exact value does not matter. */
+/**
+ * Parses the `index` parameter. Rollcall never issues an index above 2^53, so the exact value of
+ * such an index does not matter.
+ */
 function indexIn(text: string): number {
   if (/^\d{0,20}$/.test(text)) return Math.min(Number(text), Number.MAX_SAFE_INTEGER)
   throw invalidArgument('Invalid index; send the value of "X-Consul-Index".', { field: 'index' })

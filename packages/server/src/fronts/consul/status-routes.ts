@@ -1,5 +1,6 @@
 /**
- * What clients ask about the servers and their agent. The nodes of Rollcall are the servers.
+ * Routes through which clients ask about Consul's servers and their own agent. Rollcall's nodes
+ * appear as the servers.
  *
  * @module
  */
@@ -16,9 +17,15 @@ import { toList } from './lists/list-members.ts'
 import type { ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
 
-/** The release of Consul whose API this is. Clients choose features by it; Nomad needs this one. */
+/**
+ * The Consul version that Rollcall reports. Clients choose features by version, and Nomad requires
+ * this one.
+ */
 const CONSUL_VERSION = '1.8.0'
-/** Clients take an empty text for a cluster without a leader. */
+/**
+ * A placeholder for a leader that cannot be named. Clients take an empty string to mean that the
+ * cluster has no leader.
+ */
 const UNNAMED_LEADER = 'leader.invalid:8300'
 const ALIVE = 1
 const PROTOCOLS = { ProtocolMin: 1, ProtocolMax: 5, ProtocolCur: 2 }
@@ -68,7 +75,10 @@ function memberOf({ name, host, port }: Server, dc: string): object {
   return { Name: name, Addr: host, Port: port, Tags, Status: ALIVE, ...PROTOCOLS, ...DELEGATES }
 }
 
-/** Prometheus needs every value to be an object. Clients look for their services under `NodeName`. */
+/**
+ * Returns the answer to `agent/self`. Prometheus requires every top-level value to be an object.
+ * Clients look for their services under `NodeName`.
+ */
 function selfOf(request: PlainRequest, version: string): object {
   const { operations } = request
   const { node } = operations.instances.place

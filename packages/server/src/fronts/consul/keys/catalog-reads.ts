@@ -21,19 +21,22 @@ import { Query } from '../query.ts'
 const CUT_OFF_LOOK_MS = 2_000
 
 export interface CatalogRead {
-  /** The keys for which a blocking query waits. */
+  /** The keys that a blocking query waits for. */
   readonly watched?: WatchTargets
   /** The revision of the last change of the result. */
   index(): number
-  /** A list may be newer than `index`, and then has its own. */
+  /** Returns the answer. A list may be newer than `index`, and then carries its own index. */
   answer(index: number): PlainAnswer | Promise<PlainAnswer>
-  /** See `Watched`. */
+  /** See `BlockingRead.listen`. */
   listen(wake: () => void): () => void
 }
 
 type ReadOf = (request: PlainRequest<NamedRoute>, query: Query) => CatalogRead
 
-/** Returns undefined if the view can be read at once. Without `stale`, it has all answered writes. */
+/**
+ * Waits until the view is fresh enough for the query; returns undefined if it can be read at once.
+ * Unless the query has `stale`, the view then contains all acknowledged writes.
+ */
 export function fresh(catalog: Catalog, query: Query): Promise<unknown> | undefined {
   const isStrict = needsQuorum(catalog, query)
   if (!isStrict && catalog.readNow()) return catalog.marked.agree()
@@ -45,7 +48,10 @@ function needsQuorum(catalog: Catalog, query: Query): boolean {
   return query.has('consistent') || (!query.has('stale') && catalog.isShared)
 }
 
-/** Calls `fail` if the node loses its cluster. Otherwise the holder of a lock would not notice it. */
+/**
+ * Calls `fail` if the node is cut off from its cluster. Otherwise the holder of a lock would not
+ * notice that.
+ */
 function onCutOff(catalog: Catalog, clock: Clock, fail: (error: unknown) => void): () => void {
   const look = (): void => {
     cancel = clock.after(CUT_OFF_LOOK_MS, look)

@@ -31,7 +31,7 @@ import type { ConsulOptions, NamedRoute } from '../options.ts'
 import { Query } from '../query.ts'
 
 const PATH = '/kv/*'
-/** A shorter value is cheaper to encode again than to keep, and its answer is not compressed. */
+/** A shorter value is cheaper to encode again than to cache, and its answer is not compressed. */
 const SHARED_MIN_BYTES = 512
 
 /** A browser must not run a value as a page. */
@@ -60,7 +60,7 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
     method: 'PUT',
     url: PATH,
     bodyLimit: options.limits.catalogBodyMaxBytes,
-    // As in Consul, a value stays compressed.
+    // As in Consul, a value that is sent compressed is stored compressed.
     config: { streamsBody: true },
     takes: 'bytes',
     handle: put,
@@ -94,11 +94,11 @@ function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogR
 function listRead(answers: AnswerCache, { request, key: prefix, query }: Asked): CatalogRead {
   const { catalog, caller } = request.operations
   const { marked } = catalog
-  // Consul also takes the second spelling.
+  // Consul also accepts the misspelling.
   const given = query.text('separator') || query.text('seperator')
   const separator = query.has('keys') ? given : undefined
   const id = `consul keys ${caller.rights.digest}${JSON.stringify([prefix, separator])}`
-  // Finding the index walks over all keys of the list, so its watchers share that too.
+  // Finding the index visits all keys of the list, so the list's watchers share that result too.
   const indexed: CacheRecipe<SizedValue & { readonly index: number }> = {
     id: `${id} index`,
     version: () => catalog.readNow()?.revision,

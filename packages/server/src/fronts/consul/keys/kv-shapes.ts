@@ -1,5 +1,6 @@
 /**
- * Keys as Consul's JSON. It is written as text, since flags have more digits than a number holds.
+ * Encodes keys as Consul's JSON. The JSON is built as text, since flags can have more digits than a
+ * JavaScript number holds.
  *
  * @module
  */
@@ -16,7 +17,10 @@ export function keyJson(entry: MarkedKey): string {
   return `{"LockIndex":${lockCount},"Key":${JSON.stringify(key)},"Flags":${flags},"Value":${bytes},${session}"CreateIndex":${createRevision},"ModifyIndex":${modRevision}}`
 }
 
-/** Returns an unsigned number of 64 bits without leading zeros. Throws `invalid_argument`. */
+/**
+ * Validates an unsigned 64-bit integer and returns it without leading zeros. Throws
+ * `invalid_argument`.
+ */
 export function unsignedOf(field: string, text: string): string {
   if (/^\d{1,64}$/.test(text) && BigInt(text) < 2n ** 64n) return String(BigInt(text))
   throw invalidArgument(`${field} must be an integer from 0 to 2^64 - 1.`, { field })

@@ -1,5 +1,5 @@
 /**
- * `/v1/session`. The note of a session is the JSON of its fields in Consul's form.
+ * `/v1/session`. A session's `note` stores its Consul fields as JSON.
  *
  * @module
  */
@@ -36,11 +36,11 @@ import { Query } from '../query.ts'
 
 const TTL_MIN_MS = 10_000
 const TTL_MAX_MS = 86_400_000
-/** Consul ends a session after twice its TTL, and clients such as Patroni count on that. */
+/** In Consul, a session expires after twice its TTL, and clients such as Patroni rely on that. */
 const TTL_FACTOR = 2
 const DELAY_DEFAULT_MS = 15_000
 const DELAY_MAX_MS = 60_000
-/** A smaller number is a lock delay in seconds, not in nanoseconds. */
+/** A lock delay below this number is read as seconds, not as nanoseconds. */
 const DELAY_SECONDS_END = 1_000
 
 type Sessions = Operations['catalog']['sessions']
@@ -113,7 +113,7 @@ async function renew(request: PlainRequest<NamedRoute>): Promise<PlainAnswer> {
   return session ? jsonAnswer([present(session)]) : textAnswer(404, `Session id '${id}' not found`)
 }
 
-/** Refuses a query that names another data centre or namespace. */
+/** Returns the request's operations. Throws if the query names another data centre or namespace. */
 function checked(request: PlainRequest): Operations {
   void new Query(request)
   return request.operations

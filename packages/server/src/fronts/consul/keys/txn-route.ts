@@ -122,7 +122,7 @@ function numberIn(fields: BodyFields, name: string): string {
   return unsignedOf(name, isNumber ? String(value) : '')
 }
 
-/** Clients match these texts, so they are Consul's. */
+/** Describes a failed step in Consul's own words, since clients match these texts. */
 function whatOf({ reason, found }: StepFailure, step: KeyStep | undefined): string {
   const key = JSON.stringify(step?.key)
   const session = JSON.stringify((step && 'session' in step && step.session) || '')

@@ -1,6 +1,7 @@
 /**
- * The index of a list of instances. Nodes share no counter, so its low bits are a hash of the list,
- * which every node can compare, and its high bits only make it grow. ADR 35 has the reasons.
+ * Computes the Consul index of a list of instances. Nodes share no counter, so the low bits of the
+ * index are a hash of the list, which every node can compare. The high bits only make the index
+ * grow. ADR 35 has the reasons.
  *
  * @module
  */
@@ -18,7 +19,10 @@ export interface ListState {
   readonly index: number
 }
 
-/** Returns `before` if the content is the same. A tick is a second, or a change if those are more frequent. */
+/**
+ * Returns the state of a list with this content, or `before` if the content is unchanged. The high
+ * bits of the index count ticks: one per second, or one per change if changes are more frequent.
+ */
 export function listStateOf(
   content: string | Buffer,
   wallMs: number,
@@ -31,11 +35,17 @@ export function listStateOf(
 }
 
 export interface ContentPosition extends Pick<BlockingResult, 'since'> {
-  /** For the answer: that of the client if its list is the same, otherwise a greater one. */
+  /**
+   * The index for the answer: the client's index if its list is unchanged, otherwise a greater
+   * index.
+   */
   readonly index: number
 }
 
-/** `hasChanged`: the list has changed during this request, whatever its hash says. */
+/**
+ * Compares the client's index with the list's state. `hasChanged` means that the list has changed
+ * during this request, whatever its hash says.
+ */
 export function place(
   asked: number,
   { index }: ListState,
@@ -44,7 +54,8 @@ export function place(
   const isSame = asked >= HASHES && asked % HASHES === index % HASHES
   if (isSame && !hasChanged) return { since: 'same', index: asked }
   if (tickOf(asked) < tickOf(index)) return { since: 'changed', index }
-  // No index is greater than the last tick. A lower one makes the client start over.
+  // After the last possible tick there is no greater index. A lower index makes the client start
+  // over.
   const next = tickOf(asked) + 1 < TICKS ? indexOf(tickOf(asked) + 1, index) : index
   return { since: hasChanged ? 'changed' : 'unplaced', index: next }
 }

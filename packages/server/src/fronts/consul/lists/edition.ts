@@ -1,6 +1,6 @@
 /**
- * One state of a list: its index and its answer. The answer has a piece for each part of the list, so
- * the next edition encodes and compresses only its new parts.
+ * An edition is one state of a list: its index and its answer. The answer has a piece for each part
+ * of the list, so the next edition encodes and compresses only the parts that are new.
  *
  * @module
  */
@@ -30,7 +30,7 @@ export interface Edition extends Totals {
   readonly body: SharedBody
 }
 
-/** Returns `before` if it shows the same rows. */
+/** Returns the current edition of a list, or `before` if the list still shows the same rows. */
 export function* editionOf(list: ListRows, slot: Slot, before?: Edition): Steps<Edition> {
   const { size, sum } = totalsOf(list.parts)
   if (before?.size === size && before.sum === sum) return before
@@ -40,11 +40,11 @@ export function* editionOf(list: ListRows, slot: Slot, before?: Edition): Steps<
   return { size, sum, state, body: new SharedBody(slot, indexedAnswer(state.index, ''), pieces) }
 }
 
-/** Earlier releases hash this same text. */
+/** Returns the text from which the index is hashed. Earlier releases hash this same text. */
 function* hashedTextOf({ form, parts }: ListRows): Steps<string> {
   const rows: KeptRow[] = []
   for (const [at, part] of parts.entries()) {
-    // A node with thousands of instances fills whole parts with rows that are not shown.
+    // A Consul node with thousands of instances fills whole parts with rows that are not shown.
     if (part.lastKey === parts[at - 1]?.lastKey) continue
     rows.push(...shownIn(part, parts[at - 1]))
     yield PART_STEPS
@@ -55,9 +55,12 @@ function* hashedTextOf({ form, parts }: ListRows): Steps<string> {
   return start + (groups[0] ?? []).join(',') + end
 }
 
-/** `isLong`: compresses each piece at once, so that the plain text is never all in memory. */
+/**
+ * Returns the pieces of the answer. If `isLong` is set, each piece is compressed at once, so that
+ * the plain text is never in memory as a whole.
+ */
 function* piecesOf({ form, parts }: ListRows, isLong: boolean): Steps<Piece[]> {
-  // The instances of this zone come first in a list with `near`, if that names a node.
+  // If `near` names a Consul node, the instances in that node's zone come first.
   const zone = parts.find(({ nearZone }) => nearZone !== undefined)?.nearZone
   const heads: string[] = []
   const groups: Piece[][] = []

@@ -1,6 +1,7 @@
 /**
- * An instance in the forms of the catalog and of the health API. They contain nothing that differs
- * between nodes, since the index is a hash of them. A list keeps the rows, but never these objects.
+ * Presents an instance in the formats of Consul's catalog and health APIs. The rows contain nothing
+ * that differs between Rollcall nodes, since the index is a hash of the rows. A list keeps the
+ * rows, but never the `InstanceRows` objects.
  *
  * @module
  */
@@ -18,24 +19,30 @@ import {
 
 /** An item of a list. */
 export interface ListRow {
-  /** Orders the list, which has each key once. */
+  /** The sort key. A list shows only one row for each key. */
   readonly key: string
   readonly json: string
-  /** Changes the index like `json`, but is not sent. */
+  /** Extra text that affects the index as `json` does, but is not sent. */
   readonly unsent?: string
-  /** For `near`, and to choose among rows with one key. */
+  /** The row's instance. It is used for `near`, and to choose among rows with the same key. */
   readonly of?: InstanceRows
 }
 
-/** Most nodes exist only through their instances, and have no time of their own. */
+/**
+ * Constant indexes for Consul nodes. Most nodes exist only through their instances, and have no
+ * timestamps of their own.
+ */
 const NODE_INDEXES = { CreateIndex: 1, ModifyIndex: 1 }
-/** Nothing is part of a mesh. */
+/** Empty service mesh fields, since no instance is part of a mesh. */
 const NO_PROXY = { MeshGateway: {}, Expose: {} }
 const NO_MESH = { Proxy: NO_PROXY, Connect: {} }
 
 interface Placement {
   readonly zone: string
-  /** Among the registrations that describe one node, the lowest decides: the node's own, or the oldest. */
+  /**
+   * If several registrations describe the same Consul node, the lowest rank wins: the node's own
+   * registration, or else the oldest.
+   */
   readonly rank: number
   /** Distinguishes instances with the same node and id. */
   readonly key: string
@@ -51,7 +58,7 @@ export class InstanceRows {
     this.placement = placement
   }
 
-  /** `record` is a current or an earlier one of the instance. */
+  /** Returns the rows of an instance. `record` is its current record or an earlier one. */
   static of(
     instance: ShownInstance,
     record: ShownInstance['record'],
@@ -73,7 +80,10 @@ export class InstanceRows {
     return new InstanceRows(entry, { zone, rank, key, indexes })
   }
 
-  /** A node that has no registration. Any registration on it decides in its place. */
+  /**
+   * Returns the rows of a Consul node that has no registration. Any registration on that node takes
+   * precedence.
+   */
   static ofAgent(node: NodeFields, zone: string, datacenter: string): InstanceRows {
     const placement = { zone, rank: Number.MAX_SAFE_INTEGER, key: '', indexes: NODE_INDEXES }
     return new InstanceRows(entryOfAgent(node, datacenter), placement)
@@ -102,12 +112,15 @@ export class InstanceRows {
     return { key, json: JSON.stringify(joined(Node, NODE_INDEXES)), of: this }
   }
 
-  /** The instances of one node have the same row for the check of that node. */
+  /**
+   * Returns the row of a check. All instances on a Consul node produce the same row for a node
+   * check.
+   */
   checkRow(check: ConsulCheck): ListRow {
     return this.#row(check.CheckID, this.#indexed(check), check.ServiceID === '')
   }
 
-  /** Changes with the registration, but not with its health. */
+  /** A hash that changes with the registration, but not with its health. */
   get fingerprint(): number {
     const digest = hash('sha1', JSON.stringify([this.entry.Node, this.entry.Service]))
     return Number.parseInt(digest.slice(0, 8), 16)
@@ -154,14 +167,15 @@ export class InstanceRows {
   }
 }
 
-/** Returns the name of the node in lower case, without making the whole entry. */
+/** Returns the lowercase name of the instance's Consul node, without building the whole entry. */
 export function nodeNameOf({ id }: ShownInstance, { content }: ShownInstance['record']): string {
   return registrationOf(id, content).node.toLowerCase()
 }
 
 /**
- * A literal that starts with a spread and has further fields gets a new hidden class each time in
- * Node.js 20. Those stay in memory until a full collection: 280 MB for 100,000 instances.
+ * Merges two objects without a spread. In Node.js 20, an object literal that starts with a spread
+ * and has further fields gets a new hidden class each time. Those classes stay in memory until a
+ * full garbage collection: 280 MB for 100,000 instances.
  */
 function joined(first: object, second: object): object {
   return Object.assign({}, first, second)

@@ -1,6 +1,7 @@
 /**
- * The lists that clients have asked for. A list is brought up to date when it is read. Its rows have an
- * entry of their own in the cache, which only a change uses, so they are dropped before its answer is.
+ * Caches the lists that clients have asked for. A list is brought up to date when it is read. Its
+ * rows have a separate cache entry, which is used only after a change, so the rows are evicted
+ * before the answer is.
  *
  * @module
  */
@@ -21,11 +22,14 @@ import { ListForm } from './list-forms.ts'
 import { named, type ListSource } from './list-members.ts'
 import { ListRows, LOCAL_BYTES, type Local, type OfferedAddresses } from './list-rows.ts'
 
-/** Updates with more instances run one after the other, since each needs megabytes. */
+/** Updates with more instances than this run one at a time, since each needs megabytes. */
 const LONG_UPDATE = 10_000
 const SLOW_UPDATE_MS = 5
 const REST_PER_UPDATE = 10
-/** Each watcher gets the whole list again, so a longer list rests longer. */
+/**
+ * After a change, each watcher gets the whole list again. So the pause before the next update grows
+ * by a millisecond per this many characters.
+ */
 const SIZE_PER_REST_MS = 10_000
 export const REST_MAX_MS = 1_000
 
@@ -47,7 +51,7 @@ class Current {
   readonly stamp: string
   /** Blocking queries do not update the list before this monotonic time. */
   restsUntilMs = 0
-  /** Whether the rest also holds for queries that are already waiting. */
+  /** Whether `restsUntilMs` also applies to queries that are already waiting. */
   isLarge = false
 
   constructor(edition: Edition, local: readonly Local[], stamp: string) {
@@ -117,7 +121,7 @@ export class ListCache {
     const startMs = this.#clock.monotonicMs()
     const id = `${wanted.id} rows`
     const list = (this.#answers.last(id) as ListRows | undefined) ?? listFor(wanted)
-    // An update that fails leaves the list unusable.
+    // Take the rows out of the cache, since a failed update leaves them unusable.
     this.#answers.keep(id, undefined)
     yield* this.#update(list, wanted, offered)
     const edition = yield* editionOf(list, slot, before?.edition)
@@ -147,11 +151,15 @@ export class ListCache {
 }
 
 function listFor({ selection, operations }: ListRequest): ListRows {
-  // The texts of a selection are cut from the URL, which may have a token and must not be kept.
+  // Copy the selection's strings. They are slices of the URL, which may contain a token and must
+  // not be kept in memory.
   return new ListRows(new ListForm(withOwnTexts(selection), operations.instances.place.zone))
 }
 
-/** Changes with the services of a list, so that a change of another service costs no update. */
+/**
+ * Returns a stamp that changes only with the list's own services, so that a change of another
+ * service causes no update.
+ */
 function stampOf({ operations, service }: ListRequest): string {
   const { instances } = operations
   if (service === undefined) return String(instances.revision)
@@ -167,7 +175,10 @@ function restMsAfter(updateMs: number, edition: Edition, before: Edition | undef
   return Math.min(Math.max(ofUpdate, ofSending), REST_MAX_MS)
 }
 
-/** Returns undefined if the caller is offered all addresses. */
+/**
+ * Returns a digest of the instances that have addresses which the caller is not offered; undefined
+ * if the caller is offered all addresses.
+ */
 function* digestOfOmitted(
   all: readonly Local[],
   offered: OfferedAddresses,

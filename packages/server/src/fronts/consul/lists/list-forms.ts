@@ -1,5 +1,5 @@
 /**
- * What each list of the catalog and of the health API contains. Pure.
+ * Defines what each list of Consul's catalog and health APIs contains. The module does no I/O.
  *
  * @module
  */
@@ -27,14 +27,17 @@ export interface Selection {
   readonly name: string
   readonly tags: readonly string[]
   readonly isPassing: boolean
-  /** As `key:value`. */
+  /** The required node metadata, as `key:value` pairs. */
   readonly nodeMeta: readonly string[]
   readonly filter: string
   readonly near: string
   readonly scope: SiteScope
-  /** Whether the data centre of an instance has the name of its site. */
+  /** Whether an instance's data centre is named after its site. */
   readonly hasSiteNames: boolean
-  /** The node of a list of one node, if it exists without a registration: a server, or the caller's. */
+  /**
+   * For a list about one Consul node: that node, if it exists even without a registration because
+   * it is a server or the caller's own node.
+   */
   readonly agent?: NodeFields | undefined
 }
 
@@ -42,7 +45,7 @@ interface Kind {
   /** What the rest of the path names. */
   readonly names?: 'service' | 'node' | 'state'
   readonly shape: Shape
-  /** Whether it also has nodes without a service. */
+  /** Whether the list also includes Consul nodes without a service. */
   readonly hasNodes?: true
   rowsOf(one: InstanceRows, filter: Filter, name: string): ListRow[]
   /** Returns the text before and after the items. Default: an array. */
@@ -53,13 +56,16 @@ type Frame = readonly [start: string, end: string]
 
 /** The JSON of rows, in the order of an answer. */
 export interface ArrangedRows {
-  /** Those that belong to the frame. */
+  /** The rows that go into the frame around the items. */
   readonly heads: string[]
-  /** With `near`, one group for each distance. */
+  /** The other rows. With `near`, there is one group for each distance. */
   readonly groups: string[][]
 }
 
-/** In the catalog of one node, the key of each service starts so. Lower keys belong to the frame. */
+/**
+ * The prefix of each service's key in the catalog of one Consul node. Rows with lower keys go into
+ * the frame.
+ */
 const ITEM = ' '
 
 export type ListPath = keyof typeof KINDS
@@ -99,7 +105,7 @@ const KINDS = {
   },
   '/catalog/services': {
     shape: CATALOG_SHAPE,
-    // `Summaries` makes one row of all those of a service.
+    // `Summaries` merges the rows of a service into one.
     rowsOf: (of, filter) => (isInCatalog(of, filter) ? [{ key: '', json: '', of }] : []),
     frame: () => ['{', '}'],
   },
@@ -119,7 +125,8 @@ const KINDS = {
     names: 'node',
     hasNodes: true,
     shape: SERVICE_SHAPE,
-    // A node without any service has `null`, unless there is a filter. A second row starts the list.
+    // A node without services has `"Services":null`, unless there is a filter. Otherwise an extra
+    // row opens the array.
     rowsOf: (one, filter) => [
       ...ofNode(one, filter, () => ''),
       ...(!one.isNode || !filter.isEmpty ? [{ key: '\0', json: '[' }] : []),
@@ -138,10 +145,10 @@ export class ListForm {
   readonly #kind: Kind
   readonly #filter: Filter
   readonly #zone: string
-  /** Empty if the order does not depend on it. */
+  /** The lowercase `near` parameter. Empty if the order does not depend on it. */
   readonly #near: string
 
-  /** `zone` is that of this node. Throws `invalid_argument` and `limit_exceeded`. */
+  /** `zone` is this node's zone. Throws `invalid_argument` and `limit_exceeded`. */
   constructor(selection: Selection, zone: string) {
     const { path, name, filter } = selection
     this.#selection = selection
@@ -158,19 +165,22 @@ export class ListForm {
     return this.#selection.path === '/catalog/services'
   }
 
-  /** Whether it may omit most of the instances that it is made from. */
+  /** Whether the list may omit most of the instances that it is made from. */
   get isSelective(): boolean {
     const { name, tags, isPassing, nodeMeta, filter } = this.#selection
     const isOfState = this.#kind.names === 'state' && name !== 'any'
     return isOfState || isPassing || tags.length + nodeMeta.length + filter.length > 0
   }
 
-  /** The order for `near` depends on the zone of the node, and the rows of services have more than their text. */
+  /**
+   * Whether the index is a hash of the text as it is sent. It is not with `near`, where the order
+   * depends on this node's zone, nor in the list of services, whose rows also have unsent text.
+   */
   get isHashedAsSent(): boolean {
     return this.#selection.near === '' && !this.isSummary
   }
 
-  /** Begins a round of calls of `rowsOf`, which share the limit of the filter. */
+  /** Resets the filter's work limit, which the following calls of `rowsOf` share. */
   begin(): void {
     this.#filter.reset()
   }
@@ -204,7 +214,10 @@ export class ListForm {
     return { key, rank: of?.placement.rank ?? 0, json, unsent, zone, isNear, count, hash: 0 }
   }
 
-  /** Takes ordered rows. `zone` is that of the node of `near`, if the list has it. */
+  /**
+   * Groups sorted rows for the answer. `zone` is the zone of the node that `near` names, if the
+   * list contains that node.
+   */
   arranged(rows: readonly KeptRow[], zone: string = this.#zone): ArrangedRows {
     const hasHeads = this.#kind.names === 'node' && this.#kind.frame !== undefined
     const arranged: ArrangedRows = { heads: [], groups: [[], [], []] }
@@ -234,7 +247,10 @@ function isInCatalog(one: InstanceRows, filter: Filter): boolean {
   return filter.isEmpty || filter.matches(one.flat)
 }
 
-/** The node comes first, also if the filter leaves none of its services. */
+/**
+ * Returns an instance's rows in the catalog of one Consul node. The node's row comes first, even if
+ * the filter excludes all its services.
+ */
 function ofNode(of: InstanceRows, filter: Filter, before: (id: string) => string): ListRow[] {
   const { Service } = of.entry
   const node = { key: '', json: of.node.json, of }

@@ -1,6 +1,6 @@
 /**
- * The instances that have rows in a list, each with the record that its rows were made from. Records
- * are immutable, so the rows can be made again when they must be removed.
+ * Tracks the instances that have rows in a list, each with the record that its rows were made from.
+ * Records are immutable, so the same rows can be rebuilt when they must be removed.
  *
  * @module
  */
@@ -25,30 +25,39 @@ export type LiveRecord = ShownInstance['record']
 
 export interface MemberChange {
   readonly instance: ShownInstance
-  /** Its record when its service was read. Undefined if the list must no longer show it. */
+  /**
+   * The instance's record when its service was read. Undefined if the list must no longer show the
+   * instance.
+   */
   readonly record: LiveRecord | undefined
 }
 
 /** What a list is made from. */
 export interface ListSource {
-  /** Of any caller with the rights of the list. */
+  /** The operations of any caller that has the rights for which the list is built. */
   readonly operations: Operations
   readonly selection: Selection
-  /** The stored name, for a list of one service. */
+  /** The stored name of the service, if the list is about one service. */
   readonly service: string | undefined
 }
 
-/** Called now and then with the number of changes so far. May throw, or delay the search. */
+/**
+ * Called periodically during the search for changes, with the number found so far. It may throw, or
+ * return a promise to delay the search.
+ */
 export type Admit = (count: number) => Promise<void> | undefined
 
 type Members = Map<ShownInstance, LiveRecord | undefined>
 
-/** Measured. */
+/** The measured memory use of each service and each member. */
 const SERVICE_BYTES = 250
 const MEMBER_BYTES = 50
-/** The node of an instance whose address depends on the caller. */
+/** Used in place of the node hash if an instance's address depends on the caller. */
 const ANY_NODE = -1
-/** Hashes of the names of nodes. Each list of one node looks at all instances once. */
+/**
+ * Caches the hash of each record's Consul node name, since each list about one node scans all
+ * instances once.
+ */
 const NODES = new WeakMap<LiveRecord, number>()
 
 export class ListMembers {
@@ -77,7 +86,7 @@ export class ListMembers {
     return this.#byService.get(instance.service.name)?.has(instance) === true
   }
 
-  /** A member without rows has no record. */
+  /** Adds or updates a member. `record` is undefined for a member without rows. */
   set(instance: ShownInstance, record: LiveRecord | undefined): void {
     const { name } = instance.service
     const members: Members = this.#byService.get(name) ?? new Map()
@@ -131,7 +140,10 @@ export class ListMembers {
     return changes
   }
 
-  /** Returns the services that may have changed. A new list makes a call that needs its right. */
+  /**
+   * Returns the services that may have changed. For a new list, this also checks the caller's right
+   * to read the list.
+   */
   #servicesToRead({ operations, service }: ListSource): Iterable<string> {
     const { instances } = operations
     const namesOf = (keys: Iterable<ServiceKey>): string[] =>
@@ -145,10 +157,10 @@ export class ListMembers {
   }
 }
 
-/** Returns the services that have a name or alias. Throws `forbidden` and `unauthenticated`. */
+/** Returns the services that have this name or alias. Throws `forbidden` and `unauthenticated`. */
 export function named({ instances }: Operations, service: string): ServiceKey[] {
   const key = { env: instances.place.env, service }
-  // Services of other protocols are stored in lower case.
+  // Services of other protocols are stored in lowercase.
   if (instances.readable(key.env)?.(service.toLowerCase()) === false) instances.revisionOf(key)
   const { names } = instances
   return names.inAnyCase(key).concat(names.withAlias(key))
@@ -159,7 +171,10 @@ export function toList({ instances }: Operations): Need {
   return { ...toReadSome('services'), env: instances.place.env }
 }
 
-/** Whether callers on other machines are offered fewer addresses. As in Consul, a registration shows all. */
+/**
+ * Whether an instance has loopback addresses, which are not offered to callers on other machines.
+ * As in Consul, a Consul registration always shows all its addresses.
+ */
 export function isLocal({ content }: LiveRecord): boolean {
   return !hasRegistration(content) && content.addresses.some(isLoopbackAddress)
 }
@@ -173,7 +188,10 @@ function instancesOf(
   return isWhole ? all : all.filter((one) => hasAlias(one, asked))
 }
 
-/** A quick test. If it fails, the instance has no row in the list of the node with this hash. */
+/**
+ * A quick test of whether an instance may be on the Consul node with this hash. If it is not, the
+ * instance has no row in that node's list.
+ */
 function mayBeOn(node: number | undefined, instance: ShownInstance, record: LiveRecord): boolean {
   if (node === undefined) return true
   let own = NODES.get(record)
@@ -184,7 +202,7 @@ function mayBeOn(node: number | undefined, instance: ShownInstance, record: Live
   return own === ANY_NODE || own === node
 }
 
-/** Fits into a small integer, which takes no memory of its own. */
+/** Returns a hash that fits into a V8 small integer, which needs no heap allocation. */
 function hashOf(name: string): number {
   return crc32(name) >>> 2
 }

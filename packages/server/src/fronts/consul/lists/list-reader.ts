@@ -1,6 +1,6 @@
 /**
- * Follows a list for one request. While a long list is being updated, the request keeps the edition
- * that it has, and is woken when the next one is complete.
+ * Follows a list on behalf of one request. While a long list is being updated, the request keeps
+ * its current edition, and is woken when the next edition is complete.
  *
  * @module
  */
@@ -26,7 +26,7 @@ export interface Caches {
 
 interface Got {
   readonly edition: Edition
-  /** The state of the plane when the edition was asked for. */
+  /** The revision of the instance plane when the edition was requested. */
   readonly revision: number
   readonly gap: Operations['instances']['gapToPeers']
 }
@@ -54,13 +54,16 @@ export class ListReader implements BlockingRead {
     return andThen(get(caches.lists, asked), (got) => new ListReader(caches, asked, got))
   }
 
-  /** Reads the edition that it has. Throws `unavailable`. */
+  /**
+   * Returns the result for the reader's current edition, without updating it. Throws `unavailable`.
+   */
   current(): BlockingResult {
     const { operations, query, service, takesGzip } = this.#asked
     const { edition, revision, gap } = this.#got
     const { since, index } = this.#place()
     if (since === 'same') this.#known = edition.state
-    // A client that asks for one service without an index may have nothing else to call.
+    // A non-blocking read of one service gets a non-empty list even from an incomplete node, since
+    // the client may have nothing else to call.
     else if (query.index !== 0 || service === undefined || edition.size === 0) {
       const { instances } = operations
       checkComplete(instances)
@@ -79,7 +82,7 @@ export class ListReader implements BlockingRead {
 
   read(): BlockingResult {
     if (this.#failure) throw this.#failure.error
-    // Once a list is new to the client, further changes do not delay the answer.
+    // If the list is already new to the client, do not delay the answer for further changes.
     if (this.#place().since !== 'changed') this.#update()
     return this.current()
   }

@@ -33,7 +33,10 @@ import { ListCache } from './list-cache.ts'
 import type { ConsulOptions, NamedRoute } from '../options.ts'
 import { Query } from '../query.ts'
 
-/** A caller without rights takes none of the places of watchers, so its wait is short. */
+/**
+ * How long a blocking query waits if its caller may not list services. Such a query does not count
+ * against the watcher limit, so its wait is short.
+ */
 export const BLIND_WAIT_MS = 2_000
 const NO_SERVICES = { ...indexedAnswer(1, '{}'), isShared: true }
 
@@ -69,7 +72,7 @@ async function readChanged(
   if (restMs > 0) await pause(options.clock, restMs)
   if (isBlind(asked)) return NO_SERVICES
   const reader = await ListReader.open(options, asked)
-  // A client that has left in the meantime must not take the place of a watcher.
+  // A client that has disconnected in the meantime must not occupy a watcher slot.
   const leftMs = request.socket.destroyed ? 0 : waitMs - restMs
   const query = { index, waitMs: leftMs }
   try {
@@ -85,7 +88,10 @@ function isBlind({ selection, operations }: ListQuery): boolean {
   )
 }
 
-/** As in Consul, only the lists of the instances of a service know `tag`, and one of them `passing`. */
+/**
+ * Parses a list request. As in Consul, only the lists of a service's instances support `tag`, and
+ * only the health list supports `passing`.
+ */
 function askedIn(request: PlainRequest<NamedRoute>, path: ListPath): ListQuery {
   const query = new Query(request, 'linked')
   const { operations } = request
@@ -112,19 +118,28 @@ function askedIn(request: PlainRequest<NamedRoute>, path: ListPath): ListQuery {
   return { id, operations, selection, service, query, takesGzip: acceptsGzip(request) }
 }
 
-/** During a fall-back, alerts and the mirror must still see the failed instances of this site. */
+/**
+ * Returns the sites that a list covers. During a fall-back, alerts and the mirror must still see
+ * the failed instances of this site.
+ */
 function scopeOf(request: PlainRequest<NamedRoute>, path: ListPath): SiteScope {
   return LIST_KINDS[path].names === 'service' && !isMirror(request) ? 'chosen' : 'own-and-chosen'
 }
 
-/** An empty list would tell the client that the site has no instance. */
+/**
+ * Throws if the site has the service but does not copy it to this node. An empty list would tell
+ * the client that the site has no instance.
+ */
 function checkCopied({ instances }: Operations, service: string, site: string): void {
   const zones = instances.zonesWith({ env: instances.place.env, service })
   const omitted = zones.filter(({ zone }) => zone === site)
   if (omitted.length > 0) throw invalidArgument(`This node has no copy; ${whereToAsk(omitted)}.`)
 }
 
-/** The lists that name no service have no addresses of instances, or only those of one node. */
+/**
+ * Returns the services that a request counts as looking up. A list that names no service does not
+ * count: it has no instance addresses, or only those of one Consul node.
+ */
 function servicesIn({ operations, service }: ListQuery): ServiceKey[] {
   return service === undefined ? [] : [{ env: operations.instances.place.env, service }]
 }

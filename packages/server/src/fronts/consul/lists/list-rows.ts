@@ -1,6 +1,6 @@
 /**
- * One list, for all callers with the same rights. An update costs only the instances that have
- * changed, and the parts in which their rows are.
+ * The rows of one list, shared by all callers with the same rights. An update processes only the
+ * instances that have changed, and the parts that contain their rows.
  *
  * @module
  */
@@ -22,18 +22,22 @@ import { InstanceRows, nodeNameOf, type ListRow } from './instance-rows.ts'
 import { edited, type KeptRow, type Part } from './row-parts.ts'
 import { Summaries } from './summaries.ts'
 
-/** About 200 MB as plain text. The list of the names of services has no limit. */
+/**
+ * The most instances in one list, which is about 200 MB as plain text. The list of service names
+ * has no limit.
+ */
 const INSTANCES_MAX = 200_000
 
-/** The limit for the patterns of a filter holds for this many instances together. */
+/** The work limit for a filter's patterns applies to each batch of this many instances. */
 const INSTANCES_PER_FILTER_LIMIT = 10_000
-/** Measured. */
+/** The measured memory use of a `Local`. */
 export const LOCAL_BYTES = 150
 /** Making the rows of an instance counts as this many steps. */
 const INSTANCE_STEPS = 8
 /**
- * Edits are packed when there are this many: at the end of a node, or also within one. With a higher
- * minimum, their text outlives the young generation of the heap.
+ * Pending edits are applied to the parts at the end of a Consul node once there are `EDITS_MIN`, or
+ * within a node once there are `EDITS_MAX`. With a higher minimum, their text would outlive the
+ * young generation of the heap.
  */
 const EDITS_MIN = 256
 const EDITS_MAX = 16_384
@@ -44,7 +48,7 @@ export interface Local {
   readonly record: LiveRecord
 }
 
-/** Returns the addresses of a local instance in a list. */
+/** Returns the addresses that a list shows for an instance with loopback addresses. */
 export type OfferedAddresses = (local: Local) => readonly string[]
 
 export class ListRows {
@@ -70,7 +74,10 @@ export class ListRows {
     return this.parts.reduce((sum, { heldBytes }) => sum + heldBytes, others)
   }
 
-  /** One update at a time. Throws `limit_exceeded`, after which the list is unusable. */
+  /**
+   * Brings the rows up to date. Only one update may run at a time. Throws `limit_exceeded`, after
+   * which the list is unusable.
+   */
   *update(source: ListSource, admit: Admit, offered: OfferedAddresses | undefined): Steps {
     this.#filtered = 0
     const showsAll = this.#members.isNew && !this.#summaries && !this.form.isSelective
@@ -85,7 +92,7 @@ export class ListRows {
     this.#hasOtherLocals = false
   }
 
-  /** Refuses a list that would be too long, before it has taken memory. */
+  /** Rejects a list that would be too long, before its rows use any memory. */
   *#withinLimit(changes: readonly MemberChange[]): Steps<readonly MemberChange[]> {
     if (changes.length <= INSTANCES_MAX) return changes
     const relevant: MemberChange[] = []
@@ -102,7 +109,10 @@ export class ListRows {
     return relevant
   }
 
-  /** Rows are ordered by node. Made in that order, they are packed once, and few exist as text. */
+  /**
+   * Applies changes in the order of their Consul nodes, which is also the order of the rows. Each
+   * row is then packed only once, and few rows exist as plain text at a time.
+   */
   *#editByNode(changes: readonly MemberChange[], offered: OfferedAddresses | undefined): Steps {
     const placed: (MemberChange & { readonly node: string })[] = []
     for (const { instance, record } of changes) {
@@ -155,7 +165,7 @@ export class ListRows {
     const shown = local && offered ? withAddresses(local.record, offered(local)) : record
     const after = shown ? this.#rowsOf(instance, shown) : []
     if (after.length > 0) this.#members.set(instance, shown)
-    // It stays a member, so that the list notices its end.
+    // The instance stays a member, so that the list notices its removal.
     else if (local) this.#members.set(instance, undefined)
     else this.#members.delete(instance)
     return [before, after]

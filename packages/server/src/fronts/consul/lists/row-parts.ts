@@ -1,9 +1,9 @@
 /**
- * The rows of a list, in their order, in parts. A change replaces only its own part. A long list keeps
- * its parts compressed. Pure.
+ * Stores the sorted rows of a list in parts, so that a change replaces only the part that it
+ * affects. A long list keeps its parts compressed. The module does no I/O.
  *
- * Several rows may have one key, as when all instances of a node describe it. A list shows the first,
- * and keeps the others for the time when that one has gone.
+ * Several rows may have the same key, for example when all instances on a Consul node describe that
+ * node. A list shows the first such row, and keeps the others in case the first is removed.
  *
  * @module
  */
@@ -15,24 +15,27 @@ import { sorted } from '../../shared/answers/sorted.ts'
 
 export interface KeptRow {
   readonly key: string
-  /** Among rows with one key, the lowest is shown. */
+  /** Among rows with the same key, the row with the lowest rank is shown. */
   readonly rank: number
   readonly json: string
   readonly unsent: string
-  /** The zone of its instance, and whether that is on the node of `near`. Only in lists with `near`. */
+  /**
+   * The instance's zone, and whether the instance is on the node that `near` names. Both are set
+   * only in lists with `near`.
+   */
   readonly zone: string
   readonly isNear: boolean
   /** How many instances have this row. Negative in an edit that removes it. */
   count: number
-  /** Of `json` and `unsent`; 0 until it is in a part. */
+  /** The hash of `json` and `unsent`; 0 until the row is in a part. */
   hash: number
 }
 
 /** Describes the rows that are shown. Neither number depends on how they are divided into parts. */
 export interface Totals {
-  /** Their characters. */
+  /** The total length of the rows, in characters. */
   readonly size: number
-  /** The sum of their hashes. */
+  /** The sum of the rows' hashes. */
   readonly sum: number
 }
 
@@ -41,17 +44,17 @@ export interface Part extends Totals {
   readonly heldBytes: number
   readonly first: KeptRow
   readonly lastKey: string
-  /** The zone of its first row on the node of `near`. */
+  /** The zone of the part's first row that is on the node that `near` names. */
   readonly nearZone: string | undefined
-  /** Its text in the last answer. */
+  /** The part's text in the last answer. */
   sent: Sent | undefined
 }
 
 interface Sent {
-  /** All that it depends on, except the part. */
+  /** Everything that the text depends on, except the part itself. */
   readonly context: string
   readonly heads: readonly string[]
-  /** For each group of rows, if the part has any. */
+  /** A piece for each group of rows; undefined if the part has no row in that group. */
   readonly pieces: readonly (Piece | undefined)[]
 }
 
@@ -61,13 +64,15 @@ type PackedRow = [string, number, string, string, boolean, number, number]
 export const PART_STEPS = 64
 const PART_SIZE = 32_768
 const UNPACKED_PARTS_MAX = 24
-/** Estimates for the objects of a row and of a part. */
+/** The estimated memory overhead of a row and of a part. */
 const ROW_BYTES = 250
 const PART_BYTES = 512
 const HASH_DIGITS = 12
 const SUMS = 16 ** HASH_DIGITS
 
-/** Returns the parts after adding the counts of `edits` to those of the rows. */
+/**
+ * Applies edits by adding their counts to the counts of the matching rows. Returns the new parts.
+ */
 export function* edited(
   parts: readonly Part[],
   unsorted: readonly KeptRow[],
@@ -83,7 +88,7 @@ export function* edited(
     for (; at < start; at += 1) result.push(parts[at] as Part)
     const replaced = parts[at]
     let rows: KeptRow[] = []
-    // A part that has become short takes in the next one.
+    // A part that has become short is merged with the next part.
     do {
       const part = parts[at]
       const next = parts[(at += 1)]
@@ -111,7 +116,7 @@ export function shownIn(part: Part, before: Part | undefined): KeptRow[] {
   )
 }
 
-/** Whether `before` has a row with the key with which `part` starts. */
+/** Whether `part` starts with the same key with which `before` ends. */
 export function continuesKey(part: Part, before: Part | undefined): boolean {
   return part.first.key === before?.lastKey
 }
@@ -129,7 +134,7 @@ export function totalsOf(parts: readonly Part[]): Totals {
   return { size, sum }
 }
 
-/** Among rows with one key, all nodes choose the same. */
+/** Orders rows completely, so that all nodes choose the same row among rows with the same key. */
 function compare(a: KeptRow, b: KeptRow): number {
   return (
     compareText(a.key, b.key) ||
@@ -140,7 +145,7 @@ function compare(a: KeptRow, b: KeptRow): number {
   )
 }
 
-/** Adds up equal neighbours, and omits those that no instance has. */
+/** Merges equal adjacent rows by adding their counts, and drops rows whose count becomes 0. */
 function merged(rows: readonly KeptRow[]): KeptRow[] {
   const result: KeptRow[] = []
   for (const row of rows) {
@@ -155,7 +160,7 @@ function sizeOf(rows: readonly KeptRow[]): number {
   return rows.reduce((size, { key, json }) => size + key.length + json.length, 0)
 }
 
-/** Divides evenly, so that the next row does not divide a part again. */
+/** Splits rows into parts of even size, so that adding one more row does not split a part again. */
 function* divided(rows: readonly KeptRow[]): Iterable<KeptRow[]> {
   const all = sizeOf(rows)
   const each = all / Math.max(1, Math.round(all / PART_SIZE))
@@ -194,7 +199,8 @@ function partOf(rows: readonly KeptRow[], isPacked: boolean): Part {
   return {
     rows: piece ?? rows,
     heldBytes: PART_BYTES + (piece?.heldBytes ?? sizeOf(rows) + ROW_BYTES * rows.length),
-    // The texts of a row are cut from the unpacked text of its part, which must not be kept.
+    // Copy the row's strings. They are slices of the part's unpacked text, which must not be kept
+    // in memory.
     first: piece ? withOwnTexts(rows[0] as KeptRow) : (rows[0] as KeptRow),
     lastKey: lastKey ?? '',
     nearZone: rows.find(({ isNear }) => isNear)?.zone,
@@ -204,7 +210,10 @@ function partOf(rows: readonly KeptRow[], isPacked: boolean): Part {
   }
 }
 
-/** The first line has the fields of all rows, and each further line the JSON of one. */
+/**
+ * Compresses rows into a piece. The first line has the other fields of all rows, and each further
+ * line has the JSON of one row.
+ */
 function packed(rows: readonly KeptRow[]): Piece {
   const fields = rows.map((row): PackedRow => {
     return [row.key, row.rank, row.unsent, row.zone, row.isNear, row.count, row.hash]

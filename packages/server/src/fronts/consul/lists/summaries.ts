@@ -1,6 +1,7 @@
 /**
- * The rows of `/v1/catalog/services`, which has one for all instances of a service. Clients take a new
- * index of this list as the sign that any registration has changed. Pure.
+ * Builds the rows of `/v1/catalog/services`, which has one row for all instances of a service.
+ * Clients take a new index of this list as the sign that some registration has changed. The module
+ * does no I/O.
  *
  * @module
  */
@@ -12,7 +13,7 @@ interface Summary {
   /** The number of instances with each tag. */
   readonly tags: Map<string, number>
   count: number
-  /** Of the fingerprints of the instances. */
+  /** The sum of the instances' fingerprints. */
   sum: number
 }
 

@@ -1,6 +1,6 @@
 /**
- * The reads of the agent API. Its lists have only what the caller's agent has registered, since
- * tools deregister the entries that they do not know.
+ * The read routes of the agent API. The lists contain only what the caller's agent has registered,
+ * since tools deregister the entries that they do not know.
  *
  * @module
  */
@@ -41,7 +41,7 @@ interface Read {
 /** Presenting a registration counts as this many steps. */
 const ENTRY_STEPS = 8
 
-/** The worst comes first. */
+/** The HTTP status for each health status, worst first. */
 const STATUSES = { maintenance: 503, critical: 503, warning: 429, passing: 200 } as const
 type Aggregated = keyof typeof STATUSES
 
@@ -162,7 +162,10 @@ function servicesOf(read: Read): IndexedRegistration[] {
   return ownOf(read).filter(({ registration }) => !isNode(registration))
 }
 
-/** Presents the registrations as they are now, also if they change between two slices. */
+/**
+ * Calls `act` with the entry of each registration as it was at the start, even if the registration
+ * changes between two time slices.
+ */
 function* forEachEntry(
   all: readonly IndexedRegistration[],
   act: (entry: ConsulEntry) => void,
@@ -173,7 +176,10 @@ function* forEachEntry(
   }
 }
 
-/** An agent does not list `serfHealth`, which its servers keep. */
+/**
+ * Returns an entry's checks without `serfHealth`. In Consul, the servers keep that check and an
+ * agent does not list it.
+ */
 function checksOf({ Checks }: ConsulEntry): ConsulCheck[] {
   const own = Checks.filter(({ CheckID }) => CheckID !== NODE_CHECKS.alive)
   return own.map((check) => Object.assign(check, { CreateIndex: 0, ModifyIndex: 0 }))
@@ -183,7 +189,10 @@ function fieldOf(name: string, value: object): string {
   return `${JSON.stringify(name)}:${JSON.stringify(value)}`
 }
 
-/** One address may have registered thousands of services, as a proxy or a mirror does. */
+/**
+ * Encodes a JSON array or object in time slices. A single address, such as that of a proxy or a
+ * mirror, may have registered thousands of services.
+ */
 function jsonList(read: Read, brackets: '{}' | '[]', items: Iterable<string>): Steps<PlainAnswer> {
   const texts = jsonListPieces(items, (item) => item, [brackets.charAt(0), brackets.charAt(1)])
   const client = { clock: read.clock, takesGzip: acceptsGzip(read.request) }

@@ -39,7 +39,7 @@ export interface WithId {
 type Request = PlainRequest<WithId>
 type Handler = (request: Request, registrar: Registrar) => PlainAnswer | Promise<PlainAnswer>
 
-/** The limit of Consul for a request. */
+/** Consul's limit for a request body. */
 export const BODY_MAX_BYTES = 512 * 1_024
 
 const HANDLERS: Readonly<Record<string, Handler>> = {
@@ -55,7 +55,9 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   'check/update/*': updateCheck,
 }
 
-/** A report is the heartbeat of a TTL check. */
+/**
+ * Matches the paths that report a check's status. Such a report is the heartbeat of a TTL check.
+ */
 const REPORT = /^check\/(?:pass|warn|fail|update)\//
 
 export function addAgentRoutes(api: FastifyInstance, { consul }: ConsulOptions): void {
@@ -144,7 +146,10 @@ function updateCheck(request: Request, registrar: Registrar): PlainAnswer {
   return report(request, registrar, { status, note: fields.text('Output') ?? '' })
 }
 
-/** Every release of Spring registers again after 500, and some clients look for these words. */
+/**
+ * Records the status of a TTL check. An unknown check gets 500 with Consul's wording: every Spring
+ * release registers again after 500, and some clients look for these words.
+ */
 function report(
   request: Request,
   registrar: Registrar,
@@ -178,7 +183,7 @@ function nodeOf(
 
 function bodyOf({ body }: Request): BodyFields {
   const fields = new BodyFields(jsonIn(body))
-  // An agent uses this token to repeat the registration at its servers.
+  // Accept and ignore `Token`. A Consul agent uses it to repeat the registration at its servers.
   fields.raw('Token')
   return fields
 }
@@ -188,7 +193,7 @@ function idIn({ params }: Request): string {
   return params['*']
 }
 
-/** Returns undefined if the maintenance shall end. */
+/** Returns the reason for maintenance, or undefined if the request ends maintenance. */
 function reasonIn(request: Request): string | undefined {
   const query = new Query(request)
   if (query.text('enable') === '')

@@ -1,5 +1,6 @@
 /**
- * Reads the checks of a request, and turns them into those of a definition. Pure.
+ * Reads the checks of a request, and converts them to the checks of a definition. The module does
+ * no I/O.
  *
  * @module
  */
@@ -20,14 +21,20 @@ const LACKING: readonly (readonly [string, readonly string[]])[] = [
   ['checks of system services', ['OSService']],
   ['TCP checks with TLS', ['TCPUseTLS']],
 ]
-/** Options of the kinds above, and a bound of the output, which is shorter here in any case. */
+/**
+ * Fields that are accepted and ignored: options of the unsupported kinds above, and a limit on the
+ * output, which Rollcall keeps shorter anyway.
+ */
 const WITHOUT_EFFECT = ['Shell', 'H2PingUseTLS', 'OutputMaxSize']
 const TIMEOUT_MS = 10_000
 const REMOVE_AFTER_MIN_MS = 60_000
 const TOO_MANY_REQUESTS = 429
 const EMPTY_DEPTH_MAX = 4
 
-/** Whether a value asks for nothing. Clients send the zero value of each field that is not set. */
+/**
+ * Whether a value is unset, or contains only unset values. Clients send the zero value for each
+ * field that is not set.
+ */
 export function isEmpty(value: unknown, depth: number = 0): boolean {
   if (typeof value !== 'object' || value === null) return !value
   return depth < EMPTY_DEPTH_MAX && Object.values(value).every((part) => isEmpty(part, depth + 1))
@@ -115,7 +122,7 @@ function targetIn(fields: BodyFields): { type: 'http' | 'tcp' | 'grpc'; url: str
   if ([http, tcp, grpc].filter(Boolean).length > 1) {
     throw invalidCheck('set only one of HTTP, TCP and GRPC')
   }
-  // Go reads an address without a host, such as `:8080`, as one of its own machine.
+  // Go treats an address without a host, such as `:8080`, as an address on the local machine.
   const withHost = (address: string): string => address.replace(/^(?=:\d)/, 'localhost')
   if (tcp !== undefined) return { type: 'tcp', url: `tcp://${withHost(tcp)}` }
   if (grpc !== undefined) return { type: 'grpc', url: `${scheme}://${withHost(grpc)}` }

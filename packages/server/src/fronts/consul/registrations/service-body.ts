@@ -1,5 +1,5 @@
 /**
- * Reads the service of a request. Pure.
+ * Reads the service in a request body. The module does no I/O.
  *
  * @module
  */
@@ -23,7 +23,10 @@ export interface WantedService {
 
 const ID_MAX_LENGTH = 256
 
-/** `nameField`: the agent API calls it `Name`, and the catalog `Service`. Throws `invalid_argument`. */
+/**
+ * Reads a service. `nameField` is `Name` in the agent API and `Service` in the catalog API. Throws
+ * `invalid_argument`.
+ */
 export function serviceIn(fields: BodyFields, nameField: 'Name' | 'Service'): WantedService {
   refuseLacking(fields)
   const name = textIn(fields, nameField)
@@ -53,7 +56,10 @@ export function serviceIn(fields: BodyFields, nameField: 'Name' | 'Service'): Wa
   return { service, kept, facts: { tags, metadata: fields.textMap('Meta') ?? {}, weight } }
 }
 
-/** Reads `Check` and `Checks` of `agent/service/register`, which numbers several checks from 1. */
+/**
+ * Reads `Check` and `Checks` of `agent/service/register`. If there are several checks, their
+ * default ids are numbered from 1.
+ */
 export function checksIn(fields: BodyFields, serviceId: string): WantedCheck[] {
   const single = fields.object('Check')
   const given = [...(single ? [single] : []), ...(fields.objects('Checks') ?? [])]
