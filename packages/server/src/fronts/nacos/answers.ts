@@ -1,6 +1,6 @@
 /**
- * Answers and errors in the forms of Nacos' HTTP API: bare or a line of text in v1, and a result
- * with a code in v2 and v3.
+ * Answers and errors in the formats of the Nacos HTTP API. Version 1 sends a bare value or a line
+ * of text; versions 2 and 3 send a result object with a code.
  *
  * @module
  */
@@ -48,7 +48,7 @@ const HINTS: readonly (readonly [string, string])[] = [
   ['The token in the header "Authorization"', 'The password'],
 ]
 
-/** Returns the message of an error in the terms of Nacos' clients. */
+/** Returns the message of an error, reworded for Nacos clients. */
 export function sentenceOf({ message }: RegistryError): string {
   return HINTS.reduce((text, hint) => text.replace(...hint), withShownNames(message))
 }
@@ -67,7 +67,9 @@ export function sendNacosError(
   return reply.send({ ...(KIND_OF_CODE[failure.code] ?? KIND_OF_STATUS[status] ?? usual), data })
 }
 
-/** Clients log in again after 403, and know no 401. */
+/**
+ * Returns the HTTP status of an error. Nacos clients log in again after 403, and do not handle 401.
+ */
 function statusOf(failure: RegistryError): number {
   if (isNotOffered(failure)) return 501
   return failure.code === 'unauthenticated' ? 403 : STATUS_OF[failure.code]

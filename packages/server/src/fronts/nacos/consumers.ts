@@ -1,5 +1,6 @@
 /**
- * Notes a client as a consumer: under the name of its application, in the env of its namespace.
+ * Returns the object that records a client as a consumer, under its application name and in the env
+ * of its namespace.
  *
  * @module
  */
@@ -22,7 +23,7 @@ export function namedLookUps(
   return operations.lookUps('nacos', encoded.join('@'))
 }
 
-/** For a call of naming on gRPC. */
+/** Calls `namedLookUps` for a gRPC naming call. */
 export function lookUpsOfCall({ operations, headers, body, connection }: GrpcRequest): LookUps {
   const tenant = typeof body['namespace'] === 'string' ? body['namespace'] : ''
   return namedLookUps(operations, headers, { label: connection.labels['AppName'], tenant })

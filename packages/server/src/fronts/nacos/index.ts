@@ -44,7 +44,10 @@ export const nacosRoutes: Routes = async (app, options) => {
   await app.register(addRoutes, { prefix: '/nacos' })
 }
 
-/** Every body is a form, which may have the token. */
+/**
+ * Reads every body as a form, and authenticates the request afterwards if its token may be in the
+ * form.
+ */
 function takeForms(api: FastifyInstance, { admit, operationsOf }: FrontOptions): void {
   takeAnyBody(api, 'text')
   api.addHook('preValidation', (request, reply, done) => {

@@ -36,27 +36,27 @@ export interface NacosService extends GroupAndName {
 export interface SentService {
   readonly namespace?: unknown
   readonly groupName?: unknown
-  /** May begin with its group. */
+  /** The service name, which may be prefixed with its group. */
   readonly serviceName?: unknown
 }
 
-/** Throws `invalid_argument`. */
+/** Returns the env that a Nacos namespace stands for. Throws `invalid_argument`. */
 export function envOf(namespace: unknown, ownEnv: string): string {
   const text = textIn('namespace', namespace, LIMITS.nameMaxLength)
   return isNacosPublic(text) ? ownEnv : nameIn('namespace', text)
 }
 
-/** Throws `invalid_argument`. */
+/** Reads a group name, or returns the default group. Throws `invalid_argument`. */
 export function groupIn(sent: unknown): string {
   const group = textIn('groupName', sent, GROUP_MAX_LENGTH) || NACOS_DEFAULT_GROUP
-  // Otherwise two pairs of a group and a name would be one service.
+  // Otherwise two different pairs of group and name would map to the same service.
   if (group.includes(NACOS_SEPARATOR) || group.endsWith('@')) {
     throw fault('groupName', 'must neither contain "@@" nor end with "@"')
   }
   return group
 }
 
-/** Throws `invalid_argument`. */
+/** Reads the namespace, group and name of a service. Throws `invalid_argument`. */
 export function serviceIn(ownEnv: string, sent: SentService): NacosService {
   const maxLength = GROUP_MAX_LENGTH + NACOS_SEPARATOR.length + SERVICE_MAX_LENGTH
   const text = textIn('serviceName', sent.serviceName, maxLength)
@@ -70,7 +70,9 @@ export function serviceIn(ownEnv: string, sent: SentService): NacosService {
   return { key: { env: envOf(sent.namespace, ownEnv), service }, group, name }
 }
 
-/** The reverse of `nacosServiceName`. Returns undefined for a name that no client of Nacos can ask for. */
+/**
+ * The inverse of `nacosServiceName`. Returns undefined for a name that no Nacos client can ask for.
+ */
 export function groupAndNameOf(original: string): GroupAndName | undefined {
   // A list of services calls this for each of them, and `split` is slow.
   if (!original.includes(NACOS_SEPARATOR)) return { group: NACOS_DEFAULT_GROUP, name: original }
@@ -86,7 +88,10 @@ export function prefixOf(group: string): string {
     : escapeName(group + NACOS_SEPARATOR).slice(0, KEPT_LENGTH)
 }
 
-/** Escapes a name or an id. One that is too long keeps its start, by which rights go, and ends with a digest. */
+/**
+ * Escapes a name or an id. If the result is too long, its end is replaced with a digest. Its start
+ * is kept, since rights are matched against the start.
+ */
 export function storedAs(original: string): string {
   const escaped = escapeName(original)
   if (escaped.length <= LIMITS.nameMaxLength) return escaped

@@ -17,12 +17,12 @@ export class Parameters {
     this.#form = typeof body === 'string' ? body : ''
   }
 
-  /** As in Nacos, the query comes first. */
+  /** Returns a parameter. As in Nacos, the query takes precedence over the form. */
   get(name: string): string | undefined {
     return formField(this.#query, name) ?? formField(this.#form, name)
   }
 
-  /** Returns an empty text for an absent parameter. */
+  /** Returns a parameter, or an empty string if it is absent. */
   text(name: string): string {
     return this.get(name) ?? ''
   }
@@ -34,12 +34,12 @@ export class Parameters {
     return text
   }
 
-  /** Throws `invalid_argument`. */
+  /** Returns a boolean parameter, if it is present. Throws `invalid_argument`. */
   flag(name: string): boolean | undefined {
     return flagIn(name, this.get(name))
   }
 
-  /** Throws `invalid_argument`. */
+  /** Returns a numeric parameter, if it is present. Throws `invalid_argument`. */
   number(name: string): number | undefined {
     return numberIn(name, this.get(name))
   }

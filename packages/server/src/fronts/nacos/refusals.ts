@@ -23,7 +23,7 @@ const SENTENCES = {
 
 type Part = keyof typeof SENTENCES
 
-/** The first match counts. */
+/** Maps paths to unsupported features. The first match wins. */
 const PATHS: readonly (readonly [RegExp, Part])[] = [
   [/^\/nacos\/v\d[^?]*\/(?:ai|mcp|a2a)\b/, 'ai'],
   [/^\/nacos\/v\d[^?]*\/(?:beta|gray)\b/, 'gray'],

@@ -17,11 +17,16 @@ import { serversOf } from '../shared/servers.ts'
 import { resultAnswer, textAnswer } from './answers.ts'
 
 const LOGINS = ['/v1/auth/login', '/v1/auth/users/login', '/v3/auth/user/login']
-/** As in Nacos. A client logs in again shortly before, and gets the same token. */
+/**
+ * The same token lifetime as in Nacos. A client logs in again shortly before it is over, and gets
+ * the same token.
+ */
 const TOKEN_TTL_S = 18_000
 const UP = { status: 'UP' }
 
-/** They need no token, and answer while the node is not ready. */
+/**
+ * Adds the health probe routes. They need no token, and answer even while the node is not ready.
+ */
 export function addProbeRoutes(app: FastifyInstance, readiness: Readiness): void {
   for (const path of NACOS_PROBES) {
     const answer = path.includes('/v1/') ? textAnswer('OK') : resultAnswer('ok')
@@ -47,14 +52,15 @@ export function addServerRoutes(api: FastifyInstance): void {
 }
 
 /**
- * The password has been checked as the token of this request. It is also the access token, so a login
- * leaves no state, holds on every node, and ends when the token does.
+ * Answers a login. The password has already been checked as the token of this request. It is also
+ * returned as the access token, so a login leaves no state, is valid on every node, and expires
+ * with the token.
  */
 function logIn(request: FastifyRequest): object {
   const { principal, by, rights } = request.operations.caller
   const { authorizationHeader } = credentialsOf(request, '/nacos/', request.socket)
   const token = authorizationHeader?.replace(/^Bearer +/i, '')
-  // A node that allows everything takes any token.
+  // A node that allows everything needs no password.
   if (token === undefined && !(by === 'nothing' && rights.isAll)) {
     throw refusal('unauthenticated', 'The password is missing; send a token as password.')
   }

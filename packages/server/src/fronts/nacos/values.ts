@@ -1,6 +1,6 @@
 /**
- * Checks the values of requests. They are texts in HTTP and JSON values in gRPC, and clients send
- * `null` or an empty text for an absent one. Each function throws `invalid_argument`.
+ * Validates the values in requests. They are strings in HTTP and JSON values in gRPC, and clients
+ * send `null` or an empty string for an absent value. Each function throws `invalid_argument`.
  *
  * @module
  */
@@ -17,18 +17,18 @@ export function isAbsent(value: unknown): boolean {
   return value === undefined || value === null || value === ''
 }
 
-/** Takes any text, and returns an empty one for an absent value. */
+/** Accepts any string. Returns an empty string for an absent value. */
 export function anyTextIn(field: string, value: unknown): string {
   if (isAbsent(value)) return ''
   if (typeof value !== 'string') throw fault(field, 'must be a text')
   return value
 }
 
-/** Like `anyTextIn`, for a name. */
+/** Like `anyTextIn`, but for a name: also checks the length and the encoding. */
 export function textIn(field: string, sent: unknown, maxLength: number): string {
   const value = anyTextIn(field, sent)
   if (value.length > maxLength) throw fault(field, `must have at most ${maxLength} characters`)
-  // Decoders turn invalid bytes into this character, so different names would become one.
+  // Decoders turn invalid bytes into this character, so different names would collide.
   if (value.includes('\uFFFD')) throw fault(field, 'is not valid UTF-8')
   return value
 }
@@ -48,7 +48,7 @@ export function numberIn(field: string, value: unknown): number | undefined {
   return number
 }
 
-/** Takes an object, or JSON of one. */
+/** Accepts an object, or a string with a JSON object. */
 export function objectIn(field: string, value: unknown): Readonly<Record<string, unknown>> {
   const object = typeof value === 'string' ? tryJson(value) : value
   if (!isObject(object)) throw fault(field, 'must be a JSON object')

@@ -1,5 +1,5 @@
 /**
- * The calls of gRPC for configuration.
+ * The gRPC calls for configuration.
  *
  * @module
  */

@@ -24,7 +24,10 @@ import { anyTextIn } from '../values.ts'
 /** The fields of a request. Clients send `null` for a missing one. */
 export type Sent = Readonly<Record<string, unknown>>
 
-/** A configuration as a client spells it. The client finds its copy only by this spelling. */
+/**
+ * The name of a configuration as a client spells it. The client finds its copy only by this
+ * spelling.
+ */
 export interface ConfigName {
   readonly tenant: string
   readonly group: string
@@ -41,7 +44,7 @@ export interface ConfigFields {
   readonly beta: false
 }
 
-/** Nacos' own words, which scripts compare. */
+/** The exact text that Nacos sends, since scripts compare it. */
 export const MISSING_TEXT = 'config data not exist'
 
 const GRAY_FIELDS = ['tag', 'betaIps', 'grayName']
@@ -65,7 +68,10 @@ export interface ConfigForm<Answer extends SizedValue> {
   encode(fields: ConfigFields, slot: Slot): Answer
 }
 
-/** Returns undefined only if the configuration is missing, since clients then delete their copy. */
+/**
+ * Reads a configuration. Returns undefined only if it is missing, since clients then delete their
+ * copy.
+ */
 export function readConfig<Answer extends SizedValue>(
   operations: Operations,
   sent: Sent,
@@ -100,7 +106,10 @@ export class Publisher {
     this.#log = log
   }
 
-  /** As in Nacos, it creates a missing configuration whatever `casMd5` says. Rejects with `revision_conflict`. */
+  /**
+   * Publishes a configuration. As in Nacos, a missing configuration is created whatever `casMd5`
+   * says. Rejects with `revision_conflict`.
+   */
   async publish(operations: Operations, sent: Sent): Promise<void> {
     const key = keyIn(operations, sent)
     const result = await operations.catalog.keyTexts.put(key, contentIn(sent), {
@@ -111,7 +120,7 @@ export class Publisher {
       const message = `"${key}" has changed, so its MD5 is not the given casMd5; read it again.`
       throw new RegistryError('revision_conflict', message, { details: { key } })
     }
-    // Dubbo publishes while it starts, so this is no refusal.
+    // Only warn about separate catalogs instead of refusing, since Dubbo publishes during start-up.
     if (this.#hasWarned || !areSeparate(operations)) return
     this.#hasWarned = true
     this.#log.warn(
@@ -126,7 +135,10 @@ export async function removeConfig(operations: Operations, sent: Sent): Promise<
   await unlessCode('key_not_found', () => operations.catalog.kv.delete(keyIn(operations, sent)))
 }
 
-/** Refuses a request for a gray release, which would otherwise reach all clients. */
+/**
+ * Returns the key of the requested configuration. Rejects a request for a gray release, which would
+ * otherwise reach all clients.
+ */
 function keyIn(operations: Operations, sent: Sent): string {
   if (GRAY_FIELDS.some((field) => anyTextIn(field, sent[field]) !== '')) throw notOffered('gray')
   return configKeyOf(operations, configNameIn(sent))

@@ -11,7 +11,7 @@ import { configKeyOf, type ConfigName } from './configs.ts'
 
 export interface SentCopy {
   readonly name: ConfigName
-  /** Empty if the client has no content. */
+  /** The MD5 of the client's copy. Empty if the client has no content. */
   readonly md5: string
 }
 
@@ -20,12 +20,21 @@ export interface Copy extends SentCopy {
   readonly state: () => CopyState
 }
 
-/** The most listeners of one connection or long poll. Clients open another one after 3,000. */
+/**
+ * The most listeners on one connection or long poll. Clients open another connection or poll after
+ * 3,000 listeners.
+ */
 const LISTENERS_MAX = 5_000
-/** A copy may need the MD5 of a large value. */
+/**
+ * The steps that one copy counts as in a time slice. Comparing it may need the MD5 of a large
+ * value.
+ */
 const STEPS_PER_COPY = 32
 
-/** Whether the client must fetch the configuration. An undecided copy may be newer than the node's. */
+/**
+ * Whether the client must fetch the configuration. An undecided copy is not stale, since it may be
+ * newer than the node's version.
+ */
 export function isStale({ state }: Pick<Copy, 'state'>): boolean {
   return state() === 'older' || state() === 'other'
 }
@@ -36,8 +45,9 @@ export function checkListeners(count: number): void {
 }
 
 /**
- * Omits the configurations with an invalid name, and those that the caller may not read: a client
- * sends all its listeners at once, and one must not stop the others. Throws if none is left.
+ * Compares the client's copies with the stored configurations. Omits configurations with an invalid
+ * name and those that the caller may not read: a client sends all its listeners at once, and one
+ * bad listener must not stop the others. Throws if no configuration is left.
  */
 export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): Steps<Copy[]> {
   const { keyTexts } = operations.catalog
@@ -52,7 +62,7 @@ export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): St
     yield STEPS_PER_COPY
   }
   if (copies.length > 0) return copies
-  // This throws the reason why the first one was omitted.
+  // This call throws the error that explains why the first configuration was omitted.
   if (sent[0]) keyTexts.get(configKeyOf(operations, sent[0].name))
   throw invalidArgument('The request names no configuration to listen to.')
 }

@@ -12,7 +12,7 @@ import { checkListeners, isStale, type Copy } from './copies.ts'
 import { noticeOf, subjectOf, type Notices } from './notices.ts'
 
 interface Listener {
-  /** What the client has last named or been sent. */
+  /** The copy that the client has last reported or been sent. */
   copy: Pick<Copy, 'key' | 'state'>
   /** Cancels the second comparison of an undecided copy. */
   cancelRecheck: (() => void) | undefined
@@ -28,7 +28,10 @@ export class Listeners {
     this.#watchers = new ConnectionWatchers(waiters, 'keys', connection)
   }
 
-  /** Adds all or none. Clients repeat their listeners. Throws `limit_exceeded` or `too_many_watchers`. */
+  /**
+   * Adds either all listeners or none. A listener may exist already, since clients repeat their
+   * listeners. Throws `limit_exceeded` or `too_many_watchers`.
+   */
   add(request: GrpcRequest, copies: readonly Copy[], notices: Notices): void {
     const { operations, headers, connection } = request
     const added = new Map<string, Copy>()
@@ -56,7 +59,10 @@ export class Listeners {
     }
   }
 
-  /** The client is being sent the present content. Not every client names its MD5 soon after. */
+  /**
+   * Records that the client is being sent the current content. Not every client reports its new MD5
+   * soon afterwards.
+   */
   noteSent(request: GrpcRequest): void {
     const name = configNameIn(request.body)
     const listener = this.#bySubject.get(subjectOf(name))

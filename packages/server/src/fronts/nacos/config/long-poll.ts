@@ -20,11 +20,11 @@ import { checkListeners, copiesOf, isStale, type Copy, type SentCopy } from './c
 const FIELD = 'Listening-Configs'
 const WORD = '\u0002'
 const LINE = '\u0001'
-/** The answer must arrive before the client gives up. */
+/** How long before the client's timeout the poll ends, so that the answer arrives in time. */
 const EARLY_MS = 500
 /**
- * A client that hashes other bytes than UTF-8 never gets the right MD5, and polls again at once. So
- * an MD5 of no known version is reported only after this time.
+ * The delay before reporting an MD5 that matches no known version. A client that hashes an encoding
+ * other than UTF-8 never gets the right MD5, and polls again at once.
  */
 const UNKNOWN_WAIT_MS = 1_000
 
@@ -79,7 +79,10 @@ function listen(
   return allOf(...ends)
 }
 
-/** Each line has dataId, group, MD5 and optionally the tenant. Nacos also takes them encoded twice. */
+/**
+ * Parses the client's copies. Each line has the dataId, the group, the MD5 and optionally the
+ * tenant. Like Nacos, this also accepts a field that is URL-encoded twice.
+ */
 function sentCopiesIn(field: string): SentCopy[] {
   const text = field.includes(WORD) ? field : unescape(field)
   const lines = text.split(LINE).filter((line) => line.trim() !== '')
@@ -92,7 +95,10 @@ function sentCopiesIn(field: string): SentCopy[] {
   })
 }
 
-/** A client that has just added a listener asks for an answer at once. */
+/**
+ * Returns how long the poll may wait. A client that has just added a listener asks for an immediate
+ * answer.
+ */
 function waitMsOf(headers: FastifyRequest['headers']): number {
   if (headers['long-pulling-timeout-no-hangup'] === 'true') return 0
   const timeoutMs = Number(headers['long-pulling-timeout'])

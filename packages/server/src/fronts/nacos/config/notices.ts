@@ -1,6 +1,6 @@
 /**
- * Tells connections that a configuration has changed. A notice has no content: the client then asks
- * for it, so it always gets the last change.
+ * Tells connections that a configuration has changed. A notice has no content: the client then
+ * queries the configuration, so it always gets the latest version.
  *
  * @module
  */
@@ -22,7 +22,7 @@ interface Topic {
   md5: string | undefined
 }
 
-/** A push is a write to a socket. */
+/** The steps that one push, which is a socket write, counts as in a time slice. */
 const STEPS_PER_PUSH = 8
 
 export function subjectOf({ tenant, group, dataId }: ConfigName): string {
@@ -33,12 +33,15 @@ export function noticeOf(name: ConfigName): Push {
   return encodePush('ConfigChangeNotifyRequest', { ...name, module: 'config' })
 }
 
-/** Serves the callers with the same rights. It subscribes only to configurations with a listener. */
+/**
+ * Sends notices to callers that have the same rights. It subscribes only to configurations that
+ * have a listener.
+ */
 export class Notices {
   readonly #catalog: Catalog
   readonly #clock: Clock
   readonly #topics = new Map<string, Topic>()
-  /** The topics to look at, in order. */
+  /** The topics that are waiting to be checked for a change, in order. */
   readonly #due = new Set<Topic>()
   #isSending = false
 
@@ -66,7 +69,8 @@ export class Notices {
     const { kv, keyTexts } = this.#catalog
     const ends = [
       keyTexts.subscribe(copy.key, () => {
-        // A client may have read a value that is changed back before its notice is sent.
+        // Always send a notice: a client may have read a value that is changed back before the
+        // notice is sent.
         topic.md5 = undefined
         this.#schedule(topic)
       }),
@@ -84,7 +88,7 @@ export class Notices {
     this.#due.add(topic)
     if (this.#isSending) return
     this.#isSending = true
-    // The view is still applying the change.
+    // Defer sending, since the view is still applying the change.
     queueMicrotask(() => void this.#send())
   }
 

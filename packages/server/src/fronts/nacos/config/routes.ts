@@ -1,5 +1,5 @@
 /**
- * The routes of HTTP for configuration, in all three versions of the API.
+ * The HTTP routes for configuration, in all three versions of the API.
  *
  * @module
  */
@@ -36,7 +36,7 @@ const V2 = '/v2/cs/config'
 const V3 = '/v3/client/cs/config'
 
 const FIELDS = ['dataId', 'content', 'type', 'tag', 'grayName', 'encryptedDataKey']
-/** With these parameters, the path of version 1 belongs to the console. */
+/** These parameters turn a request to the version 1 path into a request of the Nacos console. */
 const OF_CONSOLE = ['search', 'show', 'export', 'exportV2', 'import', 'clone', 'delType']
 
 const NOT_FOUND = { code: 20_004, message: 'resource not found', data: MISSING_TEXT }
@@ -84,7 +84,7 @@ export function addConfigRoutes(api: FastifyInstance, options: FrontOptions): vo
   )
 }
 
-/** Returns the parameters of any version under the names that gRPC has for them. */
+/** Returns the parameters of a request in any API version, under their gRPC names. */
 function sentIn(request: PlainRequest): Sent {
   const { url, body, headers } = request
   const parameters = new Parameters(request)

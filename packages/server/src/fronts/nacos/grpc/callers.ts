@@ -1,7 +1,7 @@
 /**
- * Finds the caller of each request by the token in its payload. What a caller has registered or
- * subscribed to outlasts the request, so the connection is reset when the token ends or its rights
- * change. The client then repeats its calls, which are judged anew.
+ * Identifies the caller of each request by the token in its payload. A caller's registrations and
+ * subscriptions outlast the request, so the connection is reset when the token expires or its
+ * rights change. The client then repeats its calls, which are authorised again.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import type { ClientConnection } from './connection.ts'
 
 export type CallersOptions = OpenCallersOptions & Pick<GrpcPartOptions, 'operationsOf'>
 
-/** A real client has one. */
+/** The most tokens that one connection may use. A real client uses only one. */
 const TOKENS_PER_CONNECTION_MAX = 8
 
 export class Callers {
@@ -33,7 +33,10 @@ export class Callers {
     this.#open = new OpenCallers(options)
   }
 
-  /** Only a new token of an issuer has to wait. Throws or rejects with a refusal. */
+  /**
+   * Returns the operations of the request's caller. Returns a promise only if a new token from an
+   * issuer must be verified first. Throws or rejects with a refusal.
+   */
   admit(connection: ClientConnection, headers: GrpcRequest['headers']): Later<Operations> {
     const { authorize, operationsOf, accessFile } = this.#options
     const credentials = credentialsOf(connection, headers)
@@ -66,7 +69,10 @@ export class Callers {
   }
 }
 
-/** A client sends what the login has returned as `accessToken`, and that is its password. */
+/**
+ * Reads the credentials of a request. As `accessToken`, a client sends what the login returned,
+ * which is the client's password.
+ */
 function credentialsOf(
   { socket, address }: ClientConnection,
   headers: GrpcRequest['headers'],

@@ -1,5 +1,6 @@
 /**
- * How naming and configuration offer their calls on gRPC, and what they get for each.
+ * The interfaces through which naming and configuration provide their gRPC calls, and the request
+ * that each call receives.
  *
  * @module
  */
@@ -11,9 +12,9 @@ import type { NodeParts } from '../../shared/front.ts'
 import type { Message, MessageFields, Push } from './messages.ts'
 
 export interface GrpcRequest {
-  /** A JSON object that nothing has checked. Clients send `null` for many fields. */
+  /** The unvalidated JSON body. Clients send `null` for many fields. */
   readonly body: MessageFields
-  /** The headers inside the payload, by lower-case name. */
+  /** The headers inside the payload, by lowercase name. */
   readonly headers: Readonly<Record<string, string>>
   /** What the caller can do with the token of this request. */
   readonly operations: Operations
@@ -21,14 +22,17 @@ export interface GrpcRequest {
 }
 
 export interface GrpcCall {
-  /** The type of the answer, also of a failed one. */
+  /** The message type of the answer, which is also used for a failure. */
   readonly answer: string
-  /** Returns the fields of the answer, or all of it. Throws a `RegistryError` for a failure. */
+  /**
+   * Returns the fields of the answer, or the whole encoded message. Throws a `RegistryError` for a
+   * failure.
+   */
   handle(request: GrpcRequest): Later<MessageFields | Message>
 }
 
 export interface GrpcPart {
-  /** By the type of the request. */
+  /** The calls, by the message type of their request. */
   readonly calls: Readonly<Record<string, GrpcCall>>
 }
 
@@ -39,28 +43,36 @@ export interface GrpcPartOptions
 }
 
 /**
- * `left`: the client has ended its stream. `lost`: it has died, fallen silent or broken a limit.
- * `reset`: this node has sent the client away, which says nothing about its health.
+ * How a connection ended.
+ * - `left`: the client ended its stream.
+ * - `lost`: the client died, fell silent or exceeded a limit.
+ * - `reset`: this node disconnected the client, which says nothing about the client's health.
  */
 export type ConnectionEnd = 'left' | 'lost' | 'reset'
 
 /** The TCP connection of a client that has set up its stream. */
 export interface Connection {
-  /** Unique in the cluster, also over restarts. */
+  /** An id that is unique in the cluster, even across restarts. */
   readonly id: string
   readonly address: string | undefined
   /** What the client has said about itself, such as `module` and `AppName`. */
   readonly labels: Readonly<Record<string, string>>
   readonly clientVersion: string
   readonly isOpen: boolean
-  /** Repeats the push until the client acknowledges it, or a newer one of its subject replaces it. */
+  /**
+   * Sends a push, and repeats it until the client acknowledges it or a newer push with the same
+   * subject replaces it.
+   */
   push(subject: string, push: Push): void
   /** Stops sending the pushes of a subject. */
   forget(subject: string): void
-  /** Asks whether the client is still there. Resolves true at its next message, or false at the close. */
+  /**
+   * Checks whether the client is still alive. Resolves true on its next message, or false when the
+   * connection closes.
+   */
   answers(): Promise<boolean>
-  /** Closes the connection of a client that is not to blame. The client connects again. */
+  /** Closes the connection although the client is not at fault. The client reconnects. */
   cutOff(): void
-  /** Calls back once, and at once if the connection is closed already. */
+  /** Calls `listener` once when the connection closes, or at once if it is already closed. */
   onClose(listener: (end: ConnectionEnd) => void): void
 }

@@ -1,5 +1,5 @@
 /**
- * The interface between gRPC and the protocol of Nacos. A channel is one TCP connection, with any
+ * The interface between gRPC and the Nacos protocol. A channel is one TCP connection, with any
  * number of unary calls and at most one stream.
  *
  * @module
@@ -10,7 +10,7 @@ import type { Later } from '@rollcall/runtime'
 export const CALL_PATH = '/Request/request'
 export const STREAM_PATH = '/BiRequestStream/requestBiStream'
 
-/** The codes of gRPC that the listener sends. */
+/** The gRPC status codes that the listener sends. */
 export const CODES = {
   late: 4,
   exhausted: 8,
@@ -19,7 +19,7 @@ export const CODES = {
   unavailable: 14,
 } as const
 
-/** Ends a call or the stream without an answer of Nacos. */
+/** A gRPC error status, which ends a call or the stream without a Nacos answer. */
 export class GrpcStatus {
   readonly code: (typeof CODES)[keyof typeof CODES]
   readonly message: string
@@ -30,11 +30,14 @@ export class GrpcStatus {
   }
 }
 
-/** Gets messages without their prefix. Their bytes share memory with others, so it keeps none for long. */
+/**
+ * Receives a channel's messages, without their prefix, and its events. A message shares memory with
+ * other data, so a receiver must not keep it for long.
+ */
 export interface Receiver {
-  /** Returns the answer with its prefix. Never throws or rejects. */
+  /** Handles a unary call, and returns the answer with its prefix. Never throws or rejects. */
   call(message: Buffer): Later<Buffer | GrpcStatus>
-  /** A message on the stream. */
+  /** Handles a message that arrived on the stream. */
   receive(message: Buffer): void
   /** The channel is no longer congested. */
   drained(): void
@@ -42,16 +45,21 @@ export interface Receiver {
   ended(fault?: string): void
   /** The client has closed the connection, or the network has. */
   lost(): void
-  /** Another part of the node has closed the socket, or Node.js has for this `reason`. */
+  /**
+   * Another part of the node has closed the socket, or Node.js has closed it for the given
+   * `reason`.
+   */
   cutOff(reason?: string): void
 }
 
 export interface GrpcChannel {
   /** Whether a message on the stream would have to wait for the client. */
   readonly isCongested: boolean
-  /** Whether it has held many bytes for some ticks, while the port is short of room. */
+  /**
+   * Whether the channel has held many bytes for several ticks while the port is short of memory.
+   */
   readonly isHoarding: boolean
-  /** Counts a second for the limits of time. */
+  /** Advances the channel's timeouts by one second. */
   tick(): void
   /** Sends a message, with its prefix, on the stream. */
   send(message: Buffer): void

@@ -1,6 +1,6 @@
 /**
- * One connection of a client, from its first byte to its end: the set-up, its pushes, its silence,
- * and the request to move to another node.
+ * Manages one client connection from its first byte until it closes: the set-up, pushes, detecting
+ * a silent client, and asking the client to move to another node.
  *
  * @module
  */
@@ -21,7 +21,7 @@ export interface ConnectionOptions {
   readonly openChannel: (socket: Socket, receiver: Receiver) => GrpcChannel
   readonly answer: (connection: ClientConnection, message: Buffer) => Later<Buffer | GrpcStatus>
   readonly nextId: () => string
-  /** Whether load balancers may cut connections, since the probes of the node fail. */
+  /** Whether the node's health probes fail, so that load balancers may cut its connections. */
   readonly isLeaving: () => boolean
   readonly metrics: Pick<Metrics, 'nacosPushes' | 'nacosCloses'>
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
@@ -31,10 +31,16 @@ export interface ConnectionOptions {
 /** The listener calls `tick` at this interval. A node that was paused counts the pause as one tick. */
 export const TICK_MS = 1_000
 const SET_UP_WITHIN_TICKS = 15
-/** Clients check their connection after five to ten seconds without a call. */
+/**
+ * A client that is silent for this many ticks is sent a detection request. Clients check their
+ * connection by themselves after five to ten seconds without a call.
+ */
 const DETECT_AFTER_TICKS = 20
 const SILENT_MAX_TICKS = 30
-/** A client keeps its connection until it has a new one. Without another node, it would try forever. */
+/**
+ * How long a client has to move before its connection is closed. A client keeps its connection
+ * until it has a new one, so without another node it would try forever.
+ */
 const MOVE_WITHIN_MS = 1_000
 const LABELS_MAX = 32
 const LABEL_MAX_LENGTH = 200
@@ -51,7 +57,10 @@ const SETUP_ACK = encodePush('SetupAckRequest', {
 })
 const DETECTION = encodePush('ClientDetectionRequest', {})
 const RESET = encodePush('ConnectResetRequest', {})
-/** Python's client connects again only if its stream ends with an error. */
+/**
+ * The status with which the stream ends. The Python client reconnects only if its stream ends with
+ * an error.
+ */
 const CLOSED = new GrpcStatus(
   CODES.unavailable,
   'The node has closed the connection; connect again.',
@@ -67,14 +76,14 @@ export class ClientConnection implements Connection, Receiver {
   labels = NO_LABELS
   clientVersion = ''
   isSetUp = false
-  /** Whether this node is sending the client away. */
+  /** Whether this node has begun to disconnect the client. */
   isReset = false
   readonly #options: ConnectionOptions
   readonly #channel: GrpcChannel
   readonly #listeners: ((end: ConnectionEnd) => void)[] = []
   #outbox: Outbox | undefined
   #silentTicks = 0
-  /** These wait for the next message. */
+  /** Resolves the pending calls of `answers`, which wait for the client's next message. */
   #asking: ((isThere: boolean) => void)[] | undefined
   #end: ConnectionEnd | undefined
 
@@ -112,7 +121,10 @@ export class ClientConnection implements Connection, Receiver {
     else this.#listeners.push(listener)
   }
 
-  /** Asks the client to connect anew, and closes the connection soon. It gets no further push. */
+  /**
+   * Asks the client to reconnect, and closes the connection soon. The client gets no further
+   * pushes.
+   */
   reset(): void {
     if (this.isReset || !this.isOpen) return
     if (!this.isSetUp) return this.cutOff()
@@ -130,7 +142,7 @@ export class ClientConnection implements Connection, Receiver {
     this.#channel.whenIdle(() => this.cutOff())
   }
 
-  /** Closes the connection of a client that is not to blame. */
+  /** Closes the connection although the client is not at fault. */
   cutOff(reason?: string): void {
     if (reason !== undefined && this.isOpen) this.#warn(reason)
     this.#close('reset')
@@ -189,7 +201,9 @@ export class ClientConnection implements Connection, Receiver {
     this.onClose(this.#options.clock.after(MOVE_WITHIN_MS, () => this.cutOff()))
   }
 
-  /** Calls do not extend the time for the set-up. */
+  /**
+   * Records that the client has sent a message. Calls do not extend the deadline for the set-up.
+   */
   #hear(): void {
     if (this.isSetUp) this.#silentTicks = 0
     if (this.#asking) this.#tellAsking(true)
@@ -242,7 +256,7 @@ function labelsOf(sent: unknown): Connection['labels'] {
   return Object.fromEntries(labels)
 }
 
-/** Returns a short copy for a log line. */
+/** Returns a shortened copy without control characters, for use in log lines. */
 function cleaned(text: string): string {
   return ownText(text.slice(0, LABEL_MAX_LENGTH).replaceAll(/\p{C}/gu, ''))
 }

@@ -1,6 +1,6 @@
 /**
- * Answers the unary calls: finds the call and its caller, and reports its outcome as a request on
- * HTTP would be, in the metrics, the log and the audit log.
+ * Answers unary calls: finds the handler and the caller, and reports the outcome in the metrics,
+ * the log and the audit log, as for an HTTP request.
  *
  * @module
  */
@@ -27,10 +27,16 @@ import { decodePayload, type Payload } from './payload.ts'
 
 const NOT_SET_UP = 301
 const UNKNOWN_TYPE = 302
-/** Others are 400 or 500. A client takes 300 and 404 for a missing configuration, and drops its copy. */
+/**
+ * Maps HTTP statuses to Nacos error codes; all others become 400 or 500. A client takes 300 and 404
+ * to mean that a configuration is missing, and drops its copy.
+ */
 const CODE_OF_STATUS: Readonly<Record<number, number>> = { 401: 403, 403: 403, 429: 503 }
 
-/** The types of the answers to requests that Rollcall does not serve, and what these belong to. */
+/**
+ * For each request type that Rollcall does not serve: the type of its answer, and the feature that
+ * it belongs to.
+ */
 const NOT_OFFERED: Readonly<Record<string, readonly [answer: string, part: 'fuzzy' | 'locks']>> = {
   NamingFuzzyWatchRequest: ['NamingFuzzyWatchResponse', 'fuzzy'],
   ConfigFuzzyWatchRequest: ['ConfigFuzzyWatchResponse', 'fuzzy'],
@@ -56,7 +62,7 @@ interface Served {
   readonly succeeded: (durationMs: number) => void
 }
 
-/** A request on its way to an answer. */
+/** The state of a request while it is being answered. */
 interface Exchange {
   readonly connection: ClientConnection
   readonly served: Served
@@ -65,7 +71,10 @@ interface Exchange {
   operations: Operations | undefined
 }
 
-/** For the checks of a connection. With a failed answer of Nacos, most clients would stay. */
+/**
+ * Fails a client's server check or health check. It is a gRPC status, since most clients would stay
+ * connected after a failed Nacos answer.
+ */
 const GO_ELSEWHERE = new GrpcStatus(
   CODES.unavailable,
   'This node is not ready, or has no stream on this connection; connect again.',
@@ -81,7 +90,10 @@ export class Dispatcher {
   readonly #options: DispatcherOptions
   readonly #callers: Callers
   readonly #served = new Map<string, Served>()
-  /** The connections with a token that is being verified. Their later calls wait, to keep the order. */
+  /**
+   * The connections whose token is being verified. Their later calls wait, so that calls stay in
+   * order.
+   */
   readonly #admitting = new WeakMap<ClientConnection, Promise<unknown>>()
 
   constructor(options: DispatcherOptions, parts: readonly GrpcPart[]) {
@@ -138,7 +150,7 @@ export class Dispatcher {
     }
   }
 
-  /** Returns the answer if the message is no payload. */
+  /** Decodes a message. If it is not a valid payload, returns the encoded error answer instead. */
   #decode(connection: ClientConnection, message: Buffer): Payload | Buffer {
     try {
       return decodePayload(message)
@@ -204,14 +216,15 @@ function welcome({ id }: ClientConnection): Buffer {
   return encodeAnswer('ServerCheckResponse', fields).bytes
 }
 
-/** Makes the client connect anew, and repeat its call there. */
+/** Returns an answer that makes the client reconnect and repeat its call on the new connection. */
 function switchNode(message: string): Buffer {
   return failure('ErrorResponse', { errorCode: NOT_SET_UP, message })
 }
 
 /**
- * Give a failed call an answer of its own type: only then does Java's client log in again after 403,
- * and show the message. After an `ErrorResponse`, clients repeat the call and check their connection.
+ * Encodes a failure. A failed call should get its own answer type: only then does the Java client
+ * log in again after 403 and show the message. After an `ErrorResponse`, clients repeat the call
+ * and check their connection.
  */
 function encodeFailure(answer: string, error: RegistryError): Buffer {
   const status = STATUS_OF[error.code]
@@ -219,7 +232,7 @@ function encodeFailure(answer: string, error: RegistryError): Buffer {
   return failure(answer, { errorCode, message: sentenceOf(error) })
 }
 
-/** The answer to a type of request that no part offers. */
+/** Returns the answer to a request type that no part handles. */
 function refuseType(type: string): Buffer {
   const ofAi = OF_AI.test(type) ? 'ai' : undefined
   const known = Object.hasOwn(NOT_OFFERED, type) ? NOT_OFFERED[type] : undefined

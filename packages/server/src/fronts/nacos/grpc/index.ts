@@ -26,13 +26,19 @@ import { Http2Channel } from './http2/http2-channel.ts'
 export interface NacosGrpcOptions extends DispatcherOptions, Pick<NodeParts, 'workingMemory'> {
   /** The id of this node. */
   readonly node: string
-  /** Both ports take their sockets from the files that the process may open. */
+  /**
+   * Limits the connections of the HTTP and gRPC ports together, since both use the process's file
+   * descriptors.
+   */
   readonly room: ConnectionRoom
   /** The time since this process was last paused. */
   readonly sinceStallMs: () => number
-  /** Default: those of naming and configuration. */
+  /** Creates the parts that handle calls. Default: naming and configuration. */
   readonly createParts?: ((options: GrpcPartOptions) => GrpcPart[]) | undefined
-  /** Default: true. A fake clock outruns the answers of real sockets. */
+  /**
+   * Whether silent clients are disconnected. Default: true. A fake clock would run ahead of the
+   * answers on real sockets.
+   */
   readonly detectsSilence?: boolean
   /** Limits unanswered requests and unread answers, in all connections together. */
   readonly backlogMaxBytes?: number
@@ -47,10 +53,12 @@ export class NacosGrpc implements AsyncDisposable {
   readonly #server: Server
   readonly #shared: ConnectionOptions
   readonly #secure: ClientConnections | undefined
-  /** Also those that are still in their TLS handshake, and have no connection yet. */
+  /**
+   * All sockets, including those that are still in their TLS handshake and have no connection yet.
+   */
   readonly #sockets = new Map<Socket, ClientConnection | undefined>()
   readonly #connections = new Set<ClientConnection>()
-  /** The share of this port. */
+  /** Limits this port to its share of the connections. */
   readonly #room: ConnectionRoom
   #cancelTick: (() => void) | undefined
   #closed: Promise<unknown> | undefined
@@ -65,7 +73,7 @@ export class NacosGrpc implements AsyncDisposable {
     const maxBytes = options.backlogMaxBytes ?? Math.max(BACKLOG_MAX_BYTES, messageMaxBytes * 4)
     const memory = options.workingMemory.shareOf('grpcBuffers')
     const backlog: Backlog = { maxBytes, memory, bytes: 0 }
-    // It needs no release: at their next tick, slow connections notice a shortage by themselves.
+    // The backlog needs no `release`: slow connections notice a memory shortage at their next tick.
     memory.add(holderOf(() => backlog.bytes))
     const ofChannels = { messageMaxBytes, backlog, clock }
     let count = 0
@@ -90,7 +98,10 @@ export class NacosGrpc implements AsyncDisposable {
     metrics.nacosConnections.collect(() => this.#connections.size)
   }
 
-  /** Returns the port. Rejects with `unavailable` if the address cannot be used. */
+  /**
+   * Starts listening and returns the port. Rejects with `unavailable` if the address cannot be
+   * used.
+   */
   async listen(at: ListenAt): Promise<number> {
     await once(this.#server.listen({ ...at, backlog: BACKLOG }), 'listening').catch(
       (error: unknown) => {
@@ -103,7 +114,10 @@ export class NacosGrpc implements AsyncDisposable {
     return (this.#server.address() as AddressInfo).port
   }
 
-  /** Closes the port, and each connection when its calls are answered, at the latest after a second. */
+  /**
+   * Closes the port. Each connection is closed once its calls are answered, or after a second at
+   * most.
+   */
   async sendAway(): Promise<void> {
     this.#closePort()
     const ends = [...this.#connections].map(
@@ -156,7 +170,9 @@ export class NacosGrpc implements AsyncDisposable {
     if (!this.#cancelTick) this.#tickSoon()
   }
 
-  /** One timer serves all connections, and ends with the last. */
+  /**
+   * Schedules the next tick. One timer serves all connections, and stops when the last one closes.
+   */
   #tickSoon(): void {
     const { clock, detectsSilence = true } = this.#options
     const tick = async (): Promise<void> => {

@@ -1,5 +1,5 @@
 /**
- * Answers and pushes in their form on the wire, which any number of connections can share.
+ * Answers and pushes in their wire format, which any number of connections can share.
  *
  * @module
  */
@@ -10,10 +10,16 @@ export type MessageFields = Readonly<Record<string, unknown>>
 /** An object, or the JSON between its braces, whole or in pieces. */
 type Content = MessageFields | string | readonly (string | Buffer)[]
 
-/** Python's client reads `errorCode` and needs a text in `message`; the others read the rest. */
+/**
+ * The fields of a successful answer. The Python client reads `errorCode` and needs a string in
+ * `message`; the other clients read the other fields.
+ */
 const SUCCESS = { resultCode: 200, errorCode: 0, success: true, message: '' }
 const SUCCESS_START = JSON.stringify(SUCCESS).slice(0, -1)
-/** Nacos sends these also in a failed answer, and the clients for Rust and Python need them. */
+/**
+ * Default fields for each answer type. Nacos sends them even in a failed answer, and the Rust and
+ * Python clients need them.
+ */
 const DEFAULTS_OF: Readonly<Record<string, MessageFields>> = {
   ConfigQueryResponse: { lastModified: 0, beta: false },
   ConfigChangeBatchListenResponse: { changedConfigs: [] },
@@ -33,7 +39,7 @@ export class Message {
 }
 
 export class Push extends Message {
-  /** The client repeats it in its acknowledgement. */
+  /** The request id, which the client repeats in its acknowledgement. */
   readonly id: string
 
   constructor(bytes: Buffer, id: string) {
@@ -42,7 +48,9 @@ export class Push extends Message {
   }
 }
 
-/** Encodes a successful answer, unless the fields of an object say otherwise. */
+/**
+ * Encodes an answer. It reports success, unless `content` is an object whose fields override that.
+ */
 export function encodeAnswer(type: string, content: Content): Message {
   const json = isFields(content)
     ? [JSON.stringify(Object.assign({}, SUCCESS, DEFAULTS_OF[type], content))]
@@ -53,8 +61,8 @@ export function encodeAnswer(type: string, content: Content): Message {
 let pushCount = 0
 
 /**
- * Encodes a push with an id of its own, which all its receivers share. Each has a `module`, which is
- * `internal` unless the fields of an object say otherwise.
+ * Encodes a push with a new id, which all its receivers share. Every push has a `module`; if
+ * `content` is an object, the default is `internal`.
  */
 export function encodePush(type: string, content: Content): Push {
   const id = String((pushCount += 1))

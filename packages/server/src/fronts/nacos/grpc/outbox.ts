@@ -1,6 +1,6 @@
 /**
- * The pushes of one connection. It holds at most one for each subject, so its size does not depend
- * on the number of changes or on the speed of the client.
+ * Holds the unacknowledged pushes of one connection. It keeps at most one entry for each subject,
+ * so its size depends neither on the number of changes nor on the speed of the client.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Metrics } from '../../../telemetry/index.ts'
 import type { GrpcChannel } from './channel.ts'
 import type { Push } from './messages.ts'
 
-/** The wait for an acknowledgement doubles with each repetition. */
+/** An unacknowledged push is repeated with exponential backoff between these two waits. */
 const FIRST_WAIT_TICKS = 3
 const LONGEST_WAIT_TICKS = 24
 
@@ -26,9 +26,9 @@ export class Outbox {
   readonly #channel: Pick<GrpcChannel, 'isCongested' | 'send'>
   readonly #metrics: Metrics['nacosPushes']
   readonly #bySubject = new Map<string, Entry>()
-  /** By the id of `sent`. */
+  /** The entries by the id of their `sent` push. */
   readonly #byId = new Map<string, Entry>()
-  /** These wait for the channel, and take turns. */
+  /** The entries that wait for the congested channel, in the order in which they will be sent. */
   readonly #due = new Set<Entry>()
 
   constructor(channel: Pick<GrpcChannel, 'isCongested' | 'send'>, metrics: Metrics['nacosPushes']) {

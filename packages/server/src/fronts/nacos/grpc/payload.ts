@@ -12,12 +12,15 @@ import { checkLimit, invalidArgument } from '@rollcall/protocol'
 
 export interface Payload {
   readonly type: string
-  /** By lower-case name. */
+  /** The headers, by lowercase name. */
   readonly headers: Readonly<Record<string, string>>
   readonly json: Buffer
 }
 
-/** Before each message on a gRPC stream: whether it is compressed, and its length. */
+/**
+ * The length of the prefix before each gRPC message, which has a compression flag and the message's
+ * length.
+ */
 export const PREFIX_BYTES = 5
 
 const METADATA = 2
@@ -67,7 +70,7 @@ function readHeader(entry: FieldReader, headers: Record<string, string>): void {
   headers[name.toLowerCase()] = value
 }
 
-/** Visits the fields of a message that have a length, and skips the others. */
+/** Iterates over the length-delimited fields of a protobuf message, and skips the other fields. */
 class FieldReader {
   number = 0
   readonly #bytes: Buffer

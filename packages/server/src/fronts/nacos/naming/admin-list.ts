@@ -1,6 +1,6 @@
 /**
- * All instances of a namespace, also disabled ones, as Nacos 3 lists them for operators. It is there
- * for `rollcall mirror`, and has one page.
+ * Lists all instances of a namespace, including disabled ones, as Nacos 3 does for operators. The
+ * route exists for `rollcall mirror`, and returns a single page.
  *
  * @module
  */
@@ -23,13 +23,16 @@ export function addAdminList(api: FastifyInstance, clock: Clock): void {
     const sent = new Parameters(request)
     if (sent.flag('withInstances') !== true) throw notOffered('console')
     const services = instances.list({ env: envOf(sent.get('namespaceId'), instances.place.env) })
-    // A mirror would remove the copies of the instances that this node lacks.
+    // If this node lacked instances, a mirror would remove their copies.
     checkComplete(instances)
     return reply.type(JSON_TYPE).send(streamOf(clock, piecesOf(operations, services)))
   })
 }
 
-/** Yields an empty text for all that it skips, so that the stream can pause. */
+/**
+ * Yields the JSON in pieces. Yields an empty string for each skipped item, so that the stream can
+ * pause.
+ */
 function* piecesOf(operations: Operations, services: Iterable<ServiceKey>): Iterable<string> {
   const { instances } = operations
   const offer = offerTo(operations)

@@ -1,5 +1,5 @@
 /**
- * The calls of naming on gRPC.
+ * The gRPC calls for naming (service discovery).
  *
  * @module
  */
@@ -31,7 +31,7 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
 
   function query(request: GrpcRequest): Later<Message> {
     const { body, operations } = request
-    // Python calls it `healthOnly`.
+    // The Python client calls this field `healthOnly`.
     const healthyOnly = flagIn('healthyOnly', body['healthyOnly'] ?? body['healthOnly']) ?? false
     const asked = queryOf(request, body['cluster'], healthyOnly)
     lookUpsOfCall(request).service(asked.service.key)
@@ -43,14 +43,17 @@ export function namingCalls({ answers, clock, waiters }: GrpcPartOptions): GrpcP
     const { body, operations, connection } = request
     const asked = { ...queryOf(request, body['clusters'], false), isSubscribed: true }
     if (flagIn('subscribe', body['subscribe']) === true) {
-      // Some clients never repeat a subscription, so it stays even if the answer is a refusal.
+      // Some clients never repeat a subscription, so it is kept even if the answer is an error.
       subscriptions.add(request, asked)
       checkStarted(operations.instances)
     } else subscriptions.remove(connection, asked)
     return andThen(lists.get(operations, asked), subscribeAnswer)
   }
 
-  /** Gateways remove the routes of services that are missing from the list. */
+  /**
+   * Lists the service names, but only once the node has started: gateways remove the routes of
+   * services that are missing from the list.
+   */
   function listServices({ body, operations }: GrpcRequest): Later<Message> {
     checkStarted(operations.instances)
     return andThen(serviceNames(operations, answers, body), listAnswer)

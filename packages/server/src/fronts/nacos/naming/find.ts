@@ -1,5 +1,5 @@
 /**
- * Finds an instance by the address that a client of Nacos knows it by.
+ * Finds an instance by the address under which a Nacos client knows it.
  *
  * @module
  */
@@ -23,7 +23,10 @@ interface Sought {
   readonly spot: Spot
 }
 
-/** Returns the reference of what is registered at this address, in any cluster, or else that of a new instance. */
+/**
+ * Returns the reference of the instance that is registered at this address in any cluster, or else
+ * the reference that a new instance would get.
+ */
 export function refAt(
   { instances }: Operations,
   { service, spot }: Sought,
@@ -34,8 +37,8 @@ export function refAt(
 }
 
 /**
- * Prefers the named cluster. Also finds the instances of other protocols, which have other ids. Throws
- * `instance_not_found`.
+ * Finds the instance at an address, preferring the named cluster. Also finds instances of other
+ * protocols, whose ids have a different form. Throws `instance_not_found`.
  */
 export function findHost(
   operations: Operations,

@@ -1,6 +1,6 @@
 /**
- * An instance of any protocol as Nacos' clients see it. It is equal on all nodes, since clients compare
- * the fields to find changes.
+ * Presents an instance of any protocol as Nacos clients see it. The result is the same on all
+ * nodes, since clients compare the fields to detect changes.
  *
  * @module
  */
@@ -40,10 +40,16 @@ export interface NacosHost extends Omit<NacosInstance, 'cluster' | 'copyId'> {
 /** Returns the addresses of an instance of another protocol that the caller can reach. */
 export type Offer = (instance: ShownInstance) => readonly string[]
 
-/** Release 0.4.0 left the last one after an update. */
+/**
+ * Metadata keys that are hidden from Nacos clients. Release 0.4.0 left `rollcall.enabled` in the
+ * metadata after an update.
+ */
 const OWN_KEYS = [WEIGHT_KEY, CHECKS_METADATA_KEY, 'rollcall.enabled']
 
-/** Returns undefined for an instance of another protocol that has no port to call. */
+/**
+ * Presents an instance as a Nacos host. Returns undefined for an instance of another protocol that
+ * has no port to call.
+ */
 export function hostOf(
   service: NacosService,
   instance: ShownInstance,
@@ -54,7 +60,7 @@ export function hostOf(
   const place = hostAndPortOf(isOwn ? content.addresses : offer(instance))
   if (!place && !isOwn) return undefined
   const kept = keptOf(content.foreign)
-  // Spring puts the address into a URL as it is.
+  // Spring puts the address into a URL unchanged, so an IPv6 address needs brackets.
   const ip = isOwn ? (kept.ip ?? content.hostname) : inBrackets(place?.host ?? '')
   const spot = { ip, port: place?.port ?? 0, cluster: kept.cluster ?? DEFAULT_CLUSTER }
   const status = effectiveStatus(instance.record)
@@ -82,7 +88,10 @@ export function hostOf(
   }
 }
 
-/** Returns the group and name of a stored service; undefined for one of the registry itself, or if no client of Nacos can ask for it. */
+/**
+ * Returns the group and name of a stored service. Returns undefined for the registry's own
+ * services, and for a name that no Nacos client can ask for.
+ */
 export function serviceAt(instances: Instances, key: ServiceKey): NacosService | undefined {
   if (isReserved(key.service)) return undefined
   let original = originalName(key.service)
@@ -95,7 +104,10 @@ export function serviceAt(instances: Instances, key: ServiceKey): NacosService |
   return named && { key: { env: key.env, service: key.service }, ...named }
 }
 
-/** Decodes the fact `foreign`. The result is empty for an instance of another protocol. */
+/**
+ * Decodes the Nacos fields that are stored in an instance's `foreign` fact. The result is empty for
+ * an instance of another protocol.
+ */
 export function keptOf(foreign: string): Kept {
   const fields = foreignFields('nacos', foreign) ?? {}
   const kept: Kept = fields['healthy'] === false ? { healthy: false } : {}

@@ -1,6 +1,7 @@
 /**
- * Registers and deregisters instances on gRPC. A connection has one instance or one batch of each
- * service, so a registration replaces the earlier one, and a deregistration ends whatever is there.
+ * Registers and deregisters instances over gRPC. A connection has one instance or one batch for
+ * each service, so a registration replaces the previous one, and a deregistration removes whatever
+ * the connection has registered for the service.
  *
  * @module
  */
@@ -27,7 +28,10 @@ export function changeInstance(request: GrpcRequest): Later<MessageFields | Mess
   return andThen(cancel(request), () => ({ type }))
 }
 
-/** Clients deregister from a batch with a shorter one, which may be empty. */
+/**
+ * Registers a batch. Clients deregister instances of a batch by sending a shorter batch, which may
+ * be empty.
+ */
 export function changeBatch(request: GrpcRequest): Later<MessageFields> {
   const type = typeIn(request.body, [BATCH])
   const sent = request.body['instances']

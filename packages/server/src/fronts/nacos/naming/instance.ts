@@ -1,6 +1,6 @@
 /**
- * Translates an instance that a client of Nacos registers into its id and facts. `host.ts` has the
- * way back.
+ * Translates an instance that a Nacos client registers into its id and facts. `host.ts` has the
+ * reverse translation.
  *
  * @module
  */
@@ -22,12 +22,18 @@ import { beatsOf, metadataIn, weightIn, type Metadata } from './metadata.ts'
 
 export const DEFAULT_CLUSTER = 'DEFAULT'
 
-/** Where an instance of a service is. Only in a batch of gRPC can two differ in the cluster alone. */
+/**
+ * The address and cluster of an instance. Two instances can differ in the cluster alone only within
+ * a gRPC batch.
+ */
 export interface Spot {
   readonly ip: string
   readonly port: number
   readonly cluster: string
-  /** The id of a copy of `rollcall mirror`, which must not share one with a real registration. */
+  /**
+   * The id of a copy that `rollcall mirror` registers. A copy must not share its id with a real
+   * registration.
+   */
   readonly copyId?: string
 }
 
@@ -37,19 +43,22 @@ export interface NacosInstance extends Spot {
   readonly enabled: boolean
   readonly ephemeral: boolean
   readonly metadata: Metadata
-  /** Empty unless the client has chosen one. */
+  /** Empty unless the client has chosen an instance id. */
   readonly instanceId: string
 }
 
-/** The fields of the fact `foreign`. Each is absent if it follows from the other facts. */
+/**
+ * The Nacos fields that are stored in the `foreign` fact. A field is absent if it can be derived
+ * from the other facts.
+ */
 export interface Kept {
   cluster?: string
   /** The cluster that the instance left in its last move. See `moves.ts`. */
   previousCluster?: string
   instanceId?: string
-  /** An IPv6 address in brackets. */
+  /** The IP as the client sent it, if that was an IPv6 address in brackets. */
   ip?: string
-  /** The original of a shortened name. */
+  /** The original service name, if the stored name was shortened. */
   service?: string
   /** Set if a disabled instance is also unhealthy. */
   healthy?: false
@@ -69,7 +78,7 @@ const CLUSTER_MAX_LENGTH = 64
 const ID_MAX_LENGTH = 1_024
 const SCHEME = /^[a-z][a-z0-9+.-]{0,31}$/
 
-/** Takes the fields `ip`, `port` and `clusterName`. Throws `invalid_argument`. */
+/** Reads the fields `ip`, `port` and `clusterName`. Throws `invalid_argument`. */
 export function spotIn(sent: Readonly<Record<string, unknown>>): Spot {
   const ip = textIn('ip', sent['ip'], LIMITS.hostnameMaxLength)
   const port = numberIn('port', sent['port'])
@@ -84,7 +93,7 @@ export function spotIn(sent: Readonly<Record<string, unknown>>): Spot {
   return { ip, port, cluster }
 }
 
-/** Throws `invalid_argument`. */
+/** Reads an instance from a request. Throws `invalid_argument`. */
 export function instanceIn(value: unknown): NacosInstance {
   const sent = objectIn('instance', value)
   const { ip, port, cluster } = spotIn(sent)
@@ -107,7 +116,7 @@ export function refOf({ key: { env, service } }: NacosService, spot: Spot): Inst
   return { env, service, id: storedAs(spot.copyId ?? id) }
 }
 
-/** The ttl is that for a client which sends heartbeats. */
+/** Returns the facts of an instance. The ttl is the value for a client that sends heartbeats. */
 export function nacosFactsOf(
   service: NacosService,
   instance: NacosInstance,
@@ -135,7 +144,7 @@ export function bare(ip: string): string {
   return ip.startsWith('[') && ip.endsWith(']') ? ip.slice(1, -1) : ip
 }
 
-/** Spring states `secure`, and Dubbo `protocol`. */
+/** Derives the scheme from the metadata: Spring sets `secure`, and Dubbo sets `protocol`. */
 function schemeOf({ secure, protocol = '' }: Metadata): string {
   if (secure?.toLowerCase() === 'true') return 'https'
   return SCHEME.test(protocol) ? protocol : 'http'

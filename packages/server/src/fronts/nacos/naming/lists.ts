@@ -1,9 +1,9 @@
 /**
- * The instances of a service in the forms of HTTP and gRPC, encoded once per change.
+ * Lists the instances of a service in the HTTP and gRPC formats, encoded once per change.
  *
- * A client drops a list whose `lastRefTime` is not later than that of its copy. As in Nacos, that is the
- * time of the answer. It comes from the leading clock of the cluster, so it does not fall when the client
- * moves to another node, and each change adds at least 1.
+ * A client ignores a list whose `lastRefTime` is not later than that of its own copy. As in Nacos,
+ * `lastRefTime` is the time of the answer. It comes from the cluster's leading clock, so it does
+ * not decrease when the client moves to another node, and each change adds at least 1.
  *
  * @module
  */
@@ -24,21 +24,27 @@ import { hostOf, type Offer } from './host.ts'
 
 export interface InstanceListQuery {
   readonly service: NacosService
-  /** Separated by commas; empty for all. See `clustersIn`. */
+  /** The clusters to list, separated by commas; empty for all. See `clustersIn`. */
   readonly clusters: string
   readonly healthyOnly: boolean
-  /** `grpc` is the field `serviceInfo`; the others are whole answers. */
+  /** The `grpc` form is only the `serviceInfo` field; the other forms are whole answers. */
   readonly form: 'grpc' | 'v1' | 'v2' | 'v3'
-  /** A subscriber does not ask again, so its lists always have the present time. */
+  /**
+   * Whether the list is for a subscriber. A subscriber does not ask again, so its lists always
+   * carry the current time.
+   */
   readonly isSubscribed?: boolean
 }
 
-/** Callers who get the same bytes get the same object. */
+/** An encoded list of instances. Callers that get the same bytes get the same object. */
 export interface NacosList extends SizedValue {
-  /** The JSON before its time, and the rest. */
+  /** `content` is the JSON before `lastRefTime`, and `end` is the rest. */
   readonly content: Buffer
   readonly end: string
-  /** Both, for HTTP. The time changes every second, and the content is compressed only once. */
+  /**
+   * `content` and `end` as an HTTP body. The time changes every second, but the content is
+   * compressed only once.
+   */
   readonly body: SharedBody
   readonly revision: number
   readonly lastRefTime: number
@@ -46,21 +52,24 @@ export interface NacosList extends SizedValue {
   readonly isPerCaller: boolean
 }
 
-/** A list up to its `lastRefTime`. */
+/** The JSON of a list before its `lastRefTime`. */
 interface Body extends BufferedBody {
   readonly revision: number
   readonly isPerCaller: boolean
 }
 
 const CLUSTERS_MAX_LENGTH = 1_024
-/** How often clients ask again. Those of HTTP get no pushes. */
+/** The interval at which clients are told to poll. HTTP clients get no pushes. */
 const CACHE_MS = { grpc: 10_000, http: 3_000 }
-/** How long an unchanged list keeps its time for queries. A client that drops it gets a later one at its next poll. */
+/**
+ * How long queries get the same `lastRefTime` for an unchanged list. A client that ignores the list
+ * for that reason gets a later time at its next poll.
+ */
 const KEPT_MS = 1_000
 const HEAD = { status: 200, headers: JSON_HEADERS }
 const RESULT = '{"code":0,"message":"success","data":'
 
-/** Throws `invalid_argument`. */
+/** Reads a comma-separated list of clusters. Throws `invalid_argument`. */
 export function clustersIn(sent: unknown): string {
   return textIn('clusters', sent, CLUSTERS_MAX_LENGTH)
 }
@@ -121,7 +130,8 @@ export class NacosLists {
       if (isCurrent(last, revision)) return last
       const end = endOf(query, lastRefTime)
       const body = new SharedBody({ clock }, HEAD, [...pieces, new Piece(end)])
-      // An answer may exist joined and with its head, or as a message of gRPC.
+      // Count the content twice: the answer may also exist joined with its head, or as a gRPC
+      // message.
       const heldBytes = 2 * content.length
       const list = { content, end, body, revision, lastRefTime, isPerCaller, heldBytes }
       answers.keep(id, list)

@@ -1,5 +1,6 @@
 /**
- * The metadata and the weight of an instance, and the keys that have a meaning.
+ * Reads the metadata and the weight of an instance, and the metadata keys that have a special
+ * meaning.
  *
  * @module
  */
@@ -17,7 +18,10 @@ export interface Beats {
 const USUAL_BEATS: Beats = { intervalMs: 5_000, ttlMs: 15_000 }
 const NONE: Metadata = Object.freeze({})
 
-/** Takes an object, JSON of one, or `a=1,b=2`. Throws `invalid_argument`. */
+/**
+ * Reads metadata from an object, a JSON string or a list such as `a=1,b=2`. Throws
+ * `invalid_argument`.
+ */
 export function metadataIn(value: unknown): Metadata {
   if (isAbsent(value) || value === 'null') return NONE
   const isList = typeof value === 'string' && !value.trimStart().startsWith('{')
@@ -35,14 +39,17 @@ export function metadataIn(value: unknown): Metadata {
   return texts
 }
 
-/** Throws `invalid_argument`. */
+/** Reads a weight, if there is one. Throws `invalid_argument`. */
 export function weightIn(value: unknown): number | undefined {
   const weight = numberIn('weight', value)
   if (weight === undefined || (weight >= 0 && weight <= NACOS_WEIGHT_MAX)) return weight
   throw fault('weight', `must be from 0 to ${NACOS_WEIGHT_MAX}`)
 }
 
-/** An instance ends when Nacos would stop calling it healthy. */
+/**
+ * Returns the heartbeat interval and the ttl that the metadata sets. An instance expires when Nacos
+ * would stop reporting it as healthy.
+ */
 export function beatsOf(metadata: Metadata): Beats {
   if (
     (metadata[NACOS_BEAT_KEYS.interval] ??

@@ -27,7 +27,10 @@ export function hasLeft(operations: Operations, ref: InstanceRef, cluster: strin
   return keptAt(operations, ref)?.previousCluster === cluster
 }
 
-/** Returns undefined unless a Nacos client has registered this instance at the site of the node. */
+/**
+ * Returns the stored Nacos fields of an instance; undefined unless a Nacos client has registered
+ * the instance at this node's site.
+ */
 function keptAt({ instances }: Operations, ref: InstanceRef): Kept | undefined {
   const found = instances.names.instance(ref)
   if (!found || found.homeZone) return undefined

@@ -36,14 +36,18 @@ export function addPrometheusRoutes(api: FastifyInstance, clock: Clock): void {
       if (name === undefined) lookUps.all(env)
       else lookUps.service(serviceIn(instances.place.env, { namespace, serviceName: name }).key)
       checkStarted(operations.instances)
-      // Before the stream, so that a refusal can still be the answer.
+      // List the services before the stream starts, so that an error can still be sent as the
+      // answer.
       const hosts = hostsOf(operations, instances.list({ env }), name)
       return reply.type(JSON_TYPE).send(streamOf(clock, jsonListPieces(hosts, targetOf)))
     })
   }
 }
 
-/** As in Nacos, a name means the services of all groups. Yields undefined for all that it skips. */
+/**
+ * Yields the hosts of the services, and undefined for each skipped item. As in Nacos, `name`
+ * matches the services of that name in all groups.
+ */
 function* hostsOf(
   operations: Operations,
   services: Iterable<ServiceKey>,
@@ -60,7 +64,10 @@ function* hostsOf(
   }
 }
 
-/** One invalid label makes Prometheus reject the whole list, and those with `__` control the scrape. */
+/**
+ * Encodes a host as a target. Omits invalid labels, since a single one makes Prometheus reject the
+ * whole list, and labels that start with `__`, since they control the scrape.
+ */
 function targetOf(host: NacosHost | undefined): string {
   if (!host || host.port === 0) return ''
   const labels: Record<string, string> = { __meta_clusterName: host.clusterName }

@@ -1,6 +1,7 @@
 /**
- * Sends subscribers their list. A subscriber is only marked as due, and gets the list that is current
- * when its turn comes, so changes never queue up. The connection repeats a push until it is acknowledged.
+ * Pushes instance lists to subscribers. A change only marks a subscriber as due, and the subscriber
+ * gets the list that is current when its turn comes, so changes never queue up. The connection
+ * repeats a push until it is acknowledged.
  *
  * @module
  */
@@ -27,33 +28,45 @@ export interface Subscriber {
   readonly topic: SubscribedList
   readonly connection: Connection
   readonly operations: Operations
-  /** The content of its last push. A provider that reconnects changes the service, but not the list. */
+  /**
+   * The content of the subscriber's last push, which is used to skip duplicates. A provider that
+   * reconnects changes the service, but not the list.
+   */
   sent: Buffer | undefined
 }
 
 /**
- * After a reconnect, the Java client ignores the list in the answer to its subscription. At other times,
- * it may overwrite an earlier push with that list. So a push follows when the answer has surely arrived.
+ * The delay of the greeting, which is the first push after a subscription. After a reconnect, the
+ * Java client ignores the list in the answer to its subscription. At other times, it may overwrite
+ * an earlier push with that list. So the greeting follows once the answer has surely arrived.
  */
 const GREET_AFTER_MS = 500
 /** The interval of the timer for greetings, and for pushes that wait until the node is complete. */
 const LOOK_EVERY_MS = 100
-/** A push writes to a socket. */
+/** The steps that one push, which is a socket write, counts as in a time slice. */
 const STEPS_PER_PUSH = 8
-/** A round may encode a list, so the clock is read after each. */
+/**
+ * The steps that one round counts as. A round may encode a list, so the clock is read after each
+ * round.
+ */
 const STEPS_PER_ROUND = 64
 const PUSH_START = '"module":"naming","serviceInfo":'
 
 export class Pushes {
   readonly #options: PushesOptions
-  /** In the order of their turns. */
+  /** The subscribers that are due a push, by topic, in the order in which the topics are served. */
   readonly #due = new Map<SubscribedList, Set<Subscriber>>()
-  /** The topics whose round waits for a long list or for its next slice. */
+  /**
+   * The topics whose round is waiting for a long list to be encoded, or for its next time slice.
+   */
   readonly #running = new Set<SubscribedList>()
-  /** The monotonic time of each greeting, the earliest first. */
+  /** The monotonic time at which each greeting is due, earliest first. */
   readonly #greetings = new Map<Subscriber, number>()
   readonly #encoded = new WeakMap<NacosList, Push>()
-  /** One for all topics, since many may change in the same turn of the event loop. */
+  /**
+   * All topics share these time slices, since many topics may change in the same turn of the event
+   * loop.
+   */
   readonly #slices: Slices
   #isSending = false
   #hasTimer = false
@@ -69,7 +82,7 @@ export class Pushes {
     void this.#send()
   }
 
-  /** Sends a new subscriber its list, even if that does not change. */
+  /** Schedules a push of the list to a new subscriber, even if the list does not change. */
   greet(subscriber: Subscriber): void {
     this.#greetings.delete(subscriber)
     this.#greetings.set(subscriber, this.#options.clock.monotonicMs() + GREET_AFTER_MS)
@@ -107,7 +120,10 @@ export class Pushes {
     clock.after(LOOK_EVERY_MS, look, 'background')
   }
 
-  /** Begins a round for each topic, and waits for none, so that a large one does not delay the others. */
+  /**
+   * Starts a round for each due topic without awaiting it, so that a large round does not delay the
+   * others.
+   */
   async #send(): Promise<void> {
     if (this.#isSending) return
     this.#isSending = true
@@ -125,7 +141,10 @@ export class Pushes {
     this.#isSending = false
   }
 
-  /** All subscribers share the bytes of one list, unless it changes between two slices. */
+  /**
+   * Pushes a topic's list to its due subscribers. They all share the same bytes, unless the list
+   * changes between two time slices.
+   */
   async #round(topic: SubscribedList, due: ReadonlySet<Subscriber>): Promise<void> {
     this.#running.add(topic)
     let list: NacosList | undefined
@@ -144,7 +163,7 @@ export class Pushes {
     this.#running.delete(topic)
     const next = this.#due.get(topic)
     if (!next) return
-    // `#send` may have passed the topic already.
+    // Move the topic to the end of the queue, since `#send` may have passed it already.
     this.#due.delete(topic)
     this.#due.set(topic, next)
     void this.#send()

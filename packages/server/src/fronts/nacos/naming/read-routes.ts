@@ -67,7 +67,7 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
   })
 }
 
-/** Remembers the query by its URL, which a client repeats. */
+/** Parses a list query, and caches it by its URL, since clients repeat their URLs. */
 function queryOf(
   { url, operations }: PlainRequest,
   form: InstanceListQuery['form'],

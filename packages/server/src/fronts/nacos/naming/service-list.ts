@@ -1,6 +1,6 @@
 /**
- * The names of the services of a group, page by page. Clients poll them, so each page is kept until a
- * service appears or disappears.
+ * Lists the names of the services in a group, page by page. Clients poll this list, so each page is
+ * cached until a service appears or disappears.
  *
  * @module
  */
@@ -15,18 +15,21 @@ import { serviceAt } from './host.ts'
 export interface SentPage {
   readonly namespace?: unknown
   readonly groupName?: unknown
-  /** From 1. Dubbo asks for the first page with 0. */
+  /** The page number, starting at 1. Dubbo asks for the first page with 0. */
   readonly pageNo?: unknown
-  /** Default: all. */
+  /** Default: all services on one page. */
   readonly pageSize?: unknown
 }
 
-/** Callers who get the same names get the same object. */
+/** A page of service names. Callers that get the same names get the same object. */
 export interface ServiceNamePage extends SizedValue {
   /** The number of services on all pages. */
   readonly count: number
   readonly names: readonly string[]
-  /** Whether a stored name was shortened. Its instances then have the original, so any change may matter. */
+  /**
+   * Whether a stored name was shortened. The original name is then read from the service's
+   * instances, so any change may affect the page.
+   */
   readonly dependsOnInstances: boolean
 }
 
@@ -37,11 +40,16 @@ interface PageQuery {
   readonly size: number
 }
 
-/** The string, its slot, and its part of an encoded answer. */
+/**
+ * The estimated memory of a name: the string, its array slot, and its part of an encoded answer.
+ */
 const NAME_BYTES = 40
 const BYTES_PER_CHARACTER = 4
 
-/** Omits the services that the caller may not read, and those of the registry itself. Throws `invalid_argument`. */
+/**
+ * Returns a page of service names. Omits the services that the caller may not read, and the
+ * registry's own services. Throws `invalid_argument`.
+ */
 export function serviceNames(
   { instances, caller }: Operations,
   answers: AnswerCache,

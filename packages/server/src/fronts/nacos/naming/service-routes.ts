@@ -1,7 +1,7 @@
 /**
- * Reads, creates, updates and deletes a service over HTTP, as Hyperf does before it registers. A
- * service exists while it has an instance, and has no settings. So a write stores nothing: it succeeds
- * if Rollcall already behaves as it asks.
+ * Reads, creates, updates and deletes a service over HTTP, as Hyperf does before it registers. In
+ * Rollcall, a service exists while it has an instance, and has no settings. So a write stores
+ * nothing: it succeeds if Rollcall already behaves as the request asks.
  *
  * @module
  */
@@ -67,10 +67,13 @@ export function addServiceRoutes(api: FastifyInstance, clock: Clock): void {
   }
 }
 
-/** Refuses the settings that choose which instances a caller gets. Metadata has no such effect. */
+/**
+ * Rejects the settings that would change which instances a caller gets. Metadata is accepted, since
+ * it has no such effect.
+ */
 function checkSettings(sent: Parameters): void {
   if ((sent.number('protectThreshold') ?? 0) !== 0) throw notOffered('threshold')
-  // Nacos also takes it encoded twice.
+  // Nacos also accepts a selector that is URL-encoded twice.
   const selector = unescape(sent.text('selector'))
   if (selector !== '' && objectIn('selector', selector)['type'] !== 'none')
     throw notOffered('selector')

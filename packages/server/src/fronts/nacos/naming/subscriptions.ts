@@ -1,8 +1,8 @@
 /**
- * Which connection has subscribed to which list.
+ * Tracks which connections have subscribed to which lists.
  *
- * The listener resets a connection whose token ends or whose rights change, so the right to read is
- * checked only when a subscription begins.
+ * The listener resets a connection whose token expires or whose rights change, so the right to read
+ * is checked only when a subscription begins.
  *
  * @module
  */
@@ -21,7 +21,7 @@ export interface SubscriptionsOptions extends PushesOptions {
 
 interface Subscription extends Subscriber {
   readonly topic: FollowedTopic
-  /** Ends the entry in the list of consumers. */
+  /** Disposing it ends the subscription's entry in the list of consumers. */
   readonly use: Disposable
 }
 
@@ -47,11 +47,14 @@ export class Subscriptions {
     this.#pushes = new Pushes(options)
   }
 
-  /** Idempotent. Throws `forbidden`, `unauthenticated`, `too_many_watchers`, `limit_exceeded`. */
+  /**
+   * Subscribes a connection to a list. Idempotent. Throws `forbidden`, `unauthenticated`,
+   * `too_many_watchers`, `limit_exceeded`.
+   */
   add(request: GrpcRequest, query: InstanceListQuery): void {
     const { connection, operations } = request
     const { key } = query.service
-    // Checks the right, since the topic may exist already.
+    // This call checks the right to read. If the topic exists already, nothing else would check it.
     operations.instances.revisionOf(key)
     if (!connection.isOpen) return
     const own = this.#connections.get(connection) ?? this.#follow(connection)
@@ -112,7 +115,7 @@ export class Subscriptions {
   }
 }
 
-/** A key has only one spelling in Nacos. */
+/** Returns the id of a topic. The stored key is enough, since it has only one spelling in Nacos. */
 function idOf({ service, clusters }: InstanceListQuery): string {
   return `list ${serviceKeyText(service.key)} ${clusters}`
 }

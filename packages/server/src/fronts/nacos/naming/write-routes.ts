@@ -117,7 +117,10 @@ function registerEphemeral(
   operations.instances.register({ ref, facts, protocol: 'nacos' })
 }
 
-/** A full beat describes its instance, and registers an unknown one: some clients never register twice. */
+/**
+ * Handles a heartbeat. A full beat describes its instance, and registers the instance if it is
+ * unknown, since some clients never register twice.
+ */
 function beat({ operations }: PlainRequest, sent: Parameters): PlainAnswer {
   const service = sentService(operations, sent)
   const text = sent.text('beat')
@@ -131,10 +134,12 @@ function beat({ operations }: PlainRequest, sent: Parameters): PlainAnswer {
   return beatAnswerFor(beatsOf(instance.metadata).intervalMs)
 }
 
-/** Returns the time until the next heartbeat; undefined for an unknown instance. */
+/**
+ * Renews an instance. Returns the time until the next heartbeat; undefined for an unknown instance.
+ */
 function renew(operations: Operations, service: NacosService, spot: Spot): number | undefined {
   const ref = refAt(operations, { service, spot })
-  // A copy has the health of its original.
+  // A mirror's copy has the health of its original, so a heartbeat must not change it.
   const renewed = operations.instances.beat(ref, spot.copyId ? undefined : 'nacos')
   return renewed && beatsOf(renewed.metadata).intervalMs
 }
@@ -153,7 +158,10 @@ function cancel({ operations }: PlainRequest, sent: Parameters): Promise<void> {
   return deregister(operations, service, { ...sentSpot(sent), namesCluster: !!sentCluster(sent) })
 }
 
-/** `absent` stands for omitted metadata. As in Nacos, `PUT` then takes back that of the last update. */
+/**
+ * Returns an update handler that uses `absent` if the request omits metadata. As in Nacos, a `PUT`
+ * without metadata removes the metadata of the last update.
+ */
 function updateWith(absent: Metadata | undefined): Change {
   return async ({ operations }, sent) => {
     const wanted = {
@@ -173,7 +181,10 @@ async function report(request: PlainRequest, sent: Parameters): Promise<void> {
   await setHealth(writerOf(request), instance, isHealthy)
 }
 
-/** Refuses a caller without the right first, which would otherwise get 404. */
+/**
+ * Finds the instance to change. Checks the right first, since a caller without it would otherwise
+ * get 404.
+ */
 function findToWrite(
   operations: Operations,
   sent: Parameters,

@@ -1,5 +1,5 @@
 /**
- * The changes of instances that HTTP and gRPC share, and those of operators.
+ * The instance changes that HTTP and gRPC share, and the changes that operators make.
  *
  * @module
  */
@@ -19,20 +19,23 @@ import { hasLeft, previousClusterAfter } from './moves.ts'
 
 export interface Writer {
   readonly operations: Operations
-  /** See `directAddress`. It decides what the nodes may check. */
+  /** The sender's address (see `directAddress`). It decides which addresses the nodes may check. */
   readonly from: string | undefined
 }
 
 export interface Deregistration extends Spot {
-  /** False if the call omits the cluster. It then means the instance at the address in any cluster. */
+  /**
+   * False if the call omits the cluster. The call then applies to the instance at the address in
+   * any cluster.
+   */
   readonly namesCluster: boolean
 }
 
-/** An absent field stays as it is. */
+/** An update of an instance. An undefined field stays unchanged. */
 export interface Update {
   readonly weight: number | undefined
   readonly enabled: boolean | undefined
-  /** Replaces that of the previous update. */
+  /** Replaces the metadata of the previous update. */
   readonly metadata: Metadata | undefined
 }
 
@@ -59,7 +62,10 @@ export async function registerPersistent(
   })
 }
 
-/** Throws `invalid_argument` unless it is a persistent instance of Nacos. */
+/**
+ * Sets the health of an instance. Throws `invalid_argument` unless it is a persistent Nacos
+ * instance.
+ */
 export async function setHealth(
   { operations, from }: Writer,
   instance: ShownInstance,
@@ -74,7 +80,7 @@ export async function setHealth(
   if (typeof outcome === 'string') throw invalidArgument(NO_HEALTH[outcome])
 }
 
-/** As in Nacos, it is no error if there is no such instance. */
+/** Deregisters an instance. As in Nacos, it is not an error if the instance does not exist. */
 export async function deregister(
   operations: Operations,
   service: NacosService,
@@ -88,7 +94,10 @@ export async function deregister(
   )
 }
 
-/** An update is the patch of an operator, so it reaches every node, whichever has the client. */
+/**
+ * Applies an update as an operator's patch, so that it reaches every node, no matter which node the
+ * client uses.
+ */
 export async function update(
   { instances }: Operations,
   instance: ShownInstance,
@@ -103,7 +112,10 @@ export async function update(
   })
 }
 
-/** Returns undefined if the instance is already as wanted, and null to lift its override. */
+/**
+ * Returns the status override that enables or disables an instance: undefined if no change is
+ * needed, and null to remove the override.
+ */
 function overrideFor(
   { record }: ShownInstance,
   enabled: boolean | undefined,

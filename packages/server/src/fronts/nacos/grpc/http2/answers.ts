@@ -1,5 +1,5 @@
 /**
- * Writes the answers of gRPC on streams of `node:http2`.
+ * Writes gRPC answers to `node:http2` streams.
  *
  * @module
  */
@@ -12,15 +12,18 @@ const HEAD = { ':status': 200, 'content-type': 'application/grpc' }
 const WITH_TRAILER = { waitForTrailers: true, sendDate: false }
 const WITHOUT_BODY = { endStream: true, sendDate: false }
 const OK = { 'grpc-status': '0' }
-/** TLS copies all that it is given, so a large push would no longer be shared while it waits. */
+/**
+ * Pushes are written in pieces of this size. TLS copies everything that it is given, so a large
+ * push written at once would no longer be shared while it waits.
+ */
 const PIECE_BYTES = 131_072
 
-/** Node.js throws if such a stream gets headers. */
+/** Whether a stream has closed. Node.js throws if headers are sent on such a stream. */
 export function isOver(stream: ServerHttp2Stream): boolean {
   return stream.closed || stream.destroyed
 }
 
-/** Whether a call has got its status, so that a reset by its client cancels nothing. */
+/** Whether a call's status has been sent. After that, a reset by the client cancels nothing. */
 export function hasStatus({ sentHeaders, sentTrailers }: ServerHttp2Stream): boolean {
   // Despite its type, `sentHeaders` is undefined before the answer.
   const sent: (OutgoingHttpHeaders | undefined)[] = [sentTrailers, sentHeaders]
@@ -36,19 +39,19 @@ function succeed(this: ServerHttp2Stream): void {
   this.sendTrailers(OK)
 }
 
-/** Also tells the client to stop, if it is still sending. */
+/** Ends a call with an error status, and tells the client to stop if it is still sending. */
 export function failWith(stream: ServerHttp2Stream, status: GrpcStatus): void {
   stream.respond({ ...HEAD, ...trailerOf(status) }, WITHOUT_BODY)
-  // In the same turn, the reset could overtake the status.
+  // In the same turn of the event loop, the reset could overtake the status.
   if (!stream.readableEnded) setImmediate(() => stream.close())
 }
 
-/** The message is printable ASCII without a percent sign. */
+/** Returns the trailer for a status. Its message must be printable ASCII without a percent sign. */
 function trailerOf({ code, message }: GrpcStatus): OutgoingHttpHeaders {
   return { 'grpc-status': String(code), 'grpc-message': message }
 }
 
-/** The sending half of the stream of a connection. */
+/** The sending half of a connection's bidirectional stream. */
 export class PushWriter {
   readonly #stream: ServerHttp2Stream
   readonly #queue: Buffer[] = []
@@ -73,7 +76,7 @@ export class PushWriter {
 
   end(status: GrpcStatus): void {
     const stream = this.#stream
-    // A client would report half a message as an error of the protocol.
+    // A client would report a partly sent message as a protocol error.
     if (isOver(stream) || this.#queue.length > 0) return
     stream.on('wantTrailers', () => stream.sendTrailers(trailerOf(status))).end()
   }

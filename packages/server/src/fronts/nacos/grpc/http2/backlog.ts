@@ -1,6 +1,6 @@
 /**
- * The budget that all connections of a port share, for requests without an answer yet and for
- * answers that their clients have not taken.
+ * The memory budget that all connections of a port share, for unanswered requests and for answers
+ * that clients have not read.
  *
  * @module
  */
@@ -9,9 +9,15 @@ import type { MemoryShare } from '@rollcall/runtime'
 
 /** A connection that holds no more than this is not counted, and never refused. */
 const FREE_BYTES = 65_536
-/** A client that works sends or takes a large message in less time. */
+/**
+ * A connection may count as hoarding after this many ticks. A healthy client sends or reads a large
+ * message in less time.
+ */
 const HOARD_TICKS = 3
-/** If the memory budget has less room than this, slow clients give way to those that work. */
+/**
+ * If the memory budget has less room than this, slow clients are disconnected in favour of healthy
+ * ones.
+ */
 const RESERVE_BYTES = 4 * 1_024 * 1_024
 
 export interface Backlog {
@@ -21,7 +27,7 @@ export interface Backlog {
   bytes: number
 }
 
-/** The part of one connection. */
+/** One connection's share of the backlog. */
 export class BacklogShare {
   readonly #backlog: Backlog
   #bytes = 0
@@ -31,7 +37,10 @@ export class BacklogShare {
     this.#backlog = backlog
   }
 
-  /** From half of the budget on, so that the other half is left for clients that work. */
+  /**
+   * Whether the connection has held its bytes for too long while memory is short. That starts at
+   * half of the budget, so that the other half is left for healthy clients.
+   */
   get isHoarding(): boolean {
     const { bytes, maxBytes, memory } = this.#backlog
     if (this.#ticks < HOARD_TICKS) return false
@@ -57,7 +66,10 @@ export class BacklogShare {
     if (this.#bytes > 0) this.#ticks += 1
   }
 
-  /** Even a node that is full of data serves one client at a time. */
+  /**
+   * Whether no other connection holds any of the backlog. Even a node that is full of data serves
+   * one client at a time.
+   */
   #isAlone(): boolean {
     return this.#backlog.bytes === this.#bytes
   }

@@ -1,5 +1,5 @@
 /**
- * A channel on `node:http2`, with the limits of bytes and time that Node.js does not have.
+ * Implements a channel on `node:http2`, and adds the size and time limits that Node.js lacks.
  *
  * @module
  */
@@ -33,7 +33,7 @@ export interface ChannelOptions {
 interface Flow {
   readonly stream: ServerHttp2Stream
   readonly inflow: Inflow
-  /** What Node.js holds for the stream. */
+  /** The estimated memory that Node.js holds for the stream. */
   readonly ownBytes: number
   answerBytes: number
   /** Whether more of its request is expected. */
@@ -44,18 +44,23 @@ interface Flow {
 const WAITING_MAX_BYTES = 16 * 1_024 * 1_024
 /** Limits the bytes of unanswered requests, as a multiple of the largest message. */
 const HELD_MAX_MESSAGES = 4
-/** Such a message is never refused for room, so that checks and the results of writes get through. */
+/**
+ * A message up to this size is never refused for lack of memory, so that health checks and the
+ * results of writes get through.
+ */
 const SMALL_BYTES = 4_096
 const ARRIVE_WITHIN_TICKS = 30
-/** After this time of work, a connection yields to the other connections. */
+/** After working for this long, a connection yields to the other connections. */
 const TURN_MS = 2
-/** About what a stream costs inside of Node.js, without its headers. */
+/** The approximate memory that a stream uses inside Node.js, without its headers. */
 const STREAM_BYTES = 2_048
 const STREAM_MS = 0.05
-/** Limits the small frames in a tick, except those that begin a message. Each takes about 2 µs. */
+/**
+ * The most small frames per tick, not counting frames that begin a message. Each takes about 2 µs.
+ */
 const CRUMBS_MAX = 30_000
 const CRUMB_BYTES = 1_024
-/** Limits the calls that a client cancels in a tick. */
+/** The most calls that a client may cancel per tick. */
 const CANCELS_MAX = 1_000
 /** Only a client that cancels its calls can open more than `STREAMS_MAX` in one turn of the event loop. */
 const OPENED_IN_TURN_MAX = STREAMS_MAX + CANCELS_MAX
@@ -83,16 +88,21 @@ export class Http2Channel implements GrpcChannel {
   readonly #share: BacklogShare
   readonly #resets: ResetAllowance | undefined
   readonly #flows = new Set<Flow>()
-  /** These have a message or a refusal, and wait for the next turn of the connection. */
+  /**
+   * The flows that have a complete message or a refusal, and wait for the connection's next turn.
+   */
   readonly #due: Flow[] = []
   #pushing: Flow | undefined
   #writer: PushWriter | undefined
-  /** Calls without an answer yet. They count after their client has cancelled them. */
+  /** The number of unanswered calls. A call still counts after its client has cancelled it. */
   #running = 0
   #runningBytes = 0
   #onIdle: (() => void) | undefined
   #arrivingBytes = 0
-  /** Without pushes, whose bytes all subscribers share. */
+  /**
+   * The bytes of answers that the client has not read. Pushes are not counted, since all
+   * subscribers share their bytes.
+   */
   #unreadBytes = 0
   #ownBytes = 0
   #workedMs = 0
@@ -149,9 +159,10 @@ export class Http2Channel implements GrpcChannel {
   }
 
   #accept(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
-    // An error closes the stream, or is that of the session.
+    // Errors need no handling here: an error either closes the stream or is the session's error.
     stream.on('error', ignore)
-    // A timer for each turn would slow down every call, so the count starts over only from here.
+    // A timer in every turn would slow down every call, so the count is reset only after it has
+    // reached `STREAMS_MAX`.
     if ((this.#opened += 1) === STREAMS_MAX) setImmediate(() => (this.#opened = 0))
     if (this.#opened > OPENED_IN_TURN_MAX) return this.#stopFlood(TOO_MANY_CANCELS)
     if (this.#isClosed || isOver(stream)) return
@@ -191,10 +202,14 @@ export class Http2Channel implements GrpcChannel {
     else this.#count()
   }
 
-  /** Node.js reads up to 2 MiB of a socket before it serves others, and only this stops it. */
+  /**
+   * Disconnects a flooding client. Node.js reads up to 2 MiB from a socket before it serves other
+   * sockets, and only destroying the socket stops that.
+   */
   #stopFlood(fault: string): void {
     this.#receiver.ended(fault)
-    // Not the session: Node.js 20 aborts if that is destroyed while it handles a reset.
+    // Destroy the socket, not the session: Node.js 20 aborts if the session is destroyed while it
+    // handles a reset.
     this.#socket.destroy()
   }
 
@@ -208,7 +223,10 @@ export class Http2Channel implements GrpcChannel {
     return inflow.refusal(messageMaxBytes) ?? (hasSecond ? NOT_ONE : undefined)
   }
 
-  /** Node.js also reports an end after a reset of the stream, and at the end of the session. */
+  /**
+   * Handles the end of a request. Node.js also reports an end after a stream reset, and when the
+   * session ends.
+   */
   #complete(flow: Flow): void {
     if (flow === this.#pushing || isOver(flow.stream)) this.#drop(flow)
     else if (flow.isArriving && flow.inflow.surplus < 0) this.#refuse(flow, NOT_ONE)
@@ -230,7 +248,10 @@ export class Http2Channel implements GrpcChannel {
     else this.#count()
   }
 
-  /** A flow stays in the queue during its step, so that no second loop begins. */
+  /**
+   * Processes the queued flows. A flow stays in the queue during its step, so that no second loop
+   * begins.
+   */
   #work(): void {
     const { clock } = this.#options
     for (let flow = this.#due[0]; flow; flow = this.#due[0]) {

@@ -1,5 +1,5 @@
 /**
- * Joins the bytes that a client sends on a stream of HTTP/2 into the messages of gRPC.
+ * Assembles gRPC messages from the bytes that a client sends on an HTTP/2 stream.
  *
  * @module
  */
@@ -18,16 +18,19 @@ const TOO_LARGE = new GrpcStatus(
 export class Inflow {
   /** The number of bytes that are not taken yet. */
   length = 0
-  /** For how long the first message has been arriving. */
+  /** The number of ticks for which the first message has been arriving. */
   ticks = 0
   #bytes = NO_BYTES
 
-  /** The bytes beyond the first message. Negative while that is not whole. */
+  /** The number of bytes after the first message. Negative while that message is incomplete. */
   get surplus(): number {
     return this.length - PREFIX_BYTES - this.#messageBytes()
   }
 
-  /** Copies the piece, which would keep all that was read with it in memory. The room doubles. */
+  /**
+   * Appends a copy of the piece, since keeping the piece itself would keep everything that was read
+   * with it in memory. The buffer grows by doubling.
+   */
   add(piece: Buffer): void {
     const needed = this.length + piece.length
     if (needed > this.#bytes.length) {

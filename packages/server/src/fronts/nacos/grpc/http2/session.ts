@@ -1,5 +1,5 @@
 /**
- * Starts and ends the session of `node:http2` on a socket, and finds out who has ended it.
+ * Starts and ends the `node:http2` session on a socket, and detects which side has ended it.
  *
  * @module
  */
@@ -18,8 +18,8 @@ const OPTIONS: ServerOptions = {
     initialWindowSize: WINDOW_BYTES,
     maxHeaderListSize: 65_535,
   },
-  // In MB. Beyond it, Node.js refuses even the checks of a client that is reading a large list.
-  // The channel has its own limits.
+  // In MB. Above this limit, Node.js refuses even the health checks of a client that is reading a
+  // large list. The channel has its own limits.
   maxSessionMemory: 65_535,
   ...NO_RESET_LIMIT,
 }
@@ -29,7 +29,10 @@ const NGHTTP2_BAD_CLIENT_MAGIC = -903
 const NOT_HTTP2 =
   'the client does not speak gRPC; give it the HTTP port, and the same choice of TLS'
 
-/** A server of `node:http2` would refuse TLS without ALPN, which proxies send. */
+/**
+ * Starts a session directly on the socket. A `node:http2` server would refuse TLS connections
+ * without ALPN, which proxies make.
+ */
 export function openSession(socket: Socket, receiver: Receiver): ServerHttp2Session {
   const session = performServerHandshake(socket, OPTIONS)
   session.setLocalWindowSize(WINDOW_BYTES)
@@ -40,7 +43,7 @@ export function openSession(socket: Socket, receiver: Receiver): ServerHttp2Sess
   })
   let isLeaving = false
   session.on('goaway', () => (isLeaving = true))
-  // The node closes a socket by itself at the end of its certificate, and to make room.
+  // The node itself closes a socket when its certificate expires, and to make room for others.
   session.on('close', () => (isLeaving ? receiver.lost() : receiver.cutOff()))
   session.on('error', ({ code, errno, message }: NodeJS.ErrnoException) => {
     if (errno === NGHTTP2_BAD_CLIENT_MAGIC) receiver.ended(NOT_HTTP2)
@@ -50,12 +53,15 @@ export function openSession(socket: Socket, receiver: Receiver): ServerHttp2Sess
   return session
 }
 
-/** The other errors are those of the socket, and that of a client that leaves with an error. */
+/**
+ * Whether an error is an HTTP/2 violation by the client. The other errors come from the socket, or
+ * from a client that leaves with an error code.
+ */
 function isFault(code: string | undefined): boolean {
   return code?.startsWith('ERR_HTTP2_') === true && code !== 'ERR_HTTP2_SESSION_ERROR'
 }
 
-/** Sends what the socket takes at once. */
+/** Ends the session, after sending whatever the socket accepts without waiting. */
 export async function endSession(session: ServerHttp2Session, socket: Socket): Promise<void> {
   for (let turn = 0; turn < LAST_TURNS && !socket.destroyed; turn += 1) await pause(systemClock, 0)
   session.destroy()

@@ -1,5 +1,5 @@
 /**
- * Deals with the limit that Node.js puts on the streams that a client resets.
+ * Works around the limit that Node.js puts on the number of streams that a client resets.
  *
  * The limit defends against clients that open and cancel streams in a loop. But it also counts the
  * reset of a stream that has already ended, which old versions of grpc-js send after every call. So
@@ -11,12 +11,14 @@
 import type { Clock } from '@rollcall/runtime'
 import type { Receiver } from '../channel.ts'
 
-/** The limit of Node.js: this many resets at once, and then `RESETS_PER_SECOND`. */
+/** The Node.js limit: a burst of this many resets, and then `RESETS_PER_SECOND`. */
 const RESETS_MAX = 1_000
 const RESETS_PER_SECOND = 33
-/** Node.js refills its allowance at other moments than this file does. */
+/** The tolerance of the estimate, since Node.js refills its allowance at different moments. */
 const TOLERANCE = 2 * RESETS_PER_SECOND
-/** A client that gets this far beyond the limit does not reset its calls. */
+/**
+ * If the estimate exceeds the limit by this much, the client evidently does not reset its calls.
+ */
 const OVERDRAFT_MAX = 500
 /** More calls than a connection can make in a second. */
 const UNREACHABLE = 1_000_000
@@ -26,18 +28,21 @@ export const NO_RESET_LIMIT = { streamResetBurst: UNREACHABLE, streamResetRate: 
 
 const TOO_MANY_RESETS = `this version of grpc-js resets each call that has ended, and Node.js before 22.10 closes a connection after ${RESETS_MAX} quick resets; run the node on a later Node.js, or update @grpc/grpc-js in the client`
 
-/** Whether this version of Node.js has no options for its limit. */
+/** Whether this version of Node.js lacks the options to lift the reset limit. */
 export function hasFixedResetLimit(version: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number)
   return major < 22 || (major === 22 && minor < 10)
 }
 
-/** The `user-agent` of the clients that reset each call. A patch of grpc-js 1.10 has stopped that. */
+/**
+ * Matches the `user-agent` of clients that reset each call. A patch release of grpc-js 1.10 stopped
+ * doing that.
+ */
 const RESETS_EACH_CALL = /\bgrpc-node-js\/1\.(?:\d|10)\./
 
 /**
- * Estimates how many resets Node.js still accepts from a client that resets each call. Node.js
- * reports neither these resets, nor that it has sent the client away for them.
+ * Estimates how many more resets Node.js accepts from a client that resets each call. Node.js
+ * reports neither these resets nor that it has disconnected the client because of them.
  */
 export class ResetAllowance {
   readonly #clock: Pick<Clock, 'monotonicMs'>
@@ -56,8 +61,8 @@ export class ResetAllowance {
   }
 
   /**
-   * Returns a receiver that does not take the client for gone if Node.js has probably sent it away.
-   * The instances of the client then stay until it has connected again.
+   * Wraps a receiver so that it does not treat the client as gone if Node.js has probably
+   * disconnected it. The client's instances then stay until it has reconnected.
    */
   guard(receiver: Receiver): Receiver {
     const end = (report: () => void): void => {
