@@ -31,13 +31,16 @@ import { unlessRefused } from '../../security/index.ts'
 import type { LaterReply, Query, Reply } from './wire.ts'
 
 const PAUSE_MIN_MS = 1_000
-/** Scans take at most 1 % of the time. */
+/**
+ * The pause after a scan, as a multiple of the scan's duration. Scans thus take at most 1 % of the
+ * time.
+ */
 const PAUSE_PER_SCAN = 100
 
 export interface AuthorityOptions extends NodeNameOptions {
-  /** In lower case, without a dot at the end. */
+  /** The domains to serve, in lowercase and without a trailing dot. */
   readonly domains: readonly string[]
-  /** Records in one answer. */
+  /** The most records in one answer. */
   readonly answersMax: number
   /** The name of the root namespace, which is a domain too. */
   readonly rootName: string
@@ -49,7 +52,10 @@ export interface AuthorityOptions extends NodeNameOptions {
 interface Domain {
   readonly name: string
   readonly labels: readonly string[]
-  /** True for the name of the root namespace, below which lodastack has the namespaces. */
+  /**
+   * Whether this is the domain named after the root namespace, below which lodastack has its
+   * namespaces.
+   */
   readonly isTree: boolean
   readonly soa: EncodedRecord
   readonly ns: EncodedRecord
@@ -66,7 +72,7 @@ const ADDRESS_TYPES = new Map<number, AddressType>([
 
 export class Authority {
   readonly #options: AuthorityOptions
-  /** The longest first. */
+  /** The domains, longest first. */
   readonly #domains: readonly Domain[]
   readonly #services: ServiceRecords
   readonly #machines: MachineNames
@@ -93,7 +99,7 @@ export class Authority {
     this.#zonesOf = oncePerRights((operations) => rescanned(clock, () => zonesOf(operations)))
   }
 
-  /** Returns the function that answers a query; undefined for a name in none of the domains. */
+  /** Returns the function that answers a query; undefined if the name is in none of the domains. */
   answererOf(query: Query): ((operations: Operations) => Reply | LaterReply) | undefined {
     const domain = this.#domainOf(query.labels)
     if (domain) return (operations) => whenBuilt(() => this.#answer(query, domain, operations))
@@ -132,12 +138,14 @@ export class Authority {
       return replyOf(
         type === TYPES.any ? (found.a ?? found.aaaa) : addressType && found[addressType],
       )
-    // Such a name is for SRV records, which a resolver would not find behind a CNAME.
+    // A name with an underscore is meant for SRV records, which a resolver would not find behind a
+    // CNAME.
     if (labels[0]?.startsWith('_')) return replyOf()
     const alias = subsetOf(cname, 1, random)
     if (!addressType) return replyOf(type === TYPES.cname ? alias : [])
     const { read, updates } = this.#hostNames.follow(cname, addressType, operations)
-    // The resolver of the client may know a host name that the node cannot resolve.
+    // Fall back to the CNAME: the client's resolver may know a host name that the node cannot
+    // resolve.
     const reply = (): Reply => replyOf(read() ?? alias)
     if (updates.length === 0) return reply()
     return { now: reply(), later: () => Promise.all(updates).then(() => awaitBuilt(reply)) }
@@ -179,7 +187,7 @@ export class Authority {
     const isPlace = isDatacenter || site !== undefined
     if (kind === 'bare-zone')
       return isPlace || this.#isZone(name, operations) ? NO_RECORDS : missing
-    // `dc1` means the same as no data centre, unless a zone has that name.
+    // `dc1` is equivalent to naming no data centre, unless a zone has that name.
     const isZone = site === undefined && (!isDatacenter || this.#isZone(name, operations))
     const wanted = isZone ? name : { ...name, zone: undefined, site }
     return this.#services.find(wanted, { operations, domain: domain.name }) ?? missing
@@ -226,14 +234,17 @@ function domainOf(name: string, { domains, ttl }: AuthorityOptions): Domain {
   }
 }
 
-/** On a node without links and with the policy `all`, a data centre is a zone that instances declare. */
+/**
+ * Returns the site that a query's data centre names, if any. On a node without links and with the
+ * policy `all`, a data centre is not a site but a zone that instances declare.
+ */
 function siteNamed({ zone, mayBeDatacenter }: Name, { instances }: Operations): string | undefined {
   if (zone === undefined || !mayBeDatacenter) return undefined
   if (!knowsSites({ instances })) return undefined
   return instances.siteNames().find((site) => spells(zone, site))
 }
 
-/** The folded zones in which the caller can see an instance. */
+/** Returns the folded names of the zones in which the caller can see an instance. */
 function zonesOf({ instances }: Operations): ReadonlySet<string> {
   const zones = new Set([fold(instances.place.zone)])
   for (const service of unlessRefused(() => instances.list({})) ?? []) {

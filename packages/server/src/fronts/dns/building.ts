@@ -1,13 +1,16 @@
 /**
- * Lets a query wait for records that one slice could not build. A lookup asks many names on its way,
- * so it is ended by an exception, and repeated when they are in the cache.
+ * Lets a query wait for records that take more than one time slice to build. A lookup tries many
+ * names, so it is aborted with an exception, and repeated once the records are in the cache.
  *
  * @module
  */
 
 import type { LaterReply, Reply } from './wire.ts'
 
-/** A name has several readings, each of which may be another large service. */
+/**
+ * How often one query may wait. A name can be parsed in several ways, and each way may lead to
+ * another large service.
+ */
 const WAITS_MAX = 4
 const UNSURE: Reply = { rcode: 'servfail' }
 

@@ -1,6 +1,6 @@
 /**
- * The addresses of instances with their encoded records. A change of one instance rebuilds the lists
- * of its service, and finds the records of all others here.
+ * Caches the addresses of instances with their encoded records. When one instance changes, the
+ * lists of its service are rebuilt, and the records of all other instances are reused from here.
  *
  * @module
  */
@@ -26,14 +26,14 @@ export interface Srv {
 }
 
 export class EncodedEndpoint {
-  /** Folded. */
+  /** The scheme, folded with `fold`. */
   readonly scheme: string
   readonly host: DnsHost
   /** Equal for endpoints with the same host and port. */
   readonly place: string
-  /** A, AAAA or CNAME. */
+  /** The A, AAAA or CNAME record. */
   readonly record: EncodedRecord
-  /** Without one, it has no SRV record. */
+  /** An endpoint without a port has no SRV record. */
   readonly port: number | undefined
   readonly #ttl: number
   #last: (Srv & EncodedRecord) | undefined

@@ -1,8 +1,9 @@
 /**
- * Adds addresses to the answers for instances that have a host name.
+ * Adds addresses to the answers for instances that have a host name instead of an IP address.
  *
- * The addresses get the name of the service, and no CNAME leads to them. A CNAME stands for all
- * records of its name, so a resolver that has seen one looks for the SRV records at the host name.
+ * The addresses are returned under the service's name, without a CNAME. A CNAME applies to all
+ * record types of its name, so a resolver that has seen the CNAME would look for the SRV records at
+ * the host name.
  *
  * @module
  */
@@ -20,11 +21,11 @@ import {
   type Tiers,
 } from './records.ts'
 
-/** The most host names that one answer draws from a service. */
+/** The most host names that are picked from a service for one answer. */
 const DRAWN_MAX = 8
-/** Limits a chain of own names, and ends a loop. */
+/** Limits a chain of names within the node's own domains, and so ends a loop. */
 const FOLLOWED_MAX = 16
-/** Targets with an address in one response. More addresses rarely fit. */
+/** The most SRV targets that get a glue address in one response. More addresses rarely fit. */
 const GLUE_MAX = 256
 const FAMILIES = { a: 4, aaaa: 6 } as const
 
@@ -35,14 +36,19 @@ export interface HostNamesOptions {
   readonly answersMax: number
   readonly random: Random
   readonly isOwn: (name: string) => boolean
-  /** Returns the records of a name in a domain of the node, if it exists for the caller. */
+  /**
+   * Returns the records of a name in one of the node's domains, if the name exists for the caller.
+   */
   readonly findOwn: (name: string, operations: Operations) => RecordSet | undefined
 }
 
 export interface FollowedHosts {
-  /** Returns undefined if no host name is known to exist, and no group if none has such an address. */
+  /**
+   * Returns the addresses: undefined if no host name is known to exist, and an empty list if no
+   * host name has an address of the requested type.
+   */
   readonly read: () => Tiers | undefined
-  /** When these have resolved, `read` has the result of the lookups. */
+  /** The pending lookups. Once they have resolved, `read` includes their results. */
   readonly updates: readonly Promise<void>[]
 }
 
@@ -78,8 +84,8 @@ export class HostNames {
   }
 
   /**
-   * Gives SRV records a known address of their host name, and waits for no lookup. HAProxy would
-   * otherwise ask the node for the host name itself, which it refuses.
+   * Adds an already known address of each SRV target as glue, without waiting for any lookup.
+   * HAProxy would otherwise ask this node to resolve the host name, which the node refuses.
    */
   withGlue(srv: Tiers, operations: Operations): Tiers {
     const glue = new Map<string, Buffer | undefined>()
@@ -112,7 +118,7 @@ export class HostNames {
   }
 }
 
-/** Joins the groups of equal rank, with each address once. */
+/** Merges the tiers of equal rank, and removes duplicate addresses. */
 function merged(sources: readonly Tiers[]): Tiers {
   const seen = new Set<string>()
   const isNew = ({ bytes }: EncodedRecord): boolean =>

@@ -15,7 +15,10 @@ import { TcpConnections } from './tcp-connections.ts'
 
 /** With port 0, the port that is free for TCP may be in use for UDP. */
 const FREE_PORT_ATTEMPTS = 10
-/** Responses that wait for the kernel. Further queries are dropped, and their clients repeat them. */
+/**
+ * The most responses that may wait for the kernel. Further queries are dropped, and their clients
+ * repeat them.
+ */
 const SEND_QUEUE_MAX = 1_024
 /** Holds the queries that arrive while the node does other work. The kernel may grant less. */
 const RECEIVE_BUFFER_BYTES = 2 * 1_024 * 1_024
@@ -60,8 +63,9 @@ export async function serveDns(options: DnsOptions): Promise<DnsServer> {
 }
 
 /**
- * Sends the responses of one turn of the event loop together, so that the kernel wakes a busy client
- * once for all of them. Returns a function that discards those that wait.
+ * Answers UDP queries. The responses of one event loop turn are sent together, so that the kernel
+ * wakes a busy client only once for all of them. Returns a function that discards the pending
+ * responses.
  */
 function answerPackets(udp: Socket, responder: Responder, clock: Clock): () => void {
   const waiting: (readonly [response: Buffer, port: number, address: string])[] = []

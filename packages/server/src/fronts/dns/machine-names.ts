@@ -1,5 +1,6 @@
 /**
- * The names of machines, of the namespaces that contain them, and of Consul's nodes that are no machines.
+ * DNS names of machines, of the namespaces that contain them, and of Consul nodes that are not
+ * machines.
  *
  * @module
  */
@@ -25,19 +26,22 @@ import {
 } from './records.ts'
 import { unlessRefused } from '../../security/index.ts'
 
-/** More addresses fit into no message. */
+/** The most machines in one namespace's records. More addresses would not fit into any message. */
 const MACHINES_MAX = 4_096
 const ABSENT: ReadonlySet<string | undefined> = new Set(['dead', 'offline'])
 
 export interface NodeNameOptions {
   readonly consul: ConsulCalls
-  /** In seconds. */
+  /** The ttl of records, in seconds. */
   readonly ttl: number
-  /** The address of this node, which `ns.DOMAIN` has. */
+  /** The address of this node, to which `ns.DOMAIN` resolves. */
   readonly ownHost: string
 }
 
-/** The end of an IPv4 address, for which a resolver may ask before the whole name. */
+/**
+ * Matches the last octets of an IPv4 address. A resolver may ask for those before it asks for the
+ * whole name.
+ */
 const END_OF_ADDRESS = /^\d{1,3}(?:\.\d{1,3}){0,2}$/
 
 export class MachineNames {
@@ -49,7 +53,7 @@ export class MachineNames {
     this.#ttl = ttl
   }
 
-  /** Returns undefined if the machine does not exist for the caller. */
+  /** Returns the records of a machine; undefined if the machine does not exist for the caller. */
   machine(head: readonly string[], operations: Operations): RecordSet | undefined {
     if (head.length === 0) return NO_RECORDS
     const { machines } = operations.catalog
@@ -59,10 +63,14 @@ export class MachineNames {
     return machines.hasBelow(asked) ? NO_RECORDS : undefined
   }
 
-  /** `head` goes from the leaf up, without the root. */
+  /**
+   * Returns the records of a namespace's machines. `head` has the names from the leaf upwards,
+   * without the root.
+   */
   namespace(head: readonly string[], operations: Operations): RecordSet | undefined {
     const found = this.#namespace(head, operations)
-    // A name may itself begin with the prefix of Punycode, so it is decoded only now.
+    // A namespace's name may itself begin with the Punycode prefix, so decoding is tried only
+    // second.
     if (found || !head.some(isPunycode)) return found
     const names = head.map((label) => (isPunycode(label) && domainToUnicode(label)) || label)
     return this.#namespace(names, operations)
@@ -108,8 +116,8 @@ function hostsOf({ properties }: Resource): DnsHost[] {
 }
 
 /**
- * The first address of each family, and all in 10.0.0.0/8, which lodastack answers. The others often
- * belong to bridges for containers.
+ * Selects a machine's main addresses: the first of each family, and all in 10.0.0.0/8, which
+ * lodastack returns. The others often belong to container bridges.
  */
 function mainHosts(hosts: readonly DnsHost[]): DnsHost[] {
   return hosts.filter(
@@ -117,7 +125,7 @@ function mainHosts(hosts: readonly DnsHost[]): DnsHost[] {
   )
 }
 
-/** Returns the records of a node that Consul's clients see; undefined if it does not exist for the caller. */
+/** Returns the records of a Consul node; undefined if the node does not exist for the caller. */
 export function consulNode(
   name: string,
   operations: Operations,
@@ -126,7 +134,7 @@ export function consulNode(
   if (name === '') return NO_RECORDS
   const isLocal = isLoopback(operations.caller.address ?? '')
   const known = addressOf(name, operations, consul)
-  // Clients on loopback have the name of this machine as their node.
+  // For clients on loopback, the Consul node is named after this machine.
   const isHere = name === hostname().toLowerCase() && (known === undefined || isLoopback(known))
   const address = isHere ? (isLocal ? '127.0.0.1' : ownHost) : known
   if (address === undefined) return END_OF_ADDRESS.test(name) ? NO_RECORDS : undefined
@@ -135,7 +143,10 @@ export function consulNode(
   return host.type === 'cname' ? { cname: [[hostRecord(host, ttl)]] } : addressRecords([host], ttl)
 }
 
-/** The node of an agent is named by its address, and exists without a registration. */
+/**
+ * Returns the address of a Consul node. An agent's node is named after its address, and exists even
+ * without a registration.
+ */
 function addressOf(name: string, operations: Operations, consul: ConsulCalls): string | undefined {
   const found = consul.resolver(operations).describing(name)?.registration
   if (found) return found.nodeAddress ?? found.node

@@ -1,5 +1,5 @@
 /**
- * The grammar of the names below a domain, and how they spell the names of the registry.
+ * The grammar of DNS names below a domain, and how registry names are spelled in DNS.
  *
  * @module
  */
@@ -13,7 +13,10 @@ const QUALIFIERS = new Map<string, 'env' | 'zone'>([
 ])
 
 export interface Name {
-  /** `place` has only an env or a zone, and `bare-zone` a zone without the word `zone`. */
+  /**
+   * A `place` name has only an env or a zone. A `bare-zone` name has a zone without the word
+   * `zone`.
+   */
   readonly kind: (typeof KINDS)[number] | 'place' | 'bare-zone'
   /** The labels before the kind. */
   readonly head: readonly string[]
@@ -23,7 +26,7 @@ export interface Name {
   readonly mayBeDatacenter: boolean
 }
 
-/** One way to read the labels of a service. */
+/** One way to parse the labels of a service name. */
 export interface ServiceLabels {
   readonly service: string
   /** A tag or a scheme. */
@@ -56,7 +59,7 @@ export function parseName(labels: readonly string[]): Name | undefined {
   return { kind, head, env: place.env, zone: place.zone, mayBeDatacenter }
 }
 
-/** Returns the readings of the labels before `service`, the longest service name first. */
+/** Yields the ways to parse the labels before `service`, starting with the longest service name. */
 export function* readingsOf(head: readonly string[]): Iterable<ServiceLabels> {
   const last = head.at(-1) ?? ''
   if (last.startsWith('_')) {
@@ -76,7 +79,9 @@ function selectorOf(labels: readonly string[]): string | undefined {
   return /^_(.+)\._tcp$/.exec(text)?.[1] ?? text
 }
 
-/** A label of the greatest length continues in the next one. */
+/**
+ * Joins labels with dots. A label of the maximum length continues in the next label, without a dot.
+ */
 export function joinLabels(labels: readonly string[]): string {
   return labels.reduce(
     (text, label, at) =>
@@ -85,26 +90,35 @@ export function joinLabels(labels: readonly string[]): string {
   )
 }
 
-/** Names are equal in DNS if their folded forms are. Many resolvers accept only letters, digits and `-`. */
+/**
+ * Folds a name to lowercase, with `-` for punctuation. Two names count as equal in DNS if their
+ * folded forms are equal. Many resolvers accept only letters, digits and `-`.
+ */
 export function fold(name: string): string {
   return name.toLowerCase().replace(/[._:/]/g, '-')
 }
 
-/** Whether a part of a query spells a tag or a zone, in any case and with `-` for other punctuation. */
+/**
+ * Whether part of a query matches a tag or a zone, ignoring case and allowing `-` for other
+ * punctuation.
+ */
 export function spells(asked: string, name: string): boolean {
   if (asked.length !== name.length || fold(asked) !== fold(name)) return false
   const lower = name.toLowerCase()
   return asked.split('').every((character, at) => character === '-' || character === lower[at])
 }
 
-/** Returns the one name, in lower case, that a part of a query means. The same punctuation wins. */
+/**
+ * Returns, in lowercase, the name that part of a query refers to. If several names match, the one
+ * with the same punctuation as the query wins.
+ */
 export function meantBy(asked: string, names: readonly string[]): string | undefined {
   const fitting = [...new Set(names)].filter((name) => spells(asked, name))
   // A hyphen sorts before the characters that it stands for.
   return fitting.map((name) => name.toLowerCase()).sort()[0]
 }
 
-/** Returns the labels with which a query asks for a name of the registry. */
+/** Returns the labels with which a query asks for a registry name. */
 export function labelsOf(name: string): string[] {
   return (
     name

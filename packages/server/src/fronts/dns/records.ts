@@ -13,7 +13,7 @@ import type { ShownInstance } from '../../operations/index.ts'
 
 const CACHE_MAX_BYTES = 32 * 1_024 * 1_024
 const ENTRY_BYTES = 1_024
-/** With the objects around it. */
+/** The estimated size of a record, including its objects. */
 const RECORD_BYTES = 256
 
 export interface CachedRecords {
@@ -22,13 +22,16 @@ export interface CachedRecords {
   readonly records: RecordSet | undefined
   /** Until this time, queries get these records even if their source has changed. */
   readonly keptUntilMs?: number | undefined
-  /** Instances with loopback addresses. The records then depend on the caller, and are in other entries. */
+  /**
+   * The instances with loopback addresses. If there are any, the records depend on the caller and
+   * are kept in other cache entries.
+   */
   readonly local?: readonly ShownInstance[]
 }
 
 export type RecordCache = LRUCache<string, CachedRecords>
 
-/** The node's budget, which counts the caches and shrinks them when memory is short. */
+/** The node's memory budget, which counts the caches and shrinks them when memory is short. */
 export interface CacheMemory {
   add(part: 'cachedAnswers', holder: MemoryHolder): void
 }
@@ -48,16 +51,16 @@ export const TYPES = {
 
 /** The offset of the target in the bytes of an SRV record. */
 export const SRV_TARGET_AT = 16
-/** The header of a message, and the name of the root. */
+/** The offset of a record's bytes in an encoded message: after the header and the root name. */
 const RECORD_AT = 13
 const HOST_NAME = /^(?=.{1,253}$)[\w-]{1,63}(\.[\w-]{1,63})*$/
 
 export interface EncodedRecord {
   /** The record without its name. */
   readonly bytes: Buffer
-  /** Of an SRV record: the address record of its target. Equal targets share one buffer. */
+  /** For an SRV record: the address record of its target. Equal targets share one buffer. */
   readonly glue?: Buffer | undefined
-  /** Of a CNAME, and of an SRV record whose target is no IP address: the host name. */
+  /** The host name of a CNAME, or of an SRV record whose target is not an IP address. */
   readonly hostName?: string
 }
 
@@ -84,10 +87,13 @@ export interface DnsHost {
   readonly text: string
 }
 
-/** Returns undefined for a host that DNS cannot express, such as an address with an interface. */
+/**
+ * Parses a host. Returns undefined if DNS cannot express it, for example an address with an
+ * interface.
+ */
 export function parseHost(given: string): DnsHost | undefined {
   const text = given.replace(/^\[|\]$|\.$/g, '').toLowerCase()
-  // No resolver asks another server for this name.
+  // Return the address, since no resolver asks another server for `localhost`.
   if (text === 'localhost') return { type: 'a', text: '127.0.0.1' }
   if (isIP(text) === 0) return HOST_NAME.test(text) ? { type: 'cname', text } : undefined
   if (text.includes('%')) return undefined
@@ -102,7 +108,7 @@ export function targetOf({ type, text }: DnsHost, domain: string): string {
   return `${Buffer.from(ipaddr.parse(text).toByteArray()).toString('hex')}.addr.${domain}`
 }
 
-/** Returns the address in the first label of such a target. */
+/** Returns the address that the first label of a `HEX.addr.DOMAIN` name encodes. */
 export function hostOfHex(label: string): DnsHost | undefined {
   if (!/^([\da-f]{8}|[\da-f]{32})$/.test(label)) return undefined
   return parseHost(ipaddr.fromByteArray([...Buffer.from(label, 'hex')]).toString())
@@ -156,7 +162,7 @@ export function subsetOf(tiers: Tiers, count: number, random: Random): Tiers {
   return subset
 }
 
-/** The name of the record must be `.`. */
+/** Encodes a record without its name, which must be given as `.`. */
 export function encodeRecord(record: Answer): EncodedRecord {
   return { bytes: encode({ answers: [record] }).subarray(RECORD_AT) }
 }

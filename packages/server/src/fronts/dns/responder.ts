@@ -1,5 +1,6 @@
 /**
- * Turns a message into its response: limits the rate, finds out who is calling, and asks the authority.
+ * Turns a DNS message into its response: applies the rate limit, identifies the caller, and asks
+ * `Authority` for the answer.
  *
  * @module
  */
@@ -23,7 +24,10 @@ import {
 } from './wire.ts'
 
 const WINDOW_MS = 1_000
-/** Further sources share one count, since the source of a UDP packet can be forged. */
+/**
+ * The most sources that are counted separately. Further sources share one count, since the source
+ * of a UDP packet can be forged.
+ */
 const SOURCES_MAX = 65_536
 const OTHERS = ''
 
@@ -32,7 +36,7 @@ export class QueryRate {
   readonly #counts = new Map<string, number>()
   #untilMs = -Infinity
 
-  /** Counts a query, and returns its number in this second. */
+  /** Counts a query, and returns how many queries its source has sent in this second. */
   count(source: string, nowMs: number): number {
     if (nowMs >= this.#untilMs) {
       this.#counts.clear()
@@ -45,11 +49,17 @@ export class QueryRate {
   }
 }
 
-/** Queries that wait for a lookup. Further ones get the reply that is possible without it. */
+/**
+ * The most queries that may wait for a lookup. Further queries get the best reply that is possible
+ * without the lookup.
+ */
 export const WAITING_MAX = 1_024
 const DEFAULT_RATE = 10_000
 const TCP_MAX_BYTES = 0xff_ff
-/** Loopback does not fragment. macOS sends no larger packets than 9,216 bytes. */
+/**
+ * The UDP size limit on loopback, which does not fragment. macOS sends no packets larger than 9,216
+ * bytes.
+ */
 const LOOPBACK_UDP_BYTES = 8_192
 const CLASSES = { internet: 1, any: 255 } as const
 const REFUSED: Reply = { rcode: 'refused' }
@@ -57,7 +67,7 @@ const REFUSED: Reply = { rcode: 'refused' }
 export type Transport = 'udp' | 'tcp'
 
 export interface ResponderOptions extends Omit<AuthorityOptions, 'rootName'> {
-  /** Queries a second for each source. By default, only other machines have a limit. */
+  /** The most queries per second from each source. By default, only other machines are limited. */
   readonly rate: number | undefined
   readonly authorize: Authorize
   readonly operationsOf: (caller: Caller) => Operations
@@ -71,7 +81,9 @@ export class Responder {
   readonly #authority: Authority
   readonly #writer: ResponseWriter
   readonly #log: Logger
-  /** Separate, so that forged packets cannot use up the rate of a source over TCP. */
+  /**
+   * UDP and TCP are counted separately, so that forged packets cannot use up a source's TCP rate.
+   */
   readonly #rates = { udp: new QueryRate(), tcp: new QueryRate() }
   #waiting = 0
 
@@ -126,7 +138,10 @@ export class Responder {
     return response
   }
 
-  /** Every second packet gets an empty, truncated response, which leads a real client to TCP. */
+  /**
+   * Answers a query above the rate limit. Every second UDP packet gets an empty, truncated
+   * response, which makes a real client retry over TCP.
+   */
   #limited(message: Buffer, transport: Transport, excess: number): Buffer | undefined {
     this.#options.metrics.dnsQueries.limited.inc()
     if (transport === 'udp' && excess % 2 === 0) return undefined

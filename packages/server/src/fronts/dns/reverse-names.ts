@@ -1,8 +1,9 @@
 /**
- * The names below `in-addr.arpa` and `ip6.arpa`, which lead from an address to a machine or a service.
+ * Reverse lookups below `in-addr.arpa` and `ip6.arpa`, which map an address to a machine or a
+ * service.
  *
- * Negative replies have no SOA. A resolver forwards any part of these domains, and rejects an SOA
- * from above that part.
+ * Negative replies have no SOA. A resolver may forward any subtree of these domains, and rejects an
+ * SOA from above that subtree.
  *
  * @module
  */
@@ -17,7 +18,10 @@ import type { LaterReply, Query, Reply } from './wire.ts'
 const NO_DATA: Reply = { rcode: 'noerror' }
 const REFUSED: Reply = { rcode: 'refused' }
 const UNSURE: Reply = { rcode: 'servfail' }
-/** The node denies only addresses of these ranges. For others, a client should ask its next server. */
+/**
+ * The node answers NXDOMAIN only for addresses in these ranges. For other addresses, a client
+ * should ask its next server.
+ */
 const PRIVATE: ReadonlySet<string> = new Set(['private', 'carrierGradeNat', 'uniqueLocal'])
 const FORMS = new Map([
   ['in-addr', { length: 4, label: /^(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/ }],
@@ -35,7 +39,10 @@ export function isReverse(labels: readonly string[]): boolean {
   return labels.at(-1) === 'arpa' && FORMS.has(labels.at(-2) ?? '')
 }
 
-/** An address has one name, since programs take the first: that of its machine, or else of a service. */
+/**
+ * Answers a reverse lookup with a single name, since programs use only the first: the name of the
+ * machine with that address, or else the name of a service.
+ */
 export function answerReverse(
   { labels, type }: Query,
   operations: Operations,
@@ -53,7 +60,8 @@ export function answerReverse(
   }
   const point = catalog.readNow()
   const { bytes } = hostRecord(host, ttl)
-  // The row may be that of a guest, or the address one that the name of the machine does not have.
+  // Check that the name resolves back to the address. The row may belong to a guest leaf, or the
+  // machine's name may not have this address.
   const leadsBack = (head: readonly string[]): boolean => {
     const [records = []] = machines.machine(head, operations)?.[host.type] ?? []
     return records.some((one) => bytes.equals(one.bytes))
@@ -70,7 +78,10 @@ export function answerReverse(
   return replyOf(heads.map((head) => [...head, 'node'])) ?? { later, now: UNSURE }
 }
 
-/** Returns `above` for a network, and undefined for loopback and for labels that are no address. */
+/**
+ * Parses the address in a reverse name. Returns `above` for a network prefix, and undefined for
+ * loopback and for labels that are not an address.
+ */
 function hostIn(labels: readonly string[]): DnsHost | 'above' | undefined {
   const form = FORMS.get(labels.at(-2) ?? '')
   const parts = labels.slice(0, -2).reverse()
@@ -82,7 +93,7 @@ function hostIn(labels: readonly string[]): DnsHost | 'above' | undefined {
   return host && ipaddr.parse(host.text).range() !== 'loopback' ? host : undefined
 }
 
-/** Those in the env of the node come first. */
+/** Returns the DNS labels of services, starting with the services in the node's env. */
 function serviceNames(keys: readonly ServiceKey[], ownEnv: string): string[][] {
   const orderOf = ({ env, service }: ServiceKey): string =>
     `${Number(env !== ownEnv)} ${service} ${env}`

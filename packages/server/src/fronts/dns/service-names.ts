@@ -1,5 +1,5 @@
 /**
- * The names of services.
+ * Resolves the DNS names of services.
  *
  * @module
  */
@@ -29,13 +29,16 @@ import {
 } from './records.ts'
 import { serviceRecords, UNUSABLE, type Selection } from './service-records.ts'
 
-/** Records that took longer to build are kept for a multiple of that time, however often their service changes. */
+/**
+ * If records took longer than this to build, they are kept for a multiple of their build time,
+ * however often their service changes.
+ */
 const SLOW_BUILD_MS = 10
 const KEEP_PER_BUILD = 10
 const KEEP_MAX_MS = 1_000
 /**
- * Records are kept for at least this multiple of the time of their build, even beyond `KEEP_MAX_MS`,
- * so that the queries that have waited for them find them.
+ * Records are kept for at least this multiple of their build time, even beyond `KEEP_MAX_MS`, so
+ * that the queries that have waited for them still find them.
  */
 const KEEP_PER_BUILD_MIN = 2
 
@@ -59,7 +62,10 @@ interface AskedService extends Place, Pick<ServiceLabels, 'selector'> {
 
 interface Found {
   readonly records: RecordSet | undefined
-  /** The name that the query means. Undefined for the end of a longer one, which resolvers ask first. */
+  /**
+   * The service name that the query refers to. Undefined if the query is only the suffix of a
+   * longer name, which resolvers ask for first.
+   */
   readonly service: string | undefined
 }
 
@@ -214,7 +220,10 @@ function keptUntilMs(startMs: number, endMs: number): number | undefined {
   return startMs + Math.max(keepMs, KEEP_PER_BUILD_MIN * tookMs)
 }
 
-/** Names that differ from the query only in case come before those with other punctuation. */
+/**
+ * Sorts services by how closely they match the query. Names that differ only in case come before
+ * names with other punctuation.
+ */
 function closestFirst(keys: ServiceKey[], asked: ServiceKey): ServiceKey[] {
   const distanceOf = ({ env, service }: ServiceKey): number =>
     2 * Number(env !== asked.env) + Number(service.toLowerCase() !== asked.service)
@@ -261,8 +270,9 @@ function hasLoopback({ record }: ShownInstance): boolean {
 }
 
 /**
- * On a node that knows sites, the zone of the node is only the name of its site. The pods of that site
- * declare other zones, and must not count as more distant than its machines.
+ * Returns the zone whose instances come first, if any. On a node that knows sites there is none,
+ * since the node's zone is only the name of its site. The pods of that site declare other zones,
+ * and must not count as more distant than its machines.
  */
 function preferredZoneOf(operations: Operations): string | undefined {
   return knowsSites(operations) ? undefined : operations.instances.place.zone

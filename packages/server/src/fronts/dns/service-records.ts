@@ -1,5 +1,5 @@
 /**
- * Selects the instances of a service that a query names, and encodes their offer as records.
+ * Selects the instances of a service that match a query, and encodes the usable ones as records.
  *
  * @module
  */
@@ -27,17 +27,20 @@ import {
 /** HAProxy divides the weight of an SRV record by this number. */
 const WEIGHT_STEP = 256
 const UINT16_MAX = 0xff_ff
-/** More records fit into no message. */
+/** More records than this would not fit into any message. */
 const RECORDS_MAX = 4_096
 
-/** Instances match, but none is usable. The name then does not exist, as in Consul. */
+/** The result if instances match but none is usable. As in Consul, the name then does not exist. */
 export const UNUSABLE: RecordSet = {}
 
 export interface Selection {
   /** A tag, or else a scheme. */
   readonly selector: string | undefined
   readonly zone: string | undefined
-  /** The declared zone whose instances come first. Without it, those of the node's site do. */
+  /**
+   * The declared zone whose instances come first. If undefined, the instances of the node's site
+   * come first.
+   */
   readonly ownZone: string | undefined
   readonly domain: string
   readonly endpointOf: EndpointOf
@@ -49,7 +52,7 @@ interface Member extends OfferFacts {
   readonly endpoints: readonly EncodedEndpoint[]
 }
 
-/** Returns undefined if no instance matches. */
+/** Returns the records of the selected instances; undefined if no instance matches. */
 export function* serviceRecords(
   all: readonly ShownInstance[],
   selection: Selection,
@@ -102,7 +105,10 @@ function* instancesIn(
   return yield* filtered(all, (one) => one.zone.toLowerCase() === zone)
 }
 
-/** Without a `scheme`, every instance is a member with all its addresses. */
+/**
+ * Returns an instance with its matching endpoints; undefined if the instance does not match.
+ * Without a `scheme`, every instance matches with all its addresses.
+ */
 function memberOf(
   instance: ShownInstance,
   { tag, scheme }: Readonly<Record<'tag' | 'scheme', string | undefined>>,
@@ -129,7 +135,8 @@ function* recordsOf(members: readonly Member[], selection: Selection): Steps<Rec
   const { ownZone } = selection
   const offer = offerOf(reachable, { zone: ownZone })
   yield reachable.length
-  // Address records have no priority, so the nearest come first even while most of them have failed.
+  // Address records have no priority, so the nearest instances come first even if most of them have
+  // failed.
   const isNear = ({ homeZone, zone }: Member): boolean =>
     homeZone === undefined && (ownZone === undefined || zone === ownZone)
   const usable = offer.flat()
@@ -142,7 +149,8 @@ function* recordsOf(members: readonly Member[], selection: Selection): Steps<Rec
   const a = ofType('a')
   const aaaa = ofType('aaaa')
   const cname = (a ?? aaaa) ? undefined : ofType('cname')
-  // With one priority, an answer that is too small for all instances is drawn from all of them.
+  // If there is only one priority, an answer that is too small for all instances picks from all of
+  // them.
   const byPriority = offer.length === 1 ? [tiers.flat()] : tiers
   const srv = tiersOf(yield* srvRecords(byPriority, { domain: selection.domain, hosts }))
   const hasHostNames = srv?.some((tier) => tier.some(({ hostName }) => hostName !== undefined))
@@ -164,7 +172,10 @@ function newHosts(tier: readonly Member[], type: DnsHost['type'], hosts: Hosts):
   return records
 }
 
-/** One record for each instance, since its further addresses may speak other protocols. */
+/**
+ * Returns one SRV record for each instance, for its first address only, since its other addresses
+ * may use other protocols.
+ */
 function* srvRecords(
   tiers: readonly Member[][],
   { hosts, domain }: { hosts: Hosts; domain: string },

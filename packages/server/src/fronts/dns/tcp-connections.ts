@@ -1,6 +1,7 @@
 /**
- * DNS over TCP: each message follows its length, and a connection carries any number of queries.
- * A response that waits for a lookup lets later ones pass, as RFC 7766 allows.
+ * DNS over TCP: each message is preceded by its length, and a connection carries any number of
+ * queries. While a response waits for a lookup, later responses may overtake it, as RFC 7766
+ * allows.
  *
  * @module
  */
@@ -10,16 +11,19 @@ import { pause, type Clock } from '@rollcall/runtime'
 import type { Responder } from './responder.ts'
 
 export const CONNECTIONS_MAX = 256
-/** Only a whole query extends this time, so a client cannot hold a connection with single bytes. */
+/**
+ * The idle timeout. Only a complete query restarts it, so a client cannot hold a connection open by
+ * sending single bytes.
+ */
 export const IDLE_MS = 10_000
 const QUERY_MAX_BYTES = 4_096
-/** Queries of one connection in one turn of the event loop. */
+/** The most queries that one connection is served in one turn of the event loop. */
 const BATCH = 32
 
 export class TcpConnections {
   readonly #responder: Responder
   readonly #clock: Clock
-  /** In the order of their last queries. */
+  /** The open connections, ordered by the time of their last query. */
   readonly #open = new Set<Socket>()
 
   constructor(responder: Responder, clock: Clock) {
@@ -27,7 +31,9 @@ export class TcpConnections {
     this.#clock = clock
   }
 
-  /** At the limit, closes the connection that has been idle for longest. */
+  /**
+   * Serves a new connection. At the limit, first closes the connection that has been idle longest.
+   */
   accept(socket: Socket): void {
     const [idlest] = this.#open
     if (idlest && this.#open.size >= CONNECTIONS_MAX) {
@@ -81,7 +87,7 @@ export class TcpConnections {
   }
 }
 
-/** Ends at a message that is too long for a query. */
+/** Yields the messages of a connection. Stops at a message that is too long to be a query. */
 async function* messagesOf(socket: Socket): AsyncIterable<Buffer> {
   let rest: Buffer = Buffer.alloc(0)
   // A client may end its side before its last response is ready.

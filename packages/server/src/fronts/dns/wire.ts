@@ -1,6 +1,7 @@
 /**
- * Reads queries, and joins encoded records to responses. `dns-packet` decodes messages and encodes
- * records. It cannot compress names or stop at a size, so this file writes the frame around them.
+ * Reads queries, and assembles responses from encoded records. `dns-packet` decodes messages and
+ * encodes records. It cannot compress names or stop at a size limit, so this file writes the rest
+ * of the message.
  *
  * @module
  */
@@ -27,7 +28,10 @@ export const PLAIN_UDP_BYTES = 512
 const HEADER_BYTES = 12
 const OPT_BYTES = 11
 const OPT = 41
-/** The question, and at most an SOA, the options and a signature. Limits the work of decoding. */
+/**
+ * The most entries in a query: the question, and at most an SOA, the options and a signature. This
+ * limits the work of decoding.
+ */
 const ENTRIES_MAX = 4
 const LABEL_MAX_BYTES = 63
 const POINTER = 0xc0_00
@@ -47,7 +51,7 @@ export interface Query {
   readonly message: Buffer
   /** The offset after the question, or after the header if the question is unreadable. */
   readonly questionEnd: number
-  /** In lower case. */
+  /** The labels of the question's name, in lowercase. */
   readonly labels: readonly string[]
   readonly type: number
   readonly klass: number
@@ -65,14 +69,17 @@ export interface Reply {
   readonly isTruncated?: boolean
 }
 
-/** A reply that needs a lookup. Its promise is created only if the query may wait. */
+/** A reply that needs a lookup. `later` is called only if the query may wait. */
 export interface LaterReply {
   readonly later: () => Promise<Reply>
-  /** For a query that may not wait. */
+  /** The reply for a query that may not wait. */
   readonly now: Reply
 }
 
-/** Returns undefined for a message that gets no response, so that two servers cannot form a loop. */
+/**
+ * Parses a query. Returns undefined for a message that gets no response, such as another response,
+ * so that two servers cannot form a loop.
+ */
 export function readQuery(message: Buffer): Query | undefined {
   if (message.length < HEADER_BYTES) return undefined
   const flags = message.readUInt16BE(2)
@@ -102,7 +109,10 @@ function decoded(message: Buffer): DecodedPacket | undefined {
   return tryOr(undefined, () => decode(message))
 }
 
-/** `dns-packet` joins the labels, which loses the difference between a dot in and after a label. */
+/**
+ * Reads the labels of the question. `dns-packet` joins the labels, so a dot inside a label would
+ * look like a dot between labels.
+ */
 function readName(message: Buffer): { labels: string[]; end: number } | undefined {
   const labels: string[] = []
   let at = HEADER_BYTES
@@ -125,7 +135,10 @@ export class ResponseWriter {
     this.#random = random
   }
 
-  /** Writes as many answers as fit into `maxBytes`, since HAProxy rejects a truncated response without any. */
+  /**
+   * Writes a response with as many answer records as fit into `maxBytes`, since HAProxy rejects a
+   * truncated response without any records.
+   */
   write(query: Query, reply: Reply, maxBytes: number): Buffer {
     const { message, questionEnd, edns } = query
     const { answers = [], authority } = reply
@@ -157,7 +170,10 @@ export class ResponseWriter {
     return Buffer.from(buffer.subarray(0, this.#at))
   }
 
-  /** Shuffles each tier in place, and only as far as its records fit. */
+  /**
+   * Adds answer records in random order. Each tier is shuffled in place, and only as far as its
+   * records fit.
+   */
   #addAnswers(tiers: Tiers, glue: Map<Buffer, number>): number {
     let count = 0
     for (const tier of tiers) {
@@ -192,7 +208,7 @@ export class ResponseWriter {
   }
 }
 
-/** The offset in the question after some of its labels. */
+/** Returns the offset in the message after the given number of the question's labels. */
 function offsetOf(message: Buffer, labels: number): number {
   let at = HEADER_BYTES
   for (let left = labels; left > 0; left -= 1) at += 1 + message.readUInt8(at)
