@@ -1,14 +1,15 @@
 /**
- * The rows of all answers: the instances of the default env by application, and the changes of the
- * last three minutes.
+ * Holds the rows of all Eureka answers: the instances of the default env by application, and the
+ * changes of the last three minutes.
  *
- * A client adds a delta to its copy, and fetches everything if the counts in the hash differ from its
- * own. The counts cannot show that one instance has replaced another. So a delta has every instance
- * that may have changed in that time, also before this object existed. A removal that this node has
- * not seen then leaves the client with too many instances, which the hash does show.
+ * A client applies a delta to its copy, and fetches everything if the counts in the hash differ
+ * from its own counts. The counts cannot show that one instance has replaced another. So a delta
+ * contains every instance that may have changed in those three minutes, even before this object
+ * existed. If this node has missed a removal, the client is left with too many instances, which the
+ * hash does show.
  *
- * An update runs in slices, and replaces the immutable rows and changes of one application at a time.
- * A list can therefore take them at any moment, with a hash that fits.
+ * An update runs in time slices, and replaces the immutable rows and changes of one application at
+ * a time. A list can therefore read them at any moment and get a matching hash.
  *
  * @module
  */
@@ -39,35 +40,38 @@ import { idOf, storedFields } from './fields.ts'
 import { isReserved, SHOWN, STATUSES } from './names.ts'
 import type { Row } from './rows.ts'
 
-/** Callers on the machine of the node, and all others. */
+/** Audience bits: `NEAR` is callers on the node's machine, and `FAR` is all other callers. */
 export const NEAR = 1
 export const FAR = 2
 const EVERYONE = NEAR | FAR
 
-/** As in the original. */
+/** How long a change stays in the delta. It is the same as in Eureka. */
 export const DELTA_MS = 180_000
-/** Follows changes without a read too, so that a delta has the removal of a short-lived instance. */
+/**
+ * The directory updates itself this long after a change even if nobody reads it, so that a delta
+ * includes the removal of a short-lived instance.
+ */
 const FOLLOW_MS = 1_000
 /** The share of the node's memory limit for removed instances, whose records only the delta keeps. */
 const REMOVALS_SHARE = 0.01
-/** A row and its record, without the content. */
+/** The estimated size of a row and its record, without the record's content. */
 const ROW_BYTES = 600
 
-/** Rows that the same callers see. */
+/** The counts by status of a group of rows that the same callers can see. */
 export interface RowCounts extends Pick<Row, 'service' | 'audiences'> {
-  /** In the order of `STATUSES`. */
+  /** The number of rows with each status, in the order of `STATUSES`. */
   readonly counts: number[]
 }
 
 export interface App {
-  /** Changes with the rows. */
+  /** A version number that changes whenever the rows change. */
   readonly state: number
-  /** By id. */
+  /** The rows by instance id. */
   readonly rows: ReadonlyMap<string, Row>
   readonly shares: readonly RowCounts[]
 }
 
-/** One of the services of an application, and the time of their last change. */
+/** One of an application's changed services, and the time of the application's last change. */
 interface Changed {
   readonly service: string
   readonly atMs: number
@@ -79,7 +83,10 @@ export interface RowChange {
 }
 
 export interface DirectoryOptions {
-  /** With all rights, since callers share the rows. Each answer has those that its caller may read. */
+  /**
+   * Operations with all rights, since callers share the rows. Each answer contains only the rows
+   * that its caller may read.
+   */
   readonly all: Operations
   readonly scope: 'chosen' | 'own-and-chosen'
   readonly clock: Clock
@@ -90,13 +97,13 @@ export interface DirectoryOptions {
 }
 
 export class Directory implements Disposable {
-  /** By name in capitals. Current after `update`, like all properties. */
+  /** The applications by uppercase name. Like all properties, this is current after `update`. */
   readonly apps = new Map<string, App>()
-  /** The latest change of each instance with a recent one, by application, the oldest first. */
+  /** The latest change of each instance that has changed recently, by application, oldest first. */
   readonly recent = new Map<string, readonly RowChange[]>()
-  /** Changes with any row. */
+  /** A version number that changes whenever any row changes. */
   state = 0
-  /** Changes with the recent rows, and with any row. */
+  /** A version number that changes whenever `recent` or any row changes. */
   deltaState = 0
   /** Whether `NEAR` and `FAR` have ever had different rows. */
   hasAudiences = false
@@ -120,7 +127,7 @@ export class Directory implements Disposable {
     const { env } = instances.place
     this.#options = options
     const release = (bytes: number): void => {
-      // An update that has paused works with a copy of the changes.
+      // Do not drop removals while an update is paused, since it works with a copy of the changes.
       if (!this.#running) this.#dropRemovals(bytes)
     }
     options.workingMemory?.add(
@@ -140,7 +147,7 @@ export class Directory implements Disposable {
   /** Reads the applications that have changed before the call. */
   update(): void | Promise<void> {
     if (this.#running) {
-      // It may have missed a change, so all new callers share the next one.
+      // The running update may have missed a change, so all new callers share the next update.
       return (this.#next ??= this.#running.then(() => {
         this.#next = undefined
         return this.update()
@@ -201,7 +208,7 @@ export class Directory implements Disposable {
     const shares: RowCounts[] = []
     const changed = new Map<string, Row>()
     for (const key of instances.names.inAnyCase({ env: instances.place.env, service })) {
-      // Sorted, so that all nodes give an id that is used twice to the same instance.
+      // Sort by zone, so that all nodes assign a duplicate id to the same instance.
       for (const shown of yield* byZone(instances.snapshot(key, scope).instances)) {
         const row = this.#rowOf(app, shown, rows)
         yield 1
@@ -227,7 +234,7 @@ export class Directory implements Disposable {
     else this.apps.set(app, { state: this.state, rows, shares })
   }
 
-  /** Returns undefined for an instance without an address that a client could call. */
+  /** Returns the row of an instance; undefined if it has no address that a client could call. */
   #rowOf(app: string, shown: ShownInstance, taken: ReadonlyMap<string, Row>): Row | undefined {
     const { record, service, zone } = shown
     const known = this.#byContent.get(record.content)
@@ -275,7 +282,10 @@ export class Directory implements Disposable {
     return hostAndPortOf(this.#options.all.locations.offered({ id, facts: record.content }, caller))
   }
 
-  /** Runs at most once in `FOLLOW_MS`, since each run changes the delta. */
+  /**
+   * Drops expired changes from the delta. Runs at most once per `FOLLOW_MS`, since each run changes
+   * the delta.
+   */
   *#expire(nowMs: number): Steps {
     let oldestMs = Infinity
     for (const [app, changes] of this.recent) {
@@ -309,7 +319,7 @@ export class Directory implements Disposable {
     return changes
   }
 
-  /** Drops the oldest removals. A client that has missed one notices that by the hash. */
+  /** Drops the oldest removals. A client that has missed a removal notices that from the hash. */
   #dropRemovals(bytes: number): void {
     const dropped = new Set(this.#removals.oldest(bytes))
     if (dropped.size === 0) return

@@ -1,6 +1,7 @@
 /**
- * The fields of an instance that the registry does not model. One reader checks them in a
- * registration and in the fact `foreign`, so no answer has a type or a name that a Java client rejects.
+ * The Eureka fields of an instance that the registry does not model. The same reader validates them
+ * in a registration and in the stored `foreign` fact, so no answer has a type or a name that a Java
+ * client rejects.
  *
  * @module
  */
@@ -16,7 +17,7 @@ export interface Port {
   readonly '@enabled': 'true' | 'false'
 }
 
-/** In the order of the original's answers. */
+/** The optional string fields, in the order in which Eureka sends them. */
 export const TEXTS = [
   'appGroupName',
   'homePageUrl',
@@ -28,12 +29,12 @@ export const TEXTS = [
   'asgName',
 ] as const
 
-/** Omits default values, since the fact is stored for each instance. */
+/** The stored fields. Default values are omitted, since the fact is stored for each instance. */
 export type EurekaFields = { readonly [Name in (typeof TEXTS)[number]]?: string | undefined } & {
   readonly instanceId?: string | undefined
   readonly ipAddr: string
   readonly sid?: string | undefined
-  /** The registry has no such status, and stores `down`. */
+  /** The registry has no `UNKNOWN` status, and stores `down` instead. */
   readonly status?: 'UNKNOWN' | undefined
   readonly port?: Port | undefined
   readonly securePort?: Port | undefined
@@ -54,13 +55,16 @@ const INT_MAX = 2 ** 31 - 1
 const DIRTY_TIME = /^eureka \{"lastDirtyTimestamp":(\d+),/
 const DIGITS = /^-?\d{1,19}$/
 
-/** Drops unknown fields, as the original does. Throws `invalid_argument`. */
+/**
+ * Reads the fields of an instance, and drops unknown fields as Eureka does. Throws
+ * `invalid_argument`.
+ */
 export function readFields(sent: Sent): EurekaFields {
   const lease = objectIn(sent, 'leaseInfo') ?? {}
   const sid = textIn(sent, 'sid')
   const countryId = intIn(sent, 'countryId')
   const fields: { -readonly [Name in keyof EurekaFields]: EurekaFields[Name] } = {
-    // First, for `dirtyTimeIn`.
+    // This field must come first, since `dirtyTimeIn` expects it at the start of the fact.
     lastDirtyTimestamp: timeIn(sent, 'lastDirtyTimestamp'),
     instanceId: textIn(sent, 'instanceId') || undefined,
     ipAddr: textIn(sent, 'ipAddr') ?? '',
@@ -81,13 +85,19 @@ export function readFields(sent: Sent): EurekaFields {
   return fields
 }
 
-/** Returns undefined for an instance of another protocol, and for a fact that this release cannot read. */
+/**
+ * Decodes the fields in a `foreign` fact. Returns undefined for an instance of another protocol,
+ * and for a fact that this release cannot read.
+ */
 export function storedFields(fact: string): EurekaFields | undefined {
   const stored = foreignFields('eureka', fact)
   return unlessCode('any', () => (stored?.['ipAddr'] ? readFields(stored) : undefined))
 }
 
-/** Each heartbeat needs this field, so it is usually read without parsing the fact. */
+/**
+ * Returns the `lastDirtyTimestamp` in a fact. Each heartbeat needs this field, so it is usually
+ * read without parsing the fact.
+ */
 export function dirtyTimeIn(fact: string): number | undefined {
   const digits = DIRTY_TIME.exec(fact)?.[1]
   return digits === undefined ? storedFields(fact)?.lastDirtyTimestamp : Number(digits)
@@ -105,7 +115,7 @@ export function textIn(sent: Sent, name: string): string | undefined {
   throw wrong(name, 'a string')
 }
 
-/** An empty element of XML is an empty object. */
+/** Reads a field that is an object. An empty XML element counts as an empty object. */
 export function objectIn(sent: Sent, name: string): Sent | undefined {
   const value = sent[name] ?? undefined
   if (typeof value === 'string' && value.trim() === '') return {}
@@ -115,7 +125,7 @@ export function objectIn(sent: Sent, name: string): Sent | undefined {
   throw wrong(name, 'an object')
 }
 
-/** Omits `null`, and the name of the Java class of the map. */
+/** Reads a map of strings. Omits `null` values and `@class`, which names the map's Java class. */
 export function pairsOf(sent: Sent = {}): Pairs {
   const pairs: Record<string, string> = {}
   for (const key of Object.keys(sent)) {
@@ -128,7 +138,8 @@ export function pairsOf(sent: Sent = {}): Pairs {
 
 export function timeIn(sent: Sent, name: string): number | undefined {
   const value = integerIn(sent, name)
-  // Some clients send nanoseconds. Rounded, the greatest values would no longer fit a Java `long`.
+  // Some clients send nanoseconds. After rounding, the greatest values would no longer fit a Java
+  // `long`.
   if (value === undefined || Math.abs(value) < 2 ** 63) return value
   throw wrong(name, 'a time in milliseconds')
 }
@@ -156,7 +167,10 @@ function portIn(sent: Sent, name: string, usual: Port): Port | undefined {
   return isUsual ? undefined : { $: number, '@enabled': enabled }
 }
 
-/** The Java class follows from the name. Java's clients reject a name that they do not know. */
+/**
+ * Reads `dataCenterInfo`. Its Java class is derived from the name, and Java clients reject a name
+ * that they do not know.
+ */
 function dataCenterIn(sent: Sent | undefined): EurekaFields['dataCenterInfo'] {
   if (sent?.['name'] === 'Netflix') return { name: 'Netflix' }
   if (sent?.['name'] !== 'Amazon') return undefined

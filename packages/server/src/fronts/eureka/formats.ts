@@ -1,5 +1,5 @@
 /**
- * The texts of the documents in JSON and in XML.
+ * The text fragments from which JSON and XML documents are built.
  *
  * @module
  */
@@ -12,12 +12,12 @@ export type Frame = readonly [string, string]
 
 export interface Format {
   readonly type: string
-  /** Between two instances, and between two applications. */
+  /** The text between two instances, and between two applications. */
   readonly separator: string
   readonly endOfApp: string
   startOfApp(name: string): string
   instance(shown: object): string
-  /** For a document with one application or one instance. */
+  /** Returns the frame of a document with a single application or instance. */
   root(name: 'application' | 'instance'): Frame
   list(version: number, hash: string): Frame
 }

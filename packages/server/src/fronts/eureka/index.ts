@@ -22,7 +22,7 @@ const BEARER_HINT = /send the header "Authorization: Bearer <token>"/
 const BASIC_HINT = 'send the token as the password in http://user:TOKEN@HOST:PORT/eureka/'
 const HEARTBEAT = /\/apps\/:app\/:id\/?$/
 
-/** The calls of the original that are answered with 501. */
+/** The Eureka calls that Rollcall does not support and answers with 501. */
 const REFUSED: readonly (readonly [RegExp, string])[] = [
   [
     /^\/eureka(?:\/v2)?\/peerreplication\//,
@@ -79,7 +79,10 @@ export function sendEurekaError(
     .send(withShownNames(message).replace(BEARER_HINT, BASIC_HINT))
 }
 
-/** Java clients parse the body of these answers before they look at the status, and fail on any text. */
+/**
+ * Whether the error must be sent without a body. Java clients parse the body of these answers
+ * before they check the status, and fail on plain text.
+ */
 function expectsDocument({ request }: FastifyReply): boolean {
   const { method, headers, routeOptions } = request
   const isParsed = method === 'GET' || (method === 'PUT' && HEARTBEAT.test(routeOptions.url ?? ''))

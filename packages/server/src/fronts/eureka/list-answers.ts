@@ -1,6 +1,6 @@
 /**
- * The answers with lists. An answer consists of runs of about a hundred instances, and after a change
- * only the runs with other instances are encoded and compressed again.
+ * Encodes the answers that contain lists. An answer consists of runs of about a hundred instances.
+ * After a change, only the runs whose instances have changed are encoded and compressed again.
  *
  * @module
  */
@@ -16,13 +16,19 @@ import { formatFor, type Format, type Frame } from './formats.ts'
 import { presentEurekaRow, type Row } from './rows.ts'
 
 export interface List {
-  /** Contains all that the answer depends on, except the state and the headers of the request. */
+  /**
+   * The cache key. It contains everything that the answer depends on, except the state and the
+   * request headers.
+   */
   readonly id: string
   /** Changes whenever the answer may change. */
   readonly state: number
-  /** Takes the state at once, and then selects its rows, with those of one application next to each other. */
+  /** Captures the current state at once, and then selects its rows, grouped by application. */
   rows(): Steps<readonly Row[]>
-  /** Called together with `rows`, since the directory may change while they are encoded. */
+  /**
+   * Returns the hash of the list. It is called together with `rows`, since the directory may change
+   * while the rows are encoded.
+   */
   hash?(): string
   frame(format: Format, content: Content): Frame
 }
@@ -30,13 +36,13 @@ export interface List {
 interface Content {
   readonly rows: readonly Row[]
   readonly hash: string
-  /** Changes with the rows. */
+  /** A checksum that changes with the rows. */
   readonly crc: number
 }
 
-/** About 200 MB as plain text. */
+/** The most rows in one list, which is about 200 MB as plain text. */
 const ROWS_MAX = 200_000
-/** Longer lists are compressed at once, which takes a twentieth of the memory. */
+/** A list with more rows than this is compressed at once, which cuts its memory to a twentieth. */
 const PLAIN_ROWS_MAX = 16_000
 const RUN_MAX = 512
 
@@ -52,7 +58,7 @@ class Run extends Piece {
   }
 }
 
-/** Fails with `limit_exceeded`. */
+/** Returns the answer for a list, from the cache if possible. Fails with `limit_exceeded`. */
 export function listAnswer(
   answers: AnswerCache,
   list: List,
@@ -82,7 +88,10 @@ function* bodyOf(
   return new SharedBody(slot, { status: 200, headers, gzipMinBytes: 0 }, pieces)
 }
 
-/** The rows themselves decide where a run starts, so a new or missing row does not move later runs. */
+/**
+ * Splits rows into runs, and reuses the unchanged runs of `before`. The rows themselves decide
+ * where a run starts, so adding or removing a row does not move later runs.
+ */
 function* runsOf(rows: readonly Row[], format: Format, before: readonly Piece[]): Steps<Run[]> {
   const known = new Map(
     before.filter((one) => one instanceof Run).map((run) => [run.serials[0], run]),
@@ -104,7 +113,9 @@ function* runsOf(rows: readonly Row[], format: Format, before: readonly Piece[])
   return runs
 }
 
-/** True for one row of 128, in no regular pattern, and at the end. */
+/**
+ * Whether a row starts a new run. True for a pseudo-random 1 in 128 rows, and after the last row.
+ */
 function startsRun(row: Row | undefined): boolean {
   return row === undefined || Math.imul(row.serial, 0x9e_37_79_b1) >>> 25 === 0
 }

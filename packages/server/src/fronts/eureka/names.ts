@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto'
 import { RESERVED_PREFIX, INSTANCE_STATUSES, type InstanceStatus } from '@rollcall/protocol'
 import { faultOfName, nameIn } from '../shared/requests/foreign-names.ts'
 
-/** Sorted as in the hash of a list. */
+/** The statuses, in the order in which they appear in a list's hash. */
 export const STATUSES = ['DOWN', 'OUT_OF_SERVICE', 'STARTING', 'UNKNOWN', 'UP'] as const
 export type EurekaStatus = (typeof STATUSES)[number]
 
@@ -19,17 +19,19 @@ export const SHOWN: Readonly<Record<InstanceStatus, EurekaStatus>> = {
   down: 'DOWN',
 }
 
-/** Together with a digest, it fits into a name. */
+/**
+ * How many characters of a long id are kept, so that they fit into a name together with a digest.
+ */
 const KEPT_OF_ID = 95
 
-/** Whether an application, in capitals, belongs to the registry itself. */
+/** Whether an application, given in uppercase, belongs to the registry itself. */
 export function isReserved(app: string): boolean {
   return app.startsWith(RESERVED_PREFIX.toUpperCase())
 }
 
 /**
- * Returns the service for a new instance of an application in capitals. Spring sends the name as the
- * user has written it only in `vipAddress`. Throws `invalid_argument`.
+ * Returns the service name for a new instance of an application, which is given in uppercase.
+ * Spring sends the name in the user's own spelling only in `vipAddress`. Throws `invalid_argument`.
  */
 export function serviceOf(app: string, vipAddress: string = app): string {
   const name =
@@ -37,14 +39,17 @@ export function serviceOf(app: string, vipAddress: string = app): string {
   return nameIn('The name of the application', name.toUpperCase() === app ? name : app)
 }
 
-/** Shortens an id that is too long for a name. The fact `foreign` has the original. */
+/**
+ * Returns the stored form of an id, shortened if it is too long for a name. The `foreign` fact
+ * keeps the original id.
+ */
 export function storedId(id: string): string {
   if (id === '' || faultOfName(id) === undefined) return nameIn('The id', id)
   const digest = createHash('sha256').update(id).digest('hex')
   return `${id.slice(0, KEPT_OF_ID).replaceAll(/[^A-Za-z0-9]/g, '-')}-${digest.slice(0, 32)}`
 }
 
-/** Returns undefined for `UNKNOWN`, and for a text that is no status. */
+/** Converts a Eureka status. Returns undefined for `UNKNOWN` and for an invalid status. */
 export function nativeStatus(text: string | undefined): InstanceStatus | undefined {
   return INSTANCE_STATUSES.find((status) => SHOWN[status] === text)
 }

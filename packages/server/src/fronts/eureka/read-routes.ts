@@ -37,12 +37,15 @@ type Read = (reader: EurekaReads, request: Request, view: View) => Answer
 
 /** What a caller sees. */
 interface View {
-  /** Equal for callers who see the same. */
+  /** Equal for callers that see the same rows. */
   readonly id: string
   readonly sees: (share: Pick<RowCounts, 'service' | 'audiences'>) => boolean
 }
 
-/** A client whose hash differs asks for the whole list right after the delta. */
+/**
+ * A client that fetched a delta within this time is assumed to have a copy. A client whose hash
+ * differs asks for the whole list right after the delta.
+ */
 const RECONCILE_MS = 3_000
 const RECONCILERS_MAX = 10_000
 
@@ -57,7 +60,7 @@ const READS: readonly (readonly [string, Read])[] = [
   ['/svips/:vip', (reader, request, view) => reader.vip(request, view, 'secureVipAddress')],
 ]
 
-/** `end` follows each path. */
+/** Adds the read routes. `end` is appended to each path. */
 export function addReadRoutes(
   api: FastifyInstance,
   end: string,
@@ -71,7 +74,8 @@ export function addReadRoutes(
       handle(request) {
         const { operations } = request
         const { env, sites } = operations.instances.place
-        // In Node 20, a spread that is followed by new fields is much slower than this.
+        // In Node.js 20, a spread that is followed by new fields is much slower than
+        // `Object.assign`.
         operations.demand('instances.list', [Object.assign({ env }, toReadSome('services'))])
         note(request, path, env)
         // During a fall-back, a tool that asks for a drained instance of this site must still find it.
@@ -83,7 +87,7 @@ export function addReadRoutes(
   }
 }
 
-/** A read of an instance by its id alone names no service. */
+/** Records what a request looks up. A read of an instance by its id alone names no service. */
 function note(request: Request, path: string, env: string): void {
   const { app, vip } = request.params as Partial<Params>
   const name = app ?? vip
@@ -96,11 +100,11 @@ interface ReadsOptions extends DirectoryOptions {
   readonly answers: AnswerCache
 }
 
-/** Has all the state of the reads. */
+/** Answers the reads, and holds all their state. */
 export class EurekaReads implements Disposable {
   readonly #options: ReadsOptions
   readonly #directory: Directory
-  /** The time of the last delta by address, while the node is cut off. */
+  /** When each client address last fetched a delta. Recorded only while the node is cut off. */
   readonly #deltaAtMs = new LRUCache<string, number>({
     maxSize: RECONCILERS_MAX,
     sizeCalculation: () => 1,
@@ -111,7 +115,7 @@ export class EurekaReads implements Disposable {
     this.#directory = new Directory(options)
   }
 
-  /** Call it before each read. */
+  /** Brings the directory up to date. Call it before each read. */
   update(): void | Promise<void> {
     return this.#directory.update()
   }
@@ -147,7 +151,10 @@ export class EurekaReads implements Disposable {
     return listAnswer(this.#options.answers, list, request)
   }
 
-  /** An incomplete node answers too, since a client removes only the instances that a delta names. */
+  /**
+   * Answers with the delta. Even an incomplete node may answer, since a client removes only the
+   * instances that a delta names.
+   */
   delta({ headers, operations }: Request, view: View): Answer {
     const { clock } = this.#options
     if (operations.instances.gapToPeers)
@@ -157,7 +164,8 @@ export class EurekaReads implements Disposable {
       state: this.#directory.deltaState,
       rows: () => rowsOfDelta([...this.#directory.recent.values()], view.sees),
       hash: () => this.#hashFor(view),
-      // Some clients skip a delta with the version of their last one, which may be from another node.
+      // Use the checksum as the version. Some clients skip a delta with the same version as their
+      // last delta, which may have come from another node.
       frame: (format, { crc, hash }) => format.list(crc, hash),
     }
     return listAnswer(this.#options.answers, list, { headers })
@@ -177,7 +185,10 @@ export class EurekaReads implements Disposable {
     return listAnswer(this.#options.answers, list, request)
   }
 
-  /** The instances of other protocols have their service as the vip, in any case. */
+  /**
+   * Answers with the instances of a vip. An instance of another protocol has its service name as
+   * its vip, ignoring case.
+   */
   vip(request: Request, view: View, field: 'vipAddress' | 'secureVipAddress'): Answer {
     this.#mustBeComplete(request)
     const { vip } = request.params
@@ -203,7 +214,10 @@ export class EurekaReads implements Disposable {
     return listAnswer(this.#options.answers, list, request)
   }
 
-  /** If several applications have an instance with the id, returns the one that registered first. */
+  /**
+   * Answers with one instance. If several applications have an instance with the id, the instance
+   * that registered first is returned.
+   */
   instance({ params, headers, operations }: Request, view: View): PlainAnswer {
     const { apps } = this.#directory
     const name = (params as Partial<Params>).app?.toUpperCase()
@@ -226,8 +240,9 @@ export class EurekaReads implements Disposable {
   }
 
   /**
-   * A client replaces its copy with a list, and keeps it after an error. A node that is cut off has
-   * removed nothing and may be the last one, so it refuses only the clients that have a copy.
+   * Throws if this node may lack instances. A client replaces its copy with any list that it gets,
+   * but keeps its copy after an error. A node that is cut off has removed nothing and may be the
+   * last node running, so it refuses only the clients that have a copy.
    */
   #mustBeComplete({ operations }: Request): void {
     const { clock } = this.#options
@@ -278,9 +293,10 @@ export function* rowsOf(apps: readonly App[], fits: Fits): Steps<Row[]> {
 }
 
 /**
- * Removals come last: for an application that it lacks, the Java client adopts all rows of the delta,
- * and undoes only later removals. But eureka-js-client removes by host and port, so a removal comes
- * before a new instance at the same address.
+ * Orders the rows of a delta. Removals normally come last: if the Java client lacks an application,
+ * it adopts all the application's rows in the delta, and undoes only later removals. But
+ * eureka-js-client removes by host and port, so a removal comes first if a live instance has the
+ * same address.
  */
 function* rowsOfDelta(apps: readonly (readonly RowChange[])[], fits: Fits): Steps<Row[]> {
   const found: Row[] = []

@@ -39,7 +39,10 @@ export interface EurekaRegistration {
 export const LEASE_S = 90
 export const RENEWAL_S = 30
 
-/** `app` is in capitals. Throws `invalid_argument` with the original's words, and `invalid_json`. */
+/**
+ * Parses a registration. `app` is in uppercase. Throws `invalid_argument` with Eureka's messages,
+ * and `invalid_json`.
+ */
 export function readRegistration(app: string, body: string): EurekaRegistration {
   const sent = instanceIn(body)
   const status = nativeStatus(textIn(sent, 'status')?.toUpperCase() ?? 'UP')
@@ -84,14 +87,20 @@ function readJson(text: string): Sent {
   return (value ?? {}) as Sent
 }
 
-/** The original waits for twice the lease, so clients get away with a lease of one interval. */
+/**
+ * Returns the ttl: the lease duration, but at least two renewal intervals. Eureka waits for twice
+ * the lease, so some clients work with a lease of only one interval.
+ */
 function ttlMsOf({ leaseInfo }: EurekaFields): number {
   const intervalS = leaseInfo?.renewalIntervalInSecs ?? 0
   const wantedMs = 1_000 * Math.max(leaseInfo?.durationInSecs ?? LEASE_S, 2 * intervalS)
   return Math.min(Math.max(wantedMs, LIMITS.ttlMinMs), LIMITS.ttlMaxMs)
 }
 
-/** Follows Spring, which calls `hostName` and prefers the secure port. Omits what is no address. */
+/**
+ * Derives the addresses as Spring does, which calls `hostName` and prefers the secure port. Omits
+ * invalid hosts and ports.
+ */
 function addressesOf(fields: EurekaFields, hostName: string): string[] {
   const { ipAddr, port = PORT, securePort = SECURE_PORT } = fields
   const host = hostOf(hostName) ?? hostOf(ipAddr)

@@ -1,5 +1,5 @@
 /**
- * An instance of any protocol as Eureka's clients see it, and its encoding.
+ * An instance of any protocol as Eureka clients see it, and its encoding.
  *
  * @module
  */
@@ -18,15 +18,18 @@ import { PORT, SECURE_PORT, storedFields, TEXTS, type EurekaFields, type Pairs }
 import { LEASE_S, RENEWAL_S } from './registration.ts'
 import { SHOWN, type EurekaStatus } from './names.ts'
 
-/** Immutable: each change of an instance creates a new row. */
+/**
+ * An instance as it appears in lists. Rows are immutable: each change of an instance creates a new
+ * row.
+ */
 export interface Row {
   /** Identifies the row on this node. */
   readonly serial: number
-  /** In capitals. */
+  /** The application name, in uppercase. */
   readonly app: string
-  /** The id that the instance has itself. */
+  /** The instance's own id, which may not be unique. */
   readonly ownId: string
-  /** Unique in the application. */
+  /** The id that clients see, which is unique within the application. */
   readonly id: string
   readonly service: string
   readonly zone: string
@@ -36,9 +39,12 @@ export interface Row {
   readonly action: 'ADDED' | 'MODIFIED' | 'DELETED'
   /** Epoch milliseconds of the removal, or 0. */
   readonly removedAtMs: number
-  /** The callers who can reach it, as bits. */
+  /** The callers that can reach the instance, as the bits `NEAR` and `FAR`. */
   readonly audiences: number
-  /** Undefined for an instance that a Eureka client has registered. */
+  /**
+   * The address of an instance of another protocol. Undefined if a Eureka client has registered the
+   * instance.
+   */
   readonly target: HostAndPort | undefined
   readonly vipAddress: string | undefined
   readonly secureVipAddress: string | undefined
@@ -47,10 +53,13 @@ export interface Row {
 const CENTER_CLASS = 'com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo'
 const AMAZON_CLASS = 'com.netflix.appinfo.AmazonInfo'
 const NO_PAIRS = { '@class': 'java.util.Collections$EmptyMap' }
-/** Java's parsers reject half of a character in a key. */
+/** Matches metadata keys that cannot be sent. Java parsers reject a lone surrogate in a key. */
 const UNUSABLE_KEY = /^(?:@class)?$|\p{Surrogate}/u
 
-/** Returns the JSON form, in the original's order. A renewal is no change, so lists lack its time. */
+/**
+ * Returns the JSON form of a row, with the fields in Eureka's order. A renewal does not count as a
+ * change, so lists do not contain the renewal time.
+ */
 export function presentEurekaRow(row: Row, renewedAtMs?: number): object {
   const { record, target } = row
   const { content } = record
@@ -92,7 +101,10 @@ export function presentEurekaRow(row: Row, renewedAtMs?: number): object {
   return shown
 }
 
-/** Spring finds a service by `vipAddress`, and uses the secure port if that is enabled. */
+/**
+ * Derives the Eureka fields of an instance of another protocol. Spring finds a service by
+ * `vipAddress`, and uses the secure port if that is enabled.
+ */
 function fieldsFor({ ownId, service, record }: Row, target: HostAndPort): EurekaFields {
   const { scheme, host, port } = target
   const isSecure = isSecureScheme(scheme)
@@ -109,7 +121,7 @@ function fieldsFor({ ownId, service, record }: Row, target: HostAndPort): Eureka
   }
 }
 
-/** Spring puts the name into a URL as it is. */
+/** Returns the host name, with brackets for IPv6, since Spring puts it into a URL unchanged. */
 function hostNameOf({ host }: HostAndPort): string {
   return inBrackets(host)
 }

@@ -45,7 +45,7 @@ const REGISTERED: PlainAnswer = { status: 204, headers: {} }
 /** Makes a client register again. */
 export const NOT_FOUND: PlainAnswer = { status: 404, headers: {} }
 
-/** The changes of an instance, each with the name of its row in the table of operations. */
+/** The routes that change an instance, each with the name of its row in the table of operations. */
 const CHANGES: readonly (readonly ['PUT' | 'DELETE', string, string, Change])[] = [
   ['DELETE', '', 'instances.cancelAnywhere', cancel],
   ['PUT', '/status', 'instances.setAnywhere', setStatus],
@@ -53,7 +53,7 @@ const CHANGES: readonly (readonly ['PUT' | 'DELETE', string, string, Change])[] 
   ['PUT', '/metadata', 'instances.setAnywhere', setMetadata],
 ]
 
-/** `end` follows each path. */
+/** Adds the write routes. `end` is appended to each path. */
 export function addWriteRoutes(api: FastifyInstance, end: string): void {
   declareFrequent<{ Params: Params }>(api, {
     method: 'POST',
@@ -101,14 +101,14 @@ function register(request: Request): PlainAnswer {
     : { env: instances.place.env, service: serviceOf(app, fields.vipAddress), id: storedId(id) }
   const { instance } = instances.register({ ref, facts, protocol: 'eureka' })
   const before = statusOverride(instance.record)
-  // As in the original, no override keeps an instance up whose client reports a problem.
+  // As in Eureka, an override cannot keep an instance up if its client reports a problem.
   if (before === 'up' && facts.status !== 'up') instances.set(ref, { statusOverride: null })
   else if (!before && override && override !== 'up')
     instances.set(ref, { statusOverride: override, protocol: 'eureka' })
   return REGISTERED
 }
 
-/** Whether a registration was overtaken by a later one. */
+/** Whether a registration is older than the stored registration. */
 function isOlder({ lastDirtyTimestamp: sent }: EurekaFields, { record }: ShownInstance): boolean {
   return sent !== undefined && sent < (dirtyTimeIn(record.content.foreign) ?? -Infinity)
 }
@@ -139,8 +139,9 @@ function renew(request: Request): PlainAnswer {
 }
 
 /**
- * Also ends an override that was set through this protocol: a deployment takes an instance out of
- * service, and then restarts it. The drain of an operator holds.
+ * Cancels an instance, and removes any override that was set through this protocol, since a
+ * deployment takes an instance out of service and then restarts it. An operator's drain stays in
+ * effect.
  */
 async function cancel({ instances, found }: Target): Promise<void> {
   const key = instanceKeyOf(found)
@@ -154,7 +155,8 @@ async function cancel({ instances, found }: Target): Promise<void> {
 async function setStatus({ instances, found, query }: Target): Promise<void> {
   const status = statusIn(query.get('value'))
   if (status === effectiveStatus(found.record)) return
-  // Scripts end an override with `UP`. An override `up` would hide the next problem of the instance.
+  // Scripts remove an override by setting `UP`. Storing an `up` override would hide the instance's
+  // next problem.
   const isEnd = status === 'up' && ownStatus(found.record) === 'up'
   await instances.setAnywhere(instanceKeyOf(found), {
     statusOverride: isEnd ? null : status,
@@ -177,7 +179,7 @@ function statusIn(value: string | null): InstanceStatus {
   throw invalidArgument(`value must be one of ${STATUSES.join(', ')}.`, { field: 'value' })
 }
 
-/** Finds only what the caller may write. */
+/** Finds an instance, but only if the caller may write it. */
 function find(
   { operations: { instances }, params }: Request,
   id: string,
@@ -188,7 +190,10 @@ function find(
   return instances.names.instance({ env, service: serviceOf(app), id: storedId(id) })
 }
 
-/** Refuses a caller without the right for the application, which would otherwise get 404. */
+/**
+ * Throws if the caller lacks the right to write the application. Such a caller would otherwise get
+ * 404.
+ */
 function demandApp({ operations, params }: Request, operation: string): void {
   const { place, names } = operations.instances
   const asked = { env: place.env, service: serviceOf(params.app.toUpperCase()) }

@@ -9,14 +9,17 @@ import { parseXml, XmlElement, XmlError } from '@rgrove/parse-xml'
 import { invalidArgument } from '@rollcall/protocol'
 import type { Sent } from './fields.ts'
 
-/** The parser is recursive. A registration has about 40 elements, and 128 more with metadata. */
+/**
+ * Limits the tags in a body, since the parser is recursive. A registration has about 40 elements,
+ * and up to 128 more for metadata.
+ */
 const TAGS_MAX = 1_000
 /** Letters that the parsers of all editions of XML accept in a name. */
 const LETTERS = 'A-Za-zÀ-ÖØ-öø-ÿ\\u4E00-\\u9FA5'
 const NOT_IN_NAME = new RegExp(`^[^${LETTERS}]|[^${LETTERS}0-9.-]`, 'g')
 const ESCAPED_IN_NAME = /_(?:_|-|\.[0-9a-f]{4})/g
 const NOT_IN_TEXT = /[&<>\r]|[^\t\n -\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu
-/** The one name that differs from JSON. */
+/** The only name that differs between XML and JSON. */
 const OVERRIDDEN = 'overriddenstatus'
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -25,7 +28,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   '\r': '&#xd;',
 }
 
-/** Returns an object with the root element. Throws `invalid_argument`. */
+/** Parses XML into an object whose only key is the root element. Throws `invalid_argument`. */
 export function readXml(text: string): Sent {
   if (text.split('<', TAGS_MAX + 2).length > TAGS_MAX + 1) {
     throw invalidArgument(`The body has more than ${TAGS_MAX} tags.`)
@@ -50,7 +53,10 @@ function elementAsJson({ children, attributes, text }: XmlElement): unknown {
   return enabled === undefined ? text : { $: text, '@enabled': enabled }
 }
 
-/** Writes an element. Only keys and texts may come from users, not attributes. */
+/**
+ * Encodes an element. Attributes are not escaped, so only keys and text content may come from
+ * users.
+ */
 export function xmlOf(name: string, value: unknown): string {
   if (typeof value !== 'object' || value === null) {
     return `<${name}>${xmlText(String(value))}</${name}>`
@@ -71,12 +77,12 @@ export function xmlOf(name: string, value: unknown): string {
   return `<${name}${attributes}>${content}</${name}>`
 }
 
-/** Replaces the characters that XML cannot express. */
+/** Escapes text, and replaces the characters that XML cannot express. */
 export function xmlText(text: string): string {
   return text.replace(NOT_IN_TEXT, (character) => ENTITIES[character] ?? '\uFFFD')
 }
 
-/** Escapes as the original does, so that the labels in Prometheus keep their names. */
+/** Escapes a key as Eureka does, so that Prometheus labels keep their names. */
 function nameOf(key: string): string {
   return key.replace(NOT_IN_NAME, (unit) => {
     if (unit === '_') return '__'
