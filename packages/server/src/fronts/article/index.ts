@@ -33,8 +33,8 @@ const OK = 200
 const SERVER_ERROR = 500
 
 /**
- * The code of an error is in the body; the HTTP status is 200 unless the caller lacks a right, or is at
- * a limit. Clients register again after 404.
+ * The protocol's code for each error. It is sent in the body; the HTTP status is 200 unless the
+ * caller lacks a right or has reached a limit. Clients register again after 404.
  */
 const CODE_OF: Readonly<Record<ErrorCode, number>> = {
   ...codesByStatus((status) => {
@@ -54,7 +54,7 @@ const DONE: PlainAnswer = {
 }
 
 export const articleRoutes = below('/api', (api, options) => {
-  // Clients often omit the content type, or send that of a form.
+  // Clients often omit the content type, or send a form type.
   takeAsJson(api, { types: '*', clock: options.clock })
   answerFailures(api, options.readiness, fail)
   addWriteRoutes(api)

@@ -21,7 +21,10 @@ export class ArticleRequest extends Body {
     return { env, service: app === OWN_APP ? DISCOVERY_SERVICE : app }
   }
 
-  /** Returns the requested instance, with a zone since this protocol has none. Throws `invalid_argument`. */
+  /**
+   * Returns the requested instance in the given zone, since this protocol has no zones. Throws
+   * `invalid_argument`.
+   */
   key(zone: string): InstanceKey {
     return { ...this.service(), zone, id: this.#name('hostname') }
   }

@@ -1,6 +1,6 @@
 /**
  * The answers of this protocol: the code is in the body and in a header, and the HTTP status is 200
- * unless the caller lacks a right, or is at a limit. JSONP is supported.
+ * unless the caller lacks a right or has reached a limit. JSONP is supported.
  *
  * @module
  */
@@ -20,14 +20,17 @@ type Asked = Pick<PlainRequest, 'url' | 'headers'>
 export const OK = 0
 /** Nothing has changed since the state that the client has. */
 export const NOT_MODIFIED = -304
-/** `message` names the parameter. */
+/** A parameter is invalid, and `message` names it. */
 export const BAD_REQUEST = -400
 export const NOT_FOUND = -404
 /** The node has a newer version, which is in `data`. */
 export const CONFLICT = -409
 export const SERVER_ERROR = -500
 
-/** Clients register again only after -404. After other errors, they use another node. */
+/**
+ * The protocol's code for each error. Clients register again only after -404; after other errors,
+ * they use another node.
+ */
 export const CODE_OF: Readonly<Record<ErrorCode, number>> = {
   ...codesByStatus((status) => {
     if ([401, 403, 405, 500, 503, 504].includes(status)) return -status
@@ -40,7 +43,7 @@ export const CODE_OF: Readonly<Record<ErrorCode, number>> = {
   too_many_watchers: -503,
 }
 
-/** The answer is a script, so the callback must be only a name. */
+/** A JSONP answer is a script, so the callback must be a plain name. */
 const CALLBACK = /^[A-Za-z_$][\w$]{0,63}(\.[A-Za-z_$][\w$]{0,63}){0,3}$/
 const SCRIPT = {
   'content-type': 'application/javascript; charset=utf-8',

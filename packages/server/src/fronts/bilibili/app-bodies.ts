@@ -1,5 +1,5 @@
 /**
- * Encodes apps for the cache of bodies.
+ * Encodes apps (this protocol's term for services) for the body cache.
  *
  * `renew_timestamp` is the time of the last renewal before the encoding, since a renewal does not
  * count as a change.
@@ -27,7 +27,7 @@ import { encodeInstance, type ShownAs } from './instances.ts'
 import type { LatestTimes } from './latest-times.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
-/** An app counts as these steps of a slice, and one more for about each instance. */
+/** In a time slice, an app counts as this many steps, plus about one step for each instance. */
 const APP_STEPS = 8
 const STEP_BYTES = 256
 
@@ -37,7 +37,7 @@ export type Around = readonly [before: string, after: string]
 export const IN_ENVELOPE: Around = [envelope(OK, '').slice(0, -1), '}']
 
 export interface AppQuery extends ServiceKey {
-  /** Default: all zones. */
+  /** The zone to list. Default: all zones. */
   readonly zone?: string | undefined
   /** The requested statuses as bits. */
   readonly status: number
@@ -50,7 +50,7 @@ export interface AppBody extends BufferedBody {
   /** Identifies the body. */
   readonly serial: number
   readonly app: string
-  /** Identifies the state of the app from which it was encoded. */
+  /** Identifies the state of the app from which the body was encoded. */
   readonly state: string
   /** Whether the requested zones have instances of any status. */
   readonly exists: boolean
@@ -87,17 +87,20 @@ export class AppBodies {
     })
   }
 
-  /** Like `get`. An app may change while later ones are encoded. */
+  /** Like `get`, for several apps. An app may change while later apps are being encoded. */
   getAll(instances: Instances, queries: readonly AppQuery[]): AppBody[] | Promise<AppBody[]> {
     return stepwise(this.#options.clock, this.#readAll(instances, queries))
   }
 
-  /** Whether an app of this env has changed since its body was begun. */
+  /** Whether an app has changed since the encoding of its body began. */
   isOld(instances: Instances, env: string, { app: service, state }: AppBody): boolean {
     return state !== this.#stateOf(instances.revisionOf(sourceOf(instances, { env, service })))
   }
 
-  /** Returns an answer with the JSON of several apps by name. `id` identifies the text around it. */
+  /**
+   * Returns an answer with the JSON of several apps by name. `id` identifies the text that `around`
+   * returns.
+   */
   join(
     id: string,
     apps: readonly AppBody[],
@@ -165,7 +168,10 @@ export class AppBodies {
   }
 }
 
-/** Returns the service behind an app. Clients look for the registry in their env, not in that of the node. */
+/**
+ * Returns the service behind an app. Clients look for the registry in their own env, but it is
+ * registered in the node's env.
+ */
 export function sourceOf(instances: Instances, key: ServiceKey): ServiceKey {
   return key.service === DISCOVERY_SERVICE
     ? { env: instances.place.env, service: key.service }
@@ -201,7 +207,10 @@ interface Placed {
   readonly as: ShownAs
 }
 
-/** For the registry itself, a zone without a node gets the nodes of this zone. */
+/**
+ * Returns the instances to show, and the env and zone to show them in. If a client asks for the
+ * registry in a zone without a node, it gets the nodes of this node's zone.
+ */
 function placed({ env, service, zone }: AppQuery, { instances, own }: ServiceSnapshot): Placed {
   if (service !== DISCOVERY_SERVICE) return { all: instances, as: {} }
   const there = [...instances].filter((shown) => zone === undefined || shown.zone === zone)

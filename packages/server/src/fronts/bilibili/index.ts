@@ -48,7 +48,10 @@ export const bilibiliRoutes = below<BilibiliOptions>('/discovery', (api, options
   addPollRoutes(api, polls, apps)
 })
 
-/** Leaves JSON as text, so that numbers stay as written, and parses every other type as a form. */
+/**
+ * Sets the body parsers. JSON is left as text, so that numbers stay as written, and every other
+ * type is parsed as a form.
+ */
 function takeAnyBody(api: FastifyInstance): void {
   takeForms(api)
   api.addContentTypeParser<string>(JSON_BODY, { parseAs: 'string' }, (_request, text, done) => {

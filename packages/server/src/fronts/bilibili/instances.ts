@@ -48,7 +48,7 @@ export function encodeInstance(shown: ShownInstance, seen: OuterTimes, as: Shown
   const { addresses, version, tags } = record.content
   const metadata = metadataWithWeight(record.content)
   const region = tags.find((tag) => tag.startsWith(REGION_TAG))?.slice(REGION_TAG.length) ?? ''
-  // Every renewal returns this, so it builds no object.
+  // Every renewal returns this JSON, so it is built as text, without an intermediate object.
   return (
     `{"region":${JSON.stringify(region)},"zone":${nameAsJson(as.zone ?? zone)},` +
     `"env":${nameAsJson(as.env ?? service.env)},"appid":${nameAsJson(service.name)},` +

@@ -24,7 +24,10 @@ export function jsonItemsOf(json: string): readonly string[] {
   return (json.startsWith('[') ? [...partsOf(json)] : [json]).filter((item) => item !== 'null')
 }
 
-/** Returns the content of a string, nothing for `null`, and any other value as it is written. */
+/**
+ * Returns the content of a JSON string, an empty string for `null`, and any other value as it is
+ * written.
+ */
 export function unquoted(json: string): string {
   if (json === 'null') return ''
   return json.startsWith('"') ? (JSON.parse(json) as string) : json

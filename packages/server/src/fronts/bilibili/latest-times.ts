@@ -1,9 +1,10 @@
 /**
- * `latest_timestamp`: the time of the last change of an app in nanoseconds, which increases with every
- * change.
+ * Computes `latest_timestamp`: the time of an app's last change in nanoseconds, which increases
+ * with every change.
  *
- * The instance plane has the time of the last change of the instances. A change of the traffic plan
- * is also a change of the app. After the first one, this class keeps a time that is ahead of both.
+ * The instance plane knows when the instances last changed. But a change of the traffic plan is
+ * also a change of the app. So after an app's first plan change, this class keeps a time that
+ * covers both kinds of change.
  *
  * @module
  */
@@ -30,7 +31,7 @@ export class LatestTimes {
     return this.#version
   }
 
-  /** Returns the time of an app for a snapshot. */
+  /** Returns the `latest_timestamp` of an app for a snapshot. */
   of(key: ServiceKey, changes: Changes): bigint {
     const text = serviceKeyText(key)
     const raised = this.#raised.get(text)

@@ -1,6 +1,6 @@
 /**
- * The parameters of a request from the query, a form or a JSON body. JSON may use the names of the
- * original's fields (`AppID`), so case and underscores are ignored.
+ * The parameters of a request from the query, a form or a JSON body. JSON may use the original
+ * server's field names (`AppID`), so case and underscores are ignored.
  *
  * @module
  */
@@ -20,9 +20,12 @@ export interface Sources {
   readonly body: unknown
 }
 
-/** The apps in one request. The SDKs add `infra.discovery` to those of their program. */
+/**
+ * The most apps in one request. The SDKs add `infra.discovery` to the apps that their program asks
+ * for.
+ */
 export const APPS_MAX = 2_048
-/** The `config` of the routes that take so many apps. */
+/** The `config` of the routes that accept up to `APPS_MAX` apps in the URL. */
 export const LONG_URL = { takesLongUrl: true }
 /** The types of the bodies that arrive as JSON text. */
 export const JSON_BODY = /^application\/(?:merge-patch\+)?json\s*(?:;|$)/i
@@ -33,7 +36,7 @@ const UINT32 = /^\d{1,9}$/
 const PLAIN = /^[a-z]*$/
 const TRUE: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True'])
 
-/** The plain forms of the names that handlers ask for. */
+/** Caches the normalised forms of the parameter names that handlers ask for. */
 const askedNames = new Memo<string>(64)
 
 export class Parameters {
@@ -69,7 +72,10 @@ export class Parameters {
     return items
   }
 
-  /** Returns a required name in its stored form, like the next two. Throws `invalid_argument`. */
+  /**
+   * Returns a required name in its stored form, as `optionalName` and `names` do too. Throws
+   * `invalid_argument`.
+   */
   name(name: string): string {
     return nameIn(name, this.text(name))
   }
@@ -144,7 +150,7 @@ export function parseInt64(name: string, text: string): bigint {
   throw invalidArgument(`${name} must be an integer.`, { field: name })
 }
 
-/** Spaces belong to a name, except in a list with commas. */
+/** Splits a comma-separated list of names. Spaces are trimmed only if the text has a comma. */
 function namesIn(text: string): readonly string[] {
   const names = text.includes(',') ? text.split(',').map((name) => name.trim()) : [text]
   return names.filter((name) => name !== '')

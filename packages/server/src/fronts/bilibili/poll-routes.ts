@@ -49,7 +49,10 @@ function noteWatch(request: FastifyRequest, { env, since }: Poll): Disposable {
   return lookUpsOf(request, 'bilibili').watch({ services })
 }
 
-/** Only this answer has no `ttl`, and lists the missing apps in `error`. */
+/**
+ * Returns the envelope of `/polls`, the only answer that has no `ttl` and lists the missing apps in
+ * `error`.
+ */
 function around(missing: readonly string[]): Around {
   const error = JSON.stringify({
     [NOT_FOUND]: missing.length > 0 ? missing.map(originalName) : null,
@@ -70,7 +73,10 @@ function readPoll(request: FastifyRequest, parameters: Parameters, since: Poll['
   }
 }
 
-/** Returns each app with its time, the smaller one if it is repeated. Throws `invalid_argument`. */
+/**
+ * Returns each app with the client's time for it; the earlier time if the app is repeated. Throws
+ * `invalid_argument`.
+ */
 function readTimes(parameters: Parameters): ReadonlyMap<string, bigint> {
   const name = 'latest_timestamp'
   const texts = parameters.list(name)
@@ -88,7 +94,10 @@ function readTimes(parameters: Parameters): ReadonlyMap<string, bigint> {
   return since
 }
 
-/** The original names the missing app only in this answer. */
+/**
+ * Answers that an app does not exist. The original server names the missing app only in this
+ * answer.
+ */
 function notFound(reply: FastifyReply, app: string): FastifyReply {
   const json = JSON.stringify({ code: NOT_FOUND, message: `${originalName(app)} not found` })
   return send(reply, NOT_FOUND, json)

@@ -1,9 +1,9 @@
 /**
  * Long polls for changes of several apps.
  *
- * A poll ends when one of its apps has news: a change that leaves instances, or one that leaves the
- * app empty, unless the client already knows that. The answer contains all apps that are newer than
- * the state of the client.
+ * A poll ends when one of its apps has news. A change is news if the app still has instances, or if
+ * the app is now empty and the client does not know that yet. The answer contains all apps that are
+ * newer than the client's state.
  *
  * @module
  */
@@ -21,7 +21,10 @@ import type { TrafficPlans } from './traffic-plans.ts'
 
 /** The duration of a poll. Clients time out a little later. */
 const HOLD_MS = 30_000
-/** Beyond this number, a client receives an empty app again. */
+/**
+ * The most entries in `#knownEmpties`. If an entry is evicted, its client receives the empty app
+ * again.
+ */
 const KNOWN_EMPTIES_MAX = 100_000
 
 export interface PollsOptions {
@@ -52,11 +55,12 @@ export interface PollResult {
 export class LongPolls {
   readonly #options: PollsOptions
   /**
-   * The time as of which a client knows that an app is empty, by `stateOf`.
+   * Records which clients know that an app is empty, and as of which time. The key is from
+   * `stateOf`.
    *
-   * Clients ignore an app without instances, and poll again with their previous time, which is older
-   * than that of the app. An immediate answer would cause an endless loop. So each client receives the
-   * same empty app only once, and then waits for the next change.
+   * Clients ignore an app without instances, and poll again with their previous time, which is
+   * older than the app's time. An immediate answer would cause an endless loop. So each client
+   * receives the same empty app only once, and then waits for the next change.
    */
   readonly #knownEmpties = new LRUCache<string, bigint>({
     // With `max`, the cache would allocate all its entries at the start of the node.
@@ -94,7 +98,8 @@ export class LongPolls {
       }
       return this.#subscribe(poll, look)
     }
-    // A poll needs memory for each app, so it counts as the watches that would cover them.
+    // A poll needs memory for each app, so it counts as the number of watches needed for that many
+    // services.
     const subjects = poll.since.size
     const wait = {
       waitMs: HOLD_MS,
@@ -138,7 +143,10 @@ export class LongPolls {
   }
 }
 
-/** Limits times to those of this node, since a time from a node with a fast clock would hide the next change. */
+/**
+ * Caps the client's times at this node's times, since a time from a node with a fast clock would
+ * hide the next change.
+ */
 function capped(poll: Poll, bodies: readonly AppBody[]): Poll {
   const ahead = bodies.filter(({ app, latest }) => (poll.since.get(app) ?? 0n) > latest)
   if (ahead.length === 0) return poll
@@ -147,13 +155,19 @@ function capped(poll: Poll, bodies: readonly AppBody[]): Poll {
   return { ...poll, since }
 }
 
-/** A missing app is news only to a client that has a time for it. */
+/**
+ * Whether an app is newer than the client's state. A missing app counts only if the client has a
+ * time for it.
+ */
 function isNewer({ since }: Poll, { app, exists, latest }: AppBody): boolean {
   const has = since.get(app) ?? 0n
   return latest > has && (exists || has > 0n)
 }
 
-/** A client and its state. The protocol has nothing else that identifies the sender of a poll. */
+/**
+ * Returns a key for a client and its state. The protocol has nothing else that identifies the
+ * sender of a poll.
+ */
 function stateOf({ address, hostname, env, zone = '', since }: Poll, { app }: AppBody): string {
   return [address, hostname, env, zone, app, since.get(app) ?? 0n].join(' ')
 }

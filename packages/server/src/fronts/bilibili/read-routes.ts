@@ -32,7 +32,10 @@ import { IN_ENVELOPE, type AppBodies, type AppQuery } from './app-bodies.ts'
 import { encodeInstance } from './instances.ts'
 import { APPS_MAX, LONG_URL, Parameters } from './parameters.ts'
 
-/** A C++ client that expects `instances` to be a list, but cannot be configured to request one. */
+/**
+ * Matches a C++ client that expects `instances` to be a list, but cannot be configured to request a
+ * list.
+ */
 const FLAT_CLIENT = /^brpc\//
 /** Clients repeat their URLs, so the parameters of short ones are remembered. */
 const URLS_REMEMBERED = 2_048
@@ -114,7 +117,7 @@ function forClient({ headers }: PlainRequest, query: AppQuery): AppQuery {
   return FLAT_CLIENT.test(headers['user-agent'] ?? '') ? { ...query, isFlat: true } : query
 }
 
-/** Returns the registry nodes of the zone of this node, as addresses without a scheme. */
+/** Returns the registry nodes in this node's zone, as addresses without a scheme. */
 function nodes(instances: Instances, { lost }: ClusterHealth) {
   const { env, zone } = instances.place
   const known = [...instances.snapshot({ env, service: DISCOVERY_SERVICE }).instances]

@@ -1,8 +1,9 @@
 /**
- * Writes of clients and operators: register, renew, cancel, set.
+ * Writes by clients and operators: register, renew, cancel and set.
  *
- * The original's nodes replicate with `replication=true`, and inform all other nodes themselves. So
- * such a request is applied but not replicated. It has no effect if it is older than the instance.
+ * The original server's nodes replicate writes with `replication=true`, and inform all other nodes
+ * themselves. So such a request is applied but not replicated. It has no effect if it is older than
+ * the instance.
  *
  * @module
  */
@@ -67,7 +68,7 @@ export function addWriteRoutes(app: FastifyInstance): void {
         checkCallback(request)
         const { operations } = request
         const parameters = new Parameters(request)
-        // These read first, and may answer without a write.
+        // Check the right now, since these requests read first and may be answered without a write.
         if (operate === set || parameters.flag('replication')) {
           operations.demand(name, [toWrite(placeIn(parameters))])
         }
@@ -79,7 +80,10 @@ export function addWriteRoutes(app: FastifyInstance): void {
   }
 }
 
-/** Omits a body that is not JSON, since the query may name the instance. */
+/**
+ * Returns the parameters, ignoring a body that is not valid JSON, since the query may still name
+ * the instance.
+ */
 function readableParameters({ url, headers, body }: Sources): Parameters {
   const whole = unlessCode('invalid_json', () => new Parameters({ url, headers, body }))
   return whole ?? new Parameters({ url, headers, body: undefined })
@@ -95,7 +99,10 @@ function register(instances: Instances, parameters: Parameters): Outcome {
   return { code: OK }
 }
 
-/** A renewal from a client has no version. One from a node has, and it must equal the version of the instance. */
+/**
+ * Renews an instance. A client's renewal has no version. A replicated renewal has a version, which
+ * must equal the instance's version.
+ */
 function renew(instances: Instances, parameters: Parameters): Outcome {
   const key = keyIn(parameters)
   if (parameters.flag('replication')) {
@@ -117,7 +124,7 @@ async function cancel(instances: Instances, parameters: Parameters): Promise<Out
   return { code: OK }
 }
 
-/** Sets all instances or none, so it checks everything before the first change. */
+/** Changes either all the instances or none, so everything is checked before the first change. */
 async function set(instances: Instances, parameters: Parameters): Promise<Outcome> {
   const { env, zone, service } = placeIn(parameters)
   const ids = parameters.names('hostname', SET_MAX)
@@ -159,24 +166,33 @@ function readPatches(parameters: Parameters, count: number): readonly Patch[] {
   })
 }
 
-/** Setting the status that the client has registered removes the override. */
+/**
+ * Adjusts a patch so that setting the status which the client itself has registered removes the
+ * override.
+ */
 function overridden({ record }: ShownInstance, patch: Patch): Patch {
   const isClients = patch.statusOverride === ownStatus(record)
   return isClients ? { ...patch, statusOverride: null } : patch
 }
 
-/** A node of the original informs the other nodes itself. */
+/**
+ * Marks a replicated write as local, since a node of the original server informs the other nodes
+ * itself.
+ */
 function spreadingOf(parameters: Parameters): WriteContext {
   return { local: parameters.flag('replication') }
 }
 
-/** Returns the version time from a node of the original; undefined for a request of a client. */
+/**
+ * Returns the version time that a node of the original server has sent; undefined for a client's
+ * request.
+ */
 function peerTime(parameters: Parameters, name: string): bigint | undefined {
   const time = parameters.int64(name)
   return parameters.flag('replication') && time > 0n ? time : undefined
 }
 
-/** Returns a conflict with the current instance if a write is older. */
+/** Returns a conflict with the current instance if that instance is newer than the write. */
 function newerThan(
   instances: Instances,
   key: InstanceKey,

@@ -31,7 +31,7 @@ export function addAgentWrites(api: FastifyInstance): void {
   })
 
   api.route({
-    // The original's documentation has PUT, its code POST.
+    // The original server's documentation says PUT, but its code uses POST.
     method: ['POST', 'PUT'],
     url: '/agent/report',
     config: URGENT,
@@ -71,7 +71,9 @@ export function addAgentReads(api: FastifyInstance, clock: Clock): void {
   })
 }
 
-/** The original's code has `ip`, its documentation `ips`. */
+/**
+ * Renames `ips` to `ip`. The original server's code uses `ip`, but its documentation says `ips`.
+ */
 function withIp({ ips, ...properties }: Readonly<Record<string, string>>) {
   return ips === undefined || properties['ip'] !== undefined
     ? properties

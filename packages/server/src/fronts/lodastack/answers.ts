@@ -1,6 +1,6 @@
 /**
- * The envelope of this protocol: `{httpstatus, data, msg}`, with the same status in HTTP. Its error
- * messages have the names and phrases of the original.
+ * The envelope of this protocol: `{httpstatus, data, msg}`, where `httpstatus` equals the HTTP
+ * status. Error messages use the names and phrases of the original server.
  *
  * @module
  */

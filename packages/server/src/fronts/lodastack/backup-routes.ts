@@ -11,7 +11,10 @@ import { refusal } from '../../http/problem.ts'
 import type { FrontOptions } from '../shared/front.ts'
 import { sendData } from './answers.ts'
 
-/** Adds the routes under the paths of the original's code and of its documentation. */
+/**
+ * Adds the routes under both the paths in the original server's code and those in its
+ * documentation.
+ */
 export function addBackupRoutes(api: FastifyInstance, options: FrontOptions): void {
   const bodyLimit = options.limits.restoreBodyMaxBytes
   takeStreams(api)
@@ -40,7 +43,10 @@ export function addBackupRoutes(api: FastifyInstance, options: FrontOptions): vo
   }
 }
 
-/** Rejects other parameters, since a restore that ignores a misspelled one replaces the whole catalog. */
+/**
+ * Reads `dryRun`, and rejects unknown parameters: if a misspelled `dryRun` were ignored, the
+ * restore would replace the whole catalog.
+ */
 function isDryRunIn({ query }: FastifyRequest): boolean {
   // The original's clients name a path in `file`.
   const { dryRun = '0', file: _file, ...others } = query as Readonly<Record<string, unknown>>

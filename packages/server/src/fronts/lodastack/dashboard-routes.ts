@@ -16,7 +16,7 @@ import { pathOf } from './ns.ts'
 import { OwnRecords, repeatOnConflict } from './own-records.ts'
 
 type Edit = (all: Dashboard[], fields: FormFields, body: unknown) => unknown
-/** By method and path. */
+/** The edits, keyed by HTTP method and path. */
 type Edits = Readonly<Record<string, Edit>>
 
 const WITH_FORM: Edits = {
@@ -142,7 +142,7 @@ function reordered(panels: readonly Panel[], order: unknown): Panel[] {
   )
 }
 
-/** The readers throw `invalid_argument`. */
+/** This function and the readers below throw `invalid_argument`. */
 function readDashboard(body: Body): Dashboard {
   return { title: body.text('title'), panels: body.bodies('panels').map(readPanel) }
 }
@@ -165,7 +165,10 @@ function dashboardsOf(operations: Operations, ns: string): Dashboard[] {
   return listOf(new OwnRecords(operations, { type, ns, may: 'read' }))
 }
 
-/** Stores the list as `edit` leaves it. Calls it again if another write has changed the list. */
+/**
+ * Applies `edit` to the list of dashboards and stores the result. Calls `edit` again if another
+ * write has changed the list.
+ */
 function editDashboards(
   operations: Operations,
   ns: string,
@@ -197,7 +200,10 @@ function listOf(records: OwnRecords): Dashboard[] {
     }))
 }
 
-/** Another protocol may have written any text. */
+/**
+ * Parses the stored panels, or returns none if they are invalid. Another protocol may have written
+ * any text.
+ */
 function panelsIn(json: string): Panel[] {
   return tryOr([], () =>
     new Body({ panels: JSON.parse(json) as unknown }).bodies('panels').map(readPanel),

@@ -61,7 +61,7 @@ async function formRoutes(api: FastifyInstance, options: FrontOptions): Promise<
 
 async function jsonRoutes(api: FastifyInstance, { limits, clock }: FrontOptions): Promise<void> {
   api.removeAllContentTypeParsers()
-  // Ignore the content type, since curl sends that of a form by default.
+  // Ignore the content type, since curl sends a form type by default.
   takeAsJson(api, { types: '*', clock })
   readView(api)
   addResourceWrites(api, limits.catalogBodyMaxBytes)

@@ -13,7 +13,10 @@ import { copied } from './resources/completed.ts'
 import { firstGroups } from './people/groups.ts'
 import { nsOf, pathOf } from './ns.ts'
 
-/** The pattern of a namespace in which machines do not register themselves. */
+/**
+ * The pattern that matches no hostname, for a namespace in which machines do not register
+ * themselves.
+ */
 const NO_MATCH = '^$'
 /** The original's router names a database after each namespace, and the length of that name is limited. */
 const NS_MAX_LENGTH = 64 - 'collect.'.length
@@ -101,8 +104,9 @@ function presentTree(namespaces: Namespaces, tree: NamespaceTree): object {
 }
 
 /**
- * Reads the pattern of the machines that register themselves, from the field of the original's code
- * or of its documentation. Null: no machines. Undefined: the field is absent.
+ * Reads the pattern that selects the machines that register themselves. The original server's code
+ * calls the field `machinereg`, and its documentation `matchreg`. Returns null for no machines, and
+ * undefined if the field is absent.
  */
 function matchIn(fields: FormFields): string | null | undefined {
   const match = fields.text('machinereg') || fields.text('matchreg')
@@ -110,7 +114,10 @@ function matchIn(fields: FormFields): string | null | undefined {
   return match === NO_MATCH ? null : match
 }
 
-/** A longer name also makes the names of all descendants longer. */
+/**
+ * Checks the length limit for a rename. A longer name also makes the full names of all descendants
+ * longer.
+ */
 function checkRenamed(namespaces: Namespaces, path: string, name: string): void {
   const more = name.length - namespaces.get(path).name.length
   if (more <= 0) return

@@ -1,6 +1,6 @@
 /**
- * The names of namespaces in this protocol, from the leaf to the root: `server.product.loda`. Types
- * with a prefix mean templates.
+ * Namespace names in this protocol, which run from the leaf to the root: `server.product.loda`. A
+ * resource type with the prefix `_template_` refers to templates.
  *
  * @module
  */

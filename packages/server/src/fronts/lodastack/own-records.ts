@@ -1,7 +1,8 @@
 /**
- * Groups, users and dashboards are resources of the namespace that they belong to. So they have its
- * rights, follow a rename, and are deleted with it. An inner namespace stores them as templates that
- * are not copied. `docs/adr/0030-records-of-lodastack.md` has the reasons.
+ * Groups, users and dashboards are stored as resources of the namespace that they belong to. So the
+ * namespace's rights apply to them, and they are renamed and deleted with it. An inner namespace
+ * stores them as templates that are not copied. `docs/adr/0030-records-of-lodastack.md` has the
+ * reasons.
  *
  * @module
  */
@@ -18,7 +19,10 @@ import type {
 } from '../../operations/index.ts'
 
 const PAGE = 1_000
-/** Concurrent writes to one list conflict, and each attempt lets only one of them succeed. */
+/**
+ * The most attempts at a write. Concurrent writes to one list conflict, and only one of them
+ * succeeds in each attempt.
+ */
 const ATTEMPTS = 32
 
 export type May = 'read' | 'write'
@@ -30,7 +34,10 @@ export class OwnRecords {
   readonly #catalog: Catalog
   readonly #nsId: string
 
-  /** Throws unless the caller has the right, since a list would only omit the records. */
+  /**
+   * Throws unless the caller has the right, since listing would otherwise omit the records
+   * silently.
+   */
   constructor({ catalog, demand }: Operations, { type, ns, may }: Wanted) {
     const operation = may === 'read' ? 'catalog.resources.list' : 'catalog.resources.batch'
     demand(operation, [{ area: 'namespaces', may, name: ns }])
@@ -48,13 +55,19 @@ export class OwnRecords {
     return this.all().find(({ properties }) => properties['name'] === name)
   }
 
-  /** The id depends on the name, so of two concurrent calls one rejects with `already_exists`. */
+  /**
+   * Adds a record. Its id is derived from the name, so if two calls race, one rejects with
+   * `already_exists`.
+   */
   async add(name: string, properties: Properties): Promise<void> {
     const id = createHash('md5').update(`${this.#nsId}/${name}`).digest('hex')
     await this.#catalog.resources.add(this.place, { id, properties: { name, ...properties } })
   }
 
-  /** Merges properties into a record, or adds it with `first` and these properties. */
+  /**
+   * Merges properties into a record. If the record does not exist, it is created with `first` plus
+   * these properties.
+   */
   put(name: string, properties: Properties, first: Properties = {}): Promise<void> {
     return repeatOnConflict(async () => {
       const known = this.named(name)
@@ -83,7 +96,10 @@ export function* everyRecord(
   }
 }
 
-/** Repeats a read and its write while another write comes between them. */
+/**
+ * Retries a read-modify-write for as long as it conflicts with another write, up to `ATTEMPTS`
+ * times.
+ */
 export async function repeatOnConflict(attempt: () => Promise<void>): Promise<void> {
   for (let left = ATTEMPTS; left > 1; left -= 1) {
     try {

@@ -17,7 +17,10 @@ import type { Body } from '../shared/requests/json-body.ts'
 import { nsOf } from './ns.ts'
 
 const AGENT_FIELDS = ['version', 'commit', 'branch', 'buildtime', 'goversion', 'agenttype'] as const
-/** This service reports for the switches that it has read from the catalog. */
+/**
+ * The agent type of a service that reports on behalf of the switches that it has read from the
+ * catalog.
+ */
 const PROXY = 'alarm-adapter'
 
 /** A report in the format of the protocol. */

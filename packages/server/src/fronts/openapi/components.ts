@@ -36,7 +36,7 @@ export class Components {
   readonly schemas: Record<string, OpenApiSchema> = {}
   /** The given schemas with their names, by their shape. */
   readonly #known = new Map<string, readonly [string, OpenApiSchema]>()
-  /** What each of `schemas` was converted from. */
+  /** The schema from which each entry of `schemas` was converted. */
   readonly #sources = new Map<string, OpenApiSchema>()
 
   constructor(named: Readonly<Record<string, OpenApiSchema>>) {
@@ -46,7 +46,10 @@ export class Components {
     }
   }
 
-  /** Returns the schema for the document. An object without a name of its own gets `place` as its name. */
+  /**
+   * Returns the schema to use in the document. An object that has no name of its own is named
+   * `place`.
+   */
   use(given: OpenApiSchema, place: string): OpenApiSchema {
     const schema = withoutNull(given)
     const used = this.#reference(schema, place) ?? this.#convert(schema, place)
@@ -93,7 +96,10 @@ function referenceTo(name: string): OpenApiSchema {
   return { $ref: `#/components/schemas/${name}` }
 }
 
-/** TypeBox copies a schema to make it optional or to describe it, so its identity says nothing. */
+/**
+ * Returns a key that identifies a schema by its content. Object identity would not work, since
+ * TypeBox copies a schema to make it optional or to describe it.
+ */
 function shapeOf({
   description: _description,
   examples: _examples,
@@ -106,7 +112,7 @@ function scalar(schema: OpenApiSchema): OpenApiSchema {
   const { enum: values, ...others } = schema
   if (schema.type === 'integer') return { ...schema, format: 'int64' }
   if (schema.type === 'number') return { ...schema, format: 'double' }
-  // Generators have enumerations only of texts and numbers.
+  // Generators support only enumerations of strings and numbers.
   if (schema.type === 'boolean') return others
   return values ? { type: 'string', ...schema } : schema
 }
@@ -135,7 +141,10 @@ function withoutUnion(schema: OpenApiSchema): OpenApiSchema {
   return { type: 'string', ...others }
 }
 
-/** Returns an object with the fields of all members. Its description says which go together. */
+/**
+ * Merges a union into one object with the fields of all members. Its description says which fields
+ * go together.
+ */
 function merged(members: readonly OpenApiSchema[], description = ''): OpenApiSchema {
   const fields = members.flatMap(({ properties = {} }) => Object.entries(properties))
   const properties = Object.fromEntries(fields)

@@ -29,7 +29,10 @@ export interface ApiDocument {
 const JSON_TYPE = 'application/json'
 const BYTES_TYPE = 'application/octet-stream'
 
-/** Takes a document whose operations repeat their schemas, and whose components give names to some. */
+/**
+ * Converts a document for generators. In the input, operations repeat their schemas inline, and the
+ * components give names to some of those schemas.
+ */
 export function forGenerators(document: ApiDocument): ApiDocument {
   const components = new Components(document.components.schemas)
   const paths = mapValues(document.paths, (methods) =>
@@ -61,14 +64,15 @@ function describeContent(content: Content, place: string, components: Components
     if (type === JSON_TYPE || type === PROBLEM_TYPE || type.startsWith('text/')) {
       return [[type, { ...media, schema: components.use(media.schema, place) }] as const]
     }
-    // Without the format, clients encode a value as JSON. Some know only one type for bytes.
+    // Without `format: binary`, clients encode a value as JSON. Some clients treat only
+    // `application/octet-stream` as bytes.
     const bytes = { schema: { ...media.schema, type: 'string', format: 'binary' } }
     return [[type, bytes] as const, [BYTES_TYPE, bytes] as const]
   })
   return Object.fromEntries(described)
 }
 
-/** Gives all successful answers the same schema, since a method in Java has one type of result. */
+/** Gives all successful answers the same schema, since a Java method has only one return type. */
 function withOneResult(responses: Operation['responses']): Operation['responses'] {
   const results = Object.entries(responses).flatMap(([status, body]) => {
     const schema = body.content?.[JSON_TYPE]?.schema

@@ -66,7 +66,10 @@ body { background: #fbfaf7; }
 #swagger-ui .btn.authorize svg { fill: #2653c9; }
 `
 
-/** Where the bundle has the files of the pages. Without a bundle, the plugin finds its own. */
+/**
+ * The folder of the pages' static files in the bundle. Without a bundle, the plugin finds its own
+ * files.
+ */
 const BUNDLED = fileURLToPath(new URL('static', import.meta.url))
 
 export interface ApiPagesOptions {
@@ -92,7 +95,8 @@ export async function createApiPages({
         description: INTRODUCTION,
         license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
       },
-      // An address would be wrong behind a proxy, and `/docs` would send its requests there.
+      // Use a relative URL. An absolute address would be wrong behind a proxy, and `/docs` would
+      // send its requests there.
       servers: [{ url: '/', description: 'The node that serves this document' }],
       tags: FIRST_TAGS,
       components: {
@@ -119,7 +123,10 @@ export async function createApiPages({
   return app
 }
 
-/** The router has no name for a wildcard, so the path and its parameters come from the table. */
+/**
+ * Takes a route's path and parameters from its declaration, since the router has no name for a
+ * wildcard.
+ */
 function withDeclaredPath({ schema }: { schema: FastifySchema }): { schema: object; url: string } {
   const declared = [...ROUTES.values()].find(({ id }) => id === schema.operationId)
   const { path = '', params } = declared ?? {}
@@ -127,7 +134,10 @@ function withDeclaredPath({ schema }: { schema: FastifySchema }): { schema: obje
   return { schema: withManualLinks(described), url: path }
 }
 
-/** The links in descriptions are relative to `docs/reference/http.md`. The node serves that manual as HTML. */
+/**
+ * Rewrites the links in descriptions, which are relative to `docs/reference/http.md`, to point at
+ * the HTML manual that the node serves.
+ */
 function withManualLinks<S>(schema: S): S {
   const text = JSON.stringify(schema).replaceAll(
     /\]\((?:([\w./-]+)\.md|(?=#))/g,

@@ -62,8 +62,9 @@ function fail(reply: FastifyReply, { failure = INTERNAL }: FailedRequest): Fasti
 }
 
 /**
- * Adds `/join`, with which the original's nodes join a cluster. Here, nodes join by themselves, so it
- * only checks that a node has joined. The original misspells the content type, so any body is JSON.
+ * Adds `/join`, with which the original server's nodes join a cluster. Rollcall nodes join by
+ * themselves, so the route only checks that a node has joined. The original misspells the content
+ * type, so every body is parsed as JSON.
  */
 function addJoinRoute(api: FastifyInstance, clock: Clock): void {
   api.removeAllContentTypeParsers()

@@ -73,9 +73,10 @@ function refuseOtherMethods(api: FastifyInstance): void {
 }
 
 /**
- * `level=stale` reads the view of this node, also during a partition. `consistent`, `default` and
- * every other value include all writes that were answered before. The original's leader guarantees
- * the same for both, as long as there is no other leader.
+ * Reads the consistency level. `level=stale` reads this node's view, even during a partition.
+ * `consistent`, `default` and every other value include all writes that were acknowledged earlier.
+ * The original server's leader guarantees the same for `consistent` and `default`, as long as there
+ * is no other leader.
  */
 export function consistencyOf(url: string): ReadQuery {
   const query = queryOf(url)

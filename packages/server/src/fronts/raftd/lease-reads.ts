@@ -57,7 +57,10 @@ function* named({ leases }: Catalog, namePrefix: string): Iterable<LeaseSummary>
   } while (after)
 }
 
-/** Lists only the leases of this protocol, since the native API has another kind. */
+/**
+ * Encodes a lease for the list, or returns an empty string for a lease of the native API, which is
+ * of another kind.
+ */
 function listed(lease: LeaseSummary): string {
   return lease.kind === 'raftd' ? JSON.stringify(presentLease(lease)) : ''
 }

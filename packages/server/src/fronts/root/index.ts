@@ -83,7 +83,7 @@ function* serviceMetricsOf({ consumers }: Operations): Steps<LongText> {
     const labels = `service="${labelOf(service)}",env="${labelOf(env)}"`
     for (const state of TRAFFIC_STATES) {
       const count = states[state] ?? 0
-      // All zeros would make the page seven times as long.
+      // Omit zero counts, which would make the page seven times as long.
       if (count === 0 && state !== 'up') continue
       counts.add(`${instances.name}{${labels},state="${state}"} ${count}\n`)
     }
@@ -97,7 +97,10 @@ function headOf({ name, help }: { readonly name: string; readonly help: string }
   return new LongText().add(`# HELP ${name} ${help}\n# TYPE ${name} gauge\n`)
 }
 
-/** Returns the name as commands show and take it. That form has no line break. */
+/**
+ * Returns a label value: the name in the form that commands show and accept, which has no line
+ * break.
+ */
 function labelOf(stored: string): string {
   return shownName(stored).replaceAll(/["\\]/g, '\\$&')
 }

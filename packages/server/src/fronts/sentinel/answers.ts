@@ -1,6 +1,6 @@
 /**
  * The answers of this protocol: `{success, code, msg, data}`. The HTTP status is 200 unless the
- * caller lacks a right, or is at a limit.
+ * caller lacks a right or has reached a limit.
  *
  * @module
  */
@@ -52,7 +52,8 @@ export function presentMachine(machine: ListedMachine) {
     hostname,
     ip,
     port,
-    // The time at which the client sent it. The registry does not replicate it.
+    // In Sentinel, this is when the client sent the heartbeat. The registry does not replicate that
+    // time.
     heartbeatVersion: lastHeartbeatMs,
     lastHeartbeat: lastHeartbeatMs,
     healthy: isHealthy,
@@ -60,7 +61,10 @@ export function presentMachine(machine: ListedMachine) {
   }
 }
 
-/** Nothing is `dead`, since the registry removes it at that time. */
+/**
+ * Presents an application. `dead` is always false, since the registry removes whatever would count
+ * as dead.
+ */
 function presentApp({ app, machines, isShown }: SentinelApp) {
   return {
     app: originalName(app),

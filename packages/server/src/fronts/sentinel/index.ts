@@ -32,7 +32,7 @@ const REMOVE_FAILED = 1
 const ANY_METHOD = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
 
 const INTEGER = /^-?\d{1,9}$/
-/** The port of a client that has not opened its own yet. */
+/** The port that a client reports before it has opened its own port. */
 const NO_PORT = -1
 const IP_MAX_LENGTH = 128
 
@@ -96,15 +96,15 @@ function addReads(api: FastifyInstance, clock: Clock): void {
 }
 
 /**
- * Rejects writes with GET from browsers. Any site can make its visitors send them, with a link or an
- * image, and a browser does not always mark them.
+ * Rejects writes that a browser sends with GET. Any site can make its visitors send such a request
+ * with a link or an image, and browsers do not always mark it as cross-site.
  */
 async function refuseLinks({ method, headers }: FastifyRequest): Promise<void> {
   if (!['GET', 'HEAD'].includes(method) || !isFromBrowser(headers)) return
   throw new RegistryError('forbidden', 'Browsers can change machines only with POST.')
 }
 
-/** Throws `invalid_argument`, with the messages of the original. */
+/** Parses a heartbeat. Throws `invalid_argument` with the messages of Sentinel's dashboard. */
 function heartbeatOf(request: FastifyRequest): Heartbeat {
   const fields = new FormFields(request)
   const app = appIn(fields.text('app'))

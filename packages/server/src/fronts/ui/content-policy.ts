@@ -8,9 +8,15 @@ import type { SignIn } from '../../security/index.ts'
 
 const OWN_FILES_ONLY =
   "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'"
-/** What a tab calls besides discovery. It reaches the page of the issuer by a navigation. */
+/**
+ * The issuer's endpoints that a tab calls, besides discovery. The tab reaches the issuer's sign-in
+ * page by navigation instead.
+ */
 const ENDPOINTS = ['token_endpoint', 'revocation_endpoint']
-/** An issuer names its endpoints, and must not add a wildcard or a directive with them. */
+/**
+ * An issuer chooses its endpoint URLs, and must not be able to inject a wildcard or a directive
+ * through them.
+ */
 const PLAIN_ORIGIN = /^https?:\/\/[a-z\d.-]+(?::\d+)?$/
 
 /** Lets a page connect only to its node, and to the addresses that signing in needs. */
@@ -20,7 +26,10 @@ export function contentPolicy(signIns: readonly SignIn[]): string {
   return `${OWN_FILES_ONLY}; connect-src 'self' ${[...sources].join(' ')}`
 }
 
-/** A node that has not reached the issuer yet does not know the endpoints, and allows its host. */
+/**
+ * Returns the addresses that signing in needs. If the node has not reached the issuer yet, it does
+ * not know the endpoints and allows the issuer's whole origin.
+ */
 function addressesOf({ url, metadata }: SignIn): unknown[] {
   if (!metadata) return [new URL(url).origin]
   const discovery = `${url.replace(/\/$/, '')}/.well-known/openid-configuration`

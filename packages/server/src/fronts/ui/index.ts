@@ -11,9 +11,9 @@ import { unlessMissing } from '@rollcall/runtime'
 import type { Routes } from '../shared/front.ts'
 import { contentPolicy } from './content-policy.ts'
 
-/** The bundle contains them beside this module. */
+/** The folder of the dashboard's files, which the bundle has beside this module. */
 const FILES = new URL('ui/', import.meta.url)
-/** No part of such a path can leave the folder. */
+/** Matches the allowed file paths. No such path can leave the folder. */
 const PATH = /^(?:[\w-]{1,100}\/){0,3}[\w-]{1,100}\.\w{1,5}$/
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',

@@ -22,7 +22,7 @@ import { groupName, nsOf, pathOf } from '../ns.ts'
 import { everyRecord, OwnRecords, type May } from '../own-records.ts'
 
 const type = OWN_TYPES.group
-/** Has no dash, which separates it from the namespace. */
+/** A group's name has no dash, since a dash separates it from the namespace. */
 const NAME = /^[a-z]{1,64}$/
 
 export function addGroupRoutes(api: FastifyInstance): void {
@@ -129,7 +129,10 @@ function byPath({ catalog: { namespaces } }: Operations, gname: string): GroupNa
   return namespaces.find(ns) && { ns, name }
 }
 
-/** Alarms keep the name of a group when its namespace is renamed or moved. */
+/**
+ * Finds a group by the full name under which it was created. Alarms keep that name when the group's
+ * namespace is renamed or moved.
+ */
 function byFirstName({ catalog }: Operations, gname: string): GroupName {
   for (const { ns, properties } of everyRecord(catalog, type)) {
     if (properties['gname'] === gname) return { ns, name: properties['name'] ?? '' }

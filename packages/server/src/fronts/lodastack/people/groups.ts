@@ -1,5 +1,5 @@
 /**
- * Groups say who receives an alarm. They grant nothing: their `items` are only stored.
+ * Groups define who receives an alarm. They grant no rights: their `items` are only stored.
  *
  * @module
  */
@@ -13,7 +13,10 @@ import { DEVELOPERS, groupName, OPERATORS } from '../ns.ts'
 /** Every namespace has these groups. They are empty until they have a record. */
 export const STANDARD_GROUPS: readonly string[] = [DEVELOPERS, OPERATORS]
 
-/** The event service puts these names into a URL without an escape, and in front of a mail domain. */
+/**
+ * Restricts usernames, since the event service puts them unescaped into URLs and in front of a mail
+ * domain.
+ */
 const USERNAME = /^[^\s,&#%+;?\p{C}]{1,128}$/u
 
 export interface PeopleGroup {
@@ -35,7 +38,7 @@ export function peopleGroupOf(
   }
 }
 
-/** Reads a username, which has no case. Throws `invalid_argument`. */
+/** Reads a username and converts it to lowercase. Throws `invalid_argument`. */
 export function usernameOf(text: string, field: string): string {
   if (USERNAME.test(text)) return text.toLowerCase()
   const rule = '1 to 128 characters without spaces and any of , & # % + ; ?'
@@ -49,7 +52,10 @@ export function usersIn(fields: FormFields, field: string): string {
     .join(',')
 }
 
-/** Returns the groups of a new namespace. Without `ops`, a principal with a token manages its own. */
+/**
+ * Returns the initial groups of a new namespace. If the request has no `ops`, a creator with a
+ * token becomes the manager of the operators' group.
+ */
 export function firstGroups(
   ns: string,
   fields: FormFields,

@@ -54,7 +54,8 @@ async function signIn(
   const caller = await callerOf(token, request, authorize).catch((error: unknown) => {
     throw error instanceof RegistryError ? refusal : error
   })
-  // The node allows everything. The client must not keep a password that it has typed out of habit.
+  // The node allows everything, so do not return the password: the client must not store a real
+  // password that its user has typed out of habit.
   if (caller.by === 'nothing') return { user, token: caller.principal }
   if (!principalsOf(caller).some((name) => name.toLowerCase() === user)) throw refusal
   return { user, token }

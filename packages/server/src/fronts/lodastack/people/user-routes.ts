@@ -1,6 +1,7 @@
 /**
- * `/perm/user`: how alarms reach a person. Users are records of the root. A member of a group is a
- * user also without a record, since the event service skips the receivers that it cannot look up.
+ * `/perm/user`: how alarms reach a person. Users are records in the root namespace. A member of a
+ * group counts as a user even without a record, since the event service skips the receivers that it
+ * cannot look up.
  *
  * @module
  */
@@ -61,7 +62,7 @@ export function addUserRoutes(api: FastifyInstance): void {
     ])
     const records = new OwnRecords(operations, { ...USERS, may: 'write' })
     userNamed(operations, name)
-    // The record goes last, so that a user who has disabled alarms gets none in between.
+    // Delete the record last, so that a user who has disabled alarms gets none in between.
     await repeatOnConflict(() => leaveGroups(operations.catalog, name))
     const stored = records.named(name)
     if (stored) await records.delete(stored)
@@ -83,7 +84,10 @@ function changeIn(fields: FormFields): Properties {
   return { ...(mobile !== '' && { mobile }), ...(alert !== '' && { alert }) }
 }
 
-/** Throws `resource_not_found`. A principal is a user too, since the page reads itself after the sign-in. */
+/**
+ * Returns a user, or throws `resource_not_found`. The caller's principal counts as a user too,
+ * since the web page reads its own user after signing in.
+ */
 function userNamed(operations: Operations, name: string): User {
   const user = usersOf(operations, [name]).get(name)
   if (user) return user
@@ -92,7 +96,7 @@ function userNamed(operations: Operations, name: string): User {
   throw new RegistryError('resource_not_found', `user not found: there is no user "${name}".`)
 }
 
-/** Omits unknown names. */
+/** Returns the users with these names. Omits unknown names. */
 function usersOf(operations: Operations, names: readonly string[]): ReadonlyMap<string, User> {
   const { catalog } = operations
   const records = new OwnRecords(operations, { ...USERS, may: 'read' }).all()

@@ -1,8 +1,8 @@
 /**
- * The fields of an alarm that this protocol computes. The service that evaluates alarms identifies one
- * by its `version`: it loads alarms with a new version, and drops those whose version has disappeared.
- * So the version is computed from the current namespace and content and is never stored. A rename of
- * the namespace, a move, or a copy of a template changes it.
+ * The fields of an alarm that this protocol computes. The service that evaluates alarms identifies
+ * an alarm by its `version`: it loads alarms with a new version, and drops those whose version has
+ * disappeared. So the version is computed from the current namespace and content, and is never
+ * stored. Renaming the namespace, moving the alarm or copying a template changes the version.
  *
  * @module
  */

@@ -29,7 +29,7 @@ import { asMachine, resourceOf, flatResourceOf, updateOf } from './rows.ts'
 
 type Kind = Pick<ResourcePlace, 'type' | 'template'>
 
-/** Says in an answer what an incomplete resource lacks. */
+/** The field in which an answer says what an incomplete resource lacks. */
 const INCOMPLETE = '_incomplete'
 
 /** Completes a new resource. Throws `invalid_argument`. */
@@ -41,8 +41,8 @@ export function added(kind: Kind, given: Properties): Properties {
 }
 
 /**
- * Completes a resource of a list that replaces all others. One that is written back as it was read, or
- * as it is stored, is not new. Throws `invalid_argument`.
+ * Completes a resource in a list that replaces all existing resources. A resource that is written
+ * back as it was read, or as it is stored, does not count as new. Throws `invalid_argument`.
  */
 export function replacing(
   kind: Kind,
@@ -68,7 +68,10 @@ export function copied(type: string, original: Properties): Properties {
   }
 }
 
-/** Returns the update to store. Throws `invalid_argument` if it is empty, or adds a fault. */
+/**
+ * Returns the update to store. Throws `invalid_argument` if the update is empty or adds a
+ * validation fault.
+ */
 export function updating(kind: Kind, update: Properties, stored: Properties = {}): Properties {
   const { type } = kind
   const change = { ...updateOf(withoutComputed(type, update)) }
@@ -108,7 +111,10 @@ function checkFields(type: string, after: Properties, before?: Properties): void
   throw invalidArgument(`${field} ${reason}.`, { field })
 }
 
-/** In this protocol, the writer of an alarm names its groups. A template has none: each copy gets its own. */
+/**
+ * Checks an alarm's `groups`, which this protocol requires the writer to name. A template has no
+ * groups, since each copy gets its own.
+ */
 function withGroups(
   { template }: Kind,
   alarm: Properties,

@@ -44,7 +44,10 @@ export function addResourceLists(api: FastifyInstance, bodyLimit: number): void 
   })
 }
 
-/** Otherwise a caller without rights would be told that its machines do not exist. */
+/**
+ * Checks the right to write first. Otherwise a caller without rights would be told that its
+ * machines do not exist.
+ */
 function writableCatalog({ operations }: FastifyRequest): Catalog {
   operations.demand('catalog.resources.batch', [toWriteSome('namespaces')])
   return operations.catalog

@@ -16,7 +16,10 @@ import { rowsAt } from '../own-records.ts'
 import { presentCompleted } from './completed.ts'
 import { nsOf, pathOf, resourcePlaceOf, typeOf } from '../ns.ts'
 
-/** The page shows incomplete resources, so that people can repair them. Services do not receive them. */
+/**
+ * Who is reading. The web page shows incomplete resources, so that people can repair them. Services
+ * do not receive them.
+ */
 type Audience = 'page' | 'service'
 
 interface ResourceReadOptions {
@@ -26,7 +29,7 @@ interface ResourceReadOptions {
 
 /** The hits that a search reads at once. */
 const PAGE = 1_000
-/** A pattern without these characters matches the same as a search for the text. */
+/** A pattern without these characters matches the same as a plain text search. */
 const PATTERN = /[\\^$.*+?()[\]{}|]/
 
 /** Answers with the resources of a namespace and all leaves below it. */
@@ -38,7 +41,7 @@ export function listResources(
   const { catalog } = request.operations
   const fields = new FormFields(request)
   const place = resourcePlaceOf(fields.text('ns'), fields.text('type'), catalog.namespaces)
-  // Read the first page before the answer starts, since errors of the request occur there.
+  // Read the first page before the answer starts, since an invalid request fails at that read.
   const rows = rowsAt(catalog.resources, place)
   const isSent = sentTo(reader, request.operations)
   const encode = (resource: Resource): string =>
@@ -46,7 +49,10 @@ export function listResources(
   return sendPieces(reply, clock, jsonListPieces(rows, encode))
 }
 
-/** Returns the test for the resources that a reader receives. `doctor` reports the others. */
+/**
+ * Returns a filter for the resources that a reader receives. `doctor` reports the omitted
+ * resources.
+ */
 function sentTo(reader: Audience, { shortfalls }: Operations): (resource: Resource) => boolean {
   return ({ type, ns, id, properties }) => {
     const faults = reader === 'service' && incompleteOf(type, properties)
@@ -93,8 +99,8 @@ export async function searchResources(
       if (slices.isOver(page.hits.length)) await slices.pause()
     } while (after !== undefined)
   }
-  // Supports `fuzzy` both as pattern, as in the original's code, and as text, as in its documentation.
-  // A value that is not a valid pattern is a text too.
+  // `fuzzy` is first tried as a pattern, as in the original server's code, and then as plain text,
+  // as in its documentation. A value that is not a valid pattern is also searched as text.
   const isFuzzy = fields.text('mod') === 'fuzzy'
   if (isFuzzy && PATTERN.test(value)) await unlessCode('invalid_argument', () => collect('regex'))
   if (byNs.size === 0) await collect(isFuzzy ? 'contains' : 'exact')

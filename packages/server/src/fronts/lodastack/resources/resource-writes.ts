@@ -22,8 +22,9 @@ const WORDS = { already_exists: 'resource pk already in new ns' } as const
 const SEPARATOR = '.'
 
 /**
- * Agents derive the names of measurements from those of the collects. These are the parts of a
- * measurement that name its collect, by the first part. `min`: the least number of parts.
+ * Agents derive the name of a measurement from the name of its collect. For each first part of a
+ * measurement name, this gives the range of parts that name the collect. `min` is the fewest parts
+ * that the measurement name must have.
  */
 const PARTS: Readonly<
   Record<string, { readonly from: number; readonly to: number; readonly min: number }>
@@ -122,7 +123,10 @@ export function addResourceForms(api: FastifyInstance): void {
   })
 }
 
-/** Uses a batch if a copy needs defaults that its original lacks. */
+/**
+ * Copies resources. Uses a batch of additions instead if a copy needs defaults that its original
+ * lacks.
+ */
 function copy(resources: Resources, transfer: Transfer): Promise<unknown> {
   const { type, from, to, ids } = transfer
   const originals = ids
@@ -148,7 +152,10 @@ function transferIn(request: FastifyRequest): Transfer {
   return { type, from, to, ids: idsOf(fields.text('resourceid')) }
 }
 
-/** The original's documentation has this message, with the status of a wrong parameter. */
+/**
+ * Converts `already_exists` to the error in the original server's documentation, which has this
+ * message and the status of an invalid parameter.
+ */
 function inWordsOfAdd(error: unknown): never {
   if (!hasCode(error, 'already_exists')) throw error
   const message = `resource already exist: ${error.message}`

@@ -50,7 +50,7 @@ export function storedAt(
   resources: Resources,
   { type, id, ns, template }: ResourcePlace & { readonly id: string },
 ): Resource | undefined {
-  // The write fails too, and names the right that it needs.
+  // Ignore errors here: the write will fail too, and its error names the right that it needs.
   return unlessCode('any', () => resources.byId(type, id, { ns, template })[0])
 }
 
