@@ -29,7 +29,7 @@ import { NewKeyPage } from './new-key.tsx'
 
 const HEX_BYTES = 1_024
 const CHANGED =
-  'Another client has changed this key since you began to edit it. The review merges both changes.'
+  'Another client has changed this key since you began to edit it. The review merges both changes if it can.'
 
 export function KeyPage({ mode, ...params }: Params): ReactNode {
   return mode === 'new' ? <NewKeyPage start={params.name ?? ''} /> : <StoredKey {...params} />
