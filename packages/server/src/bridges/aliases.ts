@@ -1,6 +1,7 @@
 /**
- * The other names of an instance: Eureka's `vipAddress` and `secureVipAddress`, where they are no
- * spelling of its service. They are read from the fact `foreign`, where every release has stored them.
+ * Reads the aliases of an instance: the names in Eureka's `vipAddress` and `secureVipAddress` that
+ * are not just another spelling of the service name. They are read from the fact `foreign`, where
+ * every release has stored them.
  *
  * @module
  */
@@ -16,10 +17,10 @@ import {
   type ShownInstance,
 } from '../instances/index.ts'
 
-/** The field of the fact that lists the aliases that were removed from it. */
+/** The field of `foreign` that lists the aliases that `withoutAliases` has removed. */
 const OMITTED = 'omittedAliases'
 
-/** Each has a list of names with commas between them. */
+/** Each of these fields contains a comma-separated list of names. */
 const VIPS = new TextFields(['vipAddress', 'secureVipAddress'])
 const NONE: readonly string[] = Object.freeze([])
 
@@ -29,7 +30,7 @@ export const ALIASES: Aliases = {
   foundBy: 'Eureka, Consul and DNS',
 }
 
-/** Returns stored names. */
+/** Returns the aliases of an instance in their stored (escaped) form. */
 export function aliasesOf(service: string, foreign: string): readonly string[] {
   if (!isForeignOf('eureka', foreign)) return NONE
   let aliases = NONE
@@ -52,8 +53,9 @@ export function hasAlias({ service, record: { content } }: ShownInstance, name: 
 }
 
 /**
- * Returns the fact without these aliases, and with a record of them. Takes stored names. A field stays
- * even if it becomes empty, since some clients cannot read a list in which one instance lacks it.
+ * Returns the fact `foreign` with the given aliases removed and listed in `omittedAliases`. The
+ * aliases must be in their stored (escaped) form. A VIP field is kept even if it becomes empty,
+ * because some clients cannot read a list in which one instance lacks the field.
  */
 export function withoutAliases(foreign: string, omitted: readonly string[]): string {
   const names = new Set(omitted)

@@ -39,22 +39,28 @@ interface ClusterAuditOptions {
 /** What one node has found. */
 interface Share {
   readonly found: readonly FoundLine[]
-  /** The next matching line after `found`. */
+  /** The position of the next matching line after `found`. */
   readonly more?: AuditPlace | undefined
 }
 
-/** Below the default timeout of clients. */
+/** How long to wait for another node. It is below the default timeout of clients. */
 const ANSWER_WITHIN_MS = 7_000
-/** Shorter, so that a slow disk is not reported as a node that does not answer. */
+/**
+ * Shorter than `ANSWER_WITHIN_MS`, so that a slow disk is not reported as a node that does not
+ * answer.
+ */
 const SEARCH_WITHIN_MS = 6_000
-/** Keeps a share far below the limit of a message, and quick to encode. */
+/** Keeps a share far below the size limit of a message, and quick to encode. */
 const SHARE_MAX_LENGTH = 500_000
 const THIS_NODE = /^This node/
 
 export class ClusterAudit {
   readonly #options: ClusterAuditOptions
   readonly #topic: Topic<AuditSearch, Share>
-  /** A node of 0.4.0 would ignore the filter in the other topic, and return all its lines. */
+  /**
+   * A separate topic for searches with the filter `refused`. In the general topic, a node of 0.4.0
+   * would ignore that filter and return all its lines.
+   */
   readonly #refusals: Topic<AuditSearch, Share>
 
   constructor(options: ClusterAuditOptions) {
@@ -64,7 +70,10 @@ export class ClusterAudit {
     this.#refusals = options.shares.topic('audit-refusals', ANSWER_WITHIN_MS, share)
   }
 
-  /** Rejects with `precondition_failed` if no node has its log in a file. */
+  /**
+   * Returns one page of the merged log. Rejects with `precondition_failed` if no node writes its
+   * log to a file.
+   */
   async read(query: ClusterAuditQuery): Promise<AuditPage> {
     const { cursor, limit = AUDIT_DEFAULT_LIMIT, ...filter } = query
     const from = cursor === undefined ? undefined : placesIn(cursor)
@@ -86,14 +95,18 @@ export class ClusterAudit {
       const failure = failures.get(id)?.message.replace(THIS_NODE, `The node ${id}`)
       return failure === undefined ? { id } : { id, failure }
     })
-    // A node that has failed goes on where it was, or at the end of the first page.
+    // On the next page, a node that failed to answer continues from its previous position. If this
+    // is the first page, it continues from the end of this page.
     const end: AuditPlace = [Date.parse(lines.at(-1)?.time ?? ''), 0, 0, 0]
     const behind = Array.from(failures.keys(), (id) => [id, from?.get(id) ?? end] as const)
     const next = rest.size > 0 ? cursorOf(new Map([...rest, ...behind])) : null
     return { lines, next, nodes, complete: failures.size === 0 }
   }
 
-  /** Includes the members that have stopped or left, so that the answer names them. */
+  /**
+   * Returns the nodes to ask. It includes members that have stopped or left, so that the answer
+   * names them.
+   */
   #nodes(): Set<string> {
     const { node, cluster } = this.#options
     const members = cluster.members().filter(({ replacedBy }) => replacedBy === undefined)
@@ -122,7 +135,9 @@ export class ClusterAudit {
     return { found, more: all[found.length]?.place }
   }
 
-  /** A disk that hangs must not hide the lines of the other nodes. */
+  /**
+   * Searches with a timeout, because a disk that hangs must not hide the lines of the other nodes.
+   */
   async #searchInTime(search: AuditSearch): Promise<FoundLine[]> {
     const { audit, clock } = this.#options
     const found = await within(audit.search(search), {
@@ -136,7 +151,7 @@ export class ClusterAudit {
   }
 }
 
-/** Takes the newest line again and again. The lines of one node keep their order. */
+/** Merges the shares, newest line first. The lines of one node keep their order. */
 function merge(
   shares: ReadonlyMap<string, Share>,
   limit: number,
@@ -148,7 +163,7 @@ function merge(
   const lines: AuditLine[] = []
   while (heads.length > 0 && lines.length < limit) {
     const newest = heads.reduce((best, head) => (timeOf(head) > timeOf(best) ? head : best))
-    // The page also ends at a line that its node has not sent.
+    // The page also ends if the next line is one that its node has not sent yet.
     const line = newest.found[newest.at]?.line
     if (!line) break
     lines.push(line)
@@ -163,9 +178,9 @@ function merge(
 }
 
 /**
- * The content of a cursor: where each node goes on, by its id. It omits the nodes that have no more
- * lines. One time for all would skip lines after a clock was set back, and those of a node that has
- * missed a page.
+ * The content of a cursor: the position at which each node continues, by node id. Nodes that have
+ * no more lines are omitted. A single timestamp for all nodes would skip lines after a clock was
+ * set back, and would skip the lines of a node that has missed a page.
  */
 type Places = ReadonlyMap<string, AuditPlace>
 
@@ -173,7 +188,7 @@ function cursorOf(places: Places): string {
   return Buffer.from(JSON.stringify([...places])).toString('base64url')
 }
 
-/** Throws `invalid_argument`. */
+/** Decodes a cursor. Throws `invalid_argument` if it is malformed. */
 function placesIn(cursor: string): Places {
   const entries = tryJson(Buffer.from(cursor, 'base64url').toString())
   if (Array.isArray(entries) && entries.length > 0 && entries.every(isEntry))

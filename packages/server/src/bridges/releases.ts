@@ -1,5 +1,6 @@
 /**
- * Some new records wait until the last node of the cluster is upgraded.
+ * Detects nodes of earlier releases. Some new kinds of record are not written until the last node
+ * of the cluster is upgraded.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * The recent cases in which this node gave a program less than it asked for. Such a program often
- * reports nothing, so `doctor` does.
+ * Records the recent cases in which this node gave a program less than it asked for. Such a program
+ * often reports nothing, so `doctor` reports these cases.
  *
  * @module
  */
@@ -11,7 +11,10 @@ import type { Clock } from '@rollcall/runtime'
 interface Facts {
   /** A DNS answer had only some of the records of a name. */
   readonly cut: { readonly name: string; readonly records: number }
-  /** A service of lodastack did not receive an alarm or a collect. */
+  /**
+   * A lodastack service did not receive a resource of the type `alarm` or `collect`, because the
+   * resource is incomplete.
+   */
   readonly incomplete: {
     readonly type: string
     readonly ns: string
@@ -24,10 +27,10 @@ interface Facts {
 
 export type ShortfallKind = keyof Facts
 
-/** A case that may have repeated. It has the facts of its last occurrence. */
+/** A case that may have occurred several times, with the facts of its last occurrence. */
 export type Shortfall<Kind extends ShortfallKind> = Facts[Kind] & {
   readonly count: number
-  /** From the first occurrence to the last. */
+  /** The time from the first occurrence to the last. */
   readonly forMs: number
 }
 
@@ -38,16 +41,22 @@ interface Case<Kind extends ShortfallKind> {
   readonly lastMs: number
 }
 
-/** A case ends when it has not occurred for this time. Clients retry and poll more often. */
+/**
+ * A case expires when it has not occurred for this long. Clients retry and poll at shorter
+ * intervals.
+ */
 export const SHORTFALL_ENDS_AFTER_MS = 300_000
-/** For each kind. A further case replaces the one that occurred longest ago. */
+/** The maximum number of cases of each kind. A new case replaces the least recent case. */
 export const SHORTFALLS_MAX = 1_000
-/** Above every valid name. A refused request may have a name of any length. */
+/**
+ * Longer than any valid name. The limit is needed because a refused request may have a name of any
+ * length.
+ */
 const KEY_MAX_LENGTH = 4_096
 
 export class Shortfalls {
   readonly #clock: Pick<Clock, 'monotonicMs'>
-  /** Each map is in the order of the last occurrence. */
+  /** The cases of each kind, ordered by their last occurrence. */
   readonly #cases: { readonly [Kind in ShortfallKind]: Map<string, Case<Kind>> } = {
     cut: new Map(),
     incomplete: new Map(),
@@ -58,7 +67,7 @@ export class Shortfalls {
     this.#clock = clock
   }
 
-  /** Calls with the same `key` are occurrences of one case. */
+  /** Records an occurrence. Calls with the same `key` belong to one case. */
   note<Kind extends ShortfallKind>(kind: Kind, key: string, facts: Facts[Kind]): void {
     if (key.length > KEY_MAX_LENGTH) return
     const cases = this.#cases[kind]
@@ -70,7 +79,7 @@ export class Shortfalls {
     if (cases.size > SHORTFALLS_MAX) cases.delete(cases.keys().next().value ?? '')
   }
 
-  /** Returns the cases that have not ended, the most frequent first. */
+  /** Returns the cases that have not expired, the most frequent first. */
   of<Kind extends ShortfallKind>(kind: Kind): Shortfall<Kind>[] {
     return [...this.#cases[kind].values()]
       .filter((one) => this.#isOpen(one))

@@ -1,6 +1,6 @@
 /**
- * The nodes of the zone that can call machines. Each says so in the metadata of its own instance,
- * so a node of an earlier release is never among them.
+ * Tracks which nodes of the zone can call machines. Each such node announces this in the metadata
+ * of its own instance, so a node of an earlier release is never included.
  *
  * @module
  */
@@ -21,9 +21,12 @@ export interface CallingNodesOptions {
   readonly machine: string
 }
 
-/** Longer than an election of etcd, which should move no work. */
+/**
+ * How long the catalog view may lag before the node counts as stale. It is longer than an etcd
+ * election, so that an election does not move work between nodes.
+ */
 const STALE_AFTER_MS = 10_000
-/** Two heartbeats are missing. */
+/** After this long without a message, a member has missed two heartbeats. */
 const QUIET_AFTER_MS = 2_200
 
 export class CallingNodes {
@@ -41,7 +44,7 @@ export class CallingNodes {
     this.#live = [this.#self]
   }
 
-  /** As of the last `look`, with this node. */
+  /** The live calling nodes, including this node, as of the last `look`. */
   get live(): readonly CallingNode[] {
     return this.#live
   }
@@ -56,19 +59,25 @@ export class CallingNodes {
     return this.#hasQuietMember
   }
 
-  /** Whether the other nodes have other catalogs. Then this node does all of its work itself. */
+  /**
+   * Whether each node of the cluster has its own catalog. If so, this node does all of its work
+   * itself.
+   */
   get areSeparate(): boolean {
     const { cluster, catalog } = this.#options
     return cluster.hasOthers && catalog.status().engine !== 'etcd'
   }
 
-  /** For the own instance of this node. Without a view of the catalog, it does not know its work. */
+  /**
+   * The metadata that this node publishes in its own instance. It is empty while the node has no
+   * view of the catalog, because the node then does not know its work.
+   */
   get metadata(): Readonly<Record<string, string>> {
     const { machine, isStale } = this.#self
     return this.#hasView ? { calls: isStale ? 'stale' : 'current', machine } : {}
   }
 
-  /** Returns whether `live` has changed. */
+  /** Refreshes the state from the cluster and the catalog. Returns whether `live` has changed. */
   look(): boolean {
     const { catalog, cluster } = this.#options
     const point = catalog.readNow()
@@ -79,7 +88,8 @@ export class CallingNodes {
       this.metadataChanges.notify()
     }
     const status = cluster.status()
-    // The plane notices its isolation a tick after it has lost the members.
+    // Also count the members here: the instance plane sets `minority` one tick after it has lost
+    // them.
     this.#isCutOff = status.minority || 2 * status.alive < status.members
     const members = this.areSeparate ? [] : cluster.members()
     const others = members.filter(({ id, state }) => state === 'alive' && id !== this.#self.id)
@@ -122,7 +132,7 @@ export function rankFor(key: string, nodes: readonly CallingNode[]): readonly st
     .map(({ id }) => id)
 }
 
-/** FNV-1a, and a final mix, since names often differ only in their last character. */
+/** FNV-1a with a final mixing step, because names often differ only in their last character. */
 function hash(text: string, seed: number): number {
   let sum = seed
   for (let at = 0; at < text.length; at += 1) {

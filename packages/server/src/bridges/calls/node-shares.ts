@@ -1,7 +1,7 @@
 /**
- * Asks the calling nodes for their shares of an answer. Only the node that calls a machine knows
- * the results, and every node must be able to show them. A node of an earlier release is no calling
- * node, so it is never asked.
+ * Collects the partial answers (shares) of the calling nodes. Only the node that calls a machine
+ * knows the results, but every node must be able to show them. A node of an earlier release is not
+ * a calling node, so it is never asked.
  *
  * @module
  */
@@ -10,9 +10,9 @@ import { RegistryError, unlessBug, type ErrorCode, type ErrorDetails } from '@ro
 import type { MemberStatus } from '../../instances/index.ts'
 import type { CallingNodes } from './calling-nodes.ts'
 
-/** Carries a question to another node, which has proved to be a peer. */
+/** Sends questions to other nodes, and receives theirs. Those nodes are authenticated as peers. */
 export interface QuestionTransport {
-  /** Throws `unavailable` if there is no answer within the time. */
+  /** Returns the answer of a node. Throws `unavailable` if none arrives within `withinMs`. */
   ask(question: { id: string; address: string; text: string; withinMs: number }): Promise<string>
   onQuestion(answer: (text: string) => Promise<string>): void
 }
@@ -26,17 +26,19 @@ export interface NodeSharesOptions {
 }
 
 export interface Shares<Answer> {
-  /** By the id of the node. */
+  /** The answers, by node id. */
   readonly answers: ReadonlyMap<string, Answer>
-  /** The nodes without an answer, each with a sentence that says why. */
+  /** The nodes that did not answer, each with a sentence that gives the reason. */
   readonly failures: ReadonlyMap<string, string>
 }
 
 /** One kind of question. Questions and answers travel as JSON, of at most 8 MiB. */
 export interface Topic<Question, Answer> {
-  /** Asks one node, which may be this one. Throws its `RegistryError`, or `unavailable`. */
+  /**
+   * Asks one node, which may be this node. Throws that node's `RegistryError`, or `unavailable`.
+   */
   ask(node: string, question: Question): Promise<Answer>
-  /** Asks the nodes at the same time; by default all calling nodes, with this one. */
+  /** Asks the nodes in parallel. The default is all calling nodes, including this node. */
   askAll(question: Question, nodes?: Iterable<string>): Promise<Shares<Answer>>
 }
 
@@ -54,8 +56,9 @@ export class NodeShares {
   }
 
   /**
-   * Declares a question, and how this node answers it. `withinMs` limits the wait for other nodes.
-   * Releases share the name, so a change of the question or the answer needs a new name.
+   * Declares a kind of question, and how this node answers it. `withinMs` limits the wait for other
+   * nodes. Nodes of different releases use the same `name`, so a change to the format of the
+   * question or the answer needs a new name.
    */
   topic<Question, Answer>(
     name: string,

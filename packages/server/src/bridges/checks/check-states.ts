@@ -21,14 +21,16 @@ export function isReported({ reports }: CheckState): boolean {
   return reports !== undefined
 }
 
-/** The facts that follow from the states of all checks of an instance. */
+/** Derives the status of an instance, and its reason, from the states of all its checks. */
 export function statusOf(states: readonly CheckState[]): Pick<Facts, 'status' | 'statusReason'> {
   const health = worstOf(states.map(healthOf))
   const reason = health.status === 'up' ? '' : health.reason
   return { status: health.status, statusReason: reason.slice(0, LIMITS.statusReasonMaxLength) }
 }
 
-/** The states of the reported checks. A check keeps its state through a new definition. */
+/**
+ * Returns the states of the reported checks. A check keeps its state when the definition changes.
+ */
 export function reportedIn(record: InstanceRecord, { reported = [] }: Definition): CheckState[] {
   const before = statesIn(record).filter(isReported)
   return reported.map(({ key, ttlMs, firstStatus }) => {
@@ -40,7 +42,9 @@ export function reportedIn(record: InstanceRecord, { reported = [] }: Definition
   })
 }
 
-/** The health that follows from the called checks; undefined if they have no keys. */
+/**
+ * Derives the health from the states of the called checks. Undefined if those checks have no keys.
+ */
 export function calledIn(record: InstanceRecord, { checks }: Definition): Health | undefined {
   if (checks?.[0]?.key === undefined) return undefined
   const before = statesIn(record).filter((state) => !isReported(state) && !state.ofNode)
@@ -51,7 +55,7 @@ export function calledIn(record: InstanceRecord, { checks }: Definition): Health
   return { ...worstOf(parts), parts }
 }
 
-/** The reverse of `calledIn`. */
+/** Converts a health into the states of the called checks. It is the inverse of `calledIn`. */
 export function calledStates({ checks = [] }: Definition, all: Health): CheckState[] {
   return checks.flatMap(({ key }, at): CheckState[] => {
     const health = all.parts?.[at] ?? all
@@ -65,7 +69,10 @@ export function calledStates({ checks = [] }: Definition, all: Health): CheckSta
   })
 }
 
-/** Gives each state the time of its last change, which is now if its status differs from that in the record. */
+/**
+ * Sets `sinceMs` in each state to the time of its last status change. That time is now if the
+ * status differs from the status in the record.
+ */
 export function withChangeTimes(
   states: readonly CheckState[],
   record: InstanceRecord,

@@ -19,11 +19,18 @@ import { Compile, type Validator } from 'typebox/compile'
 import { Definition, type CalledCheck, type ReportedCheck } from '../../catalog/index.ts'
 import { isLoopbackIp, type CallRule } from '../../security/index.ts'
 
-/** The native API offers only the fields of `RegisterBody`. */
+/**
+ * The registration of a persistent instance. The native API offers only the fields of
+ * `RegisterBody`.
+ */
 export interface PersistentBody extends Omit<RegisterBody, 'checks'> {
-  /** The checks that the nodes call. Times and thresholds are moved into their bounds. */
+  /**
+   * The checks that the nodes call. Their times and thresholds are clamped to the allowed range.
+   */
   readonly checks?: CalledCheck[]
-  /** The checks that the instance reports itself. A short ttl is raised. */
+  /**
+   * The checks that the instance reports itself. A ttl below the minimum is raised to the minimum.
+   */
   readonly reported?: ReportedCheck[]
   readonly foreign?: string
 }
@@ -33,7 +40,7 @@ export interface PersistentBody extends Omit<RegisterBody, 'checks'> {
  * when it puts 1,000 records into one message, and that message must still fit.
  */
 const UNCOUNTED_MAX_LENGTH = 7_168
-/** The longest state of a check, without its key. */
+/** The maximum length of the state of one check, excluding its key. */
 const STATE_LENGTH = LIMITS.checkOutputMaxLength + 100
 
 let validator: Validator | undefined
@@ -41,7 +48,7 @@ let validator: Validator | undefined
 export interface DefineContext {
   readonly rule: CallRule
   readonly origin: NonNullable<Definition['origin']>
-  /** Resolves to no addresses if the name is unknown now. */
+  /** Looks up a host name. Returns an empty list if the name cannot be resolved at the moment. */
   readonly addressesOf: (name: string) => Promise<readonly string[]>
 }
 
@@ -50,7 +57,10 @@ export function isDefinition({ persistent, checks, removeAfterDownMs }: Register
   return persistent === true || (checks?.length ?? 0) > 0 || removeAfterDownMs !== undefined
 }
 
-/** Rejects with `invalid_argument`, `limit_exceeded`, or `forbidden` for an address. */
+/**
+ * Builds the definition for a registration. Rejects with `invalid_argument` or `limit_exceeded`, or
+ * with `forbidden` if a check targets an address that the nodes must not call.
+ */
 export async function define(body: PersistentBody, context: DefineContext): Promise<Definition> {
   checkFields(body)
   const facts = asStored(body)
@@ -77,8 +87,9 @@ export async function define(body: PersistentBody, context: DefineContext): Prom
 }
 
 /**
- * Returns why the checks of a definition must not call an address. `--call-networks` lets clients
- * look at other machines, but not send them requests that may change something.
+ * Returns the reason why the checks of a definition must not call an address, or undefined if they
+ * may. `--call-networks` lets clients probe other machines, but not send them requests that may
+ * change something.
  */
 export function callRefusal(
   rule: CallRule,
@@ -122,7 +133,10 @@ function checkFields(body: PersistentBody): void {
   }
 }
 
-/** Validates the definition as a restore will, since no schema has checked the body of a front. */
+/**
+ * Builds the stored form, and validates it as a restore would. The validation is needed because no
+ * schema has checked a body that a front has built.
+ */
 function asStored(body: PersistentBody): Definition {
   const { checks = [], reported = [], removeAfterDownMs } = body
   const bounded = {

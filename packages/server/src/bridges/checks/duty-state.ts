@@ -1,6 +1,7 @@
 /**
- * The state of this node for one persistent instance. Pure. Each review derives it anew from both
- * planes, so there is no event that a node could miss. `SPEC.md` has the transitions.
+ * Derives the role of this node for one persistent instance. Pure. Each review derives the state
+ * again from both planes, so there is no event that a node could miss. `SPEC.md` lists the
+ * transitions.
  *
  * @module
  */
@@ -17,11 +18,17 @@ export interface DutyFacts {
   readonly record: InstanceRecord
   /** Undefined until this node has a view of the catalog. */
   readonly viewRevision: number | undefined
-  /** The revision of the definition that a cancel in the instance plane has ended; 0 without a cancel. */
+  /**
+   * The revision of the definition whose record was cancelled in the instance plane, or 0 if there
+   * was no cancel.
+   */
   readonly cancelledRevision: number
   /** Whether this node knows no other node that runs checks. */
   readonly isAlone: boolean
-  /** Whether the definition has been unchanged long enough for its writer's record to arrive. */
+  /**
+   * Whether the definition has been unchanged for long enough that the record from the node that
+   * wrote it should have arrived.
+   */
   readonly isSettled: boolean
 }
 
@@ -40,7 +47,7 @@ export type DutyState =
   | { readonly kind: 'gone' }
   /** Other nodes do the work. */
   | { readonly kind: 'idle' }
-  /** This node has a record, and no view in which to look for its definition. */
+  /** This node has a record, but no catalog view in which to look up the definition. */
   | { readonly kind: 'viewless'; readonly renews: boolean; readonly ttlMs: number }
   /** This node is the home of a record whose definition is not in the view. */
   | { readonly kind: 'orphaned'; readonly isCertain: boolean }
@@ -50,7 +57,10 @@ export type DutyState =
   | { readonly kind: 'cancelled'; readonly isFirst: boolean; readonly revision: number }
   /** One plane is ahead of the other, so a write could undo a newer one. */
   | { readonly kind: 'settling'; readonly isFirst: boolean; readonly renews: boolean }
-  /** This node is asked as the second, but the first has not written the record of this definition. */
+  /**
+   * This node is asked to act as the second node, but the first node has not yet written the record
+   * for this definition.
+   */
   | { readonly kind: 'standby' }
   | First
   | Second
@@ -75,7 +85,7 @@ export function dutyState(facts: DutyFacts): DutyState {
   return facts.defined ? withDefinition(facts, facts.defined) : withoutDefinition(facts)
 }
 
-/** Whether the state is one of the node that ranks first. */
+/** Whether the state means that this node ranks first for the instance. */
 export function ranksFirst(state: DutyState): boolean {
   return 'isFirst' in state ? state.isFirst : state.kind === 'first'
 }

@@ -32,7 +32,7 @@ import { asConfirmedDown, verdictOfSecond } from './verdict.ts'
 
 export interface DutyParts extends OwnChecksParts, FirstNodeParts, PublishParts, ClockAndLog {
   readonly catalog: Pick<Catalog, 'readNow'>
-  /** For failures that many instances may have at once. */
+  /** The log for failures that many instances may have at once. It suppresses repeated messages. */
   readonly failureLog: Logger
 }
 
@@ -47,7 +47,7 @@ const CHECKING: ReadonlySet<DutyState['kind']> = new Set(['first', 'second', 'se
 export class Duty {
   readonly key: InstanceKey
   readonly checks: OwnChecks
-  /** Monotonic time of the next review, if nothing changes before. */
+  /** The monotonic time of the next review, unless a change triggers an earlier review. */
   dueAtMs = Infinity
   /** Whether this node ranked first at the last review. */
   isFirst = false
@@ -55,7 +55,10 @@ export class Duty {
   /** Exists from the state `first` until the checks stop. */
   #firstNode: FirstNode | undefined
   #settlesAtMs = 0
-  /** Kept here, since the tombstone may expire before the definition can be deleted. */
+  /**
+   * The last cancelled revision. It is remembered here because the tombstone may expire before the
+   * definition can be deleted.
+   */
   #cancelledRevision = 0
   #isWriting = false
 
@@ -65,12 +68,18 @@ export class Duty {
     this.#parts = parts
   }
 
-  /** Call it when the definition has changed. */
+  /**
+   * Starts the wait for the record that belongs to a new definition. Call it when the definition
+   * has changed.
+   */
   startSettling(): void {
     this.#settlesAtMs = this.#parts.clock.monotonicMs() + SETTLE_MS
   }
 
-  /** Returns false when there is nothing left to do, until a plane changes again. */
+  /**
+   * Derives the state and performs its step. Returns false if there is nothing left to do until one
+   * of the planes changes again.
+   */
   review(): boolean {
     const nowMs = this.#parts.clock.monotonicMs()
     const facts = this.#facts(nowMs)
@@ -103,8 +112,9 @@ export class Duty {
   }
 
   /**
-   * Only nodes on the registering machine can check its loopback. If none is live, all nodes are
-   * ranked, so that one still renews the record.
+   * Ranks the nodes for this instance. Only nodes on the registering machine can check its loopback
+   * address. If no such node is live, all nodes are ranked, so that some node still renews the
+   * record.
    */
   #ranked(stored: StoredDefinition): RankedDefinition {
     const { callsLoopback, origin } = stored.definition
@@ -158,13 +168,17 @@ export class Duty {
     if (unsaved) this.#write(() => definitions.edit(stored, unsaved))
   }
 
-  /** The checks have already failed often enough on the first node, so one failure here confirms them. */
+  /**
+   * Runs the checks as the second node. They have already reached their failure threshold on the
+   * first node, so a single failure here confirms the result.
+   */
   #actAsSecond({ stored, published }: Second): void {
     const isConfirmed = published.checker === 'second' && published.health.status === 'down'
     let own = this.checks.run(stored, isConfirmed ? published.health : UNCHECKED)
     const confirmed = asConfirmedDown(own)
     if (confirmed) {
-      // Restart them as down, so that a recovery needs as many passes as after any other failure.
+      // Restart the checks in the state `down`, so that a recovery needs as many passes as after
+      // any other failure.
       this.#stop()
       own = this.checks.run(stored, confirmed)
     }
@@ -184,7 +198,10 @@ export class Duty {
     log.info({ ...this.key, removeAfterDownMs }, 'removed a persistent instance that stayed down')
   }
 
-  /** Starts a write to the catalog, unless one is on its way. A later review repeats it if needed. */
+  /**
+   * Starts a write to the catalog, unless a write is in progress. A later review retries it if
+   * needed.
+   */
   #write(write: () => Promise<void>): void {
     this.#reviewBy(this.#parts.clock.monotonicMs() + RETRY_MS)
     if (this.#isWriting) return

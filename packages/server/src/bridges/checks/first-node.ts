@@ -1,6 +1,7 @@
 /**
  * The three timers of the first node: for the answer of the second node, for the reports of the
- * instance, and for its removal. They are not handed over, so a new first node starts them again.
+ * instance, and for the removal of the instance. The timers are not handed over, so a new first
+ * node restarts them.
  *
  * @module
  */
@@ -20,7 +21,7 @@ export interface FirstNodeParts {
   readonly instances: InstancePlane
   readonly nodes: CallingNodes
   readonly networkFault: NetworkFault
-  /** When a node last joined, left or stopped answering, in the time of the instance plane. */
+  /** When a node last joined, left or stopped answering, on the clock of the instance plane. */
   readonly disturbedAtMs: () => number
 }
 
@@ -28,18 +29,24 @@ export interface Evaluation {
   readonly verdict: CheckVerdict
   /** Whether the instance has been down for its `removeAfterDownMs`. */
   readonly isRemovalDue: boolean
-  /** The monotonic time at which the next timer ends. */
+  /** The monotonic time at which the next timer expires. */
   readonly dueAtMs: number
 }
 
-/** How long the first node waits for the result of the second, plus the timeout of the checks. */
+/**
+ * How long the first node waits for the result of the second node, in addition to the longest
+ * timeout of the checks.
+ */
 const ANSWER_MS = 15_000
 
 export class FirstNode {
   readonly #checks: OwnChecks
   readonly #parts: FirstNodeParts
   #askedAtMs: number | undefined
-  /** A new definition restarts these timers, since its registration is a sign of life. */
+  /**
+   * The timers for the current revision. A new definition restarts them, because a registration
+   * shows that the instance is alive.
+   */
   #since: { readonly revision: number; reportTimers?: ReportTimers; downAtMs?: number } = {
     revision: 0,
   }
@@ -87,7 +94,7 @@ export class FirstNode {
     return { called: verdictOfFirst(published, own, hasSecond ? second : 'none'), giveUpAtMs }
   }
 
-  /** `leftMs`: the time until the next reported check may lapse. */
+  /** Evaluates the reported checks. `leftMs` is the time until the next of them may lapse. */
   #reported(
     { definition }: StoredDefinition,
     record: InstanceRecord,
@@ -105,7 +112,10 @@ export class FirstNode {
     })
   }
 
-  /** A removal is final, so a failure counts only if this node itself cannot be its cause. */
+  /**
+   * Returns when the instance is due for removal. A removal is final, so a failure counts only if
+   * this node itself cannot have caused it.
+   */
   #removalAtMs({ definition }: StoredDefinition, verdict: CheckVerdict, nowMs: number): number {
     const { removeAfterDownMs } = definition
     if (removeAfterDownMs === undefined) return Infinity

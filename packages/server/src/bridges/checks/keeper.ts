@@ -1,6 +1,7 @@
 /**
- * Keeps the persistent instances of the catalog in the instance plane. It reviews an instance when
- * one of the planes, its health or the set of nodes has changed, and when it is due.
+ * Keeps a record in the instance plane for each persistent instance in the catalog. The keeper
+ * reviews an instance when one of the planes, the instance's health or the set of nodes has
+ * changed, and when a review is due.
  *
  * @module
  */
@@ -33,13 +34,16 @@ export class Keeper implements Actor {
   readonly #parts: DutyParts
   readonly #duties = new Map<string, Duty>()
   readonly #pending = new Set<Duty>()
-  /** The instances that a review of all has not enqueued yet. */
+  /** The instances that the current full review has not enqueued yet. */
   #walk: Iterator<InstanceKey, void> | undefined
   #isRunning = false
   #disturbedAtMs = -Infinity
   #cancelTurn: (() => void) | undefined
 
-  /** Create it before the plane loads its records, so that it finds those without a definition. */
+  /**
+   * Create the keeper before the instance plane loads its records, so that the keeper finds the
+   * records that have no definition.
+   */
   constructor(options: KeeperOptions) {
     const { instances, clock, random } = options
     const failureLog = withoutRepeats(options.log, clock)
@@ -65,7 +69,10 @@ export class Keeper implements Actor {
     return { kept: kept.length, refused: kept.filter(({ checks }) => checks.isRefused).length }
   }
 
-  /** Reviews an instance soon, for a change that its own record and definition do not show. */
+  /**
+   * Schedules a review of an instance. Call it after a change that affects the instance but is not
+   * visible in its own record or definition.
+   */
   review(key: InstanceKey): void {
     this.#enqueue(key)
   }

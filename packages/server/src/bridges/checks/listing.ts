@@ -1,5 +1,6 @@
 /**
- * How a definition, the edits of operators and a verdict become one record, and back. Pure.
+ * Merges a definition, the edits of operators and a verdict into one record, and extracts the edits
+ * and the verdict from a record. Pure.
  *
  * @module
  */
@@ -26,7 +27,10 @@ export function definedFacts(definition: Definition): FactsRequest {
   return { ...definition, metadata: { ...metadata, [CHECKS_METADATA_KEY]: checksText(checks) } }
 }
 
-/** Returns the verdict in a record. A new definition keeps it if it checks the same targets. */
+/**
+ * Extracts the verdict from a record. The verdict also applies to a new definition that checks the
+ * same targets.
+ */
 export function verdictIn(
   record: InstanceRecord,
   { definition, revision }: StoredDefinition,
@@ -55,8 +59,8 @@ export function verdictIn(
 }
 
 /**
- * Returns the edits of operators. They reach the record first and the catalog later, so those in
- * the record win.
+ * Returns the edits of operators. Edits reach the record first and the catalog later, so the edits
+ * in the record take precedence.
  */
 export function editsIn(record: InstanceRecord, defined: Facts, stored: StoredEdits): Edits {
   const { life, content, override } = record
@@ -79,7 +83,10 @@ interface StoredEdits {
 }
 
 interface CurrentEdits extends StoredEdits {
-  /** See `metadataWithWeight`. Only the record has the order of the edits. */
+  /**
+   * See `metadataWithWeight`. It comes from the record, because the catalog does not store the
+   * order of the edits.
+   */
   readonly isWeightKeyNewer: boolean | undefined
 }
 

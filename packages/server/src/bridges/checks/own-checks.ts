@@ -12,7 +12,9 @@ export interface OwnChecksParts {
 /** The checks that this node calls for one instance, as its first or second node. */
 export class OwnChecks {
   readonly key: InstanceKey
-  /** Whether the rule for calls refused the last address. Then a failure says nothing about the target. */
+  /**
+   * Whether the call rule refused the last address. If so, a failure says nothing about the target.
+   */
   isRefused = false
   readonly #parts: OwnChecksParts
   #running: StoredDefinition | undefined
@@ -27,7 +29,10 @@ export class OwnChecks {
     return this.#parts.runner.healthOf(this)
   }
 
-  /** Runs the checks of this definition, and returns their health. `from`: the health until they have results. */
+  /**
+   * Runs the checks of this definition, and returns their health. `from` is the health to assume
+   * until the checks have results.
+   */
   run(stored: StoredDefinition, from: Health): Health {
     const { runner, rule } = this.#parts
     if (this.#running !== stored) {

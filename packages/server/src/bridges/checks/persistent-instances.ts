@@ -36,11 +36,14 @@ import { report, type CheckReport, type ReportOutcome } from './reports.ts'
 export interface PersistentOptions extends Omit<KeeperOptions, 'definitions' | 'catalog'> {
   readonly catalog: Pick<Catalog, 'definitions' | 'readNow'>
   readonly definitionsMax: number
-  /** Resolves a name. Rejects if it is unknown now. */
+  /** Resolves a host name. Rejects if the name cannot be resolved at the moment. */
   readonly addressesOf: (name: string) => Promise<readonly string[]>
 }
 
-/** Without a protocol, the instance keeps its registrant. */
+/**
+ * A registration of a persistent instance. If `protocol` is omitted, the instance keeps its
+ * registrant.
+ */
 export interface PersistentRequest extends RegistrantFields {
   readonly ref: InstanceRef
   readonly body: PersistentBody
@@ -52,8 +55,9 @@ export interface PersistentRequest extends RegistrantFields {
    */
   readonly keepsOrigin?: boolean | undefined
   /**
-   * For a protocol whose clients ask for no checks: the nodes check the port if they may call it.
-   * The given status then counts only if it is `out_of_service`, which becomes a drain.
+   * Adds a TCP check of the port, if the nodes may call it. It is meant for protocols whose clients
+   * request no checks. With that check, the given status counts only if it is `out_of_service`,
+   * which becomes a drain.
    */
   readonly checksPort?: boolean | undefined
 }
@@ -102,7 +106,10 @@ export class PersistentInstances implements Actor {
     return this.#inTurn(request.ref, (key) => this.#register(key, request))
   }
 
-  /** Also removes the checks of the instance, which would undo the status. Rejects as `register` does. */
+  /**
+   * Sets the health of an instance. Also removes its checks, whose results would overwrite the
+   * status. Rejects as `register` does.
+   */
   async setHealth(request: HealthRequest): Promise<HealthOutcome> {
     const { persistent } = this.#options.instances
     return this.#inTurn(request.ref, async (key): Promise<HealthOutcome> => {
@@ -115,7 +122,9 @@ export class PersistentInstances implements Actor {
     })
   }
 
-  /** Rejects as `register` would for the content of the request, and changes nothing. */
+  /**
+   * A dry run: rejects if `register` would refuse the content of the request, and changes nothing.
+   */
   async validate(request: PersistentRequest): Promise<void> {
     const { instances } = this.#options
     const key = instances.resolve(request.ref)
@@ -128,17 +137,17 @@ export class PersistentInstances implements Actor {
   }
 
   /**
-   * Takes the result of a check in `body.reported`, at any node and without the catalog. Returns
-   * `unknown` if there is no such instance or key, and `called` for a check that the nodes run.
-   * Throws `ambiguous_zone`.
+   * Records the result of a check in `body.reported`. It works on any node and does not need the
+   * catalog. Returns `unknown` if there is no such instance or key, and `called` for a check that
+   * the nodes run. Throws `ambiguous_zone`.
    */
   report(ref: InstanceRef, result: CheckReport): ReportOutcome {
     return report(this.#options.instances, ref, result)
   }
 
   /**
-   * The last registration, for a front that adds or removes a check and registers it again. It has
-   * the secrets of the checks, so it must not reach the caller.
+   * Returns the last registration, so that a front can add or remove a check and register it again.
+   * The result contains the secrets of the checks, so it must not reach the caller.
    */
   bodyOf(ref: InstanceRef): PersistentBody | undefined {
     const { instances, definitions } = this.#options
@@ -154,8 +163,9 @@ export class PersistentInstances implements Actor {
   }
 
   /**
-   * Changes only the fact `foreign`, if it still is `before`. The checks keep the origin of their
-   * registration. Rejects with `limit_exceeded`, or because the catalog is unavailable.
+   * Replaces only the fact `foreign`, provided that it still equals `before`. The checks keep the
+   * origin of their registration. Rejects with `limit_exceeded`, or because the catalog is
+   * unavailable.
    */
   async replaceForeign(
     ref: InstanceRef,
@@ -174,7 +184,7 @@ export class PersistentInstances implements Actor {
     if (now && isLive(record)) publish(this.#options, now, verdictIn(record, now))
   }
 
-  /** The writes of one instance run one after another. */
+  /** Serialises the writes to one instance. */
   #inTurn<Answer>(ref: InstanceRef, act: (key: InstanceKey) => Promise<Answer>): Promise<Answer> {
     const key = this.#options.instances.resolve(ref)
     return this.#queue.run({ exclusive: [instanceKeyText(key)] }, () => act(key))
@@ -228,8 +238,9 @@ export class PersistentInstances implements Actor {
   }
 
   /**
-   * Checks decide the status, so a drain stands for a registration that is `out_of_service`. Only a
-   * change counts: a repeated registration must not undo what an update has enabled.
+   * Drains an instance that is registered as `out_of_service`, because its checks decide the
+   * status. Only a change of the registered status counts: a repeated registration must not drain
+   * an instance that an update has enabled.
    */
   #drainAsRegistered(
     { place, definition }: StoredDefinition,
@@ -244,13 +255,16 @@ export class PersistentInstances implements Actor {
     const own = overrideProtocol(record) === protocol ? statusOverride(record) : undefined
     const set = (value: 'out_of_service' | null): unknown =>
       instances.set(place, { statusOverride: value, protocol }, { principal })
-    // The override `up` has enabled an instance without checks, and would hide their results.
+    // The override `up` was set to enable the instance while it had no checks. It would now hide
+    // the results of the checks.
     const hidesChecks = own === 'up' && definition.checks !== undefined
     if (hidesChecks || (wasDrained && !isDrained && own)) set(null)
     else if (isDrained && (!wasDrained || !record.override)) set('out_of_service')
   }
 
-  /** A new definition would drop a patch that the keeper has not stored yet. */
+  /**
+   * Saves the patches that the keeper has not stored yet, because a new definition would drop them.
+   */
   async #saveEdits(key: InstanceKey): Promise<void> {
     const { instances, definitions } = this.#options
     const stored = definitions.get(key)

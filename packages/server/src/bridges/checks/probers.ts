@@ -1,5 +1,6 @@
 /**
- * What a node puts around its prober, so that its own troubles change the status of no instance.
+ * Wrappers around the prober that keep a node's own problems (a lost network, too many sockets)
+ * from changing the status of instances.
  *
  * @module
  */
@@ -25,7 +26,8 @@ export class NetworkFault {
   }
 
   /**
-   * Whether a failure is probably ours: the target did not answer, and nor does any other machine.
+   * Whether the network of this node probably caused a failure: the node is cut off, and neither
+   * the target nor any other machine answers.
    */
   explains(reason: string): boolean {
     return this.#isCutOff() && !this.#hasReachedOthers && NO_ANSWER.test(reason)

@@ -27,7 +27,10 @@ export interface PublishedInstance {
   readonly unsaved: Edits | undefined
 }
 
-/** Writes the record of a definition, unless it is current. Throws `limit_exceeded`, `forbidden`. */
+/**
+ * Writes the record for a definition, unless the record is up to date. Throws `limit_exceeded` or
+ * `forbidden`.
+ */
 export function publish(
   parts: PublishParts,
   stored: StoredDefinition,

@@ -20,17 +20,20 @@ import { withChangeTimes, isReported, statusOf } from './check-states.ts'
 export interface CheckReport {
   readonly key: string
   readonly status: CheckStatus
-  /** Readers of the service see it. A long one is cut. */
+  /** A text that readers of the service can see. A long note is truncated. */
   readonly note?: string | undefined
   readonly principal?: string | undefined
 }
 
-/** `changed`: the check has another status now. `noted`: it has only another note. */
+/** `changed`: the status of the check has changed. `noted`: only its note has changed. */
 export type ReportOutcome = 'same' | 'noted' | 'changed' | 'unknown' | 'called'
 
 /** Added to the ttl in a cluster, for a report that another node is still forwarding. */
 const TRAVEL_MS = 1_000
-/** Each change of the nodes restarts the ttl, but a check lapses after this many ttls at most. */
+/**
+ * Each change in the set of nodes restarts the ttl, but a check lapses after at most this many
+ * ttls.
+ */
 const LAPSE_MAX_TTLS = 3
 
 export function report(
@@ -65,10 +68,13 @@ export function report(
   return isSame ? 'same' : 'noted'
 }
 
-/** All times are those of the plane, which exclude stalls. */
+/**
+ * The inputs of `ReportTimers`. All times are on the clock of the instance plane, which excludes
+ * stalls.
+ */
 export interface ReportTimes {
   readonly nowMs: number
-  /** The last renewal by a client that has reached this node. */
+  /** When the last renewal by a client reached this node. */
   readonly renewedAtMs: number
   /** When a node last joined, left or stopped answering. Reports may have failed then. */
   readonly disturbedAtMs: number
@@ -83,12 +89,18 @@ interface LastReport {
   readonly atMs: number
 }
 
-/** Finds the checks of one instance whose ttl has passed. Each ttl starts at the first call. */
+/**
+ * Finds the reported checks of one instance whose ttl has expired. Each ttl starts at the first
+ * call of `evaluate`.
+ */
 export class ReportTimers {
-  /** In the order of the states. A list needs a quarter of the memory of a map. */
+  /**
+   * The last report of each check, in the order of the states. An array needs a quarter of the
+   * memory of a map.
+   */
   #lastReports: readonly LastReport[] = []
 
-  /** `leftMs`: the time until the next check may lapse. */
+  /** Marks the checks that have lapsed. `leftMs` is the time until the next check may lapse. */
   evaluate(
     states: readonly CheckState[],
     { nowMs, renewedAtMs, disturbedAtMs, wasUnreachable, hasPeers }: ReportTimes,

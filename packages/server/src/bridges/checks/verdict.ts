@@ -1,9 +1,9 @@
 /**
- * What a node publishes about an instance, given its own results. Pure.
+ * Decides what a node publishes about an instance, given the node's own results. Pure.
  *
- * The first node always checks. When its checks fail, it asks the second node, whose results then
- * decide until the checks of the first pass again. So one node that cannot reach a target changes
- * no status.
+ * The first node always runs the checks. When they fail, it asks the second node, whose results
+ * then decide until the checks pass on the first node again. So a single node that cannot reach a
+ * target does not change the status.
  *
  * @module
  */
@@ -19,7 +19,10 @@ export interface CheckVerdict {
   readonly reported?: readonly CheckState[]
 }
 
-/** `none`: there is no second node. `silent`: it has not answered in time. */
+/**
+ * The availability of the second node. `none`: there is no second node. `silent`: it has not
+ * answered in time.
+ */
 export type SecondAnswer = 'present' | 'silent' | 'none'
 
 export function needsSecond({ checker }: CheckVerdict): boolean {
@@ -39,7 +42,10 @@ export function verdictOfFirst(
   return { health: second === 'silent' ? own : published.health, checker: 'asked' }
 }
 
-/** Returns `own` as down if a check has failed, but not yet as often as its threshold asks. */
+/**
+ * Returns `own` with the status `down` if a check has failed but has not yet reached its failure
+ * threshold. Otherwise returns undefined.
+ */
 export function asConfirmedDown(own: Health): Health | undefined {
   const parts = own.parts?.map((part) => asConfirmedDown(part) ?? part)
   if (own.status !== 'starting') return undefined

@@ -34,7 +34,7 @@ export interface ConnectedService extends ServiceKey, CancelContext {
 }
 
 export interface ConnectedRequest extends ConnectedService, RegistrantFields {
-  /** Of instances with the same id, the last one counts. */
+  /** If several instances have the same id, the last one wins. */
   readonly instances: readonly { readonly id: string; readonly facts: FactsRequest }[]
 }
 
@@ -61,7 +61,7 @@ export class ConnectedInstances implements Actor {
     this.#keeper = new HoldKeeper({ instances, records: this.#records, clock })
   }
 
-  /** After `signal` aborts, nothing is renewed or cancelled any more. */
+  /** Runs until `signal` aborts. After that, no instance is renewed or cancelled. */
   async run(signal: AbortSignal): Promise<void> {
     await untilAborted(signal)
     this.#keeper.stop()
@@ -102,7 +102,10 @@ export class ConnectedInstances implements Actor {
     return this.#whenShipped(cancelled, cancelled)
   }
 
-  /** The instances of a service that are registered by this connection, and by no later one. */
+  /**
+   * Returns the instances of a service that this connection has registered and no later connection
+   * has taken over.
+   */
   heldBy(request: ConnectedService): readonly InstanceRef[] {
     return this.#holdsOf(request).flatMap((hold) => (this.#isOwn(hold) ? hold.key : []))
   }
@@ -132,7 +135,10 @@ export class ConnectedInstances implements Actor {
     return cancelled
   }
 
-  /** The process may end after the answer, so another node must know of its cancels by then. */
+  /**
+   * Waits until another node has received the cancels, because the process may exit after the
+   * answer.
+   */
   #whenShipped<Result>(cancelled: readonly InstanceKey[], result: Result): Later<Result> {
     if (cancelled.length === 0) return result
     return Promise.all(cancelled.map((key) => this.#instances.shipped(key))).then(() => result)

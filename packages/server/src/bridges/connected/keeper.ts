@@ -1,6 +1,7 @@
 /**
- * Does for the instances of connections what other clients do themselves: it renews them, registers
- * them again when they are missing, and cancels them. Without instances, it has no timer.
+ * Does for connected instances what other clients do themselves: it renews the instances, registers
+ * them again when they are missing, and cancels them. The keeper runs no timer while it has no
+ * instances.
  *
  * @module
  */
@@ -15,28 +16,32 @@ import {
 } from '../../instances/index.ts'
 
 /**
- * `left`: the client has closed the connection in order. `lost`: it has died, fallen silent or broken
- * a limit. `reset`: this node has sent it away, which says nothing about its health.
+ * Why a connection closed. `left`: the client closed it cleanly. `lost`: the client died, stopped
+ * answering or exceeded a limit. `reset`: this node disconnected the client, which says nothing
+ * about the client's health.
  */
 export type ConnectionEnd = 'left' | 'lost' | 'reset'
 
-/** What the front of a connection offers. */
+/** A client connection, as its front presents it to the keeper. */
 export interface ClientConnection {
-  /** Asks for a sign of life. Resolves true when one arrives, and false at the close. */
+  /**
+   * Pings the client. Resolves to true when the client responds, and to false when the connection
+   * closes.
+   */
   answers(): Promise<boolean>
   onClose(listener: (end: ConnectionEnd) => void): void
 }
 
 /** An instance that a connection has registered. Several connections may hold the same one. */
 export interface Hold extends Tenancy {
-  /** The text of its key. */
+  /** The instance key as a string. */
   readonly name: string
   readonly connection: ClientConnection
-  /** When its client came from another connection with this instance, in monotonic time. */
+  /** When the client moved this instance here from another connection, in monotonic time. */
   movedAtMs?: number | undefined
-  /** Once its connection has closed: when it ends, in monotonic time. */
+  /** When the hold expires, in monotonic time. It is set once the connection has closed. */
   endsAtMs?: number
-  /** True while it waits for `connection.answers`. */
+  /** True while the keeper waits for `connection.answers`. */
   isAsking?: boolean
 }
 
@@ -46,7 +51,10 @@ interface KeeperOptions {
   readonly clock: Clock
 }
 
-/** The ttl runs out only when this node is gone. Clients may take 20 s to notice that and to reconnect. */
+/**
+ * The ttl of connected instances. It expires only if this node is gone. Clients may take 20 s to
+ * notice that and to reconnect.
+ */
 export const CONNECTED_TTL_MS = 30_000
 const SWEEP_EVERY_MS = 5_000
 /**
@@ -54,11 +62,14 @@ const SWEEP_EVERY_MS = 5_000
  * then ends it, within the ttl.
  */
 const MOVE_MS = CONNECTED_TTL_MS - SWEEP_EVERY_MS
-/** For this time after a long stall, a close may mean that the client has given up on this node. */
+/**
+ * For this long after a long stall of this node, a closed connection may mean that the client has
+ * given up on this node.
+ */
 const AFTER_STALL_MS = 15_000
 /**
- * A client may notice one failure twice, and so move twice. For this time after a move, an orderly
- * close may mean that it has opened yet another connection, and is about to register there.
+ * A client may notice one failure twice, and so move twice. For this long after a move, a clean
+ * close may mean that the client has opened yet another connection, and is about to register there.
  */
 const AFTER_MOVE_MS = 30_000
 /** How long a cancel waits for another connection with the same instance to answer. */
@@ -71,13 +82,16 @@ export class HoldKeeper {
   readonly #byName = new Map<string, Hold[]>()
   /** The holds to visit next. */
   readonly #queue = new Set<Hold>()
-  /** All calls share one slice, since many connections may close in the same turn of the event loop. */
+  /**
+   * The current time slice. All calls share it, because many connections may close in the same turn
+   * of the event loop.
+   */
   #slices: Slices
   #sweep: Iterator<readonly Hold[]> | undefined
   #size = 0
   #isWorking = false
   #isStopped = false
-  /** Ends the timer and the subscription. Undefined while there are none. */
+  /** Cancels the timer and the subscription. Undefined while neither is active. */
   #rest: (() => void) | undefined
   #incarnation: ConnectedRecords['incarnation'] | undefined
   #stalledAtMs = Number.NEGATIVE_INFINITY
@@ -91,7 +105,7 @@ export class HoldKeeper {
     return this.#size
   }
 
-  /** Keeps a hold that was just written, in place of an `earlier` one of its connection. */
+  /** Adds a hold that was just written. It replaces the `earlier` hold of the same connection. */
   add(hold: Hold, earlier: Hold | undefined): void {
     if (earlier) this.#drop(earlier)
     appendTo(this.#byName, hold.name, hold)
@@ -174,7 +188,7 @@ export class HoldKeeper {
     })
   }
 
-  /** Visits holds for one slice. */
+  /** Visits the due holds for one time slice. */
   #work(): void {
     const { clock } = this.#options
     this.#isWorking = true
@@ -217,7 +231,10 @@ export class HoldKeeper {
     else if (state === 'missing' && hold.isAsking !== true) void this.#askAndRestore(hold)
   }
 
-  /** The connection may be half open: its client may have moved to another node, and ended since. */
+  /**
+   * Registers a missing instance again if its client still answers. The connection may be half
+   * open: the client may have moved to another node and exited since.
+   */
   async #askAndRestore(hold: Hold): Promise<void> {
     hold.isAsking = true
     const isAlive = await hold.connection.answers()
@@ -227,7 +244,7 @@ export class HoldKeeper {
 
   #restore(hold: Hold): void {
     if (this.#isStopped || hold.endsAtMs !== undefined || !this.#has(hold)) return
-    // The node is full. The next sweep tries again.
+    // If the node is full, the next sweep tries again.
     unlessCode('limit_exceeded', () => this.#options.records.write(hold))
   }
 

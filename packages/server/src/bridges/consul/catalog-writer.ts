@@ -1,9 +1,9 @@
 /**
- * The writes of a caller that names the node itself, as in Consul's `catalog/register`.
+ * Handles writes in which the caller names the Consul node itself, as in `catalog/register`.
  *
- * In Consul, an agent undoes within a minute what such a caller writes over its own node, services
- * and checks. Tools rely on that, and write back whole entries to change one tag. Nothing would undo
- * it here, so these parts of a request have no effect.
+ * If such a caller overwrites the node, services or checks of an agent, Consul's agent undoes the
+ * change within a minute. Tools rely on that, and write back whole entries to change one tag.
+ * Nothing would undo the change here, so these parts of a request have no effect.
  *
  * @module
  */
@@ -28,7 +28,7 @@ export interface CatalogEntry extends Pick<ServiceRegistration, 'from'> {
   readonly service?: Pick<ServiceRegistration, 'service' | 'facts'> & {
     readonly kept: Omit<Registration, keyof NodeFields>
   }
-  /** By the id of their service. Those of the node are under `NODE_ID`. */
+  /** The checks, by the id of their service. The checks of the node are under `NODE_ID`. */
   readonly checks: ReadonlyMap<string, readonly WantedCheck[]>
 }
 
@@ -67,7 +67,10 @@ export class CatalogWriter {
     if (isMoved || isBare) await this.#spread(node)
   }
 
-  /** The node stays when its last service ends, if the caller may write nodes. */
+  /**
+   * Deregisters a service. If it was the last service of its node, the node remains, provided that
+   * the caller may write nodes.
+   */
   async deregisterService(name: string, id: string): Promise<void> {
     const old = this.#registrar.resolver.firstOn(name, id)
     await this.#registrar.deregister({ node: name, by: 'id', id })
@@ -101,7 +104,9 @@ export class CatalogWriter {
     return (more) => this.#registrar.changeNode({ ...node, ...via }, { added, edit, from, ...more })
   }
 
-  /** For the checks of other services than that of the request. */
+  /**
+   * Returns the writes for checks that belong to services other than the service in the request.
+   */
   #checkWrites({ node: { node }, service, checks, from }: CatalogEntry): Write[] {
     const ids = [...checks.keys()].filter((id) => id !== NODE_ID && id !== service?.kept.id)
     return ids.map((id) => {
@@ -131,7 +136,8 @@ export class CatalogWriter {
     // The address of an agent may be loopback, where the clients of this service would not find it.
     const sent = entry.keepsNode ? undefined : entry.node.nodeAddress
     const address = kept.address ?? (sent === (node.nodeAddress ?? node.node) ? undefined : sent)
-    // A spread that new fields follow is slow in Node 20, and the order of the fields is stored.
+    // `Object.assign` is used because a spread followed by new fields is slow in Node 20. The order
+    // of the fields matters, because it is stored.
     const onNode = Object.assign({}, kept, { address }, node)
     const registration = Object.assign(onNode, { via: 'catalog' } as const)
     await this.#registrar.register({
@@ -144,7 +150,10 @@ export class CatalogWriter {
     })
   }
 
-  /** Gives the services of the node its new address and metadata, if the caller may write them. */
+  /**
+   * Copies the new address and metadata of a node to those of its services that the caller may
+   * write.
+   */
   async #spread(node: NodeFields): Promise<void> {
     const outdated = [...this.#shared.index.find('node', node.node)].filter(
       (one) =>

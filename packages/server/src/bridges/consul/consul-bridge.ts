@@ -1,6 +1,6 @@
 /**
- * Serves the requests of Consul's clients, and keeps the services and sessions on a node of Consul in
- * step with that node.
+ * Serves the requests of Consul clients, and keeps the services and sessions of a Consul node
+ * consistent with the state of that node.
  *
  * @module
  */
@@ -23,12 +23,15 @@ import { Resolver } from './resolver.ts'
 import { SessionEnds } from './session-ends.ts'
 import { nodeTie, tiesFor, type WantedTies } from './ties.ts'
 
-/** The part for fronts. Each method takes the operations of the caller, and has only its rights. */
+/**
+ * The methods that fronts use. Each takes the operations of the caller, and has only the caller's
+ * rights.
+ */
 export type ConsulCalls = Omit<ConsulBridge, 'run' | 'endlessSessions' | 'deserted'>
 
 const SESSIONS_EVERY_MS = 250
 const MACHINES_EVERY_MS = 1_000
-/** Limit for the share of time that each kind of look takes. */
+/** The maximum share of time that each kind of periodic scan may take. */
 const LOOK_SHARE = 0.02
 const WRITES_AT_ONCE = 32
 
@@ -68,7 +71,7 @@ export class ConsulBridge implements Actor {
     return tiesFor({ index: this.#parts.index, resolver: this.resolver(operations) }, wanted)
   }
 
-  /** Ends a node, and those of its services and sessions that the caller may end. */
+  /** Deregisters a node, and those of its services and sessions that the caller may remove. */
   async deregisterNode(operations: Operations, node: string): Promise<void> {
     await this.registrar(operations).deregister({ node })
     const { sessions } = operations.catalog
@@ -117,7 +120,10 @@ export class ConsulBridge implements Actor {
     }
   }
 
-  /** A registry without definitions and sessions pays nothing. */
+  /**
+   * Runs `look` periodically, and performs the writes that it returns. It is skipped while the
+   * catalog has no definitions and no tied sessions, so that it costs nothing then.
+   */
   #every(everyMs: number, look: () => Promise<DueWrite[]>): Actor {
     const { catalog, clock } = this.#parts
     const run = async (signal: AbortSignal): Promise<void> => {

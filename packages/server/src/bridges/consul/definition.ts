@@ -13,7 +13,7 @@ import { addressIn, foreignOf, isNode, type KeptCheck, type Registration } from 
 
 export type ServiceFacts = Pick<PersistentBody, 'tags' | 'metadata' | 'weight'>
 
-/** Has either `called` or `reported`. */
+/** A check that a registration requests. Either `called` or `reported` is set. */
 export interface WantedCheck {
   readonly kept: KeptCheck
   readonly called?: CalledCheck | undefined
@@ -22,7 +22,10 @@ export interface WantedCheck {
   readonly result?: { readonly status: CheckStatus; readonly note: string }
 }
 
-/** The nodes report it themselves; see `liveness.ts`. */
+/**
+ * The `serfHealth` check of a Consul node. Rollcall's nodes report it themselves; see
+ * `liveness.ts`.
+ */
 const MACHINE_CHECK: ReportedCheck = { key: NODE_CHECKS.alive, firstStatus: 'passing' }
 
 export function definitionOf(
@@ -40,7 +43,7 @@ export function definitionOf(
   const inUrl = isIP(host) === 6 && !host.includes('%') ? `[${host}]` : host
   const isHost = (inUrl !== host || HOST_NAME.test(host)) && host.length <= LIMITS.hostnameMaxLength
   const authority = `${inUrl}:${port}`
-  // Loopback is offered only on the machine with this name.
+  // A loopback address is offered only on the machine that has this host name.
   const hostname = isLoopback(host) && via === undefined ? node : host
   return {
     persistent: true,
@@ -61,7 +64,10 @@ export function definitionOf(
   }
 }
 
-/** Consul has no schemes. Spring states `secure`, and a check of the same port shows the protocol. */
+/**
+ * Infers the URL scheme, which Consul does not record. Spring sets the metadata `secure`, and a
+ * check of the same port reveals the protocol.
+ */
 function schemeOf(
   { metadata }: ServiceFacts,
   checks: readonly WantedCheck[],
@@ -88,7 +94,10 @@ export function checksIn(
   return all.filter(({ called, reported }) => called ?? reported)
 }
 
-/** Keeps the order, so that a repeated registration is the same definition. */
+/**
+ * Merges two lists of checks by id. It keeps the order, so that a repeated registration produces
+ * the same definition.
+ */
 export function merged(
   before: readonly WantedCheck[],
   added: readonly WantedCheck[],

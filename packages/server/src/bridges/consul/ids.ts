@@ -18,7 +18,7 @@ import {
   type Registration,
 } from './registration.ts'
 
-/** The index, and the registrations in it that exist for the caller. */
+/** The index, with a filter for the registrations that the caller can see. */
 export interface Finder {
   readonly index: Pick<RegistrationIndex, 'find'>
   readonly among: (indexed: IndexedRegistration) => boolean
@@ -30,11 +30,14 @@ export interface LocalId {
   readonly id: string
 }
 
-/** `gone`: the agent of the caller once had the id, and now only other agents have it. */
+/**
+ * The result of resolving an id. `gone`: the caller's agent once had the id, and now only other
+ * agents have it.
+ */
 export type Meant = IndexedRegistration | 'unknown' | 'gone' | 'ambiguous'
 
 export interface Arrival {
-  /** The stored name. */
+  /** The service name in its stored form. */
   readonly service: string
   readonly registration: Registration
   readonly nowMs: number
@@ -45,10 +48,13 @@ export const TRUST_PROXY =
 export const UNIQUE_IDS = `Give each instance its own id; in Spring, set spring.cloud.consul.discovery.instance-id. Behind a proxy, you can instead ${TRUST_PROXY}.`
 
 const AGENTS_MAX = 8
-/** A replica that has never been up may still be starting for so long. */
+/** For this long after its registration, a replica that has never been up may still be starting. */
 const STARTING_MS = 60_000
 
-/** Returns the registrations with this id that came from the caller, or else those on its host. */
+/**
+ * Returns the registrations with this id that came from the caller's agent. If there are none,
+ * returns those whose host is the caller's machine.
+ */
 export function ownedBy(
   { index, among }: Finder,
   { agent, by, id }: LocalId,
@@ -69,7 +75,10 @@ export function meantByOther({ index, among }: Finder, { agent, by, id }: LocalI
   return second ? 'ambiguous' : first
 }
 
-/** Returns the registrations with its id that a new one replaces: on its node, or at its host and port. */
+/**
+ * Returns the registrations that a new registration replaces: those with the same id, either on the
+ * same node or at the same host and port.
+ */
 export function replacedBy(
   { index, among }: Finder,
   registration: Registration,
@@ -110,8 +119,9 @@ export function storedIdOf(
 }
 
 /**
- * Returns the registrations that share an id with this one, and the `agents` that all of them must
- * have. It returns only the oldest of many, since the later ones got their `agents` when they arrived.
+ * Returns the registrations that share a service id or check id with this registration, and the
+ * value of `agents` that all of them must have. If there are many, it returns only the oldest,
+ * because the later registrations got their `agents` when they arrived.
  */
 export function sharersOf(
   { index, among }: Finder,
@@ -153,7 +163,10 @@ export function mayBeReplica(
   return status !== 'down' || (upSinceMs === 0 && arrival.nowMs - registeredAtMs < STARTING_MS)
 }
 
-/** Returns the oldest services of agents. A caller on another machine never means the check of a node. */
+/**
+ * Returns the oldest `count` services that agents have registered. Nodes are skipped, because a
+ * caller on another machine never means the check of a node.
+ */
 function firstOfAgents(
   set: ReadonlySet<IndexedRegistration>,
   count: number,

@@ -1,5 +1,5 @@
 /**
- * Lets the check `serfHealth` of a node follow the machine on which Rollcall's agent runs.
+ * Makes the `serfHealth` check of a Consul node follow the machine on which Rollcall's agent runs.
  *
  * ```
  *            a machine has its name     the machine is absent     72 h later, or when it
@@ -29,18 +29,21 @@ import { aliveTie, stateIn } from './ties.ts'
 
 export interface DesertedNode {
   readonly node: string
-  /** Of its instance in `infra.consul-node`. */
+  /** The id of the node's instance in `infra.consul-node`. */
   readonly id: string
 }
 
-/** An agent that restarts is back within this time. */
+/**
+ * How long a machine must be absent before its node fails. An agent that restarts is back within
+ * this time.
+ */
 export const GONE_AFTER_MS = 10_000
-/** As Consul removes a failed node. */
+/** How long a failed node is kept before it is removed. Consul uses the same time. */
 export const REMOVED_AFTER_MS = 72 * 3_600_000
 
 export class Liveness {
   readonly #parts: ConsulParts
-  /** Has all rights. */
+  /** A registrar with all rights. */
   readonly #registrar: Registrar
   /** After a start of this node, an agent has one ttl to register again. */
   readonly #absences = new Absences({ graceMs: LIMITS.ttlDefaultMs })
@@ -50,7 +53,10 @@ export class Liveness {
     this.#registrar = registrar
   }
 
-  /** Call it about every second, also while a look or its writes take longer. */
+  /**
+   * Notes whether this node can hear agents. Call it about every second, even while `look` or its
+   * writes are still running.
+   */
   listen(): void {
     const { clock, isHearing, sightings } = this.#parts
     this.#absences.listen(clock.monotonicMs(), isHearing() && !sightings.isProtected)
@@ -122,8 +128,9 @@ export class Liveness {
   }
 
   /**
-   * The machines with an agent of Rollcall, by the nodes that stand for them. Undefined for an address
-   * that several machines have, such as that of a bridge for containers.
+   * Maps the names of Consul nodes to the machines on which Rollcall's agent runs. The value is
+   * undefined for an address that several machines share, such as the address of a container
+   * bridge.
    */
   async #machinesOfNodes(slices: Slices): Promise<Map<string, string | undefined>> {
     const found = new Map<string, string | undefined>()
@@ -154,14 +161,20 @@ export class Liveness {
     ]
   }
 
-  /** Only one server binds a node of Consul to its machine, and only if it knows all instances. */
+  /**
+   * Whether this server may bind a Consul node to its machine. Only one server does so, and only if
+   * it knows all instances.
+   */
   #mayBind(name: string): boolean {
     const { instances, nodes, canStoreNodes } = this.#parts
     const isFirst = rankFor(name, nodes.live)[0] === instances.place.node
     return isFirst && instances.gapToPeers === undefined && canStoreNodes()
   }
 
-  /** A node that only sessions name gets the first address of its machine. */
+  /**
+   * Returns the fields of a Consul node. If only sessions refer to the node, it gets the first
+   * address of its machine.
+   */
   #fieldsOf(name: string, machine: string): NodeFields {
     const [first] = this.#parts.index.find('node', name)
     if (first) return nodeFieldsOf(first.registration)

@@ -1,5 +1,5 @@
 /**
- * Maintenance is a drain, and metadata with its reason.
+ * Implements Consul's maintenance mode as a drain, plus a metadata key that contains the reason.
  *
  * @module
  */
@@ -10,7 +10,9 @@ import type { Patch, ShownInstance } from '../../instances/index.ts'
 /** The ids of the checks that clients apply to every service of a node. */
 export const NODE_CHECKS = { alive: 'serfHealth', maintenance: '_node_maintenance' } as const
 
-/** With the id of a service after it, the id of the check that shows its maintenance. */
+/**
+ * The prefix of the id of the check that shows a service's maintenance. The service id follows it.
+ */
 export const MAINTENANCE_CHECK = '_service_maintenance:'
 
 export function isCheckOfNode(id: string): boolean {
@@ -33,13 +35,19 @@ export function beginMaintenance(key: MaintenanceKey, reason: string): Maintenan
   }
 }
 
-/** The drain stays while the other kind of maintenance holds. */
+/**
+ * Returns the patch that ends one kind of maintenance. The drain remains while the other kind is
+ * active.
+ */
 export function endMaintenance(key: MaintenanceKey, instance: ShownInstance): Patch {
   const isHeld = maintenanceOf(instance).some(([other]) => other !== key)
   return { ...(!isHeld && { statusOverride: null }), metadata: { [key]: null } }
 }
 
-/** Returns the kinds that hold, with their reasons. None holds after `rollcall undrain`. */
+/**
+ * Returns the active kinds of maintenance, with their reasons. None is active after
+ * `rollcall undrain`.
+ */
 export function maintenanceOf({ record }: ShownInstance): (readonly [MaintenanceKey, string])[] {
   if (record.override?.value !== 'out_of_service') return []
   return MAINTENANCE_KEYS.flatMap((key) => {

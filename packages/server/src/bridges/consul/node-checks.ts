@@ -15,7 +15,7 @@ type Instances = Pick<InstancePlane, 'names' | 'revisionOf'>
 
 const NONE: readonly CheckState[] = []
 
-/** Returns the copies for the record of a definition. */
+/** Returns the states of the node's checks, to be copied into the record of a service. */
 export function checksOfNode(
   instances: Instances,
   { place, definition: { foreign = '' } }: StoredDefinition,

@@ -16,17 +16,23 @@ export interface ConsulBridgeOptions extends ClockAndLog {
   readonly isHearing: () => boolean
 }
 
-/** The state that all requests share. It has no plane, so a request writes only as its caller. */
+/**
+ * The state that all requests share. It contains no plane, so a request can write only with the
+ * rights of its caller.
+ */
 export interface SharedState {
   readonly index: RegistrationIndex
   /** Runs the changes of one id in the order of their arrival. */
   readonly queue: WriteQueue
-  /** False while an earlier release runs, which refuses to renew an instance of `infra.consul-node`. */
+  /**
+   * False while any node runs an earlier release that refuses to renew instances of
+   * `infra.consul-node`.
+   */
   readonly canStoreNodes: () => boolean
   readonly clock: Clock
 }
 
 export type ConsulParts = ConsulBridgeOptions & SharedState
 
-/** A write of the background work. The next look repeats it if it fails. */
+/** A write that a background scan has found to be due. If it fails, the next scan repeats it. */
 export type DueWrite = () => Promise<void>

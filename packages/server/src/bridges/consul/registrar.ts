@@ -1,6 +1,6 @@
 /**
- * The writes of one caller to registrations. A request takes several operations, and each of them checks
- * the rights and limits of the caller, and writes its own audit line.
+ * Writes Consul registrations on behalf of one caller. A request consists of several operations.
+ * Each operation checks the rights and limits of the caller, and writes its own audit line.
  *
  * @module
  */
@@ -50,12 +50,12 @@ import { Resolver, type AskedRegistrations } from './resolver.ts'
 import type { CallerOperations, ServiceRights } from './service-rights.ts'
 
 export interface ServiceRegistration {
-  /** The stored name. */
+  /** The service name in its stored form. */
   readonly service: string
   readonly facts: ServiceFacts
   readonly registration: Registration
   readonly checks: readonly WantedCheck[]
-  /** Whether the earlier checks end. Otherwise, those with other ids stay. */
+  /** Whether all earlier checks are removed. Otherwise, earlier checks with other ids remain. */
   readonly replacesChecks: boolean
   /** See `directAddress`. */
   readonly from: string | undefined
@@ -63,7 +63,7 @@ export interface ServiceRegistration {
 
 export interface RegistrationChange extends Pick<ServiceRegistration, 'from'> {
   readonly added?: readonly WantedCheck[]
-  /** The id of a check. */
+  /** The id of a check to remove. */
   readonly removed?: string
   readonly tags?: ServiceFacts['tags']
   /** Returns the new registration for the current one. */
@@ -110,23 +110,26 @@ export class Registrar {
   async deregister(target: AskedRegistrations): Promise<void> {
     const found = this.resolver.toWrite('instances.cancelAnywhere', target)
     await this.#eachInTurn(found, async (current) => {
-      // An earlier update of their `agents` may have failed.
+      // An earlier update of `agents` in the registrations that share this id may have failed.
       await this.#updateSharers(current.registration)
       await this.#cancel(current)
     })
   }
 
-  /** Returns false if the target is unknown. */
+  /** Changes the registrations that `target` means. Returns false if the target is unknown. */
   change(target: AskedRegistrations, change: RegistrationChange): Promise<boolean> {
     return this.changeAll(this.resolver.toWrite('persistent.register', target), change)
   }
 
-  /** Returns false if all these registrations have ended while the change waited for its turn. */
+  /** Returns false if all these registrations were removed while the change was queued. */
   changeAll(all: readonly IndexedRegistration[], change: RegistrationChange): Promise<boolean> {
     return this.#eachInTurn(all, (current) => this.#change(current, change))
   }
 
-  /** Changes the registration of a node itself. Without one, it changes `initial` and stores that. */
+  /**
+   * Changes the registration of the node itself. If there is none, applies the change to `initial`
+   * and stores the result.
+   */
   async changeNode(initial: Omit<Registration, 'id'>, change: RegistrationChange): Promise<void> {
     const fresh = { id: NODE_ID, ...initial }
     const key = nodeKeyOf(this.#instances.place, fresh.node)
@@ -149,7 +152,7 @@ export class Registrar {
     })
   }
 
-  /** Takes the result of a TTL check. A check that the nodes call is `unknown` too. */
+  /** Records the result of a TTL check. Also returns `unknown` for a check that the nodes call. */
   report(agent: Agent, report: CheckReport): 'done' | 'unknown' | 'ambiguous' {
     const asked = { agent, by: 'check', id: report.key } as const
     const meant = this.resolver.meantToWrite('persistent.report', asked)
@@ -158,7 +161,10 @@ export class Registrar {
     return outcome === 'unknown' || outcome === 'called' ? 'unknown' : 'done'
   }
 
-  /** Begins the maintenance of a service; without a reason, ends it. Returns false for an unknown id. */
+  /**
+   * Starts the maintenance of a service, or ends it if `reason` is undefined. Returns false for an
+   * unknown id.
+   */
   async maintain(asked: LocalId, reason: string | undefined): Promise<boolean> {
     const found = this.resolver.toWrite('instances.set', asked)
     await this.#maintain(found, MAINTENANCE_KEY, reason)
@@ -166,8 +172,8 @@ export class Registrar {
   }
 
   /**
-   * The same for a node and all services of its agent. Clients apply it to the whole node, so it needs
-   * the right for all services that have registered from there.
+   * Like `maintain`, for a node and all services of its agent. Clients apply the maintenance to the
+   * whole node, so the caller needs the right to write all services registered from that node.
    */
   async maintainNode(ofAgent: Omit<Registration, 'id'>, reason: string | undefined): Promise<void> {
     const { index } = this.#shared
@@ -235,7 +241,8 @@ export class Registrar {
     const hasMoved = same !== undefined && !isSameNode(same.registration, registration)
     const inherited = same && !hasMoved ? [] : this.#maintenanceFor(registration, replaced)
     if (hasMoved && hasNodeMaintenance(same)) {
-      // Before the move, so that no reader sees the maintenance of the old node on the new one.
+      // End the maintenance before the move, so that no reader sees the old node's maintenance on
+      // the new node.
       await this.#store(key, { ...stored, isDryRun: true })
       instances.set(key, endMaintenance(NODE_MAINTENANCE_KEY, same.instance))
     }
@@ -277,7 +284,7 @@ export class Registrar {
     return this.#shared.queue.run({ exclusive: [name] }, change)
   }
 
-  /** Returns false if all these registrations have ended while the change waited for its turn. */
+  /** Returns false if all these registrations were removed while the change was queued. */
   async #eachInTurn(
     all: readonly IndexedRegistration[],
     change: (current: IndexedRegistration) => Promise<void>,
@@ -292,7 +299,9 @@ export class Registrar {
     return (await Promise.all(changes)).includes(true)
   }
 
-  /** Names the protocol, so that the cancel ends a maintenance, but not the drain of an operator. */
+  /**
+   * Passes the protocol, so that the cancel ends a Consul maintenance but not an operator's drain.
+   */
   async #cancel({ key }: IndexedRegistration): Promise<void> {
     await this.#instances.cancelAnywhere(key, undefined, { protocol: 'consul' })
   }
@@ -310,7 +319,10 @@ export class Registrar {
     await Promise.all(all.map(({ key }) => instances.shipped(key)))
   }
 
-  /** An instance keeps the maintenance of the service that it replaces, and takes that of its node. */
+  /**
+   * Returns the maintenance that a new instance inherits from the service that it replaces and from
+   * its node.
+   */
   #maintenanceFor(
     registration: Registration,
     [old]: readonly IndexedRegistration[],
@@ -326,20 +338,26 @@ export class Registrar {
     ]
   }
 
-  /** Sets `isContested` on the first replica, so that the refused one cannot deregister it. */
+  /**
+   * Refuses a second replica. Sets `isContested` on the first replica, so that the refused replica
+   * cannot deregister it.
+   */
   async #refuseBeside(first: IndexedRegistration): Promise<never> {
     await this.#replace(first, { isContested: true })
     const message = `An instance with another address and working checks has this id, and was registered from the same address, as behind a proxy or NAT. ${UNIQUE_IDS} To move an instance, remove it with "rollcall cancel" first.`
     throw new RegistryError('already_exists', message)
   }
 
-  /** Replicas that register at the same time on different nodes do not see each other at first. */
+  /**
+   * Updates `agents` again after a delay, because replicas that register at the same time on
+   * different nodes do not see each other at first.
+   */
   #reviewLater(key: InstanceKey): void {
     const review = (): void => {
       const registration = this.#shared.index.at(key)?.registration
       if (!registration) return
       this.#updateSharers(registration).catch((error: unknown) => {
-        // The next registration or deregistration with this id repeats it.
+        // The next registration or deregistration with this id repeats the update.
         if (!(error instanceof RegistryError)) throw error
       })
     }

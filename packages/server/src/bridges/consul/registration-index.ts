@@ -17,11 +17,14 @@ import {
 
 const NONE: ReadonlySet<never> = new Set()
 
-/** Sets of objects by a text. Most have one member, which is stored without the 200 bytes of a set. */
+/**
+ * Maps a string to a set of objects. Most sets have one member, which is stored directly to save
+ * the 200 bytes of a `Set`.
+ */
 class MultiMap<Value extends object> {
   readonly #values = new Map<string, Value | Set<Value>>()
 
-  /** In the order in which they were added. */
+  /** Returns the values in the order in which they were added. */
   get(text: string): ReadonlySet<Value> {
     const found = this.#values.get(text)
     if (!found) return NONE
@@ -50,15 +53,16 @@ class MultiMap<Value extends object> {
 
 export interface IndexedRegistration {
   readonly key: InstanceKey
-  /** The entry of the plane, whose record changes. Read it before you await. */
+  /** The live entry of the instance plane. Its record changes, so read it before any `await`. */
   readonly instance: ShownInstance
   readonly registration: Registration
   readonly foreign: string
 }
 
 /**
- * The name of a node counts in any case. `node` finds the node itself and its services, and `bare` only
- * the node. A registration through a proxy is also found under the node `PROXY`.
+ * The kinds of look-up. Node names are case-insensitive. `node` finds the node itself and its
+ * services, and `bare` finds only the node. A registration made through a proxy is also found under
+ * the node `PROXY`.
  */
 export type By = 'id' | 'check' | 'node' | 'host' | 'bare'
 
@@ -66,8 +70,9 @@ type Instances = Pick<InstancePlane, 'place' | 'serviceKeys' | 'subscribeAll' | 
 type Changed = Parameters<Parameters<Instances['subscribeAll']>[0]>[1]
 
 /**
- * Covers the default env. It follows each change in the same turn of the event loop, so it grows in
- * the slices in which a node loads its instances, and no request has to build it.
+ * The index of the Consul registrations in the default env. It applies each change in the same turn
+ * of the event loop. So it grows in the same time slices in which a node loads its instances, and
+ * no request has to build it.
  */
 export class RegistrationIndex {
   readonly #sets: Record<By, MultiMap<IndexedRegistration>> = {
@@ -77,7 +82,7 @@ export class RegistrationIndex {
     node: new MultiMap(),
     bare: new MultiMap(),
   }
-  /** By the stored id, which has the host, so few services share one. */
+  /** The registrations by stored id. That id includes the host, so few services share an id. */
   readonly #stored = new MultiMap<IndexedRegistration>()
   #changed: Changed[] = []
 
@@ -92,13 +97,16 @@ export class RegistrationIndex {
     })
   }
 
-  /** The set changes with the index, so read it before you await. */
+  /** Returns a live set that changes with the index, so read it before any `await`. */
   find(by: By, text: string): ReadonlySet<IndexedRegistration> {
     this.#catchUp()
     return this.#sets[by].get(by === 'node' || by === 'bare' ? text.toLowerCase() : text)
   }
 
-  /** The registration of the node itself. Nodes of two zones may each have accepted one. */
+  /**
+   * Returns the registration of the Consul node itself. If Rollcall nodes in two zones have each
+   * accepted one, the zone that sorts first wins.
+   */
   nodeNamed(name: string): IndexedRegistration | undefined {
     let first: IndexedRegistration | undefined
     for (const one of this.find('bare', name))

@@ -1,6 +1,7 @@
 /**
- * The record of a registration through Consul's API, which its instance keeps in the fact `foreign`.
- * Fields with their default are omitted, since every node holds this text for every instance. Pure.
+ * The record of a registration made through Consul's API. The instance keeps it in the fact
+ * `foreign`. Fields that have their default value are omitted, because every node holds this text
+ * for every instance. Pure.
  *
  * @module
  */
@@ -18,7 +19,10 @@ import {
   registrantOf,
 } from '../../instances/index.ts'
 
-/** The machine of a caller. It stands for the agent to which the ids of the caller are local. */
+/**
+ * The machine of a caller. It represents the Consul agent, within which the caller's ids are
+ * unique.
+ */
 export interface Agent {
   /** The name of its node, or `PROXY`. */
   readonly name: string
@@ -29,7 +33,7 @@ export interface Agent {
 /** All callers behind proxies that are not trusted are one agent with this name. */
 export const PROXY = ''
 
-/** No service has this id. */
+/** The id in the registration of a node itself. No service has this id. */
 export const NODE_ID = ''
 
 /** An optional field may also be undefined, since encoding the record drops it. */
@@ -69,7 +73,7 @@ const Registration = Type.Object({
   ),
   warningWeight: Type.Optional(Type.Integer()),
   tagOverride: Type.Optional(Type.Boolean()),
-  /** The id of each is its key in the definition. */
+  /** The id of each check is also its key in the definition. */
   checks: Type.Optional(Type.Array(KeptCheck)),
   /** The agents that have or had this id, if there are several. `true`: too many to name. */
   agents: Type.Optional(Type.Union([Type.Array(Type.String()), Type.Literal(true)])),
@@ -96,7 +100,10 @@ export function registrationIn(foreign: string): Registration | undefined {
     : undefined
 }
 
-/** The fact of a node has no id, so that releases before 0.4.0 do not take it for a service. */
+/**
+ * Encodes a registration as the fact `foreign`. The fact of a node has no id, so that releases
+ * before 0.4.0 do not mistake it for a service.
+ */
 export function foreignOf(registration: Registration): string {
   if (!isNode(registration)) return foreignFact('consul', registration)
   const { id: _id, node, ...others } = registration
@@ -107,7 +114,10 @@ export function isNode({ id }: Pick<Registration, 'id'>): boolean {
   return id === NODE_ID
 }
 
-/** Returns undefined for a registration of `catalog/register`, which belongs to no agent. */
+/**
+ * Returns the name of the agent, or undefined for a registration made with `catalog/register`,
+ * which belongs to no agent.
+ */
 export function agentIn({ via, node }: Registration): string | undefined {
   if (via === 'catalog') return undefined
   return via === 'proxy' ? PROXY : node
@@ -118,7 +128,7 @@ export function addressIn({ address, nodeAddress, node }: Registration): string 
   return address ?? nodeAddress ?? node
 }
 
-/** The host that distinguishes it from other registrations with its id. */
+/** Returns the host that distinguishes a registration from other registrations with the same id. */
 export function hostIn(registration: Registration): string {
   const address = addressIn(registration)
   return registration.via === 'catalog' || isLoopback(address) ? registration.node : address
@@ -126,8 +136,8 @@ export function hostIn(registration: Registration): string {
 
 /**
  * Returns the IPv6 address of an instance that is registered with an IPv4 address, or the reverse.
- * Clients state it in the `TaggedAddresses` of the service. Those of the node count if the service has no
- * address of its own.
+ * Clients give it in the `TaggedAddresses` of the service. The tagged addresses of the node are
+ * used if the service has no address of its own.
  */
 export function secondFamilyOf({ foreign }: { readonly foreign: string }): string | undefined {
   const registration = mayHaveField(foreign, 'lan_ipv') ? registrationIn(foreign) : undefined

@@ -1,6 +1,7 @@
 /**
- * Finds the registrations that a caller means. An id is resolved among those that the caller may write,
- * so two teams on one machine can use the same id. The caller is refused only if none of them has it.
+ * Finds the registrations that a caller means. An id is resolved among the registrations that the
+ * caller may write, so two teams on one machine can use the same id. The caller is refused only if
+ * none of those registrations has the id.
  *
  * @module
  */
@@ -58,7 +59,10 @@ export class Resolver {
     return [...all.filter((one) => !among(one)), ...all.filter(among)]
   }
 
-  /** A service on a node that the caller may write: that with the id, or without an id any. */
+  /**
+   * Returns a service on a node that the caller may write: the service with this id, or any service
+   * if `id` is omitted.
+   */
   firstOn(node: string, id?: string): IndexedRegistration | undefined {
     const all =
       id === undefined ? this.#index.find('node', node) : this.#onNode({ node, by: 'id', id })
@@ -66,7 +70,10 @@ export class Resolver {
     return undefined
   }
 
-  /** The registration that describes a node to the caller: that of the node itself, or else the oldest. */
+  /**
+   * Returns the registration that describes a node to the caller: the node's own registration, or
+   * else its oldest service.
+   */
   describing(node: string): IndexedRegistration | undefined {
     const rankOf = (one: IndexedRegistration): number =>
       isService(one) ? one.instance.record.content.registeredAtMs : 0
@@ -74,7 +81,10 @@ export class Resolver {
     return all.sort((left, right) => rankOf(left) - rankOf(right))[0]
   }
 
-  /** The registration with this check on a node. Those that the caller may write come first. */
+  /**
+   * Returns the registration that has this check on a node. It prefers a registration that the
+   * caller may write.
+   */
   withCheck(node: string, id: string): IndexedRegistration | undefined {
     const all = this.#onNode({ node, by: 'check', id })
     return all.find(this.writable.among) ?? all.find(this.#readable.among)
@@ -91,7 +101,10 @@ export class Resolver {
     return [meant]
   }
 
-  /** Throws `not_ready` if the instance may be missing on this node. */
+  /**
+   * Resolves an id for a write. Throws `not_ready` if this node may not have received the instance
+   * yet.
+   */
   meantToWrite(operation: GuardedOperation, asked: LocalId): Meant {
     this.rights.demandSome(operation, asked.id)
     const meant = this.#meant(this.writable, asked)

@@ -1,6 +1,6 @@
 /**
- * What a caller may do with services. The operations check each call anyway. These questions come
- * earlier: they select among registrations, and refuse a request before its first effect.
+ * Checks what a caller may do with services. The operations check each call anyway. These checks
+ * run earlier, to select among registrations and to refuse a request before it has any effect.
  *
  * @module
  */
@@ -9,7 +9,10 @@ import type { InstanceKey, ServiceKey } from '../../instances/index.ts'
 import { toWrite, type Instances, type Operations } from '../../operations/index.ts'
 import type { Need } from '../../security/index.ts'
 
-/** The operations that this folder uses. Those of a request check rights and limits, and write audit lines. */
+/**
+ * The operations that this folder uses. When they belong to a request, they check rights and
+ * limits, and write audit lines.
+ */
 export interface CallerOperations extends Pick<Operations, 'caller' | 'demand' | 'persistent'> {
   readonly instances: Pick<Instances, 'place' | 'gapToPeers' | 'set' | 'cancelAnywhere' | 'shipped'>
 }
@@ -29,13 +32,19 @@ export class ServiceRights {
     this.#ofAll = { area: 'services', may: 'write', name: '', env, below: 'all' }
   }
 
-  /** Without a service: for all services of the default env. */
+  /**
+   * Whether the caller has this right for a service, or for all services of the default env if
+   * `key` is omitted.
+   */
   may(level: Need['may'], key?: ServiceKey): boolean {
     const { rights } = this.#operations.caller
     return rights.isAll || rights.allows({ ...(key ? toWrite(key) : this.#ofAll), may: level })
   }
 
-  /** Refuses unless the caller may write the instance. The error names no service that it may not read. */
+  /**
+   * Throws unless the caller may write the instance. The error does not name a service that the
+   * caller may not read.
+   */
   demand(operation: GuardedOperation, key: ServiceKey & Partial<InstanceKey>): void {
     // A key without a zone comes from the request, so the caller knows the name already.
     const isHidden = key.zone !== undefined && !this.may('read', key)
@@ -43,7 +52,10 @@ export class ServiceRights {
     this.#operations.demand(operation, [isHidden ? this.#ofAll : toWrite(key)], subject)
   }
 
-  /** Refuses a caller without the right for any service, which would otherwise learn that an id is unknown. */
+  /**
+   * Throws if the caller has the right for no service at all. Such a caller would otherwise learn
+   * that an id is unknown.
+   */
   demandSome(operation: GuardedOperation, id: string): void {
     const may = operation === 'instances.list' ? 'read' : 'write'
     const { env } = this.#ofAll

@@ -13,7 +13,7 @@ import { parseTie, stateIn, type Tie } from './ties.ts'
 
 export class SessionEnds {
   readonly #parts: ConsulParts
-  /** The sessions with a broken tie at the last look. */
+  /** The sessions that had a broken tie in the last scan. */
   #suspects: ReadonlySet<string> = new Set()
 
   constructor(parts: ConsulParts) {
@@ -21,8 +21,9 @@ export class SessionEnds {
   }
 
   /**
-   * Returns the writes that end the sessions with a broken tie. The tie must be broken at two looks in a
-   * row: a new session can reach this node before the report that made its check pass.
+   * Returns the writes that end the sessions with a broken tie. The tie must be broken in two
+   * consecutive scans, because a new session can reach this node before the report that made its
+   * check pass.
    */
   async look(): Promise<DueWrite[]> {
     const { catalog, clock } = this.#parts
@@ -67,8 +68,9 @@ export class SessionEnds {
   }
 
   /**
-   * Only the home of the instance decides, since other nodes may have an old state. A check without a
-   * result has not failed: it may only have lost its state in a restart of all nodes.
+   * Whether a check has failed. Only the home of the instance decides, because other nodes may have
+   * an old state. A check without a result has not failed: it may only have lost its state when all
+   * nodes restarted.
    */
   #hasFailed(key: InstanceKey, check: string): boolean {
     const { persistent, gapToPeers } = this.#parts.instances

@@ -42,7 +42,10 @@ export function aliveTie(name: string): string {
   return `alive ${name.toLowerCase()}`
 }
 
-/** Returns undefined for a kind of a later release. */
+/**
+ * Parses a stored tie. Returns undefined for an unknown kind, which a later release may have
+ * written.
+ */
 export function parseTie(text: string): Tie | undefined {
   const [kind, ...words] = text.split(' ')
   if (kind === 'node' || kind === 'alive') return { kind, node: words.join(' ') }
@@ -74,7 +77,9 @@ export function tiesFor(
   return node === PROXY ? ties : [nodeTie(node), ...ties]
 }
 
-/** The state of a check of the instance itself. */
+/**
+ * Returns the state of one of the instance's own checks, ignoring the checks copied from its node.
+ */
 export function stateIn({ content }: InstanceRecord, key: string): CheckState | undefined {
   return content?.persistence?.checks?.find((state) => state.key === key && !state.ofNode)
 }

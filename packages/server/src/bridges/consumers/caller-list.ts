@@ -1,5 +1,6 @@
 /**
- * Joins the callers that the nodes have reported, and finds their services.
+ * Merges the callers that the nodes have reported into one list, and finds the service of each
+ * caller.
  *
  * @module
  */
@@ -18,9 +19,12 @@ export interface CallerListOptions {
   readonly among: (key: ServiceKey) => boolean
   readonly nowMs: number
   readonly limit: number
-  /** For the watchers of a key: the revision since which it has not changed. */
+  /** For the watchers of a key: the revision of the key's last change. */
   readonly changedAt?: number | undefined
-  /** Whether the callers are the watchers of a key, each of which says whether it is running. */
+  /**
+   * Whether the callers are the watchers of a key. If so, each listed caller has the field
+   * `running`.
+   */
   readonly isOfKey?: boolean
 }
 
@@ -28,9 +32,12 @@ type ListedCaller = KeyWatchers['watchers'][number]
 type Arrival = NonNullable<KeyWatchers['arrival']>
 
 export interface CallerList extends Omit<ConsumerSummary, keyof ServiceKey> {
-  /** The first `limit`. */
+  /** The first `limit` callers, ordered by activity. */
   readonly callers: ListedCaller[]
-  /** Counts all callers. Only meaningful for the watchers of a key. */
+  /**
+   * How far the last change of a key has arrived, counted over all callers, including unlisted
+   * callers. Only meaningful for the watchers of a key.
+   */
   readonly arrival: Arrival
   readonly protocols: ReadonlySet<string>
 }
@@ -47,7 +54,7 @@ interface Row extends Pick<CallerGroup, 'prefix'> {
 
 export const NEIGHBOURS_MAX = 1_000
 const SERVICES_PER_CALLER_MAX = 20
-/** A caller takes a parse of its address, and a decision about rights. */
+/** The work for one caller: parsing its address, and checking rights. */
 const STEPS_PER_CALLER = 4
 
 export function* listCallers(
@@ -79,7 +86,7 @@ export function* listCallers(
       ...(current !== undefined && { current }),
       ...(naming.isOfKey && { running }),
     })
-    // One sort of all callers would be a long step.
+    // Sort and trim along the way, because one sort of all callers would block for too long.
     if (first.length === 2 * naming.limit) first = first.sort(byActivity).slice(0, naming.limit)
     yield STEPS_PER_CALLER + all.length
   }
@@ -102,7 +109,9 @@ export function byName(one: ServiceKey, other: ServiceKey): number {
   return compareText(one.service, other.service) || compareText(one.env, other.env)
 }
 
-/** A caller may have asked several nodes, and with several spellings. */
+/**
+ * Merges duplicates: a caller may have asked several nodes, and used several spellings of a name.
+ */
 function* joined(groups: readonly CallerGroup[], defaultEnv: string): Steps<Map<string, Row>> {
   const rows = new Map<string, Row>()
   for (const { claim, prefix, callers } of groups) {
@@ -111,9 +120,11 @@ function* joined(groups: readonly CallerGroup[], defaultEnv: string): Steps<Map<
     for (const [address, principal, protocol, ageS, sent, pauseS] of callers) {
       const id = `${address} ${protocol} ${principal} ${ofGroup}`
       const known = rows.get(id)
-      // Each node knows only the pauses between its own polls, so any node may still expect the caller.
+      // Each node knows only the pauses between the polls that it received, so the caller counts as
+      // running if any node still expects it.
       const running = known?.running === true || isRunning(ageS, pauseS)
-      // Of two open watches, the one that is behind counts; of two that have ended, the other.
+      // Of two open watches, use the watch that is further behind. Of two closed watches, use the
+      // watch that is further ahead.
       const lead = ((sent ?? 0) - (known?.sent ?? 0)) * (ageS === WATCHING ? -1 : 1)
       if (!known || ageS < known.ageS || (ageS === known.ageS && lead > 0)) {
         rows.set(id, {

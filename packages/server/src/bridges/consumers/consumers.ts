@@ -49,7 +49,9 @@ import { protocolsIgnoring, weightWarning, type ProtocolConsumers } from './weig
 
 export interface ConsumersOptions {
   readonly instances: CallerMemory['instances'] & IndexedInstances & Pick<InstancePlane, 'list'>
-  /** Without it, the watchers of a key do not say what they have been sent. */
+  /**
+   * Without a catalog, the answer does not say which state the watchers of a key have been sent.
+   */
   readonly catalog?: CallerMemory['catalog']
   readonly shares: NodeShares
   readonly cluster: {
@@ -57,17 +59,17 @@ export interface ConsumersOptions {
     zones(): readonly unknown[]
   }
   readonly secondFamilyOf?: SecondFamilyOf
-  /** 0: this node notes no callers. */
+  /** The size limit of the table of callers. With 0, this node records no callers. */
   readonly usesMax: number
-  /** Counts the callers, and lowers `usesMax` on a node with little memory. */
+  /** Accounts for the memory of the table, and lowers `usesMax` on a node with little memory. */
   readonly workingMemory?: Pick<WorkingMemory, 'add' | 'limitBytes'>
-  /** A principal with limits has a share of `usesMax`. */
+  /** The access list. A principal with limits may use only a share of `usesMax`. */
   readonly access?: { readonly current: AccessList } | undefined
   readonly clock: Clock
 }
 
 export interface ConsumersQuery {
-  /** Callers in a list. */
+  /** The maximum number of callers in a list. */
   readonly limit?: number | undefined
   /** Omits the names of the services for which it returns false. */
   readonly among?: ((key: ServiceKey) => boolean) | undefined
@@ -76,7 +78,10 @@ export interface ConsumersQuery {
 const ANSWER_WITHIN_MS = 2_000
 const SWEEP_EVERY_MS = 600_000
 const DEFAULT_LIMIT = 100
-/** Finding the counts of a service takes a search in the list of all. */
+/**
+ * The work for one dependency: finding its instance counts needs a search in the list of all
+ * services.
+ */
 const STEPS_PER_DEPENDENCY = 64
 
 export class Consumers implements Actor {
@@ -132,7 +137,10 @@ export class Consumers implements Actor {
     return { env, service, services, total, unnamed, consumers: callers, ...ofAll, ...coverage }
   }
 
-  /** Returns the consumers of a service that has no instance up; undefined if it has one, or none asks. */
+  /**
+   * Returns the consumers of a service that has no instance up. Returns undefined if an instance is
+   * up, or if the service has no consumers.
+   */
   async askingFor(
     key: ServiceKey,
     { among }: ConsumersQuery = {},
@@ -142,7 +150,10 @@ export class Consumers implements Actor {
     return total > 0 ? { env, service, services, total, unnamed } : undefined
   }
 
-  /** Names the consumers that may not follow the weights of a service; undefined if there are none. */
+  /**
+   * Returns a warning that names the consumers that may ignore the weights of a service, or
+   * undefined if there are none.
+   */
   async weightWarningFor(
     key: ServiceKey,
     weighting: WeightKind,
@@ -195,7 +206,7 @@ export class Consumers implements Actor {
     return usageOf(this.#memory, this.#options.instances, among)
   }
 
-  /** Makes room in the table, until `signal` aborts. */
+  /** Periodically removes expired callers from the table, until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
     const { table, nowS } = this.#memory
@@ -217,7 +228,10 @@ export class Consumers implements Actor {
     })
   }
 
-  /** Nodes with separate catalogs have consumers too, so it asks all members. */
+  /**
+   * Asks all members, not only the calling nodes, because nodes with separate catalogs have
+   * consumers too.
+   */
   async #askAll<Question, Answer>(
     topic: Topic<Question, Answer>,
     question: Question,
@@ -240,7 +254,7 @@ export class Consumers implements Actor {
   ): Promise<CallerList> {
     const { instances, clock } = this.#options
     const { limit = DEFAULT_LIMIT, among = () => true } = query
-    // The index costs nothing before its first use.
+    // The address index is built on first use, so leave it alone if there are no callers.
     const servicesAt = groups.length > 0 ? await this.#byAddress.current() : () => []
     const naming = {
       defaultEnv: instances.place.env,

@@ -1,5 +1,5 @@
 /**
- * Says what an answer about consumers cannot know. Pure.
+ * Describes the gaps in an answer about consumers: which callers may be missing, and why. Pure.
  *
  * @module
  */

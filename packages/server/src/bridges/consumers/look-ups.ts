@@ -1,6 +1,6 @@
 /**
- * Notes what one caller reads. Fronts report each look-up and watch, whatever its answer is, and this
- * decides whether it counts.
+ * Records what one caller reads. Fronts report each look-up and watch, whatever its result, and
+ * this module decides whether it counts.
  *
  * @module
  */
@@ -44,7 +44,7 @@ export type ReadingProtocol = keyof typeof KIND_OF
 
 /** What a node remembers of its callers. */
 export interface CallerMemory {
-  /** Undefined if the node notes nothing. */
+  /** Undefined if the node records no callers. */
   readonly table: UseTable | undefined
   readonly instances: NamedInstances
   readonly catalog: Pick<Catalog, 'readNow' | 'marked' | 'isShared'> | undefined
@@ -57,9 +57,15 @@ export interface WatchTargets {
   readonly services?: Iterable<ServiceKey>
   readonly keys?: readonly string[]
   readonly prefixes?: readonly string[]
-  /** Omit it for a long poll by revision, which only waits while its caller has the present state. */
+  /**
+   * Omit it for a long poll by revision. Such a poll waits only while its caller has the current
+   * state.
+   */
   readonly isCurrent?: IsCurrent
-  /** Whether the watch stays open after a change. A pause between two streams is no polling interval. */
+  /**
+   * Whether the watch stays open after a change. A pause between two streams does not count as a
+   * polling interval.
+   */
   readonly isStream?: boolean
 }
 
@@ -76,7 +82,7 @@ export class LookUps implements Who {
   readonly protocol: ReadingProtocol
   readonly claim: string
   readonly #memory: CallerMemory
-  /** Undefined for a caller that is no consumer. */
+  /** Undefined for a caller that does not count as a consumer. */
   readonly #table: UseTable | undefined
   readonly #rights: Caller['rights']
 
@@ -90,17 +96,20 @@ export class LookUps implements Who {
     this.#rights = caller.rights
   }
 
-  /** The caller has asked for a service, under the name that it has sent. */
+  /** Records that the caller has looked up a service, under the name that the caller sent. */
   service({ env, service }: ServiceKey): void {
     this.#note({ kind: KIND_OF[this.protocol], env, name: service })
   }
 
-  /** The caller has fetched the instances of all services, by default of all envs. */
+  /**
+   * Records that the caller has fetched the instances of all services. An empty `env` means all
+   * envs.
+   */
   all(env: string = '', prefix: string = ''): void {
     this.#note({ kind: 'all', env, name: prefix })
   }
 
-  /** The caller waits for changes until the result is disposed. */
+  /** Records that the caller waits for changes, until the returned object is disposed. */
   watch({ services = [], keys = [], prefixes = [], isCurrent, isStream }: WatchTargets): OpenWatch {
     if (!isStream) {
       for (const name of keys) this.#notePoll({ kind: 'key', env: '', name })
@@ -138,7 +147,10 @@ export class LookUps implements Who {
     return use
   }
 
-  /** The SDK opens its watches again after each registration, with one more name. */
+  /**
+   * Marks the caller's earlier entry as replaced. The SDK reopens its watches after each
+   * registration, with one more service name in its claim.
+   */
   #markRenamed(wanted: AskedName, nowS: number): void {
     const { address, principal, protocol } = this
     const claim = this.claim.replace(/,?[^,]*$/, '')
@@ -159,7 +171,10 @@ export class LookUps implements Who {
     return use
   }
 
-  /** Returns undefined for a name that is invalid, or that the caller may not read. */
+  /**
+   * Selects the pool for a new entry. Returns undefined for a name that is invalid, or that the
+   * caller may not read.
+   */
   #poolOf(wanted: AskedName): PoolName | undefined {
     const { kind, env, name } = wanted
     const rights = this.#rights
@@ -179,12 +194,14 @@ export class LookUps implements Who {
         below,
       })
     if (kind === 'all') {
-      // Few lists are narrowed, and a flood could vary the prefix at will.
+      // Filtered lists go to the pool `missing`: they are rare, and a flood could vary the prefix
+      // at will.
       const isUsual = name === '' && (env === '' || env === this.#memory.instances.place.env)
       if (!isReadable({ env, service: name })) return undefined
       return isUsual ? 'services' : 'missing'
     }
-    // Clients find the nodes there, which is no dependency of their services.
+    // Clients use the discovery service to find the nodes. That is not a dependency of their
+    // services.
     if (name === DISCOVERY_SERVICE || !isName(name) || !isName(env)) return undefined
     const found = servicesMeant(this.#memory.instances, wanted)
     if (found.length === 0) return isReadable(missingService(wanted)) ? 'missing' : undefined

@@ -1,6 +1,7 @@
 /**
- * Finds the services at both ends of a look-up. The table has names as callers have sent them, since
- * a service or an alias may appear only after a watch has begun.
+ * Finds the services at both ends of a look-up: the service that was looked up, and the service of
+ * the caller. The table stores names as callers sent them, because a service or an alias may appear
+ * only after a watch has begun.
  *
  * @module
  */
@@ -35,7 +36,10 @@ export function servicesMeant(
   return [...named, ...names.withAlias(key)]
 }
 
-/** The service of a look-up that has found none. Protocols that ignore case register in lower case. */
+/**
+ * Returns the service key to show for a look-up that found no service. Case-insensitive protocols
+ * register in lowercase.
+ */
 export function missingService({ kind, env, name }: AskedName): ServiceKey {
   return { env, service: kind === 'exact' ? name : name.toLowerCase() }
 }
@@ -52,7 +56,7 @@ export function means(instances: NamedInstances, wanted: AskedName, key: Service
   return foldName(env) === foldName(key.env) && readings.includes(foldName(key.service))
 }
 
-/** Reads the services that a caller has named as its own, and skips invalid ones. */
+/** Parses the list of services that a caller has declared as its own, and skips invalid names. */
 export function servicesClaimed(claim: string, defaultEnv: string): ServiceKey[] {
   // Node.js reads the bytes of a header as Latin-1.
   const parts = new Set(Buffer.from(claim, 'latin1').toString().split(','))
@@ -64,8 +68,9 @@ export function servicesClaimed(claim: string, defaultEnv: string): ServiceKey[]
 }
 
 /**
- * Returns the IP addresses from which an instance calls. Spring registers only a host name, so then
- * the address of the registration counts, unless an operator has defined the instance.
+ * Returns the IP addresses from which an instance makes calls. Spring registers only a host name.
+ * In that case the address that the registration came from is used, unless an operator has defined
+ * the instance.
  */
 export function sourcesOf(instance: ShownInstance, secondFamilyOf?: SecondFamilyOf): string[] {
   const ips = ipsOf(instance, secondFamilyOf)

@@ -1,5 +1,5 @@
 /**
- * A watch or long poll, as far as the table of consumers counts it.
+ * Represents an open watch or long poll in the table of consumers.
  *
  * @module
  */
@@ -37,7 +37,10 @@ export class OpenWatch implements Disposable {
     if (isCurrent) for (const { use } of keys) (use.probes ??= new Set()).add(isCurrent)
   }
 
-  /** A long poll without `isCurrent` calls this when it answers with the present state. */
+  /**
+   * Records that the caller has been sent the current state. Only a long poll without `isCurrent`
+   * calls it.
+   */
   answered(): void {
     this.#noteSent(this.#watched?.keys ?? [])
   }

@@ -11,7 +11,7 @@ import { chainOf, type NameUse, type UseTable, type Who } from './use-table.ts'
 
 /** The time in which any client is expected to reconnect, or to send its next poll. */
 const RETURN_WITHIN_S = 30
-/** A poll after a longer pause is taken for the first poll of a new process. */
+/** A poll after a longer pause is treated as the first poll of a new process. */
 const PAUSE_MAX_S = 3_600
 /** How long a client may take to poll all its prefixes in turn. Spring waits 55 s for each. */
 const ROUND_MAX_S = 600
@@ -19,9 +19,9 @@ const ROUND_MAX_S = 600
 type PollTimes = Pick<NameUse, 'watches' | 'lastS' | 'polledS' | 'pauseS'>
 
 /**
- * Records the pause before a poll. Call it before the poll counts as open. Each later poll halves a
- * recorded pause, so that one outage does not pass for an interval. A client that gets a change often
- * polls again at once, so the polls of one second count as one.
+ * Records the pause before a poll. Call it before the poll counts as open. Each later poll halves
+ * the recorded pause, so that a single outage is not mistaken for the polling interval. A client
+ * that gets a change often polls again at once, so all polls within one second count as one poll.
  */
 export function notePoll(use: PollTimes, nowS: number): void {
   if (use.polledS === nowS) return
@@ -31,8 +31,9 @@ export function notePoll(use: PollTimes, nowS: number): void {
 }
 
 /**
- * `idleS` is the time since the last watch of the client ended. A node of an earlier release reports
- * no pause. Its clients count as running, since a wrong "it has arrived" is the harmful answer.
+ * Whether a client counts as running. `idleS` is the time since its last watch ended. A node of an
+ * earlier release reports no pause. The clients of such a node count as running, because omitting
+ * them could wrongly report that a change has reached all watchers.
  */
 export function isRunning(idleS: number, pauseS: number | undefined): boolean {
   return pauseS === undefined || idleS <= RETURN_WITHIN_S + 2 * pauseS
@@ -63,7 +64,10 @@ export class PrefixPollers {
     }
   }
 
-  /** Returns the pause to report for a watcher. It includes the present pause of a client in a round. */
+  /**
+   * Returns the pause to report for a watcher. For a client that is polling its prefixes in turn,
+   * the pause is at least its current idle time.
+   */
   pauseOf(use: NameUse, client: Pick<Who, 'address' | 'claim'>): number {
     const idleS = this.#nowS - use.lastS
     const isInRound = isLongPoll(use) && idleS <= ROUND_MAX_S && this.#ids.has(idOf(use, client))

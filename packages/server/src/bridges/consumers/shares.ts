@@ -32,16 +32,16 @@ import {
 } from './use-table.ts'
 
 export interface Share {
-  /** For how long the node has noted its callers. */
+  /** How long the node has been recording its callers. */
   readonly ageS: number
   /** Whether callers may be missing, since the table had no room. */
   readonly isFull: boolean
 }
 
 /**
- * `ageS` is `WATCHING` for an open watch. A watcher of a key has its state at `sentRevision`, or an
- * earlier one if that is -1. `pauseS` is its recent pause between two polls. Nodes of earlier releases
- * omit `pauseS`, or both.
+ * One caller in a share. `ageS` is `WATCHING` for an open watch. A watcher of a key has the key's
+ * state as of `sentRevision`, or an outdated state if that is -1. `pauseS` is the watcher's recent
+ * pause between two polls. Nodes of earlier releases omit `pauseS`, or both fields.
  */
 type SharedCaller = readonly [
   address: string,
@@ -55,7 +55,7 @@ export const WATCHING = -1
 
 export interface CallerGroup {
   readonly claim: string
-  /** Of a watch of keys. */
+  /** The watched prefix, if the callers watch a prefix of keys. */
   readonly prefix?: string
   readonly callers: SharedCaller[]
 }
@@ -68,7 +68,7 @@ export interface CallersShare extends Share {
 export interface SharedDependency extends ServiceKey {
   isByName: boolean
   ageS: number
-  /** Hashes, so that a caller of several nodes counts once. */
+  /** A hash of each caller, so that a caller that uses several nodes is counted once. */
   readonly callers: number[]
 }
 
@@ -77,7 +77,7 @@ export interface DependenciesShare extends Share {
   readonly readsAll: boolean
 }
 
-/** Keeps a share far below the limit of a message. */
+/** Keeps a share far below the size limit of a message. */
 const CALLERS_MAX = 20_000
 const DEPENDENCIES_MAX = 5_000
 export const OF_SERVICES: readonly NameKind[] = ['exact', 'anyCase', 'anySpelling']
@@ -118,7 +118,10 @@ export class ShareReader {
     return { ...this.#share(['keys']), named, readAll: [] }
   }
 
-  /** `own` has the instances of the service. A caller without a name belongs to it by their addresses. */
+  /**
+   * Lists the services that a service uses. `own` contains its instances. A caller that sends no
+   * name is attributed to the service if it has the address of such an instance.
+   */
   *dependenciesOf(key: ServiceKey, own: Iterable<ShownInstance>): Steps<DependenciesShare> {
     const ips = new Set<string>()
     for (const instance of own) {
@@ -167,7 +170,10 @@ export class ShareReader {
     return used.callers.length > 0 ? used : undefined
   }
 
-  /** With a `key`, each caller also has the revision at which it was sent that key, and its pause. */
+  /**
+   * Lists the callers of the names that `fits` accepts. If `key` is given, each caller also has the
+   * revision at which it was sent that key, and its pause.
+   */
   *#callers(
     kinds: readonly NameKind[],
     fits: (subject: UsedName) => boolean,
@@ -196,7 +202,7 @@ export class ShareReader {
   ): Steps<SharedCaller[]> {
     const callers: SharedCaller[] = []
     for (const [address, first] of byAddress) {
-      // Each claim keeps a caller, so that no service is missing.
+      // Keep at least one caller for each claim, so that no service is missing from the answer.
       if (callers.length >= Math.max(room, 1)) {
         this.#isFull = true
         break
@@ -210,7 +216,10 @@ export class ShareReader {
     return callers
   }
 
-  /** Several processes may be one caller, which is behind if one of them is. */
+  /**
+   * Returns the revision and the pause of a watcher. Several processes may count as one caller,
+   * which is behind if any of them is behind.
+   */
   #sentTo(
     use: NameUse,
     key: string,
@@ -233,7 +242,10 @@ export class ShareReader {
     return chainOf(first).filter((use) => isRemembered(use, this.#nowS))
   }
 
-  /** A look-up may be newer than the question, which takes several turns. */
+  /**
+   * The age is clamped to 0: answering takes several turns of the event loop, so a look-up may be
+   * newer than the question.
+   */
   #ageOf({ watches, lastS }: NameUse): number {
     return watches > 0 ? WATCHING : Math.max(0, this.#nowS - lastS)
   }
@@ -250,7 +262,7 @@ export class ShareReader {
 
 type Usage = Omit<SharedDependency, keyof ServiceKey>
 
-/** Adds to the entry of the same service. */
+/** Adds a dependency to `all`, merging it with an existing entry for the same service. */
 export function addUsage(all: Map<string, SharedDependency>, one: SharedDependency): void {
   const id = serviceKeyText(one)
   const { isByName = false, ageS = KEEP_S, callers = [] } = all.get(id) ?? {}

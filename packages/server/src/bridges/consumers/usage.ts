@@ -1,5 +1,6 @@
 /**
- * The instances of each service, and how recently it was used at this node. Monitoring alerts from both.
+ * Lists the instance counts of each service, and how recently the service was used on this node.
+ * Monitoring uses both for alerts.
  *
  * @module
  */
@@ -13,7 +14,7 @@ import { OF_SERVICES, STEPS_PER_NAME } from './shares.ts'
 import { chainOf, isRemembered, type UsedName } from './use-table.ts'
 
 export interface ServiceUsage extends ServiceKey {
-  /** Its visible instances in each state. An absent state has none. */
+  /** The number of visible instances in each state. A state without instances may be absent. */
   readonly states: Readonly<Partial<Record<TrafficState, number>>>
   /** The time since its last look-up, or 0 while it is watched. Undefined without a consumer. */
   readonly idleS: number | undefined
@@ -21,13 +22,17 @@ export interface ServiceUsage extends ServiceKey {
 
 interface LastUse {
   readonly idleS: number
-  /** Whether a caller has ever found a service under this name. A mistyped name is no lost service. */
+  /**
+   * Whether a caller has ever found a service under this name. It tells a lost service from a
+   * mistyped name.
+   */
   readonly wasFound: boolean
 }
 
 /**
- * Lists the services of which the node has a record, and then those that have ended so long ago that
- * only their consumers remember them. The limits of tombstones and consumers bound both.
+ * Lists the services of which the node has a record, followed by the services that disappeared so
+ * long ago that only their consumers remember them. The limits on tombstones and on consumers bound
+ * the two lists.
  */
 export function* usageOf(
   memory: CallerMemory,
@@ -49,7 +54,10 @@ export function* usageOf(
   return all
 }
 
-/** Callers that fetch all services at once do not count, since they would make every service used. */
+/**
+ * Finds the last use of each service. Callers that fetch all services at once are ignored, because
+ * every service would otherwise count as used.
+ */
 function* lastUses({
   table,
   instances,
@@ -74,7 +82,8 @@ function* lastUseOf({ uses }: UsedName, nowS: number): Steps<LastUse | undefined
   for (const byAddress of uses.values()) {
     for (const first of byAddress.values()) {
       for (const use of chainOf(first).filter((one) => isRemembered(one, nowS))) {
-        // A look-up may be newer than `nowS`, since this takes several turns.
+        // A look-up may be newer than `nowS`, because this scan takes several turns of the event
+        // loop.
         const idleS = use.watches > 0 ? 0 : Math.max(0, nowS - use.lastS)
         last = joined({ idleS, wasFound: use.pool === 'services' }, last)
       }

@@ -1,10 +1,10 @@
 /**
- * The callers that have used a name on this node. Every read passes through it, so a known caller
- * costs a few look-ups in maps, and allocates nothing.
+ * The table of the callers that have used a name on this node. Every read passes through the table,
+ * so a known caller costs only a few map look-ups and no allocation.
  *
- * A full table refuses new callers and drops none, so a flood cannot replace a real consumer. To keep
- * room for later consumers too, missing services and keys have pools of their own, and the end of
- * each pool is reserved for names with few callers.
+ * A full table refuses new callers and evicts none, so a flood cannot displace a real consumer. To
+ * leave room for later consumers too, missing services and keys have their own pools, and the last
+ * part of each pool is reserved for names with few callers.
  *
  * @module
  */
@@ -13,8 +13,9 @@ import { ownText, type Steps } from '@rollcall/runtime'
 import { shareOf } from '../limits/shared-limits.ts'
 
 /**
- * `exact`, `anyCase` and `anySpelling` name a service, as the protocol of the caller compares names.
- * `all` stands for the services with a prefix, and `prefix` for keys.
+ * The kind of name that a caller has used. `exact`, `anyCase` and `anySpelling` name a service, and
+ * say how the caller's protocol compares names. `all` means all services with a prefix, and
+ * `prefix` means all keys with a prefix.
  */
 export type NameKind = 'exact' | 'anyCase' | 'anySpelling' | 'all' | 'key' | 'prefix'
 export type PoolName = 'services' | 'missing' | 'keys'
@@ -38,32 +39,40 @@ export interface Who {
 /** Says whether an open watch has sent the present state of a key. */
 export type IsCurrent = (key: string) => boolean
 
-/** One caller of one subject. Times are whole seconds, which take no memory of their own. */
+/**
+ * One caller of one name. Times are whole seconds, because small integers need no separate
+ * allocation.
+ */
 export interface NameUse extends Pick<Who, 'principal' | 'protocol'> {
   readonly pool: PoolName
   lastS: number
   /** The number of its open watches. */
   watches: number
   hasWatched: boolean
-  /** When the same caller began a watch with one more name. */
+  /** When the same caller opened a watch with one more service name in its claim. */
   renamedS: number
-  /** Of a watcher of keys: the revision up to which its ended watches have sent it all changes. */
+  /**
+   * For a watcher of keys: the revision up to which its closed watches have sent it all changes.
+   */
   sentRevision: number
-  /** Of a client that polls keys: when its last poll began. */
+  /** For a client that polls keys: when its last poll began. */
   polledS: number
-  /** Of a client that polls keys: how long it has recently paused between two polls. */
+  /** For a client that polls keys: its recent pause between two polls. */
   pauseS: number
-  /** Its open watches that can be behind. */
+  /**
+   * One function for each open watch that can fall behind, which says whether that watch is up to
+   * date.
+   */
   probes: Set<IsCurrent> | undefined
-  /** Another principal or protocol at the same address. */
+  /** The next caller at the same address, which has another principal or protocol. */
   next: NameUse | undefined
 }
 
 export interface UsedName extends AskedName {
-  /** By claim, then by address. */
+  /** The callers, by claim and then by address. */
   readonly uses: Map<string, Map<string, NameUse>>
   size: number
-  /** When it last had no room for a caller. */
+  /** When a caller of this name was last refused for lack of room. */
   refusedS: number
 }
 
@@ -74,19 +83,27 @@ interface Pool extends Pick<UsedName, 'size' | 'refusedS'> {
 
 export const KEEP_S = 86_400
 const NEVER_S = -2 * KEEP_S
-/** A watch that ends so close to its `renamedS` was replaced, and is no caller of its own. */
+/**
+ * A watch that ends within this time of its `renamedS` was replaced, and does not count as a
+ * separate caller.
+ */
 const RENAMED_WITHIN_S = 2
 
-/** The shares of the limit. Missing services and keys come on top of it. */
+/**
+ * Fractions of `usesMax`. The pools for missing services and for keys are in addition to `usesMax`.
+ */
 const SHARE_OF = { missing: 0.1, keys: 0.25, oneSubject: 0.2 }
 const RESERVED_SHARE = 0.2
-/** The reserve takes so many addresses for each of so many claims of a subject. */
+/**
+ * The reserved part of a pool accepts at most this many addresses for each claim, and this many
+ * claims for each name.
+ */
 const FEW = { addresses: 8, claims: 64 }
-/** Further callers of a subject are noted without their claims. */
+/** Once a name has this many claims, callers with a new claim are recorded without it. */
 const CLAIMS_MAX = 1_000
 const MISSING_PER_ADDRESS_MAX = 256
 
-/** A caller with its address, and a name or a claim with its maps. */
+/** Estimated sizes. `use`: a caller with its address. `map`: a name or a claim with its maps. */
 const BYTES = { use: 220, map: 320 }
 /** The share of the node's memory limit for the callers of all pools. */
 const MEMORY_SHARE = 0.03
@@ -139,7 +156,7 @@ export class UseTable {
     return use
   }
 
-  /** Adds a caller that `find` lacks. Returns undefined if there is no room. */
+  /** Adds a caller that `find` did not find. Returns undefined if there is no room. */
   add(
     wanted: AskedName,
     who: Who,
@@ -186,12 +203,12 @@ export class UseTable {
     }
   }
 
-  /** When a pool last had no room for a new subject. */
+  /** When a pool last had no room for a new name. */
   refusedS(pool: PoolName): number {
     return this.#pools[pool].refusedS
   }
 
-  /** Removes the callers that are no longer remembered, which makes room. */
+  /** Removes expired callers to make room. */
   *sweep(nowS: number): Steps {
     for (const subject of this.subjects(Object.keys(this.#subjects) as NameKind[])) {
       for (const [claim, byAddress] of subject.uses) {

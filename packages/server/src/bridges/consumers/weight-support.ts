@@ -10,7 +10,7 @@ import type { WeightKind } from '../../instances/index.ts'
 import type { ReadingProtocol } from './look-ups.ts'
 
 interface WeightSupport {
-  /** The name of the protocol, as it stands before "clients" in a sentence. */
+  /** The name of the protocol, in the form that precedes "clients" in a sentence. */
   readonly name: string
   /** Whether the clients stop calling an instance with the weight 0. */
   readonly skipsZero: boolean
@@ -46,9 +46,9 @@ const SUPPORT: Readonly<Record<ReadingProtocol, WeightSupport | undefined>> = {
 /** The consumers of a service that use one protocol. */
 export interface ProtocolConsumers {
   readonly protocol: ReadingProtocol
-  /** Those that look the service up by name. */
+  /** The consumers that look the service up by name. */
   readonly named: ConsumerSummary
-  /** Those that fetch all services, and so may use this one. */
+  /** The consumers that fetch all services, and so may use this service. */
   readonly readAll: ConsumerSummary
 }
 
@@ -58,7 +58,7 @@ export function protocolsIgnoring(weighting: WeightKind): ReadingProtocol[] {
   return protocols.filter((protocol) => shortcomingOf(protocol, weighting) !== undefined)
 }
 
-/** Returns undefined if none of the protocols has a consumer. */
+/** Builds the warning. Returns undefined if none of the protocols has a consumer. */
 export function weightWarning(
   weighting: WeightKind,
   consumers: readonly ProtocolConsumers[],

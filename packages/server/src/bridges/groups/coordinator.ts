@@ -1,6 +1,7 @@
 /**
- * Assigns the shards of all worker groups. Each look compares the current states, so another node
- * can continue at any time. Events only add the cancels that a new registration has already replaced.
+ * Assigns the shards of all worker groups. Each round compares the current states, so another node
+ * can take over at any time. Events are needed only for cancels that a new registration has already
+ * replaced.
  *
  * ```
  *     members, acks ──▶ catalog ─┐
@@ -49,7 +50,7 @@ export interface GroupCoordinatorOptions {
   readonly log: Logger
 }
 
-/** The numbers of a plan. */
+/** The shard counts of a plan. */
 export interface ShardCounts {
   readonly total: number
   readonly unassigned: number
@@ -57,26 +58,26 @@ export interface ShardCounts {
 }
 
 interface Shown {
-  /** The state of the group and of its shards. */
+  /** The versions of the group and of its shard list when the plan was made. */
   readonly state: string
   /** The part of its quota that the plan has used. */
   readonly usedQuota: number
   readonly counts: ShardCounts
 }
 
-/** A plan with what the schedule adds to it. */
+/** A plan, with the decisions that the schedule adds to it. */
 interface Decided extends GroupPlan, Pick<LimitedList, 'isComplete'> {
   readonly members: number | undefined
   readonly forgotten: readonly string[]
 }
 
-/** What a round over all groups has found for one of them. */
+/** The inputs that a round over all groups has collected for one group. */
 interface Round extends Pick<AbsentRoom, 'others'> {
   readonly cancels: readonly CancelledInstance[]
 }
 
 const LOOK_EVERY_MS = 100
-/** After a plan with more shards, other work gets a turn. */
+/** After a plan with more shards than this, the coordinator yields to the event loop. */
 const LARGE_PLAN = 1_000
 const NO_ROOM =
   'All worker groups together have reached the limit for shards; delete or shrink a group.'
@@ -87,10 +88,13 @@ export class GroupCoordinator implements Actor {
   readonly #lists: ShardLists
   readonly #cancels: RecentCancels
   readonly #log: Logger
-  /** Begins anew when another node has coordinated, or when the view was built anew. */
+  /**
+   * The schedule of each group. It starts afresh after another node has coordinated, or after the
+   * view was rebuilt.
+   */
   #schedules = new WeakMap<GroupEntry, GroupSchedule>()
   readonly #shown = new WeakMap<GroupEntry, Shown>()
-  /** A plan has an entry for each shard without an owner, so only the last one is kept. */
+  /** The last plan. Only one is cached, because a plan has an entry for each unassigned shard. */
   #last: { readonly shown: Shown; readonly plan: GroupPlan } | undefined
 
   constructor(options: GroupCoordinatorOptions) {
@@ -118,7 +122,10 @@ export class GroupCoordinator implements Actor {
     return actor.run(signal).finally(stopFollowing)
   }
 
-  /** Returns what this node would plan now, and the shards that have no owner until then. */
+  /**
+   * Returns the plan that this node would make now. Its `unassigned` has the shards that have no
+   * owner until that plan takes effect.
+   */
   planOf(group: GroupEntry): GroupPlan {
     const list = this.#listOf(group)
     const known = this.#shownOf(group, list)
@@ -132,7 +139,7 @@ export class GroupCoordinator implements Actor {
     return plan
   }
 
-  /** Returns the numbers of `planOf`, and plans only if the group has changed. */
+  /** Returns the shard counts of `planOf`. It computes a new plan only if the group has changed. */
   countsOf(group: GroupEntry): ShardCounts {
     return this.#shownOf(group, this.#listOf(group))?.counts ?? count(this.planOf(group))
   }
@@ -157,7 +164,7 @@ export class GroupCoordinator implements Actor {
         this.#schedules = new WeakMap()
         continue
       }
-      // A copy, since the view may change meanwhile.
+      // Copy the list, because the view may change during the loop.
       const groups = [...catalog.groups.from('')]
       const keptBy = (group: GroupEntry) => this.#schedules.get(group)?.absentBytes ?? 0
       const othersThan = keptByOthers(groups.map(([, group]) => keptBy(group)))
@@ -171,7 +178,10 @@ export class GroupCoordinator implements Actor {
     }
   }
 
-  /** Returns the number of shards that were planned. */
+  /**
+   * Plans one group and publishes the result, if a plan is due. Returns the number of shards that
+   * were planned.
+   */
   async #look(name: string, group: GroupEntry, { others, cancels }: Round): Promise<number> {
     const { clock, catalog, limits } = this.#options
     const schedule = getOrAdd(this.#schedules, group, () => new GroupSchedule(catalog.groups))

@@ -39,7 +39,10 @@ export class RecentCancels {
     })
   }
 
-  /** Takes the cancels since the last call, and returns a function that selects those of a source. */
+  /**
+   * Takes the cancels collected since the last call. Returns a function that selects the cancels of
+   * one shard source.
+   */
   take(): (source: ShardSource) => readonly CancelledInstance[] {
     const { cancels, place } = this.#instances
     const taken = this.#byService

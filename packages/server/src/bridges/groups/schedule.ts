@@ -36,11 +36,11 @@ interface Forgetting {
 
 /** What a node remembers of a group while it coordinates. */
 export class GroupSchedule {
-  /** The versions of settings, members and shards at the last look. */
+  /** The versions of the settings, members and shards at the last call of `next`. */
   #inputs = ''
-  /** The number of changes that were planned. */
+  /** The value of `group.changes` at the last plan. */
   #planned = -1
-  /** When collected changes are planned. Undefined: there are none. */
+  /** When the collected changes are due to be planned. Undefined if there are none. */
   #planAtMs: number | undefined
   /** When the group is planned again without a change. */
   #againAtMs = 0
@@ -93,7 +93,10 @@ export class GroupSchedule {
     return next
   }
 
-  /** Returns how many members the group should have after a plan, and plans again when that may fall. */
+  /**
+   * Returns how many members the group should have after a plan. Also schedules a new plan for the
+   * time at which that number may decrease.
+   */
   desiredMembers(
     group: GroupEntry,
     { admitted, isComplete }: Pick<GroupPlan, 'admitted'> & Pick<ShardList, 'isComplete'>,
@@ -119,7 +122,8 @@ export class GroupSchedule {
     { absent, isComplete }: Pick<GroupPlan, 'absent'> & Pick<ShardList, 'isComplete'>,
     { room, isCancelled, nowMs }: Forgetting,
   ): readonly string[] {
-    // A shard leaves a count or a list only because a user has removed it.
+    // If the source is a fixed count or list, a shard disappears only because a user has removed
+    // it.
     const isFixed = fixedCount(specOf(group).source) !== undefined
     if (isComplete) for (const shard of absent) if (isCancelled(shard)) this.#cancelled.add(shard)
     const isEnded = (shard: string): boolean => isFixed || this.#cancelled.ending.has(shard)
@@ -129,7 +133,7 @@ export class GroupSchedule {
     return [...absent.filter(isEnded), ...expired]
   }
 
-  /** Plans again soon, because the last plan was not stored. */
+  /** Schedules a new plan soon. Call it if the last plan could not be stored. */
   retry(nowMs: number): void {
     this.#againAtMs = nowMs + RETRY_MS
   }

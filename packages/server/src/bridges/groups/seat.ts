@@ -1,6 +1,7 @@
 /**
- * The election of the node that coordinates the worker groups. It keeps nodes from publishing the
- * same changes at once. Groups are safe without it, because each publication compares the last one.
+ * Elects the node that coordinates the worker groups, so that nodes do not publish the same changes
+ * at the same time. Groups are safe without the election, because each publication is conditional
+ * on the previous publication.
  *
  * @module
  */
@@ -50,7 +51,7 @@ export class Seat implements Actor {
     return this.#place !== undefined && elections.leader(ELECTION)?.token === this.#place.token
   }
 
-  /** Enters the queue while there is work. Resolves when `signal` has aborted. */
+  /** Campaigns in the election while there is work. Resolves after `signal` has aborted. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
     while (await clock.sleep(LOOK_EVERY_MS, signal)) {
@@ -80,7 +81,9 @@ export class Seat implements Actor {
     this.#place = { lease, token: entered.token }
   }
 
-  /** Returns the lease if it has not ended. */
+  /**
+   * Renews the lease and returns its id. Returns undefined if there is no lease or it has expired.
+   */
   async #renewed(): Promise<number | undefined> {
     if (!this.#place) return undefined
     const { renewed } = await this.#options.catalog.leases.keepAlive([this.#place.lease])

@@ -34,7 +34,7 @@ export interface ShardList {
   readonly version: number
   /** False if this node may lack instances that are alive. */
   readonly isComplete: boolean
-  /** Can be read once, and only before the next `await`. */
+  /** The shards. They can be iterated once, and only before the next `await`. */
   readonly shards: Iterable<Shard>
 }
 
@@ -50,9 +50,9 @@ const ABSENT: ReadonlySet<string | undefined> = new Set(['dead', 'offline'])
 
 export class ShardLists {
   readonly #options: ShardListsOptions
-  /** The revision of the catalog that is the version of all lists of machines. */
+  /** The catalog revision that serves as the version of all machine lists. */
   #machines = { version: 0, sinceMs: -Infinity }
-  /** Whether a namespace exists, at one revision. */
+  /** Caches which namespaces exist, for one revision. */
   #namespaces = { revision: 0, exists: new Map<string, boolean>() }
 
   constructor(options: ShardListsOptions) {
@@ -74,7 +74,10 @@ export class ShardLists {
     return { version: revision, isComplete: instances.gap === undefined, shards }
   }
 
-  /** Whether a shard that a complete list lacks was cancelled or removed, instead of having expired. */
+  /**
+   * For a shard that is missing from a complete list: whether it was cancelled or removed, as
+   * opposed to having expired.
+   */
   isCancelled(source: GroupSpec['source'], shard: string): boolean {
     const { instances, catalog } = this.#options
     const { cancels, gap, place } = instances
@@ -90,7 +93,10 @@ export class ShardLists {
     return false
   }
 
-  /** The status of machines accounts for nodes that lack instances, so the list is complete. */
+  /**
+   * Lists the machines of a namespace. The list counts as complete even if this node lacks
+   * instances, because the status of machines already allows for that.
+   */
   #machinesOf(ns: string, affinity: Affinity): ShardList {
     const { catalog, clock } = this.#options
     const nowMs = clock.monotonicMs()
@@ -142,7 +148,9 @@ function* instanceShards(
   }
 }
 
-/** The applications share the ids of their machines, so the id of a shard begins with the application. */
+/**
+ * Machine ids are not unique across applications, so the id of a shard begins with the application.
+ */
 function* sentinelShards(
   machines: Iterable<SentinelMachine>,
   app: string,

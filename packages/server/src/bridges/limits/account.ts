@@ -1,5 +1,6 @@
 /**
- * What this node has noted about one principal with limits. It outlives reloads of the access file.
+ * The usage that this node has recorded for one principal with limits. It survives reloads of the
+ * access file.
  *
  * @module
  */
@@ -13,12 +14,15 @@ export type UseName = LimitUse['limit']
 /** What a call adds to the sizes and counts of a principal. */
 export type Growth = Partial<Record<Exclude<UseName, 'writesPerSecond' | 'watchers'>, number>>
 
-/** Further refusals are delayed, so that a client without a backoff cannot keep the node busy. */
+/**
+ * Refusals beyond this rate are delayed, so that a client without a backoff cannot keep the node
+ * busy.
+ */
 const REFUSALS_PER_SECOND = 100
 const DELAY_MAX_MS = 1_000
 /**
- * The longest wait after a large batch of writes. It is below the timeout of the SDK, so an import
- * goes on.
+ * The longest wait after a large batch of writes. It is below the timeout of the SDK, so that an
+ * import can continue.
  */
 const DEBT_MAX_MS = 5_000
 
@@ -26,12 +30,12 @@ export class Account {
   readonly principal: string
   rights: Rights
   limits: PrincipalLimits = {}
-  /** The growth of the calls that are under way. */
+  /** The growth that the calls in progress have reserved. */
   readonly reserved: Growth = {}
   readonly refusals: Partial<Record<UseName, number>> = {}
   readonly #refused = new Bucket(REFUSALS_PER_SECOND, DELAY_MAX_MS)
   #writes: Bucket | undefined
-  /** The writes of a second of the clock, and those of the second before it. */
+  /** The number of writes in the current second of the clock, and in the second before it. */
   #recent = { second: 0, writes: 0, before: 0 }
 
   constructor(principal: string, rights: Rights) {

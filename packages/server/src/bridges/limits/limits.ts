@@ -36,7 +36,7 @@ export interface OwnLimits {
   shares(): LimitUse[]
   /** Counts watchers until the returned function is called, once. Throws `too_many_watchers`. */
   watch(count: number): () => void
-  /** Resolves when a request that a limit has refused may get its answer. */
+  /** Resolves when the answer to a request that exceeded a limit may be sent. */
   delayRefusal(): Promise<void>
 }
 
@@ -55,7 +55,10 @@ export class Limits {
   readonly #shared: Readonly<Partial<Record<UseName, SharedLimit>>>
   readonly #stocks = new Map<UseName, Stock>()
   #accounts = new Map<string, Account>()
-  /** Also counts principals without limits, since a reload may set a limit while their watches are open. */
+  /**
+   * The open watchers of each principal. It includes principals without limits, because a reload
+   * may set a limit while their watches are open.
+   */
   readonly #watchers = new Map<string, number>()
   #allWatchers = 0
 
@@ -145,7 +148,10 @@ export class Limits {
     })
   }
 
-  /** Returns the shares that a principal uses or was refused, unless its own limit is lower. */
+  /**
+   * Returns the shares of node-wide limits that a principal uses or has been refused for. A share
+   * is omitted if the principal's own limit is lower.
+   */
   sharesOf(principal: string): LimitUse[] {
     const account = this.#accounts.get(principal)
     return SHARE_NAMES.flatMap((limit) => {
@@ -219,7 +225,10 @@ export class Limits {
     return isInCatalog ? this.#options.catalog.usage.total(what) : 0
   }
 
-  /** Returns 0 for searches: those that run are in `account.reserved`. */
+  /**
+   * Returns a principal's current use. For searches it is 0, because running searches are counted
+   * in `account.reserved`.
+   */
   #used(account: Account, what: UseName): number {
     const { principal, rights } = account
     if (what === 'watchers') return this.#watchers.get(principal) ?? 0

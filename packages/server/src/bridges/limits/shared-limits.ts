@@ -1,5 +1,6 @@
 /**
- * What a node limits for all its callers together, and the share that a principal with limits has of it.
+ * The limits that a node applies to all its callers together, and the share of them that a
+ * principal with limits may use.
  *
  * @module
  */
@@ -28,8 +29,8 @@ export type SharedLimit =
   | { readonly each: number }
 
 /**
- * These amounts count for each principal that may write their name in this area. Others count for
- * their caller.
+ * The area of each amount that is counted by name. Such an amount counts for every principal that
+ * may write the name in this area. All other amounts count for the caller.
  */
 export const STOCK_AREAS = {
   instances: 'services',

@@ -1,6 +1,6 @@
 /**
- * How much a plane holds under the names that each principal may write. It walks the plane once, in
- * slices, and then follows its changes.
+ * Counts how much a plane holds under the names that each principal may write. It scans the plane
+ * once, in time slices, and then follows the plane's changes.
  *
  * @module
  */
@@ -20,7 +20,7 @@ export class Stock {
   readonly #area: Area
   readonly #source: CensusSource
   readonly #clock: Clock
-  /** By their digests. */
+  /** The sets of rights that are counted, by digest. */
   #rights = new Map<string, Rights>()
   #tally: Tally
   #isComplete = true
@@ -41,7 +41,7 @@ export class Stock {
     return this.#tally.of(rights)
   }
 
-  /** Counts for these rights from now on. It counts again only if they differ from the last ones. */
+  /** Sets the rights to count for. It recounts only if they differ from the previous rights. */
   follow(all: readonly Rights[]): void {
     const known = this.#rights
     this.#rights = new Map(all.map((rights) => [rights.digest, rights]))

@@ -18,17 +18,20 @@ interface Sum {
 }
 
 interface Cell {
-  /** As the rules have it. */
+  /** The prefix as the rules spell it. */
   readonly prefix: string
-  /** The sums of the rights that have a rule for writes with exactly this prefix. */
+  /** The sums for the sets of rights that have a write rule with exactly this prefix. */
   readonly writers: Sum[]
-  /** The sums that its names belong to, by env. Undefined stands for the envs that no rule names. */
+  /**
+   * The sums to which the names of this cell contribute, by env. The key undefined stands for all
+   * envs that no rule names.
+   */
   readonly sums: Map<string | undefined, readonly Sum[]>
 }
 
 export class Tally {
   readonly #area: Area
-  /** By the digest of their rights. */
+  /** The sums, by the digest of their rights. */
   readonly #sums = new Map<string, Sum>()
   readonly #cells = new Map<string, Cell>()
   readonly #envs = new Set<string | undefined>()
@@ -65,7 +68,7 @@ export class Tally {
     for (const sum of cell.sums.get(named) ?? this.#findSums(cell, named)) sum.value += amount
   }
 
-  /** The rule for a namespace matches whole segments. */
+  /** Appends a slash to a namespace, because namespace rules match whole segments. */
   #keyOf(name: string): string {
     return this.#area === 'namespaces' && name !== '' ? `${name}/` : name
   }
@@ -91,8 +94,8 @@ export class Tally {
     const { prefix: name } = cell
     const key = this.#keyOf(name)
     const writers = this.#lengths.flatMap((at) => this.#cells.get(key.slice(0, at))?.writers ?? [])
-    // Asks for a read and looks at the deciding rule. The decision for a write would also compare other
-    // spellings of the name, which may belong to other cells.
+    // Ask for a read, and inspect the deciding rule. A decision for a write would also compare
+    // other spellings of the name, which may belong to other cells.
     const need = { area: this.#area, may: 'read', name, env } as const
     const sums = [...new Set(writers)].filter(
       ({ rights }) => rights.decide(need).rule?.may === 'write',

@@ -29,18 +29,24 @@ type AddressesOf = (instance: ShownInstance) => string[]
 interface Followed {
   readonly key: ServiceKey
   token: string | undefined
-  /** The addresses of each instance that has any, by `placeOf`. */
+  /** The addresses of each instance that has any, by `zoneAndIdOf`. */
   readonly ips: Map<string, readonly string[]>
 }
 
-/** With more changed services, the index catches up unasked, so that it forgets those that have ended. */
+/**
+ * When this many services have changed, the index catches up without waiting for a query, so that
+ * it forgets the services that no longer exist.
+ */
 const CHANGED_MAX = 5_000
 
 export class AddressIndex {
   readonly #instances: IndexedInstances
   readonly #clock: Clock
   readonly #addressesOf: AddressesOf
-  /** Counts, since several instances of a service may share an address. */
+  /**
+   * The number of instances of each service at each address. Several instances of a service may
+   * share an address.
+   */
   readonly #byIp = new Map<string, Map<ServiceKey, number>>()
   readonly #services = new Map<string, Followed>()
   #changed: Map<string, ServiceKey> | undefined
@@ -53,7 +59,10 @@ export class AddressIndex {
     this.#clock = clock
   }
 
-  /** Omits the services of the registry itself. The result has all changes from before the call. */
+  /**
+   * Returns the services at an address, except the registry's own services. The result reflects all
+   * changes made before the call.
+   */
   async servicesAt(ip: string): Promise<ServiceKey[]> {
     return (await this.current())(ip)
   }
@@ -90,7 +99,10 @@ export class AddressIndex {
     return [...this.#instances.serviceKeys()]
   }
 
-  /** Yields each place that may have changed, with its instance if that is visible. */
+  /**
+   * Yields the zone and id of each instance that may have changed, with the instance if it is
+   * visible.
+   */
   *#changesOf(followed: Followed): Iterable<readonly [string, ShownInstance | undefined]> {
     const { key, token, ips } = followed
     const snapshot = this.#instances.snapshot(key)
@@ -121,7 +133,10 @@ export class AddressIndex {
   }
 }
 
-/** An instance that returns after its tombstone was dropped has a new entry, but the same place. */
+/**
+ * The key of an instance in `ips`. An instance that returns after its tombstone was dropped has a
+ * new entry, but the same zone and id.
+ */
 function zoneAndIdOf({ zone, id }: Pick<ShownInstance, 'zone' | 'id'>): string {
   return `${zone} ${id}`
 }

@@ -1,6 +1,6 @@
 /**
- * The addresses of the host names that instances have, as the resolver of the node last gave them.
- * Each name has one lookup at most, and a caller waits only for the names that it needs.
+ * Caches the addresses that the node's resolver last returned for the host names of instances. At
+ * most one lookup runs for each name, and a caller waits only for the names that it needs.
  *
  * @module
  */
@@ -10,14 +10,17 @@ import { messageOf, within, withoutRepeats, type Clock, type Logger } from '@rol
 
 export const WAIT_MS = 1_000
 export const LOOKUPS_MAX = 1_024
-/** Also the time for which a failure or a name without addresses is kept. */
+/**
+ * The minimum time for which a result is cached. It is also the time for a failure, or for a name
+ * without addresses.
+ */
 export const KEEP_MIN_MS = 5_000
 export const KEEP_MAX_MS = 300_000
 /** While the resolver fails, a name keeps its last addresses for this time. */
 export const STALE_MAX_MS = 3_600_000
 /** After a failure, callers do not wait for the name during this time. */
 const DISTRUST_MS = 30_000
-/** Each family of a name counts. */
+/** The size of the cache. The IPv4 and IPv6 results of a name count separately. */
 const NAMES_MAX = 32_768
 const ADDRESSES_MAX = 32
 
@@ -33,14 +36,17 @@ export interface HostAddressLookup {
 export type Resolve = (name: string, family: Family) => Promise<HostAddressLookup>
 
 export interface HostAddressesOptions {
-  /** Without it, no name has addresses. */
+  /** The resolver. Without a resolver, no name has addresses. */
   readonly resolve?: Resolve | undefined
   readonly clock: Clock
   readonly log: Logger
 }
 
 export interface KnownAddresses extends Pick<HostAddressLookup, 'addresses'> {
-  /** Set while a lookup is worth waiting for. Resolves within `WAIT_MS`; ask again then. */
+  /**
+   * Set while a lookup is running that is worth waiting for. It resolves within `WAIT_MS`; then
+   * call `of` again.
+   */
   readonly updated: Promise<void> | undefined
 }
 
@@ -62,7 +68,7 @@ export class HostAddresses {
   readonly #resolve: Resolve | undefined
   readonly #clock: Clock
   readonly #log: Logger
-  /** With `max`, the library would allocate all places at once. */
+  /** Uses `maxSize`, because with `max` the library would preallocate all entries. */
   readonly #entries = new LRUCache<string, ResolvedName>({
     maxSize: NAMES_MAX,
     sizeCalculation: () => 1,
@@ -75,7 +81,10 @@ export class HostAddresses {
     this.#log = withoutRepeats(log, clock)
   }
 
-  /** Returns what is known now, and starts a lookup if that is too old. Pass only the host of an instance. */
+  /**
+   * Returns the cached addresses, and starts a lookup if they are too old. Pass only the host name
+   * of an instance.
+   */
   of(name: string, family: Family): KnownAddresses {
     const resolve = this.#resolve
     if (!resolve) return { addresses: undefined, updated: undefined }

@@ -1,5 +1,6 @@
 /**
- * Where an instance is, for the protocols that have a host and a port in place of addresses. Pure.
+ * Derives the host and port of an instance, for protocols that have these fields instead of a list
+ * of addresses. Pure.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { isLoopback, PORT_MAX, HOST_NAME, type Whereabouts } from '@rollcall/pro
 const ADDRESS = /^([^:]+):\/\/(?:\[(.*?)\]|([^:]+)):(\d+)/
 
 export interface HostAndPort {
-  /** As it was written. */
+  /** The scheme as it was written in the address. */
   readonly scheme: string
   /** An IPv6 address has no brackets. */
   readonly host: string
@@ -22,8 +23,9 @@ export type ListenPlace =
   | { readonly scheme: ''; readonly host: string; readonly port?: never }
 
 /**
- * Returns the places of the `offered` addresses of an instance, in their order. An instance that has no
- * address at all, like a service that was registered without a port, is at its hostname.
+ * Returns the host and port of each `offered` address of an instance, in order. For an instance
+ * that has no address at all, such as a service that was registered without a port, it returns the
+ * hostname.
  */
 export function placesOf(
   { addresses, hostname }: Pick<Whereabouts, 'addresses' | 'hostname'>,
@@ -34,7 +36,7 @@ export function placesOf(
   return isHost && !isLoopback(hostname) ? [{ scheme: '', host: hostname }] : []
 }
 
-/** The first place with a port, for clients that need one. */
+/** Returns the host and port of the first address that has a port, for clients that need a port. */
 export function hostAndPortOf(addresses: readonly string[]): HostAndPort | undefined {
   for (const address of addresses) {
     const parts = splitAddress(address)
@@ -43,7 +45,7 @@ export function hostAndPortOf(addresses: readonly string[]): HostAndPort | undef
   return undefined
 }
 
-/** Returns undefined for an address whose port does not exist. */
+/** Returns undefined for an address without a valid port. */
 function splitAddress(address: string): HostAndPort | undefined {
   const [, scheme, ipv6, name, port] = ADDRESS.exec(address) ?? []
   if (scheme === undefined || Number(port) > PORT_MAX) return undefined

@@ -1,6 +1,6 @@
 /**
- * The addresses that a node offers to a caller as a place to connect to: loopback is omitted for a
- * caller on another machine. `docs/reference/services.md` has the rule.
+ * Selects the addresses of an instance that a node offers to a caller. Loopback addresses are
+ * omitted for a caller on another machine. `docs/reference/services.md` has the rule.
  *
  * @module
  */
@@ -55,12 +55,12 @@ const REMEMBER_MS = 1_000
 /** A name that no env has, so `elsewhere` returns all envs. */
 const NO_ENV = ''
 
-/** It remembers the machines for a second. */
+/** Selects addresses for callers. It caches the addresses of machines for one second. */
 export class Locations {
   readonly hostAddresses: HostAddresses
   readonly byAddress: AddressIndex
   readonly #options: LocationsOptions
-  /** The addresses by hostname; undefined for a name that is no machine. */
+  /** The addresses by hostname. The value is undefined if no machine has that name. */
   readonly #machines = new Map<string, readonly string[] | undefined>()
   #own: MachineAddresses | undefined
   #untilMs = 0
@@ -131,12 +131,18 @@ export class Locations {
   }
 }
 
-/** Returns the name that the machine of an instance may have. Many clients send it as the id. */
+/**
+ * Returns the probable name of the machine on which an instance runs. Many clients send that name
+ * as the instance id.
+ */
 export function machineNameOf({ id, facts }: Placed): string {
   return statedMachine(facts) ?? (facts.hostname === '' ? id : facts.hostname)
 }
 
-/** Reads the IP addresses of a machine: `addresses` from our agent, and `ip` from lodastack's. */
+/**
+ * Reads the IP addresses of a machine: `addresses` from Rollcall's agent, and `ip` from lodastack's
+ * agent.
+ */
 export function hostsOfMachine(facts: Readonly<Record<string, string>>): string[] {
   return `${facts['addresses'] ?? ''},${facts['ip'] ?? ''}`.split(/[\s,]+/).filter(Boolean)
 }

@@ -61,7 +61,7 @@ export class Absences {
     this.#since.delete(hostname)
   }
 
-  /** Removes the history of all other machines. */
+  /** Removes the history of all machines except the given machines. */
   keep(hostnames: ReadonlySet<string>): void {
     for (const hostname of this.#since.keys()) {
       if (!hostnames.has(hostname)) this.#since.delete(hostname)

@@ -121,7 +121,7 @@ function combine(statuses: ReadonlySet<string>): MachineState['status'] {
 /** The statuses that the bridge may overwrite, including a missing one. */
 const OURS: ReadonlySet<string> = new Set(['', 'online', 'dead'])
 
-/** Returns the latest time, or undefined if one is missing. */
+/** Returns the latest time, or undefined if any time is missing. */
 function latest(times: readonly (number | undefined)[]): number | undefined {
   const known = times.filter((time) => time !== undefined)
   return known.length > 0 && known.length === times.length ? Math.max(...known) : undefined
@@ -135,8 +135,8 @@ function secondsOf(text = ''): number | undefined {
 export const DEATHS_WINDOW_MS = 3_600_000
 
 /**
- * The share of machines, of those online at the start of the window, that may be declared dead in
- * it.
+ * The fraction of the machines that may be declared dead within a window, relative to those online
+ * at its start.
  */
 const DEATHS_RATIO = 0.15
 

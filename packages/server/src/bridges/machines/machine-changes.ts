@@ -1,6 +1,6 @@
 /**
- * Changes of machines from reports. When the hostname or the addresses of a machine change, its agent
- * reports the old and new values until a report succeeds.
+ * Applies the machine changes that agents report. When the hostname or the addresses of a machine
+ * change, its agent reports the old and new values until a report succeeds.
  *
  * @module
  */
@@ -28,9 +28,9 @@ export interface ChangedMachine {
 }
 
 /**
- * Applies a report with at most one commit; undefined if it needs none. Rejects with
- * `resource_not_found` for a change of an unknown machine, and with `already_exists` while another
- * machine uses the new hostname.
+ * Applies a report with at most one commit. Resolves to undefined if no commit is needed. Rejects
+ * with `resource_not_found` for a change of an unknown machine, and with `already_exists` while
+ * another machine uses the new hostname.
  */
 export function changeMachine(change: MachineChange): Promise<ChangedMachine | undefined> {
   const { oldHostname, newHostname } = change.report
@@ -55,7 +55,7 @@ async function update(change: MachineChange): Promise<ChangedMachine | undefined
     return isDue ? { revision: await renameOwn(change, false), effect: 'address' } : undefined
   }
   if (isNameInUse) return undefined
-  // A new machine has the name of one that is gone.
+  // A new machine has taken the name of a machine that is gone.
   const to = { hostname, properties: factsOf(report) }
   return { revision: (await machines.rename(hostname, to, { hosts })).revision, effect: 'appear' }
 }
@@ -120,7 +120,10 @@ export interface AgentReport {
   readonly sn: string
   /** Whether the agent marks the report as a change of hostname or addresses. */
   readonly isUpdate: boolean
-  /** Whether the sender reports for a machine that it has read from the catalog, also after its removal. */
+  /**
+   * Whether the sender reports on behalf of a machine that it has read from the catalog. Such a
+   * sender may go on reporting after the machine was removed.
+   */
   readonly isProxy: boolean
   /** Fields about the agent itself, which become metadata of the instance. */
   readonly agent: Readonly<Record<string, string>>

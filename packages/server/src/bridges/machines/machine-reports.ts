@@ -26,7 +26,10 @@ import { MACHINES_OF_NO_ENV } from './sightings.ts'
 import { PLACED_AT, REPORT_TAG, unlessGone } from './unplaced.ts'
 
 const SEPARATOR = ','
-/** The limit of the old and of the new addresses in an instance. The catalog receives all of them. */
+/**
+ * The maximum length of the old and of the new address list in an instance. The catalog receives
+ * all addresses.
+ */
 const IPS_CHARACTERS = 1_500
 
 export interface MachineReportsOptions {
@@ -48,14 +51,20 @@ type Metadata = Readonly<Record<string, string>>
 
 export class MachineReports {
   readonly #options: MachineReportsOptions
-  /** Each report decides from the result of the last one for its hostnames. */
+  /**
+   * Serialises the reports for a hostname, because each report depends on the result of the
+   * previous report.
+   */
   readonly #queue = new WriteQueue()
 
   constructor(options: MachineReportsOptions) {
     this.#options = options
   }
 
-  /** A routine report has no effect, and is only a heartbeat. Rejects as `changeMachine` does. */
+  /**
+   * Applies a report. A routine report has no `effect`, and is only a heartbeat. Rejects as
+   * `changeMachine` does.
+   */
   report(
     report: AgentReport,
     { hosts, ...signature }: Reporter = {},
@@ -196,7 +205,7 @@ export function isReport({ record }: ShownInstance): boolean {
   return record.content.tags.includes(REPORT_TAG)
 }
 
-/** Returns as many of the first addresses as fit. */
+/** Joins as many addresses as fit into `IPS_CHARACTERS`, starting with the first. */
 function ipListOf(ips: readonly string[]): string {
   const list = ips.join(SEPARATOR)
   if (list.length <= IPS_CHARACTERS) return list

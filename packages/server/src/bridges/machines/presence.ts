@@ -59,13 +59,13 @@ export interface MachinePresenceOptions extends ClockAndLog {
 const LOOK_EVERY_MS = 1_000
 /** Shortest interval between reviews of all machines. */
 const REVIEW_EVERY_MS = 5_000
-/** Limit for the share of time that reviews take. */
+/** The maximum share of time that reviews may take. */
 const REVIEW_SHARE = 0.05
 /** Machines that are processed in one turn of the event loop. */
 const SLICE = 500
 
 export class MachinePresence implements Actor {
-  /** Other bridges that follow machines use them too. */
+  /** The machines that have instances. Other bridges that follow machines share this object. */
   readonly sightings: Sightings
   readonly #options: MachinePresenceOptions
   readonly #absences: Absences
@@ -73,9 +73,7 @@ export class MachinePresence implements Actor {
   readonly #writer: PresenceWriter
   /** Machines that appeared since the last check. */
   readonly #appeared = new Set<string>()
-  /**
-   * Machines that were in no namespace at the last check, without those that had been so before.
-   */
+  /** Machines that the last check found in no namespace for the first time. */
   #newcomers: ReadonlySet<string> = new Set()
   /** Machines that were in no namespace at the last review. */
   #unregistered: ReadonlySet<string> = new Set()
@@ -103,7 +101,9 @@ export class MachinePresence implements Actor {
     })
   }
 
-  /** Machines that would be dead if there were no limit. */
+  /**
+   * The number of machines that would have been declared dead without the limit of `deathsAllowed`.
+   */
   get heldBack(): number {
     return this.#heldBack
   }
@@ -116,7 +116,7 @@ export class MachinePresence implements Actor {
     ).run(signal)
   }
 
-  /** Runs beside the writes, so that a slow commit does not count as a stall. */
+  /** Runs concurrently with the writes, so that a slow commit does not count as a stall. */
   async #listen(signal: AbortSignal): Promise<void> {
     const { clock, isHearing } = this.#options
     const { sightings } = this
@@ -195,9 +195,9 @@ export class MachinePresence implements Actor {
   }
 
   /**
-   * Writes what is needed for machines that are present, and returns those that are in no
-   * namespace. A machine is registered only if it was already so at the previous check (`before`),
-   * because it could be in the middle of a rename.
+   * Writes the changes for machines that are present, and returns the machines that are in no
+   * namespace. Such a machine is registered only if it was also in no namespace at the previous
+   * check (`before`), because it could be in the middle of a rename.
    */
   async #updatePresent(
     hostnames: readonly string[],

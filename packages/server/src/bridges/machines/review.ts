@@ -30,10 +30,12 @@ export interface MachineCatalog {
   readonly machines: Pick<Machines, 'hasTeams' | 'find' | 'register' | 'merge' | 'remove'>
 }
 
-/** A change of one machine. `revision` is that of its resources at the review. */
+/**
+ * A change of one machine. `revision` is the revision of its resources at the time of the review.
+ */
 export interface Task {
   readonly hostname: string
-  /** Undefined: the resources in all namespaces. */
+  /** The namespace of the resource to change. Undefined means all namespaces. */
   readonly ns: string | undefined
   readonly verdict: Exclude<PresenceVerdict, 'keep'>
   readonly revision: number
@@ -41,7 +43,9 @@ export interface Task {
 
 export interface Review {
   readonly tasks: readonly Task[]
-  /** Machines that would be dead if there were no limit. */
+  /**
+   * The number of machines that would have been declared dead without the limit of `deathsAllowed`.
+   */
   readonly heldBack: number
 }
 
@@ -60,14 +64,14 @@ interface Dying {
   readonly tasks: readonly Task[]
 }
 
-/** Resources of a machine that have one status. */
+/** Resources of a machine that share one status. */
 interface Reviewed extends Pick<Task, 'hostname' | 'ns'> {
   readonly state: MachineState
   readonly sight: Sight
   readonly verdict: PresenceVerdict
 }
 
-/** Takes a few milliseconds. */
+/** The number of machines in a page. Reviewing a page takes a few milliseconds. */
 const PAGE = 250
 
 /** Reviews every machine, in pages. Returns undefined once `yieldTurn` resolves to false. */
@@ -126,7 +130,10 @@ export function subjectOf({ hostname, ns }: Pick<Task, 'hostname' | 'ns'>): stri
   return ns === undefined ? hostname : `${ns} ${hostname}`
 }
 
-/** With teams, each resource has its own status, so that no team changes that of another. */
+/**
+ * Reviews one machine. With teams, each resource has its own status, so that no team changes the
+ * status of another team's resource.
+ */
 function review(
   hostname: string,
   rows: readonly Resource[],

@@ -30,12 +30,12 @@ export interface Sighting {
 
 /** No env has this name, so `elsewhere` returns all envs. */
 export const MACHINES_OF_NO_ENV: ServiceKey = { env: '', service: MACHINE_SERVICE }
-/** Takes a few milliseconds. */
+/** The number of instances in a slice. Reading a slice takes a few milliseconds. */
 const SLICE = 5_000
 
 export class Sightings {
   readonly #options: SightingsOptions
-  /** By hostname. A machine is rarely in more than one place. */
+  /** The sightings by hostname. A machine is rarely in more than one env or zone. */
   readonly #seen = new Map<string, readonly Sighting[]>()
   readonly #subscriptions = new Map<string, () => void>()
   readonly #following = new Serial()
@@ -46,8 +46,8 @@ export class Sightings {
 
   /**
    * Subscribes to the envs that have machines. Call it about every second. The instances of a new
-   * env are read in slices, with `yieldTurn` between them. A call waits for the earlier ones, so
-   * that no caller continues with a part of an env.
+   * env are read in slices, with `yieldTurn` between them. A call waits for earlier calls, so that
+   * no caller continues while an env is only partly read.
    */
   follow(yieldTurn: () => Promise<unknown>): Promise<void> {
     return this.#following.run(() => this.#follow(yieldTurn))
@@ -63,8 +63,8 @@ export class Sightings {
       })
       this.#subscriptions.set(env, stop)
       let count = 0
-      // The subscription reports concurrent changes, and the snapshot reads each instance at its
-      // turn.
+      // The subscription reports concurrent changes, and the snapshot reads each instance only when
+      // the loop reaches it.
       for (const shown of plane.snapshot(key).own) {
         this.#put(shown)
         count += 1
@@ -113,8 +113,8 @@ export class Sightings {
     const { id, heldSinceMs } = shown
     const known = this.#seen.get(id)
     const others = (known ?? []).filter((other) => !isSamePlace(other.shown, shown))
-    // Stores the value at this time, because a removed instance is no longer held, while its
-    // removal may not have been reported yet.
+    // Copy `isHeld` now. An instance stops being held as soon as it is removed, which may be before
+    // its removal is reported.
     this.#seen.set(id, [...others, { shown, isHeld: heldSinceMs > 0 }])
     if (!known) this.#options.onAppeared(shown)
   }

@@ -1,7 +1,8 @@
 /**
- * Decides what happens to a machine that has an instance, and is in no namespace. It may be new, or an
- * operator may have removed it, since an instance outlives its machine by its ttl. So only a sign of
- * life from the time without resources adds it: a new registration, or a heartbeat.
+ * Decides what happens to a machine that has an instance but is in no namespace. The machine may be
+ * new. Or an operator may have removed it, because the instance outlives the removal by its ttl. So
+ * the machine is added only after a sign of life from the time in which it had no resources: a new
+ * registration, or a heartbeat.
  *
  * @module
  */
@@ -12,10 +13,16 @@ import { instanceKeyOf, type InstancePlane, type ShownInstance } from '../../ins
 
 /** Marks the instances that stand for a report of lodastack's agent. */
 export const REPORT_TAG = 'lodastack'
-/** In the metadata of a report: `REVISION@NODE`, at which the catalog of that node had the machine. */
+/**
+ * A metadata key of a report. Its value `REVISION@NODE` says that the catalog of that node
+ * contained the machine at that revision.
+ */
 export const PLACED_AT = 'placed'
 
-/** An older registration that appears was loaded from a disk, or has arrived late from a peer. */
+/**
+ * The maximum age of a registration that counts as new. An older registration that appears was
+ * loaded from disk, or has arrived late from a peer.
+ */
 const NEW_FOR_MS = 30_000
 /** The time of a heartbeat is accurate only to a tick of the instance plane. */
 const MARGIN_MS = 1_000
@@ -29,7 +36,10 @@ export interface UnplacedOptions {
 export class UnplacedMachines {
   readonly #options: UnplacedOptions
   readonly #startedAtMs: number
-  /** By hostname: a heartbeat after this time adds the machine. A new machine needs none. */
+  /**
+   * For each hostname, the time after which a heartbeat adds the machine. A new machine needs no
+   * heartbeat.
+   */
   readonly #since = new Map<string, number | 'new'>()
 
   constructor(options: UnplacedOptions) {
@@ -54,8 +64,9 @@ export class UnplacedMachines {
   }
 
   /**
-   * Whether to add a machine that is in no namespace. A report has added its machine when it arrived,
-   * but a peer that received it may have another catalog, unless they share one.
+   * Whether to add a machine that is in no namespace. A report already added its machine on the
+   * node that received it. If that node is a peer with a separate catalog, this node may still have
+   * to add the machine.
    */
   isAlive(shown: ShownInstance): boolean {
     const { tags, metadata } = shown.record.content
@@ -66,7 +77,10 @@ export class UnplacedMachines {
     return since === 'new' || this.#renewedAtMs(shown) > since + MARGIN_MS
   }
 
-  /** Cancels the report of a removed machine. A view before `PLACED_AT` may only lack the machine. */
+  /**
+   * Cancels the report of a removed machine. It does nothing if the view is older than `PLACED_AT`,
+   * because such a view may not have received the machine yet.
+   */
   dropReport(shown: ShownInstance, viewRevision: number): void {
     if ((this.#placedAt(shown) ?? Infinity) > viewRevision) return
     unlessGone(() => {
@@ -74,7 +88,7 @@ export class UnplacedMachines {
     })
   }
 
-  /** Undefined unless this node has received the report. */
+  /** Returns the revision in `PLACED_AT`, or undefined unless this node received the report. */
   #placedAt({ record }: ShownInstance): number | undefined {
     const { tags, metadata } = record.content
     const [, revision, node] = /^(\d+)@(.*)$/.exec(metadata[PLACED_AT] ?? '') ?? []
@@ -90,7 +104,10 @@ export class UnplacedMachines {
   }
 }
 
-/** Returns undefined if the call finds no instance, for example since its end is not reported yet. */
+/**
+ * Returns undefined if the call finds no instance, for example because the instance is gone but its
+ * removal has not been reported yet.
+ */
 export function unlessGone<T>(call: () => T): T | undefined {
   return unlessCode('instance_not_found', call)
 }

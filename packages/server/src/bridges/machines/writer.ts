@@ -29,7 +29,7 @@ export interface PresenceWriterOptions {
 /** Commits that are sent together share a write to the disk. */
 const AT_ONCE = 32
 
-/** Another write came first, which is fine. */
+/** These errors mean that another write came first, so they are ignored. */
 const LATE: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'revision_conflict',
   'resource_not_found',
@@ -47,7 +47,7 @@ const NOT_NOW: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 export class PresenceWriter {
   readonly #options: PresenceWriterOptions
-  /** There may be a review every second. */
+  /** A log that suppresses repeats, because there may be a review every second. */
   readonly #changeLog: Logger
   /** The last reported failure, so that it is logged only once. */
   #failure = ''

@@ -28,11 +28,11 @@ interface Part {
 }
 
 const MIB = 1_024 ** 2
-/** An empty node. */
+/** The memory of an empty node. */
 const PROGRAM_BYTES = 50 * MIB
-/** What a key takes besides its name and its value. */
+/** The overhead of a key, in addition to its name and its value. */
 const KEY_BYTES = 200
-/** A lease or a session with a short description. */
+/** The memory of a lease or a session with a short description. */
 export const HOLDER_BYTES = 2 * RECORD_BYTES
 const INSTANCE_BYTES = { least: 1_024, most: 64 * 1_024 } as const
 /** Parts below this share of the limit are not named, and deleting them is not advised. */

@@ -1,10 +1,11 @@
 /**
- * The memory that a full node still gives to small writes of keys, such as those of locks,
- * semaphores and counters.
+ * The memory reserve from which a full node still allows small writes of keys, such as those of
+ * locks, semaphores and counters.
  *
- * The reserve is counted and not measured, so it is available however far a leak has overshot a mark.
- * It is divided by principal and then by folder, so a leak uses up only its own share. A key counts
- * for as long as it is larger than it was before its first write from the reserve.
+ * Use of the reserve is counted rather than measured, so the reserve is available however far a
+ * leak has overshot a memory mark. It is divided by principal and then by folder, so a leak uses up
+ * only its own share. A key is charged for as long as it is larger than it was before its first
+ * write from the reserve.
  *
  * @module
  */
@@ -24,16 +25,19 @@ export interface KeyGrowth {
 
 interface Entry {
   readonly key: Pick<KeyGrowth, 'name' | 'currentBytes'>
-  /** The shares that pay for the key, starting with the widest. */
+  /** The shares that the key is charged to, starting with the widest. */
   readonly shares: readonly string[]
   readonly initialBytes: number
   chargedBytes: number
   runningWrites: number
 }
 
-/** Programs often share the first folder, as in `service/NAME/`. */
+/**
+ * How many folder levels select a share. One is too few, because programs often share the first
+ * folder, as in `service/NAME/`.
+ */
 const FOLDER_DEPTH = 2
-/** For the key in the view, its marks, and its entry in the reserve. */
+/** The overhead of the key in the view, of its marks, and of its entry in the reserve. */
 const ENTRY_BYTES = 2 * RECORD_BYTES
 const ENTRIES_PER_SWEEP = 1_000
 const WHOLE_RESERVE = ''
@@ -50,7 +54,7 @@ export class KeyReserve {
 
   /**
    * Charges the keys of one write, or returns undefined if a share is too small for them. Call the
-   * result when the write has ended.
+   * returned function when the write has finished.
    */
   take(principal: string, keys: readonly KeyGrowth[], maxBytes: number): (() => void) | undefined {
     const taken: Entry[] = []
@@ -75,7 +79,10 @@ export class KeyReserve {
     return finish
   }
 
-  /** Returns the room of keys that were deleted or have shrunk. Each call checks the next few keys. */
+  /**
+   * Releases the charge for keys that were deleted or have shrunk. Each call checks the next
+   * `ENTRIES_PER_SWEEP` keys.
+   */
   sweep(): void {
     this.#unswept ??= this.#entries.values()
     for (let count = 0; count < ENTRIES_PER_SWEEP; count += 1) {
@@ -103,7 +110,7 @@ export class KeyReserve {
   #recount(entry: Entry): void {
     // A view that lags would show a written key as missing.
     if (entry.runningWrites > 0 || this.#view.isBehind) return
-    // Growth through another node is charged there.
+    // Never raise the charge here: growth through another node is charged on that node.
     this.#charge(entry, Math.min(entry.chargedBytes, chargeOf(entry, entry.key.currentBytes())))
     if (entry.chargedBytes === 0) this.#entries.delete(entry.key.name)
   }

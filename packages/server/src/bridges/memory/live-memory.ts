@@ -1,8 +1,9 @@
 /**
- * Estimates the memory of the stored data: the live memory without the working memory.
+ * Estimates the memory of the stored data, which is the live memory minus the working memory.
  *
- * Only a full garbage collection tells live memory from garbage. V8 starts a collection too late for a
- * leak, and never on an idle node, so this class asks for one when the result could matter.
+ * Only a full garbage collection distinguishes live memory from garbage. V8 starts a collection too
+ * late to catch a leak, and never on an idle node, so this class requests a collection when the
+ * result could matter.
  *
  * @module
  */
@@ -14,21 +15,33 @@ import { CEILING, type WorkingMemory } from './working-memory.ts'
 export interface Heap {
   /** The size of the old generation and of the buffers outside the heap, including garbage. */
   usedBytes(): number
-  /** Runs a full collection in the background. If one is running, it finishes that in one pause. */
+  /**
+   * Runs a full collection in the background. If a collection is already running, finishes it in
+   * one pause.
+   */
   collect(): Promise<void>
   /** Pauses the process, and frees all garbage. */
   collectInPause(): void
-  /** Reports each full collection, until the result is disposed. */
+  /** Reports each full collection to the listener, until the returned object is disposed. */
   onCollection(listener: (event: 'started' | 'ended') => void): Disposable
 }
 
-/** Just below a mark, the use must grow by this share of the limit between two collections. */
+/**
+ * Just below a mark, memory use must grow by this share of the limit before another collection is
+ * requested.
+ */
 const STEP_SHARE = 0.025
-/** Other collections rest so many times as long as the last one took: 2 % of the time. */
+/**
+ * Collections that are not triggered by such growth wait this many times the duration of the last
+ * collection, so they take 2 % of the time.
+ */
 const REST_FACTOR = 50
 const REST_MIN_MS = 2_000
 const REST_MAX_MS = 60_000
-/** A collection is overdue after this time. One that has a core for itself needs about a fifth of it. */
+/**
+ * A collection is overdue after this time. A collection that has a core to itself needs about a
+ * fifth of it.
+ */
 const OVERDUE = { baseMs: 2_000, bytesPerMs: 100_000 } as const
 
 interface Sizes {
@@ -49,7 +62,7 @@ export class LiveMemory {
   #previous = NOTHING
   #sizes = NOTHING
   #level: Level = 'ok'
-  /** Until when a running collection is awaited. */
+  /** Until this time, a collection is assumed to be running. */
   #busyUntilMs = 0
   #restedAtMs = 0
   #startedAtMs = 0
@@ -61,18 +74,21 @@ export class LiveMemory {
     this.#clock = clock
   }
 
-  /** Before the first collection, it includes garbage. */
+  /** The live memory. Before the first collection, it includes garbage. */
   get liveBytes(): number {
     return this.#sizes.liveBytes || this.#heap.usedBytes()
   }
 
-  /** Before the first collection, it includes garbage. */
+  /** The memory of the stored data. Before the first collection, it includes garbage. */
   get storedBytes(): number {
     const { storedBytes } = this.#sizes.liveBytes > 0 ? this.#sizes : this.#current()
     return Math.max(0, storedBytes)
   }
 
-  /** When the last finished collection started. What was freed later may still be counted. */
+  /**
+   * When the last finished collection started. Memory that was freed after that may still be
+   * counted.
+   */
   get measuredAtMs(): number {
     return this.#measuredAtMs
   }
@@ -81,18 +97,19 @@ export class LiveMemory {
     return this.#level
   }
 
-  /** Takes the results of collections until the result is disposed. */
+  /** Follows the results of all collections, until the returned object is disposed. */
   follow(): Disposable {
     return this.#heap.onCollection((event) => {
       this.#note(event)
     })
   }
 
-  /** Updates the level for this limit, which may be that of a smaller node. */
+  /** Updates the level for the given limit, which may be the limit of a smaller node. */
   measure(limitBytes: number): void {
     const current = this.#current()
     this.#least = leastOf(this.#least, current)
-    // Another thread frees the buffers after a collection, so a rise counts from the second measurement on.
+    // Another thread frees the buffers after a collection, so a rise counts only from the second
+    // measurement on.
     this.#sizes = leastOf(this.#least, this.#previous)
     this.#previous = this.#least
     this.#level = levelOf(this.#sizes.storedBytes / limitBytes, this.#level)
@@ -100,13 +117,16 @@ export class LiveMemory {
     else if (this.#needsCollection(current, limitBytes)) void this.collect()
   }
 
-  /** Gives the working memory what the stored data leaves. `offHeapBytes` of that data take no room. */
+  /**
+   * Fits the working memory into the room that the stored data leaves. `offHeapBytes` of the stored
+   * data are not counted.
+   */
   fitWorkingMemory(offHeapBytes: number): void {
     const { storedBytes } = this.#sizes
     this.#working.fitBeside(storedBytes - Math.min(offHeapBytes, Math.max(0, storedBytes)))
   }
 
-  /** Returns the bytes of the stored data after a new collection. */
+  /** Runs a collection, and returns the size of the stored data after it. */
   async collect(): Promise<number> {
     const startedMs = this.#clock.monotonicMs()
     this.#note('started')
@@ -119,8 +139,9 @@ export class LiveMemory {
   }
 
   /**
-   * On a busy node with one core, a collection can take ten seconds. All garbage of that time survives
-   * it, and would then count as stored data, or fill the container.
+   * Whether a background collection is overdue and must be finished in a pause. On a busy node with
+   * one core, a collection can take ten seconds. All garbage created in that time survives the
+   * collection, and would then count as stored data, or fill the container.
    */
   #isHeldUp(current: Sizes, limitBytes: number): boolean {
     const nowMs = this.#clock.monotonicMs()
@@ -144,7 +165,7 @@ export class LiveMemory {
     const share = current.storedBytes / limitBytes
     const hasGrown = share >= this.#least.storedBytes / limitBytes + STEP_SHARE
     if (hasGrown && share >= nextRefusal(this.#level)) return true
-    // The budget of the working memory needs a recent figure of the stored data when it runs short.
+    // When working memory runs short, its budget needs a recent measurement of the stored data.
     const ownLimitBytes = this.#working.limitBytes
     const countedBytes = this.#sizes.storedBytes + this.#working.heldBytes
     const isShort =

@@ -1,7 +1,7 @@
 /**
- * Decides whether the nodes of a zone have the memory for more. Each node states its limit and its
- * level in the metadata of its own instance. A node of an earlier release states neither, and
- * ignores both.
+ * Decides whether the nodes of a zone have enough memory to accept growth. Each node publishes its
+ * limit and its level in the metadata of its own instance. A node of an earlier release publishes
+ * neither, and ignores both.
  *
  * @module
  */
@@ -21,7 +21,7 @@ type Member = Pick<MemberStatus, 'id' | 'state'> & { readonly isStopped?: boolea
 
 export interface MemoryRoomOptions extends ClockAndLog {
   readonly heap: Heap
-  /** Has the limit of this node. */
+  /** Also provides the memory limit of this node. */
   readonly workingMemory: WorkingMemory
   /** The node's share of its container or machine, which may be more than its heap. Default: its limit. */
   readonly machineLimitBytes?: number
@@ -39,17 +39,19 @@ export type ReserveClaim =
   | { readonly kind: 'keys'; readonly principal: string; readonly keys: readonly KeyGrowth[] }
   /** A new lease or session. */
   | { readonly kind: 'holder'; readonly principals: readonly string[] }
-  /** A write of a lock, an election or a worker group. */
+  /** A write to a lock, an election or a worker group. */
   | { readonly kind: 'coordination' }
 
 const LOOK_EVERY_MS = 100
 
 /** Shares of the limit that remain available above the marks. */
 const RESERVES = {
-  /** For the small writes of all nodes together. */
+  /** For small writes of keys, on all nodes together. */
   keys: 0.05,
   holders: 0.04,
-  /** For each principal, even if others have used up the reserve for holders. */
+  /**
+   * For the leases and sessions of each principal, even if other principals have used up `holders`.
+   */
   ownHolders: 0.004,
   coordination: 0.04,
 } as const
@@ -60,7 +62,7 @@ export class MemoryRoom implements Actor {
   readonly #live: LiveMemory
   readonly #level: OwnLevel
   #keyReserve: KeyReserve
-  /** The limits of the other members, also of those that are down. */
+  /** The memory limits of the other members, including members that are down. */
   #limits = new Map<string, number>()
   #fullest: NodeMemory
   #own: NodeMemory
@@ -76,22 +78,22 @@ export class MemoryRoom implements Actor {
     this.#fullest = this.#own
   }
 
-  /** Before the first collection, it includes garbage. */
+  /** The live memory. Before the first collection, it includes garbage. */
   get liveBytes(): number {
     return this.#live.liveBytes
   }
 
-  /** The live memory without the working memory. Only this makes a node refuse writes. */
+  /** The live memory minus the working memory. Only this figure makes a node refuse writes. */
   get storedBytes(): number {
     return this.#live.storedBytes
   }
 
-  /** The node that decides what is refused. */
+  /** The node with the highest level, which determines what is refused. */
   get fullest(): NodeMemory {
     return this.#fullest
   }
 
-  /** For the own instance of this node. */
+  /** The metadata that this node publishes in its own instance. */
   get metadata(): Readonly<Record<string, string>> {
     const { node, level } = this.#own
     const { instances, workingMemory } = this.#options
@@ -108,8 +110,8 @@ export class MemoryRoom implements Actor {
   }
 
   /**
-   * Throws `engine_full` if a node has no memory for the growth, and no reserve covers it. If the
-   * result is a function, call it when the write has ended.
+   * Throws `engine_full` if a node has no memory for the growth and no reserve covers it. If it
+   * returns a function, call that function when the write has finished.
    */
   check(growth: GrowthKind, claimOf?: () => ReserveClaim | undefined): (() => void) | undefined {
     if (!reaches(this.#fullest.level, growth)) return undefined
@@ -132,7 +134,8 @@ export class MemoryRoom implements Actor {
   describe(): string {
     const { catalog, instances } = this.#options
     const { node, limitBytes, level } = this.#fullest
-    // This node may be much larger than the fullest one, and then rarely measures its memory.
+    // For another node, estimate the stored data from its level. This node may be much larger than
+    // the fullest node, and then rarely measures its own memory.
     const storedBytes = node === instances.place.node ? this.storedBytes : MARKS[level] * limitBytes
     const refused = GROWTHS.filter((growth) => this.refuses(growth))
     const totals = { instances: this.#options.instanceCounts.total, storedBytes }
@@ -140,8 +143,9 @@ export class MemoryRoom implements Actor {
   }
 
   /**
-   * Rejects with `engine_full` unless each node with this catalog can hold so many bytes more. They
-   * hold the same content, so the use of this node stands for theirs.
+   * Rejects with `engine_full` unless every node that shares this catalog has room for
+   * `neededBytes` more. The nodes hold the same content, so the memory use of this node is assumed
+   * for all.
    */
   async checkRestore(neededBytes: number): Promise<void> {
     const { heap, catalog, workingMemory } = this.#options
@@ -170,7 +174,8 @@ export class MemoryRoom implements Actor {
     const before = this.#fullest
     const { memoryFull } = this.metadata
     const { running, absent } = this.#others()
-    // A node that is down must be able to start with all that the others accept meanwhile.
+    // A node that is down must be able to start again with everything that the others have accepted
+    // meanwhile.
     const smallest = this.#smallestOf(this.#options.catalog.isShared ? absent : [])
     this.#live.measure(smallest.limitBytes)
     this.#own = { ...smallest, level: this.#levelFor(smallest) }
@@ -235,7 +240,7 @@ export class MemoryRoom implements Actor {
     return { running, absent }
   }
 
-  /** Of this node and some others. */
+  /** Returns the node with the smallest memory limit among this node and `others`. */
   #smallestOf(others: Iterable<readonly [string, number]>): Omit<NodeMemory, 'level'> {
     let smallest = {
       node: this.#options.instances.place.node,

@@ -13,15 +13,15 @@ export interface LevelFacts {
   readonly limitBytes: number
   /** The node's share of its container or machine. It is at least `limitBytes`. */
   readonly machineLimitBytes: number
-  /** Of the values that are outside the heap. */
+  /** The total size of the large values, which are stored outside the heap. */
   readonly largeValueBytes: number
-  /** Whether the node builds a second view of the catalog. */
+  /** Whether the node is building a second view of the catalog. */
   readonly isReloading: boolean
 }
 
 type Measurement = Pick<LiveMemory, 'level' | 'storedBytes' | 'measuredAtMs'>
 
-/** Deleting this share of the limit in large values outdates the measurement. */
+/** Once large values of this share of the limit have been deleted, the measurement is outdated. */
 const DELETED_SHARE = 0.01
 
 export class OwnLevel {
@@ -32,7 +32,10 @@ export class OwnLevel {
   #largeValuePeakBytes = 0
   /** A collection that started before this time has counted memory that is about to be freed. */
   #outdatedAtMs = Number.NEGATIVE_INFINITY
-  /** From the previous update, since another thread frees buffers shortly after a collection. */
+  /**
+   * The measurement time as of the previous update, because another thread frees buffers shortly
+   * after a collection.
+   */
   #measuredAtMs = 0
 
   constructor(live: Measurement, clock: Pick<Clock, 'monotonicMs'>) {
@@ -40,12 +43,14 @@ export class OwnLevel {
     this.#clock = clock
   }
 
-  /** The measured large values for which the machine has room beyond the limit of the heap. */
+  /**
+   * The bytes of measured large values that fit into the machine's memory beyond the heap limit.
+   */
   get offHeapBytes(): number {
     return this.#offHeapBytes
   }
 
-  /** Call it after each measurement. */
+  /** Returns the level to announce. Call it after each measurement. */
   update(facts: LevelFacts): Level {
     const { limitBytes, machineLimitBytes, largeValueBytes, isReloading } = facts
     const hasDeleted = largeValueBytes < this.#largeValuePeakBytes - DELETED_SHARE * limitBytes
@@ -67,7 +72,8 @@ export class OwnLevel {
 
   #measuredLevel({ limitBytes, machineLimitBytes, largeValueBytes }: LevelFacts): Level {
     const { level: measured, storedBytes } = this.#live
-    // The measured level stays until the use is clearly below its mark, even if it was never announced.
+    // The measured level persists until memory use is clearly below its mark, even if that level
+    // was never announced. So also derive the level from the announced level, and take the lower.
     const level = lowerOf(measured, levelOf(storedBytes / limitBytes, this.#level))
     // Large values cannot exhaust the heap. They stop leases and instances only if they fill the machine.
     const heapShare = (storedBytes - largeValueBytes) / limitBytes

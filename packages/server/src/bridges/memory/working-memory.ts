@@ -11,14 +11,20 @@
 import { appendTo, type MemoryHolder, type MemoryShare } from '@rollcall/runtime'
 
 /**
- * - `cache`: can be built again, so any client may displace it.
- * - `transfer`: belongs to a message on its way, and is freed within seconds unless its client is slow.
+ * What kind of memory a part holds:
+ *
+ * - `cache`: can be rebuilt, so any client may displace it.
+ * - `transfer`: belongs to a message in transit, and is freed within seconds unless its client is
+ *   slow.
  * - `safety`: protects the correctness of the data, so only stored data may displace it.
- * - `client`: freeing it interrupts a client that works, which is the last resort.
+ * - `client`: freeing it interrupts a working client, which is the last resort.
  */
 type PartKind = 'cache' | 'transfer' | 'safety' | 'client'
 
-/** The parts, beginning with the one whose loss does the least harm. `share` of the limit is guaranteed. */
+/**
+ * The parts of the working memory, beginning with the part whose loss does the least harm. Each
+ * part is guaranteed its `share` of the limit.
+ */
 const PARTS = {
   cachedAnswers: { kind: 'cache', share: 0.02 },
   changeFeeds: { kind: 'cache', share: 0.02 },
@@ -37,9 +43,12 @@ export const WORKING_PARTS = Object.keys(PARTS) as readonly WorkingPart[]
 
 /** The share of the limit that stored data and working memory may fill together. V8 needs the rest. */
 export const CEILING = 0.85
-/** New readers are refused earlier, so that a small change of the stored data displaces nothing. */
+/**
+ * New readers are refused from this lower share on, so that a small growth of the stored data
+ * displaces nothing.
+ */
 const READERS_CEILING = 0.8
-/** Clients that work are interrupted only beyond this share. */
+/** Working clients are interrupted only beyond this share. */
 const LAST_RESORT_CEILING = 0.9
 /** Limits how much of the stored data the allowance for recent transfers can hide. */
 const RECENT_TRANSFERS_MAX = 0.05
@@ -60,7 +69,7 @@ export class WorkingMemory {
   readonly #all: MemoryHolder[] = []
   #storedBytes = 0
   #peakBytes = 0
-  /** The transfers that have asked for room since the last call of `resetPeak`. */
+  /** The bytes that transfers have requested since the last call of `resetPeak`. */
   #transferredBytes = 0
 
   constructor(limitBytes: number) {
@@ -73,14 +82,14 @@ export class WorkingMemory {
 
   /**
    * The working memory that may survive a garbage collection which began at the last call of
-   * `resetPeak`: the most that was held at one time, and the transfers that came and went.
+   * `resetPeak`: the most that was held at one time, plus the transfers that have come and gone.
    */
   get peakBytes(): number {
     const recentBytes = Math.min(this.#transferredBytes, RECENT_TRANSFERS_MAX * this.limitBytes)
     return Math.max(this.#peakBytes, this.heldBytes) + recentBytes
   }
 
-  /** Counts a holder for the rest of the node's life. A part may have several holders. */
+  /** Registers a holder for the lifetime of the node. A part may have several holders. */
   add(part: WorkingPart, holder: MemoryHolder): void {
     appendTo(this.#holders, part, holder)
     this.#all.push(holder)
@@ -108,8 +117,8 @@ export class WorkingMemory {
     this.#peakBytes = Math.max(this.#peakBytes, this.heldBytes)
     const bytesBefore = new Map(ALL_BUT_CLIENTS.map((part) => [part, this.bytesOf(part)]))
     this.#shrinkTo(this.#bytesBelow(CEILING), ALL_BUT_CLIENTS)
-    // No client is interrupted for memory that will soon be free: the remaining transfers are in
-    // time, and a large part, such as the tombstones, frees only a portion at each measurement.
+    // Do not interrupt clients for memory that will soon be free. The remaining transfers are not
+    // overdue, and a large part, such as the tombstones, frees only a portion at each measurement.
     const briefBytes = [...bytesBefore]
       .filter(([part, bytes]) => PARTS[part].kind === 'transfer' || this.bytesOf(part) < bytes)
       .reduce((sum, [part]) => sum + this.#spareBytes(part), 0)
@@ -133,7 +142,8 @@ export class WorkingMemory {
     if (this.heldBytes <= allowedBytes) return true
     for (const part of parts) {
       const holders = this.#holders.get(part) ?? []
-      // A change feed that is emptied again and again could not even serve the watchers that keep up.
+      // Each holder keeps a minimum. A change feed that is emptied repeatedly could not even serve
+      // the watchers that keep up.
       const keptBytes = this.#guaranteedBytes(part) / holders.length
       for (const holder of holders) {
         const spareBytes = Math.min(this.#spareBytes(part), holder.heldBytes - keptBytes)

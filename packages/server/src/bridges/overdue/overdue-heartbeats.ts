@@ -28,7 +28,7 @@ export interface OverdueQuery extends ServiceKey {
 
 export interface OverdueService extends ServiceKey, Pick<OverdueList, 'count' | 'instances'> {}
 
-/** Without `only`, it asks for all services. */
+/** The question to a node. Without `only`, it covers all services. */
 interface Question {
   readonly only?: OverdueQuery
 }
@@ -45,17 +45,23 @@ interface Survey {
 }
 
 const ANSWER_WITHIN_MS = 1_000
-/** Of instances and of services. With the longest names, an answer fits into a message. */
+/**
+ * The maximum number of instances, and of services, in an answer. Even with the longest names, the
+ * answer then fits into a message.
+ */
 const LISTED_MAX = 5_000
-/** Of each service, in an answer about all. */
+/** The maximum number of instances of each service in an answer about all services. */
 const SAMPLES_MAX = 100
-/** Each opens a connection to each home. Further surveys do not ask other nodes. */
+/**
+ * The maximum number of concurrent surveys that ask other nodes, because each opens a connection to
+ * each home. Further surveys use only this node's data.
+ */
 const SURVEYS_MAX = 64
 
 export class OverdueHeartbeats {
   readonly #options: OverdueOptions
   readonly #topic: Topic<Question, readonly Share[]>
-  /** Equal questions at the same time share one survey. */
+  /** The surveys in progress. Identical concurrent questions share one survey. */
   readonly #running = new Map<string, Promise<Survey>>()
 
   constructor(options: OverdueOptions) {
@@ -100,7 +106,10 @@ export class OverdueHeartbeats {
     return { services: [...services.values()], unanswered }
   }
 
-  /** The node that asks passes `homes`, and gets the other nodes that it has to ask. */
+  /**
+   * Finds the overdue instances that this node knows of. The asking node passes `homes`, into which
+   * the scan puts the other nodes that must be asked.
+   */
   async #scan(question: Question, homes?: Set<string>): Promise<Share[]> {
     const { instances, clock } = this.#options
     const { only } = question
@@ -114,7 +123,7 @@ export class OverdueHeartbeats {
         const isAsked = (only?.id ?? id) === id && (only?.zone ?? zone) === zone
         const heard = isAsked ? instances.heard(shown) : undefined
         if (heard === 'elsewhere') homes?.add(shown.record.life.home.node)
-        // Every node knows the instances of a lost home, so only the one that asks counts them.
+        // Every node knows the instances of a lost home, so only the asking node counts them.
         else if (heard && (homes || heard.forMs !== undefined)) {
           share.count += 1
           if (share.count <= Math.min(room, limitOf(question))) {

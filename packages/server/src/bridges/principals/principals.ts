@@ -1,7 +1,8 @@
 /**
- * Lists the principals, with the last use of each token in the cluster. An operator may remove a token
- * that is shown as unused, so no use may be missed: the node asks all other nodes for each list. Each
- * node also sends its new uses to the others every second, so that they outlive it.
+ * Lists the principals, with the last use of each token anywhere in the cluster. An operator may
+ * remove a token that is shown as unused, so no use may be missed: the node asks all other nodes
+ * for each list. Each node also sends its new uses to the others every second, so that the uses are
+ * not lost with that node.
  *
  * @module
  */
@@ -26,7 +27,7 @@ export interface PrincipalsOptions {
   readonly node: string
   readonly file: { readonly current: AccessList } | undefined
   readonly uses: TokenUses
-  /** Whether the notes of this node survive a restart. */
+  /** Whether this node's records of token use survive a restart. */
   readonly isStored: () => boolean
   readonly shares: Pick<NodeShares, 'topic'>
   readonly cluster: { members(): readonly Member[]; zones(): readonly unknown[] }
@@ -46,10 +47,13 @@ interface Share {
 }
 
 const ANSWER_WITHIN_MS = 2_000
-/** A node that stops waits for the news that it is sending. */
+/**
+ * The timeout for sending new uses. It is short because a stopping node waits for a send in
+ * progress.
+ */
 const NEWS_WITHIN_MS = 500
 const NEWS_EVERY_MS = 1_000
-/** Limits the rules and tokens of a page, and the notes of a message. */
+/** The maximum number of rules and tokens in a page, and of token notes in a message. */
 const ITEMS_MAX = 2_000
 
 export class Principals implements Actor {
@@ -72,7 +76,7 @@ export class Principals implements Actor {
     })
   }
 
-  /** Returns a page. `last` is its last name, if more follow. */
+  /** Returns a page of principals. If more follow, `last` is the last name in the page. */
   async list(query: PrincipalsQuery): Promise<PrincipalList & { readonly last?: string }> {
     const { node, uses, clock } = this.#options
     const { page, hasMore } = this.#pageOf(query)
@@ -93,7 +97,10 @@ export class Principals implements Actor {
     return { principals, nowMs, ...this.#coverage(shares), ...(last !== undefined && { last }) }
   }
 
-  /** Sends the news until `signal` aborts. A node that misses some gets them at the next question. */
+  /**
+   * Sends new token uses to the other nodes until `signal` aborts. A node that misses some gets
+   * them the next time it asks.
+   */
   async run(signal: AbortSignal): Promise<void> {
     const { uses, clock } = this.#options
     while (await clock.sleep(NEWS_EVERY_MS, signal)) {
@@ -131,7 +138,10 @@ export class Principals implements Actor {
       .flatMap(({ id, state }) => (state === 'alive' && id !== node ? id : []))
   }
 
-  /** The nodes that are expected back, with the reason why they are not asked. */
+  /**
+   * Yields the nodes that are down but expected to return, each with the reason why it is not
+   * asked.
+   */
   *#absent(): Iterable<readonly [string, string]> {
     for (const { id, state, replacedBy, isStopped } of this.#options.cluster.members()) {
       if (isStopped === true) yield [id, `The node ${id} is stopped.`]

@@ -1,5 +1,6 @@
 /**
- * What any node answers about the machines of an application. It asks the nodes that call them.
+ * Answers questions about the machines of an application, on any node. It asks the nodes that call
+ * those machines.
  *
  * @module
  */
@@ -47,7 +48,7 @@ export type HeldKind = { readonly kind: SentinelRuleKind } & (
   | { readonly rules: RuleList }
   | {
       readonly reason: string
-      /** Nothing indicates that the machine has rules of this kind. */
+      /** True if nothing indicates that the machine supports rules of this kind. */
       readonly lacksModule?: boolean
       /** The machine was not asked, or did not answer. */
       readonly isUnread?: boolean
@@ -56,13 +57,16 @@ export type HeldKind = { readonly kind: SentinelRuleKind } & (
 
 interface StatesQuestion {
   readonly app: string
-  /** The newest revision of its rules that the asking node knows. */
+  /** The newest revision of the application's rules that the asking node knows. */
   readonly revision: number
 }
 
 const STATES_WITHIN_MS = 2_000
 const HELD_WITHIN_MS = 5_000
-/** Five such answers fit into the answer of a node. */
+/**
+ * The size limit for a machine's answer about one kind of rules. Five such answers fit into the
+ * answer of a node.
+ */
 const HELD_MAX_BYTES = 1_536 * 1_024
 const MACHINES_TRIED = 3
 const UNHEALTHY: DeliveryState = { delivery: 'unhealthy', reason: 'it sends no heartbeats' }
@@ -77,8 +81,9 @@ export class AppMachines {
   readonly #options: AppMachinesOptions
   readonly #common: Topics
   /**
-   * The same questions, where they concern the kinds of gateways. A node of 0.3.0 skips those kinds,
-   * and would call its machines current. Under these names, it says that it cannot answer.
+   * Separate topics for questions that involve the gateway kinds of rules. A node of 0.3.0 skips
+   * those kinds, and would report its machines as current. It does not know these topics, so it
+   * replies that it cannot answer.
    */
   readonly #ofGateways: Topics
 
@@ -95,7 +100,9 @@ export class AppMachines {
     this.#ofGateways = topics('sentinel-gateway')
   }
 
-  /** An unknown application has no rules and no machines. */
+  /**
+   * Returns the rules and machines of an application. Both are empty for an unknown application.
+   */
   async show(app: string): Promise<SentinelApp> {
     const { catalog, callers, directory } = this.#options
     const rules = SENTINEL_RULE_KINDS.flatMap((kind) => {
@@ -127,8 +134,8 @@ export class AppMachines {
   }
 
   /**
-   * Reads the rules that a machine has. Rejects with `instance_not_found`, `invalid_argument` for
-   * a machine that is not called, and `unavailable` for one that does not answer.
+   * Reads the rules that a machine has. Rejects with `instance_not_found`, with `invalid_argument`
+   * if the nodes do not call the machine, and with `unavailable` if it does not answer.
    */
   async held(query: HeldQuery): Promise<{ machine: string; kinds: readonly HeldKind[] }> {
     const { app, machine: chosen } = query
@@ -208,7 +215,10 @@ export class AppMachines {
   }
 }
 
-/** With `spring-mvc`, an application answers the commands that it lacks in its own way. */
+/**
+ * Whether a failure means that the machine lacks the module for this kind of rules. With
+ * `spring-mvc`, each application answers unknown commands in its own way.
+ */
 function lacks(machine: CalledMachine, kind: SentinelRuleKind, failure: CallFailure): boolean {
   if (isGatewayKind(kind)) return failure.outcome === 'rejected' && !machine.reportsGateway
   return kind === 'param' && failure.isUnknownCommand === true

@@ -18,7 +18,9 @@ export interface CalledMachine extends SentinelMachine {
   readonly reportsGateway: boolean
   /** Undefined if no node that calls machines has accepted its last heartbeat. */
   readonly origin: CallOrigin | undefined
-  /** The node that calls it, or that says why it does not: see `CommandPort.refusal`. */
+  /**
+   * The node that calls the machine, or that explains why it does not: see `CommandPort.refusal`.
+   */
   readonly node: string
 }
 
@@ -27,7 +29,10 @@ export type Callee = Pick<CalledMachine, 'ip' | 'port' | 'origin'>
 /** The port through which a node calls machines. */
 export type MachinePort = CommandPort<Callee>
 
-/** Returns why the rule for calls forbids a machine, in the terms of heartbeats. */
+/**
+ * Returns why the call rule forbids calling a machine, worded for heartbeats instead of
+ * registrations.
+ */
 export function callRefusal(rule: CallRule, { ip, port, origin }: Callee): string | undefined {
   const why = rule.refusal(origin ?? {}, ip, port)?.replace('the registration', 'the heartbeat')
   return origin ? why : why?.replace('came through a proxy', 'has no known origin yet')
@@ -43,7 +48,10 @@ export interface SentinelCallersOptions {
 
 export class SentinelCallers {
   readonly #options: SentinelCallersOptions
-  /** By the content of an instance, since a signature costs more than all the rest. */
+  /**
+   * Caches the origin for the content of each instance, because verifying its signature is the most
+   * expensive step.
+   */
   readonly #origins = new WeakMap<object, CallOrigin | undefined>()
 
   constructor(options: SentinelCallersOptions) {

@@ -1,5 +1,5 @@
 /**
- * Sends the stored rules to the machines that this node calls. It knows only the applications that
+ * Sends the stored rules to the machines that this node calls. It tracks only the applications that
  * have rules. `docs/adr/0032-rules-reach-machines-by-comparison.md` has the reasons.
  *
  * @module
@@ -34,17 +34,20 @@ export interface DeliveryOptions extends ClockAndLog {
   readonly callers: Pick<SentinelCallers, 'all'>
   readonly shares: Pick<NodeShares, 'topic'>
   readonly port: CalledPort
-  /** A machine had lost or changed its rules, and has them again. */
+  /** Called when a machine that had lost or changed its rules has received them again. */
   readonly onRestored: () => void
 }
 
 interface App {
-  /** The node of each healthy machine. */
+  /** The node that calls each healthy machine, by machine id. */
   nodes: ReadonlyMap<string, string>
   readonly recipients: Map<string, Recipient>
   /** The machines whose heartbeats this node has accepted, and not passed on yet. */
   readonly heard: Set<string>
-  /** Of the instances and of the calling nodes, when the machines were divided. */
+  /**
+   * The version of the instances and of the calling nodes when the machines were last divided among
+   * the nodes.
+   */
   version: string
   dividedAtMs: number
 }
@@ -52,10 +55,16 @@ interface App {
 type Heard = (readonly [app: string, id: string])[]
 
 const TICK_MS = 200
-/** The health of a machine can change without a change of its instance. */
+/**
+ * The machines are also divided periodically, because the health of a machine can change without a
+ * change of its instance.
+ */
 const DIVIDE_EVERY_MS = 5_000
 const VISITS_PER_TURN = 50
-/** Each message to a node costs a handshake. */
+/**
+ * Heartbeats are forwarded in batches at this interval, because each message to a node costs a
+ * handshake.
+ */
 const TELL_EVERY_MS = 600
 const TELL_WITHIN_MS = 2_000
 
@@ -71,7 +80,7 @@ export class RuleDelivery implements Actor {
   #toldAtMs = -Infinity
   #cancelTick: (() => void) | undefined
   #cancelTurn: (() => void) | undefined
-  /** Ends `run` after a bug. */
+  /** Makes `run` reject after a bug. */
   #fail: (error: unknown) => void = () => {}
 
   constructor(options: DeliveryOptions) {
@@ -105,7 +114,10 @@ export class RuleDelivery implements Actor {
     return this.#apps.get(machine.app)?.recipients.get(machine.id)?.state ?? SENDING
   }
 
-  /** The machines with stored rules that this node calls, and those of them that are not current. */
+  /**
+   * Counts the machines with stored rules that this node calls (`kept`), and how many of them are
+   * not current (`behind`).
+   */
   counts(): { readonly kept: number; readonly behind: number } {
     const all = [...this.#apps.values()].flatMap(({ recipients }) => [...recipients.values()])
     const behind = all.filter(({ state }) => state.delivery !== 'current')
@@ -171,7 +183,10 @@ export class RuleDelivery implements Actor {
     if (this.#apps.size > 0) this.#tickAfter(TICK_MS)
   }
 
-  /** Passes each heartbeat to the node that calls its machine, which otherwise compares only by its timer. */
+  /**
+   * Forwards each heartbeat to the node that calls its machine. Without this, that node would
+   * compare the rules only on its timer.
+   */
   #tell(nowMs: number): void {
     const heard = new Map<string, Heard>()
     for (const [name, app] of this.#apps) {
@@ -201,7 +216,7 @@ export class RuleDelivery implements Actor {
     }
   }
 
-  /** Begins some visits, and yields to other work before the rest. */
+  /** Starts some of the due visits, and yields to the event loop before starting the rest. */
   #turn(): void {
     let count = 0
     for (const recipient of this.#due) {
@@ -220,7 +235,10 @@ export class RuleDelivery implements Actor {
     recipient.isBusy = false
   }
 
-  /** All visits that ask at the same time share one read. */
+  /**
+   * Brings the catalog view up to date with a linearizable read. All visits that ask at the same
+   * time share one read.
+   */
   async #catchUp(): Promise<boolean> {
     const { catalog } = this.#options
     try {

@@ -80,22 +80,25 @@ export interface SentinelApp {
   readonly isShown: boolean
 }
 
-/** Shorter times than these count as these, as in Sentinel's dashboard. */
+/** Shorter settings are raised to these values, as in Sentinel's dashboard. */
 const MINIMUMS = { removeAfterMs: 300_000, hideAppAfterMs: 60_000, removeAppAfterMs: 120_000 }
 
-/** With more machines in the catalog, unhealthy ones are removed after `CROWDED_REMOVE_AFTER_MS`. */
+/**
+ * If the catalog has more machines than this, unhealthy machines are removed after
+ * `CROWDED_REMOVE_AFTER_MS`.
+ */
 const STORED_MAX = 100_000
 const CROWDED_REMOVE_AFTER_MS = 3_600_000
 
 const LOOK_EVERY_MS = 1_000
 const REVIEW_EVERY_MS = 5_000
-/** Limit for the share of time that reviews take. */
+/** The maximum share of time that reviews may take. */
 const REVIEW_SHARE = 0.05
 /** Commits that are sent together share a write to the disk. */
 const WRITES_AT_ONCE = 32
 
 export class SentinelDirectory implements Actor {
-  /** The heartbeats that this node has accepted. */
+  /** Notifies of each heartbeat that this node accepts. */
   readonly beats = new Listeners<[app: string, id: string]>()
   readonly #options: SentinelDirectoryOptions
   readonly #settings: SentinelSettings
@@ -130,8 +133,8 @@ export class SentinelDirectory implements Actor {
   }
 
   /**
-   * Returns the machines of all applications that send heartbeats, or that protection holds. Reads
-   * the table of instances: consume it before you await.
+   * Yields the machines of all applications that send heartbeats, or that protection holds. It
+   * reads the live table of instances, so consume it before any `await`.
    */
   *live(): Iterable<SentinelMachine> {
     const { instances } = this.#options
@@ -143,7 +146,7 @@ export class SentinelDirectory implements Actor {
     }
   }
 
-  /** Grows with each change of `live`, and sometimes without one. */
+  /** A counter that increases with each change of `live`, and sometimes without a change. */
   get version(): number {
     return this.#version
   }
@@ -158,8 +161,8 @@ export class SentinelDirectory implements Actor {
   }
 
   /**
-   * Stores a heartbeat, and returns whether its machine has appeared with it. `from` is the result of
-   * `directAddress`. Throws as `InstancePlane.register`.
+   * Stores a heartbeat, and returns whether the machine is new. `from` is the result of
+   * `directAddress`. Throws as `InstancePlane.register` does.
    */
   beat(heartbeat: Heartbeat, from?: string, caller: RegistrantFields = {}): boolean {
     const { instances, origins } = this.#options
@@ -180,7 +183,7 @@ export class SentinelDirectory implements Actor {
     return this.#listing.apps()
   }
 
-  /** Also the applications that have only rules. See `listApps`. */
+  /** Lists the applications, including those that have only rules. See `listApps`. */
   list(query: AppQuery): Iterable<AppSummary | undefined> {
     return listApps(this.#listing, this.#options.catalog.sentinelRules, query)
   }
@@ -204,7 +207,10 @@ export class SentinelDirectory implements Actor {
     return (await this.#remove(app, [sentinelIdOf(address)], context)).length > 0
   }
 
-  /** Like `remove`, for the machine with the id `IP:PORT`. Returns that id, or nothing if it is unknown. */
+  /**
+   * Like `remove`, for the machine with the id `IP:PORT`. Returns a list with that id, or an empty
+   * list if the machine is unknown.
+   */
   removeById(app: string, id: string, context: WriteContext = {}): Promise<string[]> {
     return this.#remove(app, [id], context)
   }
@@ -239,7 +245,8 @@ export class SentinelDirectory implements Actor {
       .map(({ zone, id }) => ({ env: SENTINEL_ENV, zone, service: app, id }))
     const stored = ids.filter((id) => catalog.sentinel.apps.get(app)?.has(id))
     for (const ref of refs) instances.cancel(ref, undefined, { principal })
-    // Otherwise, another node could still see a machine, and write its record again.
+    // Wait until the cancels are replicated. Otherwise another node could still see a machine, and
+    // write its record again.
     await Promise.all(refs.map((ref) => instances.shipped(ref)))
     for (const some of chunksOf(stored, WRITES_AT_ONCE)) {
       await Promise.all(some.map((id) => catalog.sentinel.put({ app, id }, undefined)))
@@ -256,7 +263,10 @@ export class SentinelDirectory implements Actor {
     } while (await clock.sleep(LOOK_EVERY_MS, signal))
   }
 
-  /** Each review compares the current states. So the next one corrects whatever could not be written. */
+  /**
+   * Each review compares the current states, so the next review corrects whatever could not be
+   * written.
+   */
   async #review(signal: AbortSignal): Promise<void> {
     const { catalog, clock } = this.#options
     let pauseMs = REVIEW_EVERY_MS

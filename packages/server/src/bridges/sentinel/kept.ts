@@ -2,7 +2,7 @@ import { holderOf, type Clock, type MemoryHolder } from '@rollcall/runtime'
 
 export interface KeptLimits {
   readonly countMax: number
-  /** For the sum of the sizes. */
+  /** The limit for the sum of the sizes. */
   readonly sizeMax?: number
   readonly forgetAfterMs: number
 }
@@ -13,12 +13,18 @@ interface Work {
   readonly stop?: AbortController
 }
 
-/** The work for the charts and applications that were asked for last. */
+/**
+ * An LRU cache of the work done for recently requested charts and applications. Unused entries
+ * expire.
+ */
 export class Kept<T extends Work> implements Disposable {
   readonly #clock: Pick<Clock, 'after'>
   readonly #limits: KeptLimits
   readonly #entries = new Map<string, { readonly work: T; readonly cancel: () => void }>()
-  /** The size at the last trim, without what was forgotten since. The budget reads it for each new connection. */
+  /**
+   * The size at the last trim, minus what was evicted since. It is cached because the memory budget
+   * reads it for each new connection.
+   */
   #countedSize = 0
 
   constructor(clock: Pick<Clock, 'after'>, limits: KeptLimits) {
@@ -37,7 +43,7 @@ export class Kept<T extends Work> implements Disposable {
     return this.#entries.get(key)?.work
   }
 
-  /** Returns the work of a key, which is then the last to be forgotten. */
+  /** Returns the work for a key, creating it if needed, and marks it as most recently used. */
   use(key: string, create: () => T): T {
     const { work = create(), cancel: cancelEarlier } = this.#entries.get(key) ?? {}
     cancelEarlier?.()
@@ -49,7 +55,10 @@ export class Kept<T extends Work> implements Disposable {
     return work
   }
 
-  /** Forgets the oldest work until the rest is within the limits. Call it when a size has grown. */
+  /**
+   * Evicts the least recently used work until the rest is within the limits. Call it when a size
+   * has grown.
+   */
   trim(): void {
     this.#trimTo(this.#limits.sizeMax ?? Infinity)
   }

@@ -1,6 +1,6 @@
 /**
- * The machines of an application: those in the instance plane, and unhealthy ones, which only the
- * catalog contains.
+ * Lists the machines of an application: those in the instance plane, and the unhealthy machines
+ * that only the catalog contains.
  *
  * @module
  */
@@ -21,7 +21,10 @@ import {
 
 export interface ListedMachine extends Heartbeat {
   readonly isHealthy: boolean
-  /** Epoch milliseconds. Only the home of a healthy machine knows it exactly. */
+  /**
+   * The time of the last heartbeat, in epoch milliseconds. For a healthy machine, only its home
+   * knows the exact time.
+   */
   readonly lastHeartbeatMs: number
 }
 
@@ -49,7 +52,9 @@ export class AppListing {
     return Array.from(apps).sort()
   }
 
-  /** Sorted by address and port. Empty for an unknown application. */
+  /**
+   * Returns the machines sorted by address and port. The list is empty for an unknown application.
+   */
   machines(app: string): readonly ListedMachine[] {
     const { instances, stored } = this.#options
     const health = this.#options.health()
@@ -73,7 +78,7 @@ export class AppListing {
     const { clock, hasListened } = this.#options
     const record = { hostname, appType, version }
     if (seenAtMs !== undefined) return { ...record, isHealthy: false, lastHeartbeatMs: seenAtMs }
-    // It was healthy before this node started, or has just become unhealthy.
+    // The machine was healthy before this node started, or has only just become unhealthy.
     const isHealthy = !hasListened()
     const silentMs = isHealthy ? 0 : unhealthyAfterMs
     return { ...record, isHealthy, lastHeartbeatMs: clock.wallMs() - silentMs }
@@ -103,15 +108,15 @@ export interface AppQuery {
   readonly search: string
   /** The last application of the previous page. */
   readonly after?: string | undefined
-  /** Others are omitted. */
+  /** Applications for which it returns false are omitted. */
   readonly among?: ((app: string) => boolean) | undefined
 }
 
 const MATCHES_MAX = 5
 
 /**
- * Lists and searches the applications that have machines or rules, by their stored name. Yields
- * undefined for each one that the search omits, so that a reader can pause.
+ * Lists and searches the applications that have machines or rules, ordered by stored name. Yields
+ * undefined for each application that the search omits, so that the reader can pause.
  */
 export function* listApps(
   listing: AppListing,
@@ -121,7 +126,8 @@ export function* listApps(
   const words = search.toLowerCase().match(/\S+/g) ?? []
   for (const app of [...new Set([...listing.apps(), ...rules.apps()])].sort()) {
     if (app <= after || !among(app)) continue
-    // A part of an escape is no part of the name, but the whole stored name finds it.
+    // Search the original name, so that a word cannot match inside an escape sequence. A word that
+    // equals the whole stored name also matches.
     const name = originalName(app).toLowerCase()
     const rest = words.filter((word) => !name.includes(word) && word !== app.toLowerCase())
     const machines = listing.machines(app)

@@ -34,7 +34,10 @@ const APP_TYPE = 'appType'
 const GATEWAY_TYPES = [1, 11, 12]
 const PORT = /^(?:0|[1-9]\d{0,4})$/
 
-/** A gateway may also omit its type. */
+/**
+ * Whether the heartbeat says that the machine is a gateway. A gateway may also omit its type, so
+ * false is not conclusive.
+ */
 export function reportsGateway({ appType }: Pick<Heartbeat, 'appType'>): boolean {
   return GATEWAY_TYPES.includes(appType)
 }
@@ -43,7 +46,10 @@ export function sentinelIdOf({ ip, port }: MachineAddress): string {
   return `${ip}:${port}`
 }
 
-/** Returns undefined for an instance that is not a machine, which only the native API can register. */
+/**
+ * Parses the id `IP:PORT`. Returns undefined for an instance that is not a machine, which only the
+ * native API can register.
+ */
 export function machineAddressOf(id: string): MachineAddress | undefined {
   const colon = id.lastIndexOf(':')
   const ip = id.slice(0, colon)

@@ -13,7 +13,10 @@ type Named = Pick<SentinelMachine, 'app' | 'id' | 'ip'>
 
 export const ORIGIN_KEY = 'rollcall.origin'
 
-/** The address itself may differ with each heartbeat, and each difference would be replicated. */
+/**
+ * Replaces the real source address, which may differ with each heartbeat. Each such change would be
+ * replicated.
+ */
 const ELSEWHERE = 'another address'
 const SIGNATURE_CHARACTERS = 22
 const FORM = /^(?<came>\w+):(?<machine>.*):(?<signature>[\w-]+)$/s
@@ -23,13 +26,13 @@ export class Origins {
   readonly #secrets: readonly string[]
   #keys: readonly (Buffer | string)[] | undefined
 
-  /** The first secret signs, and all are accepted. */
+  /** The first secret is used to sign. Signatures made with any of the secrets are accepted. */
   constructor(rule: () => CallRule, secrets: readonly string[]) {
     this.#rule = rule
     this.#secrets = secrets
   }
 
-  /** `from` is the result of `directAddress`. */
+  /** Returns the signed origin of a heartbeat. `from` is the result of `directAddress`. */
   write(named: Named, from: string | undefined): string {
     const rule = this.#rule()
     const origin = rule.originOf(from)
@@ -39,7 +42,10 @@ export class Origins {
     return `${text}:${signatureOf(named, text, this.#derived[0] ?? '')}`
   }
 
-  /** Returns undefined unless a node of this cluster has written `text` for this machine. */
+  /**
+   * Verifies and decodes an origin. Returns undefined unless a node of this cluster has written
+   * `text` for this machine.
+   */
   read(named: Named, text: string | undefined): CallOrigin | undefined {
     const { came, machine, signature } = FORM.exec(text ?? '')?.groups ?? {}
     const isSigned = (key: Buffer | string): boolean =>
@@ -50,7 +56,10 @@ export class Origins {
     return { ...(address !== undefined && { address }), ...(machine ? { machine } : {}) }
   }
 
-  /** Every reader of the instance sees a signature, which must not make the secret easy to guess. */
+  /**
+   * The signing keys. They are derived with scrypt because every reader of the instance sees a
+   * signature, which must not make the secret easy to guess.
+   */
   get #derived(): readonly (Buffer | string)[] {
     this.#keys ??= this.#secrets.map((secret) => secret && scryptSync(secret, ORIGIN_KEY, 32))
     return this.#keys

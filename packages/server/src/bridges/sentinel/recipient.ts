@@ -1,6 +1,6 @@
 /**
- * Keeps the stored rules on one machine. It has one call open at a time, so its own requests cannot
- * overtake each other. The next comparison corrects everything else.
+ * Keeps one machine supplied with the stored rules. Only one call to the machine is open at a time,
+ * so these requests cannot overtake each other. The next comparison corrects any other difference.
  *
  * @module
  */
@@ -17,32 +17,53 @@ export interface RecipientParts {
   readonly port: CalledPort
   readonly rules: Pick<SentinelRuleSets, 'of'>
   readonly shipmentOf: (kind: SentinelRuleKind, stored: StoredRules) => Shipment
-  /** Resolves true when the view has all changes up to now, and false without a majority. */
+  /**
+   * Resolves to true once the view has all changes up to now, and to false if the catalog has no
+   * majority.
+   */
   readonly catchUp: () => Promise<boolean>
-  /** Resolves when all visits that are due have begun, so that no change waits for a comparison. */
+  /**
+   * Resolves when all due visits have started, so that sending a change never waits for a
+   * comparison.
+   */
   readonly afterOthers: () => Promise<void>
-  /** Whether nodes that this one cannot reach may call the same machine. */
+  /** Whether nodes that this node cannot reach may be calling the same machine. */
   readonly isCutOff: () => boolean
   readonly onRestored: () => void
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly log: Logger
 }
 
-/** Of the last attempt for one kind. */
+/** The result of the last attempt to deliver one kind of rules. */
 interface Result {
   readonly stored: StoredRules
   readonly state: DeliveryState
-  /** Of the rules that the machine had after it accepted the stored ones, if they differed. */
+  /**
+   * The digest of the rules that the machine had after accepting the stored rules, if they still
+   * differed.
+   */
   readonly digest?: string
-  /** Two attempts had the same effect. Until this time, only other rules on the machine cause a third. */
+  /**
+   * Set when two attempts had the same wrong result. Until this time, a third attempt is made only
+   * if the rules on the machine change.
+   */
   readonly futileUntilMs?: number
 }
 
-/** A client writes all rules to its log each time it receives them. */
+/**
+ * The pause after futile attempts. It is long because a client writes all rules to its log each
+ * time it receives them.
+ */
 const FUTILE_MS = 60_000
-/** The shortest default time between two heartbeats. */
+/**
+ * The interval of comparisons while no heartbeats arrive. It equals the shortest default interval
+ * between heartbeats.
+ */
 const COMPARE_EVERY_MS = 5_000
-/** While heartbeats cause the comparisons. Longer than their longest default interval. */
+/**
+ * The interval of the timer while heartbeats trigger the comparisons. It is longer than the longest
+ * default interval between heartbeats.
+ */
 const HEARD_WITHIN_MS = 12_000
 const PAUSE_MIN_MS = 500
 
@@ -62,11 +83,11 @@ export class Recipient {
   /** Monotonic time of the next visit. */
   dueAtMs = 0
   isBusy = false
-  /** Set when the machine is no longer the work of this node. */
+  /** Set when this node is no longer responsible for the machine. */
   isDropped = false
   readonly #parts: RecipientParts
   readonly #results = new Map<SentinelRuleKind, Result>()
-  /** The kinds that were sent from an uncertain view. */
+  /** The kinds of rules that were sent from a view that may have been outdated. */
   readonly #filled = new Set<SentinelRuleKind>()
   /** Why the last visit did not reach the machine. */
   #unreached: DeliveryState | undefined
@@ -90,20 +111,27 @@ export class Recipient {
     )
   }
 
-  /** A heartbeat may be the first of a new process, and does not show it. */
+  /**
+   * Schedules a comparison after a heartbeat. Any heartbeat may be the first of a new process, and
+   * nothing in it shows that.
+   */
   heard(): void {
     this.#heardAtMs = this.#parts.clock.monotonicMs()
     this.dueAtMs = Math.min(this.dueAtMs, this.#beganAtMs + PAUSE_MIN_MS)
   }
 
-  /** Compares each stored kind, and sends what differs. Rejects only for bugs. */
+  /**
+   * Compares each stored kind of rules with the machine, and sends those that differ. Rejects only
+   * for bugs.
+   */
   async visit(): Promise<void> {
     const { clock, rules, log } = this.#parts
     const { app, id } = this.machine
     const before = this.state
     this.#beganAtMs = clock.monotonicMs()
     this.dueAtMs = Infinity
-    // New versions come first. A kind that has failed comes last, since it may end the visit again.
+    // New versions come first. A kind that has failed comes last, because it may abort the visit
+    // again.
     const rank = ([kind, stored]: [SentinelRuleKind, StoredRules]): number =>
       ['pending', 'current', 'failed'].indexOf(this.#resultOf(kind, stored)?.state.delivery ?? '')
     let unreached: DeliveryState | undefined
@@ -138,7 +166,7 @@ export class Recipient {
     return this.isDropped ? undefined : this.#parts.rules.of(this.machine.app).get(kind)
   }
 
-  /** Returns a state if the machine cannot be reached. */
+  /** Delivers one kind of rules. Returns a state only if the machine cannot be reached. */
   async #deliver(kind: SentinelRuleKind): Promise<DeliveryState | undefined> {
     const { port, shipmentOf, catchUp } = this.#parts
     const stored = this.#stored(kind)
@@ -170,8 +198,9 @@ export class Recipient {
   }
 
   /**
-   * From an uncertain view, only a machine without rules receives some. Other nodes may know a newer,
-   * empty list, so a node that is cut off from them sends only once.
+   * Whether rules may be sent from a view that may be outdated. That is allowed only if the machine
+   * has no rules. Other nodes may know a newer, empty list, so a node that is cut off from them
+   * sends only once.
    */
   #mayFill(kind: SentinelRuleKind, found: Comparison | undefined): boolean {
     const isEmpty = found?.outcome === 'different' && found.isEmpty

@@ -19,7 +19,7 @@ import {
 export interface RecordChange {
   readonly id: string
   readonly record: SentinelRecord | undefined
-  /** The revision of the present record; 0 if there is none. */
+  /** The revision of the current record, or 0 if there is none. */
   readonly ifRevision: number
 }
 
@@ -28,7 +28,7 @@ export interface AppReviewOptions extends HealthOptions {
   readonly hasListened: boolean
   /** Time since its last heartbeat after which a machine is removed. 0: never. */
   readonly removeAfterMs: number
-  /** The same for all machines of an application without healthy ones. */
+  /** Like `removeAfterMs`, for all machines of an application that has no healthy machine. */
   readonly removeAppAfterMs: number
   /** Epoch milliseconds. */
   readonly wallMs: number

@@ -1,8 +1,8 @@
 /**
- * Compares the rules of a machine with the stored ones. Pure. Sending rules again can reset their
- * counters, so nothing that a client does to them by itself counts as a difference:
+ * Compares the rules of a machine with the stored rules. Pure. Sending rules again can reset their
+ * counters, so the changes that a client makes by itself do not count as differences:
  *
- * - It adds defaults, and an `index` to the `paramItem` of a gateway's rule.
+ * - It adds defaults, and an `index` to the `paramItem` of a gateway rule.
  * - It reorders rules and the paths of API groups, and drops duplicates of both.
  * - It replaces a blank `limitApp`, and at the first call a negative `paramIdx`.
  * - It splits system rules, and keeps the lowest value of each limit.
@@ -29,7 +29,10 @@ interface Effect {
 
 type Blur = (text: string) => string
 
-/** What a client writes for characters that its JVM or servlet container cannot encode. */
+/**
+ * Matches non-ASCII characters and `?`, which a client writes for characters that its JVM or
+ * servlet container cannot encode.
+ */
 const GARBLED = /[^\0->@-~]+/g
 const SHOWN_MAX = 60
 
@@ -60,8 +63,9 @@ export function outlineOf(kind: SentinelRuleKind, held: RuleList): string {
 }
 
 /**
- * Gives held rules their negative `paramIdx` back. The number of arguments is unknown, so any
- * position may stand for a negative one, but each held rule stands for only one stored rule.
+ * Restores the negative `paramIdx` in the rules that a machine holds. The number of arguments is
+ * unknown, so any position may stand for a negative position, but each held rule stands for only
+ * one stored rule.
  */
 function asSent(held: readonly Effect[], wanted: readonly Effect[]): readonly Effect[] {
   if (wanted.every(({ position }) => position >= 0)) return held
@@ -77,7 +81,8 @@ function asSent(held: readonly Effect[], wanted: readonly Effect[]): readonly Ef
   const originOf = ({ form, position }: Effect): Effect | undefined =>
     position < 0 ? undefined : replaced.get(form)?.pop()
   const unknown = [...distinct.values()].filter((one) => !matchedKeys.has(keyOf(one)))
-  // Two rules can have become equal, such as those for the first and the last of one argument.
+  // Two rules can have become equal, such as the rules for the first and for the last argument of a
+  // call with one argument.
   const repeated = held.filter((one) => distinct.get(keyOf(one)) !== one)
   return [
     ...matched,

@@ -15,13 +15,18 @@ import type { Command } from '@rollcall/sentinel'
 
 export type RuleList = readonly SentinelRule[]
 
-/** The other kinds share `getRules` and `setRules`. */
+/**
+ * The kinds of rules that have their own commands. The other kinds share `getRules` and `setRules`.
+ */
 const OWN_COMMANDS: Partial<Record<SentinelRuleKind, Record<'get' | 'set', string>>> = {
   param: { get: 'getParamFlowRules', set: 'setParamFlowRules' },
   gateway: { get: 'gateway/getRules', set: 'gateway/updateRules' },
   api: { get: 'gateway/getApiDefinitions', set: 'gateway/updateApiDefinitions' },
 }
-/** Rules have four levels. Thousands would overflow the stack of `JSON.stringify`. */
+/**
+ * The maximum nesting depth of an answer. Rules have four levels, and thousands of levels would
+ * overflow the stack of `JSON.stringify`.
+ */
 const DEPTH_MAX = 16
 
 export function getCommand(kind: SentinelRuleKind, maxBytes: number): Command {
@@ -31,8 +36,9 @@ export function getCommand(kind: SentinelRuleKind, maxBytes: number): Command {
 }
 
 /**
- * The client decodes `data` twice, the first time in a character set of its choice. Escapes of JSON
- * pass both. `type` is in the form too: a client that finds only `type` removes all its rules.
+ * Builds the command that sets rules. The client decodes `data` twice, the first time in a
+ * character set of its choice. JSON escapes survive both decodings. `type` is also sent in the form
+ * body, because a client that finds only `type` removes all its rules.
  */
 export function setCommand(kind: SentinelRuleKind, rules: RuleList): Command {
   const data = JSON.stringify(rules).replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\+/g, (part) =>
@@ -44,7 +50,10 @@ export function setCommand(kind: SentinelRuleKind, rules: RuleList): Command {
   return { ...set, name: 'setRules', params: { type: kind, data } }
 }
 
-/** Before 1.7.1, `simple-http` reads only the first part of a long form; before 1.6, none. */
+/**
+ * Whether a client may need its rules sent with GET. Before 1.7.1, `simple-http` reads only the
+ * first part of a long form body. Before 1.6, it reads no body.
+ */
 export function mayNeedGet(version: string): boolean {
   return /^(?:0\.|1\.[0-6]\.|1\.7\.0)/.test(version)
 }
@@ -57,7 +66,7 @@ export function isAccepted(text: string): boolean {
 /** Returns undefined unless the text is a list of objects. */
 export function rulesIn(text: string): RuleList | undefined {
   return tryOr(undefined, () => {
-    // A long of Java has more digits than a number.
+    // Quote long integers, because a Java `long` has more digits than a JavaScript number can hold.
     const parsed: unknown = JSON.parse(text.replaceAll(/(\w":)(\d{16,19})(?=[,}])/g, '$1"$2"'))
     const isList = Array.isArray(parsed) && parsed.every(isObject)
     return isList && isShallow(parsed, DEPTH_MAX) ? parsed : undefined

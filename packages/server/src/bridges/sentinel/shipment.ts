@@ -36,7 +36,7 @@ export const NO_RULES: CallFailure = {
 }
 
 const SAME: Comparison = { outcome: 'same' }
-/** An answer repeats each rule with its defaults. */
+/** Estimates the size limit for an answer, which repeats each rule with its defaults. */
 const ANSWER_BYTES = { least: 65_536, eachRule: 1_024, eachCharacter: 2 }
 
 export class Shipment {
@@ -44,7 +44,10 @@ export class Shipment {
   readonly #rules: RuleList
   readonly #set: Command
   readonly #get: Command
-  /** The last answer that had these rules. Machines of one application mostly give the same. */
+  /**
+   * The last answer that matched these rules. The machines of one application mostly give identical
+   * answers.
+   */
   #matching: string | undefined
 
   constructor(kind: SentinelRuleKind, rules: RuleList) {
@@ -75,7 +78,10 @@ export class Shipment {
     return SAME
   }
 
-  /** Returns undefined if the machine accepts the rules. It also does if it ignores some. */
+  /**
+   * Sends the rules. Returns undefined if the machine accepts them, which it does even if it
+   * ignores some of them.
+   */
   async send(port: CalledPort, machine: CalledMachine): Promise<CallFailure | undefined> {
     const obstacle = kindRefusal(this.#kind, machine)
     if (obstacle) return obstacle
@@ -89,7 +95,10 @@ export class Shipment {
   }
 }
 
-/** Returns why a machine must not get or give one kind, although it knows the commands. */
+/**
+ * Returns why one kind of rules must not be sent to or read from a machine, although the machine
+ * knows the commands.
+ */
 export function kindRefusal(
   kind: SentinelRuleKind,
   { version, reportsGateway }: CalledMachine,

@@ -1,5 +1,5 @@
 /**
- * The steps of a chart, and what both sources of sums return for it. Pure.
+ * The time steps of a chart, and the types that both chart sources (folder and query) share. Pure.
  *
  * @module
  */
@@ -19,27 +19,28 @@ export type Chart = Omit<SentinelHistory, 'app' | 'source' | 'changes'>
 
 export interface ChartSource extends Disposable {
   readonly kind: SentinelHistory['source']
-  /** The sums that it keeps for repeated requests. */
+  /** The sums that the source caches for repeated requests. */
   readonly cache: MemoryHolder
   /**
-   * Waits about `WAIT_MS` for the sums, and then returns an `incomplete` chart while it reads on.
-   * The names in `query` are those of Sentinel's log. Rejects with `store_failed`.
+   * Waits about `WAIT_MS` for the sums. If they are not ready, returns an `incomplete` chart and
+   * continues to read. The names in `query` are spelt as in Sentinel's log. Rejects with
+   * `store_failed`.
    */
   read(app: string, query: ChartQuery): Promise<Chart>
 }
 
-/** Well below the timeouts of clients. */
+/** How long a request waits for its chart. It is well below the timeouts of clients. */
 export const WAIT_MS = 2_500
 /** A row has this many numbers for each step, in the order of `COUNTS`. */
 export const WIDTH = COUNTS.length
 
-/** Each is a multiple of the steps of the series that it is read from. */
+/** The possible step lengths. Each is a multiple of the step of the series that it is read from. */
 const STEPS_MS = [10_000, 30_000, 300_000, 1_800_000]
-/** A longer step would lack the calls before the restart of a counter. */
+/** A longer step could miss the calls before a counter restarts. */
 const LONGEST_STEP_MS = RESTART_GAP_MS
 const STEPS_MAX = 400
 
-/** Returns the whole steps that cover the time since `sinceMs` ago. */
+/** Returns the range of whole steps that covers the last `sinceMs` milliseconds. */
 export function rangeOf(sinceMs: number, nowMs: number): Range {
   const stepMs = STEPS_MS.find((ms) => sinceMs <= ms * STEPS_MAX) ?? LONGEST_STEP_MS
   return { from: floorTo(nowMs - sinceMs, stepMs), to: floorTo(nowMs, stepMs) + stepMs, stepMs }
@@ -57,7 +58,7 @@ export function emptyRow({ from, to, stepMs }: Range): Float64Array {
   return new Float64Array(((to - from) / stepMs) * WIDTH)
 }
 
-/** Omits the steps without calls. */
+/** Converts a row into points, omitting the steps without calls. */
 export function pointsOf(row: Float64Array, { from, stepMs }: Range): SentinelPoint[] {
   const points: SentinelPoint[] = []
   for (let at = 0; at < row.length; at += WIDTH) {
@@ -78,7 +79,7 @@ export function rankedBy(calls: ReadonlyMap<string, number>): string[] {
   return busiestFirst([...calls].filter(([, count]) => count > 0))
 }
 
-/** Not `unavailable`, after which a client would leave a node that works. */
+/** The code is not `unavailable`, because that would make a client leave a node that works. */
 export function storeFailed(message: string): RegistryError {
   return new RegistryError('store_failed', message)
 }

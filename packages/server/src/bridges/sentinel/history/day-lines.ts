@@ -1,6 +1,6 @@
 /**
- * Finds the lines of one application in the text of a day file. Pure. A person may have saved the
- * file, so any JSON of a line counts, and all other lines are skipped.
+ * Finds the lines of one application in the text of a day file. Pure. A person may have edited and
+ * saved the file, so a line is accepted in any JSON formatting, and all other lines are skipped.
  *
  * @module
  */
@@ -12,16 +12,19 @@ export interface DayLine {
   readonly atMs: number
   /** Undefined in a line about lost seconds. */
   readonly resource: string | undefined
-  /** In the order of `COUNTS`, or only the lost seconds. */
+  /** The counts in the order of `COUNTS`. A line about lost seconds has only their number. */
   readonly counts: readonly number[]
 }
 
-/** How fetchers begin a line. */
+/** The text with which fetchers begin each line. */
 const START = '{"time":"'
 const ZONE_AT = `${START}2026-12-24T00:00:00.000`.length
 const RESOURCE_MAX_LENGTH = 1_024
 
-/** Yields the lines from `fromMs` on. Most others are skipped without parsing them. */
+/**
+ * Yields the application's lines from `fromMs` on. Most other lines are skipped without being
+ * parsed.
+ */
 export function* linesOf(text: string, app: string, fromMs: number): Generator<DayLine> {
   // A slash is the only character of a stored name that programs escape in JSON.
   const mark = `${app.slice(app.lastIndexOf('/') + 1)}"`
@@ -30,7 +33,8 @@ export function* linesOf(text: string, app: string, fromMs: number): Generator<D
     const end = text.indexOf('\n', at)
     const line = text.slice(text.lastIndexOf('\n', at) + 1, end === -1 ? undefined : end)
     at = end === -1 ? end : text.indexOf(mark, end)
-    // A line that was torn by a crash has no end, so the next one continues it.
+    // A line that was torn by a crash has no line break, so the next line is appended to it. Use
+    // only the last part.
     const last = line.slice(Math.max(line.lastIndexOf(START), 0)).trim()
     if (last[ZONE_AT] === 'Z' && last.startsWith(START) && last < earliest) continue
     const row = tryJson(last)
@@ -39,7 +43,7 @@ export function* linesOf(text: string, app: string, fromMs: number): Generator<D
   }
 }
 
-/** Whether the text after the last line break is a line that lacks only its own. */
+/** Whether the text after the last line break is a complete line that only lacks its line break. */
 export function isWholeLine(text: string): boolean {
   return isObject(tryJson(text.trim()))
 }

@@ -3,21 +3,27 @@ import { getOrAdd } from '@rollcall/runtime'
 import { WIDTH, type Range } from './chart.ts'
 import { isWholeLine, type DayLine } from './day-lines.ts'
 
-/** The sums of consecutive steps, by the number of the first step divided by `BLOCK_STEPS`. */
+/**
+ * Blocks of the sums of consecutive steps. The key is the number of the block's first step divided
+ * by `BLOCK_STEPS`.
+ */
 type Blocks = Map<number, number[]>
 
 /** Parsing this much takes a few milliseconds. A longer line is skipped. */
 const CHUNK_BYTES = 128 * 1_024
-/** The end of what was read is read again, to notice that the file was cut back or replaced. */
+/**
+ * This many bytes before the offset are read again, to notice that the file was truncated or
+ * replaced.
+ */
 const OVERLAP_BYTES = 4_096
 const BLOCK_STEPS = 12
 const NEWLINE = 10
 
 /** The sums of one application in the part of a day file that has been read. */
 export class FileSums {
-  /** Lost seconds have the key undefined. */
+  /** The sums of each resource. Lost seconds are stored under the key undefined. */
   readonly resources = new Map<DayLine['resource'], Blocks>()
-  /** In blocks, of about 600 bytes. */
+  /** The number of blocks. A block takes about 600 bytes. */
   size = 0
   /** The bytes that have been read. */
   offset = 0
@@ -28,7 +34,10 @@ export class FileSums {
     this.#stepMs = stepMs
   }
 
-  /** Yields the new lines, in pieces. Starts again without sums if the old lines have changed. */
+  /**
+   * Yields the new lines in chunks. If the lines that were already read have changed, it clears the
+   * sums and starts again.
+   */
   async *newText(path: string): AsyncGenerator<string> {
     const file = await open(path)
     try {

@@ -34,7 +34,7 @@ export class FolderCharts implements ChartSource {
         () => new FolderView({ ...options, keeps, onGrowth: () => this.#views.trim() }),
       )
     let view = viewOf(all)
-    // The resources that are asked for may be among those that have found no room.
+    // The requested resources may be among those that did not fit into the shared view.
     const needsOwnView = (): boolean => view.isCrowded && (resource ?? search) !== ''
     let isWhole = needsOwnView() || (await this.#refresh(view))
     if (needsOwnView()) {

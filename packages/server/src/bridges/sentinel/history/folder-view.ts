@@ -18,24 +18,32 @@ export interface FolderViewOptions {
   readonly folder: string
   readonly app: string
   readonly sinceMs: number
-  /** The lines of other resources are skipped. */
+  /** Selects the resources to sum. The lines of other resources are skipped. */
   readonly keeps: (resource: string) => boolean
   readonly onGrowth: () => void
   readonly clock: Clock
 }
 
-/** The calls of further resources count as `OTHER_RESOURCES`, unless those resources are busy. */
+/**
+ * Beyond this many resources, the calls of a new resource count as `OTHER_RESOURCES`, unless the
+ * resource is busy.
+ */
 const RESOURCES_MAX = 2_000
 /** How many busy resources are admitted beyond `RESOURCES_MAX`. */
 const RESERVE = 300
-/** Beyond this many blocks, all calls count as `OTHER_RESOURCES`. That takes files whose times overlap. */
+/**
+ * Beyond this many blocks, all calls count as `OTHER_RESOURCES`. Only files whose times overlap can
+ * reach this limit.
+ */
 export const VIEW_BLOCKS_MAX = 80_000
-/** Later lines are from a machine with a wrong clock. */
+/** A line that is further in the future than this comes from a machine with a wrong clock. */
 const AHEAD_MAX_MS = 600_000
-/** The steps of a slice that the sums of a resource in a file count as. */
+/** The work for one resource in one file, in the steps that `Slices` counts. */
 const RESOURCE_STEPS = 8
 
-/** The sums of one application for one length of charts, which follow the files of a folder. */
+/**
+ * The sums of one application for one chart duration, kept up to date with the files of a folder.
+ */
 export class FolderView {
   readonly stop = new AbortController()
   /** Whether the limits have moved calls to `OTHER_RESOURCES`. */
@@ -51,7 +59,7 @@ export class FolderView {
     this.#options = options
   }
 
-  /** In blocks. */
+  /** The size in blocks. */
   get size(): number {
     return [...this.#files.values()].reduce((sum, { size }) => sum + size, 0)
   }
@@ -61,7 +69,10 @@ export class FolderView {
     return Math.min(Math.floor((100 * read) / (this.#bytes || 1)), 99)
   }
 
-  /** Resolves when the sums have all that the files have now, or when the view is stopped. */
+  /**
+   * Resolves when the sums include everything that the files contain now, or when the view is
+   * stopped.
+   */
   refresh(): Promise<void> {
     return this.#passes.request()
   }

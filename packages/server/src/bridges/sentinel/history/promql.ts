@@ -1,5 +1,5 @@
 /**
- * The queries for the series of fetchers. Pure.
+ * Builds the PromQL queries for the series that fetchers write. Pure.
  *
  * @module
  */
@@ -14,7 +14,7 @@ export interface Segment extends Range {
   readonly series: Resolution
 }
 
-/** The coarse samples of a step have arrived this long after its end. */
+/** The coarse samples of a step have arrived by this long after the end of the step. */
 const COARSE_LAG_MS = 120_000
 const DAY_MS = 86_400_000
 /** By default, VictoriaMetrics refuses a query of more than 16 KiB. */
@@ -31,8 +31,9 @@ export function segmentsOf(range: Range, nowMs: number): Segment[] {
 
 /**
  * Divides a segment into days. A fetcher restarts the counters of a resource after a day without
- * calls, and the growth in a longer time would lack the calls before that. On a machine that is at
- * its limit of resources, a restart can come sooner, which only lowers the rank of that resource.
+ * calls, so the growth over a longer time would miss the calls before the restart. On a machine
+ * that is at its limit of resources, a restart can come sooner, which only lowers the rank of that
+ * resource.
  */
 export function daysOf(segment: Segment): Segment[] {
   const days: Segment[] = []
@@ -42,7 +43,7 @@ export function daysOf(segment: Segment): Segment[] {
   return days
 }
 
-/** Returns the matchers of the labels, with their braces. */
+/** Returns the label matchers, including the braces. */
 export function labelsOf(
   app: string,
   { search = '', resource }: Pick<ChartQuery, 'search' | 'resource'> = {},
@@ -57,9 +58,10 @@ export function labelsOf(
 }
 
 /**
- * Returns by how much each counter has grown in the `ms` before the time of the query. `increase`
- * would estimate that. A sample at the start of the range changes nothing, so it does not matter
- * whether a store includes it. A counter that has restarted counts from its least value.
+ * Returns a query for how much each counter has grown in the `ms` before the query time. PromQL's
+ * `increase` would only estimate that. A sample at the start of the range changes nothing, so it
+ * does not matter whether a store includes it. A counter that has restarted counts from its lowest
+ * value.
  */
 export function growthOf(selector: string, ms: number, { idleMs }: Resolution): string {
   const range = `${selector}[${ms / 1_000}s]`
@@ -68,13 +70,16 @@ export function growthOf(selector: string, ms: number, { idleMs }: Resolution): 
   return `(last_over_time(${range}) - ((${before} <= ${least}) or ${least}))`
 }
 
-/** Sums by the label `shown`, which is the resource if `pattern` matches it, and else empty. */
+/**
+ * Returns a query that sums by the label `shown`. That label is the resource name if `pattern`
+ * matches it, and is empty otherwise.
+ */
 export function sumsOf(growth: string, pattern: string): string {
   const sums = `sum by (resource) (${growth})`
   return `sum by (shown) (label_replace(${sums}, "shown", "$1", "resource", ${quoted(pattern)}))`
 }
 
-/** Returns patterns that together match the names, and at least one. */
+/** Returns regular expressions that together match the names. There is always at least one. */
 export function patternsOf(names: readonly string[]): string[] {
   const batches = batchesOf(names.map(literal), NAMES, (name) => Buffer.byteLength(quoted(name)))
   return batches.length === 0 ? ['()'] : batches.map((batch) => `(${batch.join('|')})`)
@@ -84,7 +89,10 @@ function literal(text: string): string {
   return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)
 }
 
-/** PromQL knows the escapes of JSON. Prometheus refuses half a surrogate pair, and a bare U+FFFD. */
+/**
+ * Quotes a string for PromQL, which accepts JSON escapes. Prometheus refuses a lone surrogate and
+ * an unescaped U+FFFD.
+ */
 function quoted(text: string): string {
   return JSON.stringify(Buffer.from(text).toString()).replaceAll('\uFFFD', String.raw`\ufffd`)
 }

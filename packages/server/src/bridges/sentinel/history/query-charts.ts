@@ -11,17 +11,17 @@ import {
 } from './chart.ts'
 import { StoreQueries } from './store-queries.ts'
 
-/** The requests for one chart. */
+/** The state that all requests for one chart share. */
 interface Asked {
   readonly stop: AbortController
-  /** In points. */
+  /** The size of the chart in points. */
   size: number
   reading?: Promise<Chart>
   /** When a request first got the result of `reading`. */
   returnedAtMs?: number | undefined
-  /** How long equal requests share that result from then on. */
+  /** How long after `returnedAtMs` identical requests reuse that result. */
   sharedMs: number
-  /** Stands in while the next reading is slow. */
+  /** The previous result, which is returned while the next query is slow. */
   last?: Chart
 }
 
@@ -29,13 +29,18 @@ const CHARTS = { countMax: 64, sizeMax: 400_000, forgetAfterMs: 120_000 }
 const POINT_BYTES = 100
 const SHARED_MIN_MS = 3_000
 const SHARED_MAX_MS = 60_000
-/** A result that took long is shared for longer, so that an open page does not keep the store busy. */
+/**
+ * A result that took long is reused for longer, so that an open page does not keep the store busy.
+ */
 const SHARED_FACTOR = 4
-/** The queries that a node runs at once. */
+/** The number of queries that a node runs concurrently. */
 const LANES = 4
 const WAITING = 'The node is waiting for the store.'
 
-/** Reads charts from Prometheus or its equal. A result waits for the next request, however late. */
+/**
+ * Reads charts from Prometheus or a compatible store. A result that arrives too late for its
+ * request is kept for the next request.
+ */
 export class QueryCharts implements ChartSource {
   readonly kind = 'query'
   readonly cache: MemoryHolder

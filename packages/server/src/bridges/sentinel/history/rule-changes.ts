@@ -32,7 +32,7 @@ export async function changesOf(
       const { atMs: at, revision, principal, rules = [] } = next.value
       next = versions.next()
       if (at === undefined) continue
-      // A full history may have dropped the version before its oldest.
+      // If the history is full, the predecessor of its oldest version may have been dropped.
       const isKnown = count <= SENTINEL_RULE_LIMITS.versions
       const resources = isKnown ? differing(next.done ? [] : (next.value.rules ?? []), rules) : []
       changes.push({ at, kind, revision, ...(principal !== undefined && { principal }), resources })
@@ -41,7 +41,10 @@ export async function changesOf(
   return changes.sort((a, b) => a.at - b.at || a.revision - b.revision)
 }
 
-/** Returns the resources whose rules differ, or none if a differing rule names no single one. */
+/**
+ * Returns the resources whose rules differ. Returns an empty list if a differing rule does not name
+ * a single resource.
+ */
 function differing(before: Rules, after: Rules): string[] {
   const old = byText(before)
   const now = byText(after)

@@ -25,7 +25,7 @@ export interface HistorySettings {
   /** The folder of the fetchers. */
   readonly store?: string
   readonly queryUrl?: string
-  /** The paths of files. */
+  /** The paths of the files with the headers and the CA certificate for queries. */
   readonly queryHeaders?: string
   readonly queryCa?: string
 }

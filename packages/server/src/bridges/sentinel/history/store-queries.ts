@@ -38,7 +38,10 @@ const TIMEOUT_MS = 60_000
 const ANSWER_MAX_BYTES = 4 * 1_024 * 1_024
 const REASON_MAX_LENGTH = 300
 const HEADERS = { 'content-type': 'application/x-www-form-urlencoded' }
-/** Otherwise VictoriaMetrics moves the steps, answers from a cache, and hides the last 30 s. */
+/**
+ * Without these parameters, VictoriaMetrics shifts the steps, answers from a cache, and hides the
+ * last 30 s.
+ */
 const EXACT = { nocache: '1', latency_offset: '1ms' }
 
 /** The queries for one chart, one at a time: first the busiest resources, and then their steps. */
@@ -61,7 +64,7 @@ export class StoreQueries {
     const points = new Map<string, Chart['points']>()
     let all = emptyRow(range)
     for (const pattern of patternsOf(shown)) {
-      // The rows of each pattern have all calls.
+      // The rows of each pattern add up to all calls, so start the total again.
       all = emptyRow(range)
       for (const [name, row] of await this.#rows({ labels, pattern, range }, segments)) {
         if (this.#slices.isBegun) await this.#slices.pause()
@@ -89,7 +92,10 @@ export class StoreQueries {
     return rankedBy(calls)
   }
 
-  /** Returns a row for each name that `pattern` matches, and under the empty name one for the rest. */
+  /**
+   * Returns a row for each resource that `pattern` matches, and a row with the empty name for all
+   * other resources.
+   */
   async #rows(
     { labels, pattern, range }: { labels: string; pattern: string; range: Range },
     segments: readonly Segment[],

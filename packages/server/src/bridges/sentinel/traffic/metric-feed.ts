@@ -13,18 +13,24 @@ export interface MetricFeedOptions {
   readonly port: Pick<MachinePort, 'call'>
   readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>
   readonly sums: Sums
-  /** By how much the sums may grow. */
+  /** Returns by how many points the sums may still grow. */
   readonly room: () => number
 }
 
 export const WINDOW_MS = 300_000
-/** The window ends before the present, and the clock of the node that asks may be behind. */
+/**
+ * Sums are kept longer than the window, because the window ends before the present, and the clock
+ * of the asking node may be behind.
+ */
 export const KEEP_MS = WINDOW_MS + 10_000
-/** The part of the sums that one machine may create, which leaves room for the others. */
+/**
+ * The maximum number of points that one machine may add to the sums, which leaves room for the
+ * other machines.
+ */
 const MACHINE_POINTS_MAX = 300_000
 
 const PAGE_LINES = 5_000
-/** Of one fetch. The next one goes on from there. */
+/** The maximum number of pages in one fetch. The next fetch continues from there. */
 const PAGES_MAX = 60
 
 export class MetricFeed {
@@ -33,7 +39,7 @@ export class MetricFeed {
   #reading: Promise<string | undefined> | undefined
   #summedAtMs = -Infinity
   #loss: { readonly atMs: number; readonly reason: string } | undefined
-  /** By how much the lines of each minute have grown the sums. */
+  /** How many points the lines of each minute have added to the sums. */
   readonly #growth = new Map<number, number>()
 
   constructor(options: MetricFeedOptions) {
@@ -46,12 +52,15 @@ export class MetricFeed {
     return this.#summedAtMs >= fromMs
   }
 
-  /** Also true while a fetch runs, which may add some. */
+  /** Like `isSummed`, but also true while a fetch is running, because the fetch may add calls. */
   mayBeSummed(fromMs: number): boolean {
     return this.#reading !== undefined || this.isSummed(fromMs)
   }
 
-  /** Returns why the sums lack some of its lines from `fromMs` on, if they do. */
+  /**
+   * Returns why the sums lack some lines of this machine from `fromMs` on, or undefined if none are
+   * missing.
+   */
   loss(fromMs: number): string | undefined {
     return this.#loss && this.#loss.atMs >= fromMs ? this.#loss.reason : undefined
   }

@@ -1,6 +1,7 @@
 /**
  * Calls the machines of one application when a request needs their data. Nothing runs between
- * requests, and any number of requests cause at most one call of a machine at a time.
+ * requests, and however many requests there are, at most one call to each machine is open at a
+ * time.
  *
  * @module
  */
@@ -11,7 +12,7 @@ import type { CalledMachine } from '../callers.ts'
 export interface PollsOptions {
   /** Updates the data of a machine. Returns the reason if it fails. */
   readonly fetch: (machine: CalledMachine) => Promise<string | undefined>
-  /** The age up to which data is used again. */
+  /** The maximum age at which fetched data is reused. */
   readonly everyMs: number
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
 }
@@ -26,7 +27,10 @@ interface Poll {
   hasHung: boolean
 }
 
-/** A request waits no longer for machines. A later answer serves the next request. */
+/**
+ * The longest time that a request waits for machines. An answer that arrives later serves the next
+ * request.
+ */
 export const WAIT_MS = 1_000
 const RETRY_AFTER_MS = 5_000
 /** Data that is this much older than `everyMs` counts as missing. */
@@ -40,7 +44,10 @@ export class Polls {
     this.#options = options
   }
 
-  /** Fetches what is due, and forgets other machines. Does not wait for those that hung before. */
+  /**
+   * Fetches the data that is due, and forgets machines that are not in the list. It does not wait
+   * for machines whose last fetch hung.
+   */
   async refresh(machines: readonly CalledMachine[]): Promise<void> {
     const { clock } = this.#options
     const nowMs = clock.monotonicMs()
@@ -51,7 +58,10 @@ export class Polls {
     await within(Promise.all(expected), { clock, ms: WAIT_MS })
   }
 
-  /** By the machines of the last `refresh`: why their data is missing, or undefined if it is not. */
+  /**
+   * Maps each machine of the last `refresh` to the reason why its data is missing, or to undefined
+   * if the data is there.
+   */
   problems(): Map<string, string | undefined> {
     const { clock, everyMs } = this.#options
     const oldestMs = clock.monotonicMs() - everyMs - LATE_MS

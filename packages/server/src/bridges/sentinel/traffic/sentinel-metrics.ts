@@ -43,13 +43,16 @@ type TotalsQuestion = Window & Omit<MetricQuery, 'limit'> & { readonly app: stri
 type PointsQuestion = Window & { readonly app: string; readonly resources: readonly string[] }
 
 interface PointsShare extends MetricCoverage {
-  /** In the order of the question. */
+  /** The points of each resource, in the order of the resources in the question. */
   readonly points: readonly (readonly Point[])[]
 }
 
 const NODE_POINTS_MAX = 800_000
 const POINT_BYTES = 160
-/** Sentinel writes a second up to a second after its end, and a fetch is used for another. */
+/**
+ * How far the window ends before the present. Sentinel writes the metrics of a second up to one
+ * second after its end, and a fetch is reused for one more second.
+ */
 const DELAY_MS = 2_000
 
 export class SentinelMetricSums {
@@ -99,7 +102,8 @@ export class SentinelMetricSums {
     const own = machines.filter((machine) => machine.node === node)
     const known = this.#apps.get(app)
     if (!known && own.length === 0) return []
-    // Another node now sums that machine, and sums cannot be taken apart.
+    // If another node now sums one of these machines, start again: a machine cannot be subtracted
+    // from the sums.
     const hasLost = machines.some((machine) => machine.node !== node && known?.has(machine.id))
     if (hasLost) this.#apps.forget(app)
     const room = () => NODE_POINTS_MAX - this.#apps.size
@@ -119,8 +123,8 @@ export class SentinelMetricSums {
 }
 
 /**
- * While nodes disagree about the members, two may sum the same machine. Keeps only one of them, by
- * preference a node that divides the machines as this one does.
+ * While nodes disagree about the members, two nodes may sum the same machine. This keeps only one
+ * of their shares, preferably that of a node that divides the machines as this node does.
  */
 function withoutOverlap(
   { answers }: Shares<PointsShare>,
@@ -152,7 +156,7 @@ function sumOf(points: readonly Point[]): SentinelPoint[] {
 }
 
 interface MetricCoverage extends NodeCoverage {
-  /** The machines of which the sums contain calls, also those that are no longer healthy. */
+  /** The machines whose calls are in the sums, including machines that are no longer healthy. */
   readonly summed: readonly string[]
 }
 
@@ -188,7 +192,8 @@ class AppMetrics {
   refresh(machines: readonly CalledMachine[]): Promise<void> {
     this.sums.dropBefore(this.#clock.wallMs() - KEEP_MS)
     const own = new Set(machines.map(({ id }) => id))
-    // A machine that returns must go on from its position.
+    // Keep the feed of a machine that is in the sums: if the machine returns, reading must continue
+    // from the same position.
     for (const id of this.#feeds.keys()) if (!own.has(id) && !this.has(id)) this.#feeds.delete(id)
     return this.#polls.refresh(machines)
   }

@@ -1,5 +1,6 @@
 /**
- * The resources and metrics of Sentinel's applications, which are the same on every node.
+ * Answers requests for the resources and metrics of Sentinel applications. Every node gives the
+ * same answer.
  *
  * @module
  */
@@ -79,9 +80,11 @@ interface Known {
   machines: number
 }
 
-/** Of the distinct names, which must fit into an answer to another node. */
+/**
+ * The size limit for the distinct resource names, which must fit into an answer to another node.
+ */
 const NAMES_MAX_BYTES = 4 * 1_024 * 1_024
-/** Of the names that one machine adds, which leaves room for the others. */
+/** The size limit for the names that one machine adds, which leaves room for the other machines. */
 const MACHINE_NAMES_MAX_BYTES = NAMES_MAX_BYTES / 2
 const NAME_BYTES = 64
 const REFERENCE_BYTES = 8
@@ -108,7 +111,7 @@ class AppResources {
     this.#polls = new Polls({ fetch: this.#fetch.bind(this), everyMs: FETCH_EVERY_MS, clock })
   }
 
-  /** In bytes. */
+  /** The size in bytes. */
   get size(): number {
     return this.#nameBytes + this.#references * REFERENCE_BYTES
   }

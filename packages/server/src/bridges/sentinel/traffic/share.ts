@@ -28,13 +28,13 @@ export interface ResourceQuery {
   readonly limit: number
 }
 
-/** The machines of one node. */
+/** Which of one node's machines are completely covered by its share, and which are missing. */
 export interface NodeCoverage {
   readonly complete: readonly string[]
   readonly missing: SentinelMetrics['missing']
 }
 
-/** How long a node waits for the share of another, which first waits for its machines. */
+/** How long a node waits for the share of another node, which first waits for its machines. */
 export const SHARE_WITHIN_MS = WAIT_MS + 1_500
 
 export function matcherOf(search: string = ''): (resource: string) => boolean {
@@ -87,9 +87,12 @@ export function missingOf(
     )
 }
 
-/** What a node keeps of applications while requests ask for them. */
+/** The limits of the cache in which a node keeps the data of recently requested applications. */
 export const VIEWED_APPS: KeptLimits = {
   countMax: 1_000,
-  /** Shorter than a machine stays healthy, so a node that was cut off has forgotten a lost machine. */
+  /**
+   * Shorter than the time for which a machine stays healthy, so that a node that was cut off has
+   * forgotten a machine that it lost.
+   */
   forgetAfterMs: 30_000,
 }

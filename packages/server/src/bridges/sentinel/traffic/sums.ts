@@ -1,6 +1,6 @@
 /**
- * The calls of each resource and second, summed over machines. The memory does not depend on the
- * number of machines, but no machine can be taken out again.
+ * The calls for each resource and second, summed over machines. The memory use does not depend on
+ * the number of machines, but a machine cannot be subtracted again.
  *
  * @module
  */
@@ -8,7 +8,10 @@
 import { ownText } from '@rollcall/runtime'
 import type { MetricLine } from '@rollcall/sentinel'
 
-/** `totalMs` is the response time of all calls that ended, so that means are weighted by calls. */
+/**
+ * The calls of one second. `totalMs` is the total response time of all calls that ended, so that
+ * means are weighted by calls.
+ */
 export type Point = [
   atMs: number,
   passed: number,
@@ -28,7 +31,10 @@ export class Sums {
   readonly #resources = new Map<string, Map<number, Point>>()
   #size = 0
 
-  /** In points, of about 150 bytes. A resource counts as several, by the length of its name. */
+  /**
+   * The size in points, of about 150 bytes each. A resource counts as several points, depending on
+   * the length of its name.
+   */
   get size(): number {
     return this.#size
   }
@@ -71,7 +77,10 @@ export class Sums {
   }
 }
 
-/** Adds a point to that of its second. Changes no existing point, which an answer may refer to. */
+/**
+ * Adds a point to the sum for its second. It does not mutate an existing point, because an answer
+ * may refer to that point.
+ */
 export function addPoint(points: Map<number, Point>, point: Point): void {
   const [atMs] = point
   const known = points.get(atMs)
