@@ -71,9 +71,12 @@ export interface Bridges extends CatalogNodes {
   readonly all: Actor
 }
 
-/** The share of the open files that checks may use. */
+/** The share of the open-file limit that health checks may use. */
 const CHECK_FILES = 0.25
-/** A registration waits no longer for a name. The rule judges its address at each check anyway. */
+/**
+ * The longest time that a registration waits for a host name to resolve. The call rule checks the
+ * address again at each health check anyway.
+ */
 const LOOKUP_MS = 1_000
 
 export function createBridges(options: BridgesOptions): Bridges {

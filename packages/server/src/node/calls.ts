@@ -1,6 +1,6 @@
 /**
- * What a node needs to reach other machines: the rule for its calls, with the present addresses of
- * its machine and its cluster, and the resolver for the host names of instances.
+ * What a node needs to reach other machines: the call rule, with the current addresses of its
+ * machine and its cluster, and the resolver for the host names of instances.
  *
  * @module
  */
@@ -41,7 +41,7 @@ function ruleOf(parts: CallParts): CallRule {
     trustedProxies: config.trustedProxies,
     listensOnlyOnLoopback: isLoopback(config.http.host),
     machine,
-    // If a sandbox hides them, only loopback counts as this machine.
+    // If a sandbox hides the network addresses, only loopback counts as this machine.
     ownAddresses: networkAddresses().map(({ address }) => address),
     registry: listenersOf(parts),
   })
@@ -71,10 +71,12 @@ export interface NodeResolver extends Actor {
 }
 
 /**
- * Without `servers`, the resolver asks those of the machine. Its end cancels the open lookups.
+ * Creates the DNS resolver. Without `servers`, it uses the name servers of the machine. Stopping it
+ * cancels the open lookups.
  *
- * It sends DNS queries itself. `lookup` of Node.js would also read `/etc/hosts`, but it runs only two
- * lookups at a time, so one name whose server hangs would delay all others and the health checks.
+ * It sends DNS queries itself. Node's `lookup` would also read `/etc/hosts`, but it runs only two
+ * lookups at a time, so one name whose server hangs would delay all other names and the health
+ * checks.
  */
 export function createResolver(servers: readonly string[]): NodeResolver {
   let resolver: Resolver | undefined

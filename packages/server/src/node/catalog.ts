@@ -1,8 +1,8 @@
 /**
  * The catalog of a node: the configured engine, and the catalog plane above it.
  *
- * A node does not start when its engine cannot be opened. After the start, the plane handles every
- * failure of the engine, and service discovery keeps working. Only a bug ends the node.
+ * A node does not start if its engine cannot be opened. After the start, the plane handles every
+ * failure of the engine, and service discovery keeps working. Only a bug makes the node exit.
  *
  * @module
  */
@@ -43,7 +43,10 @@ const SPOOL = 'restore'
 
 export class NodeCatalog implements AsyncDisposable {
   readonly catalog: Catalog
-  /** Lets the plane use an external etcd, once no running peer has the id of this node. */
+  /**
+   * Lets the plane use an external etcd. Call it once it is known that no running peer has the id
+   * of this node.
+   */
   readonly admit: () => void
   /** Starts the expiry of leases. Clients cannot renew a lease before the node serves them. */
   readonly serve: () => void
@@ -161,7 +164,10 @@ async function openEngine(options: NodeCatalogOptions) {
   return await openLmdbEngine({ ...parts, folder: join(folder, FOLDER) })
 }
 
-/** Throws `invalid_argument` when a file cannot be read, or when an option is missing. */
+/**
+ * Builds the connection settings for an external etcd. Throws `invalid_argument` if a file cannot
+ * be read, or if an option is missing.
+ */
 function etcdAccess({
   etcd: endpoints,
   etcdUser,

@@ -35,11 +35,11 @@ import { withStoppedVoters } from './stopped-voters.ts'
 export interface NodeClusterOptions extends NodeParts {
   readonly plane: InstancePlane
   readonly readiness: Readiness
-  /** Returns the certificate of this node. Undefined: it has no cluster secret. */
+  /** Returns the certificate of this node. Undefined if the node has no cluster secret. */
   readonly certificate: (() => Promise<NodeCertificate>) | undefined
   /** Addresses of nodes from which this node learns the other members. */
   readonly seeds: readonly string[]
-  /** The ids of the nodes whose members of the catalog have a vote. */
+  /** Returns the ids of the nodes whose catalog members have a vote. */
   readonly voters: () => readonly string[]
 }
 
@@ -50,7 +50,10 @@ const PART = 'cluster'
 export class NodeCluster {
   readonly view: ClusterView
   readonly questions: NodeQuestions
-  /** Resolves when the node has met its peers or has waited for them, and none has its id. */
+  /**
+   * Resolves when the node has met its peers or has stopped waiting for them, provided that no peer
+   * has its id.
+   */
   readonly booted: Promise<void>
   readonly #options: NodeClusterOptions
   readonly #replicator: Replicator
@@ -58,7 +61,9 @@ export class NodeCluster {
   readonly #zoneFile: ZoneFile
   #address = ''
   #hasClashed = false
-  /** The address of a linked node that cannot connect to a node with `--tls-cert`. */
+  /**
+   * The address of a linked node whose release is too old to connect to a node with `--tls-cert`.
+   */
   #older: string | undefined
   #booted: (end: BootEnd) => void = () => {}
   #clash: (error: unknown) => void = () => {}
@@ -113,12 +118,15 @@ export class NodeCluster {
     readiness.block(PART, this.#replicator.state.reasons.join('; '))
   }
 
-  /** Accept the connections of other nodes, on the HTTP port. */
+  /** The acceptors for the connections of other nodes, on the HTTP port. */
   get acceptors(): readonly PeerAcceptor[] {
     return [this.#transport.acceptor, this.questions.acceptor]
   }
 
-  /** Call it as soon as the port is open: peers may connect at once, and the greeting has the address. */
+  /**
+   * Sets the address of this node. Call it as soon as the port is open, because peers may connect
+   * at once, and the greeting contains the address.
+   */
   listensAt(url: string): void {
     this.#address = this.#options.config.advertise ?? url.replace(/^.*\/\//, '')
   }
@@ -149,12 +157,15 @@ export class NodeCluster {
     this.#assertNoOlder()
   }
 
-  /** True while this node hears fewer than half of the members. */
+  /** True while this node is in contact with fewer than half of the members. */
   get isIsolated(): boolean {
     return this.#replicator.isolation.isCutOff
   }
 
-  /** The addresses for peers, and for clients that discover nodes; the preferred one first. */
+  /**
+   * The URLs of this node, for peers and for clients that discover nodes. The preferred URL is
+   * first.
+   */
   get urls(): string[] {
     const { tlsCert, tlsAllowPlain } = this.#options.config
     const schemes = tlsCert === undefined ? ['http'] : ['https', ...(tlsAllowPlain ? ['http'] : [])]
@@ -191,7 +202,10 @@ export class NodeCluster {
     this.#older = address
   }
 
-  /** Only a start fails. A running node must not end because another one goes back a release. */
+  /**
+   * Throws if a peer is too old for `--tls-cert`. It is checked only at the start: a running node
+   * must not exit because another node is downgraded.
+   */
   #assertNoOlder(): void {
     const address = this.#older
     if (address === undefined) return
@@ -231,8 +245,8 @@ function otherZone(address: string, zone: string): RegistryError {
 
 /**
  * Returns a function that issues the certificate with which this node identifies itself to other
- * nodes. It does so at its first call, since that takes some tenths of a second and most nodes need
- * none. Returns undefined if the node has no cluster secret.
+ * nodes. The certificate is issued at the first call, because that takes some tenths of a second
+ * and most nodes need no certificate. Returns undefined if the node has no cluster secret.
  */
 export function certificateSource(
   config: Pick<Config, 'http' | 'advertise' | 'raft' | 'clusterSecret' | 'oldClusterSecret'>,

@@ -1,5 +1,6 @@
 /**
- * What a reload does with the configuration: it applies the log level, and names the other changes.
+ * Reloads the configuration. A reload applies the log level, and reports the other changed options
+ * as needing a restart.
  *
  * @module
  */
@@ -21,7 +22,7 @@ export interface ConfigReloadOptions {
 export class ConfigReload implements Actor {
   /** Why the last reload could not use the file. */
   problem: string | undefined
-  /** The options that only a restart applies. */
+  /** The changed options that take effect only after a restart. */
   pending: readonly string[] = []
   readonly #options: ConfigReloadOptions
 

@@ -1,6 +1,7 @@
 /**
- * Runs the checks in `checks/`. Those of the configuration and the machine run at the start of a
- * node, and also without a node; all of them run when an operator requests them, and for a scrape.
+ * Runs the checks in `checks/`. The checks of the configuration and the machine run when a node
+ * starts, and can also run without a node. All checks run when an operator requests them, and for a
+ * metrics scrape.
  *
  * @module
  */
@@ -50,9 +51,12 @@ export interface DoctorOptions {
   readonly clock: Pick<Clock, 'wallMs'>
   /** The access file of a running node. */
   readonly access?: AccessFile | undefined
-  /** Of a running node. */
+  /** The issuers of a running node. */
   readonly issuers?: { readonly risks: readonly string[] } | undefined
-  /** Of a running node. A command may have the token of a principal in the same variable. */
+  /**
+   * The root token of a running node. It is not checked without a node, because a command may have
+   * a principal's token in the same variable.
+   */
   readonly root?: { readonly problem: string | undefined } | undefined
   readonly tls?: TlsState | undefined
 }
@@ -175,7 +179,10 @@ function findInCluster(
   }
 }
 
-/** Each node registers itself with its version, and with the digest of its access file. */
+/**
+ * Reads a value from the instance of each node, by node id. Each node registers itself with its
+ * version and the digest of its access file.
+ */
 function ofNodes<T>(
   plane: ClusterParts['instances'],
   valueOf: (content: ShownInstance['record']['content']) => T,

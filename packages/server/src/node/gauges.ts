@@ -119,7 +119,7 @@ export function gaugeBridges(
 type Figure = (use: LimitUse, account: Account) => number | undefined
 
 export function gaugeLimits(metrics: Metrics, limits: Limits): void {
-  // A share that is lower than the limit of the same name takes its place.
+  // If a share is lower than the principal's limit of the same name, the share is shown instead.
   const usesOf = ({ principal }: Account): LimitUse[] => {
     const all = [...limits.useOf(principal), ...limits.sharesOf(principal)]
     return [...new Map(all.map((use) => [use.limit, use])).values()]
@@ -142,7 +142,10 @@ export function gaugeDisk(metrics: Metrics, folder: string): void {
   metrics.diskSize.collect(() => bytesOf(folder, 'blocks'))
 }
 
-/** A local file system answers from memory. Returns 0 if it fails, so that the scrape continues. */
+/**
+ * Reads a disk size synchronously, since a local file system answers from memory. Returns 0 on
+ * failure, so that the scrape continues.
+ */
 function bytesOf(folder: string, count: 'bavail' | 'blocks'): number {
   try {
     const disk = statfsSync(folder)

@@ -11,7 +11,10 @@ import type { Catalog } from '../catalog/index.ts'
 import { InstancePlane, WarmStart } from '../instances/index.ts'
 import { gaugeInstances } from './gauges.ts'
 
-/** Limit of the last write of the table, if the journal has failed. */
+/**
+ * The time limit for the final write of the instance table, which is needed if the journal has
+ * failed.
+ */
 const WRITE_WITHIN_MS = 5_500
 
 export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): InstancePlane {

@@ -1,5 +1,5 @@
 /**
- * Finds the memory limit of this process, and connects the guard of the memory to V8 and the metrics.
+ * Finds the memory limit of this process, and connects `MemoryRoom` to V8 and to the metrics.
  *
  * @module
  */
@@ -19,20 +19,26 @@ import type { Config } from '../config/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 
 export interface MemoryFacts {
-  /** Of the old and the young generation together. */
+  /** The heap limit, for the old and the young generation together. */
   readonly heapBytes: number
-  /** The options of Node.js. The last one counts. */
+  /** The options of Node.js. If an option is repeated, the last value counts. */
   readonly options: string
-  /** Of the container, or else of the machine. */
+  /** The memory of the container, or else of the machine. */
   readonly machineBytes: number
   /** Whether the node runs a member of etcd. */
   readonly hasMember: boolean
 }
 
 const MIB = 1_024 ** 2
-/** V8 does not report the limit of the old generation. By default, it is at least this share. */
+/**
+ * V8 does not report the limit of the old generation. By default, it is at least this share of the
+ * heap limit.
+ */
 const OLD_SHARE = 0.9
-/** The rest is for garbage, the young generation, code, and etcd. */
+/**
+ * The share of the machine's memory that a node may use. The rest is for garbage, the young
+ * generation, code, and etcd.
+ */
 const MACHINE_SHARE = { alone: 2 / 3, withMember: 1 / 2 } as const
 
 /** Returns the bytes that objects and buffers may take together. */
@@ -80,7 +86,8 @@ export const OWN_HEAP: Heap = {
     return old.reduce((sum, space) => sum + space.space_used_size, buffersBytes)
   },
   async collect() {
-    // The only call that starts an incremental collection. `gc()` would pause a large node for seconds.
+    // This is the only call that starts an incremental collection. `gc()` would pause a large node
+    // for seconds.
     await measureMemory({ execution: 'eager' })
   },
   collectInPause() {

@@ -8,6 +8,6 @@ export interface NodeOptions extends Surroundings {
   readonly configReload?: NodeFiles['config']
   /** Called once, with the address of the node, when it is ready. */
   readonly onReady?: (url: string) => void
-  /** Aborting ends the delay of a stop. */
+  /** Aborting this signal cuts short the delay before a stop. */
   readonly hurry?: AbortSignal | undefined
 }

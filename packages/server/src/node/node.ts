@@ -12,7 +12,7 @@
  *      readiness ◀── this file ──▶ waiters
  *
  * Start:
- * 1. Open the engine of the catalog. A foreign or damaged folder ends the start here. The view is
+ * 1. Open the engine of the catalog. A foreign or damaged folder fails the start here. The view is
  *    read in the background.
  * 2. Open the port, so that a port conflict is reported before instances are loaded. Probes and
  *    peers get answers from now on.
@@ -21,9 +21,10 @@
  *    become absent only from now on, since clients could not renew them before.
  *
  * Stop, within `stopDelay` and ten seconds:
- * 1. Fail the probes, so that load balancers choose other nodes. Serve on for `stopDelay`.
- * 2. Close the connections of Nacos clients. Then refuse requests, and end long polls and watch streams.
- * 3. Tell the peers, and close the port after the open requests.
+ * 1. Fail the probes, so that load balancers choose other nodes. Keep serving for `stopDelay`.
+ * 2. Close the connections of Nacos clients. Then refuse requests, and end long polls and watch
+ *    streams.
+ * 3. Tell the peers, and close the port once the open requests have finished.
  * 4. Complete the warm-start files, since nothing changes the table any more.
  * 5. Stop the catalog plane, close its engine, and release the data folder.
  *
@@ -120,7 +121,7 @@ export class RegistryNode implements Actor {
   }
 
   /**
-   * Whether `run` has ended because the node has changed to another cluster. The revisions of that
+   * Whether `run` returned because the node has changed to another cluster. The revisions of that
    * catalog may be lower, which no part expects, so the caller starts a new node.
    */
   get hasChangedCluster(): boolean {
@@ -153,7 +154,8 @@ export class RegistryNode implements Actor {
     await using members = await openMemberCatalog({ ...base, certify: this.#certificate })
     this.#members = members
     await using joining = members && start(members)
-    // Disposing `joining` throws its error. Thrown by the race below too, it would count as a bug.
+    // Ignore the error here, because disposing `joining` throws it. If the race below threw it too,
+    // it would count as a bug.
     const joiningEnded = joining?.ended.catch(() => {})
     await using catalog = await this.#openCatalog(base, members)
     if (members) gaugeMember(metrics, members)
@@ -180,7 +182,7 @@ export class RegistryNode implements Actor {
       diagnose: openDoctor({ ...checking, issuers, root }, { ...shared, records }),
     })
     await using _port = atEnd(() => {
-      // Browsers may wait for a node that stops before it was ready.
+      // Browsers may be waiting on a node that stops before it was ready.
       this.#waiters.drain()
       return unlisten(app, clock, CLOSE_WITHIN_MS)
     })
@@ -203,7 +205,8 @@ export class RegistryNode implements Actor {
     const failed = Promise.race([...ends, filesFailed, ...(joiningEnded ? [joiningEnded] : [])])
     const waitUntilSynced = this.#catchUp({ cluster, warmStart, catalog }, signal)
     if (!(await Promise.race([waitUntilSynced, failed]))) return
-    // Declared last, so that it ends first: the table must not change while it is written.
+    // Declared last, so that it is disposed first: the instance table must not change while it is
+    // written to disk.
     await using _serving = atEnd(() => this.#leave(app, cluster))
     await this.#serve({ ...bridges, instances, cluster }, url, signal)
     catalog.serve()
@@ -311,7 +314,10 @@ export class RegistryNode implements Actor {
     return new ConnectionRoom({ max: config.limits.connectionsMax, memory, metrics, clock, log })
   }
 
-  /** DNS and the gRPC of Nacos have the same operations, and close with the server. */
+  /**
+   * Creates the HTTP server, and the DNS and Nacos gRPC servers, which use the same operations and
+   * close with it.
+   */
   async #createApp(
     parts: Omit<Planes, 'health' | 'metrics' | 'sentinelHistory'> &
       Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers' | 'consul'> &

@@ -8,10 +8,10 @@
 import { readProc } from '@rollcall/runtime/system'
 import type { Config } from '../config/index.ts'
 
-/** Fewer files limit a small cluster already. Usual limits are 1,024, 4,096 and far above. */
+/** A lower limit restricts even a small cluster. Common limits are 1,024, 4,096 and far higher. */
 const FILES_LOW = 4_096
 
-/** Files for data, peers and etcd. */
+/** The files reserved for data, peers and etcd. */
 const OWN_FILES = 128
 /** The share of the connections that watchers and long polls may use. */
 const WATCHERS_SHARE = 0.75
@@ -21,7 +21,10 @@ export function openFilesMax(): number {
   return Number(/^Max open files +(\d+)/m.exec(readProc('self/limits') ?? '')?.[1] ?? Infinity)
 }
 
-/** Returns the same limits if `filesMax` suffices for them. */
+/**
+ * Lowers the limits for connections and watchers to fit `filesMax`. Returns the same limits if they
+ * already fit.
+ */
 export function fitToFiles(limits: Config['limits'], filesMax: number): Config['limits'] {
   const connectionsMax = Math.max(1, filesMax - OWN_FILES)
   if (limits.connectionsMax <= connectionsMax) return limits

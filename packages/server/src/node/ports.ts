@@ -1,5 +1,5 @@
 /**
- * Opens the ports beside that of HTTP: DNS with `--dns`, and the gRPC of Nacos with `--nacos-grpc`.
+ * Opens the ports other than the HTTP port: DNS with `--dns`, and Nacos gRPC with `--nacos-grpc`.
  *
  * @module
  */
@@ -39,7 +39,7 @@ export async function openDns(parts: DnsParts): Promise<AsyncDisposable | undefi
     answersMax: config.dnsAnswers,
     rate: config.dnsRate,
     ownHost: EVERY_ADDRESS.has(listenAt.host) ? advertised : listenAt.host,
-    // A query has no token, and no header of a proxy.
+    // A DNS query has no token and no proxy header.
     authorize: createAuthorize(undefined, { file: access }),
   })
   const address = formatListenAddress({ ...listenAt, port: server.port })
@@ -57,8 +57,8 @@ export interface NacosParts extends AppOptions {
 }
 
 /**
- * Returns undefined without the option. The port closes with `app`. Rejects with `unavailable` if
- * the address cannot be used.
+ * Returns undefined without `--nacos-grpc`. The port closes with `app`. Rejects with `unavailable`
+ * if the address cannot be used.
  */
 export async function openNacos(
   app: FastifyInstance,

@@ -10,9 +10,9 @@ import { within, type Clock, type Logger } from '@rollcall/runtime'
 import type { NodeMetrics } from '../telemetry/index.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 
-/** After this time, a scrape shows the previous findings of a probe. */
+/** How long a scrape waits for the probes. For a slower probe, it shows the previous findings. */
 export const SCRAPE_WAIT_MS = 500
-/** A probe rests so many times as long as it ran, so that it takes at most 2 % of the time. */
+/** A probe pauses for this many times its duration, so that it takes at most 2 % of the time. */
 const REST_FACTOR = 50
 const REST_MAX_MS = 60_000
 
@@ -38,7 +38,7 @@ class PacedProbe {
   findings: Findings = {}
   readonly #probe: Probe
   readonly #options: RiskGaugeOptions
-  /** Infinite while the probe runs. */
+  /** The earliest time of the next run. It is infinite while the probe runs. */
   #nextMs = Number.NEGATIVE_INFINITY
 
   constructor(probe: Probe, options: RiskGaugeOptions) {
@@ -54,7 +54,8 @@ class PacedProbe {
     try {
       this.findings = await this.#probe()
     } catch (error) {
-      // The scrape may have ended, and the other metrics matter most when a node has a fault.
+      // Only log the error: the scrape may already be over, and the other metrics matter most when
+      // a node has a fault.
       log.error({ err: error }, 'failed to check for risks')
     }
     const endMs = clock.monotonicMs()

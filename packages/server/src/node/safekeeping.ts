@@ -28,14 +28,17 @@ export interface SafekeepingParts extends AuditParts, Pick<TokenParts, 'shares' 
   readonly access: AccessFile | undefined
 }
 
-/** Stop it after the port has closed, so that the last requests are in the audit log. */
+/**
+ * The actor that keeps the records. Stop it after the port has closed, so that the last requests
+ * are in the audit log.
+ */
 export interface Safekeeping extends Actor {
   /** What the server of the node needs. */
   readonly forApp: Omit<Tokens, 'actors'> & {
     readonly audit: Audit
     readonly clusterAudit: ClusterAudit
   }
-  /** Call it when the node is ready. */
+  /** Starts the scheduled backups. Call it when the node is ready. */
   beginBackups(): void
   readonly probes: readonly Probe[]
 }
@@ -63,7 +66,7 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
     ...together({ run: untilAborted }, ...actors, ...[log, backups].flatMap((part) => part ?? [])),
     forApp: { audit, clusterAudit, ...tokens },
     beginBackups: () => backups?.begin(),
-    // Two probes, since the folder of the backups may be on a network disk that hangs.
+    // Two separate probes, because the backup folder may be on a network disk that hangs.
     probes: [
       () => Promise.resolve(log ? { audit: auditRisks(log) } : {}),
       async () => (backups ? { backups: await backups.risks() } : {}),

@@ -44,7 +44,7 @@ export interface SentinelParts {
 }
 
 const SOCKETS_MAX = 4_096
-/** The share of the open files that these calls may use. */
+/** The share of the open-file limit that calls to Sentinel machines may use. */
 const FILES = 0.125
 
 export function createSentinel(options: SentinelOptions): SentinelParts {
@@ -69,7 +69,11 @@ export function createSentinel(options: SentinelOptions): SentinelParts {
   return { directory, traffic, delivery, machines, all }
 }
 
-/** Without a cluster secret, a node with rights has no peers, and one without admits any peer. */
+/**
+ * Returns the secrets that sign the origins of heartbeats. Without a cluster secret, a node with a
+ * token or an access file has no peers, so it uses a random secret. A node with neither admits any
+ * peer, so it uses an empty secret.
+ */
 function secretsOf({ clusterSecret, oldClusterSecret, token, access }: Config): readonly string[] {
   const own = clusterSecret ?? ((token ?? access) === undefined ? '' : randomUUID())
   return oldClusterSecret === undefined ? [own] : [own, oldClusterSecret]

@@ -1,6 +1,6 @@
 /**
- * The timing of a stop: the delay in which the probes fail and the node still serves, so that load
- * balancers notice in time, and the deadline for the rest.
+ * The timing of a stop: a delay during which the probes fail but the node still serves, so that
+ * load balancers notice in time, and the deadline for the rest of the stop.
  *
  * @module
  */
@@ -14,7 +14,7 @@ export interface DelayedStopOptions {
   readonly config: Pick<Config, 'stopDelay'>
   /** Aborts when the node is told to stop. */
   readonly signal: AbortSignal
-  /** Aborting ends the delay. */
+  /** Aborting this signal cuts the delay short. */
   readonly hurry?: AbortSignal | undefined
   readonly readiness: Readiness
   readonly members: Pick<MemberCatalog, 'leave'> | undefined
@@ -22,7 +22,7 @@ export interface DelayedStopOptions {
   readonly log: Logger
 }
 
-/** Returns an actor that ends when the node may refuse requests. */
+/** Returns an actor that finishes when the node may start to refuse requests. */
 export function delayedStop(options: DelayedStopOptions): Actor {
   const { config, signal, hurry, readiness, members, clock, log } = options
   return {

@@ -1,8 +1,8 @@
 /**
- * Shows the nodes that were stopped, but whose members of the catalog still have a vote.
+ * Shows the nodes that were stopped, but whose catalog members still have a vote.
  *
  * The instance plane forgets a node that stops, so that the remaining nodes are not isolated. The
- * catalog still needs it for its majority, so operators must see that it is missing.
+ * catalog still needs that node for its majority, so operators must see that it is missing.
  *
  * @module
  */
@@ -17,7 +17,10 @@ export interface VoterSource {
   readonly voters: () => readonly string[]
 }
 
-/** Adds the stopped voters to the members and to their number. Isolation does not change. */
+/**
+ * Adds the stopped voters to the list and the count of members. They do not affect whether the node
+ * is isolated.
+ */
 export function withStoppedVoters(plane: ClusterView, voting: VoterSource): ClusterView {
   const members = (): ClusterNode[] => membersOf(plane.members(), voting)
   return {
@@ -55,7 +58,9 @@ function asVoter(member: ClusterNode): ClusterNode {
   return { ...member, hasVote: true, isStopped: !isCounted && !member.self }
 }
 
-/** A voter whose tombstone has expired, or that this node has not met since its start. */
+/**
+ * Describes a voter whose tombstone has expired, or that this node has not met since it started.
+ */
 function forgottenMember(id: string, zone: string): ClusterNode {
   return {
     id,

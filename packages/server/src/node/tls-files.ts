@@ -19,7 +19,10 @@ import {
 export type TlsPaths = Partial<Pick<Config, 'tlsCert' | 'tlsKey' | 'tlsClientCa'>>
 
 export interface ServedTls extends TlsFiles {
-  /** The names that earlier certificates had, and this one lacks. Clients that use them fail. */
+  /**
+   * The names that earlier certificates had and this certificate lacks. Clients that use these
+   * names cannot connect.
+   */
   readonly lost?: { readonly names: readonly string[]; readonly untilMs: number }
 }
 
@@ -38,7 +41,10 @@ export async function readTlsFiles(paths: TlsPaths): Promise<TlsFiles | undefine
   return source && (await readFiles(source))
 }
 
-/** Undefined without `--tls-cert`. Rejects with `invalid_argument`. */
+/**
+ * Opens the TLS files and follows their changes. Returns undefined without `--tls-cert`. Rejects
+ * with `invalid_argument`.
+ */
 export async function openTlsFiles(
   paths: TlsPaths,
   following: Following,
@@ -57,7 +63,10 @@ export function faultText(paths: TlsPaths, files: TlsFiles, nowMs: number): stri
   return fault && `Cannot use ${fault.option} ${path}: ${fault.problem}.`
 }
 
-/** Files with a fault replace only files that have one too. */
+/**
+ * Decides whether new TLS files replace the current files. Faulty files are accepted only if the
+ * current files are faulty too.
+ */
 function admitted(
   { next, current }: { readonly next: TlsFiles; readonly current: ServedTls },
   paths: TlsPaths,

@@ -10,12 +10,15 @@ import { parsePlans, type TrafficPlan, type TrafficPlans } from '../fronts/bilib
 
 type Plans = readonly TrafficPlan[]
 
-/** A change is read at the second look. */
+/** How often the file is checked. A change is read at the second check that sees it. */
 const LOOK_EVERY_MS = 1_000
-/** The format has this field for comments. */
+/** Matches the field `remark`, which the format has for comments. */
 const REMARK = /"remark"[ \t]*:[ \t]*"[^"\\\n]*(?:\\.[^"\\\n]*)*"/g
 
-/** Fills `plans`, and keeps them current while the result runs. A missing file means no plans. */
+/**
+ * Fills `plans` from the file, and keeps them current while the returned actor runs. A missing file
+ * means no plans.
+ */
 export async function followTrafficPlans(
   plans: TrafficPlans,
   path: string,

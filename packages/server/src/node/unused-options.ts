@@ -68,8 +68,9 @@ const RULES: Readonly<Partial<Record<Key, Rule>>> = {
 }
 
 /**
- * Returns a sentence for each such option of the command line or the file. Variables are often set
- * for nodes of several kinds, and a file may repeat the defaults, as `config print` does.
+ * Returns a sentence for each ineffective option on the command line or in the configuration file.
+ * Environment variables are ignored, because they are often set for nodes of several kinds. So are
+ * values in the file that repeat the default, as the output of `config print` does.
  */
 export function unusedOptions({ config, origins }: LoadedConfig): readonly string[] {
   return FIELDS.flatMap(({ key, flagName = key, defaultValue }) => {

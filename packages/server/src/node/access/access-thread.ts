@@ -1,6 +1,6 @@
 /**
- * Reads a large access file in another thread. Its YAML takes a second for 10,000 rules, and the
- * parser cannot pause.
+ * Parses a large access file in a worker thread. Parsing the YAML takes a second for 10,000 rules,
+ * and the parser cannot yield.
  *
  * @module
  */
@@ -16,9 +16,9 @@ import {
   type AccessList,
 } from '../../security/index.ts'
 
-/** A shorter text needs about one slice. */
+/** A text up to this length is parsed on the main thread, where it takes about one time slice. */
 const AT_ONCE_MAX_LENGTH = 8_192
-/** The bundle has this file too. */
+/** The worker's entry file. It also exists in the bundle. */
 const WORKER = new URL('access-worker.js', import.meta.url)
 
 export interface AccessSource {
@@ -31,7 +31,7 @@ export type WorkerAnswer =
   | { readonly content: AccessContent }
   | Pick<RegistryError, 'message' | 'details'>
 
-/** Rejects with `invalid_argument`. */
+/** Parses an access file without blocking the event loop. Rejects with `invalid_argument`. */
 export async function parseWithoutStall(source: AccessSource): Promise<AccessList> {
   const { path, text, bytes } = source
   if (text.length <= AT_ONCE_MAX_LENGTH) return parseAccessFile(path, text, bytes)
@@ -47,7 +47,10 @@ export async function parseWithoutStall(source: AccessSource): Promise<AccessLis
   }
 }
 
-/** A thread that cannot run must not end the node, which still has its last good file. */
+/**
+ * Runs the worker. If the thread cannot run, this rejects with `invalid_argument` so that the node
+ * does not exit: the node still has its last good file.
+ */
 async function askWorker(source: AccessSource): Promise<string> {
   try {
     const [json] = (await once(new Worker(WORKER, { workerData: source }), 'message')) as [string]

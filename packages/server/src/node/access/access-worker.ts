@@ -1,5 +1,5 @@
 /**
- * The entry of the thread that reads one large access file; see `access-thread.ts`.
+ * The entry point of the thread that parses one large access file; see `access-thread.ts`.
  *
  * @module
  */

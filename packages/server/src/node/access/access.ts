@@ -23,11 +23,11 @@ import type { Issuers } from '../issuers/issuers.ts'
 
 export type AccessFile = FollowedFiles<AccessList>
 
-/** What a node says about its file in the metadata of its own instance. */
+/** What a node publishes about its access file in the metadata of its own instance. */
 export interface PublishedAccess {
-  /** Of the rights. Nodes of all releases compare it. */
+  /** The digest of the rights. Nodes of all releases compare it. */
   readonly digest: string
-  /** Of the bytes, for operators. Nodes before 0.4.0 omit it. */
+  /** The hash of the file's bytes, for operators. Nodes before 0.4.0 omit it. */
   readonly sha256: string | undefined
 }
 
@@ -45,7 +45,10 @@ export function readAccessFile(path: string): Promise<AccessList> {
   return readFiles(sourceOf(path))
 }
 
-/** Undefined without `--access`. Rejects with `invalid_argument`. */
+/**
+ * Opens the access file and follows its changes. Returns undefined without `--access`. Rejects with
+ * `invalid_argument`.
+ */
 export async function openAccessFile(
   { access }: Config,
   { clock, log, reloads }: Following,
@@ -65,7 +68,8 @@ export function admissionOf(
     admitBrowser: createBrowserRule({
       hosts: [http.host, hostname(), ...(advertise === undefined ? [] : [advertise])],
       origins,
-      // With a file, a page could use the network or the certificate of its visitor.
+      // With an access file, `hasToken` is false: a web page could gain rights through the network
+      // or the client certificate of its visitor.
       hasToken: token !== undefined && !file,
     }),
     authorize: createAuthorize(token, {
@@ -83,8 +87,8 @@ export function admissionOf(
 }
 
 /**
- * Writes the digest of the file into the audit log, since the file may have changed while the node was
- * down. Each later version gets a line for each principal that differs.
+ * Writes the digest of the access file to the audit log, because the file may have changed while
+ * the node was down. For each later version, it writes one line for each principal that changed.
  */
 export function auditAccessFile(
   file: Pick<AccessFile, 'current' | 'onChange'>,
@@ -112,7 +116,7 @@ export function accessMetadata(file: AccessFile | undefined): Readonly<Record<st
   }
 }
 
-/** Reads what `accessMetadata` has returned on some node. */
+/** Parses the metadata that `accessMetadata` produced on any node. */
 export function publishedAccess(
   metadata: Readonly<Record<string, string>>,
 ): PublishedAccess | undefined {

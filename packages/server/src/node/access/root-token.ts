@@ -18,14 +18,18 @@ export interface RootTokenParts {
   readonly log: Logger
 }
 
-/** Returns undefined without `--token`. Rejects with `invalid_argument` if that token must not be root. */
+/**
+ * Returns undefined without `--token`. Rejects with `invalid_argument` if that token must not be
+ * used as the root token.
+ */
 export async function openRootToken(parts: RootTokenParts): Promise<RootToken | undefined> {
   const { config, folder, access, log } = parts
   if (config.token === undefined) return undefined
   const wasListed = await isInTokenUseFile(hashToken(config.token), { folder, log })
   const root = new RootToken(config.token, access?.current, { wasListed })
   if (root.problem !== undefined) throw invalidArgument(root.problem, { field: 'token' })
-  // The new file is not refused, since it may also remove other tokens.
+  // Disable the root token instead of refusing the new file, because that file may also revoke
+  // other tokens.
   access?.onChange((list) => {
     if (root.problem !== undefined) return
     root.check(list)

@@ -34,10 +34,16 @@ interface TokenUseFileOptions extends FileLocation {
 type Line = Partial<TokenNote> & Pick<TokenNote, 'hash'>
 
 const FILE_NAME = 'token-uses.ndjson'
-/** The last file before a failed write. Its uses are outdated, so only its hashes are read. */
+/**
+ * After a failed write, the previous file is renamed to this. Its uses are outdated, so only its
+ * hashes are read.
+ */
 const OUTDATED_NAME = 'token-uses.outdated'
 const LOOK_EVERY_MS = 200
-/** With very many tokens, writing takes at most a tenth of the time. */
+/**
+ * The pause after a write is this many times its duration. So with very many tokens, writing takes
+ * at most a tenth of the time.
+ */
 const REST_FACTOR = 10
 const REST_MAX_MS = 5_000
 const CHUNK_LENGTH = 65_536
@@ -53,7 +59,10 @@ export class TokenUseFile implements Actor {
     this.#path = join(options.folder, FILE_NAME)
   }
 
-  /** The notes of a token begin anew if its line is missing or damaged. */
+  /**
+   * Loads the notes from the file. The note of a token starts afresh if its line is missing or
+   * damaged.
+   */
   async read(): Promise<void> {
     const { uses } = this.#options
     for await (const line of linesOf(this.#options)) {
@@ -62,7 +71,7 @@ export class TokenUseFile implements Actor {
     }
   }
 
-  /** Writes the file after news, and when `signal` aborts. */
+  /** Writes the file after the notes have changed, and once more when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { uses, clock } = this.#options
     let written = 0
@@ -112,7 +121,7 @@ export class TokenUseFile implements Actor {
   }
 }
 
-/** Returns whether the node has seen this hash in its access file, before its present start. */
+/** Returns whether this hash was in the node's access file at any time before the current start. */
 export async function isInTokenUseFile(hash: string, location: FileLocation): Promise<boolean> {
   for await (const line of linesOf(location)) if (line.hash === hash) return true
   return false

@@ -1,5 +1,6 @@
 /**
- * Connects the parts that know about static tokens: their last uses, and the gauge of their dates.
+ * Wires up the parts that deal with static tokens: the record of their last uses, and the gauge of
+ * their expiry dates.
  *
  * @module
  */
@@ -25,11 +26,11 @@ export interface TokenParts extends Pick<PrincipalsOptions, 'shares' | 'cluster'
 export interface Tokens {
   readonly tokenUses: TokenUses
   readonly principals: Principals
-  /** Empty without an access file. */
+  /** The background tasks to run. Empty without an access file. */
   readonly actors: readonly Actor[]
 }
 
-/** The principals with the earliest dates. */
+/** The expiry gauge shows at most this many principals: those whose tokens expire first. */
 const SERIES_MAX = 100
 
 export async function openTokens(parts: TokenParts): Promise<Tokens> {

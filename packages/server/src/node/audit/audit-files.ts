@@ -3,8 +3,9 @@
  *
  *     FILE ─▶ FILE.old ─ only its changes ─▶ FILE.changes ─▶ FILE.changes.old ─▶ deleted
  *
- * So refusals never delete a change. The last file has a fair share of each principal. Every write opens FILE by its name, so another program may
- * move or truncate it at any time.
+ * So lines about refusals never push out a line about a change. In the last file, each principal
+ * keeps a fair share of the space. Every write opens FILE by its name, so another program may move
+ * or truncate that file at any time.
  *
  * @module
  */
@@ -28,9 +29,12 @@ export class AuditFiles implements AuditSink {
   readonly #old: string
   readonly #changes: string
   readonly #oldChanges: string
-  /** A reader must not open the files while they are renamed. */
+  /**
+   * Serialises opening and rotation, because a reader must not open the files while they are being
+   * renamed.
+   */
   readonly #serial = new Serial()
-  /** Whether the last run may have left a part of a line. */
+  /** Whether the previous run may have left a partial line. */
   #mayBeTorn = true
 
   /** Rejects with `invalid_argument` if the file cannot be used, except when the disk is full. */
@@ -57,9 +61,9 @@ export class AuditFiles implements AuditSink {
   private constructor(path: string, maxBytes: number) {
     this.name = path
     this.#fileMaxBytes = maxBytes / 4
-    // A character has up to three bytes.
+    // A character takes up to three bytes.
     this.pieceLength = Math.min(PIECE_MAX_LENGTH, this.#fileMaxBytes / 8)
-    // Not numbers, which logrotate uses.
+    // The suffixes are not numbers, because logrotate uses numbers.
     this.#old = `${path}.old`
     this.#changes = `${path}.changes`
     this.#oldChanges = `${path}.changes.old`
@@ -101,7 +105,7 @@ export class AuditFiles implements AuditSink {
     await unlessMissing(rename(this.name, this.#old))
   }
 
-  /** Appends the changes of FILE.old to FILE.changes: all of them, or none. */
+  /** Appends the change lines of FILE.old to FILE.changes, either all or none. */
   async #keepChanges(): Promise<void> {
     await using old = await unlessMissing(open(this.#old, 'r'))
     if (!old) return
@@ -121,7 +125,10 @@ export class AuditFiles implements AuditSink {
     }
   }
 
-  /** Moves FILE.changes into FILE.changes.old. Without room for a further file, it replaces that one. */
+  /**
+   * Merges FILE.changes into FILE.changes.old. If the disk has no room for the temporary file,
+   * FILE.changes replaces FILE.changes.old.
+   */
   async #archive(): Promise<void> {
     const merged = `${this.#oldChanges}.new`
     try {
@@ -149,7 +156,7 @@ async function* changesOf(file: FileHandle): AsyncIterable<string> {
   }
 }
 
-/** Ends a line that a crash has torn, so that it does not spoil the next one. */
+/** Terminates a line that a crash has torn, so that it does not corrupt the next line. */
 async function endLine(file: FileHandle): Promise<void> {
   const { size } = await file.stat()
   if (size === 0) return
@@ -161,14 +168,16 @@ async function sizeOf(path: string): Promise<number> {
   return (await unlessMissing(stat(path)))?.size ?? 0
 }
 
-/** Only names that need no escapes come before this field. */
+/**
+ * Matches the principal of a line. The fields before it contain only names that need no escapes.
+ */
 const PRINCIPAL = /,"principal":"([^"]*)"/
 
 /**
- * Shortens an archive at the cost of the principals with the most lines, so that the writes of one
- * cannot push those of the others out of the audit log.
+ * Shortens an archive at the expense of the principals with the most lines, so that one principal's
+ * writes cannot push the lines of the others out of the audit log.
  *
- * Yields at most `maxBytes` of the lines, in their order. Each principal keeps its newest.
+ * Yields at most `maxBytes` of the lines, in their order. Each principal keeps its newest lines.
  */
 async function* fairShareOf(files: readonly FileHandle[], maxBytes: number): AsyncIterable<string> {
   const left = new Map<string | undefined, number>()
@@ -189,7 +198,7 @@ async function* fairShareOf(files: readonly FileHandle[], maxBytes: number): Asy
   }
 }
 
-/** The greatest size to which the larger ones can be cut, so that all together fit. */
+/** Returns the largest cap on each size at which all sizes together fit into `maxBytes`. */
 function shareOf(sizes: number[], maxBytes: number): number {
   let room = maxBytes
   for (const [at, size] of sizes.sort((a, b) => a - b).entries()) {

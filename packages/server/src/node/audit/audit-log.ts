@@ -25,10 +25,10 @@ import type { Counter } from '../../telemetry/index.ts'
 import type { BacklogFile } from './backlog-file.ts'
 import { fieldsOf, startOf } from './line.ts'
 
-/** Where the lines go. Its methods reject with the errors of the system. */
+/** The destination of the lines. Its methods reject with system errors. */
 export interface AuditSink {
   readonly name: string
-  /** `write` gets about so many characters at most. */
+  /** The approximate maximum number of characters in one call of `write`. */
   readonly pieceLength: number
   /** Returns how many of the bytes it has written. */
   write(bytes: Buffer): Promise<number>
@@ -48,14 +48,14 @@ const WRITE_EVERY_MS = 200
 const PAUSE_PER_FAILED_MS = 20
 const REPEATS_WITHIN_MS = 60_000
 const WAITING_MAX_LENGTH = 32 * 1_024 * 1_024
-/** How long a stop waits for a sink that accepts nothing, such as a full pipe. */
+/** How long a stopping node waits for a sink that accepts nothing, such as a full pipe. */
 const STOP_ATTEMPTS = 20
 const STOP_PAUSE_MS = 25
-/** A pipe that accepts nothing for so long has lost its reader. */
+/** A pipe that accepts nothing for this long is assumed to have lost its reader. */
 const BLOCKED_MAX_MS = 5_000
 /** How long `lostLately` remembers dropped lines. */
 const LOSS_SHOWN_MS = 3_600_000
-/** The log of the node takes so many lines that no file could take. */
+/** At most this many lines that could not be written to any file go to the node's log instead. */
 const LOGGED_MAX = 1_000
 const NEWLINE = 0x0a
 
@@ -66,15 +66,18 @@ export class AuditLog implements Actor, AuditWriter {
   readonly #repeats = new Repeats()
   readonly #waiting: string[] = []
   #waitingLength = 0
-  /** Lines that the sink is taking, and how many of their bytes it has. They precede the waiting ones. */
+  /**
+   * The lines that are being written to the sink, and how many of their bytes it has accepted. They
+   * precede the lines in `#waiting`.
+   */
   #piece: Buffer = Buffer.alloc(0)
   #taken = 0
-  /** Since when the sink fails, or accepts nothing. */
+  /** Since when the sink has been failing or accepting nothing. */
   #blockedSinceMs: number | undefined
-  /** Since when the sink has not returned from a write. */
+  /** When the write in progress started. */
   #busySinceMs = Number.POSITIVE_INFINITY
   #loss = { lines: 0, lastMs: Number.NEGATIVE_INFINITY }
-  /** Lines that did not fit into the buffer, and are not in the log of the node yet. */
+  /** The number of dropped lines that have not been reported in the node's log yet. */
   #dropped = 0
   readonly #writing = new Serial()
   #start = { wallMs: Number.NaN, text: '' }
@@ -83,7 +86,7 @@ export class AuditLog implements Actor, AuditWriter {
     this.#options = options
   }
 
-  /** Whether a write does not return, as on a network disk or a pipe without a reader. */
+  /** Whether a write is hanging, as it can on a network disk or a pipe without a reader. */
   get isHanging(): boolean {
     return this.#options.clock.monotonicMs() - this.#busySinceMs >= BLOCKED_MAX_MS
   }
@@ -100,13 +103,13 @@ export class AuditLog implements Actor, AuditWriter {
       : this.#waiting.length + this.#restOfPiece().length
   }
 
-  /** The number of lines that were dropped, until none has been for an hour. */
+  /** The number of recently dropped lines. It returns to 0 an hour after the last drop. */
   get lostLately(): number {
     const { lines, lastMs } = this.#loss
     return this.#options.clock.monotonicMs() - lastMs < LOSS_SHOWN_MS ? lines : 0
   }
 
-  /** Takes over the lines that the last run could not write. Call it before `write`. */
+  /** Takes over the lines that the previous run could not write. Call it before `write`. */
   async resume(): Promise<void> {
     const { lines, lost } = await this.#options.backlog.read()
     for (const line of lines) this.#push(line)
@@ -125,7 +128,7 @@ export class AuditLog implements Actor, AuditWriter {
     return await this.#options.sink.search(search)
   }
 
-  /** Writes until `signal` aborts, and then the last lines. */
+  /** Writes lines until `signal` aborts, and then writes the remaining lines. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
     let sinceMs = clock.monotonicMs()
@@ -137,7 +140,8 @@ export class AuditLog implements Actor, AuditWriter {
       }
       const startMs = clock.monotonicMs()
       await this.flush()
-      // A rotation that fails on a full disk has read a whole file first.
+      // Pause in proportion to the failed attempt: a rotation that fails on a full disk has read a
+      // whole file first.
       const failedMs = this.problem === undefined ? 0 : clock.monotonicMs() - startMs
       pauseMs = Math.min(WRITE_EVERY_MS + PAUSE_PER_FAILED_MS * failedMs, REPEATS_WITHIN_MS)
     }
@@ -164,7 +168,7 @@ export class AuditLog implements Actor, AuditWriter {
     return this.#taken < this.#piece.length || this.#waiting.length > 0
   }
 
-  /** Includes the whole of a line of which the sink has a part. */
+  /** Returns the unwritten lines of `#piece`. A partly written line is included in full. */
   #restOfPiece(): string[] {
     const start = this.#piece.subarray(0, this.#taken).lastIndexOf(NEWLINE) + 1
     return this.#piece.toString('utf8', start).match(/[^\n]*\n/g) ?? []
@@ -219,7 +223,7 @@ export class AuditLog implements Actor, AuditWriter {
   async #writeAll(): Promise<void> {
     const { sink, log, clock } = this.#options
     try {
-      // Lines that arrive meanwhile wait for the next round, so that each sync covers many.
+      // Lines that arrive meanwhile wait for the next round, so that each sync covers many lines.
       for (let lines = this.#waiting.length; lines > 0 || this.#taken < this.#piece.length;) {
         if (this.#taken === this.#piece.length) lines -= this.#takePiece()
         this.#busySinceMs = clock.monotonicMs()
@@ -268,7 +272,10 @@ export class AuditLog implements Actor, AuditWriter {
   }
 }
 
-/** Different lines of one principal between two calls of `take`. It counts further ones together. */
+/**
+ * The maximum number of distinct lines of one principal between two calls of `take`. Further events
+ * are counted together.
+ */
 const LINES_MAX = 100
 
 interface Counted {
@@ -282,7 +289,7 @@ interface Counted {
 class Repeats {
   readonly #byPrincipal = new Map<string, Map<string, Counted>>()
 
-  /** Returns false if the event is only counted. */
+  /** Returns true if the event needs its own line, and false if it is only counted. */
   isNew(event: AuditEvent): boolean {
     const { principal, by, result } = event
     const known = getOrAdd(this.#byPrincipal, principal, () => new Map())

@@ -1,7 +1,8 @@
 /**
- * Carries the lines that the audit log could not take over a restart, in a file of the data folder.
- * The name of the file states their number, since a full disk still allows a rename. A stop adds the
- * lines themselves. So the next start knows how many a crash or a full disk has lost.
+ * Keeps the unwritten lines of the audit log across a restart, in a file in the data folder. The
+ * file name contains the number of lines, because a full disk still allows a rename. The lines
+ * themselves are added when the node stops. So the next start knows how many lines were lost to a
+ * crash or a full disk.
  *
  * @module
  */
@@ -14,21 +15,21 @@ const PREFIX = 'audit-backlog-'
 const NAME = new RegExp(`^${PREFIX}([1-9]\\d{0,8})$`)
 
 export interface Backlog {
-  /** Each ends with its line end. */
+  /** Each line includes its line break. */
   readonly lines: readonly string[]
   readonly lost: number
 }
 
 export class BacklogFile {
   readonly #folder: string
-  /** The number in the name; 0 while there is no file. */
+  /** The number in the file name, or 0 while there is no file. */
   #count = 0
 
   constructor(folder: string) {
     this.#folder = folder
   }
 
-  /** Returns what the last run has left. The file stays until `note(0)`. */
+  /** Returns what the previous run has left. The file remains until `note(0)` is called. */
   async read(): Promise<Backlog> {
     const names = (await unlessRefused(readdir(this.#folder))) ?? []
     this.#count = Math.max(0, ...names.map((name) => Number(NAME.exec(name)?.[1] ?? 0)))
@@ -41,12 +42,14 @@ export class BacklogFile {
     return { lines, lost: Math.max(0, this.#count - lines.length) }
   }
 
-  /** Records how many lines wait. If the disk refuses that too, the next call tries again. */
+  /**
+   * Records how many lines are waiting. If the disk refuses even that, the next call tries again.
+   */
   async note(count: number): Promise<void> {
     if (count !== this.#count) await unlessRefused(this.#change(count))
   }
 
-  /** Returns false if the disk has not taken all lines. */
+  /** Stores the lines. Returns false if they could not all be written. */
   async save(lines: readonly string[]): Promise<boolean> {
     await this.note(lines.length)
     if (lines.length === 0) return true

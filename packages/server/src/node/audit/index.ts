@@ -1,5 +1,5 @@
 /**
- * The audit log that the configuration of a node asks for.
+ * Opens the audit log that a node's configuration specifies.
  *
  * @module
  */
@@ -27,7 +27,7 @@ export interface AuditParts extends ClockAndLog {
   readonly workingMemory?: Pick<WorkingMemory, 'add'>
 }
 
-/** Undefined if the log is off. Rejects with `invalid_argument`. */
+/** Returns undefined if the audit log is off. Rejects with `invalid_argument`. */
 export async function openAuditLog(parts: AuditParts): Promise<AuditLog | undefined> {
   const { config, folder, clock, log, metrics } = parts
   const target = config.auditLog ?? (config.access ? join(folder, 'audit.log') : 'off')
@@ -47,7 +47,10 @@ export async function openAuditLog(parts: AuditParts): Promise<AuditLog | undefi
   return audit
 }
 
-/** The node that received the request has authorized it, and has logged the address of the client. */
+/**
+ * Returns the audit event for a write from another zone. The node that received the request has
+ * authorized it, and has logged the address of the client.
+ */
 export function eventOf({ from, key, record, principal = 'unknown' }: ZoneWrite): AuditEvent {
   const { life, override } = record
   return {

@@ -1,6 +1,6 @@
 /**
- * Decides which lines of the audit log a search finds. A search may read a million lines, so cheap
- * checks of their text come first, and only the remaining ones are parsed.
+ * Decides which lines of the audit log match a search. A search may read a million lines, so cheap
+ * checks of the raw text come first, and only the remaining lines are parsed.
  *
  * @module
  */
@@ -10,9 +10,11 @@ import { areaOfOperation } from '../../operations/index.ts'
 import type { AuditSearch } from '../../security/index.ts'
 import { timeFieldOf } from './line.ts'
 
-/** Characters that JSON writes as they are, and that mean nothing in a pattern. */
+/**
+ * Characters that JSON does not escape, and that have no special meaning in a regular expression.
+ */
 const PLAIN_RUN = /[\w@:/-]+/g
-/** The operations and actions that also change the names below the one in their line. */
+/** The operations and actions that also change the names below the name in their line. */
 const SWEEPING: Readonly<Record<AuditArea, RegExp | undefined>> = {
   services: undefined,
   keys: /deletePrefix/,
@@ -23,7 +25,7 @@ export class LineFilter {
   readonly #search: AuditSearch
   readonly #person: string | undefined
   readonly #names: readonly string[]
-  /** The text of a matching line contains each of them. */
+  /** Patterns that the raw text of every matching line contains. */
   readonly #clues: readonly RegExp[]
   readonly #first: string | undefined
   readonly #afterLast: string | undefined
@@ -43,12 +45,15 @@ export class LineFilter {
     this.#afterLast = until === undefined ? undefined : `${timeFieldOf(until)}~`
   }
 
-  /** Returns false if no line of the text matches. */
+  /** A quick check of a block of lines. Returns false only if no line in it can match. */
   mayBeIn(text: string): boolean {
     return this.#clues.every((clue) => clue.test(text))
   }
 
-  /** Returns false if the line does not match. Only this method checks the time. */
+  /**
+   * A quick check of one raw line. Returns false only if the line cannot match. Only this method
+   * checks the time.
+   */
   mayBe(text: string): boolean {
     if (this.#first !== undefined && text < this.#first) return false
     if (this.#afterLast !== undefined && text > this.#afterLast) return false
@@ -66,7 +71,10 @@ export class LineFilter {
   }
 }
 
-/** Returns a pattern for a part of the text, which is empty if no part is plain. */
+/**
+ * Returns the longest plain run of the text, for use as a pattern. It is empty if the text has no
+ * plain characters.
+ */
 function clueOf(text: string = ''): string {
   const runs: readonly string[] = text.match(PLAIN_RUN) ?? []
   return runs.reduce((longest, run) => (run.length > longest.length ? run : longest), '')
@@ -86,7 +94,7 @@ function isAbout(line: AuditLine, wanted: string, area: AuditArea | undefined): 
   const names = to === undefined ? [name] : [name, to]
   if (area === undefined) return names.some((one) => one.startsWith(wanted))
   if (names.includes(wanted)) return true
-  // A change of a namespace that keeps its path leaves those below it alone.
+  // A change that keeps the path of a namespace does not affect the namespaces below it.
   const isSweeping = SWEEPING[area]?.test(`${operation} ${action}`) === true && to !== name
   if (area !== 'namespaces') return isSweeping && wanted.startsWith(name)
   return names.some((one) => isBelow(one, wanted) || (isSweeping && isBelow(wanted, one)))

@@ -8,14 +8,23 @@ import { LIMITS, unicodeEscape, type AuditLine } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { isChange, type AuditEvent } from '../../security/index.ts'
 
-/** As long as the longest key. Only invalid names are longer. */
+/**
+ * Longer texts are truncated. It is the length of the longest key, so only invalid names are
+ * affected.
+ */
 const TEXT_MAX_LENGTH = LIMITS.kvKeyMaxBytes
-/** JSON allows these, but they end lines in some readers, or control terminals. */
+/**
+ * JSON allows these characters, but some readers treat them as line breaks, and some control
+ * terminals.
+ */
 const UNSAFE = /[\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2066-\u2069]/g
 /** Quotes inside texts are escaped, so a text cannot imitate the field. */
 const RESULT = /,"result":"(\w+)"/
 
-/** Returns the fields from `principal` on, with the end of the line. Equal events have equal texts. */
+/**
+ * Returns the rest of a line, from the field `principal` to the line break. Equal events produce
+ * equal texts.
+ */
 export function fieldsOf(event: AuditEvent): string {
   const fields = {
     principal: event.principal,
@@ -40,7 +49,7 @@ export function fieldsOf(event: AuditEvent): string {
   return `${JSON.stringify(fields).slice(1).replaceAll(UNSAFE, unicodeEscape)}\n`
 }
 
-/** Returns the text before `fieldsOf`. */
+/** Returns the start of a line, which precedes the result of `fieldsOf`. */
 export function startOf(wallMs: number, node: string): string {
   return `${timeFieldOf(wallMs)},"node":${JSON.stringify(node)},`
 }

@@ -9,7 +9,7 @@ import type { AuditPlace, AuditSearch, FoundLine } from '../../security/index.ts
 import { LineFilter } from './line-filter.ts'
 import { parseLine, timeFieldOf } from './line.ts'
 
-/** More than the longest line. */
+/** The size of one read. It is more than the longest line. */
 const READ_BYTES = 262_144
 const NEWLINE = 0x0a
 
@@ -38,7 +38,9 @@ export async function* linesOf(file: FileHandle): AsyncIterable<string[]> {
   }
 }
 
-/** `handles`: the newest file first. Returns the matching lines, the last written first. */
+/**
+ * Returns the matching lines, the last written first. `handles` must start with the newest file.
+ */
 export async function newestLines(
   handles: readonly FileHandle[],
   search: AuditSearch,
@@ -65,7 +67,10 @@ async function describe(file: FileHandle): Promise<OpenFile> {
   return { file, inode: ino, end: size }
 }
 
-/** Returns the part of the log that ends with the line at a place; undefined if the line has gone. */
+/**
+ * Returns the part of the log that ends with the line at the given position, or undefined if that
+ * line no longer exists.
+ */
 async function filesFrom(
   files: readonly OpenFile[],
   [timeMs, inode, start, end]: AuditPlace,
@@ -73,7 +78,7 @@ async function filesFrom(
   const at = files.findIndex((one) => one.inode === inode && end <= one.end)
   const first = files[at]
   if (!first) return undefined
-  // The system gives the inode of a deleted file to a new one.
+  // Verify the line, because the system reuses the inode of a deleted file.
   const expected = Buffer.from(timeFieldOf(timeMs))
   const { buffer } = await first.file.read(Buffer.alloc(expected.length), { position: start })
   return buffer.equals(expected) ? [{ ...first, end }, ...files.slice(at + 1)] : undefined
@@ -94,7 +99,7 @@ function* matchesIn({ bytes, at }: Piece, inode: number, filter: LineFilter): It
   }
 }
 
-/** Yields the last piece first. */
+/** Reads a file in pieces, from its end to its start. */
 async function* backwards({ file, end: size }: OpenFile): AsyncIterable<Piece> {
   const buffer = Buffer.allocUnsafe(READ_BYTES)
   for (let end = size; end > 0;) {

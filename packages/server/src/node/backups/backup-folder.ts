@@ -32,7 +32,9 @@ const NAME = /^rollcall-([^@]+)@(.+)-(\d{8}T\d{6}Z)\.ndjson$/
 const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/
 
 interface Checked {
-  /** Changes with the file, which may still be being copied. */
+  /**
+   * The size and modification time of the file. They change while the file is still being copied.
+   */
   readonly version: string
   readonly content: Promise<BackupContent | undefined>
 }
@@ -58,7 +60,7 @@ export class BackupFolder {
     return (await this.listZone()).filter(({ isOwn }) => isOwn)
   }
 
-  /** Returns those of all nodes of the zone. */
+  /** Returns the complete backups of all nodes of the zone, the newest first. */
   async listZone(): Promise<SavedBackup[]> {
     const names = (await unlessMissing(readdir(this.path))) ?? []
     const files = names.flatMap((name): SavedBackup[] => {
@@ -72,7 +74,10 @@ export class BackupFolder {
     return files.sort((left, right) => right.createdMs - left.createdMs)
   }
 
-  /** Rejects with `invalid_backup`, with errors of the system or the source, or when `signal` aborts. */
+  /**
+   * Writes and verifies a backup. Rejects with `invalid_backup`, with a system error or an error of
+   * the source, or when `signal` aborts.
+   */
   async save(
     { createdMs, chunks }: BackupSource,
     signal: AbortSignal,
@@ -80,7 +85,7 @@ export class BackupFolder {
     const time = new Date(createdMs).toISOString().replaceAll(/[-:]|\.\d+/g, '')
     const path = join(this.path, `${this.#prefix}${time}.ndjson`)
     await mkdir(this.path, { recursive: true, mode: 0o700 })
-    // A killed process may have left one.
+    // A killed process may have left a partial file.
     await rm(this.#partial, { force: true })
     try {
       await this.#write(chunks, signal)
@@ -97,7 +102,10 @@ export class BackupFolder {
     }
   }
 
-  /** Reads each file once. Returns undefined if a restore would reject it. Rejects with errors of the system. */
+  /**
+   * Checks a backup and returns a summary of its content, or undefined if a restore would reject
+   * it. The result is cached for each file. Rejects with system errors.
+   */
   async contentOf({ path }: SavedBackup, signal: AbortSignal): Promise<BackupContent | undefined> {
     const version = await versionOf(path)
     const known = this.#checked.get(path)
@@ -124,7 +132,10 @@ export class BackupFolder {
   }
 }
 
-/** Names contain none of `@+=`, so no two of them have the same spelling. */
+/**
+ * Spells a name for use in a file name. Names contain none of `@+=`, so no two names get the same
+ * spelling.
+ */
 function spelled(name: string): string {
   return name.replaceAll('/', '+').replaceAll(':', '=')
 }

@@ -1,7 +1,8 @@
 /**
- * Finds the last backup with data that the catalog has lost. Nodes that have lost their disks found an
- * empty catalog, which clients begin to fill at once. So the amount of data alone shows no loss, but
- * the revision does: that of a new catalog starts at the time of its founding.
+ * Finds the last backup that contains data that the catalog has lost. Nodes that have lost their
+ * disks create a new, empty catalog, which clients begin to fill at once. So the amount of data
+ * alone does not reveal the loss, but the revision does: a new catalog derives its first revision
+ * from the time of its founding.
  *
  * @module
  */
@@ -28,7 +29,10 @@ interface Counted {
 
 export class LostData {
   readonly #options: LostDataOptions
-  /** Counting reads the whole catalog, so the number is kept until the next backup or restore. */
+  /**
+   * The cached number of records. Counting reads the whole catalog, so the number is kept until the
+   * next backup or restore.
+   */
   #counted: Counted | undefined
 
   constructor(options: LostDataOptions) {
@@ -40,7 +44,10 @@ export class LostData {
     this.#counted = { generation, revision, records }
   }
 
-  /** `files`: the newest first. Rejects with a `RegistryError`, and with errors of the system. */
+  /**
+   * Returns the last backup with lost data, if any. `files` must start with the newest. Rejects
+   * with a `RegistryError` or a system error.
+   */
   async find(files: readonly SavedBackup[]): Promise<LostBackup | undefined> {
     if (files.length === 0) return undefined
     return (await this.#beforeFounding(files)) ?? (await this.#beforeEmptying(files))
@@ -51,11 +58,13 @@ export class LostData {
     const { revision } = catalog.status()
     const isBefore = ({ createdMs }: { readonly createdMs: number }): boolean =>
       firstRevision(createdMs) <= revision
-    // A node that still writes backups reports its own, and may have another catalog.
+    // Ignore other nodes that still write backups: such a node reports its own losses, and may have
+    // another catalog.
     const running = new Set(files.filter((file) => !isBefore(file)).map(({ node }) => node))
     const last = await this.#lastWithData(
       files.filter((file) => isBefore(file) && (file.isOwn || !running.has(file.node))),
-      // A file whose content does not fit its time was written with a wrong clock, and proves nothing.
+      // A file whose revision does not fit its time was written with a wrong clock, and proves
+      // nothing.
       (content) => isBefore(content) && content.revision < firstRevision(content.createdMs + 1),
     )
     // A later generation comes from a restore or a recovery, which raise the revision as well.
@@ -83,7 +92,10 @@ export class LostData {
     return undefined
   }
 
-  /** Confirms a loss with a current number, since the data may be back. */
+  /**
+   * Whether the catalog has at most `limit` records. A positive result is confirmed with a fresh
+   * count, because the data may be back.
+   */
   async #hasAtMost(limit: number): Promise<boolean> {
     const { records, revision } = await this.#count()
     if (records > limit) return false

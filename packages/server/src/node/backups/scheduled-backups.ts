@@ -29,7 +29,10 @@ export interface ScheduledBackupsOptions extends ClockAndLog {
 
 export const RETRY_FIRST_MS = 60_000
 const RETRY_MAX_MS = 900_000
-/** The nodes of a cluster start one after the other, which is no failure of a backup. */
+/**
+ * How long the first backup waits for the catalog. The nodes of a cluster start one after the
+ * other, and that must not count as a failed backup.
+ */
 const CATALOG_WAIT_S = 60
 
 export class ScheduledBackups implements Actor {
@@ -37,13 +40,15 @@ export class ScheduledBackups implements Actor {
   readonly #ready = new AbortController()
   readonly #stopped = new AbortController()
   readonly #lostData: LostData
-  /** The last backup with data that the catalog has lost, as of the last look. */
+  /** The last backup with data that the catalog has lost, as of the last check. */
   #lost: LostBackup | undefined
-  /** Why that look could not read the folder. */
+  /** Why the last check could not read the folder. */
   #unreadable: string | undefined
   /** Why the last attempt failed; undefined if it succeeded. */
   #problem: string | undefined
-  /** Backups beyond `keep` that stay, because the catalog has shrunk since. */
+  /**
+   * Backups beyond `keep` that are retained because the catalog has shrunk since they were written.
+   */
   #held: readonly SavedBackup[] = []
 
   constructor(options: ScheduledBackupsOptions) {
@@ -55,7 +60,7 @@ export class ScheduledBackups implements Actor {
     this.#lostData = new LostData({ ...options, signal: this.#stopped.signal })
   }
 
-  /** Allows backups. Before this call, `run` only looks for the last one. */
+  /** Allows backups to start. Before this call, `run` only finds the time of the last backup. */
   begin(): void {
     this.#ready.abort()
   }
@@ -110,7 +115,10 @@ export class ScheduledBackups implements Actor {
     return risks
   }
 
-  /** Keeps the last result while the catalog or the folder cannot be read. */
+  /**
+   * Checks whether the catalog has lost data. The last result is kept while the catalog or the
+   * folder cannot be read.
+   */
   async #lookForLoss(): Promise<void> {
     const { folder, catalog, log } = this.#options
     if (catalog.status().state !== 'ok') return
@@ -128,7 +136,10 @@ export class ScheduledBackups implements Actor {
     }
   }
 
-  /** Ignores files from the future: a clock that was wrong must not delay the next backup. */
+  /**
+   * Returns the time of the last backup. Files dated in the future are ignored, so that a clock
+   * that was wrong cannot delay the next backup.
+   */
   async #lastSuccessMs(): Promise<number | undefined> {
     const { clock, metrics } = this.#options
     const last = (await this.#listed()).find(({ createdMs }) => createdMs <= clock.wallMs())
@@ -136,7 +147,10 @@ export class ScheduledBackups implements Actor {
     return last?.createdMs
   }
 
-  /** The next attempt reports a folder that cannot be read. */
+  /**
+   * Lists the backups, or none if the folder cannot be read. The next backup attempt reports that
+   * error.
+   */
   async #listed(): Promise<readonly SavedBackup[]> {
     return (await unlessRefused(this.#options.folder.list())) ?? []
   }
@@ -178,8 +192,9 @@ export class ScheduledBackups implements Actor {
   }
 
   /**
-   * Backups after a loss must not replace the good ones. So the last one with the lost data stays, and
-   * each file that has more than twice the content of the newest.
+   * Deletes old backups. Backups written after a loss must not replace the good backups. So it
+   * keeps the last backup with the lost data, and each file that has more than twice the content of
+   * the newest.
    */
   async #prune(newest: BackupContent & { path: string }, signal: AbortSignal): Promise<void> {
     const { folder, keep, log } = this.#options

@@ -21,7 +21,7 @@ import { issuerRisksOf } from '../issuers/without-node.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
-/** Clients of Nacos add this to the port that they are given. */
+/** Nacos clients add this offset to the configured port to find the gRPC port. */
 const GRPC_PORT_OFFSET = 1_000
 
 type Listening = Pick<Config, 'http' | 'nacosGrpc'>
@@ -49,7 +49,10 @@ function exposureRisks(config: Access): string[] {
   return risks
 }
 
-/** A running node knows the problem of its file, and would pause while it reads the file again. */
+/**
+ * Checks the access file. A running node passes `followed`: it already knows the state of its file,
+ * and would pause if it read the file again.
+ */
 export async function accessFileRisks(
   path: string | undefined,
   followed: Pick<AccessFile, 'current' | 'problem'> | undefined,
@@ -76,7 +79,10 @@ async function readOnce(
   }
 }
 
-/** Takes the access file of each node; undefined for a node without one. Comments and layout may differ. */
+/**
+ * Reports nodes whose access files grant different rights. `files` has the file of each node, or
+ * undefined for a node without a file. Differences in comments and layout are ignored.
+ */
 export function differentAccessRisks(
   files: ReadonlyMap<string, PublishedAccess | undefined>,
 ): string[] {
@@ -136,7 +142,7 @@ const NAMED_MAX = 10
 /** A cache of `datedTokens`, which each scrape calls. */
 const known = new WeakMap<AccessList, readonly DatedToken[]>()
 
-/** Returns the tokens that have a date, the earliest first. */
+/** Returns the tokens that have an expiry date, the earliest first. */
 export function datedTokens(list: AccessList): readonly DatedToken[] {
   return getOrAdd(known, list, () =>
     [...list.tokens.values()]
@@ -148,7 +154,7 @@ export function datedTokens(list: AccessList): readonly DatedToken[] {
 function tokenRisks(list: AccessList, nowMs: number): string[] {
   const inState = (state: string) =>
     datedTokens(list).filter((token) => stateOfToken(token, nowMs) === state)
-  // Those that can still be replaced in time come first.
+  // List the tokens that can still be replaced in time first.
   const due = [...inState('expiring'), ...inState('expired')]
   const named = due.slice(0, NAMED_MAX).map((token) => {
     const { name, principal, endsAtMs } = token

@@ -33,7 +33,10 @@ export function catalogRisks({ status, hasOthers }: CatalogFacts): string[] {
   return risks
 }
 
-/** `running`: the nodes whose members seem failed because of a mistake that another risk names. */
+/**
+ * Checks the members and the version of etcd. `running` lists the nodes whose members only seem
+ * failed, because of a mistake that another risk reports.
+ */
 export function etcdRisks(
   { cluster }: Pick<CatalogStatus, 'cluster'>,
   running: readonly string[] = [],
@@ -69,7 +72,7 @@ export function quotaRisks({
   ]
 }
 
-/** Takes the sessions that nothing ends, and names the oldest. */
+/** Reports the sessions that nothing would ever end, and names the oldest of them. */
 export function sessionRisks(endless: readonly Session[]): string[] {
   const risks = oldestOf(endless).map(({ id, name, node }) => {
     const which = `${name === '' ? '' : `${JSON.stringify(name)} `}of the node ${JSON.stringify(node)}`
@@ -80,7 +83,10 @@ export function sessionRisks(endless: readonly Session[]): string[] {
   return [...risks, `Nothing ends ${more} more sessions; "rollcall session list" shows all.`]
 }
 
-/** Sorting 100,000 sessions would pause the node. */
+/**
+ * Returns the oldest sessions without a full sort, because sorting 100,000 sessions would pause the
+ * node.
+ */
 function oldestOf(sessions: readonly Session[]): Session[] {
   let oldest: Session[] = []
   for (const session of sessions) {

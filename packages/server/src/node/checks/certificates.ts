@@ -1,5 +1,5 @@
 /**
- * Checks when the configured certificates expire, and whether the files of TLS are usable.
+ * Checks when the configured certificates expire, and whether the TLS files are usable.
  *
  * @module
  */
@@ -21,12 +21,12 @@ export interface CertificateFile {
 }
 
 export interface TlsState {
-  /** Undefined if no version was usable. */
+  /** Undefined if no version of the files was usable. */
   readonly current: ServedTls | undefined
   readonly problem: string | undefined
 }
 
-/** Reads the files of TLS without a node. Undefined without `--tls-cert`. */
+/** Reads the TLS files without a running node. Returns undefined without `--tls-cert`. */
 export async function readTlsState(paths: TlsPaths): Promise<TlsState | undefined> {
   try {
     const current = await readTlsFiles(paths)
@@ -49,7 +49,8 @@ export function tlsRisks(
   const kept = current ? ' The node uses the last good files, and would fail after a restart.' : ''
   const unusable = problem === undefined ? [] : [problem + kept]
   const ofTime = certificateRisks(expiring, nowMs, 'replace it')
-  // The node has started with these files. An expiry has its own sentence.
+  // Report other faults of the files with which the node has started. An expiry is already reported
+  // above.
   const fault =
     current && ofTime.length === 0 ? faultText({ tlsCert, tlsClientCa }, current, nowMs) : undefined
   return [
@@ -74,7 +75,7 @@ export async function readCertificates({
   etcdCert,
 }: Pick<Config, 'etcdCa' | 'etcdCert'>): Promise<CertificateFile[]> {
   const files: CertificateFile[] = []
-  // Expired authorities do no harm beside a valid one, but each certificate of a chain must be valid.
+  // An expired CA does no harm beside a valid CA, but every certificate of a chain must be valid.
   if (etcdCa !== undefined)
     files.push({ option: '--etcd-ca', path: etcdCa, expiresMs: await expiryOf(etcdCa, Math.max) })
   if (etcdCert !== undefined) {
@@ -108,7 +109,7 @@ async function expiryOf(
     if (blocks.length === 0) return undefined
     return choose(...blocks.map((block) => Date.parse(new X509Certificate(block).validTo)))
   } catch {
-    // Neither a system error nor a malformed certificate can be used.
+    // A system error and a malformed certificate both mean that the file is unusable.
     return undefined
   }
 }

@@ -9,7 +9,7 @@ import { isSystemError } from '@rollcall/runtime'
 
 export type DiskFacts = { readonly folder: string } & (
   | {
-      /** Available to this user. */
+      /** The free space that is available to this user. */
       readonly freeBytes: number
       readonly sizeBytes: number
       /** The number by which Linux identifies the file system. */

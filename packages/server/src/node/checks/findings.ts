@@ -15,10 +15,10 @@ export interface CheckResults {
   readonly risks: Risk[]
 }
 
-/** Runs some of the checks. */
+/** A function that runs some of the checks. */
 export type Probe = () => Promise<Findings>
 
-/** Several probes may contribute to one check. */
+/** Merges the findings of several probes, which may contribute to the same check. */
 export function checkedOf(...found: readonly Findings[]): CheckResults {
   const checks = CHECKS.filter((check) => found.some((findings) => findings[check] !== undefined))
   const risks = checks.flatMap((check) =>

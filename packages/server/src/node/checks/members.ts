@@ -11,7 +11,10 @@ import { REPAIR } from '../../engines/etcd/member/version-step.ts'
 import { mebibytes } from '../../bridges/index.ts'
 
 const QUOTA_SHARE = 0.8
-/** Go collects garbage only close to the limit, so a healthy member may be slightly above it. */
+/**
+ * Go collects garbage only close to its memory limit, so a healthy member may be slightly above the
+ * limit.
+ */
 const MEMORY_TOLERANCE = 1.25
 
 export interface MembersFacts {

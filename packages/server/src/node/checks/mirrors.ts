@@ -1,6 +1,6 @@
 /**
- * Finds the mirrors that have stopped or that fail. Each `rollcall mirror` registers itself about
- * twice a minute, and its instance stays when the process ends.
+ * Finds the mirrors that have stopped or are failing. Each `rollcall mirror` registers itself about
+ * twice a minute, and its instance remains when the process exits.
  *
  * @module
  */
@@ -8,7 +8,10 @@
 import { MIRROR_KEYS, MIRROR_SERVICE } from '@rollcall/protocol'
 import { wallMsOf, type ShownInstance } from '../../instances/index.ts'
 
-/** Longer than a slow mirror needs to report a problem, and shorter than the default ttl of its copies. */
+/**
+ * A mirror counts as silent after this time. It is longer than a slow mirror needs to report a
+ * problem, and shorter than the default ttl of the mirror's copies.
+ */
 export const MIRROR_SILENT_MS = 180_000
 
 export function mirrorRisks(mirrors: readonly ShownInstance[], nowMs: number): string[] {
@@ -27,8 +30,9 @@ export function mirrorRisks(mirrors: readonly ShownInstance[], nowMs: number): s
 }
 
 /**
- * A mirror that is restarted with other options registers a new instance. That instance has the same
- * name, and begins at about the time of the last report. Mirrors that were started together are no such pair.
+ * Whether `later` is a restart of `earlier`. A mirror that is restarted with other options
+ * registers a new instance. That instance has the same name, and begins at about the time of the
+ * old instance's last report. Mirrors that were started together do not replace each other.
  */
 function replaces(later: ShownInstance, earlier: ShownInstance): boolean {
   const startMs = later.record.content.registeredAtMs
@@ -44,7 +48,10 @@ function nameOf({ record: { content } }: ShownInstance): string {
   return `rollcall mirror ${content.metadata[system]} --name ${content.metadata[name]}`
 }
 
-/** This time is from the clock of a node, so the clock of the mirror does not matter. */
+/**
+ * Returns when a mirror last reported. The time comes from the clock of a node, so the mirror's
+ * clock does not matter.
+ */
 function reportedAtMsOf({ record }: ShownInstance): number {
   return wallMsOf(record.content.contentVersion)
 }

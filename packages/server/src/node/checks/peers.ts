@@ -8,7 +8,7 @@ import type { ZoneView } from '@rollcall/protocol'
 import type { ClusterNode } from '../../operations/cluster-view.ts'
 import { LINK_ADVICE, type MemberStatus } from '../../instances/index.ts'
 
-/** Usual delays are far below. */
+/** A replication lag above this is reported. Normal lags are far shorter. */
 const LAG_MAX_MS = 5_000
 const CLOCKS_APART_MS = 60_000
 
@@ -16,7 +16,10 @@ export interface PeerFacts {
   readonly members: readonly ClusterNode[]
   /** The configured addresses of other nodes. */
   readonly peers: readonly string[]
-  /** The ids of nodes that seem stopped or lost, but run with a mistake that another risk names. */
+  /**
+   * The ids of nodes that seem stopped or lost, but are running with a mistake that another risk
+   * reports.
+   */
   readonly running?: readonly string[]
   /** Whether the catalog has no majority, so that no member can be removed. */
   readonly lacksMajority?: boolean
@@ -78,7 +81,7 @@ export function clockRisks(members: readonly MemberStatus[]): string[] {
   })
 }
 
-/** `policies`: the value of `--sites`, by the id of the node. */
+/** Reports nodes that differ in `--sites`. `policies` has the value of that option by node id. */
 export function sitePolicyRisks(policies: ReadonlyMap<string, string>): string[] {
   if (new Set(policies.values()).size <= 1) return []
   const list = [...policies].map(([id, policy]) => `${id} has ${policy}`).join(', ')
@@ -87,7 +90,7 @@ export function sitePolicyRisks(policies: ReadonlyMap<string, string>): string[]
   ]
 }
 
-/** `versions`: by the id of the node. */
+/** Reports nodes that run different versions. `versions` has the version by node id. */
 export function versionRisks(versions: ReadonlyMap<string, string>): string[] {
   if (new Set(versions.values()).size <= 1) return []
   const list = [...versions].map(([id, version]) => `${id} runs ${version}`)

@@ -21,12 +21,15 @@ export interface ProgramParts {
   readonly clock: Clock
 }
 
-/** The cases that each check names. It counts the others. */
+/** How many cases each check names. It only counts the rest. */
 const NAMED_MAX = 5
-/** Refusals count as those of a program from this many on, over this time. A person gives up sooner. */
+/**
+ * Refusals are attributed to a program if there are at least this many, spread over at least this
+ * time. A person gives up sooner.
+ */
 const PROGRAM_RETRIES = { count: 3, forMs: 60_000 }
 const SHARE_FILLS_AT = 0.9
-/** Netflix's client sends this alias by default, and no client looks for it. */
+/** Netflix's client sends an alias of this form by default, and no client looks it up. */
 const HOST_AND_PORT = /:\d+$/
 
 /** Returns only the checks that have found something. */
@@ -110,7 +113,7 @@ function lodastackRisks({ shortfalls }: ProgramParts): string[] {
     )
 }
 
-/** The nodes of another site check the mirrors there. */
+/** Returns the mirrors of this site. The nodes of other sites check their own mirrors. */
 function ownMirrors({ instances }: ProgramParts): ShownInstance[] {
   return [...instances.snapshot({ env: instances.place.env, service: MIRROR_SERVICE }).own]
 }

@@ -1,7 +1,7 @@
 /**
- * Takes a file that only one server may have. Several servers may try at once, so this relies on
- * atomic operations of the file system: a hard link, or on Windows, macOS and the BSDs an exclusive
- * open, which the system ends when a server crashes.
+ * Claims a file that only one server may own. Several servers may try at once, so this relies on
+ * atomic file system operations: a hard link, or on Windows, macOS and the BSDs an exclusive open,
+ * which the system releases when a server crashes.
  *
  * @module
  */
@@ -10,20 +10,24 @@ import { link, rename, rm, constants, open, type FileHandle } from 'node:fs/prom
 import { unlessMissing, unlessRefused } from '@rollcall/runtime'
 
 export interface NameClaim {
-  /** A file of this process on the same file system. It gets `name` as a second name. */
+  /** A file of this process on the same file system. It is hard-linked to `name`. */
   readonly ours: string
   readonly name: string
   /** Whether a running server owns this file; false if the file does not exist. */
   readonly isHeld: (path: string) => Promise<boolean>
 }
 
-/** Replaces the file of a server that has ended. Returns false if a running server has the name. */
+/**
+ * Claims the name, replacing the file of a server that has exited. Returns false if a running
+ * server owns the name.
+ */
 export async function claimName({ ours, name, isHeld }: NameClaim): Promise<boolean> {
   const stale = `${ours}.stale`
   while (!(await linked(ours, name))) {
     if (await isHeld(name)) return false
     await unlessMissing(rename(name, stale))
-    // Another server may have been faster. Then this is its new file, which has to be restored.
+    // Another server may have claimed the name in between. Then the renamed file is that server's
+    // new file, and must be put back.
     if (await isHeld(stale)) await linked(stale, name)
     await rm(stale, { force: true })
   }

@@ -2,15 +2,15 @@
  * The folder for data that must survive a restart, and the locks that prevent two servers from
  * using it at once.
  *
- * - A socket works between containers (`folder-socket.ts`).
- * - A file with the process id and the start time of its holder, since process ids are reused, also
- *   works on file systems without sockets, and with servers of the first release. It does not work
- *   between containers.
+ * - A socket, which also works between containers (`folder-socket.ts`).
+ * - A file with the process id of its holder, and its start time because process ids are reused.
+ *   The file also works on file systems without sockets, and with servers of the first release. It
+ *   does not work between containers.
  *
  * A killed server leaves both behind, and the next server takes them over.
  *
- * Other systems than Linux do not report the start time, so that any process with a reused id would
- * count as the holder. There, an open file is the lock (`claim-name.ts`).
+ * Systems other than Linux do not report the start time, so any process with a reused id would
+ * count as the holder. On those systems, an exclusively opened file is the lock (`claim-name.ts`).
  *
  * @module
  */
@@ -26,17 +26,20 @@ import { FolderSocket } from './folder-socket.ts'
 
 const LOCK = 'lock'
 const OPEN_LOCK = 'lock.open'
-/** The disk is full, or the quota of the user. */
+/** The errors for a full disk and for an exhausted user quota. */
 const FULL_CODES = ['ENOSPC', 'EDQUOT']
 
-/** A lock that the system releases when the process ends. */
+/** A lock that the system releases when the process exits. */
 type SystemLock = Pick<FolderSocket, 'close'>
 
 /** A folder that only this process uses until it is closed. */
 export class DataFolder implements AsyncDisposable {
   readonly path: string
   readonly #lock: string
-  /** Undefined without a lock file, for example if there was no space for it. */
+  /**
+   * The content of this server's lock file. Undefined if there is none, for example because there
+   * was no space for it.
+   */
   readonly #text: string | undefined
   #systemLock: SystemLock | undefined
 
@@ -108,11 +111,11 @@ async function claimSocket(folder: string, log: Logger): Promise<FolderSocket | 
   return socket
 }
 
-/** Returns the content of the lock file. */
+/** Creates the lock file, and returns its content. */
 async function lock(folder: string): Promise<string> {
   const text = `${JSON.stringify(ownIdentity())}\n`
   const name = join(folder, LOCK)
-  // Processes in different containers may have the same id.
+  // Use a random suffix, because processes in different containers may have the same process id.
   const ours = `${name}.${randomUUID()}`
   const isHeld = async (path: string) => (await runningHolder(path)) !== undefined
   if (await isHeld(name)) throw await inUse(folder)
@@ -134,7 +137,10 @@ async function inUse(folder: string): Promise<RegistryError> {
   return new RegistryError('unavailable', message, { details })
 }
 
-/** Returns undefined if the holder has ended, or runs in another container. */
+/**
+ * Returns the process that holds a lock file, or undefined if the holder has exited or runs in
+ * another container.
+ */
 async function runningHolder(path: string): Promise<ProcessIdentity | undefined> {
   const holder = holderOf((await unlessMissing(readFile(path, 'utf8'))) ?? '')
   return holder && isRunning(holder) ? holder : undefined

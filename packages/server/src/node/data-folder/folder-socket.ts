@@ -17,7 +17,10 @@ import { isSystemError } from '@rollcall/runtime'
 import { claimName } from './claim-name.ts'
 
 const NAME = 'lock.sock'
-/** The queue of the socket is full, or its server belongs to another security context. */
+/**
+ * These errors also mean that the socket is in use: its queue is full, or its server belongs to
+ * another security context.
+ */
 const IN_USE_CODES = ['EAGAIN', 'EACCES', 'EPERM']
 
 export class FolderSocket {
@@ -29,7 +32,8 @@ export class FolderSocket {
   private constructor(folder: FileHandle) {
     this.#folder = folder
     this.#server.unref()
-    // If the process has no descriptors left, a newcomer is connected, but not accepted.
+    // Ignore accept errors. If the process has no file descriptors left, another server can still
+    // connect, although it is not accepted.
     this.#server.on('error', () => {})
   }
 
@@ -55,9 +59,11 @@ export class FolderSocket {
 
   async #claim(): Promise<boolean> {
     const name = this.#pathOf(NAME)
-    // On a full disk, no socket can be created, but that of a running server must be found.
+    // Check first: on a full disk no socket can be created, but the socket of a running server must
+    // still be found.
     if (await accepts(name)) return false
-    // The socket gets its final name when it accepts connections. Earlier, it would seem stale.
+    // The socket gets its final name only once it accepts connections. Before that, it would look
+    // stale.
     const ours = this.#pathOf(`${NAME}.${randomUUID()}`)
     const listening = once(this.#server, 'listening')
     this.#server.listen(ours)

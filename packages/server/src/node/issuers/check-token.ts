@@ -37,15 +37,18 @@ const TYPES_FOR_CALLS = /^(?:[^+]*|(?:application\/)?(?:id|id[_-]token)\+jwt)$/i
 /** The type `at+jwt` of RFC 9068, and the variants that issuers define, such as `vnd.acme.at+jwt`. */
 const ACCESS_TOKEN_TYPES = /^(?:application\/)?(?:[\w.-]+[.-])?(?:at|access(?:[_-]?token)?)\+jwt$/i
 const LOGOUT_EVENT = 'http://schemas.openid.net/event/backchannel-logout'
-/** For `nbf` only: the clock of the issuer may be ahead. */
+/** The tolerance for `nbf` only, because the clock of the issuer may be ahead. */
 const CLOCK_TOLERANCE_S = 60
 const DATE_MAX_MS = 8.64e15
 const SHOWN_MAX_LENGTH = 200
 
-/** The function that finds a key in each set. It is kept, since it imports each key only once. */
+/** The key look-up function of each key set. It is cached because it imports each key only once. */
 const FINDERS = new WeakMap<KeySet, ReturnType<typeof createLocalJWKSet>>()
 
-/** Returns the issuers with the URL of a token. Throws `unauthenticated` if no key could make it valid. */
+/**
+ * Returns the issuers whose URL equals the token's `iss`. Throws `unauthenticated` if no key could
+ * make the token valid.
+ */
 export function issuersOf<T extends { readonly issuer: Issuer }>(
   token: string,
   among: readonly T[],
@@ -65,8 +68,8 @@ export function issuersOf<T extends { readonly issuer: Issuer }>(
 }
 
 /**
- * Finds the one issuer that accepts the token, among those with its URL. Resolves to undefined if none
- * has the key of the token. Rejects with `unauthenticated`.
+ * Verifies a token against the issuers that have its URL, exactly one of which must accept it.
+ * Resolves to undefined if no issuer has the token's key. Rejects with `unauthenticated`.
  */
 export async function checkToken(
   token: string,
@@ -88,7 +91,7 @@ export async function checkToken(
     const names = accepted.map(({ issuer }) => `"${issuer}"`).join(' and ')
     throw refusal(`fits the issuers ${names}; ask an operator to give each only its own keys`)
   }
-  // Prefer the refusal of the issuer that has signed the token. Only that one names a subject.
+  // Prefer the refusal from the issuer that signed the token. Only that refusal names a subject.
   const reason = refusals.find(({ details }) => 'subject' in details) ?? refusals[0]
   if (accepted.length === 0 && reason) throw reason
   return accepted[0]
@@ -133,7 +136,7 @@ async function verifiedClaims(
     return (await jwtVerify(token, find, options)).payload
   } catch (error) {
     if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error
-    // A token without `kid` may be of any key of its type.
+    // A token without `kid` may be signed with any key of its type.
     for await (const key of error) {
       try {
         return (await jwtVerify(token, key, options)).payload
@@ -161,13 +164,16 @@ function decoded(token: string): { readonly alg: string | undefined; readonly is
   }
 }
 
-/** `jose` judges the claims only after the signature, so the subject of these errors is proved. */
+/**
+ * Turns an error of `jose` into a refusal. `jose` checks the claims only after the signature, so
+ * the subject in an error about claims is authentic.
+ */
 function explained(error: unknown, checking: Checking): RegistryError {
   const { name, audiences } = checking.issuer
   if (error instanceof errors.JWTExpired) return expired(error.payload, checking)
   if (error instanceof errors.JWSSignatureVerificationFailed)
     return refusal(`has a wrong signature; send one that the issuer "${name}" has signed`)
-  // Such as a key that is too short, which causes a `TypeError`.
+  // Any other error, such as the `TypeError` for a key that is too short.
   if (!(error instanceof errors.JWTClaimValidationFailed))
     return refusal(
       `cannot be checked with the keys of the issuer "${name}" (${shown(String(error))})`,

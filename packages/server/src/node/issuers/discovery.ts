@@ -23,7 +23,7 @@ export interface FetchOptions {
 const ANSWER_WITHIN_MS = 5_000
 const ANSWER_MAX_BYTES = 1_024 * 1_024
 
-/** Rejects with a `RegistryError`. */
+/** Fetches the discovery document of an issuer. Rejects with a `RegistryError`. */
 export async function discover(url: string, asking: FetchOptions): Promise<DiscoveryDocument> {
   const address = `${url.replace(/\/$/, '')}/.well-known/openid-configuration`
   const metadata = (await getJson(address, asking)) as DiscoveryDocument | null | undefined
@@ -35,7 +35,7 @@ export async function discover(url: string, asking: FetchOptions): Promise<Disco
   )
 }
 
-/** Rejects with a `RegistryError`. */
+/** Fetches the keys from the `jwks_uri` of a discovery document. Rejects with a `RegistryError`. */
 export async function fetchKeys(
   url: string,
   metadata: DiscoveryDocument,

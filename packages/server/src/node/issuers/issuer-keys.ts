@@ -29,9 +29,15 @@ export interface IssuerKeysOptions extends ClockAndLog {
   readonly reloads?: Reloads | undefined
 }
 
-/** Also the longest time for which a node accepts a key that a reachable issuer has withdrawn. */
+/**
+ * How often the keys are fetched. It is also the longest time for which a node accepts a key that a
+ * reachable issuer has withdrawn.
+ */
 const REFRESH_EVERY_MS = 600_000
-/** The least time between two requests that tokens cause, and the longest between two retries. */
+/**
+ * The minimum time between two requests that tokens trigger, and the maximum time between two
+ * retries.
+ */
 const ASK_EVERY_MS = 60_000
 const FIRST_RETRY_MS = 1_000
 const NO_KEYS: KeySet = []
@@ -75,13 +81,16 @@ export class IssuerKeys implements Actor {
     await Promise.all([this.#asking, this.#saving])
   }
 
-  /** Resolves when the first request to the issuer has ended, if the node calls it. */
+  /** Resolves when the first request to the issuer has finished, if the node calls the issuer. */
   async settled(): Promise<void> {
     await this.opened
     await this.#asking
   }
 
-  /** Asks the issuer for its keys, since a token has an unknown one. Returns whether it has sent them. */
+  /**
+   * Fetches the issuer's keys again, because a token has an unknown key. Returns whether the issuer
+   * sent its keys.
+   */
   async lookAgain(): Promise<boolean> {
     if (this.issuer.keys !== undefined) return false
     if (this.#asking) return await this.#asking

@@ -23,7 +23,7 @@ export interface IssuersOptions extends Omit<IssuerKeysOptions, 'issuer' | 'onCh
   readonly access:
     | { readonly current: AccessList; onChange(listener: () => void): void }
     | undefined
-  /** The paths of keys are relative to the access file. */
+  /** The paths of key files are relative to the access file. */
   readonly config: { readonly access?: string | undefined }
 }
 
@@ -35,7 +35,7 @@ const KEYCLOAK = /\/realms\/[^/]+$/
 export class Issuers implements Actor {
   readonly tokens: IssuedTokens
   readonly #options: IssuersOptions
-  /** By the JSON of the entry in the file. */
+  /** The followed issuers, by the JSON of their entry in the access file. */
   readonly #followed = new Map<string, { readonly keys: IssuerKeys; stop: LinkedSignal }>()
   readonly #listeners: (() => void)[] = []
   readonly #checkQueue = new CheckQueue()
@@ -108,7 +108,10 @@ export class Issuers implements Actor {
     if (failures.length > 0) throw new AggregateError(failures, 'Following an issuer has failed.')
   }
 
-  /** Rejects with `unauthenticated`, or with `unavailable` if only the issuer could decide. */
+  /**
+   * Verifies a token. Rejects with `unauthenticated`, or with `unavailable` if the decision needs
+   * keys that cannot be fetched from the issuer.
+   */
   async verify(token: string, address: string): Promise<VerifiedToken> {
     const { issuersOf, checkToken } = await this.#loadChecks()
     const { clock } = this.#options
@@ -120,8 +123,8 @@ export class Issuers implements Actor {
       const verified = await this.#checkQueue.run(address, () =>
         checkToken(token, used, clock.wallMs()),
       )
-      // The access file or the keys may have changed during the check. The cache has then been
-      // cleared already, so it would keep this result although its key is withdrawn.
+      // The access file or the keys may have changed during the check. The cache has then already
+      // been cleared, so it would keep this result even if its key was withdrawn.
       const isCurrent = (source: IssuerKeys, at: number): boolean =>
         source.current.keys === used[at]?.keys && this.#all.includes(source)
       if (!sources.every(isCurrent)) continue

@@ -1,5 +1,5 @@
 /**
- * What an issuer publishes: its keys, as a JWKS document has them, and its discovery document.
+ * What an issuer publishes: its keys in JWKS format, and its discovery document.
  *
  * @module
  */
@@ -23,7 +23,10 @@ export interface PublishedKeys {
 const KEYS_MAX = 256
 const ASYMMETRIC: ReadonlySet<unknown> = new Set(['RSA', 'EC', 'OKP'])
 
-/** Throws `invalid_argument`. An empty set is more likely a fault than the wish to refuse everybody. */
+/**
+ * Extracts the keys from a JWKS document, or throws `invalid_argument`. An empty set is refused,
+ * because it is more likely a fault than an intent to refuse everybody.
+ */
 export function keySetOf(document: unknown, source: string): KeySet {
   const listed = (document as { readonly keys?: unknown } | null | undefined)?.keys
   const keys = (Array.isArray(listed) ? (listed as (JWK | null)[]) : []).filter((key): key is JWK =>
@@ -43,7 +46,9 @@ export function withdrawnIds(earlier: KeySet, later: KeySet): Set<string | undef
   return new Set(earlier.filter((key) => !kept.has(JSON.stringify(key))).map(({ kid }) => kid))
 }
 
-/** A copy in the data folder, with which a node can start while the issuer is down. */
+/**
+ * A copy of an issuer's keys in the data folder, which lets a node start while the issuer is down.
+ */
 export class KeptKeys {
   /** Why the last write has failed. */
   problem: string | undefined

@@ -9,12 +9,17 @@ import { untilAborted, withoutRepeats, type Actor, type ClockAndLog } from '@rol
 
 const READ_EVERY_MS = 1_000
 const RETRY_AFTER_MS = 250
-/** Longer than an election, and than the first connection to another node on a busy machine. */
+/**
+ * How long no member may answer before the majority counts as lost. It is longer than an election,
+ * and longer than the first connection to another node on a busy machine.
+ */
 const LOST_AFTER_MS = 10_000
 
 /**
+ * The attendance of this node's member:
+ *
  * - `joined`: the member has a vote and all committed writes.
- * - `absent`: it has not, and the other members may have a majority.
+ * - `absent`: the member has not joined, but the other members may have a majority.
  * - `no_majority`: no member that this node reaches has a majority.
  */
 export type AttendanceState = 'joined' | 'absent' | 'no_majority'
@@ -26,7 +31,7 @@ export interface AttendanceOptions extends ClockAndLog {
   readonly readsOthers: () => Promise<boolean>
   /** Whether another node reports a leader. */
   readonly isLeaderReported: () => boolean
-  /** Whether the other nodes show that this one is expected to join. See `expected-member.ts`. */
+  /** Whether the other nodes show that this node is expected to join. See `expected-member.ts`. */
   readonly isExpected: () => Promise<boolean>
 }
 
@@ -49,14 +54,14 @@ export class Attendance implements Actor {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    // A read without a majority lasts for seconds, and the node must not wait for it.
+    // Do not wait for `#watch` on a stop, because a read without a majority takes seconds.
     await Promise.race([this.#watch(signal), untilAborted(signal)])
   }
 
   async #watch(signal: AbortSignal): Promise<void> {
     const { isLeaderReported, isExpected, clock } = this.#options
     const log = withoutRepeats(this.#options.log, clock)
-    // A node that has just started must not take its own slowness for the loss of the majority.
+    // A node that has just started must not mistake its own slowness for a loss of the majority.
     let lostAtMs = clock.monotonicMs() + LOST_AFTER_MS
     do {
       const answered = await this.#read()
@@ -100,15 +105,18 @@ export interface ObstacleFacts {
   readonly hasCluster: boolean
   /** The ids of the nodes with a vote. */
   readonly voters: readonly string[]
-  /** The ids of the nodes that run, and whose members work or may still start. */
+  /** The ids of the running nodes whose members work or may still start. */
   readonly running: readonly string[]
-  /** False while the node starts or stops, since the other nodes may do the same. */
+  /**
+   * Whether the loss of the majority seems lasting. False while the node starts or stops, because
+   * the other nodes may be doing the same.
+   */
   readonly isLasting: boolean
 }
 
 /**
- * Explains why a node does not reach its catalog. A recovery loses writes and ends all locks, so the
- * advice to recover needs evidence, and a request that has timed out is none.
+ * Explains why a node cannot reach its catalog. A recovery loses writes and releases all locks, so
+ * the advice to recover needs evidence, and a request that timed out is not evidence.
  */
 export function obstacleOf(facts: ObstacleFacts): string {
   const { own, tunnelProblem, hasCluster } = facts

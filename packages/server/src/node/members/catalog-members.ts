@@ -57,7 +57,7 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
     },
     promote: (id) => membership.promote(id),
     remove: (id) => withRetries(() => membership.remove(id)),
-    // Only the member that leads can transfer the leadership.
+    // Only the leader can transfer the leadership, so the request is forwarded to its node.
     transfer: async (to) => {
       const leader = await membership.leader()
       const address = catalog.neighbours.others.find(({ id }) => id === leader)?.address

@@ -35,7 +35,10 @@ export interface ClusterMemoryOptions extends ClockAndLog {
   /** The prefix of the catalog. */
   readonly prefix: string
   readonly any: Pick<AnyMember, 'ask'>
-  /** Whether the node has a catalog from the time when it ran alone, which the file would hide. */
+  /**
+   * Whether the node has a catalog from the time when it ran alone. Writing `cluster.json` would
+   * hide that catalog.
+   */
   readonly hasOwnCatalog: () => boolean
   /** Called whenever a majority has answered. */
   readonly onReached: () => void
@@ -45,7 +48,7 @@ export interface ClusterMemoryOptions extends ClockAndLog {
 interface Reading {
   readonly identity: ClusterIdentity
   readonly members: readonly EtcdMember[]
-  /** The token that the file had when the read began. */
+  /** The cluster token in `cluster.json` when the read began. */
   readonly token: string | undefined
 }
 
@@ -57,7 +60,7 @@ export class ClusterMemory implements Actor {
     this.#options = options
   }
 
-  /** Empty if the node has never read them. */
+  /** The members as last saved. Empty if the node has never read them. */
   get members(): readonly EtcdMember[] {
     const { members = [] } = this.#options.cluster.value ?? {}
     return members.map((member) => ({ ...member, clientURLs: [] }))
@@ -96,7 +99,10 @@ export class ClusterMemory implements Actor {
     return true
   }
 
-  /** Like `refresh`, from the own member before other nodes can use it. Rejects if it does not answer. */
+  /**
+   * Like `refresh`, but reads from this node's own member before other nodes can use it. Rejects if
+   * the member does not answer.
+   */
   async refreshAt(url: string): Promise<void> {
     using member = new AnyMember([url], this.#options.clock)
     const reading = await this.#read(member)
@@ -104,7 +110,7 @@ export class ClusterMemory implements Actor {
     await this.#save(reading)
   }
 
-  /** Makes the cluster of another node that of this one. */
+  /** Records the cluster of another node as this node's cluster. */
   async adopt(
     other: NodeReport & { readonly identity: ClusterIdentity },
     hasStrayMember: boolean,
@@ -115,7 +121,10 @@ export class ClusterMemory implements Actor {
     })
   }
 
-  /** Gives a new cluster its identity. Returns undefined without a majority. */
+  /**
+   * Reads the identity and the members, and gives a new cluster its identity. Returns undefined
+   * without a majority.
+   */
   async #read(from: Pick<AnyMember, 'ask'>): Promise<Reading | undefined> {
     const { cluster, prefix, clock } = this.#options
     const token = cluster.value?.token
@@ -128,12 +137,16 @@ export class ClusterMemory implements Actor {
     await this.#options.cluster.update((before) => {
       // The node has changed to another cluster meanwhile.
       if (before && before.token !== token) return before
-      // The other nodes read the identity in etcd, so it is valid even if the file has another.
+      // The other nodes read the identity from etcd, so that identity is valid even if the file has
+      // a different one.
       return { ...before, ...identity, ...this.#placesOf(members, before) }
     })
   }
 
-  /** A stopped node leaves the instance plane. The address of one with a member is kept nevertheless. */
+  /**
+   * Collects the addresses of nodes and members. A stopped node leaves the instance plane, but its
+   * address is kept if it has a member.
+   */
   #placesOf(
     listed: readonly EtcdMember[],
     before: ClusterRecord | undefined,
@@ -146,7 +159,8 @@ export class ClusterMemory implements Actor {
       return { ID, name, peerURLs: [...peerURLs], isLearner, ...(http !== undefined && { http }) }
     })
     const present = others.filter(({ state }) => state !== 'removed').map(({ address }) => address)
-    // A node that has just started has met no other yet, and must keep their stored addresses.
+    // A node that has just started has not met the other nodes yet, and must keep their stored
+    // addresses.
     const known = present.length > 0 ? present : (before?.nodes ?? [])
     return {
       nodes: [...new Set([...known, ...members.flatMap(({ http }) => http ?? [])])],

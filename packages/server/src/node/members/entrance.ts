@@ -1,7 +1,7 @@
 /**
- * How a node without data gets its member: it joins a cluster as a learner if it reaches one, and
- * otherwise founds one when `founding.ts` allows it. Each step can be repeated, so a node that was
- * killed in between continues after its restart.
+ * Gets a member for a node that has no data. The node joins a cluster as a learner if it reaches
+ * one. Otherwise it founds a cluster when `founding.ts` allows that. Each step can be repeated, so
+ * a node that was killed in between continues after its restart.
  *
  * @module
  */
@@ -47,20 +47,21 @@ export class Entrance {
     this.#log = withoutRepeats(options.log, options.clock)
   }
 
-  /** Why the node has no member yet; undefined if it does not wait. */
+  /** Why the node has no member yet, or undefined if it is not waiting. */
   get waitsFor(): string | undefined {
     return this.#waitsFor
   }
 
-  /** The part of the report of this node from which the nodes agree on a founder. */
+  /** The part of this node's report that the nodes use to agree on a founder. */
   get intent(): Pick<OwnMemberView, 'founding' | 'hasOwnCatalog'> {
     return { founding: this.#founding, hasOwnCatalog: this.#options.hasOwnCatalog() }
   }
 
   /**
-   * Resolves to the start of the new member; to `refused` if it must not join with its own catalog,
-   * and to undefined when `signal` aborts. Rejects with a `RegistryError` if the member cannot start.
-   * `sinceMs`: since when other nodes can connect.
+   * Finds out how the new member must start. Resolves to `refused` if the node must not join
+   * because it has its own catalog, and to undefined when `signal` aborts. Rejects with a
+   * `RegistryError` if the member cannot start. `sinceMs` is the time since which other nodes can
+   * connect.
    */
   async find(sinceMs: number, signal: AbortSignal): Promise<MemberStart | 'refused' | undefined> {
     const { member, membership, hasOwnCatalog, clock } = this.#options
@@ -97,7 +98,9 @@ export class Entrance {
     return isAllowed ? { kind: 'found', token: randomUUID() } : undefined
   }
 
-  /** Asks the other nodes, and claims the founding or withdraws the claim. */
+  /**
+   * Asks the other nodes, and then claims the right to found the cluster or withdraws that claim.
+   */
   async #claim(sinceMs: number): Promise<boolean> {
     const { config, cluster, neighbours, clock } = this.#options
     const facts = {

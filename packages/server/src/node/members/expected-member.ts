@@ -1,10 +1,10 @@
 /**
- * Decides whether a node that has not joined since its start, and finds no majority, keeps failing
- * the probe of a rollout. If it passes too early, Kubernetes stops the next pod. If it never passes,
- * a lost majority also ends service discovery.
+ * Decides whether a node keeps failing the rollout probe while it has not joined since its start
+ * and finds no majority. If the probe passes too early, Kubernetes stops the next pod. If it never
+ * passes, a lost majority also takes down service discovery.
  *
- * The node asks the same probe of the other nodes. They answer it without TLS, so this also works if
- * the secret or the certificate of this node is wrong.
+ * The node calls the same probe on the other nodes. They answer it without TLS, so this also works
+ * if the secret or the certificate of this node is wrong.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { hasCode, type Health } from '@rollcall/protocol'
 import { requestNode } from '../../http/members/request-node.ts'
 import type { ClusterRecord } from './records.ts'
 
-/** As long as the probes of the chart wait. */
+/** The same timeout as the probes in the Helm chart. */
 const ANSWER_WITHIN_MS = 5_000
 
 /**
@@ -27,7 +27,7 @@ export interface ProbedCluster {
   readonly id: string
   /** Undefined if this node has never been in a cluster. */
   readonly cluster: Pick<ClusterRecord, 'members'> | undefined
-  /** The addresses of `--join`, which stand in for members that this node does not know. */
+  /** The addresses of `--join`. They are probed if this node does not know the members. */
   readonly join: readonly string[]
 }
 
@@ -41,7 +41,8 @@ export async function isExpectedMember(
     return http === undefined ? 'silent' : await probe(http)
   })
   const results = await Promise.all(probes ?? join.map((address) => probe(address)))
-  // All nodes of a new cluster run, so they are founding it, and there was no majority to lose.
+  // All nodes of a new cluster are running, so they are founding it, and there was no majority to
+  // lose.
   if (!cluster && results.every((result) => result === 'failing')) return true
   // Enough nodes run for a majority, and one of them keeps serving while this node joins.
   const running = results.filter((result) => result !== 'silent')

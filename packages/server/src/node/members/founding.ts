@@ -1,9 +1,10 @@
 /**
  * Decides whether a node without a member founds a cluster. Pure.
  *
- * A node founds only if no catalog can exist that it would hide, and only if it has the best rank of
- * all nodes that may found. It then claims that step in its report, asks the others again, and founds
- * if the verdict stands. Of two nodes that claim at the same time, at least one sees the other.
+ * A node founds a cluster only if no catalog can exist that the new cluster would hide, and only if
+ * it has the best rank of all nodes that may found one. It then announces its claim in its report,
+ * asks the others again, and founds the cluster if the verdict is still the same. If two nodes
+ * claim at the same time, at least one of them sees the other's claim.
  *
  * @module
  */
@@ -11,7 +12,10 @@
 import type { ClusterRecord } from './records.ts'
 import { mayHaveData, type NodeReport, type Round } from './reports.ts'
 
-/** Other nodes dial a lost node at least every two seconds. */
+/**
+ * How long a node waits to be contacted before it founds a cluster alone. Other nodes dial a lost
+ * node at least every two seconds.
+ */
 const REPORTS_WITHIN_MS = 5_000
 
 export interface FoundingFacts {
@@ -20,7 +24,7 @@ export interface FoundingFacts {
   readonly peers: readonly string[]
   /** Whether this node has a catalog from the time when it ran alone. */
   readonly hasOwnCatalog: boolean
-  /** The cluster in which this node was before, and the file that says so. */
+  /** The cluster to which this node belonged before, and the path of the file that records it. */
   readonly record: ClusterRecord | undefined
   readonly file: string
   readonly round: Round
@@ -30,10 +34,13 @@ export interface FoundingFacts {
 
 export type FoundingVerdict =
   | { readonly kind: 'found' }
-  /** The reason is missing if the wait ends by itself within seconds. */
+  /** `reason` is omitted if the wait ends by itself within seconds. */
   | { readonly kind: 'wait'; readonly reason?: string }
 
-/** A node with `--join` founds only if the list names the node itself. */
+/**
+ * Whether the node may found a cluster. A node with `--join` may only if the list includes the node
+ * itself.
+ */
 export function mayFound({ join, round }: Pick<FoundingFacts, 'join' | 'round'>): boolean {
   return join.length === 0 || join.some((address) => round.own.includes(address))
 }
@@ -79,7 +86,10 @@ function missingMembers({ id, record, round: { reports } }: FoundingFacts): stri
   return [...remembered].filter((name) => !heard.includes(name))
 }
 
-/** A node with a catalog of its own has the best rank, and then the node with the lowest id. */
+/**
+ * Whether another node takes precedence in founding. A node with its own catalog ranks first, and
+ * then the node with the lowest id.
+ */
 function goesFirst({ node, member }: NodeReport, { id, hasOwnCatalog }: FoundingFacts): boolean {
   if (member?.founding === 'never') return false
   if (member?.founding !== 'possible') return true

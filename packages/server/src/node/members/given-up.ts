@@ -1,6 +1,7 @@
 /**
- * The catalogs that a node has given up. Each stays in its data folder, and `doctor` reports it
- * until an operator moves or deletes it.
+ * Names and finds the catalogs that a node has given up in favour of the catalog of other nodes.
+ * Each stays in the node's data folder, and `doctor` reports it until an operator moves or deletes
+ * it.
  *
  * @module
  */
@@ -9,7 +10,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { unlessRefused } from '@rollcall/runtime'
 
-/** `backup`: a backup. `unsaved`: the folder of a member whose backup has failed. */
+/** `backup`: a backup file. `unsaved`: the folder of a member whose backup has failed. */
 type Form = 'backup' | 'unsaved'
 
 const NAME = /^catalog-\d{8}T\d{6}Z\.(?:backup|unsaved)$/
@@ -23,7 +24,7 @@ export function givenUpPath(folder: string, time: string, form: Form): string {
   return join(folder, `catalog-${time}.${form}`)
 }
 
-/** `folder`: the data folder of the node. */
+/** Reports each catalog that the node has given up. `folder` is the data folder of the node. */
 export async function givenUpRisks(folder: string): Promise<string[]> {
   const names = (await unlessRefused(readdir(folder))) ?? []
   return names

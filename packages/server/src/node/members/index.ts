@@ -1,6 +1,6 @@
 /**
  * Decides whether the catalog of a node is in a cluster of members, and refuses configurations in
- * which a node would show another catalog than before.
+ * which a node would serve a different catalog than before.
  *
  * @module
  */
@@ -21,7 +21,7 @@ export interface MembersOptions extends Omit<MemberCatalogOptions, 'cluster' | '
   readonly certify: (() => Promise<NodeCertificate>) | undefined
 }
 
-/** Returns undefined for a node with a catalog of its own, or in an external etcd. */
+/** Returns undefined for a node that has its own catalog or uses an external etcd. */
 export async function openMemberCatalog(
   options: MembersOptions,
 ): Promise<MemberCatalog | undefined> {
@@ -42,7 +42,7 @@ export async function openMemberCatalog(
       `--engine ${config.engine} keeps the catalog on this node, and --raft and --join share it; use only one of them.`,
     )
   }
-  // The drivers of etcd are large.
+  // Imported on demand, because the etcd drivers are large.
   const { MemberCatalog: Members } = await import('./member-catalog.ts')
   return await Members.open({ ...options, cluster, certificate: await options.certify?.() })
 }

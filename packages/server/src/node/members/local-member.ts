@@ -1,6 +1,7 @@
 /**
- * The member of this node in its cluster: reports how current it is, keeps its address and its vote
- * registered with the others, and relays to members that have moved. `member-keeper.ts` starts it.
+ * Looks after this node's member of the cluster: reports how current the member is, keeps its
+ * address and its vote registered with the other members, and relays traffic to members that have
+ * moved. `member-keeper.ts` starts the member.
  *
  * @module
  */
@@ -30,7 +31,10 @@ import type { OtherNodes } from './other-nodes.ts'
 import { memberFile, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
 
 const LOOK_EVERY_MS = 1_000
-/** While a member that answers has no leader or no vote, its node waits for it. */
+/**
+ * The shorter check interval while a running member has no leader or no vote, because its node is
+ * then waiting for it.
+ */
 const HURRY_EVERY_MS = 200
 
 export interface LocalMemberOptions extends Surroundings {
@@ -83,7 +87,10 @@ export class LocalMember {
     })
   }
 
-  /** Reads the folder. Throws `invalid_argument` if it belongs to another member than the node. */
+  /**
+   * Reads the data folder. Throws `invalid_argument` if the folder belongs to a different member
+   * than this node's id.
+   */
   async open(): Promise<void> {
     const { config, folder, memory } = this.#options
     await this.keeper.open()
@@ -95,7 +102,10 @@ export class LocalMember {
     )
   }
 
-  /** Throws `invalid_argument` if another node runs with a copy of this folder. Needs its report. */
+  /**
+   * Throws `invalid_argument` if another node runs with a copy of this data folder. That node's
+   * report must have been fetched before.
+   */
   assertUnique(): void {
     const { folder, neighbours } = this.#options
     const { memberId } = this.view
@@ -121,7 +131,7 @@ export class LocalMember {
     return this.keeper.state === 'running' && this.#facts?.hasLeader === true
   }
 
-  /** The members as this one knows them, also without a majority. */
+  /** The members as this member knows them, even without a majority. */
   get members(): readonly EtcdMember[] {
     return this.#facts?.members ?? []
   }
@@ -141,7 +151,7 @@ export class LocalMember {
     }
   }
 
-  /** `sinceMs`: since when other nodes can connect. */
+  /** Runs the member. `sinceMs` is the time since which other nodes can connect. */
   async run(sinceMs: number, signal: AbortSignal): Promise<void> {
     await together(
       this.process,
@@ -167,7 +177,7 @@ export class LocalMember {
     return this.hasLeader ? !this.keeper.isLearner : this.keeper.state !== 'running'
   }
 
-  /** Returns the current addresses of the members that this one knows at another address. */
+  /** Returns the current addresses of the members that this member knows at an outdated address. */
   #moved(members: readonly EtcdMember[]): Map<string, string> {
     const moved = this.#options.neighbours.reports.flatMap(({ member: other }) => {
       const known = members.find(({ ID }) => formatMemberId(ID) === other?.memberId)
@@ -208,8 +218,9 @@ export class LocalMember {
   }
 
   /**
-   * Before a start, this also takes the address from a member that had it. The leader would otherwise
-   * send this member what is meant for that one, and etcd 3.4 does not notice.
+   * Tells the other members this member's address. Before a start, this also takes the address away
+   * from a member that had it before. Otherwise the leader would send this member the messages
+   * meant for the old member, and etcd 3.4 does not notice that.
    */
   async #announce(isNamed = false): Promise<void> {
     const { membership, neighbours, settings } = this.#options
@@ -225,7 +236,7 @@ export class LocalMember {
     if (ID !== undefined) await membership.move({ ID, raft: settings.advertise, isNamed })
   }
 
-  /** Each step is tried again at the next look. */
+  /** Runs a step and logs its failure. The step is retried at the next check. */
   async #try(act: () => Promise<void>): Promise<void> {
     try {
       await act()

@@ -65,7 +65,7 @@ export interface InstanceCluster {
   readonly booted: Promise<void>
 }
 
-/** How long a start waits for the catalog. Service discovery does not need it. */
+/** How long a starting node waits for the catalog. Service discovery does not need the catalog. */
 const BEGINS_WITHIN_MS = { withMember: 15_000, without: 5_000 }
 
 export class MemberCatalog implements Actor, AsyncDisposable {
@@ -75,7 +75,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   readonly acceptor: TunnelAcceptor
   /** Undefined on a node without `--raft`. */
   readonly local: LocalMember | undefined
-  /** Resolves when the engine can reach the catalog, or after a limit. */
+  /** Resolves when the engine can reach the catalog, or after `BEGINS_WITHIN_MS`. */
   readonly begun: Promise<void>
   readonly #options: MemberCatalogOptions
   readonly #tunnel: Tunnel
@@ -103,7 +103,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       prefix: config.etcdPrefix,
       any: this.#any,
       hasOwnCatalog: () => this.#content.hasOwnCatalog,
-      // A node with a member begins only when that member has entered the cluster.
+      // On a node with a member, `begun` waits until that member has entered the cluster.
       onReached: process ? () => {} : this.#entered.resolve,
     })
     this.membership = new Membership({
@@ -170,7 +170,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
   /** How the engine reaches the members, and what it has to know about this node. */
   get engineOptions(): Pick<EtcdEngineOptions, 'access' | 'own'> {
-    // The paths mean nothing to an operator who reads the log.
+    // Name the endpoints, because socket paths mean nothing to an operator who reads the log.
     const names = new Map([
       ...(this.local ? [[this.local.process.url, 'this node'] as const] : []),
       [this.#tunnel.url, 'other nodes'],
@@ -221,7 +221,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     return this.#members.filter(({ isLearner }) => !isLearner).map(({ name }) => name)
   }
 
-  /** A token of clients never admits a node. */
+  /** Whether adding a member needs the cluster secret. A client token never admits a node. */
   get isSecretRequired(): boolean {
     const { token, clusterSecret } = this.#options.config
     return token !== undefined || clusterSecret !== undefined
@@ -232,19 +232,19 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     return this.#options.cluster.value
   }
 
-  /** Whether the node has changed to another cluster, and has to start again for its catalog. */
+  /** Whether the node has moved to another cluster, and must restart to use its catalog. */
   get hasChangedCluster(): boolean {
     return this.#rivals.ruling?.kind === 'follow'
   }
 
-  /** Makes the member of this node the only one of its cluster. Rejects as `assertMayRecover`. */
+  /** Makes this node's member the only member of its cluster. Rejects as `assertMayRecover`. */
   async recover(): Promise<void> {
     const [hasMajority, round] = await Promise.all([this.#memory.refresh(), this.neighbours.ask()])
     const reports = round.reports.filter(({ identity }) => identity?.token === this.identity?.token)
     const { id, tlsCert } = this.#options.config
     const scheme = tlsCert === undefined ? 'http' : 'https'
     const own = this.local?.view
-    // etcd decides by the list of the member, and ends for good if that gives it no vote.
+    // etcd uses this member's own list, and exits for good if that list gives it no vote.
     const voters = (this.local?.members ?? []).flatMap(({ ID, name, isLearner }) => {
       return isLearner ? [] : formatMemberId(ID) === own?.memberId ? id : name
     })
@@ -253,13 +253,13 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     await this.local?.keeper.recover()
   }
 
-  /** Uses the nodes of the instance plane from now on. Nothing starts before. */
+  /** Starts to use the nodes of the instance plane. Nothing starts before this call. */
   follow(cluster: InstanceCluster): void {
     this.neighbours.follow(cluster.view)
     this.#followed.resolve(cluster)
   }
 
-  /** Call it when the node begins to stop. The other nodes may stop with it, which is no loss. */
+  /** Call it when the node begins to stop. Others that stop with it then do not count as lost. */
   leave(): void {
     this.#isLeaving = true
   }
@@ -313,7 +313,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     if (problem !== undefined) throw invalidArgument(problem)
   }
 
-  /** A new node with another secret may have the address of a lost one, but then runs no member. */
+  /** Lists voters with another secret. A new node at a lost voter's address runs no member. */
   async #rejectingVoters(): Promise<readonly Stranger[]> {
     const others = this.#members.filter(({ name }) => name !== this.#options.config.id)
     const found = await Promise.all(
@@ -375,7 +375,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     })
   }
 
-  /** The node of a member that has moved answers before the others know the new address. */
+  /** Also asks the nodes, which answer before the members know a moved member's new address. */
   async #isRunning(member: EtcdMember): Promise<boolean> {
     const { certificate: tls } = this.#options
     const { reports } = await this.neighbours.ask()

@@ -1,6 +1,6 @@
 /**
- * The work on the content of a member that happens before any node can use it: moving the catalog of
- * a node that ran alone, recovering, and saving a catalog that the node gives up.
+ * Operations on the content of a member that run before any node can use the member: moving in the
+ * catalog of a node that ran alone, recovering, and saving a catalog that the node gives up.
  *
  * @module
  */
@@ -23,10 +23,10 @@ export interface MemberContentOptions extends Surroundings {
   readonly cluster: RecordFile<ClusterRecord>
 }
 
-/** Each `url` is the private endpoint of the member. See `Prepare`. */
+/** In each method, `url` is the private endpoint of the member. See `Prepare`. */
 export class MemberContent {
   readonly #options: MemberContentOptions
-  /** The catalog from the time before the node had a cluster. */
+  /** The folder of the catalog from the time before the node had a cluster. */
   readonly #oldFolder: string
   #hasOldContent = false
 
@@ -57,7 +57,10 @@ export class MemberContent {
     if (this.#mayHaveOwn) await moveCatalog({ ...this.#at(url), openOld: () => this.#openOld() })
   }
 
-  /** Returns the time of the recovery, which is later than that of the last one. */
+  /**
+   * Recovers the catalog. Returns the time of this recovery, which is always later than `lastMs`,
+   * the time of the previous recovery.
+   */
   async recover(url: string, lastMs: number): Promise<number> {
     const recoveredAtMs = Math.max(this.#options.clock.wallMs(), lastMs + 1)
     await recoverCatalog({ ...this.#at(url), recoveredAtMs })

@@ -1,5 +1,5 @@
 /**
- * Keeps the member of this node running. No failure of the member ends the node.
+ * Keeps the member of this node running. No failure of the member makes the node exit.
  *
  * ```
  * no data ─────────────────────▶ join or found a cluster (`entrance.ts`)
@@ -37,11 +37,11 @@ export interface MemberKeeperOptions extends Surroundings {
   readonly memory: ClusterMemory
   readonly cluster: RecordFile<ClusterRecord>
   readonly own: RecordFile<MemberRecord>
-  /** Tells the other members the address of this one, if they have a majority. */
+  /** Tells the other members the address of this member, if they have a majority. */
   readonly announce: () => Promise<void>
   /** Reads the history of the cluster that this node joins. */
   readonly history: () => Promise<MemberHistory>
-  /** Called after each start, also a failed one. */
+  /** Called after each attempt to start the member, including a failed attempt. */
   readonly onTried: () => void
 }
 
@@ -61,7 +61,7 @@ export class MemberKeeper {
     this.#spaceWait = new SpaceWait(options)
   }
 
-  /** The data of a cluster that this node has left does not count. */
+  /** Whether the member has data. Data of a cluster that this node has left does not count. */
   get hasData(): boolean {
     return this.#hasData && this.#options.cluster.value?.hasStrayMember !== true
   }
@@ -85,7 +85,7 @@ export class MemberKeeper {
     if (this.#hasData) await this.#options.own.read()
   }
 
-  /** Makes the member the only one of its cluster. It loses the writes that it has not received. */
+  /** Makes the member the only member of its cluster. Writes that it has not received are lost. */
   async recover(): Promise<void> {
     await this.#options.own.update((own) => ({ ...own, isRecovering: true }))
     await this.#interrupt()
@@ -99,7 +99,10 @@ export class MemberKeeper {
     await this.#interrupt()
   }
 
-  /** `sinceMs`: since when other nodes can connect. Rejects if the node must not join. */
+  /**
+   * Starts the member, and restarts it whenever it exits. `sinceMs` is the time since which other
+   * nodes can connect. Rejects if the node must not join.
+   */
   async run(sinceMs: number, signal: AbortSignal): Promise<void> {
     const { member, onTried, clock, random } = this.#options
     const backoff = new Backoff({ ...RESTART, random })
@@ -117,12 +120,15 @@ export class MemberKeeper {
     } while (await clock.sleep(this.#staysOut ? RESTART.firstMs : backoff.nextMs(), signal))
   }
 
-  /** A member that was removed before it had a vote has only made room for another one. */
+  /**
+   * Whether a removed member stays out of the cluster. A member that was removed before it had a
+   * vote joins again, because it only made room for another member.
+   */
   get #staysOut(): boolean {
     return this.state === 'removed' && !this.isLearner && !this.#isSuperseded
   }
 
-  /** Starts the member, and returns why it has ended. */
+  /** Starts the member, and returns why it exited. */
   async #runOnce(sinceMs: number, signal: AbortSignal): Promise<string | undefined> {
     const { member, entry, onTried } = this.#options
     await this.#dropObsolete()
@@ -134,7 +140,7 @@ export class MemberKeeper {
     }
     this.#problem = undefined
     onTried()
-    // The request came while the process was about to start.
+    // An interruption was requested while the process was about to start.
     if (this.#isInterrupted) await member.stop()
     return (await member.ended()).message
   }
@@ -161,7 +167,7 @@ export class MemberKeeper {
     const { member, content, memory, cluster, own, announce } = this.#options
     if (own.value?.isRecovering !== true) {
       await announce()
-      // Without the file, the start of the founder was interrupted.
+      // If `cluster.json` is missing, the founding was interrupted, so prepare the cluster again.
       await member.begin({ kind: 'restart' }, cluster.value ? undefined : this.#prepare)
       return
     }
@@ -172,13 +178,16 @@ export class MemberKeeper {
     })
   }
 
-  /** A new cluster has its content and its identity before any node can write to it. */
+  /** Gives a new cluster its content and its identity before any node can write to it. */
   readonly #prepare = async (url: string): Promise<void> => {
     await this.#options.content.moveOwn(url)
     await this.#options.memory.refreshAt(url)
   }
 
-  /** Deletes nothing without a copy, since the data may contain acknowledged writes. */
+  /**
+   * Removes obsolete member data. The data of another or a superseded cluster is never deleted
+   * without a copy, because it may contain acknowledged writes.
+   */
   async #dropObsolete(): Promise<void> {
     const { folder, member, content, cluster, clock, log } = this.#options
     const time = fileTime(clock.wallMs())
@@ -203,7 +212,10 @@ export class MemberKeeper {
     this.#isSuperseded = false
   }
 
-  /** Returns false if it fails. The node joins nevertheless, since it also keeps the folder. */
+  /**
+   * Writes a backup of a superseded member, and returns false if that fails. The node joins anyway,
+   * because it also keeps the member's folder.
+   */
   async #saveSuperseded(file: string): Promise<boolean> {
     const { member, content, log } = this.#options
     try {

@@ -32,8 +32,9 @@ export interface MemberSettingsOptions extends ClockAndLog {
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '[::]'])
 
 /**
- * Returns undefined for a node without `--raft`. Throws if a node that has never had a member lacks the
- * program. For any other node, that is a failure of its member, which does not end the node.
+ * Returns undefined for a node without `--raft`. Throws if a node that has never had a member lacks
+ * the etcd program. On any other node, a missing program is only a failure of the member, and the
+ * node keeps running.
  */
 export async function memberSettings(
   options: MemberSettingsOptions,
@@ -92,16 +93,19 @@ function advertisedRaft({ raft = '', advertise }: MemberSettingsOptions['config'
   )
 }
 
-/** The newest release first. */
+/** The Debian releases whose etcd may have been downloaded, the newest first. */
 const RELEASES = ['trixie', 'bookworm']
-/** The path of a module below the root: as source, compiled, or in the bundle. */
+/**
+ * Matches the path of this module below the project root: as source, compiled, or in the bundle.
+ */
 const BELOW_ROOT = /\/(?:packages\/server\/(?:src|dist)\/node\/members|dist)\/[^/]+$/
 /** A checkout has the script that downloads etcd; an installed package does not. */
 const SCRIPT = 'scripts/debian/etcd.ts'
 
 /**
- * Returns the folders into which `npm run etcd` downloads, in the checkout that contains a module of
- * this folder. It never searches the working folder, because any user may have put a program there.
+ * Returns the folders into which `npm run etcd` downloads, in the checkout that contains
+ * `moduleFile`. It never searches the working directory, because any user may have put a program
+ * there.
  */
 export function downloadFolders(moduleFile: string): readonly string[] {
   const root = moduleFile.replace(BELOW_ROOT, '/')

@@ -13,7 +13,7 @@ import type { ClusterRecord, RecordFile } from './records.ts'
 import { askNodes, type NodeReport, type Round } from './reports.ts'
 import { strangersIn, type Stranger } from './strangers.ts'
 
-/** While nothing is wrong, reports change with the start of a node, and rarely otherwise. */
+/** While nothing is wrong, reports change when a node starts, and rarely otherwise. */
 const ASK_AGAIN_AFTER_MS = 30_000
 /** A silent node may return with a wrong secret or zone, which the instance plane does not report. */
 const ASK_SILENT_AFTER_MS = 5_000
@@ -27,14 +27,22 @@ export interface OtherNodesOptions {
 
 export class OtherNodes {
   readonly #options: OtherNodesOptions
-  /** By the id of the node. A report stays while its node is silent, and is a member. */
+  /**
+   * The last report of each node, by node id. The report of a silent node is kept as long as that
+   * node is a member.
+   */
   readonly #reports = new Map<string, NodeReport>()
-  /** Addresses that have led to another node. That of a load balancer leads to this node at times. */
+  /**
+   * Addresses that have reached another node at least once. The address of a load balancer
+   * sometimes reaches this node, but must not count as its own.
+   */
   readonly #foreign = new Set<string>()
   #view: Pick<ClusterView, 'members'> | undefined
   #areTunnelsClosed = false
   #last: Round | undefined
-  /** Which processes were alive at the last round, if that has left no question open. */
+  /**
+   * The processes that were alive at the last round. Undefined if that round left a question open.
+   */
   #settled: { readonly alive: string; readonly atMs: number } | undefined
 
   constructor(options: OtherNodesOptions) {
@@ -52,7 +60,9 @@ export class OtherNodes {
     return [...new Set([...config.join, ...(cluster.value?.nodes ?? [])])]
   }
 
-  /** The other nodes of the instance plane, also lost and removed ones whose address is known. */
+  /**
+   * The other nodes of the instance plane, including lost and removed nodes whose address is known.
+   */
   get others(): readonly MemberStatus[] {
     return (this.#view?.members() ?? []).filter(({ self, address }) => !self && address !== '')
   }
@@ -62,8 +72,9 @@ export class OtherNodes {
   }
 
   /**
-   * The addresses at which to reach the catalog, in the order in which to try them. Empty until a
-   * node has accepted this one as a peer: if its id is taken, its writes would stop the other node.
+   * The addresses at which to reach the catalog, in the order in which to try them. It is empty
+   * until some node has accepted this node as a peer: if another node has the same id, writes from
+   * this node would stop that node.
    */
   get tunnelAddresses(): readonly string[] {
     const alive = this.alive.map(({ address }) => address)
@@ -72,7 +83,10 @@ export class OtherNodes {
       : [...new Set([...alive, ...this.seeds])]
   }
 
-  /** Ends new connections to any catalog. The running engine must not reach that of another cluster. */
+  /**
+   * Prevents new connections to any catalog, because the running engine must not reach the catalog
+   * of another cluster.
+   */
   closeTunnels(): void {
     this.#areTunnelsClosed = true
   }
@@ -81,7 +95,7 @@ export class OtherNodes {
     return [...this.#reports.values()]
   }
 
-  /** According to the last round. */
+  /** The nodes that run but cannot work with this node, according to the last round. */
   get strangers(): readonly Stranger[] {
     const { config, cluster } = this.#options
     const round = this.#last
@@ -135,7 +149,10 @@ export class OtherNodes {
     return { ...round, own: round.own.filter((address) => !this.#foreign.has(address)) }
   }
 
-  /** Asks each address before this node starts, since nodes of two clusters may have the same id. */
+  /**
+   * Asks each address separately before this node starts, because nodes of two clusters may have
+   * the same id.
+   */
   async askEach(): Promise<ReadonlyMap<string, Round>> {
     const { config, certificate } = this.#options
     const rounds = [...new Set([...this.seeds, ...config.peers])].map(
@@ -144,7 +161,10 @@ export class OtherNodes {
     return new Map(await Promise.all(rounds))
   }
 
-  /** Keeps the report of another cluster with a member for this node: its catalog still exists. */
+  /**
+   * Forgets the reports of removed nodes. The report of another cluster that has a member for this
+   * node is kept, because that catalog still exists.
+   */
   #forgetRemoved(): void {
     const { config, cluster } = this.#options
     const present = this.others.filter(({ state }) => state !== 'removed')

@@ -1,10 +1,10 @@
 /**
  * What a node remembers about its cluster and its member.
  *
- * - `<data>/cluster.json`: a node with this file has its catalog in a cluster, and not in its folder.
- * - `<data>/member/member.json` describes the data beside it, and is deleted together with that.
+ * - `<data>/cluster.json`: a node with this file has its catalog in a cluster, not in its folder.
+ * - `<data>/member/member.json` describes the etcd data beside it, and is deleted with that data.
  *
- * All optional fields may be missing in files of release 0.2.0, which also ignores them.
+ * Files of release 0.2.0 may lack any optional field, and that release ignores those fields.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { Type, type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 
 const ClusterRecord = Type.Object({
-  /** Identifies the cluster; random. */
+  /** A random token that identifies the cluster. */
   token: Type.String(),
   foundedAtMs: Type.Integer(),
   /** The HTTP addresses of its other nodes, `HOST:PORT`. */
@@ -43,7 +43,7 @@ export type ClusterRecord = Readonly<Static<typeof ClusterRecord>>
 
 const MemberRecord = Type.Partial(
   Type.Object({
-    /** The id of the member in etcd, and that of its node. */
+    /** The id of the member in etcd, and the id of its node. */
     ID: Type.String(),
     node: Type.String(),
     /** See `MemberHistory`. */
@@ -51,7 +51,7 @@ const MemberRecord = Type.Partial(
     recoveredAtMs: Type.Integer(),
     /** Whether the member has joined and has no vote yet, so that it cannot serve the engine. */
     isLearner: Type.Boolean(),
-    /** Whether a recovery has begun and not ended. */
+    /** Whether a recovery has begun and not finished. */
     isRecovering: Type.Boolean(),
   }),
 )
@@ -91,7 +91,7 @@ export class RecordFile<T> {
     this.#value = text === undefined ? undefined : this.#parse(text)
   }
 
-  /** Writes what `change` returns, if it differs. Changes happen one after the other. */
+  /** Writes what `change` returns, if it differs from the current value. Updates are serialised. */
   update(change: (value: T | undefined) => T): Promise<void> {
     return this.#writing.run(() => this.#write(change(this.#value)))
   }

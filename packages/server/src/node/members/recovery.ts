@@ -10,7 +10,7 @@ import type { Stranger } from './strangers.ts'
 
 export interface RecoveryFacts {
   readonly id: string
-  /** Of this node, and so most likely of the others. Default: `http`. */
+  /** The URL scheme of this node, which the other nodes most likely share. Default: `http`. */
   readonly scheme?: string
   /** The member of this node; undefined without `--raft`. */
   readonly own: OwnMemberView | undefined
@@ -18,7 +18,7 @@ export interface RecoveryFacts {
   readonly hasMajority: boolean
   /** The nodes whose members have a vote. */
   readonly voters: readonly string[]
-  /** Of the other nodes of this cluster. */
+  /** The reports of the other nodes of this cluster. */
   readonly reports: readonly NodeReport[]
   /** The voters that run with another cluster secret, so that their writes are unknown. */
   readonly rejecting: readonly Pick<Stranger, 'message'>[]

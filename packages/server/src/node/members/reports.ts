@@ -1,6 +1,6 @@
 /**
- * What other nodes say about their catalog, from their `GET /cluster`. Every release answers it, also
- * before it is ready and without a majority.
+ * Fetches the reports in which other nodes describe their catalog, with `GET /cluster`. Nodes of
+ * every release answer it, even before they are ready and without a majority.
  *
  * @module
  */
@@ -15,11 +15,13 @@ const ANSWER_WITHIN_MS = 2_000
 
 export interface NodeReport {
   readonly node: string
-  /** The HTTP address at which it has answered. */
+  /** The HTTP address at which the node answered. */
   readonly address: string
-  /** Its cluster; undefined if it is in none. */
+  /** The node's cluster, or undefined if it is in none. */
   readonly identity: ClusterIdentity | undefined
-  /** The nodes with a member in that cluster. Empty if it does not know them. */
+  /**
+   * The nodes that have a member in that cluster. Empty if the reporting node does not know them.
+   */
   readonly members: readonly string[]
   readonly hasLeader: boolean
   /** Undefined without `--raft`, and for release 0.2.0. */
@@ -28,7 +30,7 @@ export interface NodeReport {
 
 /** The result of asking several addresses once. */
 export interface Round {
-  /** Of the other nodes of this zone, one for each. */
+  /** One report for each other node of this zone. */
   readonly reports: readonly NodeReport[]
   /** The addresses that lead to this node. */
   readonly own: readonly string[]
@@ -63,7 +65,10 @@ export async function askNodes(addresses: readonly string[], asker: Asker): Prom
   return { reports: [...reports.values()], own, silent, rejecting, ofOtherZones }
 }
 
-/** Whether a node stores a catalog in a member. A node of release 0.2.0 does not say so, but may. */
+/**
+ * Whether a node may store a catalog in a member. A node of release 0.2.0 does not report that, so
+ * it is inferred from the node's cluster.
+ */
 export function mayHaveData({ node, identity, members, member }: NodeReport): boolean {
   if (member) return member.state !== 'empty'
   return identity !== undefined && (members.length === 0 || members.includes(node))
@@ -71,7 +76,7 @@ export function mayHaveData({ node, identity, members, member }: NodeReport): bo
 
 interface Answer {
   readonly address: string
-  /** The reason if no node has described its cluster. */
+  /** The node's description of its cluster, or the reason why there is none. */
   readonly cluster: Cluster | string
   readonly rejection: string | undefined
 }
@@ -82,7 +87,8 @@ async function answerAt(address: string, { certificate }: Asker): Promise<Answer
     const answer = await requestNode({ address, certificate }, { method: 'GET', ...request })
     const cluster = answer.body as Partial<Cluster> | null | undefined
     if (answer.status === 200 && typeof cluster?.node === 'string') {
-      // A node with a secret and without a token answers everyone, but accepts no such peer.
+      // A node with a secret and without a token answers everyone, but accepts no peer that lacks
+      // the secret.
       const lacksSecret = !certificate && cluster.catalog?.member?.url.startsWith('https:') === true
       const rejection = lacksSecret ? LACKS_SECRET : undefined
       return { address, cluster: cluster as Cluster, rejection }

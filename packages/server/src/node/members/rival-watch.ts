@@ -26,7 +26,7 @@ export interface RivalWatchOptions extends ClockAndLog {
 
 export class RivalWatch implements Actor {
   readonly #options: RivalWatchOptions
-  /** The tokens of the clusters that the log has named. */
+  /** The tokens of the clusters that have already been reported in the log. */
   readonly #warned = new Set<string>()
   #ruling: RivalDecision | undefined
 
@@ -39,7 +39,9 @@ export class RivalWatch implements Actor {
     return this.#ruling
   }
 
-  /** Also resolves when the node has changed to another cluster. */
+  /**
+   * Compares the clusters until `signal` aborts, or until the node has changed to another cluster.
+   */
   async run(signal: AbortSignal): Promise<void> {
     do await this.look()
     while (

@@ -1,5 +1,5 @@
 /**
- * Decides what a node does when other nodes have another catalog than its own. Pure.
+ * Decides what a node does when other nodes have a different catalog than its own. Pure.
  *
  * That happens after a recovery, when a first node has lost its disk and founded a cluster again
  * before it met the others, and when `--peers` connects two clusters.
@@ -13,9 +13,9 @@ import { mayHaveData, type NodeReport } from './reports.ts'
 export interface OwnCluster {
   readonly id: string
   readonly identity: ClusterIdentity
-  /** The nodes with a member in its cluster. Empty if it does not know them. */
+  /** The nodes that have a member in this node's cluster. Empty if this node does not know them. */
   readonly members: readonly string[]
-  /** Undefined if it has no member with data. */
+  /** Undefined if this node has no member with data. */
   readonly data: { readonly recoveredAtMs: number } | undefined
 }
 
@@ -23,7 +23,9 @@ export type RivalDecision = { readonly reason?: string } &
   /** The cluster was recovered without the member of this node, which has to join anew. */
   (
     | { readonly kind: 'superseded'; readonly by: NodeReport }
-    /** The node leaves its cluster for that of the other node. No node stays behind with a member. */
+    /**
+     * The node leaves its cluster for the other node's cluster. No node with a member stays behind.
+     */
     | { readonly kind: 'follow'; readonly by: NodeReport & { readonly identity: ClusterIdentity } }
     /** The node refuses writes, and if it is displaced also reads, until an operator has decided. */
     | { readonly kind: 'separate' | 'displaced'; readonly by: NodeReport; readonly reason: string }
@@ -52,7 +54,10 @@ export function isRival(other: NodeReport, own: Pick<OwnCluster, 'identity'>): o
   return other.identity !== undefined && other.identity.token !== own.identity.token
 }
 
-/** Whether the other cluster has a member for this node, or for another member of its cluster. */
+/**
+ * Whether the other cluster has a member for this node, or for another member of this node's
+ * cluster.
+ */
 function isClaimed(own: OwnCluster, other: NodeReport): boolean {
   const isFirst = !own.members.includes(other.node)
   return isFirst && [own.id, ...own.members].some((name) => other.members.includes(name))
@@ -63,13 +68,17 @@ interface Meeting {
   readonly reports: readonly NodeReport[]
 }
 
-/** At most one of two nodes yields by age, also if both clusters were founded in the same millisecond. */
+/**
+ * Whether this node's catalog must give way to the rival's. If the age of the clusters decides, at
+ * most one of two nodes yields, even if both clusters were founded in the same millisecond.
+ */
 function yieldsTo(own: OwnCluster, { other, reports }: Meeting): boolean {
   // A node without data of its own only repeats what it remembers.
   if (!mayHaveData(other)) return false
   if (own.members.includes(other.node) && !other.members.includes(own.id)) return false
   const holders = [...(own.data ? [own.id] : []), ...holdersOf(own, reports)]
-  // A mistake on a single node can cause the meeting, so only another majority stops a majority.
+  // A mistake on a single node can make two clusters meet, so a majority yields only to another
+  // majority.
   if (isMajority(holders, own)) {
     const isOwed = isClaimed({ ...own, members: holders }, other)
     const isFirst = !own.members.includes(other.node)
@@ -94,7 +103,10 @@ function holdersOf(
   return holders.map(({ node }) => node)
 }
 
-/** A single member does not count: it may have founded its cluster by mistake. */
+/**
+ * Whether the holders are a majority of the members. A single member does not count, because it may
+ * have founded its cluster by mistake.
+ */
 function isMajority(holders: readonly string[], { members }: Pick<OwnCluster, 'members'>): boolean {
   const count = members.filter((name) => holders.includes(name)).length
   return count > 1 && count > members.length / 2

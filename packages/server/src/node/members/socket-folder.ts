@@ -1,9 +1,9 @@
 /**
- * The folder with the unix sockets of a node: those of its member, its tunnel and its relays.
+ * The folder with the Unix sockets of a node: those of its member, its tunnel and its relays.
  *
- * It is below the temporary folder of the system, because systems limit the path of a socket to
- * about 100 bytes. Only the user of the node can open it, so the sockets need no other protection.
- * The data folder contains its path, so that the next start removes what a killed node has left.
+ * It is below the system's temporary folder, because systems limit the path of a socket to about
+ * 100 bytes. Only the user of the node can open it, so the sockets need no other protection. Its
+ * path is stored in the data folder, so that the next start can remove what a killed node has left.
  *
  * @module
  */
@@ -20,7 +20,7 @@ const FILE = 'sockets'
 const PATTERN = /^\/.*\/rollcall-\w{6}$/
 const PATH_MAX_BYTES = 100
 const TUNNEL = 'tunnel.sock'
-/** The stable name of a member. */
+/** The longest socket name, which has the form of a member's stable name. */
 const LONGEST_NAME = '0123456789abcdef:1'
 const TOUCH_EVERY_MS = 3_600_000
 
@@ -45,7 +45,10 @@ export class SocketFolder implements Actor, AsyncDisposable {
     return new SocketFolder(path, clock)
   }
 
-  /** Many systems delete files below the temporary folder that have not changed for days. */
+  /**
+   * Touches the folder and its sockets every hour, because many systems delete temporary files that
+   * have not changed for days.
+   */
   async run(signal: AbortSignal): Promise<void> {
     while (await this.#clock.sleep(TOUCH_EVERY_MS, signal)) {
       const now = this.#clock.wallMs() / 1_000
@@ -78,7 +81,7 @@ async function create(): Promise<string> {
 
 async function removeOld(file: string): Promise<void> {
   const path = await readFile(file, 'utf8').catch(() => '')
-  // The data folder may be a copy of that of a running node.
+  // Keep a folder that is in use: the data folder may be a copy of a running node's folder.
   if (!PATTERN.test(path) || (await isServed(path))) return
   await rm(path, { recursive: true, force: true }).catch(() => {})
 }

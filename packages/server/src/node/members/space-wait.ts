@@ -9,7 +9,10 @@
 
 import type { Clock } from '@rollcall/runtime'
 
-/** Longer than the election that follows the exit of a leader. */
+/**
+ * After this long without a majority, the member is started despite a full disk. It is longer than
+ * the election that follows the exit of a leader.
+ */
 const NEEDED_AFTER_MS = 10_000
 
 export interface SpaceWaitOptions {

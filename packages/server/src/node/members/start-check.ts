@@ -1,9 +1,10 @@
 /**
  * Decides whether a node that has been in a cluster may start. Pure.
  *
- * A node with the folder or the addresses of another cluster would connect the two clusters, and mix
- * their instances. So it asks the other nodes before it accepts connections. If only one node of its
- * own cluster disagrees, it starts, since that node may be the one with the mistake.
+ * A node with the folder or the addresses of another cluster would connect the two clusters, and
+ * mix their instances. So the node asks the other nodes before it accepts connections. If only one
+ * node of its own cluster disagrees, the node starts, because the mistake may be on that other
+ * node.
  *
  * @module
  */
@@ -61,7 +62,7 @@ function wrongCluster(facts: StartFacts, option: 'join' | 'peers'): string | und
   const found = rivals.find(({ node, address, hasLeader, members }) => {
     if (!hasLeader) return false
     const isUnknown = own.members.length > 1 && !remembered.includes(address)
-    // A member that has lost its disk may have founded a cluster, and returns by itself.
+    // A member that has lost its disk may have founded its own cluster, and will return by itself.
     return members.length > 1 ? isAlone || isUnknown : isUnknown && !own.members.includes(node)
   })
   const all = answersAt(facts, [...facts.answers.keys()]).reports
@@ -69,7 +70,10 @@ function wrongCluster(facts: StartFacts, option: 'join' | 'peers'): string | und
   return `The data folder "${folder}" belongs to another cluster than the node "${found.node}" at ${found.address}, which --${option} names. Correct --data or --${option}. To join that cluster, start this node with an empty folder. If its catalog is the obsolete one, stop its nodes first.`
 }
 
-/** The members that were taken for lost would give up their catalog as soon as they meet this node. */
+/**
+ * Refuses the start after a needless recovery. The members that were believed lost are running, and
+ * would give up their catalog as soon as they met this node.
+ */
 function needlessRecovery(facts: StartFacts): string | undefined {
   const { own, folder } = facts
   const { reports } = answersAt(facts, [...facts.answers.keys()])
@@ -102,7 +106,7 @@ function answersAt(
   }
 }
 
-/** A node may answer at its name and at its IP address. */
+/** Removes duplicate reports, because a node may answer both at its name and at its IP address. */
 function oneForEachNode<T extends NodeReport>(reports: readonly T[]): T[] {
   return [...new Map(reports.map((report) => [report.node, report])).values()]
 }

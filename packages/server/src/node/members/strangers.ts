@@ -11,7 +11,7 @@ import { isRival } from './rivals.ts'
 
 export interface Stranger {
   readonly cause: 'secret' | 'zone' | 'cluster'
-  /** Undefined for a node that does not say its id, at an address without a known node. */
+  /** Undefined if the node does not reveal its id, and no known node has its address. */
   readonly id: string | undefined
   /** The cause and its remedy. */
   readonly message: string

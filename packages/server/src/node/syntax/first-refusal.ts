@@ -2,10 +2,10 @@ import { keyFormatOf, type RegistryError } from '@rollcall/protocol'
 import { syntaxFaultOf, syntaxRefusal } from '@rollcall/protocol/syntax'
 import type { CheckedValue } from '../../catalog/index.ts'
 
-/** A thread can send this, and no `RegistryError`. */
+/** The plain data of an error, because a thread cannot send a `RegistryError`. */
 export type Refusal = Pick<RegistryError, 'message' | 'details'>
 
-/** Returns why the first broken value is refused. A key without a known format passes. */
+/** Returns why the first invalid value is refused. A key without a known format passes. */
 export function firstRefusal(values: readonly CheckedValue[]): Refusal | undefined {
   for (const { key, flags, value } of values) {
     const format = keyFormatOf(key, flags)

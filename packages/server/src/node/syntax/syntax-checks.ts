@@ -1,6 +1,6 @@
 /**
- * Parses the values that callers write below a prefix with a rule of syntax. A parser cannot pause,
- * and a megabyte takes tenths of a second, so all but short values go to another thread.
+ * Parses the values that callers write below a prefix with a syntax rule. A parser cannot yield,
+ * and a megabyte takes tenths of a second, so all but short values are parsed in a worker thread.
  *
  * @module
  */
@@ -21,17 +21,20 @@ interface Job {
   readonly settle: (refusal: Promise<Refusal | undefined>) => void
 }
 
-/** These take about as long as the rest of their request. */
+/**
+ * Values up to this total size are parsed on the main thread. That takes about as long as the rest
+ * of their request.
+ */
 const AT_ONCE_MAX_BYTES = 1_024
 const WAITING_MAX_BYTES = 16 * 1_024 * 1_024
 const PARSE_MAX_MS = 10_000
 const HEAP_MAX_MIB = 256
-/** An idle thread ends, and gives its memory back. */
+/** A thread that is idle for this long is terminated, which frees its memory. */
 const IDLE_MS = 30_000
 
 function startWorker(): Worker {
   const resourceLimits = { maxOldGenerationSizeMb: HEAP_MAX_MIB }
-  // The bundle has this file too.
+  // The worker's entry file also exists in the bundle.
   const worker = new Worker(new URL('syntax-worker.js', import.meta.url), { resourceLimits })
   worker.unref()
   return worker
@@ -50,10 +53,13 @@ export class SyntaxChecks {
     this.#start = start
   }
 
-  /** Rejects with `invalid_argument` for the first broken value, `limit_exceeded` or `unavailable`. */
+  /**
+   * Checks the syntax of values. Rejects with `invalid_argument` for the first invalid value, or
+   * with `limit_exceeded` or `unavailable`.
+   */
   readonly check = async (given: readonly CheckedValue[]): Promise<void> => {
     const values = given.filter(({ key, flags }) => keyFormatOf(key, flags) !== undefined)
-    // An empty value takes time too.
+    // Count the keys as well, because an empty value also takes time.
     const bytes = values.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
     const refusal =
       bytes <= AT_ONCE_MAX_BYTES ? firstRefusal(values) : await this.#enqueue(values, bytes)
@@ -67,7 +73,7 @@ export class SyntaxChecks {
     }
     return new Promise((settle) => {
       this.#waiting.push({ values, bytes, settle })
-      // The large files of one caller do not hold up the small ones of the others.
+      // Smallest first, so that one caller's large files do not hold up the small files of others.
       this.#waiting.sort((one, other) => one.bytes - other.bytes)
       if (!this.#isBusy) void this.#work()
     })

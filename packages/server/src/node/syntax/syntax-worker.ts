@@ -1,5 +1,5 @@
 /**
- * The entry of the thread that parses values; see `syntax-checks.ts`.
+ * The entry point of the thread that parses values; see `syntax-checks.ts`.
  *
  * @module
  */
