@@ -17,11 +17,14 @@ import type { AuditLines } from './rows.ts'
 
 export interface AuditedAttempt extends Attempt {
   readonly audit: Audit
-  /** Undefined if only a refusal is recorded. */
+  /** Builds the audit lines of the call. If it is undefined, only a refusal is recorded. */
   readonly linesOf: AuditLines | undefined
 }
 
-/** Runs a call and logs its result. Returns the very promise of `run`, so the log adds no wait. */
+/**
+ * Runs a call and logs its result. It returns the promise of `run` itself, so logging adds no
+ * delay.
+ */
 export function recorded(
   call: AuditedAttempt,
   args: readonly unknown[],
@@ -69,7 +72,10 @@ function attemptOf({ caller, operation }: AuditedAttempt) {
   return Object.assign(attributionOf(caller), { operation })
 }
 
-/** Of the names of a call, a refusal is about the one whose right is missing. */
+/**
+ * Returns the subject of a refusal. If the call has several names, it is the name for which the
+ * right is missing.
+ */
 function refusedSubject(
   subjects: readonly AuditSubject[],
   { details }: RegistryError,

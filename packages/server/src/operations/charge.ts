@@ -15,9 +15,9 @@ export interface Charge {
   readonly accounts: readonly Account[]
   readonly cost: Cost
   readonly growth: GrowthKind | undefined
-  /** Only a full node calls it. */
+  /** Describes the call's claim on a memory reserve. It is called only if the node is full. */
   readonly claimOf: () => ReserveClaim | undefined
-  /** The rights that the call has needed. */
+  /** The rights that the call needs. */
   readonly needs: readonly Need[]
 }
 
@@ -28,19 +28,23 @@ interface Share {
   readonly growth: readonly (readonly [keyof Growth, number])[]
 }
 
-/** Each write in these areas needs room for a record. Its size is known only after the commit. */
+/**
+ * The limit that counts the bytes of each of these areas. Each write there needs room for one
+ * record, because its real size is known only after the commit.
+ */
 const BYTES_OF: Readonly<Partial<Record<Need['area'], keyof Growth>>> = {
   coordination: 'coordinationBytes',
   namespaces: 'resourceBytes',
 }
 
 /**
- * Each request has its own caller, and may make several calls. Once it has written, the rate does
- * not stop it halfway. Once it has removed something, no limit does.
+ * How far each request has got. A request has its own `Caller` object, and may make several calls.
+ * Once it has written, the rate limit does not stop it halfway. Once it has removed something, no
+ * limit stops it.
  */
 const begun = new WeakMap<Caller, 'writing' | 'removing'>()
 
-/** Makes the call if it fits. Its growth stays reserved until the plane counts it. */
+/** Makes the call if it fits the limits. Its growth stays reserved until the plane counts it. */
 export function charged(planes: Planes, charge: Charge, run: () => unknown): unknown {
   const { caller, cost } = charge
   if (cost === FREE) return run()
@@ -80,7 +84,10 @@ function withinLimits({ limits }: Planes, charge: Charge, run: () => unknown): u
   return result
 }
 
-/** A caller with several principals is charged to those that may write one of the call's names. */
+/**
+ * Splits the cost of a call by principal. If a caller has several principals, those that may write
+ * one of the call's names are charged.
+ */
 function sharesOf({ caller, accounts, cost, needs }: Charge): Share[] {
   const isOnly = (caller.principals?.length ?? 1) === 1
   const written = needs.filter(({ may }) => may === 'write')

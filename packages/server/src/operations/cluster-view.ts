@@ -10,7 +10,7 @@ import type { ClusterStatus, MemberStatus } from '../instances/index.ts'
 export interface ClusterNode extends MemberStatus {
   /** Whether the node has a member of the catalog with a vote. */
   readonly hasVote?: boolean
-  /** Whether it has a vote, although the instance plane no longer counts it. */
+  /** Whether the node still has a vote, although the instance plane no longer counts it. */
   readonly isStopped?: boolean
 }
 
@@ -27,7 +27,9 @@ export interface ClusterView {
   removeMember(node: string): 'left' | 'dead'
   /** The other zones. */
   zones(): readonly ZoneView[]
-  /** Throws `member_not_found`, or `not_empty` while nodes of the zone run. */
+  /**
+   * Removes another zone. Throws `member_not_found`, or `not_empty` while nodes of the zone run.
+   */
   removeZone(zone: string): void
 }
 

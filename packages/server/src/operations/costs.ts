@@ -1,6 +1,6 @@
 /**
  * What a call takes from the limits of its principal, and what it adds to the memory of the nodes.
- * A write costs one write, unless its row names a function of this file.
+ * A write costs `ONE_WRITE`, unless its row in the table names a function of this file.
  *
  * @module
  */
@@ -29,19 +29,22 @@ import type { Planes } from './planes.ts'
 
 export interface Cost {
   readonly writes: number
-  /** The instances that it adds, less those that it removes. */
+  /** The number of instances that the call adds, minus those that it removes. */
   readonly instances?: number
-  /** What else it adds to the shares of its principal. */
+  /** What else the call adds to the shares of its principal. */
   readonly adds?: Growth
-  /** Whether the rate never refuses it. */
+  /** If true, the rate limit never refuses the call. */
   readonly isUnrated?: boolean
   /** For each branch that may run, the bytes that each key gains or loses. */
   readonly keyBytes?: readonly ReadonlyMap<string, number>[]
 }
 
-/** Heartbeats, and repetitions of what exists. No limit refuses them. */
+/** The cost of heartbeats, and of calls that repeat what already exists. No limit refuses them. */
 export const FREE: Cost = { writes: 0 }
-/** No limit refuses a removal, nor the later calls of its request, which tidy up after it. */
+/**
+ * The cost of a removal. No limit refuses a removal, or the later calls of its request, which clean
+ * up after it.
+ */
 export const REMOVAL: Cost = { writes: 0 }
 export const ONE_WRITE: Cost = { writes: 1 }
 export const NEW_SESSION: Cost = { writes: 1, adds: { sessions: 1 } }
@@ -49,7 +52,10 @@ export const NEW_LEASE: Cost = { writes: 1, adds: { leases: 1 } }
 export const SEARCH: Cost = { writes: 0, isUnrated: true, adds: { searches: 1 } }
 const NEW_INSTANCE: Cost = { writes: 1, instances: 1 }
 
-/** The value of a lock names its holder, and the next one may have a longer name. */
+/**
+ * A lock value up to this size is not growth. The value names the holder, and the next holder may
+ * have a longer name.
+ */
 const LOCK_VALUE_BYTES = 1_024
 
 /** A value of undefined deletes the key. */
@@ -79,7 +85,7 @@ export function costOfDefinition(planes: Planes, request: OfInstance): Cost {
   return { ...cost, isUnrated: cost === FREE, adds: { persistentInstances: 1 } }
 }
 
-/** A dry run is refused as its write would be. */
+/** A dry run is refused whenever the real write would be, but it does not count as a write. */
 export function costOfDryRun(planes: Planes, request: OfInstance): Cost {
   const cost = costOfDefinition(planes, request)
   return cost === FREE ? FREE : { ...cost, writes: 0 }
@@ -91,7 +97,10 @@ export function costOfSentinelBeat(planes: Planes, heartbeat: Heartbeat): Cost {
   return costOfRegistration(planes, { ref })
 }
 
-/** A report under a new hostname replaces the instance of the old one. */
+/**
+ * A report under a new hostname adds no instance, because it replaces the instance of the old
+ * hostname.
+ */
 export function costOfReport(planes: Planes, { oldHostname, newHostname }: AgentReport): Cost {
   const { env } = planes.instances.place
   const isKnown = (id: string): boolean => {
@@ -102,17 +111,23 @@ export function costOfReport(planes: Planes, { oldHostname, newHostname }: Agent
   return isKnown(oldHostname) ? ONE_WRITE : NEW_INSTANCE
 }
 
-/** Agents repeat the registration of their machine. */
+/** Registering a known machine is free, because agents repeat that call. */
 export function costOfMachine({ catalog }: Planes, hostname: string): Cost {
   return catalog.machines.find(hostname).length > 0 ? FREE : ONE_WRITE
 }
 
-/** A drain and its end are steps of a shutdown, and of a cancel with Eureka or Consul. */
+/**
+ * Starting or ending a drain is free, because it is a step of a shutdown, and of a cancel with
+ * Eureka or Consul.
+ */
 export function costOfPatch(_planes: Planes, _ref: InstanceRef, { statusOverride }: Patch): Cost {
   return statusOverride === undefined ? ONE_WRITE : FREE
 }
 
-/** A candidate that waits sends its request again and again, and would lose its place. */
+/**
+ * A repeated request is free: a waiting candidate keeps sending it, and would lose its place if it
+ * were refused.
+ */
 export function costOfCandidacy(
   queues: Pick<Queues, 'queue'>,
   { name, candidate }: Readonly<Record<'name' | 'candidate', string>>,
@@ -120,7 +135,7 @@ export function costOfCandidacy(
   return queues.queue(name).some((one) => one.candidate === candidate) ? FREE : ONE_WRITE
 }
 
-/** Only a checkpoint that is larger than the last one of its shard needs room. */
+/** A checkpoint needs room only if it is larger than the previous checkpoint of its shard. */
 export function costOfCheckpoint({ catalog }: Planes, request: CheckpointRequest): Cost {
   return { writes: 0, isUnrated: true, adds: catalog.usage.ofCheckpoint(request) }
 }
@@ -129,7 +144,7 @@ export function costOfPut(planes: Planes, key: string, value: Uint8Array): Cost 
   return costOfKeys(planes, [[key, value]])
 }
 
-/** Which branch runs is known only at the commit, so the costlier one counts. */
+/** Which branch runs is known only at the commit, so the costlier branch counts. */
 export function costOfTxn(planes: Planes, txn: Txn): Cost {
   const then = txn.then.flatMap(writeOf)
   const otherwise = txn.otherwise.flatMap(writeOf)
@@ -151,7 +166,9 @@ export function costOfSteps(planes: Planes, steps: readonly KeyStep[]): Cost {
   return costOfKeys(planes, writes)
 }
 
-/** The heartbeat of raftd's clients also sets their key. Only a new key is growth. */
+/**
+ * The heartbeat of raftd clients also sets their key. It counts as growth only if the key is new.
+ */
 export function costOfLeaseEntry({ catalog }: Planes, id: number, entry: KeyedLeaseEntry): Cost {
   const name = catalog.keySizes.leaseWithout(id, entry.key)
   if (name === undefined) return FREE
@@ -186,7 +203,7 @@ function costOfKeys({ catalog: { keySizes } }: Planes, all: readonly KeyWrite[])
   return writes === 0 ? FREE : { writes, keyBytes: [keyBytes] }
 }
 
-/** Whether an acquire only repeats that of the holder. */
+/** Whether an acquire only repeats the current holder's acquire. */
 function isHeld({ catalog }: Planes, { key, session, value }: LockStep): boolean {
   const found = catalog.marked.get(key)
   return found?.holder === session && Buffer.compare(found.value, value) === 0

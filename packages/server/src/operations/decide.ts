@@ -14,7 +14,7 @@ import type { Row, Scope, RowNeed } from './rows.ts'
 
 export interface Attempt {
   readonly caller: Caller
-  /** The path of its row in the table, such as `catalog.kv.put`. */
+  /** The path of the operation's row in the table, such as `catalog.kv.put`. */
   readonly operation: string
 }
 
@@ -53,8 +53,8 @@ export function demand(caller: Caller, need: Need): void {
 }
 
 /**
- * Returns what a call adds to the memory, or undefined. By default that follows from its cost and its
- * area, so a full node refuses a new kind of write without further code.
+ * Returns the kind of memory growth that a call causes, or undefined. By default it follows from
+ * the call's cost and area, so a full node refuses a new kind of write without further code.
  */
 function growthOf(
   { planes, row }: Call,
@@ -78,7 +78,10 @@ function reserveClaimOf(
   return row.area === 'coordination' ? { kind: 'coordination' } : undefined
 }
 
-/** A write of keys that is no larger than what it replaces does not grow. */
+/**
+ * Whether a call may use more memory. A write of keys does not if it is no larger than what it
+ * replaces.
+ */
 function mayGrow({ writes, instances = 0, keyBytes }: Cost): boolean {
   if (!keyBytes) return writes > 0 || instances > 0
   return keyBytes.some((branch) => [...branch.values()].reduce((sum, one) => sum + one, 0) > 0)
@@ -123,8 +126,8 @@ function refusalOf({ principal, by, rights }: Caller, need: Need): RegistryError
     return new RegistryError('unauthenticated', message, { details })
   }
   const prefix = rights.decide(need).rule?.prefix ?? ''
-  // The rule of another spelling of the service has refused. A further rule would not help, since
-  // rules are matched by the folded name.
+  // The refusal may come from the rule for another spelling of the service name. Adding a rule
+  // would then not help, because rules are matched by the folded name.
   const isOtherSpelling = area === 'services' && below === undefined && !name.startsWith(prefix)
   const advice = isOtherSpelling
     ? `the rule for "${prefix}" also holds for this spelling, so give the service another name`

@@ -1,5 +1,6 @@
 /**
- * All that a caller can do, without a protocol. Fronts reach the planes only through this folder.
+ * Everything that a caller can do, independent of any protocol. Fronts reach the planes only
+ * through this folder.
  *
  * @module
  */
@@ -24,7 +25,7 @@ export type SentinelDirectory = Operations['sentinel']
 export type ClusterView = Operations['cluster']
 export type CatalogMembers = NonNullable<Operations['catalogMembers']>
 
-// Their arguments and results, and pure functions of these.
+// The types of the operations' arguments and results, and pure functions on them.
 export { directAddress } from '../security/index.ts'
 export {
   aliasesOf,

@@ -1,6 +1,6 @@
 /**
- * Rights that a front demands before its first call, so that a request is refused before it has any
- * effect, and whatever the node contains.
+ * Rights that a front demands before its first call. So a request is refused before it has any
+ * effect, and regardless of what the node contains.
  *
  * @module
  */
@@ -17,7 +17,7 @@ export function toWriteSome(area: Area): Need {
   return { area, may: 'write', name: '', below: 'some' }
 }
 
-/** For at least one name with this prefix. */
+/** The right to read at least one name with this prefix. */
 export function toReadSome(area: Area, prefix: string = ''): Need {
   return { area, may: 'read', name: prefix, below: 'some' }
 }

@@ -19,8 +19,8 @@ import { TABLE } from './table.ts'
 export type Operations = OfferedOperations<Planes, typeof TABLE> & {
   readonly caller: Caller
   /**
-   * Refuses before the first of several calls, which must be allowed whole or not at all. `subject`
-   * is what the request has named, for the audit log.
+   * Throws unless the caller has all the rights. Call it before the first of several calls that
+   * must be allowed together or not at all. `subject` is what the request named, for the audit log.
    */
   readonly demand: (operation: string, needs: Iterable<Need>, subject?: AuditSubject) => void
 
@@ -54,7 +54,10 @@ export function createOperations(planes: Planes): (caller: Caller) => Operations
   return (caller) => new Offered(caller) as Operations
 }
 
-/** Remembers one result for callers with the same rights, such as the topics of their watches. */
+/**
+ * Wraps `create` so that callers with the same rights share one result, such as the topics of their
+ * watches.
+ */
 export function oncePerRights<T>(
   create: (operations: Operations) => T,
 ): (operations: Operations) => T {
@@ -72,7 +75,10 @@ interface Branch {
   readonly path: string
 }
 
-/** Each request gets its own operations. With a class, that costs one small object for each part. */
+/**
+ * Builds a class that offers one part of the table. Each request gets its own operations, and with
+ * a class that costs only one small object for each part.
+ */
 function offerOf(planes: Planes, { part, rows, path }: Branch): Offer {
   class Offered {
     readonly caller: Caller
@@ -107,7 +113,10 @@ interface BoundRow {
   readonly method: Method
 }
 
-/** A call with all rights, no limits and no line in the audit log is the method of the plane itself. */
+/**
+ * Binds a row to a caller. If the caller has all rights and no limits, and the call needs no audit
+ * line or signature, the result is the plane's own method.
+ */
 function methodOf(planes: Planes, bound: BoundRow): (caller: Caller) => Method {
   const { operation, row, method } = bound
   const { audit } = planes
@@ -132,7 +141,10 @@ function methodOf(planes: Planes, bound: BoundRow): (caller: Caller) => Method {
   }
 }
 
-/** For the bearer of a JWT, instances store principal and subject as one name, and the catalog as two fields. */
+/**
+ * Returns the fields that record who made a call. For the bearer of a JWT, instances store
+ * principal and subject as one name, and the catalog stores them as two fields.
+ */
 function signatureFor(caller: Caller, operation: string, audit: Planes['audit']): object {
   const { principal, subject, address } = caller
   if (!subject) return { principal: audit.hasPrincipals ? principal : undefined, address }

@@ -1,5 +1,5 @@
 /**
- * The form of a row of the table, and the words in which rows are declared.
+ * The type of a row in the table of operations, and the helpers with which rows are declared.
  *
  * @module
  */
@@ -11,7 +11,10 @@ import { ONE_WRITE, REMOVAL, type Cost } from './costs.ts'
 import type { Planes } from './planes.ts'
 import type { SmallWrites } from './small-writes.ts'
 
-/** A right that a call needs: a name, or a need that has the area and level of the row by default. */
+/**
+ * A right that a call needs: either a name, or a `Need` whose area and level default to those of
+ * the row.
+ */
 export type RowNeed = string | (Partial<Need> & Pick<Need, 'name'>)
 
 /** The first argument of `forLimitedRights`. */
@@ -24,7 +27,9 @@ export interface Scope {
   readonly demand: (need: RowNeed) => void
 }
 
-/** The subject of an audit line. With `operation`, the line has that name instead of the row's. */
+/**
+ * The subject of an audit line. If `operation` is set, the line uses it instead of the row's name.
+ */
 export type AuditedEffect = AuditSubject & { readonly operation?: string }
 
 /** Returns the subject of each audit line of a call. `result` is undefined if the call has failed. */
@@ -45,13 +50,16 @@ type SignableIndex<Args extends readonly unknown[]> = {
 /** The optional parts of a row. */
 interface Details<Args extends readonly unknown[], Result> {
   /**
-   * Runs in place of the method for a caller who has what the row needs, but not all rights. It omits
-   * what the caller may not read, or checks rights that depend on the stored data.
+   * Runs in place of the method for a caller who has the rights that the row needs, but not all
+   * rights. It omits what the caller may not read, or checks rights that depend on the stored data.
    */
   readonly forLimitedRights?: (scope: Scope, ...args: Args) => Result
   /** The audit lines of a call. A refusal is logged even if this returns none. */
   readonly audit?: AuditLines<Args, Awaited<Result>>
-  /** The index of the argument that gets the caller's principal and address, which the plane stores. */
+  /**
+   * The index of the argument to which the caller's principal and address are added, so that the
+   * plane can store them.
+   */
   readonly signedArgIndex?: SignableIndex<Args>
   /** What the call takes from the limits of a principal. */
   readonly cost?: (planes: Planes, ...args: Args) => Cost
@@ -69,9 +77,9 @@ export interface Row<Args extends readonly unknown[], Out = unknown> extends Det
   readonly needs: (...args: Args) => RowNeed | readonly RowNeed[]
 }
 
-/** A method that needs no right, since it shows no content and many answers need it. */
+/** Marks a method that needs no right, because it reveals no content and many answers need it. */
 export const OPEN_METHOD = 'method'
-/** A property that needs no right, for the same reason. */
+/** Marks a property that needs no right, because it reveals no content and many answers need it. */
 export const OPEN_PROPERTY = 'property'
 
 /** Has the shape of `T`, with a row for each method that callers may use. */
@@ -101,7 +109,7 @@ export const someName = (): RowNeed => someBelow('')
 /** For a row whose `forLimitedRights` does all the checking and filtering. */
 export const checkedLater = (): readonly RowNeed[] => []
 
-/** The arguments of a method whose first one is a `T`. */
+/** An argument list whose first argument is a `T`. */
 export type FirstArg<T> = readonly [T, ...unknown[]]
 
 /** Declares a row. A function in place of the details is `forLimitedRights`. */
@@ -116,7 +124,10 @@ interface RowKinds {
   readonly reads: Declare
   /** As `reads`, but needs the right to write: it prepares a write, or shows what only writers may see. */
   readonly readsAsWriter: Declare
-  /** Costs one write, except in the area `operator`. Its audit line has the first name that it needs. */
+  /**
+   * Costs one write, except in the area `operator`. Its audit line names the first name for which
+   * the call needs a right.
+   */
   readonly writes: Declare
   /** As `writes`, but no limit refuses it. */
   readonly removes: Declare

@@ -1,8 +1,10 @@
 /**
- * The writes of keys that a full node accepts from its reserve, because coordination depends on them:
- * a small key with a lease or a session, a small key beside a lock, and a small change of an existing key.
+ * Recognises the writes of keys that a full node accepts from its reserve, because coordination
+ * depends on them: a small key with a lease or a session, a small key beside a lock, and a small
+ * change to an existing key.
  *
- * Each function returns the keys that a call enlarges, or undefined if the call is not of this kind.
+ * Each function returns the keys that a call enlarges, or undefined if the call is not such a
+ * write.
  *
  * @module
  */
@@ -20,7 +22,10 @@ interface Put {
   readonly isHeld: boolean
 }
 
-/** A new leader of Vault announces itself in a key that contains a certificate. */
+/**
+ * The most that a small write may add to a key. It leaves room for the key in which a new Vault
+ * leader announces itself, which contains a certificate.
+ */
 const GROWTH_MAX_BYTES = 4_096
 
 export function smallPut(
@@ -56,7 +61,8 @@ export function smallLeaseEntry(
 ): SmallWrites {
   const bytes = sizeOfKey(key, value)
   if (bytes > GROWTH_MAX_BYTES) return undefined
-  // The name of the lease is the folder. The null characters set the name apart from ordinary keys.
+  // The name of the lease serves as the folder that selects the share of the reserve. The null
+  // characters distinguish this name from ordinary keys.
   const name = `${keySizes.leaseWithout(id, key) ?? ''}/\0${id}\0${encodeURIComponent(key)}`
   return [{ name, bytes, currentBytes: () => keySizes.inLease(id, key) }]
 }

@@ -1,7 +1,8 @@
 /**
- * All that a caller can do. Each row names a method of a plane, its area, whether it writes, the
- * names whose rights it needs, and what the audit log says about it. Arguments and results are those
- * of the method. `rows.ts` explains the words, and `table/` has the rows for the data of users.
+ * The table of everything that a caller can do. Each row names a method of a plane, its area,
+ * whether it writes, the names for which it needs rights, and what the audit log says about it.
+ * Arguments and results are those of the method. `rows.ts` explains the helpers, and `table/` has
+ * the rows for user data.
  *
  * @module
  */
@@ -39,7 +40,10 @@ import {
 
 const operator = area('operator')
 
-/** A caller hears of changes in a part of the catalog if it may read a name in one of these areas. */
+/**
+ * A caller is notified of changes in a part of the catalog if it may read some name in one of these
+ * areas.
+ */
 const AREAS_OF: Readonly<Record<CatalogPart, readonly Area[]>> = {
   keys: ['keys'],
   leases: ['keys', 'coordination', 'operator'],
@@ -53,7 +57,7 @@ const catalogState = {
   readNow: OPEN_METHOD,
   readable: OPEN_METHOD,
   isShared: OPEN_PROPERTY,
-  // Sizes are 0 for a caller who may not read all that they count.
+  // A count or size is reported as 0 to a caller who may not read everything that it counts.
   status: operator.reads(checkedLater, ({ planes, may }) => {
     const status = planes.catalog.status()
     if (may({ name: '', below: 'all' })) return status
@@ -87,7 +91,7 @@ export const TABLE = {
       restore: operator.writes(allNames, {
         audit: ([, options]) => (options?.isDryRun === true ? [] : [{}]),
       }),
-      // The only read with a line, since it copies every value.
+      // A backup is the only read that gets an audit line, because it copies every value.
       open: operator.reads(allNames, { audit: () => [{}] }),
       status: operator.reads(allNames),
     },
@@ -97,7 +101,7 @@ export const TABLE = {
   overdue,
   // Needs no right, since it returns nothing. Only `diagnose` shows what was noted.
   shortfalls: { note: OPEN_METHOD },
-  // These only compute from a group that the caller has read.
+  // These need no right, because they only compute from a group that the caller has already read.
   coordinator: { node: OPEN_PROPERTY, planOf: OPEN_METHOD, countsOf: OPEN_METHOD },
   health: OPEN_METHOD,
   cluster: {

@@ -54,7 +54,8 @@ const queues = (use: 'leaders' | 'locks') =>
   }) satisfies Rows<Queues>
 
 const groups = {
-  // Assignments and checkpoints outlive a change of the source, so the old source counts too.
+  // The caller also needs the rights for the old source, because assignments and checkpoints
+  // outlive a change of the source.
   put: writes(oneName, {
     forLimitedRights: (scope, ...[name, spec, options]) => {
       const checkSource = sourceCheck(scope)
@@ -124,7 +125,10 @@ function sourceCheck(scope: Scope): (source: ShardSource) => void {
   }
 }
 
-/** The shards of a source show the ids and addresses of its instances or machines. */
+/**
+ * Returns the rights needed for a shard source. Its shards reveal the ids and addresses of its
+ * instances or machines.
+ */
 function needsOfSource({ planes }: Scope, source: ShardSource): readonly RowNeed[] {
   const may = 'read'
   if ('machines' in source)

@@ -21,7 +21,7 @@ export function readableKeys({ caller: { rights } }: Scope): KeySelection {
   return selection
 }
 
-/** Returns undefined if the caller sees nothing of a revision. */
+/** Filters the changes of a revision. Returns undefined if the caller may see none of them. */
 export function changesView(scope: Scope, changes: KvChanges): KvChanges | undefined {
   const { has } = readableKeys(scope)
   const puts = changes.puts.filter(({ key }) => has(key))

@@ -108,7 +108,9 @@ export const keysAndLeases = {
   holders,
 } satisfies Rows<Catalog>
 
-/** Both branches count, so that a refusal does not reveal the result of a compare. */
+/**
+ * Returns the rights for both branches, so that a refusal does not reveal the result of a compare.
+ */
 function needsOfTxn({ compares, then, otherwise }: Txn): readonly RowNeed[] {
   const compared = compares.map((one): RowNeed =>
     'key' in one ? { name: one.key, may: 'read' } : { name: one.prefix, below: 'all', may: 'read' },

@@ -1,5 +1,5 @@
 /**
- * The leases that exist for a caller with limited rights.
+ * Decides which leases a caller with limited rights can see and use.
  *
  * @module
  */
@@ -16,7 +16,10 @@ export const AREA_OF = {
   internal: 'operator',
 } as const satisfies Record<LeaseAttachment['kind'], Need['area']>
 
-/** Leases serve keys and coordination, so a right for any name in one of them is enough. */
+/**
+ * Refuses a caller who may not use leases at all. Leases serve keys and coordination, so a right
+ * for any name in either area is enough.
+ */
 export function demandLeases(scope: Scope, may: Need['may']): void {
   if (!mayLease(scope, may)) scope.demand({ area: 'keys', may, name: '', below: 'some' })
 }
@@ -36,7 +39,10 @@ export function usableLeases(scope: Scope): LeaseFilter {
   }
 }
 
-/** The leases that the caller may read, or revoke. Refuses a caller who could have none. */
+/**
+ * Selects the leases that the caller may read, or revoke. Refuses a caller who may not use leases
+ * at all.
+ */
 export function managedLeases(scope: Scope, may: Need['may']): LeaseFilter {
   if (scope.may({ area: 'operator', may, name: '', below: 'all' })) return () => true
   demandLeases(scope, may)
@@ -44,14 +50,20 @@ export function managedLeases(scope: Scope, may: Need['may']): LeaseFilter {
   return may === 'write' ? isUsable : (lease) => isPublished(scope, lease) || isUsable(lease)
 }
 
-/** Clients of raftd find each other by the names of their leases, which count as keys. */
+/**
+ * Whether the caller may read a raftd lease by its name. raftd clients find each other by the names
+ * of their leases, which count as keys.
+ */
 export function isPublished({ may }: Scope, { kind, name }: LeaseFacts): boolean {
   return kind === 'raftd' && may({ area: 'keys', may: 'read', name })
 }
 
 const MAY_LEASE = { read: new WeakMap<object, boolean>(), write: new WeakMap<object, boolean>() }
 
-/** Remembered, since it reads all rules of the caller, and each keep-alive asks. */
+/**
+ * The result is cached, because computing it reads all rules of the caller, and every keep-alive
+ * needs it.
+ */
 function mayLease({ caller: { rights } }: Scope, may: Need['may']): boolean {
   const known = MAY_LEASE[may].get(rights)
   if (known !== undefined) return known

@@ -74,7 +74,7 @@ export const keyedLeases = {
   keepAlive: writesRoutinely(someName, {
     forLimitedRights: (scope, id, entry) =>
       keyedOf(scope).keepAlive(id, entry, { among: usableLeases(scope) }),
-    // The heartbeat of raftd's clients also sets their key.
+    // The heartbeat of raftd clients also sets their key.
     audit: ([id, { key }], hasWritten) => (hasWritten ? [{ name: key, id: String(id) }] : []),
     cost: costOfLeaseEntry,
     smallWrites: smallLeaseEntry,
@@ -96,7 +96,10 @@ export const keyedLeases = {
   ),
 } satisfies Rows<KeyedLeases>
 
-/** A caller sees the leases and sessions that it may read, and of their holdings the names that it may read. */
+/**
+ * A caller sees the leases and sessions that it may read. Of the things that they hold, it sees
+ * only the names that it may read.
+ */
 export const holders = {
   list: reads(checkedLater, (scope, query) =>
     holdersOf(scope).list({ ...query, ...viewOf(scope) }),

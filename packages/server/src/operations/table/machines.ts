@@ -1,5 +1,5 @@
 /**
- * The operations on machines by their hostname, and the rights that decide who has a machine.
+ * The operations on machines by hostname, and the rights that decide who owns a machine.
  *
  * @module
  */
@@ -12,7 +12,10 @@ import { area, checkedLater, someName, type RowNeed, type Rows, type Scope } fro
 
 const { reads, writes, writesRoutinely } = area('namespaces')
 
-/** An instance of this service adds its machine to the tree too, so reports need the same right. */
+/**
+ * The right that reports need. It is the right to write the machine service, because an instance of
+ * that service also adds its machine to the tree.
+ */
 const REPORT = { area: 'services', may: 'write', name: MACHINE_SERVICE } as const
 const rightToReport = ({ planes }: Scope): RowNeed => ({
   ...REPORT,
@@ -27,10 +30,11 @@ export const machines = {
       scope.demand(rightToReport(scope))
       return machinesOf(scope).register(...args)
     },
-    // Agents repeat this call.
+    // No audit line for a known machine, because agents repeat this call.
     audit: ([name], placed) => (placed?.created === false ? [] : [{ name }]),
     cost: costOfMachine,
-    // The agent of a new machine registers it before its services.
+    // Counts as growth of instances, because the agent of a new machine registers the machine
+    // before its services.
     growth: () => 'instances',
   }),
   placements: reads(someName, async (scope, hostnames) => {
@@ -44,8 +48,8 @@ export const machines = {
   describe: reads(someName, (scope, hostname) =>
     machinesOf(scope).describe(hostname, { ...viewerOf(scope), mayRead: scope.may }),
   ),
-  // An agent reads its rules without a right on namespaces. Another caller gets all of them or a
-  // refusal, since a part of the rules would name services wrongly.
+  // An agent may read its rules without a right on namespaces. Any other caller gets all the rules
+  // or a refusal, because a subset of the rules would name services wrongly.
   agentRules: reads(checkedLater, (scope, hostname) => {
     if (!scope.may(someName())) scope.demand(rightToReport(scope))
     const found = machinesOf(scope).agentRules(hostname, viewerOf(scope))
@@ -58,7 +62,7 @@ export const machineReports = {
   report: writes(reportInSomeEnv, {
     forLimitedRights: (scope, report, reporter) => {
       scope.demand(rightToReport(scope))
-      // A principal without a namespace of its own speaks for the agents of all machines.
+      // A principal without a namespace of its own may report for the agents of all machines.
       const options = scope.may(someName()) ? withHostRights(scope, reporter) : reporter
       return scope.planes.machineReports.report(report, options)
     },
@@ -84,7 +88,10 @@ export const machineReports = {
   }),
 } satisfies Rows<MachineReports>
 
-/** Adds the rights by which a write may give a namespace a hostname or a `match` rule. */
+/**
+ * Adds to the options the rights that decide whether a write may give a namespace a hostname or a
+ * `match` rule.
+ */
 export function withHostRights<Options extends object>(
   scope: Scope,
   options: Options | undefined,
@@ -95,14 +102,17 @@ export function withHostRights<Options extends object>(
   const ownsNames = (start: string): boolean => {
     const { env } = planes.instances.place
     const need = { area: 'services', may: 'write', name: start, env } as const
-    // A rule for all services, as agents have it, does not say which names are those of a team.
+    // A rule for all services, such as agents have, does not say which names belong to a team.
     const isOwn = caller.rights.decide(need).rule?.prefix !== ''
     return isOwn && caller.rights.allows({ ...need, below: 'all' })
   }
   return { ...given, hosts: { mayWrite: (name) => may({ name, may: 'write' }), ownsNames } }
 }
 
-/** An agent learns the namespaces of a machine, as it does from `register`. */
+/**
+ * Returns the caller's rights on the namespaces of a machine. An agent may read all of them,
+ * because `register` tells it those namespaces too.
+ */
 function viewerOf(scope: Scope): PathRights {
   const { may } = scope
   return {

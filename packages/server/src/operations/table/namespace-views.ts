@@ -1,6 +1,6 @@
 /**
- * The tree as a caller with limited rights sees it. A namespace that only leads to a readable one
- * has its name and kind, and nothing else. All other namespaces do not exist for the caller.
+ * The tree as a caller with limited rights sees it. An ancestor of a readable namespace shows only
+ * its name and kind. All other unreadable namespaces do not exist for the caller.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import type {
 } from '../../catalog/index.ts'
 import { allBelow, someBelow, type Scope } from '../rows.ts'
 
-/** Whether a path is readable, or leads to one that is. */
+/** Whether a path is readable, or is an ancestor of a readable path. */
 export function isShown({ may }: Scope, path: string): boolean {
   return may(someBelow(path))
 }
@@ -28,7 +28,9 @@ export function readablePart(scope: Scope, namespace: Namespace): Namespace {
     : { ...namespace, match: undefined, comment: '', revision: 0 }
 }
 
-/** `tree` has only namespaces that are shown. */
+/**
+ * Hides the unreadable parts of a tree. `tree` must contain only namespaces that `isShown` accepts.
+ */
 export function treeView(scope: Scope, tree: NamespaceTree): NamespaceTree {
   return {
     ...readablePart(scope, tree),
@@ -37,7 +39,7 @@ export function treeView(scope: Scope, tree: NamespaceTree): NamespaceTree {
   }
 }
 
-/** Returns undefined if the caller sees nothing of a revision. */
+/** Filters the changes of a revision. Returns undefined if the caller may see none of them. */
 export function changesView(
   scope: Scope,
   { revision, changes }: NamespaceChanges,
@@ -48,7 +50,10 @@ export function changesView(
   return seen.length === 0 ? undefined : { revision, changes: seen }
 }
 
-/** Whether a move may show or hide namespaces, or has an end that the caller must not learn. */
+/**
+ * Whether a move may show or hide namespaces, or has a source or target that the caller must not
+ * learn.
+ */
 function crossesRights(scope: Scope, change: NamespaceChange): boolean {
   if (change.kind !== 'moved') return false
   const ends = [change.path, change.namespace.path]

@@ -153,7 +153,7 @@ export const tree = {
   search: reads(({ ns }) => someBelow(ns), {
     forLimitedRights: async ({ planes, may }, query, ending) => {
       const page = await planes.catalog.search({ ...query, among: may }, ending)
-      // The real count of scanned resources would reveal whether hidden ones have the value.
+      // The real count of scanned resources would reveal whether hidden resources have the value.
       return { ...page, scanned: page.hits.length }
     },
     cost: () => SEARCH,
@@ -183,9 +183,13 @@ export const tree = {
   },
 } satisfies Rows<Catalog>
 
-/** A rename or a move takes the whole subtree to other paths. */
+/**
+ * Returns the rights for a change of a namespace. A rename or a move needs them for the whole
+ * subtree, at the old and at the new path.
+ */
 function needsOfChange(path: string, { name, parent, kind }: NamespacePatch): readonly RowNeed[] {
-  // A change of the kind needs the subtree, since its refusal says how many children there are.
+  // A change of the kind needs the right for the subtree, because its refusal says how many
+  // children there are.
   if (name === undefined && parent === undefined) return [kind ? allBelow(path) : path]
   const slash = path.lastIndexOf('/')
   const target = childOf(parent ?? path.slice(0, Math.max(slash, 0)), name ?? path.slice(slash + 1))
@@ -194,7 +198,10 @@ function needsOfChange(path: string, { name, parent, kind }: NamespacePatch): re
 
 type TreeOptions = Parameters<Namespaces['create']>[2]
 
-/** The right to create a child is no right to change its parent. */
+/**
+ * Lets a write turn a parent into a branch only if the caller may write that parent. The right to
+ * create a child is not enough.
+ */
 function withBranchRights(scope: Scope, options: TreeOptions): TreeOptions {
   const mayBranch = (path: string): boolean => scope.may(path) && !!options?.mayBranch?.(path)
   return { ...withHostRights(scope, options), mayBranch }
@@ -211,7 +218,10 @@ function childOf(parent: string, name: string): string {
   return parent === '' ? name : `${parent}/${name}`
 }
 
-/** A write by id concerns the rows that the caller can read, and must be allowed for each of them. */
+/**
+ * A write by id applies to the resources that the caller can read, and must be allowed for each of
+ * them.
+ */
 function amongReadable({ may, demand }: Scope, target: ResourceTarget): ResourceTarget {
   const among = (ns: string): boolean => {
     if (!may({ name: ns, may: 'read' })) return false
@@ -231,7 +241,10 @@ interface RowPlace {
   readonly id?: string
 }
 
-/** A write by id may concern several namespaces, which only its result names. */
+/**
+ * Takes the audit lines from the result, because a write by id may affect several namespaces, which
+ * only the result names.
+ */
 function resourceLines(
   [place]: FirstArg<RowPlace & { readonly type: string }>,
   written: { readonly resources: readonly RowPlace[] } | undefined,

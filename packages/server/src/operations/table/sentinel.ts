@@ -43,7 +43,8 @@ export const sentinel = {
       isRemoved === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
     signedArgIndex: 2,
   }),
-  // Sentinel's own protocol removes with the right of its clients, and the native API with that of an operator.
+  // A removal through Sentinel's own protocol needs the right of its clients (area `services`). A
+  // removal through the native API needs that of an operator (area `sentinel`).
   removeById: removes(oneName, {
     audit: ([name, id], removed) => machineLines(name, removed ?? [id]),
     signedArgIndex: 2,

@@ -47,7 +47,10 @@ const namesOf = ({ planes }: Scope): InstancePlane['names'] => planes.instances.
 const lineOf = ({ service: name, env, id }: InstanceRef): AuditSubject => ({ name, env, id })
 const instanceLine = ([ref]: FirstArg<InstanceRef>): AuditSubject[] => [lineOf(ref)]
 
-/** The end of an override has the line of the patch that would end it, before that of the cancel. */
+/**
+ * If a cancel also lifts an override, the audit line of the equivalent patch precedes the line of
+ * the cancel.
+ */
 function cancelLines(line: AuditSubject, outcome: CancelOutcome | undefined): AuditedEffect[] {
   return outcome?.hasLifted
     ? [{ ...line, operation: 'instances.set', action: 'lift' }, line]
@@ -71,7 +74,8 @@ function registrationLines(
 function withAllowedAliases({ may }: Scope, request: RegisterRequest): RegisterRequest {
   const { ref, facts } = request
   const { foreign = '' } = facts
-  // Clients of Eureka write an alias in any case, so its spelling in lower case is enough too.
+  // Eureka clients write an alias in any letter case, so the right for its lowercase spelling is
+  // enough too.
   const omitted = aliasesOf(ref.service, foreign).filter(
     (alias) => ![alias.toLowerCase(), alias].some((name) => may({ name, env: ref.env })),
   )
@@ -79,7 +83,7 @@ function withAllowedAliases({ may }: Scope, request: RegisterRequest): RegisterR
   return { ...request, facts: { ...facts, foreign: withoutAliases(foreign, omitted) } }
 }
 
-/** A name that the caller may not read does not exist. */
+/** Name look-ups behave as if a name that the caller may not read did not exist. */
 const names = {
   inAnyCase: reads(checkedLater, (scope, key) =>
     namesOf(scope).inAnyCase(key).filter(readableBy(scope)),
@@ -182,7 +186,7 @@ export const instances = {
 } satisfies Rows<InstancePlane>
 
 export const locations = {
-  // It only computes from an instance that the caller has read.
+  // It needs no right, because it only computes from an instance that the caller has already read.
   offered: OPEN_METHOD,
   instancesAt: reads(service),
   hostAddresses: { of: reads(someName) },
@@ -206,7 +210,7 @@ export const persistent = {
     signedArgIndex: 0,
     cost: costOfDefinition,
   }),
-  // It changes the registration, and is logged as one.
+  // It changes the registration, so it is logged as a registration.
   setHealth: writes(({ ref }) => service(ref), {
     audit: ([{ ref }], outcome) =>
       typeof outcome === 'string' || outcome?.isRenewal
@@ -247,7 +251,10 @@ export const connected = {
   }),
 } satisfies Rows<Planes['connected']>
 
-/** These name the addresses and principals that use a service or a key, so they need the right to write it. */
+/**
+ * These operations reveal the addresses and principals that use a service or a key, so they need
+ * the right to write that service or key.
+ */
 export const consumers = {
   of: readsAsWriter(service, (scope, key, query) =>
     scope.planes.consumers.of(key, { ...query, among: readableBy(scope) }),
@@ -274,7 +281,10 @@ export const consumers = {
   ),
 } satisfies Rows<Planes['consumers']>
 
-/** Clients find the nodes in `infra.discovery`, so the right to read any service includes it. */
+/**
+ * Clients find the nodes in `infra.discovery`, so the right to read any service is enough to read
+ * that service.
+ */
 function serviceOrNodes(key: ServiceKey): RowNeed {
   return key.service === DISCOVERY_SERVICE ? someName() : service(key)
 }
@@ -284,8 +294,9 @@ function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
 }
 
 /**
- * The maintenance of a whole node affects the instances of every service on it. A patch with a `kind`
- * comes from the bridge that knows these services, and has checked the rights for them.
+ * Returns the right for a patch. The maintenance of a whole node affects the instances of every
+ * service on it, so it needs the right for all services. A patch with a `kind` comes from the
+ * Consul bridge, which knows those services and has already checked the rights for them.
  */
 function needOfPatch(key: ServiceKey, patch: Patch): RowNeed {
   const reason = patch.metadata?.[NODE_MAINTENANCE_KEY] ?? patch.overlay?.[NODE_MAINTENANCE_KEY]

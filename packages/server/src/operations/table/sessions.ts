@@ -92,7 +92,7 @@ export const sessions = {
   list: reads(checkedLater, (scope) =>
     sessionsOf(scope).list({ among: managedLeases(scope, 'read') }),
   ),
-  // These show only that something has changed, as the revision of the catalog does.
+  // These reveal only that something has changed, as the revision of the catalog does.
   changedAt: reads(checkedLater, (scope) => catalogForReader(scope).sessions.changedAt()),
   subscribe: reads(checkedLater, (scope, listener) =>
     catalogForReader(scope).sessions.subscribe(listener),
