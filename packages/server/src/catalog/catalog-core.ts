@@ -18,7 +18,7 @@ import { Freshness } from './view/freshness.ts'
 import type { ViewTables } from './view/tables.ts'
 import { View } from './view/view.ts'
 
-/** The limit of releases before 0.4.0. */
+/** The maximum key size in releases before 0.4.0. */
 const EARLIER_KEY_BYTES = 512
 
 /** What every write returns besides its own result. */
@@ -29,9 +29,9 @@ export interface WriteOutcome {
 }
 
 export interface ReadQuery {
-  /** `linearizable`: the read sees every write that any node answered before the call. */
+  /** With `linearizable`, the read sees every write that any node acknowledged before the call. */
   readonly consistency?: 'view' | 'linearizable' | undefined
-  /** The oldest revision that the view may have. */
+  /** The view must have reached at least this revision. */
   readonly minRevision?: number | undefined
 }
 
@@ -42,18 +42,21 @@ export interface ReadPoint {
   readonly staleMs: number | undefined
 }
 
-/** What the catalog asks about the memory of the nodes. */
+/** Lets the catalog check the memory budget of the nodes. */
 export interface CatalogMemory {
   refuses(growth: 'data'): boolean
   /** Rejects with `engine_full` if `neededBytes` do not fit beside the present content. */
   checkRestore(neededBytes: number): Promise<void>
 }
 
-/** What the catalog asks about the nodes that use it. */
+/** What the catalog needs to know about the nodes that use it. */
 export interface CatalogNodes {
-  /** A restore must fit into it, and changes get no versions while it is full. */
+  /**
+   * The nodes' memory budget. A restore must fit into it, and no history versions are recorded
+   * while it is full.
+   */
   readonly memory?: CatalogMemory | undefined
-  /** Whether one of them runs a release before 0.4.0. */
+  /** Whether any node runs a release before 0.4.0. */
   hasEarlierRelease(): boolean
 }
 
@@ -70,31 +73,45 @@ export interface CatalogOptions extends Surroundings {
   readonly metrics: Metrics
   /** A node with little memory keeps fewer changes for watchers that resume. */
   readonly memoryLimitBytes?: number | undefined
-  /** Returns undefined while the node starts, since the parts that know the nodes need the catalog. */
+  /**
+   * Returns information about the nodes. Returns undefined during startup, because the components
+   * that provide it depend on the catalog.
+   */
   readonly nodes?: (() => CatalogNodes | undefined) | undefined
-  /** Called whenever the view is loaded, or the engine fails to deliver it or its changes. */
+  /**
+   * Called whenever the view has been loaded, and whenever the engine fails to deliver the content
+   * or its changes.
+   */
   readonly onLooked?: () => void
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string | undefined
   /** Whether the node has principals. If not, its records contain no names of principals. */
   readonly hasPrincipals?: boolean | undefined
-  /** Says which spellings are one hostname. Default: none are. */
+  /**
+   * Normalises a hostname, so that equivalent spellings compare equal. By default, all spellings
+   * are distinct.
+   */
   readonly foldName?: FoldName
-  /** The history of the keys that no stored rule covers. It must be the same on all nodes. Default: none. */
+  /**
+   * History retention for keys that no stored rule covers. It must be the same on all nodes.
+   * Default: no history.
+   */
   readonly defaultHistory?: readonly RetentionRule[]
   /** Recognizes the keys whose flags store the type of their value. Default: no key has a type. */
   readonly typeFlagsOf?: TypeFlagsOf
   /** Rejects if one of the values is not valid in its format. Default: all are valid. */
   readonly checkSyntax?: (values: readonly CheckedValue[]) => Promise<void>
-  /** Throws for the properties of an `agent-rule` that an agent would refuse. */
+  /** Validates the properties of an `agent-rule`. Throws if an agent would reject them. */
   readonly checkAgentRule?: (properties: Readonly<Record<string, string>>) => void
-  /** Returns Sentinel's rules as they are stored. Throws for one that a client would ignore. */
+  /**
+   * Converts Sentinel rules to their stored form. Throws if a client would ignore one of the rules.
+   */
   readonly readSentinelRules?: (kind: RuleKind, rules: readonly unknown[]) => Rules
   /** Recognizes the definitions that a restore keeps. Default: it keeps none. */
   readonly selfRegistrationOf?: SelfRegistrationOf
   /** The protocol whose clients create sessions, for the list of holders. */
   readonly sessionProtocol?: string
-  /** Stores a backup while it is being restored. No other plane may use the folder. */
+  /** The folder that stores an uploaded backup during a restore. No other plane may use it. */
   readonly spoolFolder: string
 }
 
@@ -104,7 +121,7 @@ export interface CatalogOptions extends Surroundings {
  */
 export class CatalogCore {
   readonly options: CatalogOptions
-  /** For failures that many requests may have at once. */
+  /** A logger that suppresses repeats, for failures that may hit many requests at once. */
   readonly failureLog: Logger
   readonly waiters: RevisionWaiters
   readonly view: View
@@ -113,7 +130,7 @@ export class CatalogCore {
   /** Aborted when the plane stops. */
   readonly stopping = new AbortController()
   readonly #newestOfEngine: SharedQuestion<number>
-  /** Why clients must not read the view, although it exists. */
+  /** If set, the reason why clients must not read the view even though it has been built. */
   refusal: string | undefined
   #newest = 0
   #isShared: boolean | undefined
@@ -141,7 +158,10 @@ export class CatalogCore {
     return this.options.nodes?.()?.memory
   }
 
-  /** While this is true, the catalog takes no key that a release before 0.4.0 refuses. */
+  /**
+   * Whether a node that shares the catalog runs a release before 0.4.0. While this is true, the
+   * catalog rejects keys that such a release would reject.
+   */
   hasEarlierRelease(): boolean {
     return this.isShared && this.options.nodes?.()?.hasEarlierRelease() === true
   }
@@ -251,9 +271,9 @@ function refusalCounter({ catalogRefusals }: Metrics, code: string): Counter {
 }
 
 /**
- * Keeps long keys out of a catalog that a node of an earlier release shares, since such a node exits
- * when it has to release one. Throws `limit_exceeded` if the commit would create such a key. A key that
- * exists can be written.
+ * Throws `limit_exceeded` if the commit would create a key that is too long for releases before
+ * 0.4.0 while a node of such a release shares the catalog. That node would exit when it had to
+ * release the key. Keys that already exist can still be written.
  */
 function checkLongKeys(
   { then, otherwise = [] }: Commit,

@@ -56,7 +56,7 @@ const PARTS = [
 export interface CatalogStatus {
   readonly engine: 'memory' | 'lmdb' | 'etcd'
   readonly state: 'ok' | 'stale' | 'unavailable'
-  /** Why it is not `ok`. */
+  /** The reason why `state` is not `ok`. */
   readonly reason: string | undefined
   /** How long the view may have been behind the engine; undefined while it follows the engine. */
   readonly staleMs: number | undefined
@@ -65,20 +65,20 @@ export interface CatalogStatus {
   readonly viewRevision: number
   readonly sizeBytes: number
   readonly quotaBytes: number | undefined
-  /** Undefined for an engine on one machine. */
+  /** The engine's cluster. Undefined for a single-machine engine. */
   readonly cluster: EngineCluster | undefined
   /** Keys in the view. */
   readonly keys: number
   /** Leases in the view. */
   readonly leases: number
-  /** Living sessions in the view. */
+  /** Live sessions in the view. */
   readonly sessions: number
 }
 
 /**
  * The catalog on one node: a view in memory that follows the engine, and commits to the engine.
- * Reads are synchronous and come from the view; call `readable` first if they have to be fresh. A
- * write resolves when the view has it. Stop this actor before that of the engine.
+ * Reads are synchronous and come from the view; call `readable` first if the data must be fresh. A
+ * write resolves once the view has applied it. Stop this actor before stopping the engine.
  */
 export class Catalog implements Actor {
   readonly kv: Kv
@@ -215,7 +215,7 @@ export class Catalog implements Actor {
     return this.#core.readable(query)
   }
 
-  /** Whether other nodes use the same engine. Unlike `status`, it does not look at the disk. */
+  /** Whether other nodes use the same engine. Unlike `status`, this does not access the disk. */
   get isShared(): boolean {
     return this.#core.isShared
   }

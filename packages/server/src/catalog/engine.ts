@@ -30,7 +30,7 @@ export interface KeyValue {
   readonly lease: number
 }
 
-/** A condition of a commit. A key that does not exist has the revisions 0. */
+/** A condition of a commit. For a key that does not exist, both revisions count as 0. */
 export type Compare =
   | { readonly kind: 'exists'; readonly key: string; readonly exists: boolean }
   | {
@@ -42,12 +42,12 @@ export type Compare =
     }
   /** False if the key does not exist. */
   | { readonly kind: 'value'; readonly key: string; readonly value: Uint8Array }
-  /** The lease of an existing key; 0: none. */
+  /** Compares the lease of an existing key. 0 means no lease. */
   | { readonly kind: 'lease'; readonly key: string; readonly lease: number }
   | { readonly kind: 'empty'; readonly prefix: string }
   /**
-   * No existing key below the prefix was put after `revision`. This does not detect deletes. A
-   * writer that has to detect them also puts a key with each delete.
+   * True if no existing key below the prefix was put after `revision`. This does not detect
+   * deletes, so writers that need to detect them also put a key with each delete.
    */
   | { readonly kind: 'unchanged_since'; readonly prefix: string; readonly revision: number }
 
@@ -57,7 +57,7 @@ export type Operation =
       readonly kind: 'put'
       readonly key: string
       readonly value: Uint8Array
-      /** Absent: the key is detached from its lease. */
+      /** The lease to attach the key to. If absent, the key is detached from its current lease. */
       readonly lease?: number
     }
   | { readonly kind: 'delete'; readonly key: string }
@@ -112,8 +112,8 @@ export interface Range {
   readonly entries: readonly KeyValue[]
   readonly more: boolean
   /**
-   * The revision at which all entries were read. It includes every commit that was answered before
-   * the call.
+   * The revision at which all entries were read. It includes every commit that was acknowledged
+   * before the call.
    */
   readonly revision: number
 }
@@ -138,19 +138,19 @@ export interface Lease {
 }
 
 export interface LeaseState extends Lease {
-  /** The time until the lease ends without a renewal. */
+  /** The time until the lease expires unless it is renewed. */
   readonly remainingMs: number
 }
 
 /**
- * A lease ends one ttl after the last renewal that the engine processed, never earlier. All its
- * keys are deleted in the same revision. After a restart of the engine, every lease has its full
- * ttl again.
+ * The engine's leases. A lease expires one ttl after the last renewal that the engine processed,
+ * never earlier. All its keys are deleted in the same revision. When the engine restarts, every
+ * lease gets its full ttl again.
  */
 export interface Leases {
   /**
-   * The ttl is at most ten days. Without an `id`, the engine chooses one from 1 to 2^53 - 1.
-   * Rejects with `already_exists`.
+   * Creates a lease. The ttl is at most ten days. Without an `id`, the engine chooses an id from 1
+   * to 2^53 - 1. Rejects with `already_exists` if the id is in use.
    */
   grant(request: { readonly ttlMs: number; readonly id?: number }): Promise<Lease>
   /**
@@ -169,7 +169,7 @@ export interface Leases {
 /** All content at one revision. */
 export interface Snapshot extends AsyncDisposable {
   readonly revision: number
-  /** The generation of the content. Every restore starts a greater one. */
+  /** The generation of the content, which increases with every restore. */
   readonly generation: number
   readonly leases: readonly Lease[]
   /** Entries sorted by key, in pages that are small enough not to block the event loop. */
@@ -181,7 +181,10 @@ export interface ContentSize {
   readonly entries: number
   /** The size of all keys and values. */
   readonly bytes: number
-  /** Entries above `LARGE_ENTRY_BYTES`. They may need more space than their bytes. */
+  /**
+   * The number of entries larger than `LARGE_ENTRY_BYTES`. These may take more disk space than
+   * their size.
+   */
   readonly large: number
 }
 
@@ -191,8 +194,9 @@ export interface RestoreOutcome {
   readonly revision: number
   readonly generation: number
   /**
-   * Revisions that were committed after the restore began, and were replaced with the rest. This is
-   * a lower bound, because some engines do not count writes that were overwritten or deleted since.
+   * The number of revisions that were committed after the restore began, and that the restore
+   * discarded. This is a lower bound, because some engines do not count writes that were later
+   * overwritten or deleted.
    */
   readonly lostRevisions: number
 }
@@ -207,8 +211,9 @@ export interface Restorable {
   readonly leases: readonly Lease[]
   pages(): AsyncIterable<readonly Pick<KeyValue, 'key' | 'value' | 'lease'>[]>
   /**
-   * The keys below one prefix, which `pages` then omits. The engine reads them last, and afterwards
-   * does only work that depends on their size. So they can be copied from the content that is replaced.
+   * An optional final part with the keys below one prefix, which `pages` then omits. The engine
+   * reads this part last, and its remaining work depends only on the size of this part. The keys
+   * can therefore be copied from the content that is being replaced.
    */
   readonly last?: { readonly prefix: string; readonly pages: Restorable['pages'] }
 }
@@ -221,19 +226,22 @@ export interface EngineMember {
   /** `HOST:PORT` at which the other members reach it. */
   readonly address: string
   readonly hasVote: boolean
-  /** `unknown`: this node has no address at which it can expect an answer. */
+  /** `unknown` means that this node has no address at which it can probe the member. */
   readonly state: 'running' | 'failed' | 'unknown'
 }
 
 /** The cluster of an engine that has one. */
 export interface EngineCluster {
-  /** Empty if the cluster was not reached yet, or if our user may not read it. */
+  /**
+   * The cluster's version. Empty if the cluster has not been reached yet, or if our user lacks
+   * permission to read the version.
+   */
   readonly version: string
-  /** All members, running or not. Empty as above. */
+  /** All members, running or not. Empty in the same cases as `version`. */
   readonly members: readonly EngineMember[]
   /**
-   * The id of the leading member. Undefined: there is no leader, as far as is known. Null: there is
-   * one, but our user may not read it.
+   * The id of the leading member. Undefined if no leader is known. Null if there is a leader, but
+   * our user lacks permission to read its id.
    */
   readonly leader: string | null | undefined
   readonly term: number
@@ -249,7 +257,7 @@ export interface EngineStatus {
   readonly sizeBytes: number
   /** The size that the engine may grow to; undefined: limited by the disk only. */
   readonly quotaBytes: number | undefined
-  /** The generation of the valid content. */
+  /** The generation of the current content. */
   readonly generation: number
   /** Whether the engine still has to delete replaced content, or content of a failed restore. */
   readonly isCleaning: boolean
@@ -257,32 +265,36 @@ export interface EngineStatus {
   readonly cluster?: EngineCluster
 }
 
-/** A storage engine. As an actor, it ends expired leases, compacts, and recovers from failures. */
+/**
+ * A storage engine. While it runs as an actor, it revokes expired leases, compacts, and recovers
+ * from failures.
+ */
 export interface Engine extends Actor {
   readonly leases: Leases
-  /** Applies a commit atomically and durably, in one order with all others. */
+  /** Applies a commit atomically and durably. All commits are totally ordered. */
   commit(commit: Commit): Promise<CommitResult>
-  /** Linearizable. */
+  /** Reads one page of the keys below a prefix. The read is linearizable. */
   range(query: RangeQuery): Promise<Range>
   /** Returns the newest revision. Linearizable. */
   revision(): Promise<number>
   snapshot(): Promise<Snapshot>
   /**
-   * Needs no majority, and may lack the last commits. Resolves to undefined if no member answers.
-   * Absent if the node stores the content itself.
+   * Takes a snapshot without a majority, so the snapshot may lack the latest commits. Resolves to
+   * undefined if no member responds. Absent if the node stores the content itself.
    */
   staleSnapshot?(): Promise<Snapshot | undefined>
   /** Rejects with `engine_full` if the new content does not fit beside the existing content. */
   checkSpace(size: ContentSize): Promise<void>
   /**
-   * Replaces all content atomically. Afterwards the revision is greater than any before, both here
-   * and in the source; no key has a greater one. Every lease has its full ttl again. Watches end
-   * with `generation_changed`. Rejects with `unavailable` if another restore is running.
+   * Replaces all content atomically. The new revision is greater than every earlier revision of
+   * this engine and of the source, and no key has a higher revision. Every lease has its full ttl
+   * again. Watches end with `generation_changed`. Rejects with `unavailable` if another restore is
+   * running.
    */
   restore(source: Restorable, signal: AbortSignal): Promise<RestoreOutcome>
   /**
    * Returns every change from `fromRevision`, each revision once, complete and in order. Nothing
-   * arrives while nothing changes; call `revision()` to learn how far the content is. Ends when
+   * arrives while nothing changes; call `revision()` to get the current revision. Ends when
    * `signal` aborts.
    *
    * Throws `compacted` if the engine no longer has the changes, `generation_changed` if the content

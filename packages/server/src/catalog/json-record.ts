@@ -19,7 +19,10 @@ export function putRecord(key: string, record: object): Extract<Operation, { kin
   return { kind: 'put', key, value: encodeJson(record) }
 }
 
-/** Returns undefined for another format. Read foreign data, such as a backup, with it first. */
+/**
+ * Decodes a record, or returns undefined if it does not match the schema. Use this to validate
+ * external data, such as a backup, before reading it.
+ */
 export function decodeRecord<Schema extends TSchema>(
   schema: Schema,
   value: Uint8Array,

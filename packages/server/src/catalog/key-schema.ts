@@ -1,7 +1,7 @@
 /**
- * The keys in the engine: the names that users chose, with a family in front. A name inside a key is
- * escaped if more segments follow, so that it cannot reach into another name. The last segment is
- * stored as it is.
+ * The layout of the keys in the engine. Each key is a one-letter family prefix, followed by the
+ * names that users chose. A name is escaped if more segments follow it, so that it cannot collide
+ * with another name. The last segment is stored unescaped.
  *
  * ```
  * n/<parentId>/<name>         the id of a namespace; this key makes names unique among siblings
@@ -103,7 +103,7 @@ export function bearerKey(id: number): string {
   return `${FAMILY.bearer}/${id}`
 }
 
-/** Also parses a `bearerKey`. */
+/** Returns the lease id in an `ownerKey` or a `bearerKey`. */
 export function parseOwnerKey(stored: string): number {
   return Number(stored.slice(FAMILY.owner.length + 1))
 }
@@ -122,7 +122,7 @@ export function parseLeaseKey(stored: string): LeaseKey | undefined {
   return rest.startsWith(INNER) ? { kind: 'inner', id, key: rest.slice(INNER.length) } : undefined
 }
 
-/** The names of the users' elections start with these. */
+/** The prefixes of the election names that implement users' locks and elections. */
 export const QUEUE_PREFIXES = { lock: 'lock/', election: 'election/' } as const
 
 /** The prefix of all candidacies of an election, also used as the `serial` of commits. */
@@ -152,7 +152,7 @@ export const GROUP_PART = {
 } as const
 export type GroupPart = keyof typeof GROUP_PART
 
-/** The records that a group has once. */
+/** The names of the records of which each group has exactly one. */
 export const GROUP_SPEC = 'spec'
 export const GROUP_PUBLICATION = 'gen'
 
@@ -207,7 +207,7 @@ export function parseDrainKey(
   return { group: unescapeName(group), member }
 }
 
-/** No escaped name contains `%40`, so the keys of different principals never meet. */
+/** No escaped name contains `%40`, so the keys of different principals never collide. */
 export function requestKey(node: string, key: string, principal?: string): string {
   const of = principal === undefined ? '' : `%40${escapeName(principal)}`
   return `${FAMILY.request}/${escapeName(node)}${of}/${key}`
@@ -280,7 +280,7 @@ export function retentionKey(storedPrefix: string): string {
   return versionKey(storedPrefix, KEEP)
 }
 
-/** The subject of a rule is a prefix. Returns undefined for a key with another format. */
+/** For a retention rule, `subject` is a prefix. Returns undefined for a key of another format. */
 export function parseHistoryKey(
   stored: string,
 ): { readonly kind: 'rule' | 'version'; readonly subject: string } | undefined {
@@ -331,7 +331,7 @@ export interface RowName {
 
 const VERSION = '!v'
 
-/** No type begins with `!`, so this cannot be the key of a resource. */
+/** The key of a list's version. No type begins with `!`, so it never equals a resource's key. */
 export function listVersionKey(family: ListFamily, nsId: string, type: string): string {
   return `${heldPrefix(family, nsId)}${VERSION}/${type}`
 }
@@ -357,7 +357,7 @@ export function keyOfId(id: string): string {
   return BY_ID + id
 }
 
-/** The stored key of a resource with a primary key. Never equals one with an id. */
+/** The stored key of a resource with a primary key. It never collides with a key from `keyOfId`. */
 export function keyOfPrimary(value: string): string {
   const escaped = escapeName(value)
   return escaped.startsWith(BY_ID) ? `%7E${escaped.slice(BY_ID.length)}` : escaped
@@ -380,7 +380,7 @@ export function parseTypeKey(stored: string): { kind: 'type' | 'hold'; type: str
     : { kind: 'hold', type: stored.slice(2, slash) }
 }
 
-/** No escaped hostname has this form. */
+/** Written whenever a leaf gets a `match` rule. It cannot collide with an escaped hostname. */
 export const MATCH_RULES_KEY: string = `${FAMILY.host}/%match`
 
 export function hostKey(hostname: string): string {

@@ -6,19 +6,21 @@
 
 export const KV_LIMITS = {
   /**
-   * UTF-8 bytes of a key, also inside a lease. The key of a version has 41 more, and must fit
-   * `COMMIT_LIMITS.keyBytes`.
+   * UTF-8 bytes of a key, including a key inside a lease. The stored key of a version is 41 bytes
+   * longer, and must fit `COMMIT_LIMITS.keyBytes`.
    */
   keyBytes: 1_900,
   valueBytes: 1_024 * 1_024,
   /** Keys that one page of a search reads. */
   searchedKeys: 5_000,
   searchedValues: 1_000,
-  /** Keys in a page that says when each was changed, which reads their histories. */
+  /**
+   * Keys in a page that includes each key's last change, which requires reading their histories.
+   */
   detailedKeys: 250,
-  /** A page of a search in values ends with the value that exceeds this. */
+  /** A page of a value search ends after the value that brings the bytes read above this limit. */
   searchedBytes: 256 * 1_024,
-  /** Each put is compared with all of them. */
+  /** The number of syntax rules. Every put is checked against all of them. */
   syntaxRules: 256,
 } as const
 
@@ -28,7 +30,10 @@ export const HISTORY_LIMITS = {
   versions: 100,
   /** The size of all versions. Every node holds them in memory. */
   bytes: 64 * 1_024 * 1_024,
-  /** Counted for each version besides its record, for its key and its place in the view. A longer key counts in full. */
+  /**
+   * The overhead counted for each version in addition to its record, to cover its key and its entry
+   * in the view. If the key is longer than this, the key's length is counted instead.
+   */
   bytesEach: 1_024,
 } as const
 
@@ -38,19 +43,19 @@ export const SENTINEL_RULE_LIMITS = {
   /** The size of the rules of all applications. Every node holds them in memory. */
   totalBytes: 128 * 1_024 * 1_024,
   apps: 20_000,
-  /** Earlier versions of one kind. */
+  /** Earlier versions kept of one kind of rules. */
   versions: 20,
 } as const
 
 export const TXN_LIMITS = {
-  /** In both branches together. */
+  /** Operations in both branches together. */
   operations: 4_000,
 } as const
 
 export const MARKED_LIMITS = {
-  /** In one write. Each needs a compare. */
+  /** Steps in one write. Each step needs a compare. */
   steps: 64,
-  /** The keys and bytes of one list, which has no pages. */
+  /** The keys and bytes in one listing, which is not paginated. */
   listedKeys: 250_000,
   listedBytes: 128 * 1_024 * 1_024,
   /** The keys of all lists of one transaction. */
@@ -58,7 +63,10 @@ export const MARKED_LIMITS = {
   allListedBytes: 384 * 1_024 * 1_024,
   /** Deleted keys whose revisions a node remembers. */
   deletes: 100_000,
-  /** Conflicts before a write is rejected. Its client has set no condition that it could check. */
+  /**
+   * Conflicts before a write is rejected. The client has set no precondition of its own that it
+   * could check.
+   */
   losses: 50,
 } as const
 
@@ -80,18 +88,20 @@ export const LEASE_LIMITS = {
   keysPerLease: 1_000,
 } as const
 
-/** Counted for the place of a record in memory, besides its texts, in the share of a principal. */
+/**
+ * The memory overhead of a record, apart from its strings, that counts against a principal's share.
+ */
 export const RECORD_BYTES = 512
 
-/** What a list of holders names of each holder. */
+/** How many held items a list of holders shows for each holder. */
 export const HOLDINGS_LISTED = 10
 
-/** Holders of one owner that a call ends. */
+/** How many leases and sessions of one owner a single call revokes. */
 export const HOLDERS_ENDED = 500
 
 export const ELECTION_LIMITS = {
   nameBytes: 512,
-  /** After `%` and `/` are escaped. */
+  /** The size of the name after `%` and `/` are escaped. */
   escapedNameBytes: 600,
   candidateBytes: 512,
   candidates: 1_000,
@@ -105,7 +115,7 @@ export const GROUP_LIMITS = {
   /** UTF-8 bytes of the name of a group or a member, and of a label. */
   nameBytes: 128,
   shards: 20_000,
-  /** In all groups together, from all sources. */
+  /** Shards in all groups together, from all sources. */
   totalShards: 500_000,
   /** UTF-8 bytes in JSON, as stored. */
   shardIdBytes: 256,
@@ -113,23 +123,26 @@ export const GROUP_LIMITS = {
   members: 1_000,
   /** Drained members that a group remembers. */
   drained: 1_000,
-  /** The shards of a member are stored in one value. */
+  /** Limited because all shards of a member are stored in one value. */
   shardsPerMember: 1_000,
   weight: 1_000,
   labels: 16,
   checkpointBytes: 64 * 1_024,
-  /** Also the longest grace and cooldown. */
+  /** The longest wait, which is also the longest grace period and cooldown. */
   waitMs: 86_400_000,
   debounceMs: 60_000,
   /** Publications that are kept for display. */
   recent: 10,
 } as const
 
-/** For the checkpoints of instances and machines that are gone. */
+/** Limits for the checkpoints of instances and machines that have disappeared. */
 export const ABSENT_CHECKPOINT_LIMITS = {
-  /** Sentinel keeps six files of its metric log, and begins at least one each day. */
+  /**
+   * How long such a checkpoint is kept. Sentinel keeps six metric log files, and starts at least
+   * one new file each day.
+   */
   keepMs: 7 * 86_400_000,
-  /** These two are for one group. */
+  /** `count` and `bytes` apply to each group. */
   count: 10_000,
   bytes: 32 * 1_024 * 1_024,
   totalBytes: 128 * 1_024 * 1_024,
@@ -137,16 +150,16 @@ export const ABSENT_CHECKPOINT_LIMITS = {
 
 export const NAMESPACE_LIMITS = {
   nameCharacters: 64,
-  /** Levels below the root. A move compares each of them. */
+  /** Levels below the root. A move needs a compare for each level. */
   depth: 32,
-  /** In one answer. */
+  /** Namespaces in one response. */
   treeNodes: 10_000,
   /** UTF-8 bytes. */
   commentBytes: 1_024,
 } as const
 
 export const RESOURCE_LIMITS = {
-  /** In one write, also if it has many operations or replaces a list. */
+  /** Rows in one write, including a write that has many operations or replaces a list. */
   rows: 4_000,
   /** Rows in one write that move or get another primary key. Each needs a delete and a put. */
   rekeyedRows: 2_000,
@@ -163,8 +176,8 @@ export const RESOURCE_LIMITS = {
 } as const
 
 /**
- * JSON schemas of users. They are compiled to functions, which takes half a millisecond for each
- * part.
+ * Limits for users' JSON schemas. A schema is compiled to a function, which takes half a
+ * millisecond per part.
  */
 export const SCHEMA_LIMITS = {
   bytes: 32 * 1_024,
@@ -178,14 +191,17 @@ export const HOLD_MS = 5_000
 /** How often a write is retried after a conflict before it is rejected. */
 export const LOST_RACES_MAX = 5
 
-/** Patterns of users; see `patterns/patterns.ts`. */
+/** Limits for users' regular expressions; see `patterns/patterns.ts`. */
 export const PATTERN_LIMITS = {
   characters: 512,
-  /** In a compiled pattern. */
+  /** Instructions in a compiled pattern. */
   instructions: 1_000,
-  /** Instructions times characters in one match: 40 ms at most. */
+  /** Instructions times characters in one match. At this limit, a match takes at most 40 ms. */
   steps: 1_000_000,
-  /** Compiled patterns in the cache, in total and each. */
+  /**
+   * The cache of compiled patterns: their number, their total instructions, and the memory for each
+   * pattern.
+   */
   kept: 2_000,
   keptInstructions: 100_000,
   keptBytes: 64 * 1_024,
@@ -194,15 +210,21 @@ export const PATTERN_LIMITS = {
 export const SEARCH_LIMITS = {
   hits: 1_000,
   conditions: 16,
-  /** Patterns have a limit of their own. */
+  /** Characters in the value of a condition. Patterns have a separate limit. */
   valueCharacters: 4_096,
-  /** Steps before a search queues with other long ones: a millisecond or less. */
+  /**
+   * Steps that a search may take before it has to queue with other long searches. They take at most
+   * a millisecond.
+   */
   stepsAtOnce: 2_000,
-  /** Changes that a search adds to the index before it starts. With more, it is rejected. */
+  /**
+   * Pending changes that a search may add to the index before it starts. If more are pending, the
+   * search is rejected.
+   */
   behind: 100_000,
   /** Long searches in the queue. */
   waiting: 256,
-  /** The whole duration, with time in the queue. */
+  /** The total duration of a search, including time in the queue. */
   tookMs: 10_000,
 } as const
 
@@ -212,20 +234,20 @@ export const CHANGE_RING_LIMITS = { changes: 100_000, bytes: 64 * 1_024 * 1_024 
 export const IDEMPOTENCY_LIMITS = {
   keyCharacters: 64,
   /**
-   * A longer answer is not stored. A repeated request then learns that the first one was done, but
-   * not its answer.
+   * A longer answer is not stored. A retry then learns that the first request succeeded, but not
+   * its answer.
    */
   answerBytes: 1_024 * 1_024,
 } as const
 
-/** Each keeps a snapshot of the engine open. */
+/** The maximum number of concurrent backups. Each keeps an engine snapshot open. */
 export const BACKUPS_AT_ONCE = 8
 
-/** The restore of one subtree. */
+/** Limits for restoring one subtree. */
 export const SUBTREE_LIMITS = {
-  /** In memory: the subtree, all namespaces and types, and the keys of all other resources. */
+  /** The memory for the subtree, all namespaces and types, and the keys of all other resources. */
   bytes: 512 * 1_024 * 1_024,
-  /** Added for each of them. */
+  /** The overhead counted for each entry in memory. */
   entryBytes: 100,
   /** Changes of each action that the answer lists. */
   listed: 1_000,

@@ -36,7 +36,7 @@ export function namespaceNotFound(path: string): RegistryError {
   return new RegistryError('namespace_not_found', message, { details: { path } })
 }
 
-/** The subject of a sentence about a namespace. The path of the root is empty. */
+/** Names a namespace as the subject of an error message. The root's path is empty. */
 export function placeName(path: string): string {
   return path === '' ? 'The root' : `"${path}"`
 }
@@ -67,7 +67,7 @@ export function forbidden(message: string, details: ErrorDetails): RegistryError
 export interface Conflict {
   readonly key: string
   readonly expected: number
-  /** 0: the key does not exist. */
+  /** The key's current revision, or 0 if the key does not exist. */
   readonly actual: number
 }
 
@@ -110,7 +110,9 @@ export function checkKey(key: string, bytesMax: number = KV_LIMITS.keyBytes): vo
   checkText('key', key, bytesMax)
 }
 
-/** An empty prefix would delete everything. */
+/**
+ * Checks the prefix of a delete. An empty prefix is rejected, because it would delete everything.
+ */
 export function checkDeletePrefix(prefix: string): void {
   if (prefix === '') {
     throw invalidArgument('The prefix must have at least one byte.', { field: 'prefix' })

@@ -35,7 +35,7 @@ import { Lines } from './lines.ts'
 import { OriginalBytes } from './original-bytes.ts'
 import { parseHeader, parseLine, type BackupEntry } from './parse-line.ts'
 
-/** The reasons to doubt that a backup is the right one. */
+/** Reasons to suspect that the wrong backup is being restored. */
 export interface RestoreWarnings {
   /** The backup has no data, and the restore deletes some; see `data-records.ts`. */
   readonly isEmptyOverData?: true
@@ -61,7 +61,7 @@ export interface BackupSummary {
   readonly records: number
 }
 
-/** The number of keys that are attached to a lease, and the line of the first. */
+/** How many keys are attached to a lease, and the line number of the first of those keys. */
 interface LeaseUse {
   readonly line: number
   keys: number
@@ -73,9 +73,12 @@ const FAULTS: Readonly<Record<EntryFault, string>> = {
   lease: 'the key is not attached to the lease that it belongs to.',
 }
 
-/** Only the last line may lack its line end. */
+/** Matches a complete final line, which is the only line that may lack its line ending. */
 const WHOLE_END = /^\{"end":.*\}$/
-/** A shell that converts the output of a program may also change its characters beyond ASCII. */
+/**
+ * A hint for checksum errors. A shell that converts a program's output to UTF-16 may also change
+ * non-ASCII characters.
+ */
 const CONVERTED =
   ' The file was converted to UTF-16, which may have changed it; write backups with "rollcall backup FILE", not with ">".'
 
@@ -93,7 +96,7 @@ export class BackupReader {
   #isOver = false
   readonly #selfRegistrationOf: SelfRegistrationOf | undefined
 
-  /** Only the `records` of the summary depend on the argument. */
+  /** `selfRegistrationOf` only affects the `records` count of the summary. */
   constructor(selfRegistrationOf?: SelfRegistrationOf) {
     this.#selfRegistrationOf = selfRegistrationOf
   }
@@ -244,7 +247,7 @@ export async function checkBackup(
   return { revision: header.revision, createdMs: header.createdAt, keys, records }
 }
 
-/** Calls `deletesData` only for an empty backup. */
+/** Returns the warnings for a backup. Calls `deletesData` only if the backup contains no data. */
 export async function warningsOf(
   { header, records }: BackupSummary,
   deletesData: () => boolean | Promise<boolean>,

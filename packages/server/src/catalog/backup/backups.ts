@@ -11,18 +11,24 @@ import type { RestoreWarnings } from './backup-reader.ts'
 import { Spool } from './spool.ts'
 import { writeBackup } from './write-backup.ts'
 
-/** All content as of one revision, as the bytes of one file. Dispose it, even if it was not read. */
+/**
+ * A backup of the whole catalog at one revision, as a stream of bytes. The caller must dispose of
+ * it, even without reading it.
+ */
 export interface BackupFile extends AsyncDisposable {
   readonly revision: number
   readonly createdMs: number
-  /** Set if the file may lack the last writes: for how long this node has missed the majority. */
+  /**
+   * How long this node has been out of contact with the majority. Set only if the backup may lack
+   * the latest writes.
+   */
   readonly staleMs: number | undefined
   /** Small pieces, encoded on demand. Throws `unavailable` if the engine fails meanwhile. */
   readonly chunks: AsyncIterable<Uint8Array>
 }
 
 export interface BackupOptions {
-  /** Without a majority, returns the content of a member that still runs. */
+  /** If the cluster has no majority, back up the content of a member that is still running. */
   readonly mayBeStale?: boolean | undefined
 }
 
@@ -42,7 +48,7 @@ export interface RestoreAnswer extends WriteOutcome, RestoreWarnings {
   /** Revisions committed while the new content was being written; the restore replaced them. */
   readonly replacedWrites: number
   readonly tookMs: number
-  /** Absent for a subtree. */
+  /** Absent when only a subtree is restored. */
   readonly selfRegistered?: SelfRegisteredCounts
   /** What the restore would delete. Only for a dry run of the whole catalog. */
   readonly deleted?: Deletions
@@ -148,7 +154,7 @@ export class Backups {
     return { state, generation, progress, error: this.#error }
   }
 
-  /** Deletes the upload that a killed process left. */
+  /** Deletes any upload file that a killed process left behind. */
   async tidy(): Promise<void> {
     const { spoolFolder, log } = this.#core.options
     try {

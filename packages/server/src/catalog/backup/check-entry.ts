@@ -57,7 +57,7 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
 
 const ANY_FAMILY = /^[a-z]\//
 
-/** Returns undefined for a valid entry. */
+/** Returns the invalid part of an entry, or undefined if the entry is valid. */
 export function faultOf(entry: BackupEntry): EntryFault | undefined {
   if (!ANY_FAMILY.test(entry.key)) return 'key'
   return CHECKS.get(entry.key.charAt(0))?.(entry)
@@ -73,7 +73,8 @@ function checkLease({ key, value, lease }: BackupEntry): EntryFault | undefined 
   const place = key.startsWith(LEASE_PREFIX) ? parseLeaseKey(key) : undefined
   if (!place) return 'key'
   const { id } = place
-  // The catalog builds these keys from the id, so it would never find another notation of the number.
+  // The catalog builds these keys from the lease id, so it would never find a key that spells the
+  // number differently.
   const isPlain =
     id > 0 && key === (place.kind === 'meta' ? leaseMetaKey(id) : leaseInnerKey(id, place.key))
   if (!isPlain) return 'key'

@@ -1,6 +1,6 @@
 /**
- * Checks that namespaces form a tree, and that all content is in an existing namespace. In a backup
- * from another source, this may be wrong although each entry is valid.
+ * Checks that namespaces form a tree, and that all content is in an existing namespace. A backup
+ * from another source may break these rules even if each entry is valid by itself.
  *
  * @module
  */
@@ -19,7 +19,7 @@ interface TreeLink {
   readonly parent: string
   readonly name: string
   readonly line: number
-  /** Whether there is also a key with its name. */
+  /** Whether the backup also has the key that maps the namespace's name to its id. */
   isNamed: boolean
 }
 
@@ -33,7 +33,7 @@ export class TreeCheck {
     }
   }
 
-  /** Throws `invalid_backup`. */
+  /** Checks the next entry. Throws `invalid_backup`. */
   take(entry: BackupEntry, line: number): void {
     const family = entry.key.charAt(0)
     if (family === FAMILY.namespace) this.#takeNamespace(entry, line)
@@ -42,8 +42,8 @@ export class TreeCheck {
   }
 
   /**
-   * Throws `invalid_backup` if a namespace is not connected to the root, or has no key with its
-   * name.
+   * Throws `invalid_backup` if a namespace is not connected to the root, or if the key that maps
+   * its name to its id is missing.
    */
   finish(): void {
     const rooted = new Set([ROOT_ID])

@@ -1,7 +1,7 @@
 /**
- * Tells data from the records that fill an empty catalog by themselves, such as the machines of
- * agents, services that register themselves, and leases with their keys. A catalog or a backup
- * without data is empty, however many of those it has.
+ * Distinguishes user data from records that appear in an empty catalog automatically, such as
+ * agents' machines, self-registered services, and leases with their keys. A catalog or backup
+ * without user data counts as empty, however many automatic records it has.
  *
  * @module
  */
@@ -15,7 +15,10 @@ import { FAMILY, GROUP_PART, GROUP_SPEC, parseDefinitionKey } from '../key-schem
 import { POOL_ID, ROOT_ID } from '../namespaces/namespace-record.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
 
-/** See `key-schema.ts`. Without namespaces, every machine that registers is put into the pool. */
+/**
+ * Matches the stored keys of user data; see `key-schema.ts`. Machines in the pool do not count,
+ * because every machine that registers without namespaces is put into the pool.
+ */
 const DATA = new RegExp(
   `^(?:${[
     `${FAMILY.kv}/`,
@@ -28,7 +31,7 @@ const DATA = new RegExp(
   ].join('|')})`,
 )
 
-/** Expects a valid entry. */
+/** Whether an entry is user data. The entry must be valid. */
 export function isData(
   { key, value, lease }: RestoredEntry,
   selfRegistrationOf: SelfRegistrationOf | undefined,
@@ -39,14 +42,14 @@ export function isData(
   return selfRegistrationOf?.(decodeJson(value) as Definition) === undefined
 }
 
-/** A catalog whose content is read beside its view. */
+/** What is needed to read a catalog's content directly from the engine, bypassing the view. */
 export interface CountedCatalog {
   readonly engine: Pick<Engine, 'snapshot' | 'range'>
   readonly clock: Clock
   readonly selfRegistrationOf?: SelfRegistrationOf | undefined
 }
 
-/** Reads the whole content of the engine. */
+/** Counts the entries that are user data. Reads the whole content of the engine. */
 export async function countData(catalog: CountedCatalog): Promise<number> {
   const { engine, clock, selfRegistrationOf } = catalog
   await using snapshot = await engine.snapshot()

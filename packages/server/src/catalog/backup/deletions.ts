@@ -12,7 +12,10 @@ import { FAMILY, GROUP_PART, GROUP_SPEC } from '../key-schema.ts'
 import { decodeRules } from '../sentinel/rule-table.ts'
 import type { RestoredEntry } from '../engine/restore-check.ts'
 
-/** The stored keys that stand for one thing of each kind; see `key-schema.ts`. */
+/**
+ * For each kind of object, a pattern that matches exactly one stored key per object; see
+ * `key-schema.ts`.
+ */
 const KINDS = {
   keys: `${FAMILY.kv}/`,
   versions: `${FAMILY.history}/[^!]`,
@@ -37,7 +40,10 @@ const PATTERNS = Object.entries(KINDS).map(
 
 export type Deletions = Readonly<Record<Kind | 'persistentInstances', number>>
 
-/** Reads `backup` to its end. Persistent instances have rules of their own, and are not counted. */
+/**
+ * Counts, by kind, the objects in `present` that `backup` lacks. Reads `backup` to its end.
+ * Persistent instances follow separate rules and are not counted here.
+ */
 export async function countDeletions(
   present: Snapshot,
   backup: AsyncIterable<readonly RestoredEntry[]>,
@@ -66,7 +72,10 @@ export async function countDeletions(
   }
 }
 
-/** The rules of one kind are one value, and have no ids. So a changed rule counts as deleted. */
+/**
+ * Counts the Sentinel rules that the backup lacks. All rules of one kind are stored as one value
+ * and have no ids, so a changed rule counts as deleted.
+ */
 function lostRules(present: KeyValue, saved: RestoredEntry | undefined): number {
   const textsOf = (entry: RestoredEntry | undefined): string[] =>
     ((entry && decodeRules(entry.value)) ?? []).map((rule) => JSON.stringify(rule))

@@ -20,9 +20,9 @@ import type { LeaseKind } from '../leases/lease-meta.ts'
 import type { KeyValue, Lease } from '../engine.ts'
 
 const KEY_BYTES = 200
-/** Other records are decoded and indexed. */
+/** Estimated memory use of other records, which the view decodes and indexes. */
 const RECORD = { factor: 3, bytes: 500 } as const
-/** A definition also becomes an instance. */
+/** Estimated extra memory for a definition, which also becomes an instance. */
 const INSTANCE_BYTES = 2_000
 
 export const FORMAT = 'rollcall-backup'
@@ -30,12 +30,13 @@ export const FORMAT = 'rollcall-backup'
 export const VERSION = 1
 
 /**
- * The generation in the header of a backup that may lack the last writes; no content has it. Earlier
- * releases would reject a header with a further field, and this backup may be the only one left.
+ * The generation in the header that marks a backup as stale (it may lack the latest writes). Real
+ * content never has this generation. A separate header field is not an option: earlier releases
+ * would reject it, and a stale backup may be the only backup left.
  */
 export const STALE_GENERATION = 0
 
-/** A value of 1 MiB in base64, a key with every character escaped, and some room. */
+/** Enough for a 1 MiB value in base64 and a key with every character escaped, plus a margin. */
 export const LINE_MAX_BYTES = 2 * 1_024 * 1_024
 
 /** Far more than a node can hold. The limit keeps a large file from filling the memory. */
@@ -52,7 +53,7 @@ export interface BackupHeader {
 
 /** An engine lease with keys in the backup. */
 export interface BackupLease extends Lease {
-  /** Empty for the lease of a single key inside a raftd lease. */
+  /** The lease's name. Empty for the lease of a single key inside a raftd lease. */
   readonly name: string
   readonly kind: LeaseKind
 }
@@ -90,8 +91,9 @@ export function endLine({ count, sha256, revision }: BackupEnd): string {
 const { member, assignment, ack } = GROUP_PART
 
 /**
- * Keys that are valid only for running processes: candidacies, members of groups with their shards,
- * holds, records of idempotent requests, and the life of sessions.
+ * Keys that backups omit, because they are valid only for running processes: candidacies, group
+ * members and their shards, holds, records of idempotent requests, and the `alive` keys of
+ * sessions.
  */
 const NOT_KEPT: readonly RegExp[] = [
   new RegExp(`^(?:${FAMILY.election}|${FAMILY.request}|nodes)/`),
@@ -139,7 +141,10 @@ export type BackupFault =
   | 'truncated'
   | 'after_end'
 
-/** `line` counts from 1. `message` is a sentence that follows it. */
+/**
+ * Creates the error for an invalid backup. `line` counts from 1, and `message` is the sentence that
+ * follows the line number.
+ */
 export function invalidBackup(line: number, reason: BackupFault, message: string): RegistryError {
   return new RegistryError('invalid_backup', `Line ${line}: ${message}`, {
     details: { line, reason },

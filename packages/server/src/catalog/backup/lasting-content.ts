@@ -10,8 +10,9 @@ import { FAMILY } from '../key-schema.ts'
 import { isKept } from './format.ts'
 
 /**
- * Omits what a backup omits: the copied keys get new revisions, which would change the order of a
- * queue and give its lock to a waiter. Keeps the records of idempotent requests, which clients repeat.
+ * Returns a snapshot's content without the keys that a backup omits. Copied keys get new revisions,
+ * which could reorder a queue and give its lock to a waiter. Unlike a backup, the result keeps the
+ * records of idempotent requests, because clients may retry those requests.
  */
 export function lastingContent(snapshot: Snapshot): Restorable {
   const isLasting = ({ key }: KeyValue): boolean =>

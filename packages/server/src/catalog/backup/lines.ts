@@ -25,7 +25,7 @@ export class Lines {
     }
   }
 
-  /** Returns the last line if it has no end. */
+  /** Returns the last line if it has no line ending. */
   rest(): Buffer | undefined {
     return this.#heldBytes > 0 ? this.#take() : undefined
   }

@@ -1,6 +1,7 @@
 /**
- * Undoes what shells, editors and transfers do to a backup: UTF-16, a byte-order mark, and other
- * line ends. A backup has none of them, and its checksum proves that the result is the original.
+ * Undoes the changes that shells, editors and file transfers make to a backup: conversion to
+ * UTF-16, a byte-order mark, and different line endings. An original backup has none of these, and
+ * its checksum proves that the result equals the original.
  *
  * @module
  */
@@ -11,7 +12,7 @@ const CR = 13
 const LF = 10
 const UTF8_MARK = 'efbbbf'
 const MARK_BYTES = 3
-/** The mark, or the "{" with which a backup begins. */
+/** UTF-16 encodings by the first two bytes: a byte-order mark, or the "{" that starts a backup. */
 const UTF16: Readonly<Record<string, string>> = {
   fffe: 'utf-16le',
   feff: 'utf-16be',
@@ -29,7 +30,7 @@ export class OriginalBytes {
     return this.#decoder !== undefined
   }
 
-  /** Returns the chunk itself if it needs no change. */
+  /** Converts a chunk back to its original bytes. Does not copy a chunk that needs no change. */
   of(chunk: Uint8Array): Buffer {
     const bytes = this.#afterStart(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length))
     const text = this.#decoder?.decode(bytes, { stream: true })

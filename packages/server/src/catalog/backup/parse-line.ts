@@ -22,7 +22,7 @@ import {
 export interface BackupEntry {
   readonly key: string
   readonly value: Buffer
-  /** 0: none. */
+  /** The id of the key's lease, or 0 if the key has no lease. */
   readonly lease: number
 }
 

@@ -36,7 +36,7 @@ import { viewBytesOf } from './format.ts'
  */
 export type RestoreState = 'idle' | 'verifying' | 'writing' | 'flipping' | 'cleaning'
 
-/** A page of entries for the engine. */
+/** The size limits for one page of entries that is passed to the engine. */
 const PAGE = { entries: 1_000, bytes: 512 * 1_024 }
 /** After this many bytes, check again whether the rest fits on the disk. */
 const LOOK_EVERY_BYTES = 1_024 * 1_024
@@ -54,17 +54,17 @@ export interface RestoreRunOptions extends DefinitionChoice {
   readonly isDryRun: boolean
   /** The size of the upload, if known. */
   readonly bytes: number | undefined
-  /** Cancels the restore, unless the new content is valid already. */
+  /** Cancels the restore, unless the new content has already replaced the old. */
   readonly signal: AbortSignal
   readonly onStep: (step: RestoreProgress) => void
 }
 
 export interface RestoreRunAnswer extends RestoreWarnings {
   readonly count: number
-  /** Undefined for a dry run. */
+  /** The outcome of the restore. Undefined for a dry run. */
   readonly replaced: RestoreOutcome | undefined
   readonly selfRegistered: SelfRegisteredCounts
-  /** Only for a dry run. */
+  /** What the restore would delete. Set only for a dry run. */
   readonly deleted?: Deletions
 }
 
@@ -96,7 +96,10 @@ async function preview(
   return { selfRegistered, deleted: { ...others, persistentInstances } }
 }
 
-/** Writes the definitions last, while a hold keeps all nodes from changing them. */
+/**
+ * Replaces the catalog's content. Definitions are written last, while a hold prevents all nodes
+ * from changing them.
+ */
 async function replace(
   spool: Spool,
   { header: { revision }, leases }: BackupSummary,
@@ -169,7 +172,10 @@ async function receive(
   return summary
 }
 
-/** Ends with the upload, or immediately when `signal` aborts, even if the client sends nothing. */
+/**
+ * Yields the chunks of the upload. Throws as soon as `signal` aborts, even if the client is sending
+ * nothing.
+ */
 export async function* untilStopped<Chunk>(
   upload: AsyncIterable<Chunk>,
   signal: AbortSignal,
@@ -182,12 +188,15 @@ export async function* untilStopped<Chunk>(
       yield next.value
     }
   } finally {
-    // The client may never respond to this.
+    // Not awaited, because the call may never finish if the client is silent.
     void chunks.return?.()
   }
 }
 
-/** `Promise.race` with a promise that lives long would keep all other results in memory. */
+/**
+ * Resolves like `next`, but rejects when `signal` aborts. `Promise.race` with a long-lived promise
+ * would keep every result in memory.
+ */
 function unlessStopped<T>(next: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const stop = () => {
@@ -225,7 +234,7 @@ async function* pagesOf(
     readBytes += chunk.length
     onProgress(share(readBytes, spool.bytes))
   }
-  // Detects a disk that returns other bytes than were written.
+  // Detects disk corruption: bytes that differ from the bytes that were written.
   reader.finish()
   yield page.take()
 }

@@ -1,7 +1,7 @@
 /**
- * Chooses the definitions of persistent instances for the restored content. Those that programs have
- * registered for themselves describe what runs now, so the present ones stay. All others come from
- * the backup.
+ * Chooses which definitions of persistent instances the restored catalog contains. Definitions that
+ * programs registered for themselves describe what is running now, so the restore keeps the current
+ * ones. All other definitions come from the backup.
  *
  * @module
  */
@@ -18,31 +18,33 @@ import type { CountedCatalog } from './data-records.ts'
 export const DEFINITIONS_PREFIX: string = `${FAMILY.definition}/`
 const PAGE_ENTRIES = 1_000
 
-/** The numbers of services that programs have registered for themselves. */
+/** Counts of self-registered services, which programs have registered for themselves. */
 export interface SelfRegisteredCounts {
   /** The definitions that the registry has now. A restore keeps all of them. */
   readonly kept: number
-  /** The definitions that only the backup has: those that the restore adds, and those that it skips. */
+  /**
+   * Of the definitions that only the backup has, how many the restore adds and how many it skips.
+   */
   readonly restored: number
   readonly skipped: number
 }
 
 export interface RestoredDefinitions {
-  /** Sorted. */
+  /** The definition entries of the restored catalog, sorted by key. */
   readonly entries: Iterable<RestoredEntry>
   /** The entries that come from the present content. */
   readonly kept: readonly KeyValue[]
   readonly selfRegistered: SelfRegisteredCounts
-  /** Present definitions that the new content lacks. */
+  /** How many current definitions the restored catalog lacks. */
   readonly deleted: number
 }
 
 export interface DefinitionChoice extends CountedCatalog {
-  /** Adds the registrations of the backup even if the registry has some. */
+  /** Adds the backup's self-registered services even if the registry already has some. */
   readonly withSelfRegistered: boolean
 }
 
-/** `saved`: the entries of the backup below `DEFINITIONS_PREFIX`. */
+/** Merges the current definitions with `saved`, the backup's entries below `DEFINITIONS_PREFIX`. */
 export async function restoredDefinitions(
   saved: readonly RestoredEntry[],
   choice: DefinitionChoice,

@@ -1,6 +1,6 @@
 /**
- * The file of a backup on the disk, while it is being restored. The next start of the node deletes
- * a file that a killed process left.
+ * The temporary file that holds an uploaded backup during a restore. If the process is killed, the
+ * node deletes the leftover file at its next start.
  *
  * @module
  */
@@ -25,8 +25,8 @@ export class Spool implements AsyncDisposable {
   }
 
   /**
-   * Replaces a file that was left. Throws `engine_full`, or `unavailable` if the folder cannot be
-   * used.
+   * Creates the file, replacing any leftover file. Throws `engine_full`, or `unavailable` if the
+   * folder cannot be used.
    */
   static async open(folder: string): Promise<Spool> {
     return await onDisk(folder, async () => {
@@ -36,7 +36,7 @@ export class Spool implements AsyncDisposable {
     })
   }
 
-  /** Deletes a file that was left. */
+  /** Deletes the spool folder with any leftover file. */
   static async remove(folder: string): Promise<void> {
     await rm(folder, { recursive: true, force: true })
   }

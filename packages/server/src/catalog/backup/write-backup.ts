@@ -20,7 +20,7 @@ import {
   type BackupLease,
 } from './format.ts'
 
-/** Keys in one chunk. A whole page would take several slices. */
+/** Keys per chunk. Encoding a whole page at once would take several time slices. */
 const ENTRIES_PER_PIECE = 256
 /** Leases in one chunk. */
 const LEASES_PER_PIECE = 1_000
@@ -49,7 +49,8 @@ export async function* writeBackup(
     hash.update(bytes)
     return bytes
   }
-  // This omits the leases of idempotent requests and of candidacies.
+  // The leases that keys in the backup use. Leases of idempotent requests and of candidacies are
+  // therefore omitted.
   const used = new Map<number, LeaseUse>()
   let count = 0
   yield hashed(headerLine({ generation, revision, createdAt: createdMs }))

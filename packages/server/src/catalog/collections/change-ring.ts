@@ -15,7 +15,10 @@ export interface RingLimits {
   readonly bytes: number
 }
 
-/** The shares of the node's memory limit. `docs/reference/memory.md` lists them. */
+/**
+ * The fraction of the node's memory limit that each feed may use. `docs/reference/memory.md` lists
+ * the fractions.
+ */
 const SHARES = { keys: 0.025, namespaces: 0.01, deletes: 0.005 } as const
 
 export type FeedLimits = Readonly<Record<keyof typeof SHARES, RingLimits>>
@@ -37,7 +40,10 @@ export function feedLimitsFor(memoryBytes: number = Infinity): FeedLimits {
 export class ChangeRing<Change> implements MemoryHolder {
   readonly #bytesOfChange: (change: Change) => number
   readonly #limits: RingLimits
-  /** Items before `#start` were dropped. The array is cut from time to time. */
+  /**
+   * The stored revisions. Items before `#start` were dropped, and the array is compacted from time
+   * to time.
+   */
   #kept: (RevisionChanges<Change> | undefined)[] = []
   #start = 0
   #changes = 0
@@ -49,7 +55,7 @@ export class ChangeRing<Change> implements MemoryHolder {
     this.#limits = limits
   }
 
-  /** Changes up to this revision are unknown. */
+  /** Changes up to and including this revision are no longer available. */
   get floor(): number {
     return this.#floor
   }

@@ -1,5 +1,5 @@
 /**
- * The sorted map of a library.
+ * A sorted map, built on the B-tree of `sorted-btree`.
  *
  * @module
  */
@@ -26,9 +26,10 @@ export class OrderedMap<Key, Value> extends Tree<Key, Value> {
   }
 
   /**
-   * Deletes keys, which must be identical to those in the map, and returns how many existed. Keys
-   * of one list or prefix are adjacent, so they are removed in one walk as long as it does not pass
-   * more other keys. Ten thousand single deletes would block the event loop.
+   * Deletes keys and returns how many existed. The keys must be identical (`===`) to those in the
+   * map. Ten thousand single deletes would block the event loop, and the keys of one list or prefix
+   * are adjacent, so they are removed in one range walk. If the walk skips more keys than there are
+   * to delete, the remaining keys are deleted one by one.
    */
   override deleteKeys(keys: readonly Key[]): number {
     if (keys.length < 2) return super.deleteKeys([...keys])

@@ -47,7 +47,7 @@ export class ShardedMap<Value> {
     for (let at = 0; at < key.length; at += 1) hash = (Math.imul(hash, 31) + key.charCodeAt(at)) | 0
     // The low bits of the sum hardly depend on the first characters.
     const number = (hash ^ (hash >>> 15)) & (SHARDS * SHARDS - 1)
-    // The first map gets one part of all keys, the second three parts, the last 127.
+    // The square root makes the sizes uneven: the maps get keys in the ratio 1 : 3 : 5 : … : 127.
     return this.#shards[Math.floor(Math.sqrt(number))] as Map<string, Value>
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Locks on a type. A node *holds* a type while it writes more resources at once than a commit can
- * compare, or while it changes the description of the type. All other writes compare the key of the
- * hold, so nothing of the type changes on any node meanwhile. The key also changes on release, so
- * that writers which read the view before have to start again.
+ * Locks on resource types. A node *holds* a type while it writes more resources at once than a
+ * commit can compare, or while it changes the type's description. Every other write compares the
+ * hold's key, so no node can change anything of that type in the meantime. Releasing the hold also
+ * changes the key, so writers that read the view earlier have to retry.
  *
- * The key is attached to a lease of a few seconds. If the holder stops, the hold ends soon.
+ * The key is attached to a lease of a few seconds, so the hold expires soon if the holder stops.
  *
  * @module
  */
@@ -23,9 +23,11 @@ import { RequestLeases } from '../idempotency/request-leases.ts'
 export interface Hold {
   readonly type: string
   readonly lease: number
-  /** True while the hold lasts. */
+  /** A compare that succeeds while the hold lasts. */
   readonly compare: Compare
-  /** Ends the hold, in the commit for which it was taken. */
+  /**
+   * The operation that releases the hold. It belongs in the commit for which the hold was taken.
+   */
   readonly release: Operation
 }
 
@@ -43,7 +45,10 @@ export class Holds {
     this.#leases = new RequestLeases({ engine, clock, keptMs: HOLD_MS, sharedMs: SHARED_MS })
   }
 
-  /** The type is not held, and was not since the view was read. */
+  /**
+   * Returns a compare that succeeds if the type is not held, and has not been held since the view
+   * was read.
+   */
   isAsSeen(type: string): Compare {
     const { revision, isHeld } = this.#core.tables.types.hold(type)
     const key = holdKey(type)
@@ -52,14 +57,14 @@ export class Holds {
     return unchanged(key, revision)
   }
 
-  /** Waits until the type is free in the view. */
+  /** Waits until the view shows that the type is not held. */
   free(type: string): Promise<void> {
     return untilReleased(this.#core, type, () => held(type))
   }
 
   /**
-   * Runs `act` while this node holds the type. The commit of `act` ends the hold with `release`. If
-   * `act` loses a race or fails, the hold is ended here.
+   * Runs `act` while this node holds the type. `act` must include `hold.release` in its commit. If
+   * `act` loses a race or fails, this method releases the hold.
    */
   async during<T>(type: string, act: (hold: Hold) => Promise<T | Lost>): Promise<T | Lost> {
     const hold = await this.#take(type)
@@ -72,7 +77,7 @@ export class Holds {
     return answer
   }
 
-  /** Takes the type, and waits until the view has all earlier writes. */
+  /** Acquires the hold on a type, and waits until the view has all earlier writes. */
   async #take(type: string): Promise<Hold | Lost> {
     await this.free(type)
     const key = holdKey(type)
@@ -93,7 +98,9 @@ export class Holds {
     })
   }
 
-  /** Ends a hold without a write. If that fails, the hold ends with its lease. */
+  /**
+   * Releases a hold without writing anything else. If that fails, the hold expires with its lease.
+   */
   async #release({ compare, release }: Hold): Promise<void> {
     try {
       await this.#core.write([release], [compare])
@@ -106,7 +113,10 @@ export class Holds {
   }
 }
 
-/** Waits until a hold has ended in the view. Rejects with `late()` if the view stops changing before. */
+/**
+ * Waits until the view shows that a hold has been released. Rejects with `late()` if the view stops
+ * changing before then.
+ */
 export async function untilReleased(
   core: CatalogCore,
   name: string,

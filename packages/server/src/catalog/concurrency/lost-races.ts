@@ -22,13 +22,15 @@ export class Lost {
 }
 
 /**
- * The first pause comes after the second conflict, since waiting for the view was a pause already.
+ * The base delay of the exponential backoff. Backoff starts after the second conflict, because
+ * waiting for the view already delays the first retry.
  */
 const PAUSE_MS = 4
 
 /**
- * Repeats a write until its commit succeeds. Each attempt reads the view again. Rejects with
- * `revision_conflict` after five conflicts, or `lossesMax`. `what` names the object in the message.
+ * Retries a write until its commit succeeds. Each attempt reads the view again. Rejects with
+ * `revision_conflict` after five conflicts, or after `lossesMax` conflicts if given. `what` names
+ * the object in the error message.
  */
 export async function untilWon<Answer>(
   core: CatalogCore,

@@ -55,7 +55,7 @@ export class WriteQueue {
     const lane = this.#lane(name)
     const before = lane.exclusive ? [lane.exclusive, ...lane.shared] : [...lane.shared]
     lane.exclusive = done
-    // This write waits for them, and later writes wait for this one.
+    // This write waits for the shared writes, so later writes only need to wait for this write.
     lane.shared.clear()
     return before
   }

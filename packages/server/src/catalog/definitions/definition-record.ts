@@ -11,17 +11,23 @@ import type { DefinedPlace } from '../key-schema.ts'
 const { session: _session, persistent: _persistent, ...REGISTERED } = RegisterBody.properties
 
 const Key = Type.String({ minLength: 1, maxLength: 320 })
-/** Until the first result. Without it, and with `critical`, the instance is `starting`. */
+/**
+ * The status of a check until its first result. If it is absent or `critical`, the instance is
+ * `starting`.
+ */
 const FirstStatus = Type.Optional(Type.Enum(['passing', 'warning', 'critical']))
 const Token = Type.String({ pattern: "^[\\w!#$%&'*+.^`|~-]{1,256}$" })
 const HeaderValue = Type.String({ pattern: '^[^\\x00-\\x08\\x0a-\\x1f\\x7f]*$', maxLength: 8_192 })
 
 const CalledCheck = Type.Object({
   ...NativeCheck.properties,
-  /** With a key, the record has the state of the check. All checks have one, or none. */
+  /**
+   * If the check has a key, the instance record includes the check's state. Either all checks have
+   * a key, or none does.
+   */
   key: Type.Optional(Key),
   firstStatus: FirstStatus,
-  /** See `HttpOptions`. No reader of the instance sees these. */
+  /** See `HttpOptions`. These options are hidden from clients that read the instance. */
   http: Type.Optional(
     Type.Object({
       method: Type.Optional(Token),
@@ -36,7 +42,7 @@ export type CalledCheck = Static<typeof CalledCheck>
 
 const ReportedCheck = Type.Object({
   key: Key,
-  /** Without it, the last report holds for ever. */
+  /** How long a report stays valid. If absent, the last report never expires. */
   ttlMs: Type.Optional(Type.Integer({ minimum: 1 })),
   firstStatus: FirstStatus,
 })
@@ -48,7 +54,7 @@ export const Definition = Type.Object({
   reported: Type.Optional(Type.Array(ReportedCheck)),
   foreign: Type.Optional(Type.String()),
   registrant: Type.Optional(Type.String()),
-  /** Where the registration came from. Only with checks. */
+  /** Where the registration came from. Stored only if the instance has checks. */
   origin: Type.Optional(
     Type.Object({ address: Type.Optional(Type.String()), machine: Type.Optional(Type.String()) }),
   ),
@@ -70,10 +76,10 @@ export interface SelfRegistration {
   readonly isService: boolean
 }
 
-/** Returns undefined for all other definitions. */
+/** Describes a self-registered definition. Returns undefined for all other definitions. */
 export type SelfRegistrationOf = (definition: Definition) => SelfRegistration | undefined
 
-/** One patch for all changes of operators. */
+/** All changes that operators have made to an instance, merged into one patch. */
 export interface Edits extends PatchBody {
   /** Who has set `statusOverride`: a protocol, or `operator`. Releases before 0.6.0 did not store it. */
   readonly overrideSetBy?: string
@@ -110,7 +116,10 @@ export function isPlace({ env, service, zone, id }: DefinedPlace): boolean {
 /** The schemas of the two records. */
 export const DEFINITION_PARTS = { definition: Definition, edits: PatchBody }
 
-/** Omits the edits of values that a new definition changes, since it is the later decision. */
+/**
+ * Returns the edits that survive a new definition. If the new definition changes an edited value,
+ * the edit is dropped, because the definition is the more recent decision.
+ */
 export function lastingEdits(edits: Edits, before: Definition, after: Definition): Edits {
   const { weight, metadata, ...others } = edits
   const pairs = Object.entries(metadata ?? {}).filter(

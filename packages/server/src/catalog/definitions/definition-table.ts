@@ -9,9 +9,9 @@ import { editsFromStored, type Definition, type Edits } from './definition-recor
 export interface StoredDefinition {
   readonly place: DefinedPlace
   readonly definition: Definition
-  /** The revision of its first registration, or of the restore that has brought it. */
+  /** The revision of the first registration, or of the restore that added the definition. */
   readonly createRevision: number
-  /** The revision of its last change, which edits are not. */
+  /** The revision of the definition's last change. Operators' edits do not count as changes. */
   readonly revision: number
 }
 

@@ -18,16 +18,16 @@ export interface DefinitionOutcome {
 
 export interface PutOptions {
   readonly countMax: number
-  /** Gives an equal definition a new revision too. */
+  /** Writes a new revision even if the definition is unchanged. */
   readonly isForced: boolean
 }
 
 const NO_EDITS: Edits = Object.freeze({})
 
-/** The definitions of persistent instances. Reads find none before the first view exists. */
+/** The definitions of persistent instances. Until the first view is built, reads return nothing. */
 export class Definitions {
   readonly #core: CatalogCore
-  /** New definitions whose commit is on its way. */
+  /** The number of new definitions whose commits are in flight. */
   #creating = 0
 
   constructor(core: CatalogCore) {
@@ -52,8 +52,9 @@ export class Definitions {
   }
 
   /**
-   * Calls `listener` during each change, and without a place when any may have changed. It must not
-   * read the view yet.
+   * Calls `listener` with the place of each changed definition, or without a place when any
+   * definition may have changed. The listener runs while the view is being updated, so it must not
+   * read the view.
    */
   follow(listener: (place?: DefinedPlace) => void): () => void {
     let followed: DefinitionTable | undefined
@@ -87,17 +88,20 @@ export class Definitions {
     })
   }
 
-  /** Has no effect if the definition has changed since. */
+  /** Replaces a definition, unless it has changed since it was read. */
   async replace({ place, revision }: StoredDefinition, definition: Definition): Promise<void> {
     await this.#whileAt(place, revision, () => this.#puts(place, definition, this.get(place)))
   }
 
-  /** Has no effect if the definition has changed since. */
+  /** Stores operators' edits, unless the definition has changed since it was read. */
   async edit({ place, revision }: StoredDefinition, edits: Edits): Promise<void> {
     await this.#whileAt(place, revision, () => [editsWrite(place, edits)])
   }
 
-  /** With `ifRevision`, it has no effect on a definition that has changed since. */
+  /**
+   * Deletes a definition and its edits. If `ifRevision` is given, does nothing if the definition
+   * has changed since that revision.
+   */
   async remove(place: DefinedPlace, ifRevision?: number): Promise<void> {
     const removal: Operation = { kind: 'delete', key: definitionKey(place) }
     const then = [removal, editsWrite(place, NO_EDITS)]
@@ -138,7 +142,8 @@ export class Definitions {
     const revision = await this.#commit(compares, this.#puts(place, definition, before))
     if (revision instanceof Lost) return revision
     const createRevision = before?.createRevision ?? revision
-    // The record of the instance then shares its texts and lists with the view.
+    // Prefer the view's object, so that the instance record shares its strings and arrays with the
+    // view.
     const seen = this.get(place)
     const stored =
       seen?.revision === revision ? seen : { place, definition, createRevision, revision }
@@ -160,8 +165,9 @@ export class Definitions {
   }
 
   /**
-   * Commits unless the definition has changed since a revision. A restore that overtakes the commit
-   * and keeps the definition gives it a new revision, which does not count as a change.
+   * Commits unless the definition has changed after revision `since`. If a restore finishes before
+   * the commit and keeps the definition, the definition gets a new revision, but that does not
+   * count as a change.
    */
   async #whileAt(place: DefinedPlace, since: number, then: () => Operation[]): Promise<void> {
     const table = this.#table

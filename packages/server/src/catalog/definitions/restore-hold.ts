@@ -1,9 +1,10 @@
 /**
- * Delays the writes of definitions on all nodes during the last step of a restore, which copies some
- * of them into the new content. The hold is a key of the old content, so it ends with the restore. Its
- * lease ends it if the restoring node stops.
+ * Blocks writes to definitions on all nodes during the last step of a restore, which copies some
+ * definitions into the new content. The hold is a key in the old content, so it disappears when the
+ * restore completes. If the restoring node stops, the hold expires with its lease.
  *
- * It has the form of the hold of a type, which backups and the views of all releases know.
+ * The key has the same format as a hold on a resource type, which backups and the views of all
+ * releases already recognise.
  *
  * @module
  */
@@ -18,12 +19,15 @@ import { HOLD_MS } from '../limits.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import { unavailable } from '../refusals.ts'
 
-/** No type begins with `!`. */
+/** Cannot collide with a resource type, because no type name begins with `!`. */
 const NAME = '!definitions'
 const IS_FREE: Compare = { kind: 'exists', key: holdKey(NAME), exists: false }
 
 export interface RestoreHold extends AsyncDisposable {
-  /** Rejects with `unavailable` if the hold has ended, so that definitions may have changed. */
+  /**
+   * Renews the hold. Rejects with `unavailable` if it has expired, in which case definitions may
+   * have changed.
+   */
   confirm(): Promise<void>
 }
 
@@ -48,15 +52,17 @@ export async function holdDefinitions(
     confirm,
     async [Symbol.asyncDispose](): Promise<void> {
       await renewing[Symbol.asyncDispose]()
-      // The lease is gone after a restore, and ends by itself if the engine is unavailable.
+      // Ignore failures: a completed restore has removed the lease, and if the engine is
+      // unavailable, the lease expires by itself.
       await unlessCode('any', () => engine.leases.revoke(lease))
     },
   }
 }
 
 /**
- * As `commitOrLose`, but a commit also loses against a restore. It returns `Lost` only after the
- * restore, or rejects with `unavailable` if that takes long.
+ * Like `commitOrLose`, but the commit also fails while a restore holds the definitions. It then
+ * waits for the restore to finish before returning `Lost`, and rejects with `unavailable` if the
+ * wait takes too long.
  */
 export async function commitUnlessHeld(core: CatalogCore, commit: Commit): Promise<number | Lost> {
   const next = core.view.revision + 1

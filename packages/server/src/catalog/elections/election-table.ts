@@ -66,12 +66,12 @@ export class ElectionTable implements Reducer {
     return this.#queues.get(name)?.sorted() ?? []
   }
 
-  /** Returns the elections from a name on, sorted by name, with their queues. */
+  /** Returns the elections and their queues, sorted by name and starting at `name`. */
   *from(name: string): Generator<readonly [string, readonly Candidacy[]], void, undefined> {
     for (const [found, queue] of this.#queues.entries(name)) yield [found, queue.sorted()]
   }
 
-  /** Returns the elections with a candidacy that ends with a lease. */
+  /** Returns the names of the elections that have a candidacy attached to the lease. */
   under(lease: number): string[] {
     return [...(this.#byLease.get(lease) ?? [])].flatMap(
       (key) => parseCandidacyKey(key)?.name ?? [],
@@ -85,7 +85,10 @@ export class ElectionTable implements Reducer {
 
 class Queue {
   readonly #candidates = new Map<string, Candidacy>()
-  /** Undefined after a change. All requests that wait for a lock read it after each change. */
+  /**
+   * The cached queue order, reset by each change. Every request that waits for a lock reads the
+   * order after each change.
+   */
   #sorted: readonly Candidacy[] | undefined
 
   get size(): number {

@@ -2,7 +2,7 @@
  * Elections, on which locks and groups are built. A candidate is a key attached to a lease. The
  * queue is sorted by the revisions that created these keys; the revision is the fencing token of
  * the candidate. Commits that put keys of one election never share a revision, so no two candidates
- * have the same token, and each leader and value has another revision.
+ * have the same token, and every new leader or value has a distinct revision.
  *
  * @module
  */
@@ -120,7 +120,7 @@ export class Elections {
     }
     const leader = this.leader(name)
     if (leader?.token !== token) return this.#change(request, undefined)
-    // The leader stays the first until it leaves, so the commit only compares its token.
+    // A leader stays first in the queue until it leaves, so comparing its token is enough.
     const { sinceMs, lease } = leader
     const key = candidacyKey(name, candidate)
     const stored = encodeCandidacy({ sinceMs, value })
@@ -133,8 +133,8 @@ export class Elections {
   }
 
   /**
-   * Returns the leader in the view. It may have lost the lead already; only a write with its token
-   * checks that.
+   * Returns the leader according to the view. The candidate may already have lost leadership; only
+   * a write with its token can verify that it still leads.
    */
   leader(name: string): Candidacy | undefined {
     return this.queue(name)[0]
@@ -166,7 +166,8 @@ export class Elections {
         { kind: 'revision', key, of: 'create', is: '=', revision: operation ? token : 0 } as const,
       ],
       then: operation ? [operation] : [],
-      // A candidate that leaves needs no revision of its own. So the next one does not wait longer.
+      // Only puts need a revision of their own. A resignation may share a revision, which avoids
+      // delaying the next candidate.
       ...(operation?.kind === 'put' && { serial: electionPrefix(name) }),
     }
     return this.#idempotent.commitOnce(idempotency, commit, {

@@ -1,8 +1,8 @@
 /**
- * The queues of one use of elections, such as all locks. Each use has its own names.
+ * The queues for one use of elections, such as all locks. Each use has a separate set of names.
  *
- * The first candidate of a queue remains the first until it leaves the queue, so even an
- * old view never shows two first candidates with the same token.
+ * The first candidate of a queue stays first until it leaves the queue, so even a stale view never
+ * shows two different first candidates with the same token.
  *
  * @module
  */
@@ -22,7 +22,7 @@ import type {
 } from './elections.ts'
 
 export interface QueueUse {
-  /** What a name stands for, in messages. */
+  /** What error messages call a queue of this kind. */
   readonly noun: 'lock' | 'election'
   /** The error for a candidate that is not in the queue with its token. */
   readonly notHolder: (place: Omit<QueuePlace, 'lease'>) => RegistryError
@@ -67,7 +67,10 @@ export class Queues {
     return this.mustBeDone(request, await this.elections.resign(this.stored(request)))
   }
 
-  /** Whether the candidate may still become the first, but is not the first in this view. */
+  /**
+   * Whether the candidate is still waiting: it may become first in the queue, but is not first in
+   * this view.
+   */
   isWaiting({ name, token }: Pick<QueuePlace, 'name' | 'token'>): boolean {
     if (this.#core.view.revision < token) return true
     return this.queue(name).findIndex((one) => one.token === token) > 0
@@ -108,7 +111,7 @@ export class Queues {
     /** The last name of the previous page. */
     readonly after: string | undefined
     readonly limit: number
-    /** Selects the names. Default: all. */
+    /** Filters the queues by name. Default: all queues. */
     readonly among?: ((name: string) => boolean) | undefined
   }): { readonly queues: readonly QueueSummary[]; readonly more: boolean } {
     const { namePrefix, after, limit, among } = query

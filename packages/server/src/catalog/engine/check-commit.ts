@@ -49,7 +49,10 @@ function checkOperation(operation: Operation): number {
   return bytes + operation.value.byteLength
 }
 
-/** etcd rejects these, and a watcher could not tell how the revision changed the key. */
+/**
+ * Rejects a branch that writes a key twice. etcd rejects such a branch, and a watcher could not
+ * tell how the revision changed the key.
+ */
 function checkDoubleWrites(branch: readonly Operation[]): void {
   const written = new Set<string>()
   const puts: string[] = []

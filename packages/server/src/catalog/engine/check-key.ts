@@ -7,12 +7,15 @@
 import { checkLimit, invalidArgument } from '@rollcall/protocol/errors'
 import { COMMIT_LIMITS } from './limits.ts'
 
-/** Has no UTF-8 encoding, so the key would change when stored. */
+/** A lone surrogate has no UTF-8 encoding, so a key that contains one would change when stored. */
 const LONE_SURROGATE = /\p{Surrogate}/u
-/** UTF-8 bytes for a UTF-16 unit. */
+/** The maximum number of UTF-8 bytes per UTF-16 code unit. */
 const MOST_BYTES_PER_UNIT = 3
 
-/** Throws `invalid_argument` or `limit_exceeded` for an invalid key. Returns its bytes. */
+/**
+ * Throws `invalid_argument` or `limit_exceeded` for an invalid key. Returns the key's size in
+ * bytes.
+ */
 export function checkStoredKey(key: string): number {
   if (key === '') throw invalidArgument('A key must have at least one character.')
   return checkPrefix(key)
@@ -28,7 +31,10 @@ export function checkPrefix(prefix: string): number {
   return bytes
 }
 
-/** Does not encode long text, which has too many characters anyway. */
+/**
+ * Returns the size in UTF-8. For very long text, which exceeds the limit anyway, returns the number
+ * of characters to avoid encoding it.
+ */
 function byteLength(text: string): number {
   return text.length > COMMIT_LIMITS.keyBytes * MOST_BYTES_PER_UNIT
     ? text.length

@@ -1,6 +1,9 @@
 import type { Compare, KeyValue, Operation, OperationResult } from '../engine.ts'
 
-/** Holds while a stored key has this `modRevision`; 0: while it does not exist. */
+/**
+ * Returns a compare that succeeds while the key has this `modRevision`. Revision 0 means that the
+ * key must not exist.
+ */
 export function unchanged(key: string, revision: number): Compare {
   return { kind: 'revision', key, of: 'mod', is: '=', revision }
 }

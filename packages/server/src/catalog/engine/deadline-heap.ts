@@ -1,6 +1,6 @@
 /**
- * A binary heap of deadlines. A later deadline does not move its item until the item is at the top,
- * so a renewal costs almost nothing.
+ * A binary heap of deadlines. Extending a deadline does not move its item until the item reaches
+ * the top, so a renewal costs almost nothing.
  *
  * @module
  */

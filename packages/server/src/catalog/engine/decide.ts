@@ -19,7 +19,7 @@ export interface Content {
   get(key: string): KeyValue | undefined
   /** As `get`, but without reading the value. */
   head(key: string): KeyHead | undefined
-  /** Sorted by key, and read on demand. */
+  /** Returns the keys below a prefix, sorted and read on demand. */
   below(prefix: string): Iterable<KeyHead>
   hasLease(id: number): boolean
   /** The number of keys that are attached to a lease. */
@@ -35,7 +35,7 @@ export interface Write {
 export interface Decision {
   readonly succeeded: boolean
   readonly results: readonly OperationResult[]
-  /** One for each changed key. Empty: the commit changes nothing and gets no revision. */
+  /** One write per changed key. If empty, the commit changes nothing and gets no revision. */
   readonly writes: readonly Write[]
 }
 
@@ -53,7 +53,10 @@ export function decide(commit: Commit, content: Content): Decision {
   return { succeeded, results: branch.results, writes: [...branch.writes.values()] }
 }
 
-/** Returns the writes at the end of a lease: all its keys are deleted in one revision. */
+/**
+ * Returns the writes for a lease that expires or is revoked: all its keys are deleted in one
+ * revision.
+ */
 export function endOfLease(keys: Iterable<KeyHead>): Write[] {
   return Array.from(keys, (before) => ({ before, change: { kind: 'delete', key: before.key } }))
 }
@@ -91,7 +94,10 @@ function holdsForHead(compare: HeadCompare, entry: KeyHead | undefined): boolean
   return compare.is === '<' ? actual < compare.revision : actual > compare.revision
 }
 
-/** Keys below a prefix are read without a pause, so their number has a limit. */
+/**
+ * Counts a key that was read by prefix. Prefix scans do not yield to the event loop, so the number
+ * of keys is limited.
+ */
 function count(scanned: Scanned): void {
   scanned.keys += 1
   checkLimit('keys by prefix in one commit', COMMIT_LIMITS.prefixKeys, scanned.keys)

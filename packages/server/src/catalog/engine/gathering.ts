@@ -7,23 +7,27 @@
 import { pause, type Clock } from '@rollcall/runtime'
 
 /**
- * Wait for this share of the previous group, for a multiple of the time that it took, but not longer
- * than `mostMs`. Answering a group of reads takes about as long as the engine did.
+ * How a group waits for returning clients: until `share` of the previous group is back, but at most
+ * `factor` times the duration of that group, and never longer than `mostMs`. Sending the responses
+ * to a group of reads takes about as long as the engine took for the group.
  */
 const RETURNING = { share: 0.9, factor: 2, mostMs: 10 }
-/** Waiting pauses after this many timeouts in a row. A busy machine often causes a single one. */
+/**
+ * Waiting is suspended after this many consecutive timeouts. A single timeout is common on a busy
+ * machine.
+ */
 const MISSES = 3
-/** The number of groups that start without waiting during such a pause. */
+/** The number of groups that start without waiting while waiting is suspended. */
 const SKIPPED = 16
 
 /**
- * A group costs an engine nearly the same whatever its size. Clients that were answered together
- * send their next requests one after another. If a group started with the first of them, there
- * would be two groups of half the size, each waiting for the other. So a group also waits for the
- * clients that were just answered.
+ * Delays a group of requests briefly so that more requests can join it. A group costs the engine
+ * nearly the same whatever its size. Clients that received their responses together send their next
+ * requests one after another. If a group started with the first of those requests, there would be
+ * two groups of half the size, each waiting for the other. So a group also waits for the clients of
+ * the previous group.
  *
- * If clients do not come back, the wait is in vain and is skipped for a while. A single client
- * never waits.
+ * If those clients do not come back, waiting is suspended for a while. A single client never waits.
  */
 export class CommitGatherer {
   readonly #clock: Pick<Clock, 'after'>
@@ -47,7 +51,10 @@ export class CommitGatherer {
     return this.#expected > 1
   }
 
-  /** Resolves after a turn of the event loop, or when the expected number of requests waits. */
+  /**
+   * Resolves when the expected number of requests is queued or the wait times out, but no earlier
+   * than the next turn of the event loop.
+   */
   async gather(): Promise<void> {
     await pause(this.#clock, 0)
     const waiting = this.#waiting()

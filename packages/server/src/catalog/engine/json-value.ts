@@ -1,4 +1,4 @@
-/** The byte that ends a line of JSON, which contains no other. */
+/** The byte that ends a line of JSON. It never occurs inside the line. */
 export const LINE_FEED = 10
 
 /** Encodes a record as the value of a stored key. */
@@ -6,12 +6,12 @@ export function encodeJson(record: object): Buffer {
   return Buffer.from(JSON.stringify(record))
 }
 
-/** Throws a `SyntaxError` for other bytes than JSON. */
+/** Decodes a stored value. Throws a `SyntaxError` if it is not JSON. */
 export function decodeJson(value: Uint8Array): unknown {
   return JSON.parse(Buffer.from(value.buffer, value.byteOffset, value.length).toString())
 }
 
-/** The catalog does not import the `isObject` of `protocol`. */
+/** Duplicates `isObject` from the `protocol` package, which the catalog does not import. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

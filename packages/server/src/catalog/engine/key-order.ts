@@ -22,7 +22,7 @@ export function compareKeys(left: string, right: string): number {
   return left.length - right.length
 }
 
-/** Half of a character above the basic plane. */
+/** Whether a code unit is a surrogate: half of a character above the Basic Multilingual Plane. */
 function isAstral(unit: number): boolean {
   return unit >= SURROGATES_FROM && unit < AFTER_SURROGATES
 }

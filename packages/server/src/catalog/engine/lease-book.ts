@@ -1,6 +1,7 @@
 /**
- * The leases and their deadlines, in memory. Every renewal increments the sequence of the lease. To
- * end a lease, pass the sequence that you saw; if it has changed, the lease was renewed.
+ * Tracks leases and their deadlines in memory. Every renewal gives the lease a higher sequence
+ * number. Before expiring a lease, compare the sequence number from when it became due: if the
+ * number has changed, the lease was renewed.
  *
  * @module
  */
@@ -13,7 +14,9 @@ interface Held {
   readonly ttlMs: number
   sequence: number
   deadlineMs: number
-  /** The sequence at which it last got the grace after a pause. */
+  /**
+   * The value of `sequence` when the lease last received the grace period after a process pause.
+   */
   gracedSequence: number
 }
 
@@ -26,7 +29,10 @@ export interface Due {
 export class LeaseBook {
   readonly #clock: Clock
   readonly #held = new Map<number, Held>()
-  /** At most one entry for each lease. Its time may be too early, never too late. */
+  /**
+   * At most one entry for each lease. An entry's time may be earlier than the lease's deadline, but
+   * never later.
+   */
   readonly #deadlines = new DeadlineHeap()
   #sequence = 0
 
@@ -59,8 +65,9 @@ export class LeaseBook {
   }
 
   /**
-   * Gives each lease the time of a pause back, up to its full ttl: it may have been renewed since.
-   * Adds `graceMs` only once for each renewal, so that repeated pauses do not pile it up.
+   * Extends every lease by the length of a process pause, but not beyond its full ttl, because the
+   * lease may have been renewed since the pause. Adds `graceMs` only once per renewal, so that
+   * repeated pauses do not accumulate grace.
    */
   postpone(pausedMs: number, graceMs: number): void {
     const nowMs = this.#clock.monotonicMs()
@@ -103,13 +110,13 @@ export class LeaseBook {
     return this.#held.get(id)?.sequence === sequence
   }
 
-  /** Returns when the next lease may end; undefined if there are no leases. */
+  /** Returns the earliest deadline, or undefined if there are no leases. */
   nextMs(): number | undefined {
     this.#settleFirst()
     return this.#deadlines.first?.atMs
   }
 
-  /** Removes and returns the next lease that is due. Call `again` if it does not end. */
+  /** Takes the next overdue lease off the heap. If the lease is then not revoked, call `again`. */
   takeDue(): Due | undefined {
     this.#settleFirst()
     const first = this.#deadlines.first
@@ -119,7 +126,7 @@ export class LeaseBook {
     return held && { id: first.id, sequence: held.sequence }
   }
 
-  /** Watches the deadline of a lease again that was due and has not ended. */
+  /** Puts a lease from `takeDue` back on the heap, because it was not revoked. */
   again({ id }: Due): void {
     const held = this.#held.get(id)
     if (held) this.#deadlines.push({ id, atMs: held.deadlineMs })
@@ -130,7 +137,10 @@ export class LeaseBook {
     return this.#sequence
   }
 
-  /** Corrects the first entry until its time is the deadline of its lease. */
+  /**
+   * Updates or drops outdated entries at the top of the heap, until the top entry matches its
+   * lease's deadline.
+   */
   #settleFirst(): void {
     for (;;) {
       const first = this.#deadlines.first

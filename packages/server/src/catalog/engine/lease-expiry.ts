@@ -1,6 +1,6 @@
 /**
- * Ends leases whose deadlines have passed. The time of a pause of the process does not count,
- * because their holders could not renew them.
+ * Expires leases whose deadlines have passed. Time during which the process was paused does not
+ * count, because the holders could not renew their leases then.
  *
  * @module
  */
@@ -14,15 +14,15 @@ const CHECK_EVERY_MS = 250
 const STALL_MS = 250
 /** Additional time after a pause, to read the renewals that wait in the sockets. */
 const GRACE_MS = 500
-/** Leases that end together. */
+/** The maximum number of leases that are expired in one batch. */
 const SLICE = 1_000
 
 export interface LeaseExpiryOptions {
   readonly clock: Clock
   readonly book: LeaseBook
   /**
-   * Ends the leases that are still due, each in one revision, and returns the others to the book.
-   * Returns false if that is impossible at present.
+   * Revokes the leases that are still due, each in one revision, and returns the other leases to
+   * the `LeaseBook`. Resolves to false if leases cannot be revoked at the moment.
    */
   readonly end: (due: readonly Due[]) => Promise<boolean>
 }

@@ -7,7 +7,7 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { Random } from '@rollcall/runtime'
 
-/** The minimum of etcd: whole seconds, and one and a half of its election timeouts. */
+/** etcd's minimum ttl: one and a half election timeouts, rounded up to whole seconds. */
 const TTL_MIN_MS = 2_000
 const SECOND_MS = 1_000
 /** Ten days: more than any API grants, with room for what the plane adds. */
@@ -33,7 +33,10 @@ export function checkLeaseId(id: number): void {
   throw invalidArgument('A lease id must be an integer from 1 to 2^53 - 1.', { field: 'lease' })
 }
 
-/** Draws an id from 1 to 2^53 - 1 that is not taken. Without `isTaken`, the engine has to check that. */
+/**
+ * Picks a random unused id from 1 to 2^53 - 1. Without `isTaken`, the engine must check that the id
+ * is unused.
+ */
 export function drawLeaseId(random: Random, isTaken?: (id: number) => boolean): number {
   const high = Math.floor(random() * 2 ** HIGH_BITS)
   const low = Math.floor(random() * 2 ** HALF_BITS)

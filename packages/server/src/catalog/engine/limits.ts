@@ -1,22 +1,22 @@
 /**
- * Limits of all engines. They are equal, so that content can move between engines.
+ * Limits that all engines share, so that content can move between engines.
  *
  * @module
  */
 
 export const COMMIT_LIMITS = {
-  /** In both branches together: 4,000 of the user, and those that the plane adds. */
+  /** Operations in both branches together: 4,000 from the user, plus those that the plane adds. */
   operations: 4_096,
   compares: 96,
   /** Keys, prefixes and values of the whole commit, plus 64 for each operation and compare. */
   bytes: 1_024 * 1_024 + 64 * 1_024,
   /** Keys that one commit may delete by prefix, or read for `unchanged_since`. */
   prefixKeys: 10_000,
-  /** UTF-8 bytes of a key. LMDB takes 1,978, of which its engine needs up to 13. */
+  /** UTF-8 bytes of a key. LMDB allows 1,978, of which the LMDB engine uses up to 13 itself. */
   keyBytes: 1_960,
 } as const
 
-/** Keys that are attached to one lease. They end in one revision. */
+/** The maximum number of keys attached to one lease. They are all deleted in one revision. */
 export const LEASE_KEYS_LIMIT = 10_000
 
 /** Entries in one page of a range. */
@@ -25,5 +25,7 @@ export const RANGE_LIMIT = 10_000
 /** A page of a range ends after the entry that reaches this size of keys and values. */
 export const RANGE_BYTES = 4 * 1_024 * 1_024
 
-/** An entry with a larger key and value may be stored in pages of its own. */
+/**
+ * If an entry's key and value exceed this size, the engine may store the entry in separate pages.
+ */
 export const LARGE_ENTRY_BYTES = 1_900

@@ -11,13 +11,17 @@ import { checkStoredKey } from './check-key.ts'
 import { checkLeaseId, grantedTtlMs } from './lease-terms.ts'
 import { COMMIT_LIMITS, LEASE_KEYS_LIMIT } from './limits.ts'
 
-/** More revisions than a source can have written after its snapshot. */
+/**
+ * How far a restore advances the revision: by more revisions than the source can have written after
+ * its snapshot.
+ */
 const REVISION_LEAP = 1_000_000
 
 export type RestoredEntry = Parameters<RestoreCheck['entry']>[0]
 
 /**
- * Call this with every entry of a source, in order. Throws `invalid_argument` or `limit_exceeded`.
+ * Validates the source of a restore. Call `entry` with every entry, in order. Throws
+ * `invalid_argument` or `limit_exceeded`.
  */
 export class RestoreCheck {
   readonly leases: readonly Lease[]
@@ -38,7 +42,10 @@ export class RestoreCheck {
     }
   }
 
-  /** The parts of the source. Read each completely, since the order of keys starts again with the next. */
+  /**
+   * Yields the parts of the source. Read each part completely before taking the next, because the
+   * check of key order restarts with each part.
+   */
   *parts(): Generator<NonNullable<Restorable['last']>, void, undefined> {
     const source = this.#source
     yield { prefix: '', pages: () => source.pages() }

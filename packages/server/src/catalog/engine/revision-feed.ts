@@ -1,7 +1,7 @@
 /**
- * Feeds all watchers of an engine. The newest revisions are in memory once; a watcher only stores
- * its next revision, so a slow one needs no memory. Older revisions come from the log of the
- * engine, if it has one.
+ * Delivers changes to all watchers of an engine. Watchers share one in-memory copy of the newest
+ * revisions. Each watcher stores only the next revision that it needs, so a slow watcher uses no
+ * extra memory. Older revisions come from the engine's log, if the engine has a log.
  *
  * @module
  */
@@ -12,17 +12,17 @@ import type { Batch, Change } from '../engine.ts'
 
 /** The approximate size of a change without its key and value. */
 const BYTES_EACH = 100
-/** The limit for revisions and changes in one step of a watcher. */
+/** The maximum numbers of revisions and changes that a watcher receives in one step. */
 const HANDED_REVISIONS = 1_000
 const HANDED_CHANGES = 2_000
 
 export interface FeedOptions {
   /** The current revision. No earlier changes are in memory. */
   readonly revision: number
-  /** Changes in memory. At least one revision is kept, whatever its size. */
+  /** Limits for the changes kept in memory. At least one revision is kept, whatever its size. */
   readonly keepBytes: number
   readonly keepRevisions: number
-  /** While there are watchers, memory has only the revisions that one of them still needs. */
+  /** While there are watchers, keep only the revisions that some watcher still needs. */
   readonly keepsOnlyUnread?: boolean
   /**
    * Reads batches between two revisions from the log. Returns undefined if some were deleted.
@@ -42,7 +42,7 @@ export class RevisionFeed {
   /** The index of the oldest batch. */
   #start = 0
   #bytes = 0
-  /** All later revisions are in memory. */
+  /** The newest revision that was dropped from memory. All later revisions are in memory. */
   #forgotten: number
   #revision: number
   #generation = 0

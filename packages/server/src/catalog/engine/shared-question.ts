@@ -1,6 +1,6 @@
 /**
- * Answers many concurrent reads with one question to the engine. etcd does the same for its
- * members; Raft calls it a read index (Ongaro, section 6.4).
+ * Serves many concurrent reads with one request to the engine. etcd does the same for its members;
+ * Raft calls this a read index (Ongaro, section 6.4).
  *
  * @module
  */
@@ -14,9 +14,10 @@ interface Waiting<Answer> {
 }
 
 /**
- * Asks immediately if no question is pending. Otherwise the answer could be older than the call, so
- * the call shares the next question with all others that arrive meanwhile. Each answer was
- * requested after all its callers had asked.
+ * Shares one request among concurrent callers. If no request is in flight, a call sends one
+ * immediately. Otherwise the pending response could predate the call, so the call shares the next
+ * request with all other calls that arrive meanwhile. A caller therefore always gets the response
+ * to a request that was sent after its call.
  */
 export class SharedQuestion<Answer> {
   readonly #ask: () => Promise<Answer>
@@ -28,11 +29,14 @@ export class SharedQuestion<Answer> {
   constructor(ask: () => Promise<Answer>, clock: Pick<Clock, 'after' | 'monotonicMs'>) {
     this.#ask = ask
     this.#clock = clock
-    // Waits for all callers, since a further one adds nothing to the cost of the question.
+    // Wait for all previous callers to return, since an extra caller does not make the request more
+    // expensive.
     this.#gathering = new CommitGatherer(clock, () => this.#waiting.length, 1)
   }
 
-  /** Rejects if the question fails, also for the callers that wait for the next one. */
+  /**
+   * Rejects if the request fails. Callers that are waiting for the next request are rejected too.
+   */
   ask(): Promise<Answer> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject })
@@ -44,7 +48,7 @@ export class SharedQuestion<Answer> {
   async #answerAll(): Promise<void> {
     this.#isAsking = true
     while (this.#waiting.length > 0) {
-      // The callers of the last question return one after another.
+      // The callers of the previous request come back one after another, so wait for them.
       if (this.#gathering.isOfMany) await this.#gathering.gather()
       const asking = this.#waiting.splice(0)
       const startedMs = this.#clock.monotonicMs()

@@ -1,9 +1,10 @@
 /**
- * Decides how long a group keeps the checkpoints of instances and machines that are gone without
- * a cancel. They may only have missed some heartbeats, and their work should then continue where it
- * stopped.
+ * Decides how long a group keeps the checkpoints of instances and machines that disappeared without
+ * being cancelled (deregistered). They may only have missed some heartbeats, and their work should
+ * then continue where it stopped.
  *
- * The times are in the memory of the coordinator, so they start again with the next one.
+ * The absence times are kept in the coordinator's memory, so they restart when another coordinator
+ * takes over.
  *
  * @module
  */
@@ -13,20 +14,26 @@ import type { GroupEntry } from './group-table.ts'
 
 interface Absence {
   readonly sinceMs: number
-  /** That of the checkpoint. The last owner may save again while it stops. */
+  /** The revision of the checkpoint. The shard's last owner may save again while it stops. */
   readonly revision: number
   readonly bytes: number
 }
 
-/** What limits the absent checkpoints of a group from outside. */
+/** External limits on the space for a group's absent checkpoints. */
 export interface AbsentRoom {
   /** How many other groups keep absent checkpoints, and their bytes. */
   readonly others: { readonly groups: number; readonly bytes: number }
-  /** What the principals of the group can spare beyond their present use. Negative: they need room. */
+  /**
+   * How many more bytes the group's principals can spare beyond their current use. Negative if they
+   * need space to be freed.
+   */
   readonly spareBytes: number
 }
 
-/** From the kept bytes of each group, returns a function from those of one group to those of the others. */
+/**
+ * Takes the bytes that each group keeps. Returns a function that, given one group's bytes, computes
+ * the totals of all other groups.
+ */
 export function keptByOthers(all: readonly number[]): (ownBytes: number) => AbsentRoom['others'] {
   const groups = all.filter((kept) => kept > 0).length
   const bytes = all.reduce((sum, kept) => sum + kept, 0)
@@ -42,7 +49,7 @@ export class AbsentCheckpoints {
     return this.#absences.size === 0
   }
 
-  /** The bytes that remain after the last `forget`, as the shares of principals count them. */
+  /** The bytes that remain after the last `forget`, measured as for the principals' shares. */
   get keptBytes(): number {
     return this.#keptBytes
   }
@@ -58,7 +65,8 @@ export class AbsentCheckpoints {
       const checkpoint = checkpoints.get(shard)
       return checkpoint ? [{ shard, ...checkpoint }] : []
     })
-    // A new coordinator finds all at once. Their last saves show which have been gone longest.
+    // A new coordinator finds all absent shards at once. The revisions of their checkpoints show
+    // which shards have been gone longest.
     found.sort((one, other) => one.revision - other.revision)
     for (const { shard, revision, dataBase64 } of found) {
       const bytes = RECORD_BYTES + dataBase64.length
@@ -67,11 +75,15 @@ export class AbsentCheckpoints {
     if (this.isEmpty) this.#keptBytes = 0
   }
 
-  /** Returns the shards whose checkpoints are too old or have no room, until they are deleted. */
+  /**
+   * Returns the shards whose checkpoints are too old or do not fit. A shard is returned by every
+   * call until its checkpoint is deleted.
+   */
   forget({ others, spareBytes }: AbsentRoom, nowMs: number): string[] {
     let bytes = 0
     for (const absence of this.#absences.values()) bytes += absence.bytes
-    // A group always gets an equal part of the total. Larger ones then shrink at their next plan.
+    // A group is always entitled to an equal share of the total. Groups that use more then shrink
+    // at their next plan.
     const partBytes = Math.max(
       LIMITS.totalBytes - others.bytes,
       LIMITS.totalBytes / (others.groups + 1),

@@ -34,8 +34,8 @@ export interface AssignRequest {
 }
 
 /**
- * Assigns shards with a label first, since fewer members can take them. The others then balance the
- * load.
+ * Assigns shards to workers. Shards with a label go first, since fewer workers can take them. The
+ * unlabelled shards then balance the load.
  */
 export function assign({ shards, workers, ownerOf }: AssignRequest): ShardAssignment {
   const owners = new Map<string, string>()
@@ -108,13 +108,13 @@ interface MemberLoad {
   /** 1 to 1,000. */
   readonly weight: number
   readonly capacity: number
-  /** Shards that the member has already got. */
+  /** The number of shards already assigned to the member in this run. */
   readonly taken: number
-  /** Shards of the member that stay if its share is large enough. */
+  /** How many of the shards the member owns now. It keeps them if its share is large enough. */
   readonly owned: number
 }
 
-/** Enough to separate any two fractions of weights. */
+/** Steps of the binary search for the load: enough to distinguish any two fractions of weights. */
 const HALVINGS = 60
 
 /**

@@ -1,9 +1,10 @@
 /**
- * Ends the shards of cancelled instances, so that a successor with the same id starts without their
- * checkpoint.
+ * Retires the shards of cancelled (deregistered) instances, so that a successor with the same id
+ * starts without the old checkpoint.
  *
- * The last owner may save until it has released the shard. So the shard is omitted from every plan
- * until it is released and its checkpoint is deleted, even if a successor has registered by then.
+ * The last owner may save a checkpoint until it has released the shard. So every plan omits the
+ * shard until it is released and its checkpoint is deleted, even if a successor has registered by
+ * then.
  *
  * @module
  */
@@ -23,7 +24,7 @@ export class CancelledShards {
     return this.#ending
   }
 
-  /** Lets the shards that have neither an owner nor a checkpoint take part in plans again. */
+  /** Allows a retired shard back into plans once it has neither an owner nor a checkpoint. */
   settle({
     assignments,
     acks,

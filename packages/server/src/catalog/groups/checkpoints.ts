@@ -1,8 +1,9 @@
 /**
  * Stores the checkpoints of shards.
  *
- * A member may save until it has released the shard. The commit compares the two records that
- * release it, so it precedes the next grant, and a view that has that grant has the checkpoint.
+ * A member may save a checkpoint until it has released the shard. The commit compares the two
+ * records that release a shard (the assignment and the acknowledgement), so it always precedes the
+ * next grant. A view that contains that grant therefore also contains the checkpoint.
  *
  * @module
  */
@@ -24,7 +25,10 @@ export interface CheckpointRequest extends WorkerMembership {
   readonly shard: string
   readonly token: number
   readonly data: Uint8Array
-  /** A request that arrives after one with a greater number changes nothing. */
+  /**
+   * Orders the saves of one owner. A request is ignored if a request with the same or a higher
+   * number has already been stored.
+   */
   readonly sequence?: number | undefined
 }
 
@@ -36,7 +40,7 @@ export async function saveCheckpoint(
   const { core } = parts
   const { group, shard, token, data, sequence } = request
   checkLimit('checkpoint bytes', GROUP_LIMITS.checkpointBytes, data.length)
-  // The member may have its grant from a node with a later view.
+  // The member may have received its grant from a node whose view is ahead of this node's.
   if (token > core.view.revision) await core.readable({ consistency: 'linearizable' })
   const key = groupPartKey(group, 'checkpoint', shard)
   const dataBase64 = Buffer.from(data).toString('base64')

@@ -1,51 +1,60 @@
 /**
- * How many members a group should have. An autoscaler can follow the number.
+ * Computes how many members a group should have. An autoscaler can follow this number.
  *
  * @module
  */
 
 import type { ElasticSpec } from './group-records.ts'
 
-/** The number falls only if the members that remain could take this many percent of the shards. */
+/**
+ * The desired size falls only if the remaining members could handle this percentage of the shards.
+ */
 const HEADROOM_PERCENT = 110
-/** A node that has restored its instances lacks the newest ones until their next heartbeat. */
+/**
+ * How long a new coordinator waits before lowering the desired size. A node that has restored its
+ * instances lacks the newest instances until their next heartbeat.
+ */
 const SETTLE_MS = 90_000
 
-/** A group at the time of a plan. */
+/** The load of a group at the time of a plan. */
 export interface Load {
   readonly shards: number
-  /** `fixed`: a count or a list. `incomplete`: there may be more shards. */
+  /**
+   * `fixed`: the shards are given as a count or a list. `incomplete`: more shards may exist than
+   * are known.
+   */
   readonly source: 'fixed' | 'complete' | 'incomplete'
   /** The members that are present. */
   readonly members: number
-  /** The number that is published. */
+  /** The desired size that is currently published. */
   readonly last: number | undefined
-  /** Monotonic. */
+  /** The current time on the monotonic clock. */
   readonly nowMs: number
 }
 
 export interface DesiredSize {
-  /** Undefined while nothing is known about the shards. */
+  /** The desired number of members. Undefined while nothing is known about the shards. */
   readonly members: number | undefined
-  /** When the number may fall without another change. */
+  /** When to compute the size again, because it may then fall even if nothing else changes. */
   readonly againAtMs: number
 }
 
 /**
- * Remembers how many members a group has needed within its cooldown. The next coordinator begins
- * anew, which can only delay a fall.
+ * Remembers how many members a group has needed during its cooldown period. A new coordinator
+ * starts without this history, which can only delay a scale-down.
  */
 export class Demand {
-  /** When each number was last needed. */
+  /** For each group size, when that size was last needed. */
   readonly #neededAtMs = new Map<number, number>()
-  /** The need since the previous call. */
+  /** The group size that the previous call found to be needed. */
   #need: number | undefined
-  /** When this node took over a number that was published before. */
+  /** When this node took over a desired size that had already been published. */
   #inheritedAtMs: number | undefined
 
   /**
-   * Rises at once. Falls to the greatest need within the cooldown, and only as far as a few more
-   * shards would not raise it again. Exceeds the shards only for `min`, or if some may be missing.
+   * Computes the desired size. The size rises immediately. It falls no lower than the highest need
+   * during the cooldown, and leaves headroom so that a few more shards do not raise it again. It
+   * exceeds the number of shards only to reach `min`, or if some shards may be missing.
    */
   next({ shardsPerMember, min, max, cooldownMs }: ElasticSpec, load: Load): DesiredSize {
     const { shards, source, last, nowMs } = load

@@ -1,8 +1,8 @@
 /**
- * Remembers which members were drained or disabled, so that they are so again when they return.
+ * Remembers which members were drained or disabled, so that they keep that state when they rejoin.
  *
- * The keys are a family of their own, because nodes of 0.2.0 take each unknown key of a group for
- * a member or a checkpoint.
+ * These keys are a separate family, because 0.2.0 nodes treat every unknown key of a group as a
+ * member or a checkpoint.
  *
  * @module
  */
@@ -54,7 +54,10 @@ export interface DrainChange {
   readonly present: ReadonlyMap<string, unknown>
 }
 
-/** Returns the operations that remember a state. At the limit, the oldest absent members make room. */
+/**
+ * Returns the operations that store a member's state. At the limit, the oldest entries of absent
+ * members are deleted to make room.
+ */
 export function remember({ group, member, state, drains, present }: DrainChange): Operation[] {
   const key = drainKey(group, member)
   if (state === 'active') return [{ kind: 'delete', key }]

@@ -1,5 +1,5 @@
 /**
- * Limits of what users write into a worker group.
+ * Validates what users write into a worker group.
  *
  * @module
  */
@@ -17,7 +17,10 @@ import type {
   Shard,
 } from './group-records.ts'
 
-/** Returns the stored form. Throws `invalid_argument` or `limit_exceeded`. */
+/**
+ * Validates a group's settings and returns their stored form. Throws `invalid_argument` or
+ * `limit_exceeded`.
+ */
 export function encodeSpec(spec: GroupSpec): Uint8Array {
   const { source, affinity, debounceMs, graceMs, elastic } = spec
   if ('count' in source) checkLimit('shards in a group', GROUP_LIMITS.shards, source.count)
@@ -52,7 +55,10 @@ export function checkShardIds(ids: readonly string[]): void {
   for (const id of ids) checkLimit('shard id bytes', GROUP_LIMITS.shardIdBytes, jsonBytes(id))
 }
 
-/** Whether bytes can be read as a part of a group. Check this before reading foreign data. */
+/**
+ * Whether a value is a valid record for this part of a group. Check this before reading external
+ * data, such as a backup.
+ */
 export function isGroupRecord(part: string, value: Uint8Array): boolean {
   try {
     const record = decodeJson(value) as Partial<GroupSpec & PublicationRecord & Checkpoint> | null

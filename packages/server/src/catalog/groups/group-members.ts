@@ -38,15 +38,18 @@ export interface WorkerPlace {
 
 export interface JoinRequest
   extends WorkerPlace, Omit<WorkerRecord, 'state'>, WriteOptions, AmongLeases, SourceCheck {
-  /** Default: the state that the group remembers for this name, else `active`. */
+  /**
+   * The member's state. Defaults to the state that the group remembers for this name, or else
+   * `active`.
+   */
   readonly state?: WorkerState | undefined
   /** A native lease. The membership ends with it. */
   readonly lease: number
 }
 
-/** One membership of a member. */
+/** Identifies a membership: the period from when a member joins until it leaves. */
 export interface WorkerMembership extends WorkerPlace {
-  /** The revision that created it. */
+  /** The revision that created the membership. */
   readonly inc: number
 }
 
@@ -99,8 +102,8 @@ export class GroupMembers {
   }
 
   /**
-   * Changes a member. Its state outlives the membership, and an absent member can be made active
-   * again. Rejects with `member_not_found`.
+   * Changes a member. The member's state outlives its membership, so an absent member can be made
+   * active again. Rejects with `member_not_found`.
    */
   edit(
     { group, member }: WorkerPlace,
@@ -127,9 +130,10 @@ export class GroupMembers {
   }
 
   /**
-   * Ends a membership, or confirms its end. Call it when the member has stopped its work: its
-   * shards are free at once. If it `returns`, they wait for the grace of the group; if it says that
-   * it does not, its drain is forgotten.
+   * Ends a membership, or confirms that it has ended. Call this only after the member has stopped
+   * its work, because its shards become free immediately. If `returns` is true, the shards are
+   * reserved for the group's grace period instead. If `returns` is false, the member's drained
+   * state is forgotten.
    */
   async leave(
     membership: WorkerMembership,
@@ -152,8 +156,9 @@ export class GroupMembers {
   }
 
   /**
-   * Ends the memberships under a lease that is about to be revoked. A member that is cut off counts
-   * on its ttl, so its shards are held back for that time, unless it confirms its stop before.
+   * Ends the memberships attached to a lease that is about to be revoked. A member that is cut off
+   * from the registry assumes that it may work until its ttl expires, so its shards are held back
+   * for that long, unless the member confirms earlier that it has stopped.
    */
   async evict({ id: lease, ttlMs }: Pick<LeaseMeta, 'id' | 'ttlMs'>): Promise<void> {
     for (const { group, id: member } of this.#core.tables.groups.under(lease)) {
@@ -184,7 +189,10 @@ export class GroupMembers {
     throw membershipLost({ group, member })
   }
 
-  /** Returns the shards of a membership if they are later than a publication. Throws `lease_lost`. */
+  /**
+   * Returns the assignment of a membership if it is newer than publication `generation`. Throws
+   * `lease_lost`.
+   */
   assignmentAfter(membership: WorkerMembership, generation: number): Assignment | undefined {
     const { inc } = this.get(membership)
     const own = groupOf(this.#core, membership.group).assignments.get(membership.member)
@@ -226,7 +234,10 @@ export class GroupMembers {
   }
 }
 
-/** Without a lease, since it outlives the membership. The coordinator deletes it. */
+/**
+ * Writes an acknowledgement without a lease, since it must outlive the membership. The coordinator
+ * deletes it.
+ */
 function putAck({ group, member }: WorkerPlace, ack: Ack): Operation {
   return put(groupPartKey(group, 'ack', member), encodeJson(ack))
 }

@@ -6,7 +6,7 @@
 
 import { decodeJson, encodeJson } from '../engine/json-value.ts'
 
-/** What the shards of a group are. */
+/** Where the shards of a group come from. */
 export type ShardSource =
   /** Shards named `0` to `count - 1`. */
   | { readonly count: number }
@@ -30,7 +30,7 @@ export interface GroupSpec {
   readonly source: ShardSource
   /** The label of members that is compared with the label of a shard. */
   readonly affinity?: string | undefined
-  /** How long changes of members and shards are collected before shards move. */
+  /** How long to collect changes to members and shards before moving shards (the debounce time). */
   readonly debounceMs: number
   /** How long the shards of a lost member wait for its return. */
   readonly graceMs: number
@@ -41,11 +41,14 @@ export interface ElasticSpec {
   readonly shardsPerMember: number
   readonly min: number
   readonly max: number
-  /** How long fewer members must have been enough before the desired number falls. */
+  /** How long a smaller group must have been sufficient before the desired size falls. */
   readonly cooldownMs: number
 }
 
-/** `draining`: hands its shards to others, and keeps those that no other member can take. */
+/**
+ * A `draining` member hands its shards to other members, but keeps any that no other member can
+ * take.
+ */
 export type WorkerState = 'active' | 'draining' | 'disabled'
 
 export interface WorkerRecord {
@@ -61,11 +64,11 @@ export interface Grant {
   readonly payload: string | undefined
 }
 
-/** The shards of a member. Only a publication of the coordinator changes it. */
+/** The shards of a member. Only the coordinator's publications change an assignment. */
 export interface Assignment {
   /** The membership that the shards were granted to. */
   readonly inc: number
-  /** The publication of the last change. */
+  /** The number of the publication that last changed the assignment. */
   readonly generation: number
   readonly shards: ReadonlyMap<string, Grant>
   /** Shards that the member has to stop. */
@@ -75,17 +78,20 @@ export interface Assignment {
 export interface Revocation {
   /** The publication that the member must acknowledge. */
   readonly since: number
-  /** That of the grant. Undefined if a node of 0.2.0 has written the assignment. */
+  /** The fencing token of the revoked grant. Undefined if a 0.2.0 node wrote the assignment. */
   readonly token: number | undefined
 }
 
-/** What a member has said. Nodes of 0.2.0 know only `inc` and `generation`. */
+/** What a member has acknowledged and reported. 0.2.0 nodes know only `inc` and `generation`. */
 export interface Ack {
   readonly inc: number
   /** All shards that were revoked up to this publication have stopped. */
   readonly generation: number
   readonly report?: WorkerReport | undefined
-  /** The membership was ended to revoke this lease. The member may work until a ttl after that. */
+  /**
+   * Set if the membership was ended because this lease was being revoked. The member may keep
+   * working for one ttl after the revocation.
+   */
   readonly evicted?: { readonly lease: number; readonly ttlMs: number } | undefined
 }
 
@@ -94,7 +100,7 @@ export interface WorkerReport {
   /** Of the shards that were revoked up to this publication, only those in `stopping` still run. */
   readonly generation: number
   readonly stopping: readonly string[]
-  /** The member starts no more work, and hands over all that is not in `stopping`. */
+  /** The member starts no new work, and hands over every shard that is not in `stopping`. */
   readonly isLeaving: boolean
   readonly failing: number
   /** Some of the failing shards. */
@@ -107,18 +113,23 @@ export interface Failure {
   readonly sinceMs: number
 }
 
-/** Data that the owner of a shard has stored for the next one. */
+/** Data that the owner of a shard has stored for the next owner. */
 export interface Checkpoint {
-  /** The token of that owner. */
+  /** The fencing token of the owner that saved the checkpoint. */
   readonly token: number
   readonly dataBase64: string
-  /** Its number among the checkpoints with this token, if the owner has sent one. */
+  /** The checkpoint's sequence number under this token, if the owner sent one. */
   readonly sequence?: number | undefined
 }
 
-/** Acknowledged by a member that has left. No publication has a greater number. */
+/**
+ * The `generation` that a member acknowledges when it has left. No publication has a higher number.
+ */
 export const LEFT = Number.MAX_SAFE_INTEGER
-/** Acknowledged by a member that has stopped all work, and may return for its shards. */
+/**
+ * The `generation` that a member acknowledges when it has stopped all work but may return for its
+ * shards.
+ */
 export const AWAY = LEFT - 1
 
 /** One publication, as shown to operators. */
@@ -131,21 +142,21 @@ interface RecentChange {
 
 /** Each publication compares this record and writes it again. */
 export interface PublicationRecord {
-  /** The number of the publication. All stored records and the API have this name for it. */
+  /** The number of the publication, which all stored records and the API call `generation`. */
   readonly generation: number
   /** The latest changes, newest first. */
   readonly recent: readonly RecentChange[]
   readonly desired?: DesiredMembers | undefined
   /**
-   * The instances or machines that count as shards against the limit for all groups. Undefined in
-   * records of older releases, which had no such limit.
+   * How many instances or machines count as shards against the limit for all groups. Undefined in
+   * records from older releases, which had no such limit.
    */
   readonly admitted?: number | undefined
 }
 
 interface DesiredMembers {
   readonly members: number
-  /** When it changed. */
+  /** When the desired number of members last changed. */
   readonly sinceMs: number
 }
 

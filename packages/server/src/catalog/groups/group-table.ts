@@ -42,9 +42,12 @@ export class GroupEntry {
   readonly assignments = new Map<string, At<Assignment>>()
   readonly acks = new Map<string, At<Ack>>()
   readonly checkpoints = new Map<string, At<Checkpoint>>()
-  /** Grows with each change of a record that a plan depends on: not with the data of a checkpoint. */
+  /**
+   * Counts changes to the records that a plan depends on. Overwriting an existing checkpoint does
+   * not count.
+   */
   changes = 0
-  /** Grows when the settings or the members change. */
+  /** Counts changes to the settings and the members. */
   inputs = 0
 
   constructor(name: string) {
@@ -141,23 +144,26 @@ export class GroupTable implements Reducer {
     if (group.isEmpty) this.#groups.delete(key.group)
   }
 
-  /** Returns undefined for a group without settings, which has been deleted. */
+  /** Returns a group. A group without settings has been deleted, and is returned as undefined. */
   get(name: string): GroupEntry | undefined {
     const group = this.#groups.get(name)
     return group?.spec && group
   }
 
-  /** Also returns a group without settings: a new view may read its other records first. */
+  /**
+   * Like `get`, but also returns a group without settings. While a view loads, a group's other
+   * records may arrive before its settings.
+   */
   recordsOf(name: string): GroupEntry | undefined {
     return this.#groups.get(name)
   }
 
-  /** Returns the groups from a name on, sorted by name. */
+  /** Returns the groups sorted by name, starting at `name`. */
   *from(name: string): Generator<readonly [string, GroupEntry], void, undefined> {
     for (const [found, group] of this.#groups.entries(name)) if (group.spec) yield [found, group]
   }
 
-  /** Returns the members whose membership ends with a lease. */
+  /** Returns the members whose membership is attached to the lease. */
   under(lease: number): GroupKey[] {
     return Array.from(this.#byLease.get(lease) ?? [], parseGroupKey)
   }

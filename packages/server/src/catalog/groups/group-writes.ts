@@ -1,5 +1,5 @@
 /**
- * What all writes of worker groups share.
+ * The dependencies and helpers that all writes to worker groups share.
  *
  * @module
  */
@@ -18,7 +18,10 @@ export interface GroupWriteParts {
 }
 
 export interface SourceCheck {
-  /** Throws if the write must not happen to a group that has this source now. */
+  /**
+   * Called with the group's current shard source. Throws if the write is not allowed for that
+   * source.
+   */
   readonly checkSource?: ((source: ShardSource) => void) | undefined
 }
 
@@ -29,7 +32,7 @@ export interface GroupWrite<Answer> {
   readonly attempt: (receipt: readonly Operation[]) => Promise<Answer | Lost>
 }
 
-/** Writes depending on the view, and repeats it if the view was old. */
+/** Performs a write that depends on the view, and retries it if the view was stale. */
 export function writeGroup<Answer extends { readonly revision: number }>(
   { core, idempotent }: GroupWriteParts,
   { group, idempotency, attempt }: GroupWrite<Answer>,

@@ -60,17 +60,20 @@ export class Groups {
     return groupOf(this.#core, name)
   }
 
-  /** Returns the groups from a name on, sorted by name. Empty before the first view exists. */
+  /** Returns the groups sorted by name, starting at `name`. Empty until the first view is built. */
   from(name: string): Iterable<readonly [string, GroupEntry]> {
     return this.#core.view.isBuilt ? this.#core.tables.groups.from(name) : []
   }
 
-  /** Returns the members of a group that stay drained or disabled, also absent ones. */
+  /** Returns a group's drained and disabled members, including absent members. */
   drainsOf(name: string): Drains {
     return this.#core.tables.drains.of(name)
   }
 
-  /** Whether a membership lives, or the lease from which it was evicted: a revoke may fail halfway. */
+  /**
+   * Whether the member can still renew its lease: either the membership is live, or the member was
+   * evicted but its lease still exists, because a revocation can fail halfway.
+   */
   isRenewable({ members, acks }: GroupEntry, member: string, inc: number): boolean {
     if (members.get(member)?.inc === inc) return true
     const lease = ackOf(acks, member, inc)?.evicted?.lease
@@ -143,7 +146,10 @@ export class Groups {
     return writeGroup(this.#parts, { group: name, idempotency, attempt })
   }
 
-  /** Stores data for the next owner of a shard. Rejects with `not_holder` once it is released. */
+  /**
+   * Stores data for the next owner of a shard. Rejects with `not_holder` if the member has already
+   * released the shard.
+   */
   saveCheckpoint(request: CheckpointRequest): Promise<WriteOutcome> {
     return saveCheckpoint(this.#parts, request)
   }
@@ -155,7 +161,7 @@ export class Groups {
     { idempotency }: WriteOptions = {},
   ): Promise<WriteOutcome> {
     const attempt = async (receipt: readonly Operation[]) => {
-      // The checkpoint may have been saved through a node with a later view.
+      // The checkpoint may have been saved through a node whose view is ahead of this node's.
       await this.#core.readable({ consistency: 'linearizable' })
       const { checkpoints, specRevision } = this.get(name)
       const key = groupPartKey(name, 'checkpoint', shard)
@@ -169,7 +175,10 @@ export class Groups {
     return writeGroup(this.#parts, { group: name, idempotency, attempt })
   }
 
-  /** Writes the next publication of a group. Resolves false if another coordinator was faster. */
+  /**
+   * Writes the next publication of a group. Resolves to false if another coordinator published
+   * first.
+   */
   async publish(name: string, publication: Publication): Promise<boolean> {
     const commit = publicationOf(name, this.get(name), publication)
     const { revision, succeeded } = await this.#core.commit(commit)
@@ -177,7 +186,9 @@ export class Groups {
     return succeeded
   }
 
-  /** One commit cannot delete the checkpoints of all shards. */
+  /**
+   * Deletes checkpoints in batches, because one commit cannot delete the checkpoints of all shards.
+   */
   async #deleteCheckpoints(name: string, shards: readonly string[]): Promise<void> {
     for (const some of chunksOf(shards, SLICE)) {
       const keys = some.map((shard) => groupPartKey(name, 'checkpoint', shard))

@@ -1,5 +1,5 @@
 /**
- * What members say about their work: which shards they have released, and which ones fail.
+ * Members' reports about their work: which shards they have released, and which shards are failing.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { groupOf, put } from './group-writes.ts'
 
 export interface ReportRequest extends Pick<WorkerReport, 'sequence' | 'generation' | 'stopping'> {
   readonly leaving?: boolean | undefined
-  /** It may return, so it keeps its shards if the group has a grace. */
+  /** The member may return, so it keeps its shards if the group has a grace period. */
   readonly returns?: boolean | undefined
   readonly failing?: number | undefined
   readonly failures?: readonly Omit<Failure, 'sinceMs'>[] | undefined
@@ -72,7 +72,10 @@ export class WorkerReports {
     if (change) this.#log(membership, change)
   }
 
-  /** Stores what `next` makes of the acknowledgement in the view; undefined: nothing. */
+  /**
+   * Applies `next` to the acknowledgement in the view and stores the result. Stores nothing if
+   * `next` returns undefined.
+   */
   #change(
     membership: WorkerMembership,
     next: (last: Ack) => Ack | undefined,
@@ -84,7 +87,8 @@ export class WorkerReports {
     return untilWon(this.#core, group, async () => {
       if (followsAnother()) await this.#core.readable({ consistency: 'linearizable' })
       const { lease } = this.#members.get(membership)
-      // The record of an earlier membership decides when its shards are free. This one has none yet.
+      // The stored acknowledgement decides when the earlier membership's shards are free, so do not
+      // overwrite it. This membership has no shards yet.
       if (followsAnother()) return undefined
       const { acks } = groupOf(this.#core, group)
       const { generation = 0, report } = ackOf(acks, member, inc) ?? {}

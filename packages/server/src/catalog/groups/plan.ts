@@ -1,7 +1,7 @@
 /**
- * The step of the coordinator of a worker group: from the members, their assignments and the shards
- * that exist, to the next assignments. A pure function, so that any node can continue after another
- * one has stopped.
+ * One planning step of a worker group's coordinator. It computes the next assignments from the
+ * members, their current assignments and the existing shards. It is a pure function, so any node
+ * can take over when the coordinator stops.
  *
  * No two members work on one shard, because a shard is only granted if nobody holds it:
  *
@@ -41,7 +41,7 @@ export interface GroupState {
   readonly members: ReadonlyMap<string, Member>
   readonly assignments: ReadonlyMap<string, Assignment>
   readonly acks: ReadonlyMap<string, Ack>
-  /** By shard. */
+  /** The checkpoints, by shard. */
   readonly checkpoints: ReadonlyMap<string, unknown>
 }
 
@@ -49,42 +49,53 @@ export interface PlanRequest {
   readonly state: GroupState
   /** The shards that exist. */
   readonly shards: Iterable<Shard>
-  /** False if the list may lack shards. None is removed then. */
+  /**
+   * False if the list of shards may be incomplete. In that case, no shard is removed for being
+   * absent from the list.
+   */
   readonly isComplete: boolean
-  /** Shards that do not exist for this plan, even if the list has them or is incomplete. */
+  /**
+   * Shards that this plan treats as nonexistent, even if they are in the list or the list is
+   * incomplete.
+   */
   readonly omitted?: Iterable<string>
   /** How many of the shards may get an owner. Default: all. */
   readonly quota?: number
-  /** Returns for how long the coordinator has seen that a membership and its lease are over. */
+  /** Returns how long ago the coordinator first saw that a membership and its lease had ended. */
   readonly endedForMs: (inc: number) => number
 }
 
 /**
- * `awaiting_release`: the previous owner has not confirmed yet that it stopped. `pending`: a plan
- * that has not been published gives the shard to a member. `limit`: the group has no room for it.
+ * Why a shard has no owner:
+ * - `awaiting_release`: the previous owner has not yet confirmed that it stopped.
+ * - `pending`: a plan gives the shard to a member, but has not been published.
+ * - `limit`: the shard exceeds the group's quota.
  */
 export type UnassignedReason = Idle | 'awaiting_release' | 'pending' | 'limit'
 
 export interface GroupPlan {
   /** Changed assignments by member. Undefined: the assignment is deleted. */
   readonly changed: ReadonlyMap<string, Assignment | undefined>
-  /** Shards that have a checkpoint and are not in the list. If that is incomplete, they may exist. */
+  /**
+   * Shards that have a checkpoint but are not in the list. If the list is incomplete, they may
+   * still exist.
+   */
   readonly absent: readonly string[]
   /** The number of shards that exist. */
   readonly total: number
-  /** The number of shards that have room. */
+  /** The number of shards that fit within the quota. */
   readonly admitted: number
   /** Shards on which nobody works after this change. */
   readonly unassigned: ReadonlyMap<string, UnassignedReason>
   /** The member that waits for each shard that is `awaiting_release`. */
   readonly awaitedBy: ReadonlyMap<string, string>
-  /** When the plan changes without another event; undefined if it does not. */
+  /** The time after which the plan changes even without a new event. Undefined if it never does. */
   readonly againInMs: number | undefined
 }
 
 /**
- * How long the shards of a membership that has ended are held back. By then, its member has stopped
- * by its own clock; the pause covers an engine that ended the lease a little early.
+ * How long shards are held back after their membership has ended. The member has already stopped
+ * according to its own clock; this delay covers an engine that expired the lease slightly early.
  */
 const RELEASE_AFTER_MS = 1_000
 
@@ -123,7 +134,7 @@ export function plan(request: PlanRequest): GroupPlan {
 
 /** Who may still work on which shard. */
 interface Holders {
-  /** The owners as far as they are members. */
+  /** The owner of each shard, if that owner is currently a member. */
   readonly owners: ReadonlyMap<string, string>
   /** Shards that may not be granted. */
   readonly held: ReadonlySet<string>
@@ -144,7 +155,7 @@ function findHolders({ state, endedForMs }: PlanRequest): Holders {
     const ack = ackOf(acks, id, inc)
     if (member) for (const shard of shards.keys()) owners.set(shard, id)
     if (member?.inc !== inc) {
-      // A member that has returned gets its shards back, so it does not wait for the grace.
+      // A member that has rejoined gets its shards back without waiting for the grace period.
       const leftMs = pauseMsOf(ack, member ? 0 : spec.graceMs) - endedForMs(inc)
       if (leftMs <= 0) {
         over.add(id)
@@ -165,7 +176,10 @@ function pauseMsOf(ack: Ack | undefined, graceMs: number): number {
   return Math.max(RELEASE_AFTER_MS + (ack?.evicted?.ttlMs ?? 0), graceMs)
 }
 
-/** Returns the shards to assign. If the list may lack some, the assigned ones stay where they are. */
+/**
+ * Returns the shards to assign. If the list may be incomplete, shards that are already assigned
+ * stay with their owners.
+ */
 function existing(request: PlanRequest): ReadonlyMap<string, Shard> {
   const { state, shards, isComplete, omitted = [] } = request
   const found = new Map<string, Shard>()
@@ -182,7 +196,10 @@ function existing(request: PlanRequest): ReadonlyMap<string, Shard> {
   return found
 }
 
-/** Returns the shards that members have or hand over, and as many others as have room. */
+/**
+ * Returns the shards that members own or are handing over, plus as many other shards as the quota
+ * allows.
+ */
 function withinQuota(
   shards: ReadonlyMap<string, Shard>,
   { state, quota = Infinity }: PlanRequest,
@@ -250,7 +267,10 @@ interface Next {
   readonly isChanged: boolean
 }
 
-/** Returns undefined while shards are held by an earlier membership of the same member. */
+/**
+ * Computes a member's next assignment. Returns undefined while an earlier membership of the same
+ * member still holds shards.
+ */
 function nextOf(
   { id, member, wanted }: { id: string; member: Member; wanted: readonly Shard[] },
   state: GroupState,
@@ -262,8 +282,8 @@ function nextOf(
   const generation = state.generation + 1
   const ack = ackOf(state.acks, id, member.inc)
   const revoking = unreleased(own, ack)
-  // A leaving member has stopped these by itself. Without a revocation, nodes of 0.2.0 accept their
-  // checkpoints too.
+  // A leaving member is stopping these shards on its own initiative. They are not revoked, so that
+  // 0.2.0 nodes also accept their checkpoints.
   const ending = new Set(ack?.report?.isLeaving ? ack.report.stopping : [])
   const shards = new Map([...(own?.shards ?? [])].filter(([shard]) => ending.has(shard)))
   // Shards that are still stopping count against the capacity, which limits the size of the record.

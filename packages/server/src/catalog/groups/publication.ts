@@ -22,14 +22,18 @@ export interface Publication extends Pick<GroupPlan, 'changed'> {
   readonly admitted: PublicationRecord['admitted']
 }
 
-/** A commit may contain more, for the keys and the record of the publication. */
+/**
+ * The maximum size of the assignments in one commit. The rest of the commit's limit is left for
+ * keys and the publication record.
+ */
 const ASSIGNMENTS_BYTES = 1_024 * 1_024
 /** Checkpoints that one commit deletes. */
 const FORGOTTEN_AT_ONCE = 1_000
 
 /**
- * Succeeds if no other coordinator has published since. A large plan is written in part, since each
- * assignment is valid without the others; the next plan contains the rest.
+ * Builds the commit for a publication. The commit succeeds only if no other coordinator has
+ * published in the meantime. A large plan is written only in part, since each assignment is valid
+ * without the others; the next plan contains the rest.
  */
 export function publicationOf(
   name: string,
@@ -52,9 +56,10 @@ export function publicationOf(
     }
     const endedInc = assignments.get(member)?.inc
     if (endedInc === undefined || endedInc === assignment?.inc) continue
-    // Its shards may be granted in this commit, so it must not remain.
+    // The ended membership's shards may be granted in this commit, so its assignment must not
+    // remain.
     if (!isWritten) operations.push({ kind: 'delete', key })
-    // The member may confirm its stop while this commit is on its way.
+    // The member may confirm that it has stopped while this commit is in flight.
     if ((acks.get(member)?.inc ?? endedInc) === endedInc) {
       operations.push({ kind: 'delete', key: groupPartKey(name, 'ack', member) })
     }

@@ -1,6 +1,6 @@
 /**
- * The limit for the shards of all groups together. It stops only growth: a group keeps the size that
- * it has, also if the total exceeds the limit.
+ * The limit on the total number of shards in all groups. The limit only stops growth: a group keeps
+ * its current size even if the total exceeds the limit.
  *
  * @module
  */
@@ -13,7 +13,10 @@ import type { GroupEntry, GroupTable } from './group-table.ts'
 type Table = Pick<GroupTable, 'get' | 'shards'>
 
 export interface ShardShares {
-  /** Returns how many further shards the principals with limits that may write a group have room for. */
+  /**
+   * Returns how many more shards fit within the limits of the principals that may write to the
+   * group.
+   */
   shardsLeft(group: string): number
 }
 
@@ -31,10 +34,13 @@ export class ShardBudget {
     this.#table = table
   }
 
-  /** Reserves the shards of new settings until the result is disposed. Throws `limit_exceeded`. */
+  /**
+   * Reserves the shards that a group's new settings need, until the result is disposed. Throws
+   * `limit_exceeded`.
+   */
   claim(name: string, source: ShardSource): Disposable {
     const group = this.#table().get(name)
-    // A new group of instances or machines needs room for at least one.
+    // A new group whose shards are instances or machines needs room for at least one shard.
     const size = fixedCount(source) ?? (group ? (group.published?.admitted ?? 0) : 1)
     const growth = size - (group?.size ?? 0)
     const total = growth > 0 ? this.#total(name) + growth : 0
@@ -56,12 +62,16 @@ export class ShardBudget {
   admittedBy(group: GroupEntry, planned: number, isComplete: boolean): number | undefined {
     const last = group.published?.admitted
     if (last === undefined) return isComplete ? planned : undefined
-    // Above the limit, a group could not get back what it returns while its instances restart.
+    // While the total is above the limit, a group that shrank while its instances restart could not
+    // grow back.
     const mayShrink = isComplete && this.#table().shards <= GROUP_LIMITS.totalShards
     return mayShrink ? planned : Math.max(planned, last)
   }
 
-  /** Returns the shards in the view, and those that running writes add to groups except one. */
+  /**
+   * Returns the number of shards in the view, plus the shards that writes in flight add to groups
+   * other than `except`.
+   */
   #total(except?: string): number {
     const table = this.#table()
     const growths = new Map<string, number>()

@@ -1,6 +1,6 @@
 /**
- * The stored form of versions and of the rules that say how many are kept. A version is one line of
- * JSON, followed by the bytes of its value.
+ * The stored form of versions and of retention rules, which say how many versions are kept. A
+ * version is one line of JSON, followed by the bytes of its value.
  *
  * @module
  */
@@ -13,18 +13,20 @@ import { LINE_FEED } from '../engine/json-value.ts'
 import { parseHistoryKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 
-/** The bearer of a token of an issuer. */
+/** A caller that authenticated with a token from an issuer. */
 const Bearer = Type.Object({ subject: Type.String(), user: Type.Optional(Type.String()) })
 type Bearer = Static<typeof Bearer>
 
-/** The writer that a version names. */
+/** Who wrote a version. */
 export interface VersionAuthor {
   readonly principal?: string | undefined
   readonly bearer?: Bearer | undefined
 }
 
 const VersionHead = Type.Object({
-  /** Absent: that of the commit that wrote the record. */
+  /**
+   * The revision of the version. If absent, it is the revision of the commit that wrote the record.
+   */
   revision: Type.Optional(Type.Integer({ minimum: 1 })),
   /** The newest revision that the writer knew. */
   after: Type.Optional(Type.Integer({ minimum: 0 })),
@@ -44,7 +46,10 @@ const Rule = Type.Object({
 })
 export type Rule = Static<typeof Rule>
 
-/** No commit comes so long after the newest revision that its writer knew, but a restore does. */
+/**
+ * Detects restored records. A normal commit is never this many revisions after the newest revision
+ * that its writer knew, but a restore is.
+ */
 const RESTORED_DISTANCE = 500_000
 
 export function encodeHistoryRecord(
@@ -54,7 +59,7 @@ export function encodeHistoryRecord(
   return Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), value])
 }
 
-/** Returns undefined for another format. */
+/** Decodes a version record. Returns undefined if the record has a different format. */
 export function decodeVersion(
   record: Uint8Array,
 ): { readonly head: VersionHead; readonly value: Uint8Array | undefined } | undefined {
@@ -64,19 +69,24 @@ export function decodeVersion(
   return { head, value: rest.length === head.bytes ? rest : undefined }
 }
 
-/** Returns undefined for another format. */
+/** Decodes a retention rule. Returns undefined if the record has a different format. */
 export function decodeRule(record: Uint8Array): Rule | undefined {
   const rule = firstLine(record)
   return Check(Rule, rule) ? rule : undefined
 }
 
-/** Returns the revision of a version. It is estimated if a backup of release 0.2.0 has lost it. */
+/**
+ * Returns the revision of a version. The revision is estimated if it was lost in a backup made by
+ * release 0.2.0.
+ */
 export function versionRevisionOf({ revision, after }: VersionHead, modRevision: number): number {
   const isLost = after !== undefined && modRevision - after > RESTORED_DISTANCE
   return revision ?? (isLost ? after + 1 : modRevision)
 }
 
-/** Writes the revision of a version into its record, since a restore gives all keys a new one. */
+/**
+ * Writes a version's revision into its record, because a restore gives every key a new revision.
+ */
 export function withOwnRevision(entry: KeyValue): KeyValue {
   const version = parseHistoryKey(entry.key)?.kind === 'version' && decodeVersion(entry.value)
   if (!version || version.head.revision !== undefined) return entry

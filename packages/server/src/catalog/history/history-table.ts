@@ -16,13 +16,14 @@ export interface RetentionRule {
 type Rules = ReadonlyMap<string, number>
 
 /**
- * The rules of the history, and the versions of each subject. A subject is a stored key of another
- * family. Records of an unknown format are skipped, so a damaged history cannot stop the node.
+ * The retention rules, and the versions of each subject. A subject is the stored key, from another
+ * family, whose history is kept. Records in an unknown format are skipped, so a damaged history
+ * cannot stop the node.
  */
 export class HistoryTable implements Reducer {
   /** The number of earlier versions to keep, by prefix of stored keys. */
   readonly rules = new Map<string, number>()
-  /** Like `rules`, for the subjects that no rule covers. They are not stored. */
+  /** Default rules for the subjects that no stored rule covers. The defaults are not stored. */
   readonly defaults: Rules
   readonly #bySubject = new Map<string, Map<string, StoredVersion>>()
   #bytes = 0
@@ -52,7 +53,7 @@ export class HistoryTable implements Reducer {
     return this.#bySubject.keys()
   }
 
-  /** Unsorted. */
+  /** Returns the stored versions of a subject, unsorted. */
   of(subject: string): StoredVersion[] {
     return [...(this.#bySubject.get(subject)?.values() ?? [])]
   }
@@ -96,7 +97,10 @@ export class HistoryTable implements Reducer {
   }
 }
 
-/** Returns the number of the longest prefix of a subject; undefined if it has none of the prefixes. */
+/**
+ * Returns the number of versions in the rule with the longest matching prefix, or undefined if no
+ * rule matches the subject.
+ */
 export function keptBy(rules: Rules, subject: string): number | undefined {
   let longest = ''
   for (const prefix of rules.keys()) {

@@ -19,8 +19,8 @@ import { Trimmer } from './trimmer.ts'
 import { historyOf, type Version } from './versions.ts'
 
 /**
- * The last versions of the records of one family, by their stored keys. A family gets a history by
- * sending its commits through `commit`, and by a rule for a prefix of its keys.
+ * The recent versions of one family's records, by stored key. To get a history, a family must send
+ * its commits through `commit`, and a retention rule must cover its keys.
  */
 export class History {
   readonly #core: CatalogCore
@@ -36,13 +36,13 @@ export class History {
   /** As `CatalogCore.commit`, with a version for each subject that the commit changes. */
   commit(commit: Commit, signed: VersionAuthor): Promise<CommitResult> {
     const { view, memory } = this.#core
-    // Without memory, a delete must free its value, and not move it into a version.
+    // When memory is full, a delete must free its value instead of moving it into a version.
     if (!view.isBuilt || memory?.refuses('data')) return this.#core.commit(commit)
     const edits = editsOf(commit, this.#known)
     return edits.length === 0 ? this.#core.commit(commit) : this.#record(commit, edits, signed)
   }
 
-  /** The newest first. Empty for a subject without a history. */
+  /** Returns a subject's versions, newest first. Empty if the subject has no history. */
   versionsOf(subject: string): Version[] {
     const { table, subjects } = this.#known
     const earlier = table.keptOf(subject)
@@ -101,7 +101,7 @@ export class History {
       const asked = result.succeeded ? commit.then : (commit.otherwise ?? [])
       return { ...result, results: result.results.slice(0, asked.length) }
     } catch (error) {
-      // A full engine still takes deletes, and may have room for the change alone.
+      // A full engine still accepts deletes, and may have room for the change without its versions.
       if (hasCode(error, 'engine_full')) return await this.#core.commit(commit)
       throw error
     } finally {

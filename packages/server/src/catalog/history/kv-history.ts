@@ -10,9 +10,12 @@ import { keptBy, type RetentionRule } from './history-table.ts'
 import type { Version } from './versions.ts'
 
 export interface LastChange extends VersionAuthor {
-  /** Epoch milliseconds. */
+  /** When the key last changed, in epoch milliseconds. */
   readonly atMs: number
-  /** `node`: when this node received the write. `unknown`: the write was before `atMs`. */
+  /**
+   * Where `atMs` comes from. `node`: it is when this node received the write. `unknown`: the write
+   * happened some time before `atMs`.
+   */
   readonly source: 'history' | 'node' | 'unknown'
 }
 
@@ -21,15 +24,15 @@ export interface KeyHistory {
   readonly keeps: number
   /** The current revision of the key; 0 if it does not exist. */
   readonly modRevision: number
-  /** Undefined for a missing key without a recorded delete. */
+  /** The key's last change. Undefined if the key does not exist and no delete was recorded. */
   readonly changed: LastChange | undefined
-  /** The newest first. */
+  /** The key's versions, newest first. */
   readonly versions: readonly Version[]
 }
 
 export interface Retention {
   readonly rules: readonly RetentionRule[]
-  /** The prefixes with a history that no rule covers. */
+  /** The default rules whose prefixes no stored rule covers. */
   readonly defaults: readonly RetentionRule[]
   readonly bytes: number
   readonly maxBytes: number

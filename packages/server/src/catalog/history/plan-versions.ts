@@ -1,7 +1,8 @@
 /**
- * Adds the records of versions to a commit, as far as it has room. Each record states a fact that
- * holds whatever other nodes write, so none needs a compare. The exception is the type of a put that
- * sets none, which comes from the view. If the view was stale, the next change corrects the record.
+ * Adds version records to a commit, as far as the commit has room. Each record states a fact that
+ * stays true whatever other nodes write, so no record needs a compare. The exception: if a put sets
+ * no type, the recorded type comes from the view. If the view was stale, the next change corrects
+ * the record.
  *
  * @module
  */
@@ -20,11 +21,11 @@ import { changesOf, describes, type Present } from './versions.ts'
 /** The present values of the subjects of one family, by their stored keys. */
 export interface Subjects {
   get(stored: string): HeldKey | undefined
-  /** Sorted, and starting with `stored`. */
+  /** Returns the subjects sorted by key, starting at `stored`. */
   from(stored: string): Iterable<HeldKey>
   /**
-   * Returns a function that gives the flags which store the type of a subject after these operations.
-   * Absent for a family without types.
+   * Returns a function that gives a subject's type flags as they will be after these operations.
+   * Absent if the family has no types.
    */
   typesAfter?(branch: readonly Operation[]): (stored: string) => string | undefined
 }
@@ -38,7 +39,7 @@ export interface HistoryState {
 export interface Edit {
   readonly branch: 'then' | 'otherwise'
   readonly subject: string
-  /** Undefined for a delete. */
+  /** The new value. Undefined for a delete. */
   readonly value: Uint8Array | undefined
   /** False for the put or delete of a value with a lease. */
   readonly isVersion: boolean
@@ -53,9 +54,11 @@ export interface VersionedWrite extends VersionAuthor {
 }
 
 export interface VersionPlan {
-  /** Copies of present values that have no room in the commit. They are written first. */
+  /**
+   * Commits that copy current values for which the main commit has no room. They are written first.
+   */
   readonly before: readonly Commit[]
-  /** Its added operations come last. */
+  /** The main commit. The operations that were added to it come last. */
   readonly commit: Commit
 }
 
@@ -81,7 +84,10 @@ export function editsOf(commit: Commit, known: HistoryState): Edit[] {
   return [...edits.values()]
 }
 
-/** Throws for a commit that no engine accepts. */
+/**
+ * Plans the commits that write a change and its versions. Throws if no engine would accept the
+ * commit.
+ */
 export function planVersions(
   commit: Commit,
   edits: readonly Edit[],
@@ -95,7 +101,8 @@ export function planVersions(
     then: known.subjects.typesAfter?.(then),
     otherwise: known.subjects.typesAfter?.(otherwise),
   }
-  // Time and principal have priority over a value, which the next change can still copy.
+  // If room is short, record the time and principal before any value, since the next change can
+  // still copy the value.
   const heads = edits.flatMap(({ branch, subject, value, isVersion }) => {
     const flags = types[branch]?.(subject)
     const head = value ? { ...signed, bytes: value.length, ...(flags && { flags }) } : signed
@@ -123,7 +130,7 @@ export function planVersions(
   return { before: inCommits(before.values()), commit: { ...commit, ...added } }
 }
 
-/** Returns undefined for a subject that does not exist. */
+/** Returns a subject's current value and type flags, or undefined if the subject does not exist. */
 export function presentOf(subject: string, subjects: Subjects): Present | undefined {
   const held = subjects.get(subject)
   const flags = held && subjects.typesAfter?.([])(subject)
@@ -173,7 +180,10 @@ function lastingBelow(prefix: string, { table, subjects }: HistoryState): HeldKe
   return below.filter(({ key, lease }) => lease === 0 && table.keptOf(key) > 0)
 }
 
-/** Such a commit deletes the key even if the view does not have it yet. */
+/**
+ * Whether the commit requires the key to exist. Such a commit deletes the key even if the view does
+ * not have it yet.
+ */
 function mustExist({ compares }: Commit, key: string): boolean {
   return compares.some((one) => one.kind === 'exists' && one.exists && one.key === key)
 }

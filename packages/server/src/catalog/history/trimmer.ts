@@ -7,7 +7,10 @@ import { changesOf, type StoredVersion } from './versions.ts'
 
 /** A full history is trimmed to this share of its limit, so that few writes have to sort it. */
 const TRIMMED_SHARE = 0.9
-/** A node writes and applies a commit without a pause. */
+/**
+ * The limits of one commit of deletes, which a node writes and applies without yielding to the
+ * event loop.
+ */
 const BATCH_LIMITS = { itemsMax: 500, maxBytes: 256 * 1_024 }
 
 /** Deletes the versions that exceed a limit, after the writes of this node. */
@@ -21,7 +24,10 @@ export class Trimmer {
     this.#core = core
   }
 
-  /** Trims when the view has `revision`. Calls share a pass. After a failure, the next one repeats it. */
+  /**
+   * Trims the subjects once the view has reached `revision`. Concurrent calls share one pass. If a
+   * pass fails, the next pass retries its subjects.
+   */
   trim(subjects: Iterable<string>, revision: number): Promise<void> {
     for (const subject of subjects) this.#subjects.add(subject)
     this.#revision = Math.max(this.#revision, revision)
@@ -47,7 +53,10 @@ export class Trimmer {
   }
 }
 
-/** Returns the keys of the surplus records of some subjects, and those that a full history loses. */
+/**
+ * Returns the keys of the versions to delete: the excess versions of the given subjects, plus the
+ * versions that must go because the history is full.
+ */
 async function surplusOf(
   table: HistoryTable,
   subjects: Iterable<string>,
@@ -76,15 +85,17 @@ async function surplusOf(
 }
 
 /**
- * Decides whose versions a full history deletes: the oldest of its largest user, one by one. So a
- * user loses versions only while no other has more bytes.
+ * Chooses the versions to delete when the history is full. It repeatedly picks the oldest version
+ * of the user (the payer) with the most bytes, so a user loses versions only while no other user
+ * has more bytes.
  */
 class Payers {
   readonly #versions = new Map<string, StoredVersion[]>()
 
   /**
-   * A version belongs to its principal. One without a principal belongs to the last principal that
-   * wrote its subject, or else to the first segment of the key, or to Sentinel's application.
+   * Charges each version to its principal. A version without a principal is charged to the last
+   * principal that wrote its subject. If there is none, it is charged to the first segment of the
+   * key, or for Sentinel rules to the application.
    */
   add(subject: string, versions: readonly StoredVersion[]): void {
     const oldestFirst = versions.toSorted(byAge)
@@ -102,7 +113,7 @@ class Payers {
     const ranked: { readonly version: StoredVersion; readonly payerBytes: number }[] = []
     let bytes = 0
     for (const own of this.#versions.values()) {
-      // The size of the payer when this version is its oldest.
+      // The payer's total bytes at the point when this version is the payer's oldest.
       let payerBytes = 0
       for (const version of own.sort(byAge).reverse()) {
         payerBytes += version.cost
@@ -120,7 +131,7 @@ class Payers {
   }
 }
 
-/** A restore writes all records at once. */
+/** Orders versions by age. A restore writes all records at once, so `revision` breaks ties. */
 function byAge(left: StoredVersion, right: StoredVersion): number {
   return left.written - right.written || left.revision - right.revision
 }

@@ -16,7 +16,10 @@ export interface Version extends VersionAuthor {
   readonly bytes: number | undefined
   /** Undefined for a delete, and if the value was not kept. */
   readonly value: PackedValue | undefined
-  /** The flags that store its type. Undefined if the subject has no type, or none was recorded. */
+  /**
+   * The flags that store the value's type. Undefined if the subject has no type, or no type was
+   * recorded.
+   */
   readonly flags?: string | undefined
 }
 
@@ -46,12 +49,15 @@ export function describes(record: StoredVersion, held: Present): boolean {
   // The record of the last write may have taken its type from a stale view, and still describes it.
   if (!isSameType(record, held) && record.revision !== held.modRevision) return false
   if (record.value !== undefined) return isSameValue(record.value, held.value)
-  // A restore creates all keys again, and may give each another revision.
+  // A restore recreates all keys, and may give each key a different revision.
   const isRestored = record.revision < record.written && held.createRevision === held.modRevision
   return record.bytes === held.value.length && (isRestored || record.written === held.modRevision)
 }
 
-/** Returns the history, the newest version first. A present value is always the first. */
+/**
+ * Returns the history, newest version first. If the subject exists, its current value is always
+ * first.
+ */
 export function historyOf(records: readonly StoredVersion[], held: Present | undefined): Version[] {
   const changes = changesOf(records)
   const versions: Version[] = [...changes]
@@ -61,7 +67,7 @@ export function historyOf(records: readonly StoredVersion[], held: Present | und
     if (newest && describes(newest, held)) versions[0] = { ...newest, value, flags }
     else versions.unshift({ revision, bytes: value.length, value, flags })
   }
-  // Estimated revisions may be equal, but each version needs its own.
+  // Estimated revisions may be equal, but each version needs a distinct revision.
   let above = Infinity
   return versions.map((version) => {
     above = Math.min(version.revision, above - 1)
@@ -73,7 +79,9 @@ function byAge(left: Version, right: Version): number {
   return left.revision - right.revision || (left.atMs ?? 0) - (right.atMs ?? 0)
 }
 
-/** Before its first version, a subject does not exist. */
+/**
+ * Whether two versions have the same content. Without `before`, the subject counts as not existing.
+ */
 function isSameState(before: Version | undefined, after: Version): boolean {
   if (after.bytes === undefined) return before?.bytes === undefined
   if (before?.value === undefined || after.value === undefined) return false

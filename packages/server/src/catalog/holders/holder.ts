@@ -31,9 +31,9 @@ export interface Holder extends HolderPlace {
   readonly owner?: string
   readonly node?: string
   readonly ttlMs?: number
-  /** What happens to its keys when it ends. */
+  /** What happens to the holder's keys when the holder ends. */
   readonly atEnd: Session['atEnd']
-  /** Up to `HOLDINGS_LISTED`. */
+  /** What the holder holds, up to `HOLDINGS_LISTED` items. */
   readonly holds: Held[]
   readonly holdsMore: boolean
 }

@@ -24,9 +24,11 @@ interface Enders {
 
 export interface HolderQuery extends HolderView {
   readonly namePrefix: string
-  /** Default: both kinds. */
+  /** Lists only leases or only sessions. Default: both kinds. */
   readonly kind?: HolderPlace['kind'] | undefined
-  /** A subject, or a principal, which includes its subjects. Default: all. */
+  /**
+   * Filters by owner: a subject, or a principal together with its subjects. Default: all owners.
+   */
   readonly owner?: string | undefined
   readonly after?: HolderPlace | undefined
   readonly limit: number
@@ -38,14 +40,14 @@ export interface OwnerQuery extends AmongLeases, Pick<HolderQuery, 'kind'> {
 
 export interface LockedKeyQuery extends HolderView {
   readonly prefix: string
-  /** The id of a session. Default: all. */
+  /** Lists only the keys that this session holds. Default: all sessions. */
   readonly session?: string | undefined
   readonly after?: string | undefined
   readonly limit: number
 }
 
 export interface SessionDetail extends Holder {
-  /** Absent without a ttl. */
+  /** The time until the session expires. Absent if the session has no ttl. */
   readonly remainingMs?: number
   readonly lockDelayMs: number
 }
@@ -60,7 +62,10 @@ export interface HolderPage<Item> {
   readonly more: boolean
 }
 
-/** Who holds what: leases with their keys, locks, leads and groups, and sessions with their keys. */
+/**
+ * Shows who holds what: leases with their keys, locks, leaderships and group memberships, and
+ * sessions with their keys.
+ */
 export class Holders {
   readonly #core: CatalogCore
   readonly #enders: Enders
@@ -87,8 +92,8 @@ export class Holders {
   }
 
   /**
-   * Ends up to `HOLDERS_ENDED` holders of an owner, and returns those that this call has ended. Rejects
-   * only if it has ended none, so that the audit log gets every end.
+   * Revokes up to `HOLDERS_ENDED` leases and sessions of an owner, and returns those that this call
+   * revoked. Rejects only if it revoked none, so that every revocation reaches the audit log.
    */
   async end(query: OwnerQuery): Promise<HolderPage<HolderPlace>> {
     await this.#core.readable({ consistency: 'linearizable' })
@@ -127,7 +132,7 @@ export class Holders {
     return { ...detail, remainingMs: state.remainingMs }
   }
 
-  /** Returns undefined for a holder that had ended. */
+  /** Revokes a lease or destroys a session. Returns undefined if the holder had already ended. */
   async #end(holder: Holder, { among }: AmongLeases): Promise<Holder | undefined> {
     const { leases, sessions } = this.#enders
     if (holder.kind === 'session') {
@@ -170,8 +175,8 @@ export class Holders {
   }
 
   /**
-   * Fills a page in slices, since a caller may see only a few of many rows. The view changes during
-   * a pause, so each slice asks for the rows after the last one.
+   * Fills a page in time slices, since many rows may be hidden from the caller. The view can change
+   * between slices, so each slice asks again for the rows after the last row seen.
    */
   async #page<Row, Item>(
     limit: number,

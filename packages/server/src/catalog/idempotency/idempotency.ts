@@ -1,15 +1,16 @@
 /**
- * Idempotent requests. The record of a request is written in the same commit as its changes, so
- * neither exists without the other. If the answer can be foreseen, that record is complete.
- * Otherwise the answer is added in a later commit, without delaying the response. Until then,
- * repeated requests are answered from memory.
+ * Idempotent requests. The record of a request (its receipt) is written in the same commit as the
+ * request's changes, so neither exists without the other. If the answer can be predicted, the
+ * receipt is complete at once. Otherwise a later commit adds the answer, without delaying the
+ * response. Until then, retries are answered from memory.
  *
- * The records are stored under the id of this node, and no other node writes there. If a write
- * changes nothing when its compares fail, one commit both looks for the record and writes. For all
- * others, a first commit looks for the record and a second one writes. A compare would not help
- * there: if it failed, the cause could also be the condition of the caller, and a transaction
- * writes in both branches. The look-up is a commit, because the commits of a node are ordered even
- * if the answer to an earlier one was lost.
+ * Receipts are stored under this node's id, and no other node writes there. If a write changes
+ * nothing when its compares fail, a single commit both checks for the receipt and performs the
+ * write. Other writes take two commits: the first looks up the receipt, and the second writes. A
+ * compare would not work for those writes, because its failure could not be told apart from a
+ * failure of the caller's condition, and a transaction writes in both branches. The lookup is
+ * itself a commit, because a node's commits are ordered even if the response to an earlier commit
+ * was lost.
  *
  * @module
  */
@@ -28,9 +29,12 @@ import { RequestLeases } from './request-leases.ts'
 export interface Idempotency {
   /** 1 to 64 characters. */
   readonly key: string
-  /** Equal for equal requests: a digest of method, path and body. */
+  /** A digest of the method, path and body, which is the same for identical requests. */
   readonly request: string
-  /** Each principal has its own keys. Undefined: those of a node without principals. */
+  /**
+   * The principal that sent the request. Each principal has separate idempotency keys. Undefined on
+   * a node without principals.
+   */
   readonly principal?: string | undefined
 }
 
@@ -42,7 +46,7 @@ interface Record {
   readonly request: string
   /** Absent until the answer is stored. */
   readonly answer?: unknown
-  /** Replaces the answer. */
+  /** Stored instead of `answer` if the answer was predicted. */
   readonly foreseen?: AnswerForecast | undefined
 }
 
@@ -54,11 +58,14 @@ export interface AnswerForecast {
 
 export interface Forecast {
   readonly foreseen: AnswerForecast
-  /** The forecast is right if this holds. Otherwise the write is repeated without a forecast. */
+  /**
+   * A compare that succeeds if the forecast is right. If it fails, the write is retried without a
+   * forecast.
+   */
   readonly assumes?: Compare
 }
 
-/** `kept` resolves when the record contains the answer, or cannot. */
+/** `kept` resolves when the answer has been added to the receipt, or when adding it has failed. */
 interface Answered<Answer> {
   readonly answer: Answer
   readonly kept?: Promise<void> | undefined
@@ -70,13 +77,15 @@ interface Running {
 }
 
 /**
- * Commits a write with its `receipt`, the put that records the request. It is empty without a key.
+ * Commits a write together with `receipt`, the put that records the request. `receipt` is empty if
+ * the request has no idempotency key.
  */
 export type Perform<Answer> = (receipt: readonly Operation[]) => Promise<Answer>
 
 /**
- * Returns the answer of a write that was done at a revision, if it was foreseen, or if a crash prevented
- * that it was stored. Without it, a repetition rejects with `outcome_unknown` and the revision.
+ * Reconstructs the answer of a write that was committed at `revision`. It is used if the answer was
+ * predicted, or if a crash prevented the answer from being stored. Without this function, a retry
+ * rejects with `outcome_unknown` and the revision.
  */
 export type Recover<Answer> = (revision: number, foreseen?: AnswerForecast) => Promise<Answer>
 
@@ -84,7 +93,9 @@ export interface AnswerOptions<Answer> {
   /** Converts the result to the answer, or throws. Results of added operations come last. */
   readonly toAnswer: (result: CommitResult) => Promise<Answer>
   readonly recover?: Recover<Answer>
-  /** Saves the commit that stores the answer. It needs `recover`. */
+  /**
+   * Predicts the answer, which avoids the second commit that would store it. Requires `recover`.
+   */
   readonly forecast?: Forecast | undefined
   /** Replaces `CatalogCore.commit`. */
   readonly send?: (commit: Commit) => Promise<CommitResult>
@@ -123,7 +134,7 @@ export class IdempotentWrites {
     })
   }
 
-  /** As `once`, for a single commit that writes nothing if its compares fail. */
+  /** Like `once`, for a single commit that writes nothing if its compares fail. */
   async commitOnce<Answer extends WriteOutcome>(
     idempotency: Idempotency | undefined,
     commit: Commit,
@@ -172,7 +183,10 @@ export class IdempotentWrites {
     return answer
   }
 
-  /** Passes `act` the put that records the request. It must be part of the commit of the write. */
+  /**
+   * Calls `act` with the put that records the request. `act` must include that put in the write's
+   * commit.
+   */
   #withReceipt<T>(
     idempotency: Idempotency,
     foreseen: AnswerForecast | undefined,
@@ -213,7 +227,10 @@ export class IdempotentWrites {
   }
 }
 
-/** The commit fails if the receipt exists, and then reads it as its last result. */
+/**
+ * Adds the receipt to a commit. If the receipt already exists, the commit fails and returns the
+ * receipt as its last result.
+ */
 function withReceipt(commit: Commit, receipt: AnsweredRecord, assumed?: Compare): Commit {
   const { key } = receipt
   const compares: Compare[] = [...commit.compares, { kind: 'exists', key, exists: false }]
@@ -237,7 +254,10 @@ function idempotencyConflict(key: string): RegistryError {
   return new RegistryError('idempotency_conflict', message, { details: { key } })
 }
 
-/** JSON has no bytes. No answer has a field with this name. */
+/**
+ * The field name that marks base64-encoded bytes, since JSON has no byte type. No answer has a
+ * field with this name.
+ */
 const BYTES = '$base64'
 
 function encode(record: Record): Uint8Array {

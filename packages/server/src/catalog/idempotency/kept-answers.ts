@@ -1,6 +1,6 @@
 /**
- * Adds answers to the records of idempotent requests. Answers of the same turn share a commit,
- * since a commit for each would cost as much as the request itself.
+ * Adds answers to the records of idempotent requests. Answers from the same event-loop turn share a
+ * commit, since a commit per answer would cost as much as the request itself.
  *
  * @module
  */
@@ -31,8 +31,8 @@ export class KeptAnswers {
   }
 
   /**
-   * Overwrites the record of a request. Also resolves if that fails: the request was done, but a
-   * repetition will not get its answer.
+   * Overwrites the record of a request. Resolves even if the write fails: the request has been
+   * performed, but a retry will not get its answer.
    */
   keep(record: AnsweredRecord): Promise<void> {
     return new Promise((done) => {

@@ -16,15 +16,15 @@ interface Bucket {
 export interface RequestLeasesOptions {
   readonly engine: Pick<Engine, 'leases'>
   readonly clock: Pick<Clock, 'monotonicMs'>
-  /** The shortest lifetime of a key that is attached to a shared lease. */
+  /** The minimum lifetime of a key that is attached to a shared lease. */
   readonly keptMs?: number
-  /** How long a lease is shared. Its ttl is the sum of both. */
+  /** How long a lease accepts new keys. The lease's ttl is `keptMs` plus `sharedMs`. */
   readonly sharedMs?: number
 }
 
 /**
- * Leases for the records of idempotent requests. Records share a lease, for a minute or for some
- * thousand records.
+ * Leases for the records of idempotent requests. Records share a lease for up to a minute, or for
+ * up to a few thousand records.
  */
 export class RequestLeases {
   readonly #options: Required<RequestLeasesOptions>
@@ -35,8 +35,8 @@ export class RequestLeases {
   }
 
   /**
-   * Runs `act` with the current lease. If that has ended, for example after a restore, runs it
-   * again with a new one.
+   * Runs `act` with the current lease. If that lease no longer exists, for example after a restore,
+   * runs `act` again with a new lease.
    */
   async use<T>(act: (lease: number) => Promise<T>): Promise<T> {
     const bucket = this.#current()

@@ -7,7 +7,10 @@
 import { inSlices, type Clock } from '@rollcall/runtime'
 
 export interface ConfirmationOptions {
-  /** Resolves to true if the view has every write that was answered before the call. Never rejects. */
+  /**
+   * Resolves to true if the view has every write that was acknowledged before the call. Never
+   * rejects.
+   */
   readonly confirm: () => Promise<boolean>
   readonly clock: Clock
   readonly stopping: AbortSignal

@@ -1,6 +1,6 @@
 /**
- * A part of all keys that is defined by prefixes. A list skips the other keys range by range, so a
- * short page does not cost a pass over a million of them.
+ * A subset of all keys, defined by prefixes. A listing skips unselected keys a whole range at a
+ * time, so a short page does not require scanning a million of them.
  *
  * @module
  */
@@ -19,7 +19,10 @@ export interface KeyRange {
 
 export class KeySelection {
   readonly has: (key: string) => boolean
-  /** Sorted. `has` is the same for all keys from one border up to the next. */
+  /**
+   * The sorted boundaries of the ranges. `has` returns the same result for all keys from one
+   * boundary up to the next.
+   */
   readonly #borders: readonly string[]
 
   /** `has` must depend only on which of the prefixes a key starts with. */
@@ -31,7 +34,10 @@ export class KeySelection {
     this.#borders = [...borders].sort(compareKeys)
   }
 
-  /** Returns where the selection continues after a key that it omits; undefined if it does not. */
+  /**
+   * Returns the start of the next selected range after an omitted key, or undefined if there is
+   * none.
+   */
   after(omitted: string): string | undefined {
     return this.#borders.find((border) => compareKeys(border, omitted) > 0 && this.has(border))
   }
@@ -45,7 +51,10 @@ export class KeySelection {
   }
 }
 
-/** Returns the first text after all that start with a prefix; undefined if there is none. */
+/**
+ * Returns the smallest string that sorts after all strings with this prefix, or undefined if there
+ * is none.
+ */
 export function textAfterPrefix(prefix: string): string | undefined {
   const points = Array.from(prefix, (character) => character.codePointAt(0) ?? 0)
   const at = points.findLastIndex((point) => point < LAST_CODE_POINT)

@@ -1,6 +1,6 @@
 /**
- * The bytes that users store under each name: of a key with its value, or of all keys inside a raftd
- * lease with that name.
+ * Measures the bytes that users store under each name: the size of a key and its value, or the size
+ * of all keys inside a raftd lease with that name.
  *
  * @module
  */
@@ -60,20 +60,21 @@ export class KeySizes {
     return locked?.startsWith(prefix) ?? false
   }
 
-  /** Returns the name of a raftd lease, if it lacks this key so far. */
+  /** Returns the name of a raftd lease if the lease does not contain this key yet. */
   leaseWithout(id: number, key: string): string | undefined {
     const leases = this.#core.loadedTables?.leases
     return leases?.inner(id).has(key) === false ? leases.get(id)?.name : undefined
   }
 
-  /** Calls `listener` for each new view, which `census` has to walk anew. */
+  /** Calls `listener` whenever the view is replaced. `census` then has to run again. */
   onReplace(listener: () => void): void {
     this.#core.view.replacements.add(listener)
   }
 
   /**
-   * Reports each size once, step by step, and every later change of it. The catalog may change
-   * between two steps. Each step yields its work. It ends the reports of an earlier census.
+   * Reports every current size to `add` once, in steps, and then reports every later change in
+   * size. The catalog may change between steps. Each step yields the number of items that it
+   * processed. Starting a census stops the reports of the previous census.
    */
   *census(add: Add): Generator<number, void> {
     const tables = this.#core.loadedTables

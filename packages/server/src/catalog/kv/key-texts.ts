@@ -1,5 +1,6 @@
 /**
- * Keys as text, for clients that name a version by the MD5 of its content and not by its revision.
+ * Keys as text, for clients that identify a version by the MD5 of its content instead of its
+ * revision.
  *
  * @module
  */
@@ -17,7 +18,7 @@ import { bufferOf, type PackedValue } from '../view/packed-value.ts'
 import { ConfirmationWaiters } from './confirmation-waiters.ts'
 import { changesKey } from './kv-feed.ts'
 
-/** Clients give up on a read after 3 s. */
+/** How long to wait for confirmation that the view is current. Clients abandon a read after 3 s. */
 const CONFIRM_WAIT_MS = 2_000
 
 /** A value in the view. All readers get the same object until the key is written. */
@@ -31,18 +32,19 @@ export interface KeyText {
 }
 
 /**
- * How the copy of a client relates to a key.
+ * How a client's copy of a key compares with the registry's versions.
  *
  * - `current`: the value in the view.
  * - `older`: an earlier version.
- * - `other`: no version that the registry has. It may be very old, or the client may hash other bytes.
+ * - `other`: no version that the registry has. It may be very old, or the client may hash other
+ *   bytes.
  * - `undecided`: no version in the view, but the view may be behind, so the copy may be newer.
  *   Compare it again after `onConfirmed`.
  */
 export type CopyState = 'current' | 'older' | 'other' | 'undecided'
 
 export interface TextPut extends VersionAuthor {
-  /** Default: the key keeps its flags. */
+  /** The new flags. By default, the key keeps its flags. */
   readonly flags?: string | undefined
   /** The MD5 that the key must have if it exists. */
   readonly ifMd5?: string | undefined
@@ -68,8 +70,9 @@ export class KeyTexts {
   }
 
   /**
-   * Waits until the view has every write that any node has answered. Returns false if the engine
-   * does not confirm that in time; the view can still be read. Fails with `unavailable` without a view.
+   * Waits until the view has every write that any node has acknowledged. Returns false if the
+   * engine does not confirm this in time; the view can still be read. Fails with `unavailable` if
+   * there is no view.
    */
   confirm(): Later<boolean> {
     const point = this.#core.readNow()
@@ -80,8 +83,8 @@ export class KeyTexts {
   }
 
   /**
-   * Calls `listener` once, when the view is confirmed to have every write that was answered before
-   * this call. Returns a function that cancels the call.
+   * Calls `listener` once, when the view is confirmed to have every write that was acknowledged
+   * before this call. Returns a function that cancels the call.
    */
   onConfirmed(listener: () => void): () => void {
     return this.#confirmationWaiters.add(listener)
@@ -102,8 +105,9 @@ export class KeyTexts {
   }
 
   /**
-   * Returns a function that tells the present state of a copy. Only this call may hash large values, unless
-   * the key is written. `md5` is empty for a client without a copy; `isConfirmed` is the result of `confirm`.
+   * Returns a function that reports the current state of a client's copy. Any hashing of large
+   * values happens in this call; the returned function hashes again only after the key is written.
+   * `md5` is empty if the client has no copy. `isConfirmed` is the result of `confirm`.
    */
   compare(key: string, md5: string, isConfirmed: boolean): () => CopyState {
     const judge = (): CopyState => this.#stateOf(key, md5) ?? (isConfirmed ? 'other' : 'undecided')
@@ -122,7 +126,7 @@ export class KeyTexts {
     })
   }
 
-  /** Writes nothing if the key has this value and these flags. */
+  /** Writes a key, unless it already has this value and these flags. */
   async put(key: string, value: Uint8Array, options: TextPut = {}): Promise<TextWritten> {
     const { flags, ifMd5, principal, bearer } = options
     const isConditional = ifMd5 !== undefined
@@ -136,7 +140,7 @@ export class KeyTexts {
     return hasWritten ? 'written' : 'unchanged'
   }
 
-  /** Returns undefined for the MD5 of no version in the view. */
+  /** Classifies a client's copy. Returns undefined if the MD5 matches no version in the view. */
   #stateOf(key: string, md5: string): CopyState | undefined {
     const { kv, history } = this.#core.tables
     const stored = kvKey(key)

@@ -38,7 +38,7 @@ export class DeletedKeys {
     return this.#bytes
   }
 
-  /** Deletes up to this revision are unknown. */
+  /** Deletes up to and including this revision have been forgotten. */
   get floor(): number {
     return this.#floor
   }
@@ -62,7 +62,10 @@ export class DeletedKeys {
     return this.#revisions.get(stored) ?? 0
   }
 
-  /** Returns the latest delete from `from` up to, but without, `to`; 0 if none is known. */
+  /**
+   * Returns the revision of the latest delete of a key from `from` (inclusive) to `to` (exclusive),
+   * or 0 if none is known.
+   */
   lastBetween(from: string, to: string): number {
     let last = 0
     this.#revisions.forRange(from, to, false, (_, revision) => {
@@ -96,7 +99,7 @@ export class KvFeed implements MemoryHolder {
     this.#ring = new ChangeRing(sizeOfChange, limits.keys)
   }
 
-  /** Includes the recent values that the view still has. */
+  /** The memory that the feed holds, including recent values that the view also references. */
   get heldBytes(): number {
     return this.#ring.heldBytes + (this.#deleted?.heldBytes ?? 0)
   }
@@ -105,7 +108,10 @@ export class KvFeed implements MemoryHolder {
     this.#ring.release(bytes)
   }
 
-  /** Kept from the first use on, starting with the recent changes. */
+  /**
+   * The index of recent deletes. It is built from the recent changes on first use, and maintained
+   * from then on.
+   */
   get deleted(): DeletedKeys {
     if (this.#deleted) return this.#deleted
     const { floor } = this.#ring
@@ -124,7 +130,8 @@ export class KvFeed implements MemoryHolder {
       if (key.startsWith(KV_PREFIX)) kept.push((isPut ? kv.get(key) : undefined) ?? key)
     }
     if (kept.length === 0) return
-    // An array that has grown by `push` has room for 17 items, and its copy has none to spare.
+    // An array that has grown by `push` has capacity for 17 items, whereas a copy has no spare
+    // capacity.
     this.#ring.append({ revision, changes: kept.slice() })
     this.#deleted?.append({ revision, changes: kept })
     if (!this.#listeners.isEmpty) this.#notify({ revision, changes: kept })

@@ -17,26 +17,29 @@ import { linesWith, type FoundLine } from './value-search.ts'
 
 export interface KvQuery {
   readonly prefix: string
-  /** A key, or a folder. */
+  /** Starts the page after this key or folder. */
   readonly after?: string | undefined
   /** The maximum number of keys and folders together. */
   readonly limit: number
-  /** Default: all keys. */
+  /** The keys that may be listed. Default: all keys. */
   readonly among?: KeySelection | undefined
   /** The sessions that an entry may describe. Default: all. */
   readonly sessions?: LeaseFilter | undefined
-  /** Keys that contain it after the prefix are returned as their folder, which ends with it. */
+  /**
+   * The folder separator. A key that contains it after the prefix is returned as a folder, whose
+   * name ends with the separator.
+   */
   readonly separator?: string | undefined
-  /** Words that a key must all contain, in any letter case. */
+  /** Words that must all occur in a key, ignoring case. */
   readonly contains?: string | undefined
-  /** A text that a value must contain, in any letter case. */
+  /** Text that a value must contain, ignoring case. */
   readonly valueContains?: string | undefined
   /** Whether entries say when they were changed. */
   readonly details?: boolean | undefined
 }
 
 interface ListedKey extends KeyValue {
-  /** Absent for 0. */
+  /** The key's flags. Absent if they are 0. */
   readonly flags?: string
   readonly session?: KeySession
   readonly changed?: LastChange | undefined

@@ -1,6 +1,6 @@
 /**
- * The prefixes that refuse values which are not valid in their format. Every write of a user's key by
- * a caller is committed through `KvSyntax`, whatever its protocol.
+ * Syntax rules: prefixes below which a value must be valid in its format. Every caller's write to a
+ * user key is committed through `KvSyntax`, whatever the protocol.
  *
  * @module
  */
@@ -27,12 +27,15 @@ export class KvSyntax {
     this.#history = history
   }
 
-  /** Sorted. */
+  /** Returns the prefixes that have a syntax rule, sorted. */
   prefixes(): string[] {
     return [...this.#core.tables.syntax.prefixes].sort(compareKeys)
   }
 
-  /** Checks later writes below a prefix. Stored values stay as they are. */
+  /**
+   * Adds a syntax rule, so that later writes below the prefix are validated. Existing values are
+   * not affected.
+   */
   async set(prefix: string): Promise<WriteOutcome> {
     const { prefixes } = await this.#rulesFor(prefix)
     if (!prefixes.has(prefix))
@@ -40,14 +43,17 @@ export class KvSyntax {
     return await this.#core.write([putRecord(SYNTAX_PREFIX + prefix, {})])
   }
 
-  /** `deleted` is false if the prefix had no rule. */
+  /** Removes a syntax rule. `deleted` is false if the prefix had no rule. */
   async delete(prefix: string): Promise<WriteOutcome & { readonly deleted: boolean }> {
     const deleted = (await this.#rulesFor(prefix)).prefixes.has(prefix)
     const written = await this.#core.write([{ kind: 'delete', key: SYNTAX_PREFIX + prefix }])
     return { ...written, deleted }
   }
 
-  /** As `History.commit`. Rejects, and changes nothing, if the branch that would run has a broken value. */
+  /**
+   * Like `History.commit`, but rejects without changing anything if the branch that would run
+   * writes an invalid value.
+   */
   commit(commit: Commit, signed: VersionAuthor): Promise<CommitResult> {
     const rules = this.#core.loadedTables?.syntax
     const isChecked =

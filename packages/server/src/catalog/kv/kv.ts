@@ -29,9 +29,12 @@ import {
 } from '../refusals.ts'
 import { keySessions } from '../sessions/sessions.ts'
 
-/** The state of a key that a write requires. Use one of the two. */
+/** A precondition of a write. Set at most one of the two fields. */
 export interface KvCondition {
-  /** The modRevision of the key; 0: the key does not exist. Otherwise the write rejects with `revision_conflict`. */
+  /**
+   * The modRevision that the key must have, or 0 if the key must not exist. On a mismatch, the
+   * write rejects with `revision_conflict`.
+   */
   readonly ifRevision?: number | undefined
   /** Throws if the write must not replace this modRevision; 0: the key does not exist. */
   readonly check?: ((modRevision: number) => void) | undefined
@@ -78,8 +81,8 @@ export class Kv {
   }
 
   /**
-   * As `get`, without a copy of the value, and with the id of the session that holds the key. The key
-   * in the result has its family in front.
+   * Like `get`, but does not copy the value, and adds the id of the session that holds the key. The
+   * `key` in the result includes its family prefix.
    */
   peek(key: string): (HeldKey & { readonly session?: string }) | undefined {
     const { kv, marks } = this.#core.tables
@@ -158,7 +161,7 @@ export class Kv {
       const forecast = { foreseen: {} }
       return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, forecast, send })
     }
-    // Without a key, the condition is not evaluated (RFC 9110, section 13.2.1).
+    // If the key does not exist, the condition is not evaluated (RFC 9110, section 13.2.1).
     const checkFound = (revision: number) => {
       if (revision === 0) throw keyNotFound(key)
       check(revision)
@@ -232,7 +235,7 @@ export class Kv {
     })
   }
 
-  /** Foresees the `createRevision` of a put from the view, which may be behind. */
+  /** Predicts the `createRevision` of a put from the view, which may be stale. */
   #forecast(stored: string, ifRevision: number | undefined): Forecast | undefined {
     if (!this.#core.view.isBuilt) return undefined
     const held = this.#core.tables.kv.get(stored)
@@ -268,7 +271,7 @@ export class Kv {
     return changes?.puts.find((put) => put.key === key)?.createRevision
   }
 
-  /** Asks the engine, for a view that is behind or was rebuilt. */
+  /** Reads the `createRevision` from the engine. Used if the view is behind or was rebuilt. */
   async #createRevisionStored(key: string, revision: number): Promise<number> {
     const get: Operation = { kind: 'get', key: kvKey(key) }
     const found = await unlessCode('any', () => this.#core.commit({ compares: [], then: [get] }))

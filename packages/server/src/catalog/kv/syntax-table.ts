@@ -2,15 +2,15 @@ import type { KeyValue } from '../engine.ts'
 import { SYNTAX_PREFIX } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
 
-/** A value that a caller wants to write below a prefix with a rule of syntax. */
+/** A value that a caller wants to write below a prefix with a syntax rule. */
 export interface CheckedValue {
   readonly key: string
-  /** Those that the key has after the write; undefined for 0. */
+  /** The flags that the key will have after the write. Undefined if they are 0. */
   readonly flags: string | undefined
   readonly value: Uint8Array
 }
 
-/** The prefixes of users' keys that have a rule of syntax. */
+/** The prefixes of users' keys that have a syntax rule. */
 export class SyntaxTable implements Reducer {
   readonly prefixes = new Set<string>()
 

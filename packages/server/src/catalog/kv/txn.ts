@@ -42,7 +42,7 @@ export type TxnOperation =
         readonly key: string
         readonly value: Uint8Array
         readonly lease?: number
-        /** Default: the key keeps its flags. */
+        /** The new flags. By default, the key keeps its flags. */
         readonly flags?: string
       }
     }
@@ -142,7 +142,10 @@ function toCompare(compare: TxnCompare): Compare {
   return { kind: 'revision', key, of, is: compare.op ?? '=', revision }
 }
 
-/** Throws before the engine would, with the key that the user knows. */
+/**
+ * Converts a branch. Rejects double writes before the engine would, so that the error names the key
+ * as the user knows it.
+ */
 function toBranch(operations: readonly TxnOperation[]): readonly Operation[] {
   const written = new Set<string>()
   const cleared: string[] = []

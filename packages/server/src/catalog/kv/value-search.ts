@@ -1,5 +1,5 @@
 /**
- * Finds a text in the values of keys, in any letter case.
+ * Finds text in the values of keys, ignoring case.
  *
  * @module
  */
@@ -43,7 +43,10 @@ export function linesWith(value: PackedValue, wanted: string): FoundLine[] {
   return found
 }
 
-/** Keeps all positions: only `İ` has a longer lower case. `ς` is `σ` at the end of a word. */
+/**
+ * Lowercases text without shifting positions. `İ` is the only character whose lowercase form is
+ * longer. `ς` is the form of `σ` at the end of a word.
+ */
 function fold(text: string): string {
   return text.replaceAll('İ', 'i').toLowerCase().replaceAll('ς', 'σ')
 }

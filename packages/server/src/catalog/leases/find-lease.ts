@@ -1,5 +1,5 @@
 /**
- * Finds the leases that exist for a caller.
+ * Finds the leases that are visible to a caller.
  *
  * @module
  */
@@ -9,7 +9,10 @@ import { leaseNotFound } from '../engine/lease-terms.ts'
 import { QUEUE_PREFIXES, userKey } from '../key-schema.ts'
 import type { LeaseKind, LeaseMeta } from './lease-meta.ts'
 
-/** Something that ends with a native lease. `internal` is a candidacy of a node. */
+/**
+ * Something that is attached to a native lease and ends with it. `internal` is a node's own
+ * candidacy.
+ */
 export interface LeaseAttachment {
   readonly kind: 'key' | 'lock' | 'election' | 'group' | 'internal'
   readonly name: string
@@ -25,7 +28,10 @@ export interface LeaseFacts {
 export type LeaseFilter = (lease: LeaseFacts) => boolean
 
 export interface AmongLeases {
-  /** The call treats all other leases like those that have ended. Default: all leases. */
+  /**
+   * The leases that the caller may see. All other leases are treated as if they had expired.
+   * Default: all leases.
+   */
   readonly among?: LeaseFilter | undefined
 }
 
@@ -56,7 +62,10 @@ export async function leaseFromElsewhere(
   return meta
 }
 
-/** Includes the queues in which the lease only waits. */
+/**
+ * Lists everything that is attached to a lease, including its places in queues where it is still
+ * waiting.
+ */
 export function* holdingsOf({ tables }: CatalogCore, id: number): Iterable<LeaseAttachment> {
   for (const stored of tables.kv.ofLease(id)) yield { kind: 'key', name: userKey(stored) }
   for (const { group } of tables.groups.under(id)) yield { kind: 'group', name: group }

@@ -1,7 +1,7 @@
 /**
- * The storage of a raftd lease. Its record has its own engine lease, and so has each key inside. So
- * each key expires on its own, and the record shortly after the last key. Readers treat the lease
- * as ended when it has no key left.
+ * How a raftd lease is stored. The lease's record and each key inside the lease have separate
+ * engine leases. Each key therefore expires on its own, and the record expires shortly after the
+ * last key. Readers treat the lease as expired once it has no keys left.
  *
  * @module
  */
@@ -24,7 +24,9 @@ export interface KeyedLeaseState {
   readonly keys: readonly (KeyedLeaseEntry & { readonly remainingMs: number })[]
 }
 
-/** Returns the engine leases of a lease; the first is that of its record. */
+/**
+ * Returns the ids of the engine leases behind a lease. The first id is that of the lease's record.
+ */
 export function engineLeasesOf({ tables }: CatalogCore, { id, kind }: LeaseMeta): number[] {
   if (kind === 'native') return [id]
   return [id, ...Array.from(tables.leases.inner(id).values(), ({ lease }) => lease)]
@@ -44,7 +46,7 @@ export async function keyedLeaseState(
     const state = states[at]
     return state ? [{ key, value, remainingMs: state.remainingMs }] : []
   })
-  // A lease that had keys ends with the last one, though the view may still show it briefly.
+  // A lease that had keys expires with its last key, though the view may still show it briefly.
   if (!own || (inner.length > 0 && keys.length === 0)) throw leaseNotFound(id)
   const unusedMs = Math.max(0, own.remainingMs - KEYED_GRACE_MS)
   const remainingMs = keys.length === 0 ? unusedMs : Math.max(...keys.map((one) => one.remainingMs))
@@ -66,7 +68,7 @@ export async function endKeyedLease(core: CatalogCore, id: number): Promise<{ re
   return { revision }
 }
 
-/** Revokes engine leases without keys. If that fails, they expire. */
+/** Revokes engine leases that no longer have keys. If that fails, they expire by themselves. */
 export async function revokeUnused(core: CatalogCore, leases: readonly number[]): Promise<void> {
   const { engine } = core.options
   await Promise.all(leases.map((lease) => engine.leases.revoke(lease).catch(unlessBug)))

@@ -29,7 +29,7 @@ import { putOwner, type OwnerFields } from './lease-owners.ts'
 type FoundEntry = KeyedLeaseEntry & { readonly lease: LeaseSummary }
 
 /**
- * The leases of raftd. Each key inside has its own ttl, and the lease ends with its last key.
+ * raftd leases. Each key inside a lease has its own ttl, and the lease expires with its last key.
  * `keyed-lease.ts` describes how they are stored.
  */
 export class KeyedLeases {
@@ -111,8 +111,9 @@ export class KeyedLeases {
   }
 
   /**
-   * Yields the sorted keys of each lease with the prefix, by the name of the lease. Without `key`, it
-   * yields every key. The catalog may change between two leases.
+   * For each lease whose name starts with `namePrefix`, yields its matching keys, sorted. Leases
+   * come in name order. Without `key`, every key matches. The catalog may change between two
+   * leases.
    */
   *find(
     query: {

@@ -13,13 +13,16 @@ import { leaseMetaKey } from '../key-schema.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 
 /**
- * The record of a raftd lease lives this much longer than its keys, so that they never end early.
+ * The record of a raftd lease outlives its keys by this much, so that the keys never expire early.
  */
 export const KEYED_GRACE_MS = 2_000
 
 /** `CREATE` until the lease has had a key, then `ALIVE`. */
 type LeaseUse = 'CREATE' | 'ALIVE'
-/** The protocol that granted the lease. The keys of a native lease end together, those of a raftd lease one by one. */
+/**
+ * The protocol that granted the lease. The keys of a native lease expire together; the keys of a
+ * raftd lease expire individually.
+ */
 export type LeaseKind = 'native' | 'raftd'
 
 /** A lease in a list. */
@@ -27,7 +30,7 @@ export interface LeaseSummary {
   readonly id: number
   readonly name: string
   readonly kind: LeaseKind
-  /** As granted. */
+  /** The ttl that was granted. */
   readonly ttlMs: number
   readonly state: LeaseUse
 }

@@ -1,7 +1,8 @@
 /**
- * The owners of leases, `o/<id>`. The record is written in the commit of the lease's own record and
- * ends with it, so a view that has a lease also has its owner. The principals of a subject are in a
- * second record, `b/<id>`, since earlier releases compare the whole value of the first.
+ * The owners of leases, stored as `o/<id>`. The owner record is written in the same commit as the
+ * lease's record and expires with it, so a view that has a lease also has its owner. If the owner
+ * is a subject, its principals go into a second record, `b/<id>`, because earlier releases compare
+ * the whole value of the owner record.
  *
  * @module
  */
@@ -13,13 +14,13 @@ import type { Reducer } from '../view/reducer.ts'
 export interface OwnerFields {
   /** The principal that asks for the lease. */
   readonly owner?: string | undefined
-  /** Only if the owner is a subject: the principals for whose limits the lease counts. */
+  /** Set only if the owner is a subject: the principals whose limits the lease counts against. */
   readonly principals?: readonly string[] | undefined
 }
 
 const SEPARATOR = '\n'
 
-/** Returns the record of an owner, unless the node has no principals. */
+/** Returns the puts that record a lease's owner. Returns none if the node has no principals. */
 export function putOwner(
   node: { readonly hasPrincipals?: boolean | undefined },
   id: number,

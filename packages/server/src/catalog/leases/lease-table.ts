@@ -10,7 +10,7 @@ type LeasePlace = Pick<LeaseMeta, 'name' | 'id'>
 
 /** Leases by id and sorted by name, then id, with the keys inside raftd leases. */
 export class LeaseTable implements Reducer {
-  /** Gets each difference in `innerBytes` of the leases that have their record. */
+  /** Notified of every change in a lease's `innerBytes`, as long as the lease's record exists. */
   readonly resizes = new Listeners<[meta: LeaseMeta, bytes: number]>()
   readonly #metas = new Map<number, LeaseMeta>()
   readonly #order = new OrderedMap<LeasePlace, LeaseMeta>(undefined, compareLeases)

@@ -12,9 +12,10 @@ import { knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.t
 import { putUsed } from './lease-meta.ts'
 
 /**
- * Returns the operations that a commit needs to attach keys to leases: they mark a lease that is
- * used for the first time. Rejects with `lease_not_found` if a lease does not belong to a user,
- * such as the internal leases of raftd keys and idempotent requests.
+ * Returns the extra operations that a commit needs in order to attach keys to leases. The
+ * operations mark each lease that is used for the first time as `ALIVE`. Rejects with
+ * `lease_not_found` for a lease that does not belong to a user, such as the internal leases of
+ * raftd keys and idempotent requests.
  */
 export async function useLeases(
   core: CatalogCore,
@@ -34,8 +35,8 @@ export async function useLeases(
 }
 
 /**
- * Checks the ttl of a lease that protects a lock, a lead or shards. In a cluster, a change of its
- * leader may delay renewals for some seconds.
+ * Checks that a lease that protects a lock, a leadership or shards has a long enough ttl. In a
+ * cluster, a leader change may delay renewals for several seconds.
  */
 export function checkHolderTtl(core: CatalogCore, lease: number): void {
   const ttlMs = core.tables.leases.get(lease)?.ttlMs

@@ -18,14 +18,15 @@ export interface LeaseDetail extends LeaseSummary {
 }
 
 export interface KeepAliveAnswer {
-  /** With the granted ttl. */
+  /** The renewed leases, each with its granted ttl. */
   readonly renewed: readonly { readonly id: number; readonly ttlMs: number }[]
   readonly missing: readonly number[]
 }
 
 /**
- * Leases whose keys end together. A lease is one lease of the engine, with its record and all its
- * keys attached, so a keep-alive writes nothing. A lease is `CREATE` until a key is attached.
+ * Native leases, whose keys expire together. Each is a single engine lease to which its record and
+ * all its keys are attached, so a keep-alive writes nothing. A lease is in state `CREATE` until a
+ * key is attached.
  */
 export class NativeLeases {
   readonly #core: CatalogCore
@@ -124,12 +125,13 @@ export class NativeLeases {
 
   /** Ends a lease of either kind. Rejects with `lease_not_found`. */
   async revoke(id: number, how: AmongLeases = {}): Promise<WriteOutcome> {
-    // Without an owner, the holdings decide, and another node may just have added one.
+    // If the lease has no owner, access depends on what it holds, and another node may just have
+    // attached something.
     const isSettled = !how.among || this.#core.tables.owners.get(id) !== undefined
     const known = isSettled ? knownLease(this.#core, id, how) : undefined
     const meta = known ?? (await leaseFromElsewhere(this.#core, id, how))
     const { leases } = this.#core.options.engine
-    // A revoke is one of the ways to make room.
+    // Continue even if the engine is full, since revoking a lease is one way to free space.
     await unlessCode('engine_full', () => this.#beforeRevoke(meta))
     const { revision } =
       meta.kind === 'raftd' ? await endKeyedLease(this.#core, id) : await leases.revoke(id)
@@ -143,7 +145,10 @@ export class NativeLeases {
   }
 }
 
-/** If the engine stalls for a whole ttl, the lease may end before its record is written. */
+/**
+ * Converts `lease_not_found` to `unavailable`: if the engine stalls for a whole ttl, the lease may
+ * expire before its record is written.
+ */
 function endedTooSoon(error: unknown): never {
   if (!hasCode(error, 'lease_not_found')) throw error
   throw unavailable('The lease ended before it was stored; try again.')

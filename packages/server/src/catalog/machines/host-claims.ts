@@ -1,7 +1,7 @@
 /**
- * Keeps a caller from gaining a say over a machine of others. The writer of a leaf has a say over its
- * machines: their address, their status and the rules of their agents. `docs/adr/0040-who-has-a-machine.md`
- * has the reasons.
+ * Prevents a caller from gaining control over someone else's machine. Whoever may write a leaf
+ * controls its machines: their address, their status and their agents' rules.
+ * `docs/adr/0040-who-has-a-machine.md` gives the reasons.
  *
  * @module
  */
@@ -22,16 +22,19 @@ import { startOf } from './pattern-start.ts'
 /** The rights of a caller that may write only a part of the tree. */
 export interface HostRights {
   readonly mayWrite: AmongPaths
-  /** Whether the caller may take all hostnames that start with a text from the pool. */
+  /** Whether the caller may take from the pool every hostname that begins with `start`. */
   readonly ownsNames: (start: string) => boolean
 }
 
 export interface HostClaimOptions {
-  /** Undefined: the caller may have every machine. */
+  /** The caller's rights. Undefined if the caller may claim any machine. */
   readonly hosts?: HostRights | undefined
 }
 
-/** Each check throws `forbidden`, with a message that does not reveal which leaf has the name. */
+/**
+ * Checks whether a caller may claim hostnames. Each check throws `forbidden`, with a message that
+ * does not reveal which leaf has the hostname.
+ */
 export class HostClaims {
   readonly #core: CatalogCore
   readonly #rights: HostRights
@@ -45,7 +48,10 @@ export class HostClaims {
     if (!this.mayAdd(hostname)) throw foreignHostname(hostname)
   }
 
-  /** Judges a new row. A caller that has the machine already gains nothing by another row. */
+  /**
+   * Whether the caller may add a row for this hostname. A caller that already has the machine may,
+   * since another row gives it no new control.
+   */
   mayAdd(hostname: string): boolean {
     if (this.#has(hostname)) return true
     const { hosts, namespaces } = this.#core.tables
@@ -64,8 +70,8 @@ export class HostClaims {
   }
 
   /**
-   * Checks a hostname whose rows a report of an agent changes. They stay in their namespaces, so one of
-   * these is enough, and the pool is open to all agents.
+   * Checks a hostname whose rows an agent's report changes. The rows stay in their namespaces, so
+   * write access to one of those namespaces is enough. The pool is open to all agents.
    */
   checkReport(hostname: string): void {
     const { hosts, namespaces } = this.#core.tables
@@ -79,8 +85,8 @@ export class HostClaims {
   }
 
   /**
-   * Checks a new `match` rule by the start of its hostnames. Returns the compare that its commit
-   * needs.
+   * Checks a new `match` rule, using the literal prefix that all matching hostnames share. Returns
+   * the compare that the rule's commit needs.
    */
   async checkMatch(match: string): Promise<Compare> {
     const { tables, view, options } = this.#core
@@ -109,7 +115,10 @@ export class HostClaims {
     return compare
   }
 
-  /** A row in the pool does not count, since it may remain after the machine has got its leaf. */
+  /**
+   * Whether the machine is in a leaf that the caller may write. A row in the pool does not count,
+   * since it may remain after the machine has been placed in a leaf.
+   */
   #has(hostname: string): boolean {
     const rows = this.#core.tables.hosts.rows(hostname)
     return rows.some(({ nsId }) => nsId !== POOL_ID && this.#mayWrite(nsId))
@@ -126,7 +135,7 @@ export class HostClaims {
   }
 }
 
-/** Returns undefined for a caller that may have every machine. */
+/** Returns the claim checks for a caller, or undefined if the caller may claim any machine. */
 export function claimsOf(core: CatalogCore, { hosts }: HostClaimOptions): HostClaims | undefined {
   return hosts && new HostClaims(core, hosts)
 }

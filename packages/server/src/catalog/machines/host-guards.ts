@@ -1,13 +1,14 @@
 /**
- * The guard keys `h/<hostname>`. A commit that adds a machine to the tree puts its key, and every
- * commit that adds or removes one compares it. The rows of a machine may be in different
- * namespaces, so only this key keeps two nodes from registering it twice.
+ * The guard keys `h/<hostname>`. A commit that adds a machine to the tree puts the machine's guard
+ * key, and every commit that adds or removes a machine compares that key. A machine's rows may be
+ * in different namespaces, so only the guard key prevents two nodes from registering it twice.
  *
- * A commit also puts the key of the folded hostname, and one key for all `match` rules if it sets one.
- * A write whose rights depend on other spellings and on the rules compares these.
+ * Such a commit also puts the guard key of the folded (normalised) hostname, and a commit that sets
+ * a `match` rule puts one key that stands for all rules. A write compares these keys if its
+ * permission depends on other spellings and on the rules.
  *
- * A write that holds the type does not put these keys, since all other writes compare the hold. The
- * key of a machine that such a write deletes remains, without effect.
+ * A write that holds the type does not put guard keys, since all other writes compare the hold. If
+ * such a write deletes a machine, the machine's guard key remains but has no effect.
  *
  * @module
  */
@@ -23,10 +24,10 @@ import { hostnameOf } from './host-index.ts'
 
 const EMPTY = new Uint8Array()
 
-/** For a commit that sets a `match` rule. */
+/** The guard operation that every commit that sets a `match` rule must include. */
 export const PUT_RULES_GUARD: Operation = { kind: 'put', key: MATCH_RULES_KEY, value: EMPTY }
 
-/** No `match` rule was set since the view was at that revision. */
+/** Returns a compare that succeeds if no `match` rule has been set after `viewRevision`. */
 export function areRulesAsSeen(viewRevision: number): Compare {
   return isUnchanged(MATCH_RULES_KEY, viewRevision)
 }

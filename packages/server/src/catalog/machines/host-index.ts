@@ -3,19 +3,21 @@ import type { ResourceIndex, ResourceRow } from '../resources/resource-record.ts
 import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
 
-/** Returns a text that is equal for all spellings that DNS takes for one name. */
+/**
+ * Normalises a hostname, so that all spellings that DNS treats as one name give the same string.
+ */
 export type FoldName = (name: string) => string
 
-/** DNS cannot ask for a longer name. */
+/** The longest name that a DNS query can contain. */
 const NAME_MAX_LENGTH = 253
-/** A label of the greatest length continues in the next one. */
+/** Matches one DNS label. Text beyond the maximum label length continues in the next label. */
 const LABEL = /[^.]{1,63}/g
 
 /** The rows of machines by hostname, in any spelling. Nearly every machine has a single row. */
 export class HostIndex implements ResourceIndex {
   readonly fold: FoldName
   readonly #hosts = new ShardedMap<ResourceRow | readonly ResourceRow[]>()
-  /** By the folded ends of hostnames with several labels, such as `example-org`. */
+  /** Rows by the folded suffixes of hostnames with several labels, such as `example-org`. */
   readonly #ends = new ShardedMap<Set<ResourceRow>>()
 
   constructor(fold: FoldName) {

@@ -3,7 +3,7 @@ import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-record.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
 
-/** Limits the memory for a row with a long list. */
+/** The maximum number of addresses indexed per row, which limits the memory for a long list. */
 const IPS_MAX = 16
 
 /** The rows of machines by the addresses in their `ip`. Most addresses have a single row. */
@@ -33,7 +33,9 @@ export class IpIndex implements ResourceIndex {
   }
 }
 
-/** Returns a text that is equal for all notations of an IP address; undefined for any other text. */
+/**
+ * Returns the canonical notation of an IP address, or undefined if the text is not an IP address.
+ */
 export function normalIp(text: string): string | undefined {
   const version = isIP(text)
   if (version === 4) return text

@@ -1,6 +1,7 @@
 /**
- * What DNS, Prometheus and agents get for a machine. With an access file, the rows of a machine may
- * belong to several teams. Some of its leaves are then *primary* and decide, and the others are *guests*.
+ * The data that DNS, Prometheus and agents get for a machine. With an access file, a machine's rows
+ * may belong to several teams. Some of its leaves are then *primary* and determine that data, and
+ * the other leaves are *guests*.
  *
  * @module
  */
@@ -13,11 +14,17 @@ import { presentRow, type Resource, type ResourceRow } from '../resources/resour
 import { mergeProperties } from '../resources/resource-checks.ts'
 import { hostnameOf } from './host-index.ts'
 
-/** The most rules for one machine. Its agent reads them in one answer. */
+/** The maximum number of rules for one machine. Its agent reads all of them in one response. */
 const AGENT_RULES_MAX = 256
-/** With more rows below a name, the name exists for every caller. Limits the work for a query. */
+/**
+ * If more rows than this are below a name, the name exists for every caller, whatever its rights.
+ * This limits the work for a query.
+ */
 const BELOW_MAX = 64
-/** An address in more rows, such as that of a bridge for containers, identifies no machine. */
+/**
+ * An address that appears in more rows than this, such as that of a container bridge, identifies no
+ * machine.
+ */
 const SHARING_MAX = 64
 /** Removes the properties that say where a machine is, and whether it runs. */
 const ONLY_AT_HOME = { ip: null, addresses: null, status: null, sleep: null, deadSince: null }
@@ -30,7 +37,10 @@ export interface PathRights {
 
 export interface AgentRules {
   readonly namespaces: readonly string[]
-  /** The namespaces whose rules apply only to listeners that no rule of the others takes. */
+  /**
+   * The guest namespaces. Their rules apply only to listeners that no rule of a primary namespace
+   * matches.
+   */
   readonly guests: readonly string[]
   readonly rules: readonly Resource[]
 }
@@ -51,8 +61,8 @@ export class MachineReads {
   }
 
   /**
-   * Returns the rows of a hostname by their path, and those of guests last and without their address
-   * and status.
+   * Returns the rows of a hostname, sorted by path. Guest rows come last, without their address and
+   * status.
    */
   describe(hostname: string, viewer?: PathRights): readonly Resource[] {
     const rows = this.#seen(this.#core.tables.hosts.rows(hostname), viewer)
@@ -68,8 +78,8 @@ export class MachineReads {
   }
 
   /**
-   * Returns the primary rows of the machine that a name in lower case stands for. A hostname that
-   * differs only in case comes before other spellings, and lower case before capitals.
+   * Returns the primary rows of the machine that a lowercase name refers to. A hostname that
+   * differs only in case is preferred to other spellings, and lowercase is preferred to uppercase.
    */
   lookUp(name: string, viewer?: PathRights): readonly Resource[] {
     const all = this.#seen(this.#core.tables.hosts.spelled(name), viewer)
@@ -86,15 +96,15 @@ export class MachineReads {
     return [...new Set(this.#seen([...rows], viewer).map(hostnameOf))].sort()
   }
 
-  /** Whether a name is the end of a hostname with further labels. */
+  /** Whether some hostname has this name as a suffix, after at least one more label. */
   hasBelow(name: string, viewer?: PathRights): boolean {
     const rows = this.#core.tables.hosts.below(name)
     return rows.size > BELOW_MAX || this.#seen([...rows], viewer).length > 0
   }
 
   /**
-   * Returns the namespaces of a machine and the rules in them. For a new machine, these are the ones
-   * in which it would be placed. Throws `limit_exceeded`.
+   * Returns a machine's namespaces and the agent rules in them. For a new machine, uses the
+   * namespaces in which it would be placed. Throws `limit_exceeded`.
    */
   agentRules(hostname: string, viewer?: Pick<PathRights, 'mayWrite'>): AgentRules {
     const { tables, placement } = this.#core
@@ -110,7 +120,8 @@ export class MachineReads {
     const primary = this.#primary(places, viewer)
     const countOf = (some: readonly MachineInLeaf[]): number =>
       some.reduce((sum, { nsId }) => sum + resources.countOf(AGENT_RULE, nsId), 0)
-    // Otherwise a guest could keep all rules from the agent.
+    // Above the limit, omit the guests' rules. Otherwise a guest could stop the agent from getting
+    // any rules.
     const sent = countOf(places) > AGENT_RULES_MAX ? primary : places
     const count = countOf(sent)
     checkLimit('rules of a machine', AGENT_RULES_MAX, count)
@@ -133,7 +144,10 @@ export class MachineReads {
     return this.#primary(places, viewer).map(({ row }) => row)
   }
 
-  /** The leaves that the viewer may write, or else those whose rule finds the machine, or else all. */
+  /**
+   * Returns the primary leaves: those that the viewer may write; failing that, those whose `match`
+   * rule matches the machine; failing that, all.
+   */
   #primary<T extends MachineInLeaf>(
     places: readonly T[],
     viewer?: Pick<PathRights, 'mayWrite'>,

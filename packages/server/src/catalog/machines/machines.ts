@@ -25,7 +25,7 @@ import { MachineReads } from './machine-reads.ts'
 const STEPS_PER_HOSTNAME = 16
 
 interface SomeRows {
-  /** Undefined: the rows in all namespaces. */
+  /** Selects the row in this namespace. If undefined, selects the rows in all namespaces. */
   readonly ns?: string | undefined
   readonly ifRevision?: number | undefined
 }
@@ -45,8 +45,9 @@ export class Machines extends MachineReads {
   }
 
   /**
-   * Adds a machine to every leaf whose `match` finds its hostname, or else to the pool. A machine that
-   * is in the tree stays as it is. Returns the ids of its rows by namespace path.
+   * Adds a machine to every leaf whose `match` rule matches its hostname, or to the pool if none
+   * does. A machine that is already in the tree is left unchanged. Returns the ids of its rows by
+   * namespace path.
    */
   async register(
     hostname: string,
@@ -105,9 +106,10 @@ export class Machines extends MachineReads {
   }
 
   /**
-   * Changes the hostname, which may stay the same, and merges properties. With a serial number, changes
-   * only rows with that number or without one. Rejects with `resource_not_found`, also if no row has
-   * the number, `already_exists` or `forbidden`.
+   * Renames a machine and merges properties into its rows. The new hostname may equal the old one.
+   * If a serial number is given, only rows with that number or with no number change. Rejects with
+   * `resource_not_found` (also if no row matches the serial number), `already_exists` or
+   * `forbidden`.
    */
   async rename(
     hostname: string,
@@ -116,8 +118,8 @@ export class Machines extends MachineReads {
       readonly properties?: Properties
       readonly sn?: string | undefined
       /**
-       * Replaces a machine that has the new hostname. Its rows get these properties, and are removed
-       * where both machines have one.
+       * Allows replacing a machine that already has the new hostname. That machine's rows get these
+       * properties, except in namespaces that contain both machines, where its row is removed.
        */
       readonly takeOver?: Properties | undefined
     },
@@ -129,7 +131,7 @@ export class Machines extends MachineReads {
       for (const one of [hostname, name]) claims?.checkReport(one)
       const rows = this.#asSeen(hostname).filter((row) => isOfSerial(row, sn))
       if (rows.length === 0) throw resourceNotFound({ type: MACHINE, id: hostname })
-      // The leaves of the renamed rows get the new hostname, as by a new row.
+      // Renaming gives the rows' leaves the new hostname, so it needs the same check as a new row.
       if (name !== hostname && rows.some(({ nsId }) => nsId !== POOL_ID)) claims?.checkRow(name)
       const holders = name === hostname ? [] : this.#rows(name)
       if (holders.length > 0 && !takeOver) {

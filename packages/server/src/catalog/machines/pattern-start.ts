@@ -1,23 +1,32 @@
 /**
- * Finds the text with which every hostname starts that a `match` rule finds.
+ * Finds the literal prefix of all hostnames that a `match` rule can match.
  *
  * @module
  */
 
 const START = /^\^((?:[\w-]|\\\.)*)(.*)$/s
-/** Such as `(web|db)`. If its `(` is escaped or in a class, its `|` is still inside brackets. */
+/**
+ * A group of plain alternatives, such as `(web|db)`. If the `(` is escaped or in a character class,
+ * the `|` is still inside brackets.
+ */
 const PLAIN_GROUP = /\((?:\?:)?[\w|-]*\)/g
-/** A repetition, or something empty after which one may follow. It applies to the last character. */
+/**
+ * Matches a quantifier, or an empty construct that a quantifier may follow. The quantifier could
+ * make the last character of the prefix optional.
+ */
 const MAY_OMIT = /^(?:[?*+{]|\(\?[^:]|\\Q)/
 
 export interface PatternStart {
-  /** Empty if the pattern is not of the form `^text…`. */
+  /** The literal prefix. Empty if the pattern is not of the form `^text…`. */
   readonly text: string
-  /** Whether the pattern finds all hostnames that start with the text. */
+  /** Whether the pattern matches every hostname that starts with `text`. */
   readonly isWhole: boolean
 }
 
-/** The pattern must be valid. The result may be shorter than the true start, but never longer. */
+/**
+ * Returns the literal prefix of a valid pattern. The result may be shorter than the true prefix,
+ * but never longer.
+ */
 export function startOf(pattern: string): PatternStart {
   const [, literal = '', rest = ''] = START.exec(pattern) ?? []
   const text = literal.replaceAll('\\', '')

@@ -1,7 +1,7 @@
 /**
- * Turns an empty leaf into a branch, or back. A namespace starts with copies of the templates of its
- * parent, so these do not count as content. They move between resources and templates, and the
- * namespace is then as if it had been created with the other kind.
+ * Turns an empty leaf into a branch, or the reverse. A namespace starts with copies of its parent's
+ * templates, so those copies do not count as content. They are converted between resources and
+ * templates, which leaves the namespace as if it had been created with the other kind.
  *
  * @module
  */
@@ -20,10 +20,13 @@ import { BUILT_IN } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
 import { checkNotBuiltIn, putNode, type NamespaceWrite } from './namespace-write.ts'
 
-/** A commit that changes a kind must also compare the record of the namespace. */
+/**
+ * The empty commit part for a namespace that keeps its kind. A commit that changes the kind must
+ * also compare the namespace's record.
+ */
 export const SAME_KIND: CommitPart = { compares: [], operations: [] }
 
-/** These describe the namespace itself. */
+/** The types whose records describe the namespace itself. */
 const OWN: ReadonlySet<string> = new Set(Object.values(OWN_TYPES))
 
 /** The resources for a leaf, and the templates for a branch. */
@@ -38,7 +41,10 @@ export async function freeContent(write: NamespaceWrite, node: NamespaceNode): P
   }
 }
 
-/** Moves the content for the other kind; the caller puts the record. Throws `not_empty`. */
+/**
+ * Returns the commit part that converts a namespace's content for the other kind. The caller puts
+ * the namespace's record. Throws `not_empty`.
+ */
 export function otherKind(write: NamespaceWrite, node: NamespaceNode): CommitPart {
   const path = write.reads.path(node)
   checkNotBuiltIn(node, path)
@@ -64,7 +70,7 @@ export function asParent(write: NamespaceWrite, node: NamespaceNode): CommitPart
 
 function obstacleOf(write: NamespaceWrite, leaf: NamespaceNode): string | undefined {
   if (BUILT_IN.has(leaf.id)) return 'choose another parent'
-  // First, since the other reasons reveal its content.
+  // Check the permission first, since the other reasons reveal the leaf's content.
   if (write.mayBranch?.(write.reads.path(leaf)) !== true) return 'its kind must be changed first'
   if (leaf.match !== undefined) return 'it becomes a branch if you remove its hostname pattern'
   const own = ownContent(write.core.tables, leaf)
@@ -73,7 +79,7 @@ function obstacleOf(write: NamespaceWrite, leaf: NamespaceNode): string | undefi
 }
 
 function moveContent({ core, holds }: NamespaceWrite, node: NamespaceNode): CommitPart {
-  // Their writes of resources check only that the namespace exists.
+  // When nodes of earlier releases write resources, they only check that the namespace exists.
   checkUpgraded(core, 'kind', 'The kind of a namespace cannot change')
   const table = contentOf(core.tables, node)
   const target = node.kind === 'leaf' ? FAMILY.template : FAMILY.resource
@@ -110,7 +116,10 @@ function ownContent(
   return undefined
 }
 
-/** A copy has the primary key of a template of the parent, or else its properties. */
+/**
+ * Whether all rows of a type are copies of the parent's templates. A copy has the same primary key
+ * as a template, or else the same properties.
+ */
 function areCopies(tables: ViewTables, node: NamespaceNode, type: string): boolean {
   const { templates } = tables
   const table = contentOf(tables, node)

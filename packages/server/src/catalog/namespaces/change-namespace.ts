@@ -25,12 +25,12 @@ import {
 import { presentNode, type NamespaceNode } from './namespace-table.ts'
 import { ROOT_ID, type NamespaceKind, type NamespaceRecord } from './namespace-record.ts'
 
-/** Absent fields stay as they are. */
+/** Changes to a namespace. Absent fields stay as they are. */
 export interface NamespacePatch {
   readonly name?: string | undefined
   /** The path of the new parent. The whole subtree moves. */
   readonly parent?: string | undefined
-  /** Only an empty namespace can get another one. */
+  /** The new kind. Only an empty namespace can change its kind. */
   readonly kind?: NamespaceKind | undefined
   /** Null removes the pattern. */
   readonly match?: string | null | undefined
@@ -53,7 +53,7 @@ export async function changeNamespace(
   return untilWon(core, path, async () => {
     const node = reads.get(path)
     checkIfRevision(node, path, patch.ifRevision)
-    // The pattern of a branch has no effect, so no earlier write has checked whose machines it finds.
+    // A branch's pattern has no effect, so no earlier write has checked whose machines it matches.
     const inEffect = node.kind === 'leaf' ? node.match : undefined
     const claim = await claimMatch(write, patched(node, patch, undefined), inEffect)
     if (patch.kind !== undefined) await freeContent(write, node)

@@ -1,6 +1,7 @@
 /**
- * The changes of namespaces, as stored for watchers that resume. They contain the ids from the root
- * to the namespace, so later renames do not matter, and the rows of the view.
+ * Namespace changes in the form that is kept for watchers that resume. Each change contains the ids
+ * from the root to its namespace, so later renames do not affect it. It refers to the view's row
+ * objects.
  *
  * @module
  */
@@ -44,7 +45,7 @@ export type NamespaceChange =
       readonly path: string
       readonly type: string
       readonly upserted: readonly Resource[]
-      /** Ids. */
+      /** The ids of the removed resources. */
       readonly removed: readonly string[]
     }
 
@@ -135,9 +136,9 @@ export function presentChange(kept: KeptChange): NamespaceChange {
     : { kind: kept.kind, namespace }
 }
 
-/** A change with its place and its lists. */
+/** The estimated memory of a change with its place and its lists. */
 const CHANGE_BYTES = 400
-/** A row or a namespace, without its texts. */
+/** The estimated memory of a row or a namespace, without its strings. */
 const ROW_BYTES = 200
 /** The header of a string, and the slot that refers to it. */
 const TEXT_BYTES = 32
@@ -152,7 +153,7 @@ export function bytesOfKept(kept: KeptChange): number {
   return bytes
 }
 
-/** Rows share the names of their properties. */
+/** Counts only the values, because rows share the strings of their property names. */
 function bytesOfProperties(properties: Properties): number {
   let bytes = 0
   for (const name in properties) bytes += TEXT_BYTES + (properties[name] as string).length

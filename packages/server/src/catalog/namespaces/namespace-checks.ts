@@ -13,12 +13,12 @@ import type { NamespaceKind } from './namespace-record.ts'
 
 type Releases = Pick<CatalogCore, 'hasEarlierRelease'>
 
-/** Letters without capitals and digits, each with its marks, and dashes. */
+/** Allows lowercase or caseless letters and digits, each with its combining marks, and dashes. */
 const NAME = /^(?:[\p{Ll}\p{Lm}\p{Lo}\p{Nd}\p{Nl}]\p{M}*|-)+$/u
 const INVISIBLE = /\p{Default_Ignorable_Code_Point}/u
 /** Ordinary vowels of Thai and Lao, although NFKC splits them. */
 const SPLIT_VOWELS = /[\u0e33\u0eb3]/g
-/** The names of releases before 0.4.0. */
+/** The names that releases before 0.4.0 allow. */
 const EARLIER_NAME = /^[a-z0-9-]+$/
 
 /** Returns the name as it is stored: in NFC, so that it has one spelling. */
@@ -40,7 +40,10 @@ export function checkNamespaceName(core: Releases, given: string): string {
   return name
 }
 
-/** `rule` says what holds until the last node that shares the catalog is upgraded. */
+/**
+ * Throws if a node that shares the catalog runs a release before 0.4.0. `rule` describes the
+ * restriction that applies until the last node is upgraded.
+ */
 export function checkUpgraded(core: Releases, field: string, rule: string): void {
   if (!core.hasEarlierRelease()) return
   const message = `${rule} while a node runs a release before 0.4.0; finish the upgrade.`

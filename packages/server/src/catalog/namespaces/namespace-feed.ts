@@ -70,7 +70,10 @@ export class NamespaceFeed implements MemoryHolder {
     return this.#listeners.add(id, listener)
   }
 
-  /** `line`: the current ids from the root to the namespace. */
+  /**
+   * Returns the changes at or below a namespace after `revision`, or undefined if they are unknown.
+   * `line` has the current ids from the root to the namespace.
+   */
   since(line: readonly string[], revision: number): readonly NamespaceChanges[] | undefined {
     if (revision > this.#revision) return undefined
     return this.#ring.since(revision)?.flatMap((changes) => changesAt(line, changes) ?? [])

@@ -9,9 +9,12 @@ import { presentNode, type Namespace, type NamespaceNode } from './namespace-tab
 export type AmongPaths = (path: string) => boolean
 
 export interface NamespaceTree extends Namespace {
-  /** Sorted by name. Empty below the requested depth. */
+  /** The children, sorted by name. Empty below the requested depth. */
   readonly children: readonly NamespaceTree[]
-  /** The number of its own resources by type; of an inner namespace, of its templates. */
+  /**
+   * The number of the namespace's own resources, by type. For an inner namespace, the number of its
+   * templates.
+   */
   readonly resources: ReadonlyMap<string, number>
 }
 
@@ -36,7 +39,7 @@ export class NamespaceReads {
     return node
   }
 
-  /** Throws `namespace_not_found` and `invalid_parent`. */
+  /** Returns the leaf at a path. Throws `namespace_not_found`, or `invalid_parent` for a branch. */
   leaf(path: string): NamespaceNode {
     const node = this.get(path)
     if (node.kind === 'leaf') return node
@@ -46,7 +49,7 @@ export class NamespaceReads {
     )
   }
 
-  /** Throws `namespace_not_found` and `invalid_parent`. */
+  /** Returns the branch at a path. Throws `namespace_not_found`, or `invalid_parent` for a leaf. */
   inner(path: string): NamespaceNode {
     const node = this.get(path)
     if (node.kind === 'inner') return node
@@ -71,7 +74,10 @@ export class NamespaceReads {
     return presentNode(node, this.path(node), this.rootName)
   }
 
-  /** Throws `limit_exceeded`, since the answer contains the whole tree. */
+  /**
+   * Returns a subtree. Throws `limit_exceeded` if it is too large, since the response is not
+   * paginated.
+   */
   tree(top: NamespaceNode, depth: number, among?: AmongPaths): NamespaceTree {
     const { namespaces, resources, templates } = this.#core.tables
     let count = 0

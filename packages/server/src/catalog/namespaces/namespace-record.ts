@@ -1,15 +1,10 @@
 /** A leaf holds resources; an inner namespace holds namespaces, and templates for new ones. */
 export type NamespaceKind = 'leaf' | 'inner'
-/**
- * The stored record of a namespace.
- *
- * @module
- */
 
 import { Type } from 'typebox'
 import { decodeJson } from '../engine/json-value.ts'
 
-/** The value of `i/<id>`. */
+/** The stored record of a namespace: the value of `i/<id>`. */
 export interface NamespaceRecord {
   /** The id of the parent; empty for the root. */
   readonly parent: string

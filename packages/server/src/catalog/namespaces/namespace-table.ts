@@ -34,7 +34,7 @@ export class NamespaceTable implements Reducer {
   readonly #children = new Map<string, OrderedMap<string, string>>()
   /** Leaves with a pattern for hostnames. */
   readonly #matching = new Set<string>()
-  /** Cleared after each change of the tree. */
+  /** A cache of places by id, cleared after each change of the tree. */
   readonly #places = new Map<string, NamespacePlace>()
 
   /** `onMove` is called for a namespace that gets another name or parent. */
@@ -80,7 +80,10 @@ export class NamespaceTable implements Reducer {
     return this.#children.get(parentId)?.size ?? 0
   }
 
-  /** Accepts every normal form of Unicode, as the rights do. */
+  /**
+   * Finds a namespace by path. The path may be in any Unicode normalisation form, as in access
+   * rights.
+   */
   find(path: string): NamespaceNode | undefined {
     let node: NamespaceNode | undefined = this.root
     if (path === '') return node
@@ -105,8 +108,8 @@ export class NamespaceTable implements Reducer {
   }
 
   /**
-   * As `below`, from a position on. `names` lead from the node to the position, which need not
-   * exist any more. Includes the position itself.
+   * Like `below`, but starts at a position and includes that position. `names` is the path from
+   * `node` to the position, which need not exist any more.
    */
   *belowFrom(
     node: NamespaceNode,
@@ -182,8 +185,8 @@ export interface Namespace {
   readonly name: string
   readonly kind: NamespaceKind
   /**
-   * An RE2 pattern, found anywhere in a hostname. Machines whose hostname matches register here
-   * automatically.
+   * An RE2 pattern that may match anywhere in a hostname. Machines whose hostname matches are
+   * registered here automatically.
    */
   readonly match: string | undefined
   readonly comment: string

@@ -1,5 +1,5 @@
 /**
- * Shared by the writes of namespaces.
+ * Helpers that all writes of namespaces share.
  *
  * @module
  */
@@ -32,17 +32,23 @@ export interface NamespaceWrite extends TreeParts, HostClaimOptions, BranchOptio
   readonly receipt: readonly Operation[]
 }
 
-/** The namespace is unchanged. A namespace without a record has the revision 0. */
+/**
+ * Returns a compare that succeeds if the namespace is unchanged. A namespace without a record has
+ * revision 0.
+ */
 export function isAsSeen({ id, revision }: Pick<NamespaceNode, 'id' | 'revision'>): Compare {
   return unchanged(namespaceKey(id), revision)
 }
 
-/** The namespace still exists, and has the same kind. Built-in ones need no compare for that. */
+/**
+ * Returns the compares that ensure that the namespace still exists and has the same kind. Built-in
+ * namespaces need none.
+ */
 export function isThere(node: Pick<NamespaceNode, 'id' | 'revision'>): readonly Compare[] {
   return BUILT_IN.has(node.id) ? [] : [isAsSeen(node)]
 }
 
-/** No sibling has the name. */
+/** Returns a compare that succeeds if no child of the parent has this name. */
 export function isFree(parentId: string, name: string): Compare {
   return { kind: 'exists', key: siblingKey(parentId, name), exists: false }
 }
@@ -56,8 +62,8 @@ export function putName(id: string, { parent, name }: NamespaceRecord): Operatio
 }
 
 /**
- * Returns what a commit needs that gives a namespace a `match` rule in place of `before`. Rejects with
- * `forbidden` if the rule could find machines of others.
+ * Returns the commit part that is needed to give a namespace a `match` rule in place of `before`.
+ * Rejects with `forbidden` if the rule could match other callers' machines.
  */
 export async function claimMatch(
   write: Pick<NamespaceWrite, 'core' | 'hosts'>,

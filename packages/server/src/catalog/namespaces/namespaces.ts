@@ -28,11 +28,11 @@ import { createNamespace, type NewNamespace } from './create-namespace.ts'
 import type { TreeParts } from './tree-parts.ts'
 
 /**
- * The tree of namespaces. A path has no name of the root: `product/server`; the path of the root is
- * empty. Every method throws or rejects with `namespace_not_found` if the path does not exist.
+ * The tree of namespaces. A path omits the root's name, as in `product/server`, and the root's path
+ * is empty. Every method throws or rejects with `namespace_not_found` if the path does not exist.
  */
 export class Namespaces {
-  /** Paths do not contain it, but some foreign protocols do. */
+  /** The name of the root. Paths omit it, but some foreign protocols include it. */
   readonly rootName: string
   readonly #reads: NamespaceReads
   readonly #parts: TreeParts
@@ -79,9 +79,9 @@ export class Namespaces {
   }
 
   /**
-   * Creates a namespace with copies of the templates of its parent. Rejects with `invalid_parent` (the
-   * parent stays a leaf), `already_exists`, `invalid_argument`, `limit_exceeded` or `forbidden` (machines of
-   * others).
+   * Creates a namespace with copies of the templates of its parent. Rejects with `invalid_parent`
+   * (the parent is a leaf that cannot become a branch), `already_exists`, `invalid_argument`,
+   * `limit_exceeded` or `forbidden` (it would claim other callers' machines).
    */
   create(
     parent: string,
@@ -94,8 +94,9 @@ export class Namespaces {
   }
 
   /**
-   * Rejects with `would_cycle`, `invalid_parent`, `already_exists`, `not_empty`, `revision_conflict`
-   * or `forbidden` (the root, or machines of others).
+   * Changes, renames or moves a namespace. Rejects with `would_cycle`, `invalid_parent`,
+   * `already_exists`, `not_empty`, `revision_conflict` or `forbidden` (for the root, or if it would
+   * claim other callers' machines).
    */
   change(
     path: string,

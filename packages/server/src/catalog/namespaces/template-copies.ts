@@ -13,7 +13,7 @@ import { contentOf } from './change-kind.ts'
 import type { NamespaceNode } from './namespace-table.ts'
 import type { TreeParts } from './tree-parts.ts'
 
-/** Changes what a new namespace contains. */
+/** Options for the initial content of a new namespace. */
 export interface FirstContent extends HostClaimOptions {
   /** Further resources by type; for an inner namespace, templates. */
   readonly resources?: ReadonlyMap<string, readonly Properties[]> | undefined

@@ -5,7 +5,7 @@ import type { IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { SchemaChecks } from '../resource-types/schema-checks.ts'
 import type { NamespaceReads } from './namespace-reads.ts'
 
-/** What the writes of namespaces, resources, types and machines share. */
+/** The dependencies that writes of namespaces, resources, types and machines share. */
 export interface TreeParts {
   readonly core: CatalogCore
   readonly idempotent: IdempotentWrites

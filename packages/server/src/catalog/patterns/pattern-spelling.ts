@@ -1,6 +1,6 @@
 /**
- * Translates what ECMAScript patterns, and so JSON Schema, spell differently from RE2. It changes
- * only spellings that RE2 rejects, so a valid RE2 pattern keeps its meaning.
+ * Translates ECMAScript regular expressions, which JSON Schema uses, to RE2 syntax. It changes only
+ * syntax that RE2 rejects, so a valid RE2 pattern keeps its meaning.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 const ESCAPE =
   /\\(?:u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|u[\da-fA-F]{4}|u\{[\da-fA-F]+\}|c[a-zA-Z]|[pP]\{[\w=]+\}|[^])/g
 const QUOTED = /\\Q[^]*?(?:\\E|$)/
-/** As RE2 reads a class: a bracket right after its start is a character. */
+/** A character class as RE2 parses it: a `]` right after the opening bracket is a literal. */
 const CLASS = /\[(?:\^[^\\]|\^\\[^]|[^^\\]|\\[^])(?:\\[^]|[^\]\\])*\]/
 const ANY_CHARACTER = /\[\^\]/
 const NAMED_GROUP = /\(\?<[\p{ID_Start}$_][\p{ID_Continue}$]*>/u

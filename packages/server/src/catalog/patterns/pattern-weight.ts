@@ -7,15 +7,16 @@
  * @module
  */
 
-/** Instructions of every program. */
+/** The instructions that every compiled program has. */
 const FRAME = 4
-/** A group, a branch of an alternation, or a star. */
+/** The instructions for a group, a branch of an alternation, or a star. */
 const STEP = 2
 const REPETITION = /\{(\d{1,4})(?:,(\d{0,4}))?\}/y
 const QUOTED = /\\Q[^]*?(?:\\E|$)/y
 const ESCAPED = /\\(?:[pPx]\{[^}]*\}|[^]|$)/uy
 /**
- * A bracket right after the start is a character, and so is each bracket in the name of a class.
+ * A character class. A `]` right after the opening bracket does not close it, nor do the brackets
+ * of a named class such as `[:alpha:]`.
  */
 const CHARACTER_CLASS = /\[\^?\]?(?:\[:\^?\w+:\]|\\[^]|[^\]\\])*(?:\]|$)/uy
 const ANY = /[^]/uy
@@ -63,7 +64,10 @@ function matchAt(expression: RegExp, text: string, at: number): string | undefin
   return expression.exec(text)?.[0]
 }
 
-/** Each copy may be optional, and the last one may repeat. */
+/**
+ * Returns the weight of a counted repetition. Each copy may be optional, and the last copy may
+ * repeat.
+ */
 function repeated(weight: number, token: string): number {
   const [, least = '0', most = least] = token.split(/[{},]/)
   return (weight + STEP) * Math.max(Number(least), Number(most), 1)

@@ -1,8 +1,9 @@
 /**
- * Patterns of users, for the hostnames of a namespace and for searches. They run on an RE2 engine,
- * whose time is linear in the text. A short pattern could keep the built-in engine busy for years.
+ * Users' regular expressions, for a namespace's hostnames and for searches. They run on an RE2
+ * engine, which takes time linear in the length of the text. With JavaScript's built-in engine, a
+ * short pattern could run for years.
  *
- * Linear still means instructions times characters, so the product has a limit.
+ * The time is still proportional to instructions times characters, so that product is limited.
  *
  * @module
  */
@@ -48,7 +49,7 @@ export class PatternCache {
     sizeCalculation: ({ size }) => size,
   })
 
-  /** As `compilePattern`, but slower and with 64 KiB at most. */
+  /** Like `compilePattern`, but the pattern matches more slowly and uses at most 64 KiB. */
   get(text: string, field: string): Pattern {
     const known = this.#patterns.get(text)
     if (known) return known
@@ -62,7 +63,9 @@ export class PatternCache {
   }
 }
 
-/** Only a set has an option for its memory. */
+/**
+ * Compiles a pattern with limited memory. It uses `RE2Set`, since only a set has a memory option.
+ */
 function smallPattern(text: string, size: number): Pattern {
   const compiled = new RE2Set(RE2Set.UNANCHORED, 0, PATTERN_LIMITS.keptBytes)
   compiled.add(inRe2Spelling(text))
@@ -94,7 +97,7 @@ function parse(text: string, field: string): RE2JS {
   }
 }
 
-/** The longest text that a program of this size can match within a slice or two. */
+/** The longest text that a program of this size can match within one or two time slices. */
 function reachOf(size: number): number {
   return Math.floor(PATTERN_LIMITS.steps / size)
 }

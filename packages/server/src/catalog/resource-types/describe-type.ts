@@ -23,7 +23,7 @@ import { violationSentence } from './schema-words.ts'
 
 /** The number of resources that an error lists. */
 const MISFITS_MAX = 10
-/** Rows that are read before others may change the table. */
+/** Rows that are read at once, before other work gets a chance to change the table. */
 const ROWS_AT_ONCE = 500
 
 export interface DescribeTypeOptions extends TreeParts {
@@ -77,7 +77,7 @@ export class DescribeType {
       const misfit = isKeyless
         ? { path: `/${primaryKey}`, reason: 'must not be empty' }
         : this.#schemas.misfit(become, properties)
-      // The namespace was deleted meanwhile, with its content.
+      // The namespace may have been deleted meanwhile, together with its content.
       const node = core.tables.namespaces.get(nsId)
       if (misfit && node) misfits.push({ id, ns: reads.path(node), ...misfit })
       if (misfits.length === MISFITS_MAX) break

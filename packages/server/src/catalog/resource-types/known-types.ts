@@ -8,10 +8,16 @@ export const MACHINE = 'machine'
 /** The primary key of machines. */
 export const HOSTNAME = 'hostname'
 
-/** Has no primary key, and is in the list of types only with a description. */
+/**
+ * The type of agent rules. It has no primary key, and appears in the list of types only if it has a
+ * description.
+ */
 export const AGENT_RULE = 'agent-rule'
 
-/** Records about the namespace that has them. An inner one stores them as templates, which are not copied. */
+/**
+ * Types whose records describe the namespace that contains them. An inner namespace stores them as
+ * templates, but they are not copied to its children.
+ */
 export const OWN_TYPES = {
   user: 'lodastack-user',
   group: 'lodastack-group',

@@ -76,7 +76,10 @@ export class ResourceTypes {
   }
 }
 
-/** Throws `invalid_argument` or `limit_exceeded`. */
+/**
+ * Validates a type's description, and returns the record to store. Throws `invalid_argument` or
+ * `limit_exceeded`.
+ */
 export function checkDescription(
   type: string,
   { primaryKey, schema }: Partial<TypeRecord>,

@@ -13,10 +13,12 @@ import { violationSentence, type SchemaViolation } from './schema-words.ts'
  * first needed, and against the form of an agent rule.
  */
 export class SchemaChecks {
-  /** By the schema object of the view. A changed schema is another object. */
+  /**
+   * Compiled schemas, keyed by the view's schema object. A changed schema is a different object.
+   */
   readonly #compiled = new WeakMap<object, CompiledSchema>()
 
-  /** Returns undefined if the properties fit. */
+  /** Returns how the properties violate the type's schema, or undefined if they are valid. */
   misfit(
     { schema }: Pick<ResourceType, 'schema'>,
     properties: Properties,
@@ -36,9 +38,9 @@ export class SchemaChecks {
 }
 
 /**
- * Returns the check for one write of agent rules, or undefined for another type. A catalog may use the
- * name `agent-rule` for a type of its own: it has described the type, or has resources of it that are
- * no rules.
+ * Returns the validator for one write of agent rules, or undefined for any other type. A catalog
+ * may use the name `agent-rule` for an unrelated type of its own. That is assumed if the type has a
+ * description, or has resources that are not rules.
  */
 export function agentRuleCheck(
   { tables, options }: CatalogCore,

@@ -1,6 +1,6 @@
 /**
- * Checks a schema before it is compiled. References are resolved for the count of its parts,
- * because a few lines that refer to each other twice would double the schema at each line.
+ * Checks a schema before it is compiled. Its parts are counted with references resolved, because a
+ * few definitions that each refer to the previous one twice would grow the schema exponentially.
  *
  * @module
  */
@@ -49,7 +49,7 @@ export function checkSchemaShape(schema: object): void {
   checkLimit('schema bytes', SCHEMA_LIMITS.bytes, bytes)
 }
 
-/** The fields below these keywords have names of users. */
+/** The keywords whose fields are names chosen by the user, not keywords. */
 const NAMED: ReadonlySet<string> = new Set([
   '$defs',
   'definitions',

@@ -1,6 +1,7 @@
 /**
- * Words for the errors that the validator finds with the JSON schemas of users. A pattern has no
- * words, so a message shows the `description` and `examples` that stand beside it.
+ * Turns the validator's errors for users' JSON schemas into readable messages. A pattern cannot be
+ * put into words, so the message shows the `description` and `examples` next to the pattern in the
+ * schema.
  *
  * @module
  */
@@ -17,7 +18,7 @@ export interface SchemaViolation {
 type Fields = Readonly<Record<string, unknown>>
 
 const UNIONS: ReadonlySet<string> = new Set(['anyOf', 'oneOf'])
-/** The other types that a text can spell. */
+/** The non-string types that a string value can represent. */
 const SPELLED: ReadonlySet<string> = new Set(['number', 'integer', 'boolean'])
 const OTHER_FORM = 'does not have the form that the schema of the type requires'
 const NOTE_MAX_LENGTH = 200
@@ -32,7 +33,8 @@ const TYPES: Readonly<Record<string, string>> = {
 
 /** Explains why properties were rejected. The errors come from a validator in verbose mode. */
 export function misfitOf(errors: readonly ErrorObject[]): SchemaViolation {
-  // The error of a union follows those of its alternatives, of which no single one is the reason.
+  // A union's error comes after the errors of its alternatives. Report the union, since no single
+  // alternative is the cause.
   const error = errors.findLast(({ keyword }) => UNIONS.has(keyword)) ?? errors[0]
   if (!error) return { path: '', reason: OTHER_FORM }
   const params: Fields = error.params

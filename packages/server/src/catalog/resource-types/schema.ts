@@ -18,7 +18,9 @@ export type CompiledSchema = (properties: Properties) => SchemaViolation | undef
 
 const patterns = new PatternCache()
 
-/** A short pattern could keep the built-in regular expressions busy for years. */
+/**
+ * Replaces the built-in regular expression engine, which a short pattern could keep busy for years.
+ */
 const linearTime = Object.assign(
   (pattern: string) => {
     const compiled = patterns.get(pattern, 'schema')
@@ -36,7 +38,7 @@ const OPTIONS: Options = {
   strictTypes: false,
   validateFormats: false,
   addUsedSchema: false,
-  // In binary, 0.3 is no multiple of 0.1.
+  // Allows for rounding: in floating point, 0.3 is not an exact multiple of 0.1.
   multipleOfPrecision: 9,
   // Inherited names are not properties of a resource.
   ownProperties: true,
@@ -54,7 +56,8 @@ export function compileSchema(schema: unknown): CompiledSchema {
   checkDialect(schema)
   if (META.validateSchema(schema) !== true) throw refused(faultOfSchema(META.errors ?? []))
   const validate = compile(schema, false)
-  // Finds all texts to convert in one run. Most schemas never need it.
+  // A validator that reports all errors, and so finds all strings to convert in one run. Most
+  // schemas never need it.
   let validateAll: ValidateFunction | undefined
   return (properties) => {
     let values: TypedValues = properties

@@ -19,7 +19,10 @@ export function decodeType(value: Uint8Array): TypeRecord {
   return { primaryKey, schema }
 }
 
-/** Whether bytes have the format of such a record. Check this before reading foreign data. */
+/**
+ * Whether a value is a valid type record. Check this before reading external data, such as a
+ * backup.
+ */
 export function isType(value: Uint8Array): boolean {
   return tryOr(false, () => {
     const { primaryKey } = decodeType(value) as { primaryKey: unknown }
@@ -63,8 +66,8 @@ export class TypeTable implements Reducer {
   }
 
   /**
-   * Returns the description of a type. Without one, returns that of the built-in type, or an empty
-   * one.
+   * Returns a type's description. If it has none, returns the built-in description, or else an
+   * empty description.
    */
   get(type: string): ResourceType {
     return this.#described.get(type) ?? undescribed(type)

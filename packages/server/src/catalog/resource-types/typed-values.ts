@@ -1,6 +1,7 @@
 /**
- * Properties are texts. Where a schema rejects a text because it asks for a number or a boolean, it
- * checks the value that the text spells. So a text that fits as it is always stays valid.
+ * Converts property values for schema validation. Properties are always strings. If a schema
+ * rejects a string because it expects a number or a boolean, the string is parsed and the parsed
+ * value is validated instead. A string that is valid as it is therefore always stays valid.
  *
  * @module
  */
@@ -15,7 +16,10 @@ const NUMBER = /^[+-]?(?:\d+(?:\.\d+)?|\.\d+)(?:e[+-]?\d+)?$/i
 /** Spreadsheets write TRUE. */
 const BOOLEAN = /^(?:true|false)$/i
 
-/** Converts the texts that these errors ask for. Returns undefined if there are none. */
+/**
+ * Parses the strings for which these errors expect a number or a boolean. Returns undefined if
+ * there are none.
+ */
 export function retyped(
   values: TypedValues,
   errors: readonly ErrorObject[],

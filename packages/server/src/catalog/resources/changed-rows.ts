@@ -24,7 +24,7 @@ interface Gathered extends ChangedList {
 export class ChangedRows {
   /** By family, namespace and type; undefined while nothing is collected. */
   #lists: Map<string, Gathered> | undefined
-  /** The next row is nearly always in the same list. */
+  /** Caches the last list, because the next row is nearly always in the same list. */
   #last: Gathered | undefined
 
   /** Returns an index that collects the changes of a family. */

@@ -40,7 +40,10 @@ function inOrder(properties: Properties): Properties {
   return Object.fromEntries(names.map((name) => [name, properties[name] as string]))
 }
 
-/** Whether bytes have the format of such a record. Check this before reading foreign data. */
+/**
+ * Whether a value is a valid resource record. Check this before reading external data, such as a
+ * backup.
+ */
 export function isResource(value: Uint8Array): boolean {
   return tryOr(false, () => {
     const { id, properties } = decodeResource(value) as { id: unknown; properties: unknown }
@@ -57,7 +60,7 @@ export function isResource(value: Uint8Array): boolean {
 export interface ResourceRow {
   readonly nsId: string
   readonly type: string
-  /** As stored. Unique for its namespace and type. */
+  /** The row's key as stored. It is unique within its namespace and type. */
   readonly key: string
   readonly id: string
   readonly properties: Properties

@@ -14,7 +14,7 @@ import type { Reducer } from '../view/reducer.ts'
 
 /** The rows of one type in one namespace. */
 interface List {
-  /** Half a million rows share these strings. */
+  /** The list's rows, possibly half a million, share the `nsId` and `type` strings. */
   readonly nsId: string
   readonly type: string
   readonly rows: OrderedMap<string, ResourceRow>
@@ -22,7 +22,7 @@ interface List {
    * The revision of the last change. After a delete, it comes from the key `r/<nsId>/!v/<type>`.
    */
   revision: number
-  /** Whether that key exists. The list is then kept even without rows. */
+  /** Whether the key `r/<nsId>/!v/<type>` exists. If so, the list is kept even without rows. */
   isVersioned: boolean
 }
 
@@ -35,7 +35,7 @@ export class ResourceTable implements Reducer {
   readonly #indexes: ResourceIndex[]
   readonly #types = new Map<string, Map<string, List>>()
   readonly #namespaces = new Map<string, Map<string, List>>()
-  /** By type. Nearly every id has one row. */
+  /** Rows by type and id. Nearly every id has a single row. */
   readonly #ids = new Map<string, ShardedMap<ResourceRow | readonly ResourceRow[]>>()
   /** Deleted keys that are still in their sorted lists. */
   readonly #gone = new Map<List, string[]>()

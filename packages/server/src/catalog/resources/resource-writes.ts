@@ -61,7 +61,7 @@ export interface Transfer {
 
 type Decide = RowWrite['decide']
 
-/** The state on which one attempt is based. */
+/** The state that one attempt at a write is based on. */
 interface Upon {
   readonly draft: RowDraft
   readonly paths: SeenPaths
@@ -75,7 +75,7 @@ export interface WritePlace {
   readonly core: CatalogCore
   readonly reads: NamespaceReads
   readonly family: ListFamily
-  /** Undefined: every namespace. */
+  /** The path of the namespace. Undefined means all namespaces. */
   readonly ns: string | undefined
   readonly among?: AmongPaths | undefined
 }

@@ -35,7 +35,7 @@ export interface ResourcePlace {
 export interface ResourceTarget {
   readonly type: string
   readonly id: string
-  /** Undefined: every namespace that has the id. */
+  /** The path of the namespace. Undefined means every namespace that has the id. */
   readonly ns?: string | undefined
   readonly among?: AmongPaths | undefined
   readonly template?: boolean | undefined
@@ -45,12 +45,13 @@ type RowOptions = WriteOptions & HostClaimOptions
 type IfRevision = { readonly ifRevision?: number | undefined }
 
 /**
- * The resources and templates in namespaces. Reads come from the view. Each write is one commit, and
- * is retried if another write was faster.
+ * The resources and templates in namespaces. Reads come from the view. Each write is one commit,
+ * and is retried after a conflict with another write.
  *
  * Writes reject with `namespace_not_found`, `resource_not_found`, `already_exists` (the primary key
  * exists), `schema_violation`, `revision_conflict`, `limit_exceeded` (4,000 rows, 1 MiB),
- * `invalid_parent` (an inner namespace holds no resources), `forbidden` (a machine of others) or `invalid_argument`.
+ * `invalid_parent` (an inner namespace holds no resources), `forbidden` (another caller's machine)
+ * or `invalid_argument`.
  */
 export class Resources {
   readonly #parts: RowParts
@@ -60,8 +61,8 @@ export class Resources {
   }
 
   /**
-   * Returns a page sorted by namespace path, then key. Of an inner namespace, returns the resources of
-   * all leaves below.
+   * Returns a page of resources, sorted by namespace path and then by key. For an inner namespace,
+   * returns the resources of all leaves below it.
    */
   list(
     query: ResourcePlace & {
@@ -136,8 +137,8 @@ export class Resources {
   }
 
   /**
-   * Applies operations in order, as one commit. Returns one resource for each; a deleted one as it
-   * was.
+   * Applies operations in order, as one commit. Returns one resource per operation; for a delete,
+   * the resource as it was before.
    */
   async batch(
     type: string,

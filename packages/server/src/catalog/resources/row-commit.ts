@@ -48,8 +48,8 @@ export class RowPlan {
   }
 
   /**
-   * The namespaces that get rows still exist, and their kind still fits the rows. Undefined if one
-   * has changed while the plan was built.
+   * Returns compares that ensure that the namespaces that receive rows still exist and still have
+   * the right kind. Returns undefined if one of them changed while the plan was being built.
    */
   places(namespaces: NamespaceTable): readonly Compare[] | undefined {
     const kind = this.#family === FAMILY.resource ? 'leaf' : 'inner'
@@ -62,7 +62,10 @@ export class RowPlan {
     return compares
   }
 
-  /** Each row is as it was seen. Not needed while this node holds the type. */
+  /**
+   * Compares that ensure that no row has changed since it was read. They are not needed while this
+   * node holds the type.
+   */
   get seen(): readonly Compare[] {
     return this.#seen
   }

@@ -10,7 +10,7 @@ import type { ResourceTable } from './resource-table.ts'
 /** A row in a draft. */
 export type DraftRow = Omit<ResourceRow, 'revision'>
 
-/** The change of one key. A row that was added and removed in the same write has none. */
+/** The change of one key. A row that was added and removed in the same write causes no change. */
 export interface RowChange {
   readonly at: Pick<DraftRow, 'nsId' | 'type' | 'key'>
   /** The row in the view. */
@@ -25,13 +25,16 @@ export interface RowDraftOptions {
   readonly type: ResourceType
   /** Throws `schema_violation`. */
   readonly checkSchema: (properties: Properties) => void
-  /** Judges each hostname that a namespace gets. Undefined: the caller may have every machine. */
+  /**
+   * Checks each hostname that is added to a namespace. Undefined if the caller may claim any
+   * machine.
+   */
   readonly claims?: { checkRow(hostname: string): void } | undefined
 }
 
 /**
- * The resources of one type after a write: the view with changes on top. Reads include earlier
- * changes, so operations in order can become one commit.
+ * The resources of one type as they will be after a write: the view with the write's changes on
+ * top. Reads see earlier changes, so a sequence of operations can become one commit.
  */
 export class RowDraft {
   readonly type: ResourceType
@@ -55,7 +58,9 @@ export class RowDraft {
     return this.#needsHold
   }
 
-  /** Requires that the type does not change meanwhile on any node. */
+  /**
+   * Declares that the write needs a hold, so that no node changes the type's resources meanwhile.
+   */
   needHold(): void {
     this.#needsHold = true
   }
@@ -65,14 +70,17 @@ export class RowDraft {
     return this.#changes.size
   }
 
-  /** Unsorted. */
+  /** Yields the change of each key, unsorted. */
   *changes(): Generator<RowChange, void, undefined> {
     for (const change of this.#changes.values()) {
       yield { ...change, isSame: isSame(change.before, change.after) }
     }
   }
 
-  /** Returns the revision of an unchanged row. Undefined: the row will have that of the commit. */
+  /**
+   * Returns the revision of an unchanged row, or undefined if the row will get the commit's
+   * revision.
+   */
   revisionOf(row: DraftRow): number | undefined {
     const change = this.#changes.get(rowKeyOf(row.nsId, row.key))
     if (!change?.before) return undefined
@@ -108,7 +116,8 @@ export class RowDraft {
   }
 
   /**
-   * As `add`, with an id that the caller has chosen. No key makes ids unique, so this needs a hold.
+   * Like `add`, but with an id that the caller has chosen. No stored key enforces unique ids, so
+   * this needs a hold.
    */
   addNamed(nsId: string, { id, properties }: Pick<DraftRow, 'id' | 'properties'>): DraftRow {
     checkId(id)
@@ -116,7 +125,10 @@ export class RowDraft {
     return this.add(nsId, { id, properties })
   }
 
-  /** Replaces the properties of a row, which may change its key. If it throws, the row stays. */
+  /**
+   * Replaces the properties of a row, which may change its key. If this throws, the row is
+   * unchanged.
+   */
   change(row: DraftRow, properties: Properties): DraftRow {
     this.remove(row)
     try {

@@ -99,7 +99,10 @@ export class RowWriter {
     return revision instanceof Lost ? revision : this.#answer(attempt, revision)
   }
 
-  /** Runs in slices. The hold keeps the type unchanged on all nodes. Undefined: a path has changed. */
+  /**
+   * Builds the attempt in time slices, while the hold keeps the type unchanged on all nodes.
+   * Returns undefined if a namespace path changed meanwhile.
+   */
   async #attemptHeld(write: RowWrite): Promise<RowAttempt | undefined> {
     const { core } = this.#parts
     const slices = new Slices(core.options.clock)
@@ -126,7 +129,7 @@ export class RowWriter {
   }
 }
 
-/** One compare is left for the hold. */
+/** Limits the number of namespace compares, leaving one compare for the hold. */
 function checkPlaces({ length }: readonly Compare[]): void {
   const limit = COMMIT_LIMITS.compares - 1
   checkLimit('namespaces in one write', limit, length)

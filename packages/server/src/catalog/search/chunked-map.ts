@@ -13,9 +13,10 @@ export interface Entries<Key, Value> {
 export type CountBelow<Key> = (sorted: readonly Key[], key: Key) => number
 
 /**
- * A sorted map in one level of chunks, only for the index of search; all else uses `OrderedMap`.
+ * A sorted map stored as a flat list of chunks. Only the search index uses it; everything else uses
+ * `OrderedMap`.
  *
- * Each search for a prefix first counts the values that have it, in one step. For half a million
+ * Each prefix search first counts the values with that prefix, without yielding. For half a million
  * values, this map needs 1 to 6 ms, since it adds up the lengths of its chunks. The tree of
  * `OrderedMap` visits each key, and would block heartbeats for 52 to 86 ms. To measure both, run
  * `npm run bench -- resources --only sorted-maps`.
@@ -88,8 +89,8 @@ export class ChunkedMap<Key, Value> {
   }
 
   /**
-   * Counts the keys from `from` that satisfy `holds`. All of them must come before those that do
-   * not. Tests only a few.
+   * Counts the keys from `from` onwards that satisfy `holds`. Those keys must all come before the
+   * keys that do not. Uses binary search, so it tests only a few keys.
    */
   countWhile(from: Key, holds: (key: Key) => boolean): number {
     const index = this.#indexOf(from)

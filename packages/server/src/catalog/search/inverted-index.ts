@@ -3,7 +3,7 @@ import type { Properties, ResourceIndex, ResourceRow } from '../resources/resour
 import { RowOrder } from './row-order.ts'
 import { ValueTable } from './value-table.ts'
 
-/** The name of the id in searches. */
+/** The property name that refers to a resource's id in searches. */
 export const ID_KEY = '_id'
 
 /** Is called for every row that is added or replaced. */
@@ -19,7 +19,7 @@ export class InvertedIndex implements ResourceIndex {
     this.order = order
   }
 
-  /** Returns the names of all properties, and that of the id. */
+  /** Returns the names of all properties, including `_id`. */
   keys(): Iterable<string> {
     return this.#tables.keys()
   }
@@ -95,7 +95,10 @@ export class InvertedIndex implements ResourceIndex {
   }
 }
 
-/** Omits a property with the name of the id, which always means the id. */
+/**
+ * Returns the property names to index. Omits a property named `_id`, since that name always means
+ * the resource's id.
+ */
 export function keysOf(properties: Properties): readonly string[] {
   const keys = Object.keys(properties)
   return keys.includes(ID_KEY) ? keys.filter((key) => key !== ID_KEY) : keys

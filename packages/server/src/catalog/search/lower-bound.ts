@@ -1,6 +1,6 @@
 /**
- * Binary search in numbers and in texts. There are two functions because the engine optimizes a
- * function for one type; a shared one would be slow for both.
+ * Binary search over numbers and over strings. There are two functions because the JavaScript
+ * engine optimises a function for one type; a shared function would be slow for both.
  *
  * @module
  */

@@ -2,13 +2,14 @@ import type { ResourceRow } from '../resources/resource-record.ts'
 import { numbersBelow } from './lower-bound.ts'
 
 /**
- * Collects a page: of all rows that were added, those with the first places. Keeps one row more
- * than requested, which shows whether there is another page.
+ * Collects one page of results: of all rows that are added, it keeps those with the lowest places
+ * (positions in the result order). It keeps one row more than requested, which shows whether there
+ * is another page.
  */
 export class HitCollector {
   readonly #after: number
   readonly #limit: number
-  /** Sorted. */
+  /** The places of the collected rows, sorted. */
   readonly #places: number[] = []
   /** The row for each place. */
   readonly #rows: ResourceRow[] = []
@@ -29,7 +30,10 @@ export class HitCollector {
     return this.#rows
   }
 
-  /** Whether the page accepts a row at this place. If not, it accepts no later ones either. */
+  /**
+   * Whether the page accepts a row at this place. If the page is too full for it, no later place is
+   * accepted either.
+   */
   takes(place: number): boolean {
     if (place <= this.#after) return false
     return place <= (this.#places[this.#limit] ?? Number.POSITIVE_INFINITY)

@@ -26,7 +26,7 @@ export interface SearchCondition {
 }
 
 export interface SearchQuery extends SearchCondition {
-  /** Undefined: every type. */
+  /** The resource type to search. Undefined means every type. */
   readonly type?: string | undefined
   /** The namespace to search, with its subtree. */
   readonly ns: string

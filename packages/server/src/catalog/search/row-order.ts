@@ -1,11 +1,11 @@
 /**
- * The order of search results, which cursors refer to. Each row has a place: a number computed from
- * its id, and then from its namespace and type. So a place is the same on every node and after
- * every restart, and does not change when a namespace is renamed. It does not depend on the
- * content, so matches are spread evenly over all places.
+ * The order of search results, which cursors refer to. Each row has a *place*: a number computed
+ * from a hash of its id, and then of its namespace and type. A place is therefore the same on every
+ * node and after every restart, and does not change when a namespace is renamed. It does not depend
+ * on the row's content, so matches are spread evenly over all places.
  *
- * If two rows have the same number, the one that was added first gets it. Among half a million
- * rows, this happens about once in a thousand catalogs.
+ * If two rows hash to the same number, the row that was added first gets that place. With half a
+ * million rows, this happens in about one catalog in a thousand.
  *
  * @module
  */
@@ -24,7 +24,7 @@ const ODD = 0x9e_37_79_b1
 export class RowOrder {
   readonly #rows = new ChunkedMap<number, ResourceRow>(numbersBelow)
   readonly #numberOf: (row: ResourceRow) => number
-  /** Rows whose number was taken already. */
+  /** The places of rows whose number was already taken by another row. */
   readonly #displaced = new Map<ResourceRow, number>()
 
   constructor(numberOf: (row: ResourceRow) => number = rowNumber) {
@@ -35,7 +35,7 @@ export class RowOrder {
     return this.#rows.size
   }
 
-  /** Gives a row a place: that of `before` if their numbers are equal. */
+  /** Gives a row the first free place at or after its number, and returns that place. */
   add(row: ResourceRow): number {
     const number = this.#numberOf(row)
     let place = number
@@ -62,8 +62,8 @@ export class RowOrder {
   }
 
   /**
-   * Returns a displaced row that can get a place which became free. This happens when the key of a
-   * row changes, since the new row is added before the old one is deleted.
+   * Returns a displaced row whose number equals a place that has become free. This happens when a
+   * row's key changes, since the new row is added before the old row is deleted.
    */
   displacedFrom(place: number): ResourceRow | undefined {
     if (this.#displaced.size === 0) return undefined

@@ -8,7 +8,7 @@ export interface ScopeOptions {
   readonly resources: ResourceTable
   /** The namespace to search, with its subtree. */
   readonly node: NamespaceNode
-  /** Undefined: every type. */
+  /** The resource type to search. Undefined means every type. */
   readonly type: string | undefined
   readonly among?: AmongPaths | undefined
 }
@@ -35,8 +35,8 @@ export class Scope {
   }
 
   /**
-   * Whether the scope has at most `rows` rows. May return false if that is unclear after visiting
-   * as many namespaces.
+   * Whether the scope has at most `rows` rows. Gives up and returns false after visiting more than
+   * `rows` namespaces.
    */
   isWithin(rows: number): boolean {
     const { resources } = this.#options

@@ -4,19 +4,22 @@ import { InvertedIndex } from './inverted-index.ts'
 
 /** The cost of indexing a change, in steps of a search. */
 export const STEPS_PER_CHANGE = 16
-/** Remove finished changes from the list once they reach this number, and half of its length. */
+/**
+ * Applied changes are removed from the list once there are this many, and they make up half of the
+ * list.
+ */
 const FORGET_FROM = 4_096
 
 interface Change {
-  /** Undefined: the row was deleted. */
+  /** The row after the change. Undefined if the row was deleted. */
   readonly row: ResourceRow | undefined
   readonly before: ResourceRow | undefined
 }
 
 /**
- * The index of searches, which may be slightly behind the rows. Indexing a row takes as long as all
- * other work for it, and one revision may change thousands. So the index applies changes in slices,
- * and a search applies the rest before it starts.
+ * The search index, which may lag slightly behind the rows. Indexing a row takes as long as all
+ * other work on that row, and one revision may change thousands of rows. So the index applies
+ * changes in time slices, and a search applies the remaining changes before it starts.
  */
 export class SearchIndex implements ResourceIndex {
   readonly index: InvertedIndex

@@ -1,13 +1,15 @@
 /**
- * Chooses how a search uses the index. All searches return rows in the same order, so that each
- * page continues the last one. The cheapest way depends on the number of rows that match.
+ * Chooses how a search uses the index. Every strategy returns rows in the same order, so each page
+ * continues the previous page. The cheapest strategy depends on how many rows match.
  *
- * In a small scope, test each row. An exact value leads directly to its rows, which are sorted.
- * Values with a common prefix are adjacent. For all other modes, test each distinct value once. If
- * matching values have very many rows, read all rows in order instead, since the page will be full
- * soon. The limits are set where both ways cost the same.
+ * In a small scope, the search tests each row. An exact value leads directly to its rows, which are
+ * sorted. Values with a common prefix are adjacent in the index. For all other modes, the search
+ * tests each distinct value once. If the matching values have very many rows, it reads all rows in
+ * order instead, since the page will fill quickly. The thresholds are set where both strategies
+ * cost the same.
  *
- * Of several conditions, the cheapest uses the index, and its rows are tested for the others.
+ * With several conditions, the cheapest condition uses the index, and its rows are tested against
+ * the other conditions.
  *
  * @module
  */
@@ -21,7 +23,10 @@ import type { ValueTable } from './value-table.ts'
 /** The number of values with a prefix that are read to estimate how many rows each has. */
 const SAMPLE = 64
 
-/** Returns the condition whose rows the index finds with the least work. There is at least one. */
+/**
+ * Returns the condition whose rows the index finds with the least work. `conditions` must not be
+ * empty.
+ */
 export function cheapestOf(
   conditions: readonly Condition[],
   index: InvertedIndex,
@@ -80,7 +85,10 @@ function costOf(tables: readonly ValueTable[], { mode, value }: ValueMatcher): n
   return tables.reduce((sum, table) => sum + costOfTable(table), 0)
 }
 
-/** Returns false if there are so many rows that another way is cheaper. */
+/**
+ * Adds the rows of all matching values. Returns false if there are so many rows that another
+ * strategy is cheaper.
+ */
 async function lookAtValues(
   run: SearchRun,
   tables: readonly ValueTable[],
@@ -97,7 +105,7 @@ async function lookAtValues(
   return true
 }
 
-/** Returns how many more rows may be read. */
+/** Adds the rows of the values with the prefix. Returns how many more rows may be read. */
 async function lookAtPrefix(run: SearchRun, table: ValueTable, rowsLeft: number): Promise<number> {
   const { lead, tuning, work } = run.options
   let left = rowsLeft

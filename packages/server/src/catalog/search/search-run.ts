@@ -35,9 +35,9 @@ export interface SearchPage {
 export interface SearchRunOptions {
   readonly source: SearchIndex
   readonly scope: Scope
-  /** All must hold. */
+  /** The conditions, all of which must hold. */
   readonly conditions: readonly Condition[]
-  /** The one of them that uses the index. */
+  /** The condition that uses the index. */
   readonly lead: Condition
   readonly page: HitCollector
   readonly work: SearchWork
@@ -45,8 +45,8 @@ export interface SearchRunOptions {
 }
 
 /**
- * One search. It may pause, but its page is correct for the moment of its answer: rows that change
- * meanwhile are tested too, and deleted rows are removed.
+ * One running search. It may pause, but its page is correct at the moment it is returned: rows that
+ * change in the meantime are tested too, and deleted rows are removed.
  */
 export class SearchRun {
   readonly options: SearchRunOptions
@@ -57,8 +57,8 @@ export class SearchRun {
   readonly #patterns: readonly Condition[]
   readonly #plain: readonly Condition[]
   /**
-   * Without `#asked`: the matching properties of rows on the page. Rows are immutable,
-   * so this stays valid.
+   * The matching properties of each row on the page, used if `#asked` is undefined. Rows are
+   * immutable, so an entry stays valid.
    */
   readonly #matched = new Map<ResourceRow, readonly string[]>()
   #scanned = 0
@@ -129,7 +129,9 @@ export class SearchRun {
     }
   }
 
-  /** Adds rows by place in the same way. Returns how many were read. */
+  /**
+   * Adds the rows at these places, in order, until the page is full. Returns how many were read.
+   */
   async addAll(places: PlaceSet): Promise<number> {
     const { page, tuning, work } = this.options
     let { from } = page
@@ -185,7 +187,10 @@ export class SearchRun {
     return count
   }
 
-  /** Returns undefined if the row is gone, since another row may have its place. */
+  /**
+   * Returns a row's current place. Returns undefined if the row is gone, since another row may now
+   * have that place.
+   */
   #placeNow(row: ResourceRow): number | undefined {
     const { order } = this.options.source.index
     const place = order.placeOf(row)

@@ -2,10 +2,10 @@ import { ChunkedMap } from './chunked-map.ts'
 import { textsBelow } from './lower-bound.ts'
 import { PlaceSet } from './place-set.ts'
 
-/** In place of a place: the value has several rows. */
+/** Stored instead of a place if the value has several rows. */
 const SEVERAL = -1
 
-/** In place of a place: the slot is free. */
+/** Stored instead of a place if the slot is free. */
 const FREE = -2
 
 /**
@@ -97,7 +97,7 @@ export class ValueTable {
     return { texts: keys, slots: values }
   }
 
-  /** Counts the values that begin with a text. Tests only a few. */
+  /** Counts the values with a prefix. Uses binary search, so it tests only a few values. */
   countOfPrefix(text: string): number {
     return this.#slots.countWhile(text, (value) => value.startsWith(text))
   }

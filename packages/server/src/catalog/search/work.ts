@@ -22,7 +22,7 @@ export class Gate {
   readonly #waiting: (() => void)[] = []
   #isOpen = true
   #enteredMs = 0
-  /** In this turn. */
+  /** The time that searches have used in this turn of the event loop. */
   #usedMs = 0
   #isTurning = false
 
@@ -75,7 +75,7 @@ export interface WorkOptions {
   readonly ending: AbortFlag
 }
 
-/** The time of one search. */
+/** Schedules the work of one search on the event loop. */
 export interface SearchWork {
   /**
    * Counts steps of at most a microsecond each. Returns undefined to continue, or a promise to wait

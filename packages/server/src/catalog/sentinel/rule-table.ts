@@ -9,7 +9,7 @@ import type { Reducer } from '../view/reducer.ts'
 const RULE_KINDS = ['flow', 'degrade', 'system', 'authority', 'param', 'gateway', 'api'] as const
 export type RuleKind = (typeof RULE_KINDS)[number]
 
-/** In Sentinel's own format. */
+/** A list of rules in Sentinel's own format. */
 export type Rules = readonly Readonly<Record<string, unknown>>[]
 
 /** The rules of one kind of one application. */
@@ -19,7 +19,7 @@ export interface StoredRules {
   readonly rules: Rules
 }
 
-/** Returns undefined for another format. */
+/** Decodes stored rules. Returns undefined if the value has a different format. */
 export function decodeRules(value: Uint8Array): Rules | undefined {
   const rules = tryJson(new TextDecoder().decode(value))
   return Array.isArray(rules) && rules.every(isObject) ? rules : undefined
@@ -32,12 +32,15 @@ export function decodeRules(value: Uint8Array): Rules | undefined {
 export class RuleTable implements Reducer {
   /** The records as they are stored, which the history compares and copies. */
   readonly held = new KvTable()
-  /** The applications that have changed since the reader of this set has emptied it. */
+  /** The applications that have changed since the consumer of this set last cleared it. */
   readonly changed = new Set<string>()
   readonly #apps = new Map<string, ReadonlyMap<RuleKind, StoredRules>>()
   #bytes = 0
 
-  /** The map of an application is replaced with each change, so readers can keep it. */
+  /**
+   * Rules by application and kind. Each change replaces the application's map, so readers can keep
+   * a reference to it.
+   */
   get apps(): ReadonlyMap<string, ReadonlyMap<RuleKind, StoredRules>> {
     return this.#apps
   }

@@ -9,7 +9,7 @@ type Apps = ReadonlyMap<string, ReadonlyMap<string, StoredMachine>>
 
 const NONE: Apps = new Map()
 
-/** The machines that run Sentinel clients, also those that are unhealthy. */
+/** The machines that run Sentinel clients, including unhealthy machines. */
 export class SentinelMachines {
   readonly #core: CatalogCore
 
@@ -17,7 +17,7 @@ export class SentinelMachines {
     this.#core = core
   }
 
-  /** By application and `IP:PORT`. Empty before the first view exists. */
+  /** The machines, by application and `IP:PORT`. Empty until the first view is built. */
   get apps(): Apps {
     return this.#core.loadedTables?.sentinel.apps ?? NONE
   }

@@ -22,7 +22,7 @@ import {
 } from './rule-table.ts'
 
 export interface RulesPlace {
-  /** The stored name. */
+  /** The application's name as it is stored. */
   readonly app: string
   readonly kind: RuleKind
 }
@@ -33,7 +33,7 @@ export interface RulesOptions extends VersionAuthor, WriteOptions {
 }
 
 export interface RulesWritten extends WriteOutcome {
-  /** Undefined if none are stored now. */
+  /** The rules after the write. Undefined if none are stored. */
   readonly stored: StoredRules | undefined
   readonly hasChanged: boolean
 }
@@ -48,7 +48,7 @@ export interface RulesVersion extends VersionAuthor {
 
 const NO_KINDS: ReadonlyMap<RuleKind, StoredRules> = new Map()
 
-/** The rules of Sentinel's applications. Reads find none before the first view exists. */
+/** The rules of Sentinel applications. Until the first view is built, reads return nothing. */
 export class SentinelRuleSets {
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
@@ -70,7 +70,10 @@ export class SentinelRuleSets {
     return this.of(app).get(kind)
   }
 
-  /** The kinds that are stored. The map stays the same object until one of them changes. */
+  /**
+   * Returns an application's stored rules by kind. The map stays the same object until the rules of
+   * some kind change.
+   */
   of(app: string): ReadonlyMap<RuleKind, StoredRules> {
     return this.#apps?.get(app) ?? NO_KINDS
   }
@@ -88,7 +91,7 @@ export class SentinelRuleSets {
     return this.#listeners.add(listener)
   }
 
-  /** The newest version first. */
+  /** Returns the versions of the rules, newest first. */
   history(place: RulesPlace): RulesVersion[] {
     return [...this.versions(place)]
   }
@@ -103,7 +106,10 @@ export class SentinelRuleSets {
     }
   }
 
-  /** Checks the rules, and replaces those of their kind. Equal rules keep their revision. */
+  /**
+   * Validates the rules, and replaces the stored rules of that kind. If the rules are unchanged,
+   * they keep their revision.
+   */
   async put(
     place: RulesPlace,
     given: readonly unknown[],
@@ -113,12 +119,18 @@ export class SentinelRuleSets {
     return await this.#write(place, options, () => rules)
   }
 
-  /** Afterwards, the machines keep the rules of this kind that they have. */
+  /**
+   * Removes the stored rules of one kind. The machines keep the rules of this kind that they
+   * already have.
+   */
   remove(place: RulesPlace, options: RulesOptions = {}): Promise<RulesWritten> {
     return this.#write(place, options, () => undefined)
   }
 
-  /** Returns to a version, which may be a removal. Default: the one before the current one. */
+  /**
+   * Rolls the rules back to a version, which may be a removal. The default is the version before
+   * the current one.
+   */
   rollback(
     place: RulesPlace,
     options: RulesOptions & { readonly revision?: number | undefined } = {},
@@ -128,7 +140,8 @@ export class SentinelRuleSets {
       // After a restore, the history has the current rules under their earlier revision.
       if (current && current.revision === revision) return current.rules
       const versions = this.history(place)
-      // A second attempt must not undo the write that has won against the first.
+      // Choose the version only once, so that a retry does not undo the write that beat the first
+      // attempt.
       revision ??= versions[1]?.revision
       const version = versions.find((one) => one.revision === revision)
       if (!version) throw versionNotFound(place, revision)
@@ -157,7 +170,7 @@ export class SentinelRuleSets {
     const core = this.#core
     const key = sentinelRulesKey(place.app, place.kind)
     const attempt = async (receipt: readonly Operation[]): Promise<RulesWritten | Lost> => {
-      // An old view could show equal rules that another node has replaced.
+      // A stale view could show the rules as unchanged although another node has replaced them.
       await core.readable({ consistency: 'linearizable' })
       const current = this.get(place.app, place.kind)
       const actual = current?.revision ?? 0

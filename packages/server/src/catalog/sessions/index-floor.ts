@@ -8,9 +8,9 @@ import { INDEX_FLOOR_KEY } from './records.ts'
 const RETRY_MS = 10_000
 
 /**
- * The least index that a blocking query can get. A node does not know which keys were
- * deleted before it built its view, so it must assume that any prefix changed at that revision. It
- * then puts the key of the floor, whose revision all nodes use, so that they return the same index.
+ * The lowest index that a blocking query can return. A node does not know which keys were deleted
+ * before it built its view, so it must assume that every prefix changed at that revision. The node
+ * then writes the floor key. All nodes use that key's revision, so they return the same index.
  */
 export class IndexFloor {
   readonly #core: CatalogCore
@@ -21,15 +21,16 @@ export class IndexFloor {
     this.#core = core
   }
 
-  /** At least 1. */
+  /** The current floor, which is at least 1. */
   get revision(): number {
     const { view, tables } = this.#core
     return Math.max(1, tables.marks.indexFloor, view.feed.deleted.floor)
   }
 
   /**
-   * Advances the stored index floor if it is older than the deletes that this node knows, and waits for
-   * that for at most a second. Returns undefined if there is nothing to wait for. Never rejects.
+   * Advances the stored index floor if it is older than the oldest deletes that this node
+   * remembers, and waits up to a second for the write. Returns undefined if there is nothing to
+   * wait for. Never rejects.
    */
   waitUntilShared(): Promise<void> | undefined {
     const { view, tables, options, freshness } = this.#core

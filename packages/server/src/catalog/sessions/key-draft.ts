@@ -1,6 +1,7 @@
 /**
- * Applies steps to the view without changing it, and makes one commit of the result. The commit
- * compares all that the steps have read. A compare of a key also covers its flags and its holder.
+ * Evaluates steps against the view without changing it, and turns the result into one commit. The
+ * commit compares everything that the steps have read. A compare of a key also covers its flags and
+ * its holder.
  *
  * @module
  */
@@ -27,7 +28,10 @@ export interface Content {
   readonly keepsFlags?: boolean
 }
 
-/** `key` is a prefix for `list` and `deletePrefix`. A revision of 0 means that there is no key. */
+/**
+ * One step of a write. For `list` and `deletePrefix`, `key` is a prefix. A revision of 0 means that
+ * the key does not exist.
+ */
 export type KeyStep = { readonly key: string } & (
   | ({ readonly kind: 'put'; readonly ifRevision?: number } & Content)
   | ({ readonly kind: 'acquire' | 'release'; readonly session: string } & Content)
@@ -48,9 +52,9 @@ export interface StepFailure {
 export interface DraftSource {
   readonly tables: Pick<ViewTables, 'kv' | 'marks' | 'sessions'>
   readonly revision: number
-  /** On the monotonic clock. */
+  /** The current time on the monotonic clock. */
   readonly nowMs: number
-  /** Whether the caller may use a living session. */
+  /** Whether the caller may use a live session. */
   readonly mayUse: (session: string) => boolean
   /** The keys that a list shows. Default: all. */
   readonly readable: KeySelection | undefined
@@ -93,7 +97,7 @@ export class KeyDraft {
     }
   }
 
-  /** Returns undefined if a step has failed, or if nothing changes. */
+  /** Returns the commit for the steps, or undefined if a step has failed or nothing changes. */
   commit(): Commit | undefined {
     if (this.failures.length > 0) return undefined
     const then = [...this.#changed].flatMap(([key, after]) => this.#writesOf(key, after))
@@ -163,7 +167,8 @@ export class KeyDraft {
     if (found && found.holder === holder && hasContent(found, { value, flags })) return [found]
     const isAcquired = holder !== undefined && holder !== found?.holder
     const lockCount = (found?.lockCount ?? 0) + Number(isAcquired)
-    // If an earlier step has deleted the key, the commit only puts it, so its creation stays.
+    // If an earlier step has deleted the key, the commit contains only the put, so the key keeps
+    // its `createRevision`.
     const createRevision = this.#source.tables.kv.get(kvKey(key))?.createRevision ?? PENDING
     const revisions = { createRevision, modRevision: PENDING, lease: 0 }
     const written = { key, value, flags, lockCount, holder, ...revisions }

@@ -10,11 +10,11 @@ import { INDEX_FLOOR_KEY, markKey, MARKS, parseMarkKey, type Mark } from './reco
 import type { SessionTable } from './session-table.ts'
 
 export interface MarkedKey extends KeyValue {
-  /** An unsigned number of 64 bits, in decimal. */
+  /** An unsigned 64-bit integer, in decimal. */
   readonly flags: string
   /** How often a session has acquired the key. */
   readonly lockCount: number
-  /** The id of a session. */
+  /** The id of the session that holds the key. */
   readonly holder: string | undefined
 }
 
@@ -29,14 +29,15 @@ type Marks<Kind extends 'f' | 'h'> = Pick<ReadonlyMap<string, Mark<Kind> & WithM
 export interface Delay extends WithModRevision {
   /**
    * The end of a lock delay, on the monotonic clock. A node counts from when it sees the record, so
-   * the delay may be longer, but never shorter.
+   * the delay may be longer than configured, but never shorter.
    */
   readonly untilMs: number
 }
 
 /**
- * The marks of users' keys. A mark is always written with its key, and counts only if it is not
- * older than the creation of the key. So any delete of a key ends its marks in the same revision.
+ * The marks of users' keys. A mark is always written together with its key, and is valid only if it
+ * is not older than the key's creation. Deleting a key therefore invalidates its marks in the same
+ * revision.
  */
 export class MarkTable implements Reducer {
   /** Keys that may have been deleted while their marks remain. The sweeper empties this set. */
@@ -44,9 +45,9 @@ export class MarkTable implements Reducer {
   readonly delays = new Map<string, Delay>()
   /** Tells the sweeper to set its timer for the end of a lock delay. The sweeper resets it. */
   hasNewDelay = false
-  /** The revision of the key of the floor; see `IndexFloor`. */
+  /** The revision of the floor key; see `IndexFloor`. */
   indexFloor = 0
-  /** Trees, since `frozen` copies them in constant time. */
+  /** `#flags` and `#holds` are trees, so that `frozen` can copy them in constant time. */
   readonly #flags = new OrderedMap<string, Mark<'f'> & WithModRevision>(undefined, compareText)
   readonly #holds = new OrderedMap<string, Mark<'h'> & WithModRevision>(undefined, compareText)
   readonly #ofHolder = new Map<string, Set<string>>()
@@ -67,7 +68,7 @@ export class MarkTable implements Reducer {
     return held && withMarks(held, this.#flags, this.#holds)
   }
 
-  /** Returns a function that presents keys with the marks that they have now. */
+  /** Returns a function that adds marks to a key, using a snapshot of the current marks. */
   frozen(): (held: HeldKey) => MarkedKey {
     const flags = this.#flags.clone()
     const holds = this.#holds.clone()
@@ -79,7 +80,7 @@ export class MarkTable implements Reducer {
     return ifCurrent(this.#flags.get(key), held)?.flags
   }
 
-  /** Returns the id of a session. */
+  /** Returns the id of the session that holds the key. */
   holderOf(key: string, held: Created | undefined): string | undefined {
     return ifCurrent(this.#holds.get(key), held)?.holder
   }

@@ -31,7 +31,7 @@ import {
 import { writeFlags } from './records.ts'
 import { knownSession } from './sessions.ts'
 
-/** Lists omit the other keys. */
+/** The keys that the caller may read. Lists omit all other keys. */
 export type Readable = Pick<Below, 'readable'>
 
 export interface StepsAnswer {
@@ -61,7 +61,10 @@ export class MarkedKeys {
     return this.#core.tables.marks.get(key)
   }
 
-  /** Sorted. Later writes do not change the result. Throws `limit_exceeded`. */
+  /**
+   * Returns the keys with a prefix, sorted. Later writes do not change the result. Throws
+   * `limit_exceeded`.
+   */
   list(prefix: string, { readable }: Readable = {}): Iterable<MarkedKey> {
     return listMarked(this.#core.tables, { prefix, readable })
   }
@@ -72,9 +75,9 @@ export class MarkedKeys {
   }
 
   /**
-   * Returns the prefix below which a write ends the wait for a list: its own, unless it is empty.
-   * For a prefix without keys, clients expect to be woken by the keys that start most like it, which
-   * are the nearest branch in a radix tree.
+   * Returns the prefix to watch for a blocking list query. This is `prefix` itself, unless it has
+   * no keys. In that case, clients expect to be woken by the keys that share the longest start with
+   * `prefix`, which form the nearest branch in a radix tree.
    */
   watchedFor(prefix: string, { readable }: Readable = {}): string {
     return sharedStart(this.#core.tables.kv, { prefix, readable })
@@ -94,10 +97,10 @@ export class MarkedKeys {
   }
 
   /**
-   * As `changedAt`, for all keys with a prefix. If there are none, it returns the revision of the
-   * catalog. Spring relies on that: it polls its prefixes in turn, and never
-   * updates the index of one without keys. With a constant index, each such poll would block for
-   * its whole wait, and delay the changes of the other prefixes.
+   * Like `changedAt`, but for all keys with a prefix. If there are none, returns the catalog's
+   * revision. Spring relies on this: it polls its prefixes in turn, and never updates its index for
+   * a prefix without keys. With a constant index, each such poll would block for its whole wait
+   * time and delay the changes to the other prefixes.
    */
   changedBelow(prefix: string, { readable }: Readable = {}): number {
     const { tables, view } = this.#core
@@ -112,7 +115,10 @@ export class MarkedKeys {
     return last
   }
 
-  /** Sets value and flags, unless they are unchanged. The holder stays. Needs no compare. */
+  /**
+   * Sets a key's value and flags, unless they are unchanged. The key keeps its holder. The commit
+   * needs no compare.
+   */
   async put(
     key: string,
     content: Pick<Content, 'value' | 'flags'>,
@@ -139,8 +145,8 @@ export class MarkedKeys {
   }
 
   /**
-   * Applies all steps in one commit, or none. Each sees the result of those before it. Steps that
-   * only read are answered from the view as it is.
+   * Applies all steps atomically, in one commit. Each step sees the results of the earlier steps.
+   * If the steps only read, they are answered from the current view.
    */
   async apply(steps: readonly KeyStep[], options: StepOptions = {}): Promise<StepsAnswer> {
     const limit = MARKED_LIMITS.steps
@@ -214,7 +220,7 @@ export class MarkedKeys {
   }
 }
 
-/** Gives the written keys their revision, and omits those of the others that are `gone`. */
+/** Gives the written keys the commit's revision, and omits unwritten keys that are in `gone`. */
 function* committedAt(
   revision: number,
   entries: Iterable<MarkedKey>,

@@ -1,6 +1,7 @@
 /**
- * All keys below a prefix at one revision. Collecting them takes about a millisecond for 50,000
- * keys. The expensive part, presenting each, is left to the reader, which may work in slices.
+ * Lists all keys below a prefix at one revision. Collecting them takes about a millisecond for
+ * 50,000 keys. The expensive part, converting each key for the caller, happens during iteration,
+ * which the reader may split into time slices.
  *
  * @module
  */
@@ -16,11 +17,11 @@ import type { MarkedKey } from './mark-table.ts'
 
 export interface Below {
   readonly prefix: string
-  /** Default: all keys. */
+  /** The keys that the caller may read. Default: all keys. */
   readonly readable?: KeySelection | undefined
 }
 
-/** Later writes do not change it. */
+/** A snapshot of the keys below a prefix. Later writes do not change it. */
 export interface MarkedList extends Iterable<MarkedKey> {
   readonly size: number
   /** The size of all names and values. */
@@ -79,7 +80,10 @@ export function listNames(kv: KvTable, below: Below, separator: string): string[
   return names
 }
 
-/** Returns the longest start of the prefix that a key has too, but at least its first folder. */
+/**
+ * Returns the longest start of `prefix` that some key shares, but at least the first folder of
+ * `prefix`.
+ */
 export function sharedStart(kv: KvTable, { prefix, readable }: Below): string {
   let shared = prefix.slice(0, prefix.indexOf('/') + 1) || prefix
   let witness: string | undefined

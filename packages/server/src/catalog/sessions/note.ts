@@ -1,6 +1,6 @@
 /**
- * The note of a session is the JSON of the fields that its client has sent. Three of them describe it in
- * all protocols.
+ * A session's note is the JSON of the fields that its client sent. Three of those fields (name,
+ * node and ttl) describe the session in all protocols.
  *
  * @module
  */

@@ -31,16 +31,19 @@ export type MarkKind = keyof typeof MARKS
 export type Mark<Kind extends MarkKind> = Static<(typeof MARKS)[Kind]>
 
 export const SessionRecord = Type.Object({
-  /** What happens to its keys when it ends. */
+  /** What happens to the session's keys when the session ends. */
   atEnd: Type.Enum(['release', 'delete']),
-  /** How long these keys cannot be acquired afterwards. */
+  /** How long those keys cannot be acquired after the session ends. */
   lockDelayMs: DelayMs,
   /** See `note.ts`. */
   note: Type.String(),
   owner: Type.Optional(Type.String()),
-  /** Only if the owner is a subject: the principals for whose limits the session counts. */
+  /** Set only if the owner is a subject: the principals whose limits the session counts against. */
   principals: Type.Optional(Type.Array(Type.String())),
-  /** The checks and nodes whose failure ends the session. The catalog only indexes these texts. */
+  /**
+   * The checks and nodes whose failure invalidates the session. The catalog only indexes these
+   * strings.
+   */
   ties: Type.Optional(Type.Array(Type.String())),
 })
 export type SessionRecord = Static<typeof SessionRecord>

@@ -23,7 +23,7 @@ export class SessionTable implements Reducer {
   readonly byTie = new Map<string, Set<string>>()
   readonly #records = new Map<string, Session>()
   readonly #order = new OrderedMap<SessionSortKey, Session>(undefined, comparePlaces)
-  /** A tree, since `all` copies it in constant time. */
+  /** The live sessions by id. This is a tree, so that `all` can copy it in constant time. */
   readonly #living = new OrderedMap<string, Session>(undefined, compareKeys)
   readonly #leases = new Map<string, number>()
   #hasChanged = false
@@ -37,17 +37,17 @@ export class SessionTable implements Reducer {
     return this.#leases.size
   }
 
-  /** The engine lease of each living session; 0: it has no ttl. */
+  /** The engine lease of each live session, or 0 if the session has no ttl. */
   get leases(): ReadonlyMap<string, number> {
     return this.#leases
   }
 
-  /** The last revision that started or ended a session in this view; 0 without one. */
+  /** The last revision at which a session started or ended in this view, or 0 if there was none. */
   get changedAt(): number {
     return this.#changedAt
   }
 
-  /** Also returns a session that has ended, while it may hold keys. */
+  /** Returns a session's record. Includes a session that has ended but may still hold keys. */
   recordOf(id: string): Session | undefined {
     return this.#records.get(id)
   }
@@ -60,12 +60,12 @@ export class SessionTable implements Reducer {
     return this.#leases.get(id) ?? 0
   }
 
-  /** Returns the living sessions, sorted by id. Later changes do not affect the result. */
+  /** Returns the live sessions, sorted by id. Later changes do not affect the result. */
   all(): Iterable<Session> {
     return this.#living.clone().values()
   }
 
-  /** Returns the living sessions after a place, sorted by name, then id. */
+  /** Returns the live sessions after a position, sorted by name and then by id. */
   *after(place: SessionSortKey): Generator<Session, void, undefined> {
     for (const [{ id }, session] of this.#order.entries(place)) {
       if (this.#leases.has(id) && comparePlaces(session, place) > 0) yield session

@@ -17,7 +17,7 @@ import type { Sweeper } from './sweeper.ts'
 
 export interface NewSession
   extends Omit<SessionRecord, 'owner' | 'principals'>, Pick<OwnerFields, 'principals'> {
-  /** Without it, the session lives until it is destroyed, by a caller or for one of its ties. */
+  /** Without a ttl, the session lives until a caller destroys it or one of its `ties` fails. */
   readonly ttlMs: number | undefined
 }
 
@@ -42,10 +42,16 @@ function ifShown(
   return among({ name: '', kind: 'native', owner, holdings }) ? session : undefined
 }
 
-/** The session that holds a key. It has only its id if the caller may not see it, or it has ended. */
+/**
+ * The session that holds a key. Only the id is present if the caller may not see the session, or if
+ * the session has ended.
+ */
 export type KeySession = Pick<Session, 'id'> & Partial<Pick<Session, 'name' | 'node' | 'owner'>>
 
-/** Returns a lookup for one read. It asks the filter once for each session. */
+/**
+ * Returns a function that looks up sessions during one read. It evaluates the filter only once per
+ * session.
+ */
 export function keySessions(tables: ViewTables, how: AmongLeases): (id: string) => KeySession {
   const known = new Map<string, KeySession>()
   const find = (id: string): KeySession => {
@@ -69,7 +75,7 @@ export class Sessions {
     this.#indexFloor = indexFloor
   }
 
-  /** The subject, or else the principal, becomes its owner. */
+  /** Creates a session. Its owner is the caller's subject, or else the caller's principal. */
   async create(
     request: NewSession,
     { principal, bearer }: VersionAuthor = {},
@@ -102,8 +108,8 @@ export class Sessions {
   }
 
   /**
-   * Returns the sessions that live now, sorted by id. One that the filter rejects is undefined, so
-   * that a reader can pause after any step.
+   * Returns the live sessions, sorted by id. A session that the filter rejects is yielded as
+   * undefined, so that the reader can pause after any step.
    */
   list(how: AmongLeases = {}): Iterable<Session | undefined> {
     const { tables } = this.#core
@@ -120,7 +126,10 @@ export class Sessions {
     return this.#core.tables.sessions.byTie
   }
 
-  /** Unsorted. Runs in slices, so a session may have ended meanwhile. */
+  /**
+   * Returns the wanted sessions that have no ttl, unsorted. Runs in time slices, so a returned
+   * session may already have ended.
+   */
   async withoutTtl(isWanted: (session: Session) => boolean): Promise<Session[]> {
     const { sessions } = this.#core.tables
     const found: Session[] = []
@@ -141,7 +150,9 @@ export class Sessions {
     return this.#core.view.keyFeed.subscribe(SESSION_PREFIX, listener)
   }
 
-  /** Starts the ttl again, and writes nothing. Returns undefined if the session has ended. */
+  /**
+   * Restarts a session's ttl without writing anything. Returns undefined if the session has ended.
+   */
   async renew(id: string, how: AmongLeases = {}): Promise<Session | undefined> {
     // A session without a ttl has no lease that the engine could confirm, and the view may lack its
     // creation or its end.
@@ -154,7 +165,10 @@ export class Sessions {
     return renewed && session
   }
 
-  /** Ends a session, and waits until its keys are released. Returns false if it had ended. */
+  /**
+   * Destroys a session, and waits until its keys are released. Returns false if the session had
+   * already ended.
+   */
   async destroy(id: string, how: AmongLeases = {}): Promise<boolean> {
     await this.#core.readable({ consistency: 'linearizable' })
     if (!this.get(id, how)) return false

@@ -66,7 +66,8 @@ export class Sweeper {
   }
 
   /**
-   * Returns whether the view has advanced, by this commit or by a competing one of another node.
+   * Sends a commit. Returns whether the view has advanced, through this commit or a competing
+   * commit from another node.
    */
   async #send(commit: Commit): Promise<boolean> {
     const before = this.#core.view.revision
@@ -103,7 +104,10 @@ interface Cleanup {
   readonly writes: readonly Operation[]
 }
 
-/** No two cleanups write the same key, so any of them fit into one commit. */
+/**
+ * Yields the pending cleanups. No two cleanups write the same key, so any of them can share a
+ * commit.
+ */
 function* cleanups({ marks, sessions }: ViewTables, nowMs: number): Generator<Cleanup, void> {
   const released = new Set<string>()
   for (const id of sessions.toSweep) {

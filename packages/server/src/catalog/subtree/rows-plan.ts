@@ -1,6 +1,6 @@
 /**
- * Compares the resources, templates and types of a saved subtree with the view. It makes the checks
- * of a write, so that a restore that does not fit is rejected before it changes anything.
+ * Compares the resources, templates and types of a saved subtree with the view. It applies the same
+ * checks as a write, so an invalid restore is rejected before it changes anything.
  *
  * @module
  */
@@ -83,7 +83,10 @@ export class RowsPlan {
     }
   }
 
-  /** A description applies to the whole tree, so it returns only for a type that is not in use. */
+  /**
+   * A type's description applies to the whole tree, so it is restored only if the type is not in
+   * use.
+   */
   #planType(type: string, record: TypeRecord | undefined): void {
     const { core, report } = this.#options
     const { types, resources, templates } = core.tables
@@ -170,7 +173,10 @@ export class RowsPlan {
     return claimsOf(this.#options.core, this.#options)?.mayAdd(hostname) ?? true
   }
 
-  /** A row in the pool is no sign of a move: the agent puts its machine there when its namespace is gone. */
+  /**
+   * Whether a row has moved out of the subtree since the backup. A row in the pool does not count,
+   * because an agent registers its machine there when the machine's namespace is gone.
+   */
   #hasMoved({ family }: List, row: ResourceRow): boolean {
     const { saved, tree } = this.#options
     if (tree.inside.has(row.nsId) || (row.type === MACHINE && row.nsId === POOL_ID)) return false

@@ -39,7 +39,7 @@ export interface SavedSubtree {
   /** From the root to the parent of the subtree, without their lists. */
   readonly above: readonly SavedNode[]
   readonly top: SavedNode
-  /** The top first, and each namespace before its children. */
+  /** The subtree's namespaces, top first, with each namespace before its children. */
   readonly nodes: readonly SavedNode[]
   readonly types: ReadonlyMap<string, TypeRecord>
   /** The stored keys of the resources outside the subtree. */
@@ -77,7 +77,10 @@ export async function readSubtree(
 
 /** Relies on the order of a backup: namespaces come before their content. */
 class Collector {
-  /** The memory that the kept entries take in the view. The heap has them once already. */
+  /**
+   * The memory that the kept entries will take in the view, in addition to the copy that is already
+   * on the heap.
+   */
   viewBytes = 0
   readonly #path: string
   readonly #records = new Map(BUILT_IN)

@@ -3,7 +3,7 @@ import { SUBTREE_LIMITS } from '../limits.ts'
 export interface SubtreeChange {
   readonly action: 'added' | 'changed' | 'removed' | 'skipped'
   readonly kind: 'namespace' | 'resource' | 'template' | 'type'
-  /** Absent for a type. */
+  /** The path of the namespace. Absent for a type. */
   readonly ns?: string
   readonly type?: string
   readonly id?: string

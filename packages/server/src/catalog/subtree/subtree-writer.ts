@@ -28,13 +28,19 @@ export interface SubtreeParts extends RowParts, HostClaimOptions {
   readonly types: ResourceTypes
 }
 
-/** A row may also delete another one, and each namespace needs a compare. */
+/**
+ * The limits of one batch. Writing a row may also delete another row, and each namespace needs a
+ * compare.
+ */
 const BATCH = {
   rows: 1_000,
   bytes: COMMIT_LIMITS.bytes / 2,
   namespaces: COMMIT_LIMITS.compares - 1,
 }
-/** The namespace and type in a stored key, and the cost of an operation. */
+/**
+ * The estimated bytes for the namespace and type in a stored key, plus the overhead of an
+ * operation.
+ */
 const KEY_BYTES = 200
 
 export class SubtreeWriter {
@@ -62,7 +68,10 @@ export class SubtreeWriter {
     }
   }
 
-  /** Renames another namespace that has the path. A later step moves or deletes it. */
+  /**
+   * If a different namespace occupies the path, renames that namespace. A later step moves or
+   * deletes it.
+   */
   async #vacate({ id, saved: { path } }: PlannedNode): Promise<void> {
     const { core, reads, namespaces } = this.#parts
     const other = reads.find(path)
@@ -72,7 +81,10 @@ export class SubtreeWriter {
     await this.#seen(namespaces.change(path, { name }))
   }
 
-  /** Unlike a new namespace, it has a given id and gets no copies of templates. */
+  /**
+   * Recreates a namespace. Unlike a new namespace, it has a given id and gets no copies of
+   * templates.
+   */
   async #create({ id, saved }: PlannedNode): Promise<void> {
     const { core, reads } = this.#parts
     const { path, name, kind, match, comment } = saved
@@ -131,7 +143,10 @@ export class SubtreeWriter {
     }
   }
 
-  /** The rights of the caller cover only the subtree, which a namespace may leave at any time. */
+  /**
+   * Returns a namespace, and throws if it is no longer in the subtree. The caller's rights cover
+   * only the subtree, and a namespace may be moved out of it at any time.
+   */
   #inside(id: string): NamespaceNode {
     const { namespaces } = this.#parts.core.tables
     const node = namespaces.get(id)
@@ -140,7 +155,10 @@ export class SubtreeWriter {
     throw changedMeanwhile(this.#path)
   }
 
-  /** Each step reads the result of the last one from the view. */
+  /**
+   * Waits until the view has a write, because each step reads the previous step's result from the
+   * view.
+   */
   async #seen(write: Promise<WriteOutcome> | Pick<WriteOutcome, 'revision'>): Promise<void> {
     const { core } = this.#parts
     const { revision } = await write

@@ -11,7 +11,10 @@ import { SubtreeReport } from './subtree-report.ts'
 import { SubtreeWriter, type SubtreeParts } from './subtree-writer.ts'
 import { planTree } from './tree-plan.ts'
 
-/** The rights of a caller outside the subtree. The first two throw if a right is missing. */
+/**
+ * The caller's rights outside the subtree. `createParent` and `describeType` throw if the caller
+ * lacks the right.
+ */
 interface SubtreeGuard extends HostClaimOptions {
   readonly createParent: (path: string) => void
   readonly describeType: (type: string) => void
@@ -109,8 +112,9 @@ function throwUnfinished(error: unknown): never {
 }
 
 /**
- * Takes the `match` rules that the caller may not set out of a saved subtree; each such leaf keeps the
- * rule that it has now. A backup is a file of the caller, so it does not prove that a leaf had its rule.
+ * Removes from a saved subtree the `match` rules that the caller may not set; each such leaf keeps
+ * its current rule. The caller supplies the backup file, so the file does not prove that a leaf
+ * ever had the rule.
  */
 async function withAllowedRules(
   write: Pick<NamespaceWrite, 'core' | 'hosts'>,

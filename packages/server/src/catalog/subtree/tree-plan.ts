@@ -1,5 +1,5 @@
 /**
- * Decides which namespace of the view becomes which namespace of a saved subtree.
+ * Matches the namespaces in the view with the namespaces of a saved subtree.
  *
  * @module
  */
@@ -17,7 +17,10 @@ const WORDS = { leaf: 'leaf', inner: 'branch' } as const
 
 export interface PlannedNode {
   readonly saved: SavedNode
-  /** That of the backup, unless another namespace has it or takes this place. */
+  /**
+   * The id from the backup, unless another namespace already has that id or is matched to this
+   * node.
+   */
   readonly id: string
   readonly isNew: boolean
 }
@@ -33,7 +36,10 @@ export interface TreePlan {
   readonly inside: ReadonlyMap<string, NamespaceNode>
 }
 
-/** Throws `invalid_parent` if the subtree or a parent has another kind now. */
+/**
+ * Plans the namespaces of a restore. Throws `invalid_parent` if the subtree's top or one of its
+ * parents now has a different kind.
+ */
 export function planTree(core: CatalogCore, saved: SavedSubtree, report: SubtreeReport): TreePlan {
   const { namespaces } = core.tables
   const added = (node: SavedNode): PlannedNode => {
@@ -71,15 +77,15 @@ export function planTree(core: CatalogCore, saved: SavedSubtree, report: Subtree
   return { parents, nodes, surplus, inside }
 }
 
-/** The root has no settings. */
+/** Returns the names of the settings that differ. The root has no settings. */
 export function differingSettings(now: NamespaceNode, saved: SavedNode): readonly string[] {
   if (now.id === ROOT_ID) return []
   return (['match', 'comment'] as const).filter((field) => now[field] !== saved[field])
 }
 
 /**
- * Returns the namespace of the view for each saved id. The top is found by its path. The others are
- * found by id, so that a renamed one moves back, or else by name.
+ * Returns the view's namespace for each saved id. The top namespace is matched by path. The others
+ * are matched by id, so that a renamed namespace moves back, or else by name.
  */
 function pair(
   { top, nodes }: SavedSubtree,

@@ -1,12 +1,12 @@
 /**
- * Sums of one kind of amount, such as shards by worker group.
+ * Totals of one quantity by name, such as shards by worker group.
  *
  * @module
  */
 
 export type Add = (name: string, amount: number, env?: string) => void
 
-/** What the rules of the access file match. */
+/** The name and environment that rules in the access file are matched against. */
 interface Named {
   readonly name: string
   readonly env?: string | undefined
@@ -17,7 +17,7 @@ export class Ledger {
   readonly #nameOf: (id: string) => Named | undefined
   readonly #amounts = new Map<string, number>()
   readonly #changed = new Set<string>()
-  /** What the running census has been given for each id. */
+  /** What has been reported to the running census for each id. */
   readonly #reported = new Map<string, { readonly named: Named; readonly amount: number }>()
   #add: Add | undefined
   #total = 0
@@ -38,7 +38,7 @@ export class Ledger {
     return this.#amounts.get(id) ?? 0
   }
 
-  /** An amount of 0 says that the id has another name. */
+  /** Adds to an id's total. Add 0 to signal that the id's name has changed. */
   add(id: string, amount: number): void {
     const sum = this.of(id) + amount
     if (sum === 0) this.#amounts.delete(id)
@@ -47,14 +47,20 @@ export class Ledger {
     if (this.#add) this.#changed.add(id)
   }
 
-  /** Reports the changes of a revision. Names are valid only when the view has all of it. */
+  /**
+   * Reports the changes of a revision. Call it only after the view has applied the whole revision,
+   * since names are not valid before then.
+   */
   settle(): void {
     if (this.#changed.size === 0) return
     for (const id of this.#changed) this.#report(id)
     this.#changed.clear()
   }
 
-  /** Reports each amount once, step by step, and every later change. It ends an earlier census. */
+  /**
+   * Reports every current amount to `add` once, in steps, and then reports every later change.
+   * Starting a census stops the previous census.
+   */
   *census(add: Add): Generator<number, void> {
     this.endCensus()
     this.#add = add

@@ -1,6 +1,7 @@
 /**
- * What the records of a view take from the limits that all callers share. A record is measured before
- * and after each change, so the sums follow from the content, and hold after a start and a restore.
+ * Tracks how much the view's records use of the limits that all callers share. A record is measured
+ * before and after each change, so the totals depend only on the content and are also correct after
+ * a restart or a restore.
  *
  * @module
  */
@@ -77,7 +78,10 @@ const METERS: Readonly<Record<string, Meter | undefined>> = {
 
 export class UsageTable implements ResourceIndex {
   readonly ledgers = {
-    /** These two are by principal, and the others by the names that rules match. */
+    /**
+     * `sessions` and `leases` are by principal. The other ledgers are by the names that access
+     * rules match.
+     */
     sessions: new Ledger(),
     leases: new Ledger(),
     persistentInstances: new Ledger((id) => {

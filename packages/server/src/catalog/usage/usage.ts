@@ -1,6 +1,6 @@
 /**
- * Who has how much of what the catalog limits for all callers together, and what a write would add.
- * Everything is 0 before the first view exists.
+ * Reports who uses how much of the catalog's shared limits, and how much a write would add. All
+ * figures are 0 until the first view is built.
  *
  * @module
  */
@@ -48,14 +48,17 @@ export class Usage {
     return this.#core.loadedTables?.usage.ledgers[name] ?? EMPTY
   }
 
-  /** What the limit of the node counts. A session may count for no principal, or for several. */
+  /**
+   * Returns the total that counts against the node's limit. Sessions are counted directly, since a
+   * session may count for no principal or for several.
+   */
   total(name: LedgerName): number {
     return name === 'sessions'
       ? (this.#core.loadedTables?.sessions.size ?? 0)
       : this.ledger(name).total
   }
 
-  /** Whether the node holds a part of a second view, which is not in the totals. */
+  /** Whether the node is loading a second view, whose memory is not included in the totals. */
   get isReloading(): boolean {
     return this.#core.view.isReloading
   }
@@ -97,7 +100,9 @@ export class Usage {
     return { coordinationBytes: base64Bytes - (last?.dataBase64.length ?? -RECORD_BYTES) }
   }
 
-  /** Throws what the check of the rules throws. */
+  /**
+   * Returns how much usage would grow if these rules were stored. Throws if the rules are invalid.
+   */
   ofRules({ app, kind }: RulesPlace, given: readonly unknown[]): Growth {
     const table = this.#core.loadedTables?.sentinelRules
     const { length } = encodeJson(this.#core.options.readSentinelRules?.(kind, given) ?? given)

@@ -32,11 +32,11 @@ export class ViewFollower implements Actor {
    */
   #rebuild: RestartReason | 'start' | undefined = 'start'
   /**
-   * The revision at which the view is up to date again. Infinite if it is, or if the revision is
-   * unknown.
+   * The revision at which the view will have caught up. Infinity if it has caught up, or if the
+   * revision is unknown.
    */
   #target = Number.POSITIVE_INFINITY
-  /** Since when the view receives no changes. */
+  /** When the view stopped receiving changes. */
   #brokenSinceMs: number | undefined
 
   constructor(options: FollowerOptions) {
@@ -102,7 +102,7 @@ export class ViewFollower implements Actor {
     log.info({ why, entries, revision: snapshot.revision, tookMs }, 'loaded the catalog')
   }
 
-  /** Resolves or rejects with the end of the watch. */
+  /** Follows the engine's changes until the watch ends or fails. */
   async #follow(signal: AbortSignal): Promise<void> {
     using ending = new LinkedSignal(signal)
     const end = () => {
@@ -134,7 +134,10 @@ export class ViewFollower implements Actor {
     if (!signal.aborted) throw new RegistryError('unavailable', 'The watch of the engine ended.')
   }
 
-  /** The batch is applied in another turn of the event loop. */
+  /**
+   * Decodes a batch in time slices, and then yields so that the batch is applied in a new turn of
+   * the event loop.
+   */
   async #readAhead({ changes }: Batch, slices: Slices): Promise<void> {
     for (const _ of this.#options.view.tables.readAhead(changes)) {
       if (slices.isOver()) await slices.pause()
@@ -143,8 +146,8 @@ export class ViewFollower implements Actor {
   }
 
   /**
-   * The view is up to date again when it has the revision that the engine reports after the start
-   * of the watch.
+   * Sets the catch-up target: the view is up to date once it reaches the revision that the engine
+   * reports after the watch has started.
    */
   async #confirm(signal: AbortSignal): Promise<void> {
     const { engine, clock } = this.#options

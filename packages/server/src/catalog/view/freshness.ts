@@ -1,6 +1,6 @@
 import type { Clock } from '@rollcall/runtime'
 
-/** Why the view may be behind: the watch is broken, or the engine. */
+/** Why the view may be stale: either the watch or the engine is broken. */
 export type Hindrance = 'watch' | 'engine'
 
 /** Since when the view may be behind the engine, and why. */
@@ -23,14 +23,17 @@ export class Freshness {
     this.#hindrances.delete(hindrance)
   }
 
-  /** Undefined while the view follows the engine. */
+  /** How long the view may have been stale. Undefined while the view follows the engine. */
   staleMs(): number | undefined {
     if (this.#hindrances.size === 0) return undefined
     const since = Array.from(this.#hindrances.values(), ({ sinceMs }) => sinceMs)
     return Math.round(this.#clock.monotonicMs() - Math.min(...since))
   }
 
-  /** A failure of the engine explains more than the broken watch that it causes. */
+  /**
+   * Why the view may be stale. An engine failure takes precedence, since it explains the broken
+   * watch that it causes.
+   */
   reason(): string | undefined {
     return (this.#hindrances.get('engine') ?? this.#hindrances.get('watch'))?.reason
   }

@@ -10,7 +10,7 @@ import type { Reducer } from './reducer.ts'
 /** Surrogates, and characters whose order differs between text and bytes. */
 const ABOVE_PLAIN = /[\ud800-\uffff]/
 
-/** A key in the view: with its family in front, and its value packed. */
+/** A key as the view stores it: the name includes the family prefix, and the value is packed. */
 export interface HeldKey {
   readonly key: string
   readonly value: PackedValue
@@ -36,9 +36,12 @@ function largeValueBytesOf(held: HeldKey | undefined): number {
 
 /** The users' keys, by name, sorted, and by lease. The names have their family in front. */
 export class KvTable implements Reducer {
-  /** Gets each difference in `sizeOfHeld`. */
+  /** Notified of every change in a key's `sizeOfHeld`. */
   readonly resizes = new Listeners<[stored: string, bytes: number]>()
-  /** While a view is built: the table that it replaces. Equal keys and values are in memory once. */
+  /**
+   * While a view is being built, the table that this table will replace. Equal keys and values are
+   * shared with it, so they are in memory only once.
+   */
   earlier: KvTable | undefined
   readonly #entries = new ShardedMap<HeldKey>()
   /**
@@ -109,14 +112,17 @@ export class KvTable implements Reducer {
     return this.#order.values(from)
   }
 
-  /** Visits the keys from `from` up to, but without, `to`. It is several times as fast as `from`. */
+  /**
+   * Visits the keys from `from` (inclusive) to `to` (exclusive). This is several times as fast as
+   * the method `from`.
+   */
   visit(from: string, to: string, act: (held: HeldKey) => void): void {
     this.#order.forRange(from, to, false, (_, held) => {
       act(held)
     })
   }
 
-  /** Unsorted. */
+  /** Returns the stored keys that are attached to a lease, unsorted. */
   ofLease(lease: number): Iterable<string> {
     return this.#ofLease.get(lease) ?? []
   }

@@ -1,7 +1,7 @@
 /**
- * The format of values in the view. A byte array costs several hundred extra bytes, and one that is
- * part of a request keeps the whole request in memory. Text with one byte for each character costs
- * almost nothing. This matters for half a million small values.
+ * The format of values in the view. A byte array has several hundred bytes of overhead, and an
+ * array that is a slice of a request keeps the whole request in memory. A string with one byte per
+ * character has almost no overhead. This matters with half a million small values.
  *
  * @module
  */

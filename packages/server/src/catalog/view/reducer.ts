@@ -14,8 +14,8 @@ export interface Reducer {
   /** Deletes a key. Sorted reads may still return it until `settle`. */
   delete(key: string): void
   /**
-   * Called after the last change of a revision, each of which had another key. It is faster to
-   * delete several keys from a sorted list together.
+   * Called after the last change of a revision, in which each key changes at most once. It lets a
+   * reducer delete several keys from a sorted list together, which is faster.
    */
   settle?(): void
 }

@@ -8,11 +8,14 @@
 export interface RevisionTime {
   /** Epoch milliseconds. */
   readonly atMs: number
-  /** False: only known to be before `atMs`. */
+  /** If false, the revision is only known to have arrived before `atMs`. */
   readonly isKnown: boolean
 }
 
-/** Only a step with a write takes an entry, so both last at least an hour, and a month. */
+/**
+ * Only an interval with a write uses an entry, so `SECONDS` covers at least an hour and `MINUTES`
+ * at least a month.
+ */
 const SECONDS = { stepMs: 1_000, entries: 3_600 }
 const MINUTES = { stepMs: 60_000, entries: 31 * 24 * 60 }
 
@@ -42,7 +45,10 @@ interface Resolution {
   readonly entries: number
 }
 
-/** The last revision of each step of time, and its time. The first entry stands for all before. */
+/**
+ * For each time interval, its last revision and that revision's time. The first entry stands for
+ * all earlier revisions.
+ */
 class Steps {
   readonly #resolution: Resolution
   #revisions: number[] = []

@@ -27,7 +27,10 @@ export class RevisionWaiters {
     this.#clock = clock
   }
 
-  /** There are only a few different timeouts. */
+  /**
+   * Waits until the view reaches `revision` or `withinMs` has passed. Callers use only a few
+   * distinct timeouts.
+   */
   wait(revision: number, withinMs: number): Promise<WaitEnd> {
     if (revision <= this.#reached) return Promise.resolve('reached')
     if (this.#isStopped) return Promise.resolve('stopped')
@@ -49,7 +52,10 @@ export class RevisionWaiters {
     }
   }
 
-  /** Ends all waits, and rejects later ones. */
+  /**
+   * Ends all waits with `stopped`. Later waits for a revision that has not been reached end
+   * immediately in the same way.
+   */
   stop(): void {
     this.#isStopped = true
     for (const bucket of this.#buckets.valuesArray()) {

@@ -57,8 +57,8 @@ export class ViewTables {
   readonly #changed = new ChangedRows()
 
   /**
-   * With a clock, the index of searches updates itself in the background after `openSearch`.
-   * Without a clock, only searches update it. Without `foldName`, a hostname has one spelling.
+   * With a clock, the search index updates itself in the background after `openSearch`. Without a
+   * clock, only searches update it. Without `foldName`, hostnames are not normalised.
    */
   constructor(
     clock?: Clock,
@@ -79,9 +79,9 @@ export class ViewTables {
   }
 
   /**
-   * Adds all content to the index of searches, and later changes from then on. Indexing half a
-   * million resources takes longer than reading them, and the node can already serve other reads.
-   * Call this when the view is built, before it changes again.
+   * Adds all content to the search index, and later changes from then on. Indexing half a million
+   * resources takes longer than reading them, and the node can already serve other reads. Call this
+   * when the view is built, before it changes again.
    */
   async openSearch(clock: Clock): Promise<void> {
     await inSlices(clock, this.resources.all(), (row) => {

@@ -10,7 +10,10 @@ import { RevisionTimes } from './revision-times.ts'
 import type { RevisionWaiters } from './revision-waiters.ts'
 import type { ViewTables } from './tables.ts'
 
-/** Calls listeners after each change below a prefix of stored keys. They read it from the view. */
+/**
+ * Calls listeners after each change below a prefix of stored keys. Listeners read the new state
+ * from the view.
+ */
 class KeyFeed {
   readonly #listeners = new PrefixListeners<void>()
 
@@ -47,11 +50,11 @@ export class View {
   readonly namespaceFeed: NamespaceFeed
   readonly keyFeed = new KeyFeed()
   readonly times = new RevisionTimes()
-  /** After each step. Its listeners must be cheap. */
+  /** Notified after each step. These listeners must be cheap. */
   readonly steps = new Listeners()
-  /** For each new view, also for the first. */
+  /** Notified of each new view, including the first. */
   readonly replacements = new Listeners()
-  /** Whether the tables that will replace this view are being built, and take memory beside it. */
+  /** Whether replacement tables are being built, which take memory in addition to this view. */
   isReloading = false
   readonly #waiters: RevisionWaiters
   readonly #clock: Pick<Clock, 'wallMs'>
@@ -96,7 +99,9 @@ export class View {
     this.steps.notify()
   }
 
-  /** Replaces the view. Without a reason, it is the first one, and `onRestart` reports nothing. */
+  /**
+   * Replaces the view. The first view has no `reason`, and does not trigger `onRestart` listeners.
+   */
   replace(tables: ViewTables, revision: number, reason?: RestartReason): void {
     this.#tables = tables
     this.#revision = revision
@@ -111,7 +116,10 @@ export class View {
     this.steps.notify()
   }
 
-  /** Calls `listener` when the view was replaced, so that the changes of its feeds have a gap. */
+  /**
+   * Calls `listener` when the view has been replaced, which leaves a gap in the changes of its
+   * feeds.
+   */
   onRestart(listener: (reason: RestartReason) => void): () => void {
     const own = { listener }
     this.#restarts.add(own)
