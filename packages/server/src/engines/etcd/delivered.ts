@@ -1,8 +1,8 @@
 /**
- * The revisions of etcd that watches have delivered.
+ * Tracks which etcd revisions the watches have delivered.
  *
- * A watch of the catalog delivers each revision of etcd, except for those that other users of the
- * etcd have written. So the first missing revision shows that there are other users.
+ * A watch of the catalog delivers every etcd revision except those written by other users of the
+ * same etcd. The first gap in the revisions therefore shows that there are other users.
  *
  * @module
  */
@@ -11,7 +11,10 @@ import type { Clock } from '@rollcall/runtime'
 
 /** How long to wait for a revision that another user may have written. */
 const SHARED_MS = 20
-/** The same while no other user is known. Longer than a busy member or node delays a watch. */
+/**
+ * How long to wait for a revision while no other user is known. This is longer than a busy member
+ * or node delays a watch.
+ */
 const ALONE_MS = 500
 const LOOK_EVERY_MS = 2
 
@@ -24,7 +27,10 @@ export class DeliveryProgress {
     this.#clock = clock
   }
 
-  /** Records a revision of a watch, and the revision before it on the same watch. */
+  /**
+   * Records a revision that a watch has delivered. `previous` is the revision before it on the same
+   * watch.
+   */
   record(revision: number, previous: number): void {
     if (revision > previous + 1) this.#isShared = true
     if (revision > this.#newest) this.#newest = revision

@@ -60,16 +60,18 @@ const FENCE_MS = 3_000
 
 export interface EtcdEngineOptions extends Surroundings {
   readonly access: EtcdAccess
-  /** Set if the nodes run the members; see `member/`. */
+  /** Set if the nodes run the etcd members themselves; see `member/`. */
   readonly own?: {
     readonly tls: RaftTls | undefined
     /** Returns why the catalog must not change, if there is a reason. */
     readonly refusal: () => string | undefined
     /** Whether the refusal includes reads, because other nodes have the right content. */
     readonly isDisplaced: () => boolean
-    /** The members that the node remembers, which stand until etcd reports them. */
+    /**
+     * The members that the node remembers. They are used until etcd reports the current members.
+     */
     readonly remembered: () => readonly EtcdMember[]
-    /** Returns why this node does not reach the catalog, if the reason is known. */
+    /** Returns why this node cannot reach the catalog, if the reason is known. */
     readonly obstacle: () => string | undefined
   }
   /** Prefix of all keys of the catalog, for example `/rollcall`. */
@@ -81,7 +83,9 @@ export interface EtcdEngineOptions extends Surroundings {
   readonly metrics?: Metrics
 }
 
-/** Reasons of `unavailable` that can end without a change of the configuration. */
+/**
+ * The reasons for `unavailable` that are transient: they can clear without a configuration change.
+ */
 const PASSING: ReadonlySet<unknown> = new Set(['no_answer', 'busy', 'rejected'])
 
 /**
@@ -89,8 +93,8 @@ const PASSING: ReadonlySet<unknown> = new Set(['no_answer', 'busy', 'rejected'])
  * rejects calls, the engine starts nevertheless, and is unavailable until etcd works. Throws
  * `unavailable` if etcd denies access to the configured user.
  *
- * With `check`, nothing is written until the engine is used. Its first write stops a running process
- * with the same id.
+ * If `first` is `check`, nothing is written until the engine is used. The engine's first write
+ * stops any running process that has the same node id.
  */
 export async function openEtcdEngine(
   options: EtcdEngineOptions,
@@ -167,7 +171,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     await this.#local.ensure()
   }
 
-  /** The same without a write. */
+  /** Like `reach`, but writes nothing. */
   async check(): Promise<void> {
     await this.#local.checkAccess()
   }
@@ -175,8 +179,8 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
     const sweep = repeating(clock, SWEEP_EVERY_MS, (stop) => this.#sweep(stop))
-    // Two nodes with the same id would take the lane from each other. The one that started later
-    // keeps it.
+    // Two nodes with the same id would keep taking the lane from each other. The node that started
+    // later keeps it.
     const guard: Actor = { run: (stop) => Promise.race([this.#local.taken, untilAborted(stop)]) }
     try {
       await together(this.#health, this.#probes, sweep, guard).run(signal)
@@ -206,9 +210,9 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   }
 
   /**
-   * Returns the newest revision of the catalog. If another user of the etcd wrote its newest
-   * revision, no watch of the catalog will deliver that, so the engine commits an empty batch and
-   * returns its revision.
+   * Returns the catalog's newest revision. If another user of the same etcd wrote etcd's newest
+   * revision, no watch of the catalog will deliver that revision. In that case, the engine commits
+   * an empty batch and returns the batch's revision.
    */
   async revision(): Promise<number> {
     this.#committer.checkOpen()
@@ -227,7 +231,10 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     return await staleSnapshot(this.#client, this.#local)
   }
 
-  /** Before 3.6, etcd reports only that its quota is exceeded. */
+  /**
+   * Rejects with `engine_full` if the content does not fit. Before 3.6, etcd does not report its
+   * quota, only that the quota is exceeded.
+   */
   async checkSpace({ bytes: neededBytes }: ContentSize): Promise<void> {
     this.#committer.checkOpen()
     if (this.#health.isFull) throw engineFull()
@@ -334,8 +341,8 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   }
 
   /**
-   * Limits the keys below the prefixes of a commit. etcd has no such limit, and would send all
-   * changes to watchers at once.
+   * Enforces the limit on the number of keys below a commit's prefixes. etcd has no such limit, and
+   * would send all the changes to watchers at once.
    */
   async #checkPrefixes(commit: Commit): Promise<void> {
     let keys = 0

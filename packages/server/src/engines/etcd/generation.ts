@@ -1,7 +1,7 @@
 /**
- * The active generation of the content, and the translation between revisions of the engine and of
- * etcd. A revision of the engine is that of etcd plus a base. Each restore increases the base,
- * because the content may come from another engine with greater revisions.
+ * The active generation of the content, and the translation between engine revisions and etcd
+ * revisions. An engine revision is the etcd revision plus a base. Each restore increases the base,
+ * because the content may come from another engine with higher revisions.
  *
  * @module
  */
@@ -14,9 +14,9 @@ import type { EtcdKeyValue } from './client/messages.ts'
 
 export interface Generation {
   readonly number: number
-  /** Added to each revision of etcd. */
+  /** The offset that is added to each etcd revision. */
   readonly base: number
-  /** The revision of etcd at which it became active. */
+  /** The etcd revision at which the generation became active. */
   readonly modRevision: number
 }
 
@@ -43,8 +43,9 @@ export function decodeGeneration({ value, mod_revision }: EtcdKeyValue): Generat
 }
 
 /**
- * Whether a generation became active after another one. The base decides first: after a recovery,
- * etcd uses the revisions of the lost writes again, and a lost restore may have had the same number.
+ * Whether generation `one` became active after `other`. The base is compared first, because after a
+ * recovery etcd reuses the revisions of lost writes, and a lost restore may have had the same
+ * generation number.
  */
 export function isAfter(one: Generation, other: Generation): boolean {
   return one.base === other.base ? one.modRevision > other.modRevision : one.base > other.base

@@ -13,13 +13,16 @@ import type { EtcdParts } from './local-state.ts'
 import { formatMemberId } from './member-probes.ts'
 import { METHODS } from './client/methods.ts'
 
-/** Before this release of etcd, progress notifications can overtake events, and a stalled leader can end leases. */
+/**
+ * In etcd releases before this version, progress notifications can overtake events, and a stalled
+ * leader can expire leases early.
+ */
 export const SOUND_VERSION = '3.5.8'
 
 const LOOK_EVERY_MS = 1_000
 /** Timeout of a check. */
 const LOOK_MS = 1_000
-/** One failed check can be an election. After two, etcd counts as unavailable. */
+/** A single failed check may be caused by an election. After two, etcd counts as unavailable. */
 const FAILS = 2
 
 export interface HealthOptions extends EtcdParts {
@@ -33,9 +36,12 @@ export interface HealthOptions extends EtcdParts {
 export interface MemberReport extends Omit<EngineCluster, 'members'> {
   readonly members: readonly EtcdMember[]
   readonly sizeBytes: number
-  /** Undefined if there is no quota, or if etcd does not report it. */
+  /** The quota. Undefined if there is none, or if etcd does not report it. */
   readonly quotaBytes: number | undefined
-  /** Bytes left by the quota, including free pages of the database. Undefined as above. */
+  /**
+   * The bytes left under the quota, including free pages in the database. Undefined whenever
+   * `quotaBytes` is undefined.
+   */
   readonly freeBytes: number | undefined
 }
 
@@ -62,7 +68,7 @@ export class Health {
     return this.#broken === NO_SPACE
   }
 
-  /** Undefined until etcd has answered. */
+  /** The member's latest report. Undefined until etcd has responded. */
   get seen(): MemberReport | undefined {
     return this.#seen
   }
@@ -72,8 +78,9 @@ export class Health {
   }
 
   /**
-   * Call it after each commit, which proves a majority. A commit that has waited for an election
-   * succeeds up to a second before the next check, and the writes that follow it must not be refused.
+   * Call this after each commit, since a commit proves that there is a majority. A commit that
+   * waited for an election can succeed up to a second before the next health check, and the writes
+   * that follow it must not be rejected.
    */
   noteCommit(): void {
     this.#fails = 0
@@ -93,7 +100,8 @@ export class Health {
       // This read needs a majority. The status of a member does not.
       const key = local.keyspace.generation
       const { header, kvs } = await client.call(METHODS.range, { key }, LOOK_MS)
-      // A watch misses the generation of a recovery if it waits for a later revision.
+      // A watch that is waiting for a later revision would miss the new generation after a
+      // recovery.
       if (known) local.found(kvs[0], known)
       await local.ensure()
       const status = await this.#see(Number(header?.raft_term))
@@ -115,8 +123,8 @@ export class Health {
   }
 
   /**
-   * Reads what is only displayed. Some releases return the status only to root, and some also the
-   * members, so the catalog must work without both.
+   * Reads display-only information. Some etcd releases return the status only to root, and some
+   * also restrict the member list, so the catalog must work without either.
    */
   async #see(term: number): Promise<MemberStatus | undefined> {
     const { client } = this.#options

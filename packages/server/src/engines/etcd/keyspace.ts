@@ -26,7 +26,7 @@ export class Keyspace {
   readonly generation: Buffer
   readonly recovered: Buffer
   readonly restore: Buffer
-  /** The active generation, then the lanes of all nodes. */
+  /** The key range that covers the active generation and then the lanes of all nodes. */
   readonly state: KeySpan
   readonly #root: string
 
@@ -91,7 +91,10 @@ export class Keyspace {
   }
 }
 
-/** Returns the id in etcd. The same public id in two generations gives two leases. */
+/**
+ * Returns a lease's id in etcd. The same public id in two generations gives two different etcd
+ * leases.
+ */
 export function etcdLease(generation: number, id: number): string {
   return ((BigInt(generation % GENERATIONS_APART) << PUBLIC_ID_BITS) | BigInt(id)).toString()
 }

@@ -1,9 +1,9 @@
 /**
- * The state of this process in etcd: the active generation, and its lane.
+ * The state of this process in etcd: the active generation, and the process's lane.
  *
- * A lane is one key for each node. Every batch of the node compares it and puts it. So a batch is
- * executed at most once, however often it is sent, and requests from before the lane was taken
- * fail.
+ * A lane is a key of which each node has one. Every batch that the node sends compares the lane and
+ * then writes it. So a batch is executed at most once, however often it is sent, and requests that
+ * were sent before this process took the lane fail.
  *
  * @module
  */
@@ -36,11 +36,11 @@ export interface LocalStateOptions extends ClockAndLog {
   readonly node: string
   /** Unique for each start of the process. */
   readonly incarnation: string
-  /** Added to the revisions of etcd in a new catalog. */
+  /** The offset that is added to etcd revisions in a new catalog. */
   readonly startRevision: number
 }
 
-/** What most parts of the engine get. */
+/** The dependencies that most parts of the engine receive. */
 export interface EtcdParts extends Surroundings {
   readonly client: EtcdClient
   readonly local: LocalState
@@ -54,7 +54,7 @@ export class LocalState {
   readonly #options: LocalStateOptions
   readonly #listeners = new Listeners()
   #generation: Generation | undefined
-  /** The revision of etcd that last put the lane. Undefined if it is not certain. */
+  /** The etcd revision that last wrote the lane. Undefined if that revision is uncertain. */
   #laneRevision: number | undefined
   #hadLane = false
   #isLaneOld = false
@@ -101,14 +101,17 @@ export class LocalState {
   }
 
   /**
-   * Whether a full etcd has rejected the put of the lane after an unknown outcome. Earlier requests
-   * may then still be executed, so the engine sends only deletes.
+   * Whether a full etcd has rejected the write to the lane after an unknown outcome. Earlier
+   * requests may then still be executed, so the engine sends only deletes.
    */
   get isLaneOld(): boolean {
     return this.#isLaneOld
   }
 
-  /** Calls the listener whenever another generation becomes active. Returns how to unsubscribe. */
+  /**
+   * Calls `listener` whenever another generation becomes active. Returns a function that
+   * unsubscribes.
+   */
   onGeneration(listener: () => void): () => void {
     return this.#listeners.add(listener)
   }
@@ -123,12 +126,17 @@ export class LocalState {
     this.#laneRevision = revision
   }
 
-  /** The outcome of the last batch is unknown. */
+  /**
+   * Marks the lane's revision as unknown, for example because the outcome of the last batch is
+   * unknown.
+   */
   doubtLane(): void {
     this.#laneRevision = undefined
   }
 
-  /** Whether a batch was the last write of the lane. Rejects with a `RegistryError`. */
+  /**
+   * Whether the batch with this id was the last to write the lane. Rejects with a `RegistryError`.
+   */
   async hasDone(id: string): Promise<boolean> {
     const { kvs } = await this.#options.client.read(METHODS.range, { key: this.laneKey })
     const [lane] = kvs
@@ -138,9 +146,9 @@ export class LocalState {
   }
 
   /**
-   * Puts the lane, so that no copy of a batch in flight can be executed later. Returns the revision
-   * of etcd at which the batch was executed, or undefined if it was not and never will be. Rejects
-   * with a `RegistryError` if that cannot be determined.
+   * Writes the lane, so that no attempt to send the batch that is still in flight can be executed
+   * later. Returns the etcd revision at which the batch was executed, or undefined if it was not
+   * executed and never will be. Rejects with a `RegistryError` if that cannot be determined.
    */
   async closeBatch(id: string): Promise<number | undefined> {
     const key = this.laneKey
@@ -156,7 +164,7 @@ export class LocalState {
     }
     const { generation, lane } = decodeState(response)
     const last = lane?.value.toString()
-    // An earlier attempt to close it may have succeeded without an answer.
+    // An earlier attempt to close the batch may have succeeded although its response was lost.
     if (!lane || (last !== id && last !== closing)) {
       throw this.isTaken({ generation, lane }) ? this.laneIsTaken() : outcomeUnknown()
     }
@@ -171,7 +179,8 @@ export class LocalState {
   }
 
   /**
-   * Sends a batch. Nothing else puts the lane meanwhile, because it shows the result of the batch.
+   * Runs `send`, which sends a batch. Nothing else writes the lane meanwhile, because the lane
+   * shows the batch's outcome.
    */
   async useLane(send: () => Promise<void>): Promise<void> {
     this.#isInUse = true
@@ -184,7 +193,7 @@ export class LocalState {
     }
   }
 
-  /** Stores a generation, unless a newer one is known. */
+  /** Records a generation as active, unless a newer generation is already known. */
   adopt(generation: Generation): void {
     const known = this.#generation
     if (known && !isAfter(generation, known)) return
@@ -205,7 +214,10 @@ export class LocalState {
     this.adopt(generation)
   }
 
-  /** Another process uses this lane: two nodes have the same id. */
+  /**
+   * Reports that another process uses this lane, which means that two nodes have the same id.
+   * Rejects `taken` and returns the error.
+   */
   laneIsTaken(): RegistryError {
     const { node } = this.#options
     const message = `Another process writes to etcd as node "${node}"; give each node its own id.`
@@ -229,7 +241,10 @@ export class LocalState {
     await this.#opening
   }
 
-  /** Rejects as `ensure`, but changes nothing: etcd checks the permissions for both branches. */
+  /**
+   * Rejects like `ensure`, but changes nothing. This works because etcd checks permissions for both
+   * branches of a transaction, including the branch that does not run.
+   */
   async checkAccess(): Promise<void> {
     const put = { request_put: { key: this.laneKey, value: Buffer.from('') } }
     await this.#options.client.read(METHODS.txn, { compare: [], success: [], failure: [put] })
@@ -319,8 +334,8 @@ export class LocalState {
   }
 
   /**
-   * Whether another process has taken the lane. A lane from before the active generation does not
-   * show that: a recovery may have lost the writes of this process.
+   * Whether another process has taken the lane. A lane that was written before the active
+   * generation proves nothing, because a recovery may have lost this process's writes.
    */
   isTaken({ generation, lane }: State): boolean {
     const isOld = Number(lane?.mod_revision ?? 0) < Number(generation?.mod_revision ?? 0)

@@ -1,9 +1,10 @@
 /**
- * Finds out which members of etcd run. etcd itself does not report this, so each member is asked.
+ * Finds out which etcd members are running. etcd itself does not report this, so each member is
+ * probed.
  *
- * A member may advertise an address that is not reachable from this network, or that belongs to
- * another process here (`localhost`). So a silent address says nothing about a member, unless the
- * member has answered there before, or the operator has configured this address.
+ * A member may advertise an address that is unreachable from this network, or that belongs to
+ * another process here (`localhost`). So an address that does not respond says nothing about a
+ * member, unless the member has responded there before or the operator has configured the address.
  *
  * @module
  */
@@ -15,7 +16,10 @@ import { EtcdFailure } from './client/etcd-failure.ts'
 import type { EtcdMember } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
 
-/** A member has failed after `fails` missing answers, since a single one can be a short stall. */
+/**
+ * A member counts as failed after `fails` unanswered probes, since a single miss can be a short
+ * stall.
+ */
 export const PROBES = { everyMs: 1_000, withinMs: 1_000, fails: 2 } as const
 
 export interface MemberProbesOptions {
@@ -97,7 +101,10 @@ export function presentMember(
   return { id: formatMemberId(ID), name, address, hasVote: !isLearner, state }
 }
 
-/** Sends no token, since the address may belong to another process. A rejection is an answer too. */
+/**
+ * Probes one address. Sends no token, since the address may belong to another process. A rejection
+ * also counts as a response.
+ */
 async function ask(probe: Probe): Promise<void> {
   try {
     const { header } = await probe.endpoint.call(METHODS.status, {}, { timeoutMs: PROBES.withinMs })

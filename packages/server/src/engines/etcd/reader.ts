@@ -21,12 +21,15 @@ const CHUNK_MAX = 5_000
 const CHUNK_BYTES = RANGE_BYTES
 /** Longer than the timeout of a commit, because a chunk can contain megabytes. */
 const CHUNK_MS = 5_000
-/** The first chunk is small, so a missing majority can be reported early. */
+/**
+ * The timeout for the first chunk. That chunk is small, so a missing majority can be reported
+ * early.
+ */
 const NOW_MS = 1_000
 
 interface Found {
   readonly response: RangeResponse
-  /** The generation that was read, and the revision of etcd. */
+  /** The generation and the etcd revision that were read. */
   readonly place: ContentLocation
   readonly revision: number
 }
@@ -69,7 +72,7 @@ export class Reader {
     }
   }
 
-  /** Returns the newest revision of etcd, with a request that costs less than that of `now`. */
+  /** Returns etcd's newest revision, using a cheaper request than `now` does. */
   async newest(): Promise<Newest> {
     const { client, local } = this.#options
     for (;;) {
@@ -120,8 +123,8 @@ export class Reader {
   }
 
   /**
-   * Counts the revisions after a revision of etcd that wrote keys which still exist. Overwritten
-   * puts and deletes leave no trace.
+   * Counts the revisions after the given etcd revision that wrote keys which still exist. Deletes
+   * and overwritten puts leave no trace, so they are not counted.
    */
   async putsSince({ keyspace, generation }: ContentLocation, revision: number): Promise<number> {
     const span = keyspace.below(generation.number, '')
@@ -138,7 +141,7 @@ export class Reader {
     return await this.snapshotAt(place, revision)
   }
 
-  /** `revision`: of etcd, at which the generation of `place` was active. */
+  /** Takes a snapshot at an etcd revision at which the generation of `place` was active. */
   async snapshotAt(place: ContentLocation, revision: number): Promise<Snapshot> {
     const { keyspace, generation } = place
     const leases: Lease[] = []

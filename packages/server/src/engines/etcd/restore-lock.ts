@@ -1,6 +1,6 @@
 /**
- * A lock for restores and cleanups in the whole cluster. It is a leased key, so it becomes free
- * when its holder has crashed, and at once when the same node restarts.
+ * A cluster-wide lock for restores and cleanups. It is a leased key, so it expires after its holder
+ * crashes. If the same node restarts, the lock is freed immediately.
  *
  * @module
  */
@@ -20,7 +20,7 @@ const TTL_S = 30
 const RENEW_EVERY_MS = 5_000
 const ANSWERED_WITHIN_MS = 1_000
 const LOOK_EVERY_MS = 200
-/** Longer than the removal of the largest catalog. */
+/** How long a restore waits for a cleanup: longer than removing the largest catalog takes. */
 const SWEEP_WITHIN_MS = 60_000
 
 type LockPurpose = 'restore' | 'sweep'
@@ -38,7 +38,7 @@ export interface RestoreLockOptions extends Omit<LocalStateOptions, 'log' | 'sta
 }
 
 export class RestoreLock implements AsyncDisposable {
-  /** True only while this holder has the lock. */
+  /** A compare that succeeds only while this holder has the lock. */
   readonly isMine: CompareRequest
   readonly #options: RestoreLockOptions
   readonly #lease: number
@@ -109,7 +109,7 @@ export class RestoreLock implements AsyncDisposable {
     while (await clock.sleep(RENEW_EVERY_MS, this.#released.signal)) await this.#renewOnce()
   }
 
-  /** If renewals fail for too long, the lock ends, and all later writes of its holder fail. */
+  /** If renewals fail for too long, the lock expires, and all later writes of its holder fail. */
   async #renewOnce(): Promise<void> {
     const { client, clock } = this.#options
     try {
@@ -125,7 +125,7 @@ export class RestoreLock implements AsyncDisposable {
   }
 }
 
-/** Revokes a lease, which may have ended already. Rejects with a `RegistryError`. */
+/** Revokes a lease, which may already have expired. Rejects with a `RegistryError`. */
 export async function endLease(client: EtcdClient, ID: Int64): Promise<void> {
   await unlessCode('lease_not_found', () => client.read(METHODS.revoke, { ID }))
 }

@@ -1,7 +1,7 @@
 /**
- * Writes the restored content beside the current one, as the next generation, and then changes one
- * key. Until then, no reader sees a change, and the sweeper removes the remains of a failed
- * restore.
+ * Writes the restored content alongside the current content, as the next generation, and then
+ * activates it by changing one key. Until then, readers see no change. The sweeper removes whatever
+ * a failed restore leaves behind.
  *
  * @module
  */
@@ -50,7 +50,7 @@ export interface RestoreOptions {
 export interface RestoredGeneration {
   /** The new active generation. */
   readonly generation: Generation
-  /** The revision of etcd at which the restore began. */
+  /** The etcd revision at which the restore began. */
   readonly begunAt: number
 }
 
@@ -207,7 +207,8 @@ class Restore {
     }
     const { kvs } = await client.read(METHODS.range, { key })
     const found = kvs[0] && decodeGeneration(kvs[0])
-    // An earlier attempt whose answer was lost has succeeded, or this one has exceeded the quota.
+    // The switch happened anyway: either an earlier attempt succeeded and its response was lost, or
+    // this attempt was executed although it exceeded the quota.
     if (found?.number === number) return found
     throw refusal
   }

@@ -17,7 +17,7 @@ type Member = Pick<EtcdClient, 'read'>
 interface Copy {
   readonly member: Member
   readonly place: ContentLocation
-  /** The revision of etcd, not that of the catalog. */
+  /** The etcd revision, which differs from the catalog's revision. */
   readonly revision: number
 }
 

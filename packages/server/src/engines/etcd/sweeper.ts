@@ -47,7 +47,9 @@ export class Sweeper {
     }
   }
 
-  /** Greater than the active generation and all that have keys in etcd. */
+  /**
+   * Returns a generation number above the active generation and all generations with keys in etcd.
+   */
   async nextNumber(): Promise<number> {
     const { local } = this.#options
     const others = await this.#others()

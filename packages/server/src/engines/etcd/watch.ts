@@ -1,10 +1,10 @@
 /**
- * Implements a watch of the engine with watches of etcd. After a failure it continues at the next
+ * Implements the engine's watch with etcd watches. After a failure, the watch resumes at the next
  * revision, on another member if possible.
  *
- * It covers all keys of the catalog, not only the content. So a revision that changed only a lane
- * or another generation arrives as a batch without changes, which callers that wait for its
- * revision need.
+ * The watch covers all keys of the catalog, not only the content. A revision that changed only a
+ * lane or another generation therefore arrives as a batch without changes. Callers that wait for
+ * that revision need such a batch.
  *
  * @module
  */
@@ -60,7 +60,7 @@ export class Watcher {
       throw compacted(fromRevision)
     }
     let next = Math.max(fromRevision - generation.base, 1)
-    // The caller has read the content of the revision before.
+    // The caller has already read the content as of the previous revision.
     delivered.record(next - 1, next - 1)
     let failures = 0
     while (!signal.aborted) {
@@ -87,7 +87,10 @@ export class Watcher {
     }
   }
 
-  /** One watch of etcd. Throws an `EtcdFailure`. Ends when the member or the generation changes. */
+  /**
+   * Runs one etcd watch, which ends when the member or the generation changes. Throws an
+   * `EtcdFailure`.
+   */
   async *#stream(revision: number, signal: AbortSignal): AsyncGenerator<WatchResponse> {
     const { client, local, closing } = this.#options
     const { stream, url } = await client.stream(METHODS.watch)
@@ -120,9 +123,9 @@ export class Watcher {
   }
 
   /**
-   * Converts the events from a revision of etcd on. Each answer contains whole revisions, because
-   * the engine does not request fragments. Before 3.5.22 and 3.6.2, a member that catches up from a
-   * snapshot also sends older revisions.
+   * Converts the events from etcd revision `from` onwards into batches. Each response contains
+   * whole revisions, because the engine does not request fragments. Before etcd 3.5.22 and 3.6.2, a
+   * member that catches up from a snapshot also sends older revisions, which are skipped.
    */
   #batchesOf(place: ContentLocation, { events }: WatchResponse, from: number): readonly Batch[] {
     const { local, delivered } = this.#options

@@ -10,7 +10,7 @@ import type { Committer } from './committer.ts'
 import { bytesSoFar, decodeBatch, numberKey, readNumber } from './records.ts'
 import type { Store } from './store.ts'
 
-/** The log contains one hour, but not more than these revisions and bytes. */
+/** The log keeps one hour of changes, but no more than this many revisions and bytes. */
 const KEEP = { ms: 3_600_000, revisions: 1_000_000, bytes: 1_024 * 1_024 * 1_024 }
 /** The limit of one slice, before other work continues. */
 const READ = { revisions: 1_000, bytes: 1_024 * 1_024 }
@@ -27,8 +27,8 @@ export interface ChangeLogOptions {
 export class ChangeLog {
   readonly #options: ChangeLogOptions
   /**
-   * The newest revision at several times since the start. After a restart, revisions are kept
-   * longer than an hour.
+   * Samples of the newest revision, taken since the process started. After a restart, revisions are
+   * therefore kept for longer than an hour.
    */
   readonly #samples: { readonly revision: number; readonly atMs: number }[] = []
 

@@ -1,7 +1,7 @@
 /**
- * The loop that writes to the file. It takes the waiting commits, decides them as a group, writes
- * them to disk and answers. Between two groups, the file contains exactly what was answered. So
- * reads and slices of long work run at that time.
+ * The loop that writes to the file. It takes the waiting commits, evaluates them as a group, writes
+ * them to disk and acknowledges them. Between two groups, the file contains exactly the
+ * acknowledged commits, so reads and slices of long-running work run at that time.
  *
  * @module
  */
@@ -72,7 +72,7 @@ export class Committer {
     this.#content = new StoredContent(options.store, options.state)
   }
 
-  /** The state after the last answered group. */
+  /** The state after the last acknowledged group. */
   get state(): StoredState {
     return this.#state
   }
@@ -82,9 +82,9 @@ export class Committer {
   }
 
   /**
-   * Adds a job to the queue. `decide` is called in its turn, and the promise resolves with its
-   * result once the group is on disk. If it throws, only this job is rejected, and it must not have
-   * changed the group.
+   * Queues a job. `decide` is called when it is the job's turn, and the promise resolves with its
+   * result once the group is on disk. If `decide` throws, it must not have changed the group, and
+   * only this job is rejected.
    */
   submit<T>(
     bytes: number,
@@ -116,7 +116,7 @@ export class Committer {
     return refusal ? Promise.reject(refusal) : this.aloneAlways(task)
   }
 
-  /** As `alone`, also while the file is not writable. */
+  /** Like `alone`, but also runs while the file is not writable. */
   aloneAlways<T>(task: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#tasks.push(() => task().then(resolve, reject))
@@ -130,7 +130,7 @@ export class Committer {
     await this.write(writes)
   }
 
-  /** Writes for a task. After a failure, the engine is unavailable. */
+  /** Writes on behalf of a task. If the write fails, the engine becomes unavailable. */
   async write(writes: readonly StoreWrite[]): Promise<void> {
     try {
       await this.#keep(writes)
@@ -142,8 +142,8 @@ export class Committer {
   }
 
   /**
-   * Like `write`, for the state that activates a restore. Throws `outcome_unknown` if it may be
-   * active after the next start.
+   * Like `write`, for the state that activates a restore. Throws `outcome_unknown` if the restore
+   * may turn out to be active after the next start.
    */
   async writeActivation(writes: readonly StoreWrite[], revision: number): Promise<void> {
     const { store, health } = this.#options
@@ -162,7 +162,7 @@ export class Committer {
     if (this.#isClosed) throw shuttingDown()
   }
 
-  /** Reads while the file contains exactly what was answered. */
+  /** Runs `read` between two groups, when the file contains exactly the acknowledged commits. */
   between<T>(read: () => T): Promise<T> {
     return new Promise((resolve, reject) => {
       const act = () => {
@@ -177,7 +177,7 @@ export class Committer {
     })
   }
 
-  /** Resolves when the current group does not end any of these leases. */
+  /** Resolves when no group in progress is revoking any of these leases. */
   async leasesSettled(ids: readonly number[]): Promise<void> {
     while (ids.some((id) => this.#group?.ended.has(id) === true)) await this.#groupEnd
   }
@@ -234,7 +234,7 @@ export class Committer {
       for (const read of this.#quiet.splice(0)) read()
       await this.#tasks.shift()?.()
     }
-    // In the same turn as the last check, so that the next job starts a new run.
+    // Reset in the same turn as the loop's last check, so that the next job starts a new run.
     this.#working = undefined
   }
 
@@ -301,14 +301,17 @@ export class Committer {
     if (writes > WIDE_GROUP) await pause(this.#options.io, 0)
   }
 
-  /** Throws the error for all jobs of the group if it was not written, or possibly not. */
+  /**
+   * Writes a group to disk. If it was not written, or may not have been, throws the error for all
+   * its jobs.
+   */
   async #keepGroup(group: WriteGroup, decided: DecidedJob[]): Promise<void> {
     const { store, health } = this.#options
     const writes = await this.#encode(group)
     await this.#checkSpace(writes, isFreeing(decided))
     try {
       await this.#keep(writes, () => {
-        // Removed from the group, so that none of them is tried again.
+        // Remove the jobs from `decided`, so that none of them is retried.
         for (const { job } of decided.splice(0)) job.reject(outcomeUnknown())
       })
       await this.#turnIfWide(group)
@@ -328,7 +331,7 @@ export class Committer {
     if (health.broken?.reason === 'folder_gone') throw outcomeUnknown()
   }
 
-  /** Reports a disk that does not respond, and continues to wait. */
+  /** Writes to disk. If the disk does not respond, reports that and keeps waiting. */
   async #keep(writes: readonly StoreWrite[], onSilence = () => {}): Promise<void> {
     const { store, io, health } = this.#options
     let isSilent = false

@@ -59,7 +59,10 @@ export class StoredContent {
     }
   }
 
-  /** With a transaction, it reads the entries as they were at its start. */
+  /**
+   * Yields the entries below a prefix. With a transaction, reads them as they were when the
+   * transaction started.
+   */
   *range(
     { prefix, after: afterKey }: { readonly prefix: string; readonly after?: string | undefined },
     options: { readonly transaction?: ReadTransaction; readonly limit?: number } = {},
@@ -109,12 +112,12 @@ export class StoredContent {
 }
 
 /**
- * Reads the keys below a prefix before a group is decided. Ten thousand keys take too long for one
- * turn of the event loop, but deciding needs a single turn. Nothing is written meanwhile, so the
- * result is still valid.
+ * Reads the keys below a prefix before a group is evaluated. Reading ten thousand keys takes too
+ * long for one turn of the event loop, but the evaluation must happen in a single turn. Nothing is
+ * written in between, so the result stays valid.
  *
- * Returns all keys, or undefined if there are more than a commit may use. The commit is then
- * rejected later.
+ * Returns all keys, or undefined if there are more than a commit may use. Such a commit is rejected
+ * later.
  */
 export async function readAhead(
   content: StoredContent,
@@ -124,7 +127,7 @@ export async function readAhead(
   const heads: KeyHead[] = []
   for (;;) {
     const before = heads.length
-    // Each page searches its start again, so that no cursor stays open between turns.
+    // Each page seeks to its start again, so that no cursor stays open between event-loop turns.
     for (const head of content.below(prefix, heads.at(-1)?.key)) {
       heads.push(head)
       if (heads.length - before === PAGE) break

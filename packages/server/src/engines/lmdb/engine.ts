@@ -1,5 +1,5 @@
 /**
- * The durable engine for one machine, on a file of LMDB. See `DESIGN.md`.
+ * The durable engine for a single machine, backed by an LMDB file. See `DESIGN.md`.
  *
  * @module
  */
@@ -61,7 +61,7 @@ export interface LmdbEngineOptions {
   readonly folder: string
   /** Measures the ttl of leases and the age of the log. */
   readonly clock: Clock
-  /** Measures the disk, and schedules slices of work. Defaults to `clock`. */
+  /** Times disk operations and schedules slices of work. Defaults to `clock`. */
   readonly io?: Clock
   readonly random: Random
   readonly log: Logger
@@ -275,7 +275,8 @@ export class LmdbEngine implements Engine, AsyncDisposable {
   async #close(): Promise<void> {
     const isIdle = await this.#committer.close()
     this.#feed.cutOff(shuttingDown())
-    // Do not wait for a disk that does not respond. The end of the process closes the file, too.
+    // Do not wait for a disk that does not respond. The file is closed anyway when the process
+    // exits.
     if (!isIdle) return
     for (const snapshot of this.#snapshots) await snapshot[Symbol.asyncDispose]()
     if (this.#canFree && (await this.#reserve.provide(OWNER_BYTES, true))) {

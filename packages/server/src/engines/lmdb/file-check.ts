@@ -1,6 +1,7 @@
 /**
- * Checks the file before LMDB opens it. LMDB maps the file into memory without checks. It would
- * overwrite a foreign file, and a truncated one would crash the process when it is read.
+ * Checks the file before LMDB opens it. LMDB maps the file into memory without checking it: LMDB
+ * would overwrite a file that is not a catalog, and reading a truncated file would crash the
+ * process.
  *
  * @module
  */
@@ -44,8 +45,8 @@ const LOCK_BYTES = 8_272
 const LOCK_TRANSACTION = 8
 
 /**
- * Creates the folder, accessible only to this user, or checks its content. Returns whether it is
- * new. Throws `unavailable`.
+ * Creates the folder, accessible only to this user, or checks its content if it exists. Returns
+ * whether the data file is new. Throws `unavailable`.
  */
 export async function checkFolder(folder: string, io: Clock): Promise<boolean> {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
@@ -106,7 +107,7 @@ function refusal(file: string, reason: string, what: string): RegistryError {
   return new RegistryError('unavailable', message, { details: { file, reason } })
 }
 
-/** Returns the page size. */
+/** Validates a meta page, and returns the page size. */
 function checkMeta(file: string, meta: Buffer): number {
   if (meta.length < META_BYTES) throw torn(file)
   const pageSize = meta.readUInt32LE(META.pageSize)
@@ -128,7 +129,7 @@ function rootsOf(meta: Buffer): bigint[] {
   return [meta.readBigUInt64LE(META.freeRoot), meta.readBigUInt64LE(META.mainRoot)]
 }
 
-/** The first digits of the id, as LMDB uses them. */
+/** Returns the first digits of the kernel's boot id, which is the part that LMDB uses. */
 function bootId(): bigint | undefined {
   return tryOr(undefined, () => {
     const [digits] = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').split('-')

@@ -1,7 +1,7 @@
 /**
- * A group of commits that share one write to the disk. They are decided one after the other. Each
- * sees the changes of those before it, and has its own revision. Nothing is written before all are
- * decided.
+ * A group of commits that share one write to disk. The commits are evaluated one after another.
+ * Each sees the changes of the earlier commits, and has its own revision. Nothing is written until
+ * all have been evaluated.
  *
  * @module
  */
@@ -52,7 +52,7 @@ export class WriteGroup implements Content {
   readonly #changed = new Map<string, KeyValue | undefined>()
   /** Keys that are attached to leases or detached, in order. */
   readonly #attached: Attached[] = []
-  /** Leases that were granted, with their ttl, or ended (undefined). */
+  /** The leases that this group grants (with their ttl) or revokes (undefined). */
   readonly #leases = new Map<number, number | undefined>()
   #writes = 0
   #logged: number
@@ -132,7 +132,7 @@ export class WriteGroup implements Content {
     this.ended.delete(lease.id)
   }
 
-  /** The keys of the lease must be deleted first. */
+  /** Removes a lease. Its keys must be deleted first. */
   endLease(id: number): void {
     this.#writes += 1
     this.#leases.set(id, undefined)

@@ -1,6 +1,7 @@
 /**
- * Whether the file is writable and still the one that was opened. A full disk recovers by itself, a
- * missing folder must be restored, and a disk that has lost confirmed writes needs a restart.
+ * Tracks whether the file is writable and is still the file that was opened. The engine recovers
+ * from a full disk by itself. A missing folder must be restored, and a disk that has lost confirmed
+ * writes requires a restart.
  *
  * @module
  */
@@ -14,7 +15,7 @@ import { unavailable } from '../../catalog/engine/refusals.ts'
 
 /** A commit checks the file if the last check is older than this. */
 const LOOK_EVERY_MS = 1_000
-/** The disk counts as full below this. */
+/** The disk counts as full if it has fewer free bytes than this. */
 const FULL_BELOW_BYTES = 1_024 * 1_024
 
 type BrokenReason = 'disk_full' | 'write_failed' | 'not_responding' | 'folder_gone' | 'not_synced'

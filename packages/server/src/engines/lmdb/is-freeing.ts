@@ -1,6 +1,9 @@
 import type { Commit, Operation } from '../../catalog/engine.ts'
 
-/** Values that a commit may put besides its deletes, such as the record of an idempotent request. */
+/**
+ * How many bytes a commit may put alongside its deletes and still count as freeing, for example for
+ * the record of an idempotent request.
+ */
 const PUT_MAX_BYTES = 4_096
 
 /** Whether a commit deletes keys, or only reads. Such commits are also possible on a full disk. */

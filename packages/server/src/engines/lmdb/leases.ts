@@ -1,6 +1,6 @@
 /**
- * Leases. The file contains their ids and ttls, and the memory their deadlines. So a renewal writes
- * nothing.
+ * The LMDB engine's leases. Their ids and ttls are in the file, but their deadlines are only in
+ * memory, so a renewal writes nothing.
  *
  * @module
  */
@@ -39,7 +39,10 @@ export class LmdbLeases implements Leases {
     this.#options = options
   }
 
-  /** Also possible on a full disk: a delete with an idempotency key needs a lease for its record. */
+  /**
+   * Grants a lease. This also works on a full disk, because a delete with an idempotency key needs
+   * a lease for its record.
+   */
   async grant(request: { readonly ttlMs: number; readonly id?: number }): Promise<Lease> {
     const { committer, random } = this.#options
     const ttlMs = grantedTtlMs(request.ttlMs)
@@ -75,7 +78,7 @@ export class LmdbLeases implements Leases {
     return book.state(id)
   }
 
-  /** Ends the leases that are still due. Resolves to false if the file is not writable. */
+  /** Revokes the leases that are still due. Resolves to false if the file is not writable. */
   async endDue(due: readonly Due[]): Promise<boolean> {
     const { book, metrics } = this.#options
     const ends = await Promise.allSettled(due.map((one) => this.#endOne(one)))

@@ -12,11 +12,14 @@ import { SpaceReserve } from './space-reserve.ts'
 import { firstState, FORMAT, type StoredState } from './state.ts'
 import { Store } from './store.ts'
 
-/** The record of the owner is small, but its write copies some pages. */
+/**
+ * The space needed to write the owner record. The record is small, but writing it copies some
+ * pages.
+ */
 export const OWNER_BYTES = 64 * 1_024
 
-// LMDB's locks belong to the process. If it opened a file twice, closing one of them would damage
-// it.
+// The folders that this process has open. LMDB's locks belong to the process, so if the process
+// opened a file twice, closing one handle would damage the file.
 const openHere = new Set<string>()
 
 export interface OpenedStore {
@@ -64,7 +67,7 @@ async function openChecked(
     const state = store.state() ?? firstState(startRevision)
     if (state === 'unreadable' || state.format !== FORMAT) throw foreign(file)
     const reserve = new SpaceReserve(folder, store)
-    // On a full disk, the lock of the data folder must suffice.
+    // On a full disk the owner record cannot be written, so the data folder's lock has to suffice.
     const canWrite = isNew || (await reserve.provide(OWNER_BYTES, true))
     const holder = canWrite ? store.takeOwnership() : store.livingOwner()
     if (holder) throw inUse(folder, holder.pid)

@@ -1,6 +1,6 @@
 /**
  * Records which process uses the file. LMDB allows any number of processes to write to a file, but
- * two catalogs on it would each have their own leases and revisions.
+ * two catalogs on one file would each have their own leases and revisions.
  *
  * @module
  */
@@ -11,7 +11,8 @@ import { isRunning, ownIdentity, readProc, type ProcessIdentity } from '@rollcal
 
 export interface Owner extends ProcessIdentity {
   /**
-   * Identifies the boot, because process ids are reused after it. Null if the system does not tell.
+   * Identifies the boot, because process ids are reused after a reboot. Null if the system does not
+   * report it.
    */
   readonly bootId: string | null
 }
@@ -28,8 +29,9 @@ export function decodeOwner(bytes: Buffer): Owner | undefined {
 
 /** Whether the process that wrote the record still runs. */
 export function isAlive(owner: Owner): boolean {
-  // Other systems cannot tell the owner from a later process with its id. After a crash, that process
-  // would keep the node from starting, so only the node's lock of the data folder counts there.
+  // Systems other than Linux cannot tell the owner from a later process with the same pid. After a
+  // crash, such a process would keep the node from starting, so on those systems only the node's
+  // lock on the data folder counts.
   if (process.platform !== 'linux') return false
   return owner.bootId === thisProcess().bootId && isRunning(owner)
 }

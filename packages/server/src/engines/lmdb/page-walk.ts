@@ -1,7 +1,7 @@
 /**
- * Checks the pages of LMDB's file without LMDB, which crashes the process if a page is invalid.
- * Every page that can be reached from a root must exist, have the right number and kind, and
- * contain its nodes. Values are not checked.
+ * Checks the pages of an LMDB file without using LMDB, because LMDB crashes the process on an
+ * invalid page. Every page that can be reached from a root must exist, have the right number and
+ * kind, and contain its nodes. Values are not checked.
  *
  * The layout is that of the data format that `file-check.ts` requires (`mdb.c` of lmdb-js 3.5).
  *

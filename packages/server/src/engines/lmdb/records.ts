@@ -137,9 +137,9 @@ export function decodeEntry(key: string, bytes: Uint8Array, base: number): KeyVa
 
 const PUT = 1
 const DELETE = 0
-/** The kind, and the length of the key. */
+/** The bytes for a change's kind and the length of its key. */
 const CHANGE_BYTES = 3
-/** The create revision, the lease, and the length of the value. */
+/** The bytes for a put's create revision, lease and value length. */
 const PUT_BYTES = NUMBER_BYTES * 2 + 4
 
 /** Encodes one revision for the log. `bytesSoFar` counts all bytes that were logged before it. */

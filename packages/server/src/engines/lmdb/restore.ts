@@ -1,7 +1,7 @@
 /**
- * Writes the restored content beside the current one, as the next generation, in slices between
- * commits. Then one write activates it. Until then, no reader sees a change, and the sweeper
- * removes the remains of a failed restore.
+ * Writes the restored content alongside the current content, as the next generation, in slices
+ * between commits. A single write then activates it. Until then, readers see no change. The sweeper
+ * removes whatever a failed restore leaves behind.
  *
  * @module
  */
@@ -21,7 +21,10 @@ const SLICE = { entries: 2_000, bytes: 512 * 1_024 }
 /** Overhead of an entry: headers of the page and the entry, and its lease. */
 const ENTRY_BYTES = 100
 const PAGE_BYTES = 4_096
-/** Pages are not completely full, and each write copies the pages above it. */
+/**
+ * The factor for extra space: pages are not completely full, and each write copies the pages above
+ * it in the tree.
+ */
 const SLACK = 1.3
 
 export interface RestoreOptions {
@@ -38,8 +41,8 @@ export interface RestoreOptions {
 }
 
 /**
- * Resolves when the new content is active. After an error of the disk or the source it rejects, and
- * nothing has changed.
+ * Resolves when the new content is active. Rejects, with nothing changed, if the disk or the source
+ * fails.
  */
 export async function restoreInto(options: RestoreOptions): Promise<RestoreOutcome> {
   const { folder, store, committer, source, generation, signal } = options

@@ -34,7 +34,8 @@ export function lmdbSnapshot(options: LmdbSnapshotOptions): Snapshot {
       let after: string | undefined
       for (;;) {
         if (isDisposed) throw new Error('The snapshot was disposed of while it was being read.')
-        // Each page searches its start again, so that no cursor stays open between turns.
+        // Each page seeks to its start again, so that no cursor stays open between event-loop
+        // turns.
         const entries = content.range({ prefix: '', after }, { transaction, limit: PAGE })
         const [page] = snapshotPages(forOneSlice(entries, io))
         if (!page) return
@@ -53,8 +54,9 @@ export function lmdbSnapshot(options: LmdbSnapshotOptions): Snapshot {
 }
 
 /**
- * Each large value needs a buffer of its own. While V8 collects a large heap, it charges each
- * buffer with milliseconds of marking, so a full page could take seconds.
+ * Yields entries until the time slice is used up. Each large value needs its own buffer. While V8
+ * is collecting a large heap, each buffer allocation costs milliseconds of marking, so a full page
+ * could take seconds.
  */
 function* forOneSlice(entries: Iterable<KeyValue>, clock: Clock): Iterable<KeyValue> {
   const untilMs = clock.monotonicMs() + SLICE_MS

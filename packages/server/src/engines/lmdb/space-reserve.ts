@@ -1,10 +1,10 @@
 /**
- * Space for the next write. LMDB must not write to a full disk: the failure can crash the process.
- * So when little space is left, the engine extends the data file before the write, and rejects the
- * write if that fails.
+ * Ensures that there is space for the next write. LMDB must not write to a full disk, because the
+ * failure can crash the process. So when little space is left, the engine extends the data file
+ * before the write, and rejects the write if that fails.
  *
- * A file beside the catalog holds a few MiB in reserve for deletes, which need free pages too,
- * because LMDB copies a page before it changes it.
+ * A file next to the catalog holds a few MiB in reserve for deletes. Deletes need free pages too,
+ * because LMDB copies a page before changing it.
  *
  * @module
  */
@@ -20,14 +20,20 @@ import type { Store, StoreWrite } from './store.ts'
 const fillRandomly = promisify(randomFill)
 
 const RESERVE_MAX_BYTES = 4 * 1_024 * 1_024
-/** The reserve takes at most this share of the space that a restore leaves free: a tenth of a small disk. */
+/**
+ * The reserve takes at most this share of the space that a restore leaves free. On a small disk,
+ * that space is a tenth of the disk.
+ */
 const RESERVE_SHARE = 0.25
 /** The reserve is written in parts, since its buffer would stay in the memory of an idle node. */
 const PART_BYTES = 256 * 1_024
 const PAGE_BYTES = 4_096
-/** The upper pages of all tables, and the list of free pages. */
+/** The space for copies of the upper pages of all tables, and for the list of free pages. */
 const OVERHEAD_BYTES = 128 * 1_024
-/** Large transactions write to adjacent keys, which share pages. */
+/**
+ * The maximum size of the copied pages. Large transactions write to adjacent keys, which share
+ * pages.
+ */
 const COPIED_MAX_BYTES = 2 * 1_024 * 1_024
 /** A page holds only two of the longest keys, so their tree is deep, and a write copies each level. */
 const KEY_BYTES_PER_LEVEL = 128
@@ -106,7 +112,7 @@ async function append(file: string, bytes: number): Promise<boolean> {
   try {
     const part = Buffer.allocUnsafe(Math.min(bytes, PART_BYTES))
     for (let left = bytes; left > 0; left -= part.length) {
-      // A file system that compresses files would not allocate space for zeros.
+      // Write random bytes, because a compressing file system would not allocate space for zeros.
       await fillRandomly(part)
       await appendFile(file, part.subarray(0, left), { mode: 0o600 })
     }

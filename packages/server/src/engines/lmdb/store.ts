@@ -1,6 +1,6 @@
 /**
- * The file, which contains five tables. LMDB's own thread performs each list of writes in one
- * transaction, while the event loop continues. Only the disk can make it fail.
+ * The LMDB file, which contains five tables. LMDB's own thread performs each list of writes in one
+ * transaction, while the event loop continues. Only a disk problem can make a write fail.
  *
  * @module
  */
@@ -24,8 +24,9 @@ export type ReadTransaction = ReturnType<Table['useReadTransaction']>
 
 const BINARY = { encoding: 'binary', keyEncoding: 'binary' } as const
 /**
- * The same bytes, but read into Node's pool of buffers. By default the driver allocates one buffer
- * for each key and value, and V8 charges each allocation with a step of a running collection.
+ * Like `BINARY`, but reads into Node's buffer pool. By default the driver allocates a buffer for
+ * each key and value, and during a garbage collection each allocation makes V8 perform a collection
+ * step.
  */
 const POOLED = {
   keyEncoder: {
@@ -41,7 +42,7 @@ const POOLED = {
 const STATE = Buffer.from('state')
 const OWNER = Buffer.from('owner')
 const PROBE = Buffer.from('probe')
-/** Two for the state of the file, and the root of its tables. */
+/** Two pages for the state of the file, and one for the root of its tables. */
 const META_PAGES = 3
 export interface FreeSpace {
   /** Pages that LMDB can reuse. */
@@ -70,7 +71,7 @@ interface CommitFailure extends Error {
 
 export class Store {
   readonly kv: Table
-  /** `kv` for the ranges of a snapshot. */
+  /** The `kv` table with pooled buffers, for the range reads of snapshots. */
   readonly pooledKv: Pick<Table, 'getRange'>
   readonly leases: Table
   readonly leased: Table
@@ -96,7 +97,7 @@ export class Store {
     const options = {
       path: folder,
       noSubdir: false,
-      // Batching by turn creates additional promises whose rejections nothing handles.
+      // Batching by event-loop turn creates extra promises whose rejections nothing handles.
       eventTurnBatching: false,
       permissionsMode: 0o600,
       ...BINARY,
@@ -125,7 +126,10 @@ export class Store {
     }
   }
 
-  /** Undefined in a new file, `unreadable` if the record is invalid. */
+  /**
+   * Reads the state record. Returns undefined for a new file, and `unreadable` if the record is
+   * invalid.
+   */
   state(): StoredState | 'unreadable' | undefined {
     const bytes = this.#meta.getBinary(STATE)
     return bytes && (decodeState(bytes) ?? 'unreadable')
@@ -180,7 +184,9 @@ export class Store {
     return { table: this.#meta, key: OWNER, value: undefined }
   }
 
-  /** Removes readers whose process has crashed, because they keep old pages. */
+  /**
+   * Removes readers whose process has crashed, because they prevent old pages from being reused.
+   */
   forgetDeadReaders(): void {
     this.#root.readerCheck()
   }

@@ -80,7 +80,10 @@ export class Sweeper {
     return keys.length
   }
 
-  /** Some keys of generations other than the active one and that of a running restore. */
+  /**
+   * Yields up to `SLICE` keys that belong neither to the active generation nor to a running
+   * restore.
+   */
   *#orphans(table: Table): Iterable<Buffer> {
     const current = this.#committer.state.generation
     const last = Math.max(current, this.#restoring ?? 0)

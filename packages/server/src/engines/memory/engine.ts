@@ -51,7 +51,10 @@ export interface MemoryEngineOptions extends Surroundings {
   /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
   readonly startRevision?: number
   readonly metrics?: Metrics
-  /** Drops a change when all watchers have read it. It suits a node, whose view is the only watcher. */
+  /**
+   * Drops a change once all watchers have read it. This suits a node, whose view is the only
+   * watcher.
+   */
   readonly keepsOnlyUnread?: boolean
 }
 

@@ -1,5 +1,5 @@
 /**
- * The connection to one member of etcd.
+ * The connection to one etcd member.
  *
  * @module
  */
@@ -33,7 +33,7 @@ export interface CallOptions {
 }
 
 const CHANNEL = {
-  // Commits are limited, but the events of a large revision are not.
+  // Commits have a size limit, but the events of a large revision do not.
   'grpc.max_receive_message_length': -1,
   'grpc.max_send_message_length': -1,
   // etcd closes a connection if pings arrive more often than every 5 s.
@@ -43,7 +43,7 @@ const CHANNEL = {
   'grpc.max_reconnect_backoff_ms': 1_000,
   // The caller decides what may be sent twice.
   'grpc.enable_retries': 0,
-  // Statistics of each call, which nothing reads.
+  // Disables per-call statistics, which nothing reads.
   'grpc.enable_channelz': 0,
 } as const
 
@@ -61,7 +61,10 @@ export class Endpoint {
     this.#client = new Client(targetOf(url), access, CHANNEL)
   }
 
-  /** Whether it is a socket that does not exist now. After a failed connection, gRPC delays the next ones. */
+  /**
+   * Whether the endpoint is a Unix socket that does not exist at the moment. Connecting to it is
+   * best avoided, because gRPC backs off after a failed connection.
+   */
   get isMissing(): boolean {
     return this.url.startsWith('unix:') && !existsSync(this.url.slice('unix:'.length))
   }

@@ -1,6 +1,6 @@
 /**
- * A client for an etcd with several members. It uses one of them, and changes to the next when that
- * fails.
+ * A client for an etcd cluster. It uses one member at a time, and fails over to the next member
+ * when that member fails.
  *
  * @module
  */
@@ -27,7 +27,7 @@ const RETRY_AFTER_MS = 50
 export interface EtcdAccess {
   /** `http://host:port`, `https://host:port` or `unix:/path`; at least one. */
   readonly endpoints: readonly string[]
-  /** What the log calls an endpoint; by default, its URL. */
+  /** The name of each endpoint in log messages. The default is its URL. */
   readonly names?: ReadonlyMap<string, string>
   readonly tls?: EtcdTls
   readonly user?: { readonly name: string; readonly password: string }
@@ -47,7 +47,10 @@ export class EtcdClient {
   readonly #rejections = new Map<string, string>()
   #current = 0
   #isClosed = false
-  /** Undefined before the first request. Resolves to undefined if etcd has no authentication. */
+  /**
+   * The auth token. Undefined before the first request. Resolves to undefined if etcd has
+   * authentication disabled.
+   */
   #token: Promise<string | undefined> | undefined
 
   constructor(options: EtcdClientOptions) {
@@ -64,9 +67,9 @@ export class EtcdClient {
   }
 
   /**
-   * Sends a request once. If a member rejects it, nothing was done, so the next member is asked.
-   * Rejects with an `EtcdFailure`. After `no_answer` the request may have been executed, and the
-   * next call uses another member.
+   * Sends a request so that it is executed at most once. If a member rejects the request, nothing
+   * was done, so the next member is tried. Rejects with an `EtcdFailure`. After `no_answer`, the
+   * request may have been executed, and the next call uses another member.
    */
   async call<Request, Response>(
     method: Method<Request, Response>,
@@ -96,9 +99,8 @@ export class EtcdClient {
   }
 
   /**
-   * Reads information that is only displayed, from the current member. Resolves to undefined if
-   * that fails, for example if the configured user has no permission. A failure does not change the
-   * member.
+   * Reads display-only information from the current member. Resolves to undefined if that fails,
+   * for example if the configured user lacks permission. A failure does not cause a failover.
    */
   async glance<Response>(
     method: Method<object, Response>,
@@ -134,7 +136,7 @@ export class EtcdClient {
     }
   }
 
-  /** Returns a reader for each member, which never changes to another one. See `read`. */
+  /** Returns one reader per member. These readers never fail over. See `read`. */
   members(): Pick<EtcdClient, 'read'>[] {
     return this.#endpoints.map((endpoint) => ({
       read: async (method, request, timeoutMs = CALL_MS) => {
@@ -159,7 +161,10 @@ export class EtcdClient {
     return { stream: endpoint.stream(method, token), url: endpoint.url }
   }
 
-  /** Changes to the next member, if `url` is still the current one and the next is not missing. */
+  /**
+   * Fails over to the next member, provided that `url` is still the current member and the next
+   * member's socket is not missing.
+   */
   leave(url: string): void {
     if (this.#endpoints.length === 1 || url !== this.url) return
     const next = (this.#current + 1) % this.#endpoints.length
@@ -176,7 +181,7 @@ export class EtcdClient {
     this.#token = undefined
   }
 
-  /** Calls the listener whenever the member changes. Returns how to unsubscribe. */
+  /** Calls `listener` after each failover. Returns a function that unsubscribes. */
   onMoved(listener: () => void): () => void {
     return this.#moved.add(listener)
   }

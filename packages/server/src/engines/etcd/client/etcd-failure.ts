@@ -1,7 +1,7 @@
 /**
- * Classifies the failures of etcd by what they mean for the caller. Only this file knows the status
- * codes and error texts of its v3 API. Every answer of etcd is an expected failure and does not
- * stop the node.
+ * Classifies etcd failures by what they mean for the caller. Only this file knows the status codes
+ * and error texts of etcd's v3 API. Every error from etcd is treated as an expected failure and
+ * does not stop the node.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { unavailable } from '../../../catalog/engine/refusals.ts'
 
 export type FailureKind =
-  /** No answer, or one that does not tell whether the request was executed. */
+  /** No response, or a response that does not say whether the request was executed. */
   | 'no_answer'
   /** etcd rejected the request because too many are waiting. */
   | 'busy'
@@ -48,12 +48,14 @@ export class EtcdFailure extends Error {
     this.kind = kind
   }
 
-  /** Whether a retry, here or on another member, may succeed. */
+  /** Whether the failure is transient: a retry on this or another member may succeed. */
   get isPassing(): boolean {
     return PASSING.has(this.kind)
   }
 
-  /** Returns the error for the caller, if nothing was done. */
+  /**
+   * Returns the error to report to the caller when the request is known not to have been executed.
+   */
   refusal(): RegistryError {
     return REFUSALS[this.kind](this.message)
   }
@@ -132,7 +134,7 @@ export function engineFull(): RegistryError {
   return new RegistryError('engine_full', message)
 }
 
-/** Returns the error for a restore whose content does not fit beside the current one. */
+/** Returns the error for a restore whose content does not fit alongside the current content. */
 export function noSpace(
   space: { readonly neededBytes: number; readonly freeBytes: number },
   etcd: 'own' | 'external',

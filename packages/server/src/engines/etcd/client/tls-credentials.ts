@@ -1,6 +1,6 @@
 /**
- * The TLS credentials of gRPC, with a time limit for the handshake. The library has none, and makes
- * no other connection to a member while one stalls.
+ * gRPC TLS credentials with a handshake timeout. The gRPC library has no such timeout, and opens no
+ * other connection to a member while a handshake is stalled.
  *
  * @module
  */
@@ -34,7 +34,7 @@ export function tlsCredentials(
   return secure
 }
 
-/** The library closes the connection of a handshake that rejects. */
+/** Rejects if the handshake times out. The gRPC library then closes the connection. */
 async function inTime(
   handshake: ReturnType<Connector['connect']>,
   clock: Pick<Clock, 'after'>,

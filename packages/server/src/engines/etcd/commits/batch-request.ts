@@ -1,5 +1,5 @@
 /**
- * Builds the transaction of etcd for a batch:
+ * Builds the etcd transaction for a batch:
  *
  * ```
  * compare:  the active generation is the known one, the lane is unchanged since the last batch

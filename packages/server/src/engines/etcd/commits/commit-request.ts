@@ -1,5 +1,5 @@
 /**
- * Encodes a commit as part of a transaction of etcd, and decodes its answer.
+ * Encodes a commit as part of an etcd transaction, and decodes its response.
  *
  * ```
  * compares of the commit ─┬─ then ─────── leases exist ─┬─ operations of then
@@ -36,9 +36,12 @@ import { comparesOf } from './compare-request.ts'
 import { nest, unnest } from './nest.ts'
 import { WIDTH_LIMIT, type BatchPart } from './cut-batch.ts'
 
-/** The greatest width of a commit that is alone in a batch with the lane. */
+/** The maximum width (see `WIDTH_LIMIT`) of a commit that is alone in a batch with the lane. */
 const WIDTH_MAX = WIDTH_LIMIT - 2
-/** The least width for a branch: the maximum number of operations, in the narrowest tree. */
+/**
+ * The width that must be left for a branch: enough for the maximum number of operations in the
+ * narrowest tree.
+ */
 const BRANCH_WIDTH_MIN = 24
 /** A commit without conditions needs no transaction of its own up to this number of operations. */
 const PLAIN = 4
@@ -106,7 +109,7 @@ function branchRequest(
 ): BranchRequest {
   const { requests, decode: decodeAll } = operationRequests(place, operations)
   const leases = leasesOf(operations)
-  // With too many leases there is no space for the compares; etcd's own check must do.
+  // With too many leases there is no room for their compares, so rely on etcd's own check.
   const isGuarded = leases.length > 0 && leases.length + 1 + BRANCH_WIDTH_MIN <= free
   const nested = nest(requests, isGuarded ? free - 1 - leases.length : free)
   invariant(nested !== undefined, 'the operations of a commit fit into a transaction')

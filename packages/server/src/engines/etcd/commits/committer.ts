@@ -1,6 +1,6 @@
 /**
  * Sends commits to etcd. All waiting commits share the next transaction, and only one transaction
- * is in flight. `DESIGN.md` explains how the result of a lost answer is found.
+ * is in flight. `DESIGN.md` explains how the outcome is determined when a response is lost.
  *
  * @module
  */
@@ -25,7 +25,7 @@ import { done, settleAnswered, settleUnanswered, type Job } from './settling.ts'
 
 /** Limits of the queue. */
 const QUEUE = { jobs: 20_000, bytes: 256 * 1_024 * 1_024 }
-/** How long a batch is sent again before its outcome counts as unknown. */
+/** How long a batch is retried before its outcome is reported as unknown. */
 const CERTAIN_WITHIN_MS = 10_000
 const RESEND = { firstMs: 50, maxMs: 1_000 }
 const NOTHING: Footprint = {
@@ -37,10 +37,10 @@ export interface CommitterOptions extends EtcdParts {
   readonly metrics: Metrics | undefined
 }
 
-/** A write of the engine itself. It shares the batches of the commits. */
+/** An internal write of the engine. It shares batches with commits. */
 export interface OwnRequest extends BatchPart {
   readonly bytes: number
-  /** Two requests with the same value never share a batch. */
+  /** Two requests with the same `serial` never share a batch. */
   readonly serial: string
 }
 
@@ -137,7 +137,8 @@ export class Committer {
   async #sendCurrent(jobs: readonly Job[]): Promise<void> {
     const { local } = this.#options
     try {
-      // The previous batch, or the other half of this one, may have left the lane in doubt.
+      // The previous batch, or the other half of a split batch, may have left the lane's revision
+      // unknown.
       await local.ensure()
       const { generation } = local
       const current = jobs.filter((job) => job.generation === generation)
@@ -234,8 +235,9 @@ export class Committer {
   }
 
   /**
-   * Whether a rejected batch was executed nevertheless, by this copy or an earlier one. If not,
-   * this ensures that no copy in flight is executed later, because the rejection is final.
+   * Whether a batch that etcd rejected was executed anyway, in this attempt or an earlier attempt.
+   * If it was not, this also ensures that no attempt still in flight is executed later, because the
+   * rejection is final.
    */
   async #wasDone({ batch, mayBeDone }: Sent, { kind }: EtcdFailure): Promise<boolean> {
     if (!mayBeDone && kind !== 'full') return false
@@ -286,7 +288,10 @@ export class Committer {
 
 interface Sent {
   readonly batch: BatchRequest
-  /** A copy of the batch got no answer. It may have been executed, or may still be in flight. */
+  /**
+   * An attempt to send the batch got no response. That attempt may have been executed, or may still
+   * be in flight.
+   */
   readonly mayBeDone: boolean
 }
 

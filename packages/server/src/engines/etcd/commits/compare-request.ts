@@ -1,8 +1,9 @@
 /**
- * Translates compares of the engine interface to those of etcd. In both, a missing key has the
- * revisions 0.
+ * Translates the engine interface's compares to etcd compares. In both, a missing key has revision
+ * 0.
  *
- * Spreads come last: otherwise V8 gives each compare its own hidden class, which slows its encoding.
+ * Spreads come last in the object literals: otherwise V8 gives each compare its own hidden class,
+ * which slows down encoding.
  *
  * @module
  */
@@ -27,12 +28,12 @@ export function isAbsent(key: Buffer): CompareRequest {
   return createdAt({ key }, RESULT.equal, 0)
 }
 
-/** Compares that the last change of the key has this revision of etcd. */
+/** Returns a compare that succeeds if the key was last changed at this etcd revision. */
 export function isAt(key: Buffer, modRevision: number): CompareRequest {
   return modifiedAt({ key }, RESULT.equal, modRevision)
 }
 
-/** Compares that the known generation is still active. */
+/** Returns a compare that succeeds if the known generation is still active. */
 export function isActive({ keyspace, generation }: ContentLocation): CompareRequest {
   return isAt(keyspace.generation, generation.modRevision)
 }
@@ -65,8 +66,8 @@ function requestsOf(place: ContentLocation, compare: Compare): readonly CompareR
 }
 
 /**
- * In etcd, only missing keys have revision 0. In the engine interface, all others are above the
- * base.
+ * Converts the revision in a compare to an etcd revision. Missing keys have revision 0 in both
+ * systems. In the engine interface, every existing key has a revision above `base`.
  */
 function bound({ is, revision }: Extract<Compare, { kind: 'revision' }>, base: number): number {
   if (revision <= 0) return revision

@@ -13,8 +13,9 @@ export const BATCH_BYTES = 1_024 * 1_024
 const LOOKED_AT = 4_000
 
 /**
- * etcd's limit for the width of a transaction. The width of a level is the greatest of its compares
- * and its branches, and etcd sums the levels along the deepest path.
+ * etcd's limit on the width of a transaction. The width of one nesting level is the largest of its
+ * number of compares and the lengths of its two branches. etcd adds up the widths along the deepest
+ * path.
  */
 export const WIDTH_LIMIT = 128
 /** Size of the groups of a batch that is too wide for one level. */
@@ -23,7 +24,7 @@ export const GROUP = 40
 /** Requests that must be in the same batch. */
 export interface BatchPart {
   readonly requests: readonly RequestOp[]
-  /** The width of the transactions in it, summed over the levels. */
+  /** The width of the transactions in this part, summed over their nesting levels. */
   readonly width: number
 }
 
@@ -39,9 +40,10 @@ export interface Cut<T> {
 }
 
 /**
- * Takes commits in order. A commit waits if it does not fit, or if it conflicts with another one in
- * the batch. Later commits that conflict with a waiting one wait, too. So no commit overtakes
- * another one on the same key, and the first is always taken. A commit with a prefix is sent alone.
+ * Takes commits from the queue in order. A commit waits if it does not fit, or if it conflicts with
+ * a commit in the batch. Later commits that conflict with a waiting commit wait too. So no commit
+ * overtakes another on the same key, and the first commit is always taken. A commit that uses a
+ * prefix is sent alone.
  */
 export function cutBatch<T extends QueuedCommit>(queue: readonly T[]): Cut<T> {
   const taken: T[] = []

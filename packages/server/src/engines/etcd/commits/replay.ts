@@ -1,7 +1,7 @@
 /**
- * Finds the results of a batch whose answer was lost. The lane contains the revision at which the
- * batch was executed, and etcd still has the content before it. So the engine evaluates the commits
- * again on that content, with the rules that all engines share.
+ * Reconstructs the results of a batch whose response was lost. The lane shows the revision at which
+ * the batch was executed, and etcd still has the content from before that revision. So the engine
+ * evaluates the commits again on that content, using the rules that all engines share.
  *
  * @module
  */
@@ -87,7 +87,7 @@ export class PastContent implements Content {
     return this.#leases.has(id)
   }
 
-  /** This limit was checked before the batch was sent. */
+  /** Always 0, because the limit on keys per lease was checked before the batch was sent. */
   leaseKeys(): number {
     return 0
   }

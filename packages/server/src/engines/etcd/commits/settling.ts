@@ -18,13 +18,13 @@ import { PastContent } from './replay.ts'
 export interface Job extends QueuedCommit, Omit<CommitRequest, keyof BatchPart> {
   /** The active generation when the commit was submitted. */
   readonly generation: Generation
-  /** Absent for the engine's own writes, which have no conditions. */
+  /** The caller's commit. Absent for the engine's own writes, which have no conditions. */
   readonly commit: Commit | undefined
   readonly resolve: (result: CommitResult) => void
   readonly reject: (error: unknown) => void
 }
 
-/** Where a batch was executed, and at which revision of etcd. */
+/** Where a batch was executed, and at which etcd revision. */
 export interface DoneAt {
   readonly place: ContentLocation
   readonly etcdRevision: number
@@ -43,8 +43,9 @@ export function settleAnswered(
 }
 
 /**
- * Settles the jobs of a batch whose answer was lost, by evaluating them again on the content before
- * it. Rejects with `outcome_unknown`, and settles none, if etcd cannot provide that content.
+ * Settles the jobs of a batch whose response was lost, by evaluating them again on the content from
+ * before the batch. If etcd cannot provide that content, rejects with `outcome_unknown` and settles
+ * no job.
  */
 export async function settleUnanswered(
   client: EtcdClient,

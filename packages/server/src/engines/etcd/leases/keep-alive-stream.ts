@@ -1,7 +1,7 @@
 /**
- * A stream of lease renewals. etcd answers in order, and a member whose leader hangs stays silent
- * until long after the leases have ended. So a stream that is silent for a second is closed, and
- * its pending renewals are sent on a new one, to another member if possible.
+ * A stream of lease renewals. etcd responds in order, and a member whose leader hangs stays silent
+ * until long after the leases have expired. So a stream that is silent for a second is closed, and
+ * its pending renewals are resent on a new stream, to another member if possible.
  *
  * @module
  */
@@ -23,7 +23,7 @@ type Stream = ClientDuplexStream<LeaseId, LeaseRenewed>
 
 /** The answer of one member, which may not know the current leader. */
 export interface KeepAliveAnswer {
-  /** The ttl in seconds, counted from the request. 0 if the lease has ended. */
+  /** The ttl in seconds, counted from the request. 0 if the lease has expired. */
   readonly seconds: number
   /** The term of the leader that the member knew. */
   readonly term: string
@@ -77,7 +77,7 @@ export class KeepAliveStream {
     this.#begin()
       .catch((error: unknown) => {
         if (!(error instanceof EtcdFailure)) throw error
-        // After a passing failure, the next check tries again.
+        // After a transient failure, the next periodic check tries again.
         if (!error.isPassing) this.#rejectAll(error.refusal())
       })
       .finally(() => {
@@ -152,7 +152,8 @@ export class KeepAliveStream {
         reject(unavailable('etcd does not answer renewals; try again now.', 'no_answer'))
       }
     }
-    // Answers have no id, so a late answer would be assigned to the next renewal of the lease.
+    // Responses carry no request id, so a late response would be matched to the lease's next
+    // renewal.
     if (isLate) this.#drop()
   }
 

@@ -1,6 +1,7 @@
 /**
- * Limits the number of keys on a lease. etcd has no such limit, and counting requires a list of all
- * keys. So each lease is counted once, and again only after as many puts as it had space for.
+ * Limits the number of keys on a lease. etcd has no such limit, and counting the keys requires
+ * listing them all. So a lease's keys are counted once, and counted again only after enough puts to
+ * use up the room that was left.
  *
  * @module
  */
@@ -14,12 +15,12 @@ import type { ContentLocation } from '../generation.ts'
 import { etcdLease } from '../keyspace.ts'
 import { METHODS } from '../client/methods.ts'
 
-/** Leases whose space is remembered. Others are counted again. */
+/** How many leases have their remaining room cached. The keys of other leases are counted again. */
 const REMEMBERED = 100_000
 
 export class LeaseKeyLimit {
   readonly #client: EtcdClient
-  /** A lower bound of the keys that the lease can still take, by its id in etcd. */
+  /** A lower bound on how many more keys each lease can take, by etcd lease id. */
   readonly #free = new Map<string, number>()
 
   constructor(client: EtcdClient) {

@@ -1,9 +1,9 @@
 /**
- * Reads with a majority which leases exist, and under which leader.
+ * Reads with a majority (a quorum read) which leases exist, and in which leader term.
  *
- * A successful renewal is not enough: a leader that is cut off continues to renew leases until it
- * notices, and a new leader renews leases that its predecessor has ended, until it has read that. A
- * later read with a majority in the same term excludes both.
+ * A successful renewal does not prove that a lease exists. A leader that is cut off keeps renewing
+ * leases until it notices. A new leader renews leases that its predecessor has revoked, until it
+ * has read the revocation. A later quorum read in the same term rules out both cases.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import type { EtcdParts } from '../local-state.ts'
 
 /** Keys in one request. */
 const TOGETHER = 100
-/** Shorter than most ttls. */
+/** The timeout of a read, which is shorter than most ttls. */
 const READ_WITHIN_MS = 1_000
 
 export interface LeaseSeen {

@@ -1,6 +1,6 @@
 /**
- * Implements the leases of the engine with leases of etcd. Each has a record that is attached to
- * it. Compares can check the record, and snapshots read the granted ttl from it.
+ * Implements the engine's leases with etcd leases. Each lease has a record that is attached to it.
+ * Compares can check the record, and snapshots read the granted ttl from it.
  *
  * @module
  */
@@ -113,7 +113,10 @@ export class EtcdLeases implements Leases {
     return { id, ttlMs: Number(grantedTTL) * SECOND_MS, remainingMs }
   }
 
-  /** Renews a lease by its id in etcd. The answer is that of one member only. */
+  /**
+   * Renews a lease by its etcd id. The response comes from a single member and is not confirmed by
+   * a majority.
+   */
   renew(lease: string): Promise<KeepAliveAnswer> {
     const stream = this.#streams[Number(BigInt(lease) % BigInt(STREAMS))]
     invariant(stream !== undefined, 'each id has a stream')
@@ -125,8 +128,8 @@ export class EtcdLeases implements Leases {
   }
 
   /**
-   * Returns the ttl in seconds, or 0 if the lease has ended. `LeaseReader` explains the additional
-   * read.
+   * Renews a lease. Returns the ttl in seconds, or 0 if the lease has expired. `LeaseReader`
+   * explains the additional read.
    */
   async #renewConfirmed({ keyspace, generation }: ContentLocation, id: number): Promise<number> {
     for (let tries = 0; tries < TRIES; tries += 1) {

@@ -10,7 +10,7 @@ import { EtcdFailure } from '../client/etcd-failure.ts'
 import type { Method } from '../client/methods.ts'
 import type { Ask } from './membership.ts'
 
-/** Longer than an election. */
+/** The timeout of a request, which is longer than an election. */
 const ANSWERS_WITHIN_MS = 3_000
 
 export class AnyMember implements Disposable {
@@ -21,7 +21,10 @@ export class AnyMember implements Disposable {
     this.#endpoints = urls.map((url) => new Endpoint({ url, clock }))
   }
 
-  /** Tries the next member if one does not answer or cannot do it. Rejects with an `EtcdFailure`. */
+  /**
+   * Sends a request, and tries the next member if a member does not respond or cannot serve it.
+   * Rejects with an `EtcdFailure`.
+   */
   readonly ask: Ask = async <Request, Response>(
     method: Method<Request, Response>,
     request: Request,

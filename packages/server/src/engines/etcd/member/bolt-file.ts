@@ -1,6 +1,6 @@
 /**
- * Reads small buckets of a database of etcd, which is a file in the format of bbolt: a B+tree of
- * pages, whose root contains the buckets. It takes no lock and reads only the pages that it needs.
+ * Reads small buckets from an etcd database. The database is a bbolt file: a B+tree of pages whose
+ * root contains the buckets. The reader takes no lock and reads only the pages that it needs.
  *
  * @module
  */
@@ -11,14 +11,17 @@ import { invariant, isSystemError } from '@rollcall/runtime'
 const MAGIC = 0xed0cdaed
 /** Offsets in a page. Its elements follow the header. */
 const PAGE = { flags: 8, count: 10, overflow: 12, elements: 16 }
-/** Offsets in the first two pages. Commits write them in turns. */
+/** Offsets in the first two pages (the meta pages), which commits write alternately. */
 const META = { magic: 16, pageBytes: 24, root: 32, commit: 64, checksum: 72, end: 80 }
 const BRANCH = 1
 const LEAF = 2
 const ELEMENT_BYTES = 16
-/** A bucket starts with its root page. If that is 0, its only page follows in place. */
+/**
+ * The size of a bucket's header, which starts with the id of its root page. If that id is 0, the
+ * bucket's only page follows inline.
+ */
 const BUCKET_BYTES = 16
-/** Ends the reading of a damaged file, whose pages may form a circle. */
+/** Limits how much is read from a damaged file, whose pages may form a cycle. */
 const READ_MAX_BYTES = 4 * 1_024 ** 2
 
 type Entry = readonly [key: string, value: Buffer]

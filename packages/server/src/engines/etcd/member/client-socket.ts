@@ -1,5 +1,5 @@
 /**
- * The unix sockets at which a member serves its node.
+ * The Unix sockets on which an etcd member serves its node.
  *
  * @module
  */
@@ -11,7 +11,10 @@ import { join } from 'node:path'
 /** The name that etcd gives the socket. etcd requires the form of HOST:PORT. */
 export const PRIVATE_NAME = 'private:1'
 const PUBLIC_NAME = 'etcd.sock'
-/** At these, a member answers without a majority: the API of its raft port, and its metrics. */
+/**
+ * The sockets on which a member responds even without a majority: the API of its raft port, and its
+ * metrics.
+ */
 export const PEER_NAME = 'peer:1'
 export const METRICS_NAME = 'metrics:1'
 
@@ -22,17 +25,20 @@ export class ClientSocket {
     this.folder = folder
   }
 
-  /** Accepts connections after `publish`. */
+  /** The public socket, which accepts connections after `publish`. */
   get url(): string {
     return `unix:${join(this.folder, PUBLIC_NAME)}`
   }
 
-  /** Accepts connections before `publish`. */
+  /** The private socket, which accepts connections before `publish`. */
   get privateUrl(): string {
     return `unix:${join(this.folder, PRIVATE_NAME)}`
   }
 
-  /** Removes what a killed process has left. etcd 3.4 does not start over its old socket. */
+  /**
+   * Removes sockets that a killed process left behind. etcd 3.4 does not start if its old socket
+   * still exists.
+   */
   clear(): void {
     for (const name of [PRIVATE_NAME, PUBLIC_NAME, PEER_NAME, METRICS_NAME]) {
       rmSync(join(this.folder, name), { force: true })

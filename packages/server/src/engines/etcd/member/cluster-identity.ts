@@ -1,6 +1,6 @@
 /**
- * The identity and the history of a cluster whose nodes run its members. They are stored in etcd, so
- * all nodes of the cluster have the same ones.
+ * The identity and history of a cluster whose nodes run its etcd members. Both are stored in etcd,
+ * so all nodes of the cluster see the same values.
  *
  * @module
  */
@@ -14,27 +14,36 @@ import { METHODS } from '../client/methods.ts'
 import type { Ask } from './membership.ts'
 
 export interface ClusterIdentity {
-  /** Random. */
+  /** A random token that identifies the cluster. */
   readonly token: string
   /** Epoch milliseconds. */
   readonly foundedAtMs: number
 }
 
-/** What members only report with a majority, so that their nodes have to remember it. */
+/**
+ * Information that members report only when they have a majority, so their nodes have to remember
+ * it.
+ */
 export interface ClusterState {
   readonly identity: ClusterIdentity
   readonly members: readonly EtcdMember[]
 }
 
-/** The same about the data of one member. */
+/**
+ * Information about one member's data. Like `ClusterState`, it can only be read with a majority, so
+ * the node has to remember it.
+ */
 export interface MemberHistory {
-  /** Added to the revisions of etcd. */
+  /** The offset that is added to etcd revisions; see `Generation`. */
   readonly base: number
   /** The time of the last recovery; 0 if there was none. */
   readonly recoveredAtMs: number
 }
 
-/** A new cluster gets the identity `fresh`. Needs a majority, and rejects with an `EtcdFailure`. */
+/**
+ * Reads the cluster's identity and members. A new cluster gets the identity `fresh`. Needs a
+ * majority, and rejects with an `EtcdFailure`.
+ */
 export async function readCluster(
   ask: Ask,
   prefix: string,

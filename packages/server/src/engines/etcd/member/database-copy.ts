@@ -1,6 +1,7 @@
 /**
- * Prepares the database of a member for a new cluster with one member, in which it can be read. The
- * member itself answers only with a majority, and exits when another member says that it was removed.
+ * Prepares a member's database for a new single-member cluster, in which the data can be read. The
+ * original member responds only with a majority, and exits when another member tells it that it was
+ * removed.
  *
  * @module
  */
@@ -11,7 +12,10 @@ import { unavailable } from '../../../catalog/engine/refusals.ts'
 import { zeroValue } from './bolt-file.ts'
 import { FILES } from './etcd-arguments.ts'
 
-/** Replaces the folder `to` with a member that has only the database of the stopped member `from`. */
+/**
+ * Replaces the folder `to` with a member folder that contains only the database of the stopped
+ * member in `from`.
+ */
 export async function copyDatabase(from: string, to: string): Promise<void> {
   const source = join(from, FILES.database)
   const copy = join(to, FILES.database)

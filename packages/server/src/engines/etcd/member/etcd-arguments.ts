@@ -1,5 +1,5 @@
 /**
- * The arguments of an etcd that belongs to a node.
+ * The command-line arguments of the etcd that a node runs.
  *
  * @module
  */
@@ -9,11 +9,14 @@ import { METRICS_NAME, PEER_NAME, PRIVATE_NAME } from './client-socket.ts'
 import { catchUpEntriesOf, SNAPSHOT_ENTRIES, type MemberMemory } from './memory-settings.ts'
 import { isFrom } from './releases.ts'
 
-/** How a member starts. etcd ignores the cluster if its folder contains data. */
+/** How a member starts. etcd ignores the initial cluster settings if its folder contains data. */
 export type MemberStart =
   /** The first member of a new cluster. The token is random, and all later members use it. */
   | { readonly kind: 'found'; readonly token: string }
-  /** A learner that the cluster has already added. The list contains all members and this one. */
+  /**
+   * A learner that the cluster has already added. `initialCluster` lists all members, including
+   * this member.
+   */
   | {
       readonly kind: 'join'
       readonly token: string
@@ -26,7 +29,7 @@ export type MemberStart =
 
 export interface InitialMember {
   readonly name: string
-  /** One of its URLs. A member with several is listed once for each. */
+  /** One of the member's URLs. A member with several URLs is listed once for each. */
   readonly url: string
 }
 
@@ -41,7 +44,7 @@ export interface EtcdSettings {
   readonly hasTls: boolean
   readonly quotaBytes: number
   readonly version: string
-  /** Without it, the memory of the member has no bound. */
+  /** If absent, the member's memory is not limited. */
   readonly memory?: MemberMemory
 }
 
@@ -70,14 +73,14 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
     ...(start.kind === 'recover' && { 'force-new-cluster': 'true' }),
     'listen-client-urls': `unix://${PRIVATE_NAME}`,
     'advertise-client-urls': `unix://${PRIVATE_NAME}`,
-    // The gateway would connect to the socket by its first name.
+    // The gateway would connect to the socket by its original name, but the socket is renamed.
     'enable-grpc-gateway': 'false',
     'auto-compaction-mode': 'periodic',
     'auto-compaction-retention': '1h',
     'quota-backend-bytes': String(quotaBytes),
     'snapshot-count': String(SNAPSHOT_ENTRIES),
     ...(catchUpEntries && { 'snapshot-catchup-entries': String(catchUpEntries) }),
-    // The default of later releases. Without it, a member that returns deposes the leader.
+    // Later releases enable this by default. Without it, a member that rejoins deposes the leader.
     ...(!isFrom(version, '3.5') && { 'pre-vote': 'true' }),
     logger: 'zap',
     'log-outputs': 'stderr',
@@ -88,8 +91,8 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
 }
 
 /**
- * The authority proves that a member belongs to the cluster. So its certificate does not need to
- * contain the address from which it connects, which may be that of a NAT.
+ * A certificate from the CA proves that a member belongs to the cluster. So the certificate need
+ * not contain the address from which the member connects, which may be a NAT address.
  */
 function tlsOptions({ folder, version }: EtcdSettings): Readonly<Record<string, string>> {
   const skip = 'peer-skip-client-san-verification'

@@ -1,5 +1,6 @@
 /**
- * One process of etcd, which ends together with this process, also after SIGKILL.
+ * A child process that runs etcd and exits together with this process, even if this process is
+ * killed with SIGKILL.
  *
  * @module
  */
@@ -13,13 +14,15 @@ import { ExitReason } from './exit-reason.ts'
 import { collectorVariables, type MemberMemory } from './memory-settings.ts'
 
 /**
- * Runs when this process has ended without stopping etcd. The working folder is that of the sockets.
+ * Runs if this process has exited without stopping etcd. The working directory is the socket
+ * folder.
  */
 const CLEANUP = `kill -9 $$; rm -f *.sock *:1; rmdir "$PWD"`
 /**
- * The shell becomes etcd, so signals and the exit code need no translation. A second shell reads a
- * pipe that only this process holds, and cleans up when the pipe closes. A line in the pipe ends
- * that shell without a kill, because the id of an ended process may belong to another one.
+ * The shell replaces itself with etcd, so signals and the exit code need no translation. A second
+ * shell reads a pipe that only this process holds, and cleans up when the pipe closes. Writing a
+ * line to the pipe makes that shell exit without killing anything, because the pid of an exited
+ * etcd may have been reused.
  */
 const GUARDED = `(read -r _ <&3 || { ${CLEANUP}; }) >/dev/null 2>&1 & exec "$@" 3<&-`
 const GUARD_FD = 3
@@ -37,7 +40,7 @@ export interface EtcdExit {
   readonly reason: string
   /** Whether the cluster has removed the member, so that it can never run again. */
   readonly isRemoved: boolean
-  /** Whether the process has ended by itself after it found the disk full. */
+  /** Whether etcd exited by itself after finding the disk full. */
   readonly isDiskFull: boolean
 }
 
@@ -61,7 +64,10 @@ export class EtcdProcess {
     return new EtcdProcess(child, log)
   }
 
-  /** A leader hands over its leadership, unless it needs more than `withinMs`. */
+  /**
+   * Stops etcd. A leader first hands over its leadership, but is killed if it has not exited after
+   * `withinMs`.
+   */
   async stop(clock: Clock, withinMs: number): Promise<void> {
     this.#child.kill('SIGTERM')
     const cancel = clock.after(withinMs, () => this.#child.kill('SIGKILL'))
@@ -71,8 +77,9 @@ export class EtcdProcess {
 }
 
 /**
- * The user's variables are not inherited: `ETCD_*` would add options, and members would connect to each
- * other through `HTTP_PROXY`. etcd 3.4 needs the variable on processors other than x64.
+ * The environment of etcd. The user's variables are not inherited: `ETCD_*` would add options, and
+ * members would connect to each other through `HTTP_PROXY`. etcd 3.4 needs `ETCD_UNSUPPORTED_ARCH`
+ * on processors other than x64.
  */
 const ENVIRONMENT = process.arch === 'x64' ? {} : { ETCD_UNSUPPORTED_ARCH: process.arch }
 
@@ -88,7 +95,7 @@ async function endOf(child: ChildProcess, log: Logger): Promise<EtcdExit> {
   guard?.on('error', () => {})
   child.once('exit', () => guard?.end('\n'))
   try {
-    // By then, all output was read.
+    // By the time of `close`, all output has been read.
     const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
     const reason = signal ?? exit.reason ?? `exit code ${code}`
     return { reason, isRemoved: exit.isRemoved, isDiskFull: signal === null && exit.isDiskFull }

@@ -1,5 +1,5 @@
 /**
- * Finds the reason for the end of an etcd in its log.
+ * Finds the reason why etcd exited in its log.
  *
  * @module
  */
@@ -11,7 +11,7 @@ const FATAL: ReadonlySet<unknown> = new Set(['fatal', 'panic'])
 const REMOVED = 'the member has been permanently removed from the cluster'
 const FULL = /no space left on device|disk quota exceeded/
 const CRASH = /^(?:panic|fatal error): (.+)/
-/** What to do after the failures that a change of the version causes, by their text. */
+/** Remedies for the failures that a version change can cause, by the failure's text. */
 const WAYS_OUT: readonly (readonly [RegExp, string])[] = [
   [/too many learner members/, `before etcd 3.6, ${REPAIR}`],
   [
@@ -32,8 +32,8 @@ export class ExitReason {
   #isDiskFull = false
 
   /**
-   * Whether the cluster has removed the member. The exit code does not show it, because 3.6 returns
-   * 0 or 1 then.
+   * Whether the cluster has removed the member. The exit code does not show this, because etcd 3.6
+   * exits with 0 or 1 in that case.
    */
   get isRemoved(): boolean {
     return this.#isRemoved
@@ -44,7 +44,10 @@ export class ExitReason {
     return this.#isDiskFull
   }
 
-  /** The last fatal line, or otherwise the last line with an error; with the way out, if known. */
+  /**
+   * The last fatal log line, or otherwise the last line with an error. Includes the remedy, if one
+   * is known.
+   */
   get reason(): string | undefined {
     if (!this.#problem) return undefined
     const { isFatal, text } = this.#problem

@@ -49,15 +49,16 @@ export interface EtcdProgram {
 }
 
 /**
- * Returns the first program that fits the data, and prefers tested releases. If none fits, it still
- * returns one, whose launch is then refused with the reason. Without a supported release, it throws
- * an error with the command that installs one.
+ * Returns the first etcd program that is compatible with the member's data, preferring tested
+ * releases. If none is compatible, still returns a program, whose launch is then refused with the
+ * reason. If there is no supported release at all, throws an error with the command that installs
+ * etcd.
  */
 export async function findEtcd(options: FindEtcdOptions): Promise<EtcdProgram> {
   const { configured, path, folders, fits, system } = options
   if (configured !== undefined) return await configuredEtcd(configured)
   const programs: EtcdProgram[] = []
-  // Other entries of PATH lead to the working folder, in which any user may have put a program.
+  // Relative entries of PATH refer to the working directory, where any user may have put a program.
   for (const folder of new Set([...path.split(delimiter).filter(isAbsolute), ...folders])) {
     const program = await programAt(join(folder, 'etcd'))
     if (!program) continue

@@ -1,17 +1,22 @@
 /**
- * Decides when old revisions have to go before their hour has passed. Pure.
+ * Decides when old revisions must be compacted before their hour of retention has passed. Does no
+ * I/O.
  *
- * etcd does not report how much of its database is history. So the budget watches the growth: when
- * that has taken a third of the space that was free, it gives up the revisions before the newer half
- * of the growth. Those remain for backups, and for nodes that are loading or catching up.
+ * etcd does not report how much of its database is history, so the budget watches the database
+ * grow. When the growth has used a third of the space that was free, the budget gives up the
+ * revisions that precede the newer half of the growth. The newer revisions remain for backups, and
+ * for nodes that are loading or catching up.
  *
  * @module
  */
 
-/** The part of the quota below which the history is never shortened. */
+/** The fraction of the quota below which the history is never compacted early. */
 const CALM_SHARE = 0.5
 const GROWTH_SHARE = 1 / 3
-/** The growth between two samples, as a part of the quota. It limits their number. */
+/**
+ * The minimum growth between two samples, as a fraction of the quota. It limits the number of
+ * samples.
+ */
 const STEP_SHARE = 0.005
 
 export interface DatabaseUsage {
@@ -21,7 +26,7 @@ export interface DatabaseUsage {
 
 export class HistoryBudget {
   readonly #quotaBytes: number
-  /** Since the last compaction, with growing sizes. */
+  /** The samples since the last compaction, in order of increasing size. */
   #samples: DatabaseUsage[] = []
 
   constructor(quotaBytes: number) {

@@ -1,8 +1,9 @@
 /**
- * Decides when the raft log of a member takes too much memory. Pure.
+ * Decides when a member's raft log takes too much memory. Does no I/O.
  *
  * etcd limits the log only by its number of entries, and does not report its size. Each entry that
- * writes a value also adds a revision to the database, so the growth of the database is the estimate.
+ * writes a value also adds a revision to the database, so the database's growth serves as the
+ * estimate.
  *
  * @module
  */
@@ -11,12 +12,12 @@ import type { LogLimits } from './memory-settings.ts'
 
 export interface LogPosition {
   readonly raftIndex: number
-  /** Of the database. */
+  /** The bytes in use in the database. */
   readonly usedBytes: number
 }
 
 export class LogBudget {
-  /** The growth between two measurements, with the index of the second one. */
+  /** The growth between each two measurements, with the raft index of the later measurement. */
   readonly #growths: { readonly raftIndex: number; readonly bytes: number }[] = []
   #bytes = 0
   #usedBytes = Number.POSITIVE_INFINITY

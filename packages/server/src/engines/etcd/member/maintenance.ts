@@ -1,5 +1,5 @@
 /**
- * Keeps the database and the raft log of an own member small. See `DESIGN.md`.
+ * Keeps the database and the raft log of this node's etcd member small. See `DESIGN.md`.
  *
  * @module
  */
@@ -25,27 +25,36 @@ const MEASURE_EVERY_MS = 500
 /** For this time after an early compaction, further writes are expected to use the free pages. */
 const REUSED_WITHIN_MS = 600_000
 const CALL_MS = 5_000
-/** For compaction and defragmentation, which need about 5 s for each gigabyte of content. */
+/** The timeout for compaction and defragmentation, which take about 5 s per gigabyte of content. */
 const LONG_CALL_MS = 300_000
 /** Empty entries that are proposed at once, and so share a write to the disk. */
 const FILLERS_AT_ONCE = 50
 const MIB = 1_024 * 1_024
-/** A smaller database is not worth the interruption. */
+/** A smaller database is not worth the interruption that defragmenting causes. */
 const WORTH_BYTES = 100 * MIB
-/** The part of the file that must be unused. Close to the quota, a smaller part is enough. */
+/**
+ * The fraction of the file that must be unused before it is defragmented. Close to the quota, a
+ * smaller fraction is enough.
+ */
 const UNUSED = { normal: 0.5, full: 0.05 }
-/** The part of the quota above which a file is defragmented soon, and an alarm remains. */
+/**
+ * Above this fraction of the quota, the file is defragmented early and a space alarm is not
+ * cleared.
+ */
 const WRITABLE_SHARE = 0.9
 
 export interface MaintenanceOptions extends ClockAndLog {
-  /** The endpoint of the own member. */
+  /** The endpoint of this node's member. */
   readonly url: string
   readonly quotaBytes: number
-  /** Whether the member answers. A failed connection would delay those of the engine, too. */
+  /** Whether the member responds. A failed connection would also delay the engine's connections. */
   readonly isRunning: () => boolean
   /** The file size from which the database is defragmented; 100 MiB by default. */
   readonly worthBytes?: number
-  /** They depend on the release that runs. Without them, the raft log is left alone. */
+  /**
+   * Returns the limits for the raft log, which depend on the running etcd release. If absent, the
+   * raft log is left alone.
+   */
   readonly logLimits?: (() => LogLimits) | undefined
 }
 
@@ -117,7 +126,10 @@ export class Maintenance implements Actor {
     } while (await clock.sleep(everyMs, signal))
   }
 
-  /** etcd reuses the pages that a compaction frees, so the file stops growing without an interruption. */
+  /**
+   * Compacts the history early if needed. etcd reuses the pages that a compaction frees, so the
+   * file stops growing without an interruption.
+   */
   async #shortenHistory(): Promise<void> {
     const { quotaBytes, clock, log } = this.#options
     const { header, dbSizeInUse } = await this.#call(METHODS.status, {})
@@ -135,8 +147,9 @@ export class Maintenance implements Actor {
   }
 
   /**
-   * No setting limits the bytes of the raft log, so the node displaces large entries with empty ones.
-   * A request for the alarms is such an entry: it passes through the log, and changes nothing.
+   * No etcd setting limits the size of the raft log in bytes, so the node pushes large entries out
+   * of the log with empty entries. A request for the alarms is such an entry: it passes through the
+   * log and changes nothing.
    */
   async #shortenLog(signal: AbortSignal): Promise<void> {
     const limits = this.#options.logLimits?.()
@@ -174,8 +187,8 @@ export class Maintenance implements Actor {
   }
 
   /**
-   * Deletes the revisions before this one on all members; returns false if they were gone already.
-   * Watches that are further behind have to read the content again.
+   * Compacts all members up to this revision. Returns false if the earlier revisions were already
+   * gone. Watches that are further behind have to read the content again.
    */
   async #compact(revision: number): Promise<boolean> {
     try {
@@ -196,7 +209,7 @@ export class Maintenance implements Actor {
     return !isReused && size > worthBytes && unused > UNUSED.normal
   }
 
-  /** Returns false if another member has its turn. */
+  /** Defragments the member's database. Returns false if it is another member's turn. */
   async #defragment({ member, members }: Seen): Promise<boolean> {
     const { clock, log } = this.#options
     const own = member.header?.member_id ?? ''
@@ -204,7 +217,8 @@ export class Maintenance implements Actor {
     if (!isTurnOf(own, ids, clock.wallMs())) return false
     const others = ids.filter((id) => id !== own)
     if (member.leader === own && others.length > 0) {
-      // Leases are renewed by the leader only. The other member may not run, so it changes.
+      // Only the leader renews leases, so hand over the leadership first. The target rotates,
+      // because the chosen member may be down.
       const targetID = others[Math.floor(clock.wallMs() / LOOK_EVERY_MS) % others.length] ?? ''
       await this.#call(METHODS.moveLeader, { targetID })
     }
@@ -216,8 +230,8 @@ export class Maintenance implements Actor {
   }
 
   /**
-   * Each member disarms its own alarm, because the others may still need to be defragmented. The alarm
-   * of a removed member would otherwise remain.
+   * Clears space alarms. Each member clears only its own alarm, because the other members may still
+   * need defragmenting. It also clears the alarms of removed members, which would otherwise remain.
    */
   async #disarm({ member, members, alarms }: Seen): Promise<boolean> {
     const { quotaBytes, log } = this.#options

@@ -28,9 +28,9 @@ export interface MemberFacts {
   readonly id: string | undefined
   /** Without a leader, a member accepts connections, and answers nothing that other nodes need. */
   readonly hasLeader: boolean
-  /** The revision of etcd up to which it has applied the writes. */
+  /** The etcd revision up to which the member has applied writes. */
   readonly revision: number | undefined
-  /** The members that it knows. Incomplete for a moment after its start. */
+  /** The members that this member knows. Incomplete for a moment after it starts. */
   readonly members: readonly EtcdMember[]
 }
 
@@ -55,7 +55,10 @@ export class MemberLook implements Disposable {
     }
   }
 
-  /** Returns undefined without a majority, and for a learner. */
+  /**
+   * Reads the member's history. Returns undefined if there is no majority, or the member is a
+   * learner.
+   */
   history(prefix: string): Promise<MemberHistory | undefined> {
     return unlessFailed(readHistory(this.#member.ask, prefix))
   }

@@ -1,12 +1,13 @@
 /**
- * Changes the members of an etcd whose members are nodes of this cluster. The name of each member
- * is the id of its node.
+ * Changes the membership of an etcd cluster whose members are run by this cluster's nodes. Each
+ * member's name is its node's id.
  *
- * A member has two URLs: its address, and a name that never changes. The name is a unix socket, at
- * which the nodes of the others relay to the member while they know an outdated address of it.
+ * A member has two URLs: its address, and a stable name that never changes. The stable name is a
+ * Unix socket on each of the other nodes. While the other members know only an outdated address of
+ * the member, their nodes relay from that socket to the member.
  *
- * etcd refuses changes for about five seconds after a member has connected, and allows one new
- * member at a time. So every call is a single attempt, and the caller repeats it.
+ * etcd refuses membership changes for about five seconds after a member has connected, and allows
+ * only one new member at a time. So every call is a single attempt, and the caller retries.
  *
  * @module
  */
@@ -21,7 +22,10 @@ import type { InitialMember } from './etcd-arguments.ts'
 
 /** More voters make writes slower, and do not make the cluster safer. */
 const MEMBERS_MAX = 5
-/** A node whose new member has no vote and does not run by then has given up, and makes room for others. */
+/**
+ * If a node's new member is still a learner and not running after this time, the node is considered
+ * to have given up, and its member makes room for others.
+ */
 const JOIN_WITHIN_S = 60
 
 export type Ask = <Request, Response>(
@@ -48,21 +52,24 @@ export interface Candidate {
 
 /** What a node needs to start its member. */
 export interface Admission {
-  /** Hexadecimal. */
+  /** The member's id, in hexadecimal. */
   readonly memberId: string
   readonly initialCluster: readonly InitialMember[]
 }
 
 /** Where the other members shall reach a member. */
 export interface MemberAddress {
-  /** Its id in etcd. */
+  /** The member's id in etcd. */
   readonly ID: string
   readonly raft: string
-  /** Whether it gets its stable name. A node of release 0.2.0 cannot join members with such names. */
+  /**
+   * Whether the member gets its stable name. A 0.2.0 node cannot join a cluster whose members have
+   * such names.
+   */
   readonly isNamed: boolean
 }
 
-/** The file name of the socket that stands for a member, which has this hexadecimal id. */
+/** Returns the file name of the socket that stands for the member with this hexadecimal id. */
 export function stableName(memberId: string): string {
   return `${memberId}:1`
 }
@@ -127,10 +134,10 @@ export class Membership {
   }
 
   /**
-   * Reports the address of a member to the others. Another member that had this address keeps only
-   * its stable name, until it reports its own.
+   * Tells the other members a member's new address. If another member had this address, that member
+   * keeps only its stable name until it reports its own address.
    *
-   * Changes no learner: etcd would list it as a voter from then on, and never give it a vote.
+   * Never updates a learner: etcd would list it as a voter from then on, but never give it a vote.
    */
   async move({ ID, raft, isNamed }: MemberAddress): Promise<void> {
     const url = this.urlOf(raft)
@@ -176,7 +183,10 @@ export class Membership {
     return members.filter((member) => isOld(member) !== true)
   }
 
-  /** A leased key shows that the node at this address is about to start its member. */
+  /**
+   * Returns the put of a leased key, which shows that the node at this address is about to start
+   * its member.
+   */
   async #announceJoin(url: string): Promise<RequestOp> {
     const { ID: lease } = await this.#send(METHODS.grant, { ID: 0, TTL: JOIN_WITHIN_S })
     return { request_put: { key: this.#joinKeyOf(url), value: Buffer.from(''), lease } }
@@ -249,7 +259,7 @@ function lastVoter(id: string): RegistryError {
   return new RegistryError('last_voter', message, { details: { id } })
 }
 
-/** Translates what etcd answers to a change of its members. */
+/** Translates etcd's errors for a membership change. */
 function refusalOf(failure: EtcdFailure): RegistryError {
   const { message } = failure
   return REFUSALS.find(([text]) => message.includes(text))?.[1]() ?? failure.refusal()

@@ -1,5 +1,6 @@
 /**
- * Derives the settings that bound the memory of a member from the memory of its node. Pure.
+ * Derives the settings that limit an etcd member's memory from its node's memory limit. Pure
+ * functions.
  *
  * @module
  */
@@ -9,27 +10,37 @@ import { isFrom } from './releases.ts'
 export interface MemberMemory {
   /** The memory limit of the node. */
   readonly nodeLimitBytes: number
-  /** Of the container, or else of the machine. */
+  /** The memory of the container, or else of the machine. */
   readonly machineBytes: number
 }
 
 /** etcd shortens its log after this many entries, and a restart loads as many into memory. */
 export const SNAPSHOT_ENTRIES = 1_000
 /**
- * The log keeps these entries for members that lag. Before 3.6 the number is always `most`. With
- * fewer than `least`, a member that pauses for a second would need a copy of the whole database.
+ * How many entries the log keeps for lagging members. Before etcd 3.6, the number is always `most`.
+ * With fewer than `least`, a member that pauses for a second would need a copy of the whole
+ * database.
  */
 const CATCH_UP_ENTRIES = { least: 1_000, most: 5_000 } as const
 const LIMIT_BYTES_PER_ENTRY = 256 * 1_024
-/** In a container, that is half of the share of etcd. A smaller log would be displaced more often. */
+/**
+ * The raft log's limit, as a fraction of the node's memory limit. In a container, this is half of
+ * etcd's share. A smaller log would have to be flushed out with empty entries more often.
+ */
 const LOG_SHARE = 1 / 4
 
-/** Returns half of what the node's limit leaves. The other half is for the node's garbage and code. */
+/**
+ * Returns the member's memory limit: half of the memory that the node's limit leaves. The other
+ * half is for the node's garbage and code.
+ */
 export function memberLimitOf({ nodeLimitBytes, machineBytes }: MemberMemory): number {
   return Math.floor((machineBytes - nodeLimitBytes) / 2)
 }
 
-/** Returns undefined for a release that has no option for it. */
+/**
+ * Returns how many entries the log keeps for lagging members, or undefined if the etcd release has
+ * no option for that.
+ */
 export function catchUpEntriesOf(memory: MemberMemory, version: string): number | undefined {
   if (!isFrom(version, '3.6')) return undefined
   const { least, most } = CATCH_UP_ENTRIES
@@ -37,7 +48,7 @@ export function catchUpEntriesOf(memory: MemberMemory, version: string): number 
 }
 
 export interface LogLimits {
-  /** After so many further entries, etcd has dropped an entry from its memory. */
+  /** The number of further entries after which etcd has dropped an entry from memory. */
   readonly entries: number
   readonly maxBytes: number
 }
@@ -47,7 +58,10 @@ export function logLimitsOf(memory: MemberMemory, version: string): LogLimits {
   return { entries: catchUpEntries + SNAPSHOT_ENTRIES, maxBytes: LOG_SHARE * memory.nodeLimitBytes }
 }
 
-/** Returns the variables for Go's garbage collector. Those of the operator take precedence. */
+/**
+ * Returns the environment variables for Go's garbage collector. Variables that the operator has set
+ * take precedence.
+ */
 export function collectorVariables(
   memory: MemberMemory | undefined,
   { GOMEMLIMIT, GOGC }: Readonly<Record<string, string | undefined>>,

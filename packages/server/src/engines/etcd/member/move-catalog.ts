@@ -1,10 +1,10 @@
 /**
- * Moves a catalog into the etcd of a new cluster: that of a node that ran alone, or that of a member
- * that has lost the others.
+ * Moves a catalog into the etcd of a new cluster. The catalog comes from a node that ran alone, or
+ * from a member that has lost the other members.
  *
- * The move is one restore, so the new catalog has either all content or none. It has its first
- * generation until then, and a greater one afterwards. So the generation shows whether the move is
- * complete, and an interrupted move starts again.
+ * The move is a single restore, so the new catalog has either all the content or none. The new
+ * catalog is in its first generation before the move, and in a later generation afterwards. The
+ * generation therefore shows whether the move is complete, and an interrupted move starts again.
  *
  * @module
  */
@@ -75,7 +75,7 @@ export async function recoverCatalog(options: RecoverCatalogOptions): Promise<vo
   log.warn({ keptRevision: snapshot.revision, revision }, 'recovered the catalog from this node')
 }
 
-/** Removes what the lost nodes have left, and records the recovery. */
+/** Removes what the lost nodes left behind, and records the recovery. */
 async function takeOver({
   url,
   prefix,

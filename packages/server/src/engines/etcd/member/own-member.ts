@@ -41,7 +41,10 @@ const QUOTA_BYTES = 8 * 1_024 ** 3
 const ANSWERS_WITHIN_MS = 60_000
 /** How long the start of a member with data waits for the majority that the member needs. */
 const MAJORITY_WITHIN_MS = 5_000
-/** A leader whose followers stop with it would try to hand over for much longer. */
+/**
+ * How long a stop may take. A leader whose followers are stopping too would try to hand over its
+ * leadership for much longer.
+ */
 const STOPS_WITHIN_MS = 3_000
 
 export interface OwnMemberOptions extends Pick<
@@ -57,7 +60,7 @@ export interface OwnMemberOptions extends Pick<
   readonly program: () => Promise<EtcdProgram>
   /** An existing folder with a short path, for the socket. Only the user of the node can open it. */
   readonly sockets: string
-  /** The members then accept only certificates of this authority. */
+  /** If set, the members accept only certificates from this CA. */
   readonly tls?: RaftTls
   /** The maximum size of the database; 8 GiB by default. */
   readonly quotaBytes?: number
@@ -67,12 +70,12 @@ export interface OwnMemberOptions extends Pick<
 
 export interface OwnMemberStatus {
   /**
-   * `starting`: the member does not answer yet; it may wait for a majority. `removed`: the cluster has
-   * removed the member. `failed`: the process could not start, or has ended.
+   * `starting`: the member does not answer yet; it may wait for a majority. `removed`: the cluster
+   * has removed the member. `failed`: the process could not start, or has exited.
    */
   readonly state: 'starting' | 'running' | 'removed' | 'failed'
   readonly restarts: number
-  /** Empty until a program was found. */
+  /** The etcd version. Empty until a program has been found. */
   readonly version: string
   /** Undefined until the member has answered. */
   readonly database: DatabaseStatus | undefined
@@ -85,11 +88,11 @@ export type Prepare = (url: string) => Promise<void>
 
 interface Launched {
   readonly process: EtcdProcess
-  /** False if the process ended without an answer. */
+  /** Resolves to true when the member responds, or to false if the process exits first. */
   readonly answered: Promise<boolean>
 }
 
-/** Runs one process at a time. The caller decides whether and how it starts again. */
+/** Runs one etcd process at a time. The caller decides whether and how to restart it. */
 export class OwnMember implements Actor, AsyncDisposable {
   readonly #options: OwnMemberOptions
   readonly #socket: ClientSocket
@@ -103,7 +106,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   #version = ''
   #isClosed = false
 
-  /** Starts nothing. */
+  /** Does not start etcd; see `begin`. */
   constructor(options: OwnMemberOptions) {
     this.#options = options
     this.#socket = new ClientSocket(options.sockets)
@@ -135,10 +138,12 @@ export class OwnMember implements Actor, AsyncDisposable {
     return { state: this.#state, restarts, version: this.#version, database, memory: this.#memory }
   }
 
-  /** Whether a full disk has stopped the member, and still has too little space for another start. */
+  /**
+   * Whether a full disk stopped the member, and the disk still has too little space for a restart.
+   */
   lacksSpace(): boolean {
     if (!this.#hasFoundDiskFull) return false
-    // The folder of a member that could not join does not exist.
+    // Check the parent folder, because a member that could not join has no folder.
     const { freeBytes, reservedBytes } = diskSpace(dirname(this.#options.folder))
     return freeBytes < reservedBytes
   }
@@ -149,7 +154,10 @@ export class OwnMember implements Actor, AsyncDisposable {
     return files.some((file) => file.endsWith('.wal'))
   }
 
-  /** Returns the program and the address for a start. Rejects with a `RegistryError` if it would fail. */
+  /**
+   * Returns the program and the listen address for a start. Rejects with a `RegistryError` if the
+   * start would fail.
+   */
   async check(): Promise<{ readonly program: EtcdProgram; readonly listen: string }> {
     try {
       const program = await this.#options.program()
@@ -163,10 +171,10 @@ export class OwnMember implements Actor, AsyncDisposable {
 
   /**
    * Starts the process, and resolves when the member answers and `prepare` has finished. Only then
-   * does `url` accept connections. Rejects with `unavailable` if the process ends first.
+   * does `url` accept connections. Rejects with `unavailable` if the process exits first.
    *
-   * A restarted member may not answer before a majority of its cluster runs. Without `prepare`, this
-   * method therefore resolves after five seconds at the latest, so that the node can start.
+   * A restarted member may not answer before a majority of its cluster runs. Without `prepare`,
+   * this method therefore resolves after five seconds at the latest, so that the node can start.
    */
   async begin(start: MemberStart, prepare?: Prepare): Promise<void> {
     const launched = await this.#launch(start)
@@ -182,7 +190,7 @@ export class OwnMember implements Actor, AsyncDisposable {
     })
   }
 
-  /** Runs a member with data only for `read`; no engine can connect to it. */
+  /** Starts a member that has data, calls `read`, and stops it. No engine can connect to it. */
   async inspect(read: Prepare): Promise<void> {
     await this.#use(await this.#launch({ kind: 'restart' }), read)
     await this.stop()
@@ -203,7 +211,7 @@ export class OwnMember implements Actor, AsyncDisposable {
     }
   }
 
-  /** Resolves when the process of the last start has ended, with the reason and its remedy. */
+  /** Resolves when the most recently started process has exited, with the reason and its remedy. */
   async ended(): Promise<RegistryError> {
     invariant(this.#process !== undefined, 'a member begins before it ends')
     return this.#problemOf(await this.#process.ended)
@@ -293,7 +301,9 @@ export class OwnMember implements Actor, AsyncDisposable {
     return { process, answered: untilAnswers(this.#socket.privateUrl, clock, ended.signal) }
   }
 
-  /** Without its socket, a member is useless, so it is stopped and restarted. */
+  /**
+   * Publishes the socket once the member responds. If that fails, stops the member for a restart.
+   */
   async #publishLater({ process, answered }: Launched): Promise<void> {
     if (!(await answered)) return
     try {
@@ -336,7 +346,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   }
 }
 
-/** Returns the address with an IP address, which etcd needs. Rejects if etcd cannot listen there. */
+/** Resolves the host to an IP address, which etcd requires. Rejects if etcd cannot listen there. */
 async function freeAddress(raft: string): Promise<string> {
   const { hostname, port } = new URL(`tcp://${raft}`)
   try {

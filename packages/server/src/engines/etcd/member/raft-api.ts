@@ -1,5 +1,6 @@
 /**
- * The HTTP requests that a member answers without a majority. Before 3.6, it answers no client then.
+ * The HTTP requests that a member serves without a majority. Before etcd 3.6, a member without a
+ * majority serves no client requests.
  *
  * @module
  */
@@ -25,9 +26,9 @@ export interface RaftRequest {
   readonly url: string
   /** Undefined if the members do not use TLS. */
   readonly tls?: RaftTls | undefined
-  /** Without one, the request has a connection of its own. */
+  /** Without an agent, the request uses a connection of its own. */
   readonly agent?: Agent
-  /** Ends the request. Default: after two seconds. */
+  /** Aborts the request. By default, the request times out after two seconds. */
   readonly signal?: AbortSignal
 }
 
@@ -38,7 +39,7 @@ type Listed = Pick<EtcdMember, 'ID'> & Partial<EtcdMember>
 export async function membersAt(request: RaftRequest): Promise<EtcdMember[] | undefined> {
   const body = await bodyOf(request, '/members')
   return tryOr(undefined, () => {
-    // The ids have 64 bits.
+    // The ids have 64 bits, so quote them to keep `JSON.parse` from rounding them.
     const listed = JSON.parse((body ?? '').replaceAll(/"id":(\d+)/g, '"ID":"$1"')) as Listed[]
     return listed.map(({ ID, name = '', peerURLs = [], isLearner = false }) => {
       return { ID, name, peerURLs, clientURLs: [], isLearner }
@@ -46,7 +47,10 @@ export async function membersAt(request: RaftRequest): Promise<EtcdMember[] | un
   })
 }
 
-/** Whether the cluster of this member answers at its raft port. Another etcd may have the port. */
+/**
+ * Whether the etcd at this member's raft port responds and lists the member. An unrelated etcd may
+ * be using the port.
+ */
 export async function isRunningAt(
   { ID, peerURLs: [url = ''] }: EtcdMember,
   request: Omit<RaftRequest, 'url'>,
@@ -73,18 +77,22 @@ export async function memoryAt(request: RaftRequest): Promise<number | undefined
   return taken === undefined ? undefined : Number(taken) - Number(returned ?? 0)
 }
 
-/** Returns undefined if the member does not answer. */
+/**
+ * Sends a GET request to a member. Returns the body, or undefined unless the member responds with
+ * 200.
+ */
 export async function bodyOf(request: RaftRequest, path: string): Promise<string | undefined> {
   const { url, tls, agent = false, signal = AbortSignal.timeout(ANSWER_WITHIN_MS) } = request
   try {
-    // Only the authority matters: every node has the secret from which it is derived.
+    // Only the CA matters, not the server name: every node has the secret from which the CA is
+    // derived.
     const secure = { agent, signal, ...tls, checkServerIdentity: () => undefined }
     const sent = url.startsWith('unix:')
       ? getPlain({ agent, signal, socketPath: url.slice('unix:'.length), path })
       : url.startsWith('https:')
         ? getSecure(url + path, secure)
         : getPlain(url + path, { agent, signal })
-    // A failure after the headers also ends the answer.
+    // A failure after the headers also ends the response, so it is handled below.
     sent.on('error', () => {})
     const [answer] = (await once(sent, 'response')) as [IncomingMessage]
     const body = await text(answer)

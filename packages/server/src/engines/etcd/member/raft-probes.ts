@@ -1,6 +1,6 @@
 /**
- * Finds out which members run, for a cluster whose nodes run them. Other nodes cannot reach the
- * client sides of such members, so each is asked at its raft port.
+ * Finds out which members are running, in a cluster whose nodes run the members. Other nodes cannot
+ * reach such a member's client socket, so each member is probed at its raft port.
  *
  * @module
  */
@@ -24,7 +24,7 @@ export interface RaftProbesOptions {
 export class RaftProbes implements Actor {
   readonly #options: RaftProbesOptions
   readonly #agent: PlainAgent | SecureAgent
-  /** Consecutive questions without an answer, by the id of the member. */
+  /** The number of consecutive unanswered probes, by member id. */
   readonly #fails = new Map<string, number>()
 
   constructor(options: RaftProbesOptions) {

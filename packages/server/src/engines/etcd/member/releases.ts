@@ -1,5 +1,5 @@
 /**
- * The releases of etcd that a node runs. A release is the first two numbers of a version.
+ * The etcd releases that a node can run. A release is the first two numbers of a version.
  *
  * @module
  */
@@ -8,7 +8,7 @@ export const OLDEST_RELEASE = '3.4'
 /** Later releases run with a warning. */
 export const NEWEST_TESTED = '3.7'
 
-/** Whether a version is at least another one. */
+/** Whether `version` is `oldest` or later. */
 export function isFrom(version: string, oldest: string): boolean {
   return version.localeCompare(oldest, 'en', { numeric: true }) >= 0
 }

@@ -1,5 +1,5 @@
 /**
- * Refuses a program of etcd that would harm its cluster, before it starts. Changes nothing.
+ * Refuses to start an etcd program whose version would harm its cluster. Changes nothing.
  *
  * @module
  */
@@ -28,7 +28,10 @@ export async function assertMayLaunch(options: LaunchOptions): Promise<void> {
   refuse(await launchProblem(options))
 }
 
-/** Returns why the program must not run with the data in the folder; undefined without data. */
+/**
+ * Returns why the program must not run with the data in the folder. Returns undefined if it may
+ * run, or if there is no data.
+ */
 export async function launchProblem(options: LaunchOptions): Promise<string | undefined> {
   const { folder, program, tls } = options
   const stored = await readStored(folder)
@@ -57,7 +60,10 @@ export async function assertMayJoin(
   )
 }
 
-/** Whether a member at etcd 3.5 needs a repair before etcd 3.6. The member may run. */
+/**
+ * Whether a member on etcd 3.5 needs a repair before the upgrade to etcd 3.6. This can be called
+ * while the member is running.
+ */
 export async function needsRepair({ folder, tls }: MemberFolder): Promise<boolean> {
   const stored = await readStored(folder)
   if (!stored || releaseOf(stored.clusterVersion) !== '3.5') return false

@@ -13,7 +13,7 @@ import { bodyOf, type RaftTls } from './raft-api.ts'
 import type { ListedMember } from './version-step.ts'
 
 export interface ClusterFacts {
-  /** For example `3.5.0`: the earliest release among the members, when all of them last ran. */
+  /** The oldest release among the members when they were last all running, for example `3.5.0`. */
   readonly clusterVersion: string
   readonly members: readonly ListedMember[]
 }
@@ -56,7 +56,7 @@ function listed(record: unknown): ListedMember {
   const { id, peerURLs, isLearner, clientURLs } = fieldsOf(record)
   const urls: readonly unknown[] = Array.isArray(peerURLs) ? peerURLs : []
   return {
-    // JSON rounds the 64 bits, but alike in all lists.
+    // JSON parsing rounds the 64-bit id, but in the same way in every list.
     id: Number(id),
     url: urls.map(String).find((url) => url.startsWith('http')) ?? '',
     isLearner: isLearner === true,

@@ -1,5 +1,5 @@
 /**
- * Decides whether a program of etcd may run in a cluster. See "Versions" in `DESIGN.md`.
+ * Decides whether an etcd program may run in a cluster. See "Versions" in `DESIGN.md`.
  *
  * @module
  */
@@ -11,14 +11,17 @@ const READS_DATABASE = '3.6'
 /** These versions add members to the database, but never update them. */
 const FORGETFUL = { from: '3.5.1', before: '3.5.20' }
 
-/** Each member saves its record in the databases of the others when it starts. */
+/**
+ * How to repair an outdated member list. It works because each member saves its record in the other
+ * members' databases when it starts.
+ */
 export const REPAIR =
   'run etcd 3.5.32 or a later 3.5 on all nodes, and then restart each node once more'
 
 /** A member, as the database or a running member lists it. */
 export interface ListedMember {
   readonly id: number
-  /** Its first URL for other members. */
+  /** The member's first peer URL. */
   readonly url: string
   readonly isLearner: boolean
   /** Whether the record was updated after the first start of the member. */
@@ -27,13 +30,19 @@ export interface ListedMember {
 
 export interface VersionStep {
   readonly program: { readonly path: string; readonly version: string }
-  /** The versions of the cluster that the database and other members report. They only grow. */
+  /**
+   * The cluster versions that the database and other members report. A cluster's version only
+   * increases.
+   */
   readonly clusterVersions: readonly string[]
   /** Whether the program would get an outdated list of members from the database. */
   readonly isListOutdated: boolean
 }
 
-/** Returns why the program must not run, and the step that works; undefined if it may run. */
+/**
+ * Returns why the program must not run, together with an upgrade step that works. Returns undefined
+ * if the program may run.
+ */
 export function stepProblem(step: VersionStep): string | undefined {
   const { program, clusterVersions, isListOutdated } = step
   const cluster = clusterRelease(clusterVersions)
@@ -54,7 +63,10 @@ export function stepProblem(step: VersionStep): string | undefined {
   return undefined
 }
 
-/** Undefined for a new cluster, which reports `not_decided` or 3.0 at first. */
+/**
+ * Returns the cluster's release. Returns undefined for a new cluster, which reports `not_decided`
+ * or 3.0 at first.
+ */
 function clusterRelease(versions: readonly string[]): string | undefined {
   return versions
     .filter((version) => /^\d+\.\d+\./.test(version) && isFrom(version, OLDEST_RELEASE))
