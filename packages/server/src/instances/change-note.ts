@@ -1,6 +1,9 @@
 import type { HistoryEventName, RemovalReason } from '@rollcall/protocol'
 
-/** The event for the history, and the reason if the instance disappeared. */
+/**
+ * Describes a change of an instance: the event for its history, and the reason if the instance
+ * disappeared.
+ */
 export interface ChangeNote {
   readonly event: HistoryEventName
   readonly detail?: string

@@ -7,10 +7,16 @@
 /** Interval of the sweeps. It limits how late the plane notices a lapse or a stall. */
 export const TICK_MS = 250
 
-/** A tick that is later than this is a stall of this process, and moves every deadline by the delay. */
+/**
+ * If a tick is late by more than this, the process has stalled, and every deadline moves by the
+ * delay.
+ */
 export const STALL_MS = 1_000
 
-/** After a longer stall the node takes a new incarnation, which is home of no instance. */
+/**
+ * After a stall longer than this, the node starts a new incarnation, which is not yet the home of
+ * any instance.
+ */
 export const LOST_MS = 5_000
 
 /**
@@ -24,10 +30,13 @@ export const HORIZON_MS = 7_200_000
  */
 export const QUIET_MS = HORIZON_MS / 10
 
-/** After this silence a node is removed from the members. */
+/** A node that has been silent for this long is removed from the member list. */
 export const MEMBER_HORIZON_MS = 86_400_000
 
-/** Age of a version at which a renewal at home creates a new one, long before the horizon. */
+/**
+ * When the version of a record reaches this age, a renewal at its home creates a new version, long
+ * before the record would reach the horizon.
+ */
 export const REFRESH_MS = HORIZON_MS / 4
 
 /** Stamps further ahead of the wall clock are merged, but do not advance the hybrid clock. */
@@ -36,7 +45,10 @@ export const FOLLOW_MS = 60_000
 /** Records with stamps further ahead of the wall clock are rejected. */
 export const REFUSE_MS = 86_400_000
 
-/** After this time without a ready peer, the instances of a node count as complete. The default ttl. */
+/**
+ * If no peer is ready, a node treats its instance list as complete after this long. The value
+ * equals the default ttl.
+ */
 export const COMPLETE_AFTER_MS = 90_000
 
 /** Changes of one service within this time are delivered together. */
@@ -45,16 +57,16 @@ export const COALESCE_MS = 20
 /** Share of a set that can be removed at once, or per ttl while the set is protected. */
 export const LOSS_RATIO = 0.15
 
-/** This many losses are always removed at once. */
+/** A net loss of up to this many instances is always removed at once. */
 export const LOSS_FREE = 3
 
-/** A smaller set has no protection of its own. */
+/** A set with fewer instances than this has no protection of its own. */
 export const PROTECTED_SIZE_MIN = 10
 
 /** While a member is lost, a client that uses several nodes may be silent for this many ttls. */
 export const GRACE_TTLS = 3
 
-/** A node that is catching up with its peers hides an instance up to this much later. */
+/** A node that is catching up with its peers delays hiding an instance by at most this long. */
 export const CATCH_UP_MAX_MS = 600_000
 
 /** After this many renewals at one node, a client no longer counts as using several nodes. */
@@ -87,5 +99,5 @@ export const SWEEP_VISITS_MAX = 262_144
 /** A cancel is answered when a peer has acknowledged it, or after this time. */
 export const SHIP_WAIT_MS = 200
 
-/** An unknown plane time. */
+/** Stands for a plane time that is not known. */
 export const UNKNOWN = -1

@@ -1,10 +1,11 @@
 /**
- * A time for answers that never goes back, on any node. A client can compare the times of answers from
- * several nodes, even if their clocks differ or have been corrected.
+ * A clock for the times in answers, which never go backwards on any node. A client can compare the
+ * times in answers from several nodes, even if their wall clocks differ or have been corrected.
  *
- * It follows the wall clock that is furthest ahead. A clock that is more than a minute ahead counts only
- * on a node that has used it for an answer, so that a wrong clock which no client has seen leaves no
- * trace. From its first use on, the time goes to the peers and to the disk (`warm-start/leading-file.ts`).
+ * The leading clock follows the wall clock that is furthest ahead. A wall clock that is more than a
+ * minute ahead is followed only if its node has used it for an answer, so a wrong clock that no
+ * client has seen has no effect. Once the time has been used, it is sent to the peers and saved to
+ * disk (`warm-start/leading-file.ts`).
  *
  * @module
  */
@@ -14,8 +15,9 @@ import { FOLLOW_MS } from './constants.ts'
 import { LAST_WALL_MS } from './record/record-check.ts'
 
 /**
- * A lead that no clock confirms any longer shrinks, since it is lost with the last disk. Its last minute
- * shrinks slowly, so that a node stays close to a peer between two messages.
+ * The speed of the leading clock while it is ahead of all wall clocks. The lead has to shrink,
+ * because it would be lost together with the last disk that stores it. The last minute of the lead
+ * shrinks slowly (`near`), so that a node stays close to a peer between two messages.
  */
 const RATE = { near: 255 / 256, far: 1 / 2 }
 /** A greater step forward counts as a leap. */
@@ -24,7 +26,10 @@ const LEAP_MS = 1_000
 type Times = Pick<Clock, 'wallMs' | 'monotonicMs'>
 
 export class LeadingClock {
-  /** A stored `sharedMs` has become outdated: the time is used for the first time, or has leapt. */
+  /**
+   * Notified when a stored `sharedMs` becomes outdated, because the time is used for the first time
+   * or has leapt forward.
+   */
   readonly leaps = new Listeners()
   readonly #clock: Times
   #wallMs = 0
@@ -48,12 +53,14 @@ export class LeadingClock {
     return this.#isShared ? this.#share(this.#isRead ? this.#clock.wallMs() : 0) : undefined
   }
 
-  /** Takes what `sharedMs` has returned on a peer or in an earlier process, `agoMs` ago. */
+  /**
+   * Advances to a value that `sharedMs` returned `agoMs` ago, on a peer or in an earlier process.
+   */
   follow(sharedMs: number | undefined, agoMs: number = 0): void {
     if (sharedMs !== undefined) this.#share(this.#later(sharedMs, agoMs))
   }
 
-  /** Takes the wall time in a message of a peer. */
+  /** Advances to the wall time in a peer's message, unless that time is too far ahead. */
   hear(wallMs: number): void {
     if (wallMs <= this.#clock.wallMs() + FOLLOW_MS) this.#advanceTo(wallMs)
   }
@@ -75,7 +82,7 @@ export class LeadingClock {
     if (isLeap && this.#isShared) this.leaps.notify()
   }
 
-  /** Returns how far a time has run by itself. */
+  /** Returns the time that `timeMs` reaches after `passedMs`, if no wall clock advances it. */
   #later(timeMs: number, passedMs: number): number {
     const farMs = Math.max(timeMs + RATE.far * passedMs, this.#clock.wallMs() + FOLLOW_MS)
     return Math.min(timeMs + RATE.near * passedMs, farMs)

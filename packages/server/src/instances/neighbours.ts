@@ -14,14 +14,14 @@ import type { Origin } from './record/stamp.ts'
 export interface Reach {
   /** True while this node hears fewer than half of the members. */
   readonly isCutOff: boolean
-  /** True in the first two hours of that time, in which this node removes no instance. */
+  /** True in the first two hours of being cut off, during which this node removes no instance. */
   readonly isHolding: boolean
   /** True while a member is lost. */
   readonly missesMember: boolean
 }
 
 export interface Neighbours {
-  /** The standing of a home other than the current incarnation of this node. */
+  /** Returns the standing of a home, which must not be the current incarnation of this node. */
   standing(home: Origin): Exclude<HomeStanding, 'own'>
   /** Plane time at which a home was lost. */
   lostAtMs(home: Origin, nowMs: number): number
@@ -35,9 +35,12 @@ export interface Neighbours {
   wrote(entry: Entry, lifeOnly: boolean): void
   /** Forwards a renewal to the home of an entry. Returns false when this node has to claim the entry instead. */
   forward(entry: Entry, nowMs: number): boolean
-  /** Calls `done` when a peer has the current state of an entry, or at once without peers. Returns a function that cancels the call. */
+  /**
+   * Calls `done` when a peer has the current state of an entry, or at once if there are no peers.
+   * Returns a function that cancels the call.
+   */
   whenShipped(entry: Entry, done: () => void): () => void
-  /** Drops the waiting renewal of an entry. */
+  /** Drops the renewal of an entry that is waiting to be forwarded. */
   forget(entry: Entry): void
   /** Called when the records on disk are in the table. */
   loaded(): void

@@ -50,7 +50,7 @@ import { Protection } from './protection/protection.ts'
 import { wallMsOf, type Origin } from './record/stamp.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
 
-/** `before` is undefined for an instance that has appeared. */
+/** The arguments of a status change. `before` is undefined if the instance has just appeared. */
 type StatusEvent = [entry: Entry, before: InstanceStatus | undefined, note: ChangeNote | undefined]
 
 export class PlaneCore {
@@ -67,22 +67,25 @@ export class PlaneCore {
   readonly completeness: Completeness
   readonly memory = new Memory()
   readonly lapseLog: LapseLog
-  /** An instance has appeared, disappeared or ended, or has other content or another override. */
+  /** Notified when an instance appears, disappears or ends, or its content or override changes. */
   readonly changes = new Listeners<[Entry]>()
   /** Like `changes`, for entries that are or were persistent. */
   readonly persistentChanges = new Listeners<[Entry]>()
-  /** Clients see an instance with another status, or protection begins or stops to hold it. */
+  /** Notified when the status that clients see changes, or a hold by protection starts or ends. */
   readonly statusChanges = new Listeners<StatusEvent>()
   readonly zoneWrites = new Listeners<[ZoneWrite]>()
-  /** Of the instances with checks. A field of the entry would cost memory for every instance. */
+  /**
+   * The last report of each instance that has checks. It is not a field of `Entry`, because a field
+   * would cost memory for every instance.
+   */
   readonly lastReports = new WeakMap<Entry, LastBeat>()
   readonly tombstones: Tombstones
-  /** The instances that other zones no longer list. They displace no tombstone of this zone. */
+  /** Tombstones of instances that other zones no longer list. They displace no local tombstone. */
   readonly remoteTombstones: Tombstones<RemoteEntry>
   readonly histories: Histories
   liveCount = 0
   shownCount = 0
-  /** Services with a visible instance. */
+  /** The number of services that have a visible instance. */
   shownServices = 0
   /** Grows when a service gets its first visible instance, or loses its last. */
   listRevision = 0
@@ -129,7 +132,9 @@ export class PlaneCore {
     return this.#neighbours
   }
 
-  /** Connects the plane to the other nodes, before it is used. Their replicator needs the plane first. */
+  /**
+   * Connects the plane to the other nodes before it is used. The replicator needs the plane first.
+   */
   connect(neighbours: Neighbours): void {
     this.#neighbours = neighbours
   }
@@ -240,7 +245,9 @@ export class PlaneCore {
     this.hold(entry, 'this node reaches fewer than half of the members')
   }
 
-  /** Schedules the removal of a tombstone in `leftMs`. The oldest may have to make room for it. */
+  /**
+   * Schedules a tombstone's removal in `leftMs`. The oldest tombstone may be dropped to make room.
+   */
   scheduleTombstone(entry: Entry, nowMs: number, leftMs = HORIZON_MS): void {
     // A tombstone from disk may be past the horizon, but must last until `reviewAged` sees it.
     const keptMs = this.memory.aged.has(entry) ? HORIZON_MS : leftMs
@@ -304,8 +311,8 @@ export class PlaneCore {
   }
 
   /**
-   * Updates the two sets of protection: that of the service has all visible entries, and that of
-   * the node those about which this node decides.
+   * Updates the two protection sets. The service's set has all its visible entries, and the node's
+   * set has the entries whose lapse this node decides.
    */
   updateProtection(entry: Entry): void {
     const isCounted = entry.isShown() && this.canLapse(entry)

@@ -9,17 +9,23 @@ import type { Metrics } from '../telemetry/index.ts'
 import type { Aliases } from './names/name-index.ts'
 import type { InstanceKey } from './record/instance-key.ts'
 
-/** The definitions of persistent instances, which a cancel has to remove. The catalog stores them. */
+/**
+ * The definitions of persistent instances, stored in the catalog. Cancelling a persistent instance
+ * must also remove its definition.
+ */
 export interface DefinitionStore {
   get(key: InstanceKey): object | undefined
-  /** With `ifRevision`, it has no effect on a definition that has changed since. */
+  /**
+   * Removes a definition. With `ifRevision`, a definition that has changed since that revision is
+   * kept.
+   */
   remove(key: InstanceKey, ifRevision?: number): Promise<void>
 }
 
 export interface PlaneLimits {
-  /** Live instances on this node. */
+  /** The maximum number of live instances on this node. */
   readonly instancesMax: number
-  /** When it is reached, the node drops the oldest tombstone early. */
+  /** The maximum number of tombstones. At this limit, the node drops the oldest tombstone early. */
   readonly tombstonesMax: number
   readonly changeRingSize: number
   readonly defaultTtlMs: number
@@ -30,7 +36,10 @@ export interface PlaneOptions {
   readonly node: string
   readonly env: string
   readonly zone: string
-  /** Which sites a caller gets, if its protocol cannot prefer one. */
+  /**
+   * The sites whose instances a caller gets, if the caller's protocol cannot express a preference
+   * for a site.
+   */
   readonly sites: 'all' | 'own-first' | 'own'
   readonly clock: Clock
   readonly random: Random

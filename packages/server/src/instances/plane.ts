@@ -71,14 +71,14 @@ export interface BeatOutcome {
 }
 
 export class InstancePlane implements Actor {
-  /** Records nothing before its `begin` is called. */
+  /** The timeline of status changes. It records nothing until its `begin` is called. */
   readonly timeline: Timeline
   readonly persistent: PersistentRecords
   readonly names: ServiceNames
   readonly cancels: Cancels
   /** The state, for the other parts of the plane. */
   readonly core: PlaneCore
-  /** A sweep that needs more than one turn of the event loop. */
+  /** The sweep in progress, if it needs more than one turn of the event loop. */
   #sweep: Generator<void> | undefined
   #tickedAtMs = 0
 
@@ -135,7 +135,7 @@ export class InstancePlane implements Actor {
     return this.core.leading.nowMs()
   }
 
-  /** Merges records from a disk that is `downMs` old, in one or more calls. Must be done before the node serves clients. */
+  /** Merges records that were saved `downMs` ago. All calls must come before the node serves. */
   load(instances: Iterable<StoredInstance>, downMs = 0): LoadTally {
     return load(this.core, instances, downMs)
   }
@@ -169,12 +169,12 @@ export class InstancePlane implements Actor {
     return resolve(this.core, ref)
   }
 
-  /** Renews a live instance and returns its home node. Returns undefined for any other. Throws `ambiguous_zone`. */
+  /** Returns the home after a renewal, or undefined if not live. Throws `ambiguous_zone`. */
   renewLive(ref: InstanceRef): string | undefined {
     return renewLive(this.core, ref)?.record.life?.home.node
   }
 
-  /** Returns the home node of the instance. Throws `instance_not_found`, `superseded`, `ambiguous_zone`. */
+  /** Renews and returns the home. Throws `instance_not_found`, `superseded`, `ambiguous_zone`. */
   renew(ref: InstanceRef, expected: ExpectedRegistration = {}): { readonly home: string } {
     const renewal = renew(this.core, ref, expected)
     if (renewal.outcome === 'missing') throw instanceNotFound(ref)
@@ -184,8 +184,8 @@ export class InstancePlane implements Actor {
   }
 
   /**
-   * The heartbeat of a protocol whose clients report no health: it also makes their instance `up`.
-   * Without a protocol, it only renews. Returns undefined for an unknown instance. Throws `ambiguous_zone`.
+   * Renews an instance, and sets it to `up`, since clients of this protocol report no health.
+   * Without `protocol`, only renews. Returns undefined if it is unknown. Throws `ambiguous_zone`.
    */
   beat(ref: InstanceRef, protocol?: Protocol): BeatOutcome | undefined {
     const renewal = renew(this.core, ref, {})
@@ -249,7 +249,7 @@ export class InstancePlane implements Actor {
     return cancelAnywhere(this, ref, { processStartMs, ...context })
   }
 
-  /** The other zones with instances of a service that this node does not copy. */
+  /** The other zones that have instances of a service, if this node does not copy that service. */
   zonesWith(key: ServiceKey): readonly ZoneView[] {
     return this.core.neighbours.zones?.views(key) ?? []
   }
@@ -283,7 +283,7 @@ export class InstancePlane implements Actor {
     return this.core.feed.revision
   }
 
-  /** Changes whenever `list` may name other services, unless its query has `isOwn` or `withEmpty`. */
+  /** Changes when `list` may return other services. Does not cover `isOwn` or `withEmpty`. */
   get listRevision(): number {
     return this.core.listRevision
   }
@@ -293,12 +293,15 @@ export class InstancePlane implements Actor {
     return this.core.feed.servicesSince(revision)
   }
 
-  /** For a cache that callers share: tests whether the caller may read a service. Undefined: it may read all. */
+  /**
+   * Returns a test of whether the caller may read a service, for use with a cache that several
+   * callers share. Undefined means that the caller may read all services.
+   */
   readable(_env: string): ((service: string) => boolean) | undefined {
     return undefined
   }
 
-  /** Why its lists may lack live instances; undefined when they are complete. */
+  /** Why this node's lists may lack live instances; undefined when they are complete. */
   get gap(): Gap['reason'] | undefined {
     return gapOf(this.core)?.reason
   }
@@ -335,7 +338,7 @@ export class InstancePlane implements Actor {
     return elsewhere(this.core, key)
   }
 
-  /** Throws `instance_not_found`, `ambiguous_zone`. */
+  /** Returns a visible instance. Throws `instance_not_found` or `ambiguous_zone`. */
   instance(ref: InstanceRef): { instance: ShownInstance; lastRenewedAtMs: number | undefined } {
     const entry = findShown(this.core, ref)
     if (entry?.isShown() !== true) throw instanceNotFound(ref)

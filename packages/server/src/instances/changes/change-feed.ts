@@ -14,9 +14,12 @@ import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
 import { COALESCE_MS } from '../constants.ts'
 import type { Entry, ServiceTable } from '../table/entry.ts'
 
-/** After more changes, reading all services is about as fast as finding the changed ones. */
+/**
+ * After more changes than this, reading all services is about as fast as finding the changed
+ * services.
+ */
 const SERVICES_SINCE_MAX = 4_096
-/** A change, and its slot in the ring. */
+/** The memory used by a change and its slot in the ring. */
 const CHANGE_BYTES = 72
 
 interface Change {
@@ -25,7 +28,10 @@ interface Change {
   readonly reason: RemovalReason | undefined
   /** The previous revision of the service. It links the changes of one service. */
   readonly previous: number
-  /** Includes the entry, if only the changes up to this one refer to it. */
+  /**
+   * The memory counted for this change. It includes the entry if the entry has left the table and
+   * this is its last change.
+   */
   bytes: number
 }
 
@@ -46,7 +52,7 @@ interface Topic {
   /** The revisions of the first and the last pending change. */
   first: number
   revision: number
-  /** Stops the timer of an open window. */
+  /** Stops the timer that delays delivery while changes are being batched. */
   cancel: (() => void) | undefined
 }
 
@@ -145,7 +151,10 @@ export class ChangeFeed implements MemoryHolder {
     }
   }
 
-  /** Calls `listener` during each change of any service. It must not read the plane yet. */
+  /**
+   * Calls `listener` during each change of any service. The listener must not read the plane,
+   * because the change is still in progress.
+   */
   subscribeAll(listener: AnyChangeListener): () => void {
     return this.#ofAll.add(listener)
   }
@@ -234,7 +243,8 @@ export class ChangeFeed implements MemoryHolder {
     if (!topic.pending) return
     const changes = { revision: topic.revision, changed: topic.pending.changed }
     topic.pending = undefined
-    // Over a copy: a listener that is added during the delivery must not receive these changes.
+    // Iterate over a copy: a listener that is added during the delivery must not receive these
+    // changes.
     for (const listener of Array.from(topic.listeners)) {
       if (topic.listeners.has(listener)) listener(changes)
     }

@@ -18,7 +18,10 @@ export type Resumption =
 
 const TOKEN = /^([0-9a-z]{1,11})\.([0-9a-z]{1,11})\.(\S{1,128})$/
 
-/** Takes a token of any node. Throws `invalid_argument` for any other text. */
+/**
+ * Returns the changes of a service since `token`, or tells the watcher to start over. Accepts a
+ * token from any node, and throws `invalid_argument` for any other text.
+ */
 export function resume(core: PlaneCore, key: ServiceKey, token: string): Resumption {
   const [, incText = '', revisionText = '', node] = TOKEN.exec(token) ?? []
   if (node === undefined)

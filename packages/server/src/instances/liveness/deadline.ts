@@ -1,5 +1,5 @@
 /**
- * The duties of a home for its instances: it holds the deadline, and keeps the version fresh.
+ * What a home does for its instances: it tracks their deadlines and refreshes their versions.
  *
  * @module
  */

@@ -14,8 +14,8 @@ import type { PlaneCore } from '../plane-core.ts'
 import { forbidsProtection, policyOf } from '../protection/protection.ts'
 
 /**
- * Keeps an entry visible after its time ended at `dueAtMs`, if its renewals may have gone to an
- * unreachable node. Returns whether it did, and then has scheduled the next step.
+ * Keeps an entry visible past its expiry at `dueAtMs`, if its renewals may have gone to an
+ * unreachable node. Returns true if the entry was kept; its next step is then already scheduled.
  */
 export function postponeLapse(
   core: PlaneCore,
@@ -36,8 +36,9 @@ export function postponeLapse(
 }
 
 /**
- * Peers remove a record from their digests before the horizon, so this node must do so for a held
- * one too. Nothing else is scheduled: all entries are visited when the isolation ends.
+ * Peers remove a record from their digests shortly before the horizon, so this node must do the
+ * same for a held record. Nothing else is scheduled, because all entries are visited when the
+ * isolation ends.
  */
 function ageOutOfDigest(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (!entry.inDigest) return

@@ -60,7 +60,7 @@ export class LapseLog {
     this.#collect()
   }
 
-  /** Collects an instance of a lost node that is hidden. */
+  /** Records that an instance was hidden because its home is lost. */
   hidden(entry: Entry): void {
     add(this.#hidden, entry)
     this.#collect()

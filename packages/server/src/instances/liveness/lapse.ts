@@ -1,5 +1,6 @@
 /**
- * Events without a request: deadlines pass, homes are lost, records age, the event loop stalls.
+ * Handles the events that no request causes: deadlines pass, homes are lost, records age, and the
+ * event loop stalls.
  *
  * @module
  */
@@ -20,8 +21,9 @@ import type { PlaneCore } from '../plane-core.ts'
 import { isLive, type Life } from '../record/record.ts'
 
 /**
- * Handles entries of changed homes and entries that are due. Protection then decides about all
- * lapsed entries together. Yields after each step; anything may happen to the plane in between.
+ * Handles the entries whose home has changed its standing, and the entries that are due. Protection
+ * then decides about all lapsed entries together. Yields after each step, and the plane may change
+ * in any way between steps.
  */
 export function* sweep(core: PlaneCore): Generator<void> {
   const { homes, wheel, time } = core
@@ -133,7 +135,10 @@ export function reincarnateAfter(core: PlaneCore, inc: number): void {
   if (core.stamps.startAfter(inc).inc > inc) startIncarnation(core)
 }
 
-/** Starts a new incarnation. Its earlier instances stay visible for one more ttl, in which a renewal at any node claims them. */
+/**
+ * Starts a new incarnation. The instances of the previous incarnation stay visible for one more
+ * ttl, during which a renewal at any node claims them.
+ */
 function startIncarnation(core: PlaneCore): void {
   core.neighbours.fenced()
   for (const entry of core.protection.clearLapses()) {
@@ -145,7 +150,7 @@ function startIncarnation(core: PlaneCore): void {
   for (const entry of core.table.entries()) {
     entry.lastRenewalMs = UNKNOWN
     if (!isLive(entry.record) || entry.hidden) continue
-    // The records of nodes never lapse. That of this node moves to the new incarnation.
+    // The records of nodes never lapse. This node's own record moves to the new incarnation.
     if (!core.canLapse(entry)) {
       if (entry.record.life.home.node === core.options.node) core.adopt(entry)
       continue

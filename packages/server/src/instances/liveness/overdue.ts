@@ -1,6 +1,6 @@
 /**
- * Decides whether the heartbeat of an instance is overdue. It is computed for each question, so it
- * is no change for watchers, and needs no timer.
+ * Decides whether the heartbeat of an instance is overdue. The result is computed on request, so it
+ * needs no timer and is not reported to watchers as a change.
  *
  * @module
  */
@@ -10,7 +10,10 @@ import type { PlaneCore } from '../plane-core.ts'
 import type { LiveRecord } from '../record/record.ts'
 import { Entry, type LastBeat, type ShownInstance } from '../table/entry.ts'
 
-/** The heartbeats of an instance have stopped. Durations mean the same on every node. */
+/**
+ * Describes an instance whose heartbeats have stopped. It uses durations, because they mean the
+ * same on every node.
+ */
 export interface Silence {
   /** The time since the last heartbeat. Absent if the node that received it is lost. */
   readonly forMs?: number
@@ -18,20 +21,32 @@ export interface Silence {
   readonly leftMs: number
 }
 
-/** `elsewhere`: only its home knows. Undefined: its heartbeats arrive, or none are expected here. */
+/**
+ * What this node knows about the heartbeats of an instance. `elsewhere` means that only its home
+ * knows. Undefined means that the heartbeats arrive, or that this node expects none.
+ */
 export type Heard = Silence | 'elsewhere' | undefined
 
-/** Shares of the ttl. Most clients renew after a third of it, and all after half at the latest. */
+/**
+ * The fraction of the ttl after which a heartbeat is overdue. Most clients renew after a third of
+ * the ttl, and all renew after half of it at the latest.
+ */
 const OVERDUE_SHARE = 0.5
-/** Reports of checks follow no convention, and Spring sends them after two thirds. */
+/**
+ * The same fraction for the reports of TTL checks. Their interval follows no convention, and Spring
+ * sends them after two thirds of the ttl.
+ */
 const REPORT_OVERDUE_SHARE = 0.75
 const OVERDUE_SHARE_MAX = 0.9
 /** A client that is slower than expected is overdue after this multiple of its last interval. */
 const GAP_FACTOR = 1.25
-/** For a heartbeat that another node is still forwarding. */
+/** Extra time for a heartbeat that another node is still forwarding. */
 const TRAVEL_MS = 1_000
 
-/** Call it when a client has renewed a persistent instance, here or at a node that has forwarded it. */
+/**
+ * Records the report of a check. Call it when a client has renewed a persistent instance, at this
+ * node or at a node that forwarded the renewal.
+ */
 export function noteReport(core: PlaneCore, entry: Entry, atMs: number): void {
   const checks = entry.record.content?.persistence?.checks
   if (!checks) return
@@ -55,13 +70,17 @@ export function heardOf(core: PlaneCore, entry: ShownInstance): Heard {
     return isOverdue ? { forMs, leftMs: Math.max(0, ttlMs - forMs) } : undefined
   }
   if (entry.hideAtMs === UNKNOWN) return 'elsewhere'
-  // The home is lost. A client that is alive has made another node the home by now.
+  // The home is lost. A live client would have renewed at another node by now, making that node the
+  // home.
   const leftMs = Math.max(0, entry.hideAtMs - nowMs)
   const isOverdue = !persistence && ttlMs - leftMs > overdueAfterMs(ttlMs, OVERDUE_SHARE, 0)
   return isOverdue ? { leftMs } : undefined
 }
 
-/** A node renews a persistent instance. Only the reports of its first TTL check are heartbeats. */
+/**
+ * Returns the ttl within which the client must send a heartbeat. A persistent instance is renewed
+ * by a node, so only the reports of its first TTL check count as heartbeats.
+ */
 function heartbeatTtlMs({ content: { persistence, ttlMs } }: LiveRecord): number | undefined {
   if (!persistence) return ttlMs
   const check = persistence.checks?.find((one) => one.ttlMs !== undefined)

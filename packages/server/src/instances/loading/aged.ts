@@ -1,6 +1,7 @@
 /**
- * Decides about records from disk that are too old for syncs. If the peers ran in the meantime, such
- * a record has ended. If all nodes were down, it is the latest state, and gets a new date.
+ * Decides what happens to records from disk that are too old for syncs. If the peers were running
+ * in the meantime, such a record has ended. If all nodes were down, the record is the latest state
+ * and gets a new date.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { scheduleOrphan } from '../liveness/orphans.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive, withVersion } from '../record/record.ts'
 
-/** Call it after a sync, for each entry in `memory.aged`. */
+/** Drops, keeps or redates an old record. Call it after a sync, for each entry in `memory.aged`. */
 export function reviewAged(core: PlaneCore, entry: Entry): void {
   const { memory } = core
   if (!core.isNearHorizon(entry)) {

@@ -24,15 +24,21 @@ import {
 import { compareStamps, stampAt, wallMsOf } from '../record/stamp.ts'
 
 export interface LoadTally {
-  /** Records that the table lacked, or had in an earlier version. */
+  /** The number of records that the table lacked, or had in an earlier version. */
   readonly loaded: number
-  /** Records with a stamp too far ahead of the wall clock, and records that are never loaded. */
+  /**
+   * The number of records whose stamp is too far ahead of the wall clock, or whose kind is never
+   * loaded.
+   */
   readonly refused: number
-  /** Records beyond `instancesMax`. */
+  /** The number of records that were not loaded because of `instancesMax`. */
   readonly leftOut: number
 }
 
-/** Merges records into the table, and sends the new ones to the peers. `downMs`: the age of the disk. */
+/**
+ * Merges records into the table, and sends the new records to the peers. `downMs` is the time since
+ * they were saved.
+ */
 export function load(core: PlaneCore, instances: Iterable<StoredInstance>, downMs = 0): LoadTally {
   const nowMs = core.time.nowMs()
   const lastStamp = stampAt(core.options.clock.wallMs() + REFUSE_MS)
@@ -87,8 +93,8 @@ function currentParts(
 }
 
 /**
- * Equal lifetimes are not enough: after a tombstone was dropped, the client may have registered
- * again with the same process start.
+ * Whether two records describe the same registration. Equal lifetimes are not enough: after a
+ * tombstone was dropped, the client may have registered again with the same process start.
  */
 function isSameLife({ life }: InstanceRecord, known: InstanceRecord): boolean {
   if (!life || !known.life || compareStamps(life.lifetime, known.life.lifetime) !== 0) return false

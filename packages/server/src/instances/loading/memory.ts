@@ -1,7 +1,7 @@
 /**
- * Tracks how far back this node and its peers have dropped records. A starting node needs that for
- * a record on its disk that a peer lacks: either the peer never received it, or it ended so long
- * ago that the peer has dropped the tombstone.
+ * Tracks the time up to which this node and its peers have dropped records. A starting node needs
+ * this time when its disk has a record that a peer lacks: either the peer never received the
+ * record, or the record ended so long ago that the peer has dropped the tombstone.
  *
  * @module
  */
@@ -14,7 +14,10 @@ import { wallMsOf, type Stamp } from '../record/stamp.ts'
 
 /** The part of the memory that survives a restart. */
 export interface KeptMemory {
-  /** Epoch milliseconds of the latest record that this node or a peer has dropped; 0 without one. */
+  /**
+   * Epoch milliseconds of the latest record that this node or a peer has dropped; 0 if no record
+   * was dropped.
+   */
   readonly forgottenMs: number
   /** The number of other nodes in the zone. */
   readonly peerCount: number
@@ -27,7 +30,7 @@ export class Memory implements KeptMemory {
   peerCount = 0
   /** The greatest `forgottenMs` of the peers that this process has synchronized with. */
   peersForgottenMs = 0
-  /** The longest time for which one of these peers had accepted renewals. */
+  /** The longest time for which any of these peers had been accepting renewals. */
   peersServedMs = 0
   /** True until the records on disk are in the table. */
   isLoading = false
@@ -37,7 +40,7 @@ export class Memory implements KeptMemory {
   readonly aged = new Set<Entry>()
   readonly peerCountChanges = new Listeners()
 
-  /** Call it when syncs no longer contain a record. */
+  /** Notes that a record was dropped. Call it when syncs no longer include the record. */
   forget(record: InstanceRecord): void {
     this.forgottenMs = Math.max(this.forgottenMs, writtenMs(record))
   }
@@ -59,7 +62,10 @@ export function isLatest(
   return !memory.hasUnmetPeers || stamp?.by === stamps.origin
 }
 
-/** Epoch milliseconds of the last version of a life. For a record without one, of its override. */
+/**
+ * Returns when the life of a record was last written, in epoch milliseconds. For a record without a
+ * life, returns the time of its override.
+ */
 function writtenMs({ life, override }: InstanceRecord): number {
   if (life) return Math.max(wallMsOf(life.lifeVersion), life.tombAtMs)
   return override ? wallMsOf(override.over) : 0

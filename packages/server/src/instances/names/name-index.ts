@@ -1,6 +1,7 @@
 /**
- * The one index of the names under which clients find a service: its name in any spelling, the aliases
- * of its visible instances, and the ends of a name with dots. All keys are results of `foldName`.
+ * The index of all names under which clients find a service: its name in any spelling, the aliases
+ * of its visible instances, and the suffixes of a name with dots. All keys are results of
+ * `foldName`.
  *
  * @module
  */
@@ -45,17 +46,17 @@ class ServicesByKey {
   }
 }
 
-/** Covers all envs. */
+/** Finds services by name, alias or name suffix, across all envs. */
 export class NameIndex {
   readonly byName = new ServicesByKey()
   readonly byAlias = new ServicesByKey()
-  /** See `foldedEnds`. */
+  /** Services by the suffixes of their names. See `foldedEnds`. */
   readonly byEnd = new ServicesByKey()
-  /** An instance that has or had this alias may have changed. */
+  /** Notified when an instance that has or had this alias may have changed. */
   readonly aliasChanges = new Listeners<[key: string]>()
-  /** Only the visible entries that have aliases. */
+  /** The aliases of each visible entry that has any. */
   readonly #aliases = new Map<Entry, readonly string[]>()
-  /** Only the visible entries from which aliases were omitted. */
+  /** The omitted aliases of each visible entry that has any. */
   readonly #omitted = new Map<Entry, readonly string[]>()
   readonly #reader: Aliases
 
@@ -78,7 +79,10 @@ export class NameIndex {
     this.byEnd.count(foldedEnds(name), service, by)
   }
 
-  /** Call it after each change of an entry, with the result of `shownForeign` before the change. */
+  /**
+   * Updates the aliases of an entry. Call it after each change of the entry, and pass what
+   * `shownForeign` returned before the change.
+   */
   follow(entry: Entry, foreignBefore: string): void {
     const { service } = entry
     const foreign = shownForeign(entry)

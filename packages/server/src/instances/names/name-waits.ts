@@ -9,7 +9,7 @@ import { foldName } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { PlaneCore } from '../plane-core.ts'
 
-/** The least pause between two rounds of wake-ups. */
+/** The minimum pause between two rounds of wake-ups. */
 export const PAUSE_MS = 20
 /** After a slow round, the pause is this multiple of its duration. */
 const PAUSE_PER_ROUND = 4
@@ -35,8 +35,8 @@ export class NameWaits {
   }
 
   /**
-   * Calls `wake` soon after a change of the instances with this name or alias in the default env, or
-   * without a name after any change there. Some calls come without such a change.
+   * Calls `wake` soon after an instance with this name or alias changes in the default env. Without
+   * a name, any change in that env counts. Spurious calls are possible.
    */
   listen(name: string | undefined, wake: () => void): () => void {
     return name === undefined ? this.#ofAll.add(ALL, wake) : this.#ofOne.add(foldName(name), wake)

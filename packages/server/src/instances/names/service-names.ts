@@ -11,15 +11,21 @@ import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'
 import { refAtAddress, type OwnKind } from '../table/find.ts'
 import { NameWaits } from './name-waits.ts'
 
-/** Limits the work for a query of DNS. */
+/** The maximum number of services for `endingIn`. It limits the work for a DNS query. */
 const BELOW_MAX = 64
 
-/** Returns a text that is equal for stored names that differ only in case: their original in capitals. */
+/**
+ * Returns the original form of a stored name in uppercase, so that names that differ only in case
+ * compare as equal.
+ */
 export function inCapitals(stored: string): string {
   return originalName(stored).toUpperCase()
 }
 
-/** Results may have no visible instance. They are sorted with lower case before capitals. */
+/**
+ * Looks up services by their different names. The results may include services without a visible
+ * instance, and are sorted with lowercase before uppercase.
+ */
 export class ServiceNames {
   readonly #core: PlaneCore
   readonly #waits: NameWaits
@@ -42,7 +48,10 @@ export class ServiceNames {
     return keysOf(inEnv(this.#core.table.names.byName.of(key.service), key))
   }
 
-  /** The services with an instance that has this alias. A reserved name is no alias. */
+  /**
+   * Returns the services that have an instance with this alias. A reserved name never counts as an
+   * alias.
+   */
   withAlias(key: ServiceKey): ServiceKey[] {
     const found = inEnv(this.#core.table.names.byAlias.of(key.service), key)
     const isOfRegistry =
@@ -50,7 +59,10 @@ export class ServiceNames {
     return isOfRegistry ? [] : keysOf(found)
   }
 
-  /** The services with a longer name that ends in this one after a dot. Undefined if they are many. */
+  /**
+   * Returns the services whose name ends with a dot and the given name. Returns undefined if there
+   * are more than `BELOW_MAX`.
+   */
   endingIn(key: ServiceKey): ServiceKey[] | undefined {
     const found: ServiceTable[] = []
     for (const one of this.#core.table.names.byEnd.of(key.service)) {
@@ -60,8 +72,9 @@ export class ServiceNames {
   }
 
   /**
-   * Finds a visible instance of a service in any case, for a protocol without zones. Nodes of two zones
-   * may accept the same registration at once, so the zone of this node comes first.
+   * Finds a visible instance for a protocol without zones, ignoring the case of the service name.
+   * Nodes of two zones may accept the same registration at once, so the zone of this node is
+   * preferred.
    */
   instance(
     ref: Omit<InstanceRef, 'zone'>,

@@ -17,7 +17,7 @@ import type { Stamp } from '../record/stamp.ts'
 export interface LossSetOptions {
   /** The longest ttl of its members. The set remembers events for twice this time. */
   readonly ttlMs: number
-  /** Maximum duration of the protection, for a ttl. */
+  /** Returns the maximum duration of the protection for a given ttl. */
   readonly ceilingMs: (ttlMs: number) => number
 }
 
@@ -31,7 +31,7 @@ interface Counted {
 export class LossSet<Entry extends Counted> {
   /** Lapsed members that were not removed. */
   readonly held = new Set<Entry>()
-  /** The last request of an operator to end the protection that this node has handled. */
+  /** The stamp of the last operator request to end the protection that this node has handled. */
   endedBy: Stamp | undefined
   readonly #ceilingMs: (ttlMs: number) => number
   #ttlMs: number
@@ -115,8 +115,9 @@ export class LossSet<Entry extends Counted> {
   }
 
   /**
-   * Removes a lapsed member. Does not count it as a loss if an operator decided (`overruled`), or
-   * if protection has reached its maximum duration. Otherwise it would delay later removals.
+   * Removes a lapsed member. The removal does not count as a loss if an operator decided it
+   * (`overruled`), or if protection has reached its maximum duration. Counting it would delay later
+   * removals.
    */
   removeLapsed(entry: Entry, nowMs: number, overruled: boolean): void {
     this.held.delete(entry)
@@ -143,8 +144,8 @@ export class LossSet<Entry extends Counted> {
     if (this.#release) return this.#releasable(nowMs)
     const net = this.#netLoss(nowMs)
     if (net <= Math.max(LOSS_RATIO * reference, LOSS_FREE) || this.#isOver(nowMs, reference)) {
-      // Ends protection at once and not after the last removal, which the other set may delay.
-      // The next loss must not inherit the start time of this one.
+      // End protection now and not after the last removal, which the other set may delay. The next
+      // loss must not inherit the start time of this loss.
       this.#protected = undefined
       return ALL
     }
@@ -170,7 +171,10 @@ export class LossSet<Entry extends Counted> {
     return { sinceMs, endsAtMs: sinceMs + this.#ceilingMs(this.#ttlMs) + RELEASE_MS }
   }
 
-  /** Lapsed members, removed or held, less the newcomers that are still alive. */
+  /**
+   * Returns the number of lapsed members, removed or held, minus the newcomers that are still
+   * alive.
+   */
   #netLoss(nowMs: number): number {
     const removed = this.#protected?.removed ?? this.#removed.total(nowMs)
     return this.held.size + removed - this.#newcomers.total(nowMs)

@@ -24,7 +24,7 @@ export interface ProtectionOptions {
   readonly clock: Pick<Clock, 'wallMs'>
   readonly random: Random
   readonly defaultTtlMs: number
-  /** True when other nodes are home of instances too, which may include the newcomers. */
+  /** True when other nodes are also homes of instances, so newcomers may have registered there. */
   readonly isShared: () => boolean
   /** True while this node is cut off. Then only an operator can end a hold. */
   readonly isPaused: () => boolean
@@ -49,7 +49,7 @@ interface Time {
 
 interface Decision {
   readonly atMs: number
-  /** The removals that are left. */
+  /** The number of removals that are still allowed. */
   allowed: number
   readonly isCompensated: boolean
 }
@@ -246,7 +246,10 @@ export class Protection {
     }
   }
 
-  /** How many lapsed entries of a service both sets allow to remove now. */
+  /**
+   * Decides how many lapsed entries of a service may be removed now. Both sets must allow a
+   * removal.
+   */
   #decide(losses: LossSet<Entry>, nowMs: number): Decision {
     if (this.#options.isPaused()) return { atMs: nowMs, allowed: 0, isCompensated: false }
     // In a deployment, the new instances may register at other nodes. The set of this node then
@@ -284,7 +287,10 @@ function dropNewcomer(entry: Entry, nowMs: number, node: LossSet<Entry>): void {
   entry.appearedAtMs = UNKNOWN
 }
 
-/** Limited by the maximum for a whole node, since a ttl can be a day. */
+/**
+ * Returns the maximum duration of the protection of a service. It is capped at the maximum for a
+ * whole node, since a ttl can be a day.
+ */
 function serviceCeilingMs(ttlMs: number): number {
   return Math.min(SERVICE_CEILING_TTLS * ttlMs, NODE_CEILING_MS)
 }
@@ -302,9 +308,9 @@ export function forbidsProtection(policy: Override | undefined): boolean {
 }
 
 /**
- * Returns the held entries that an operator's policy removes. "Forbidden" applies to all. "Ended"
- * applies once, to those that are held when this node receives it. Its stamp cannot select them,
- * since the wall clock may have gone back.
+ * Returns the held entries that an operator's policy removes. "Forbidden" removes all held entries.
+ * "Ended" applies once, to the entries that are held when this node receives the policy. The stamp
+ * of the policy cannot be used to select them, since the wall clock may have gone back.
  */
 function overruledBy(
   policy: Override,

@@ -37,7 +37,10 @@ class Ring {
   }
 }
 
-/** An event expires after one to nine eighths of the window. */
+/**
+ * Counts the events in a sliding window. An event expires after 1 to 1.125 times the length of the
+ * window.
+ */
 export class SlidingCount extends Ring {
   add(nowMs: number, count = 1): void {
     const at = this.advance(nowMs, 0)
@@ -57,7 +60,10 @@ export class SlidingCount extends Ring {
   }
 }
 
-/** A level expires one to nine eighths of the window after it changed. */
+/**
+ * The maximum of a level over a sliding window. After the level changes, the old level counts for 1
+ * to 1.125 times the length of the window.
+ */
 export class SlidingMax extends Ring {
   #level = 0
 

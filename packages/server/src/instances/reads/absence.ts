@@ -25,7 +25,7 @@ interface Hints {
   /** The zones that have the service, if this node does not copy it. */
   readonly zones: readonly ZoneView[]
   readonly gap: Gap | undefined
-  /** If the name is an alias of the first similar service: the protocols that can use it. */
+  /** The protocols that can use the name, if it is an alias of the first similar service. */
   readonly aliasFor: string | undefined
 }
 

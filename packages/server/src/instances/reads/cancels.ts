@@ -1,5 +1,5 @@
 /**
- * Tells instances that were cancelled (deregistered) from instances that only went silent.
+ * Distinguishes instances that were cancelled (deregistered) from instances that only went silent.
  *
  * @module
  */
@@ -17,7 +17,10 @@ export interface Cancellation extends ServiceKey {
   readonly facts: Facts | undefined
 }
 
-/** Answers for the instances of this site, from their records, which last two hours after a cancel. */
+/**
+ * Reports which instances of this site were cancelled. It reads their records, which are kept for
+ * two hours after a cancel.
+ */
 export class Cancels {
   readonly #core: PlaneCore
 
@@ -43,8 +46,9 @@ export class Cancels {
   }
 
   /**
-   * Calls `listener` during each change after which `has` is true, including the cancel of an instance
-   * that had already expired. The listener must not write. Returns a function that removes it.
+   * Calls `listener` during each change after which `has` is true, including the cancel of an
+   * instance that had already expired. The listener must not write to the plane. Returns a function
+   * that removes the listener.
    */
   follow(listener: (cancellation: Cancellation) => void): () => void {
     return this.#core.changes.add(({ service, id, record }) => {

@@ -1,5 +1,5 @@
 /**
- * Counts the visible instances of this zone by service, and follows the counts.
+ * Counts the visible instances of this zone by service, and reports changes of the counts.
  *
  * @module
  */
@@ -21,7 +21,7 @@ export class InstanceCounts {
     this.#core = core
   }
 
-  /** What `limits.instancesMax` counts. */
+  /** The number of live instances, which `limits.instancesMax` limits. */
   get total(): number {
     return this.#core.liveCount
   }
@@ -33,15 +33,15 @@ export class InstanceCounts {
   }
 
   /**
-   * Reports the count of each service once, step by step, and every later change of it. The plane
-   * may change between two steps. It ends the reports of an earlier census.
+   * Reports the count of each service once, step by step, and then every change of a count. The
+   * plane may change between two steps. Starting a census stops the reports of the previous census.
    */
   *census(add: Add): Generator<number, void> {
     const report = ({ name, env }: ServiceTable, count: number): void => {
       if (name !== DISCOVERY_SERVICE) add(name, count, env)
     }
     const seen = new Set<ServiceTable>()
-    // The walk may miss a new service, so a change does not wait for it.
+    // The iteration may miss a new service, so a change reports an unseen service at once.
     const see = (service: ServiceTable, difference: number): void => {
       report(service, seen.has(service) ? difference : service.ownCount)
       seen.add(service)

@@ -36,7 +36,10 @@ export class Completeness {
     this.#sinceMs = nowMs
   }
 
-  /** Call this when the node has the instances of its peers, or its own if it has no peers. */
+  /**
+   * Call this when the node has copied the instances of its peers or, without peers, has loaded its
+   * own instances.
+   */
   complete(): void {
     this.#isComplete = true
   }
@@ -50,7 +53,7 @@ export class Completeness {
   }
 }
 
-/** The parts of the plane that decide. */
+/** The parts of the plane that determine whether its lists are complete. */
 interface Parts {
   readonly completeness: Completeness
   readonly neighbours: Pick<Neighbours, 'isolation'>
@@ -70,8 +73,9 @@ interface Lists {
 }
 
 /**
- * Throws `unavailable` while the node may lack instances that its peers have. Call it before a list
- * that cannot be marked: a client replaces its copy with any list, and keeps it after an error.
+ * Throws `unavailable` while the node may lack instances that its peers have. Call it before
+ * returning a list that cannot be marked as incomplete: a client replaces its copy with any list
+ * that it receives, but keeps its copy after an error.
  */
 export function checkComplete({ gapToPeers: reason }: Lists): void {
   if (reason === undefined) return
@@ -80,14 +84,14 @@ export function checkComplete({ gapToPeers: reason }: Lists): void {
 }
 
 /**
- * Like `checkComplete`, for a client that may have no copy. A node that is cut off still answers
- * it, since that node has removed nothing and may be the last one.
+ * Like `checkComplete`, for a client that may have no copy yet. A node that is cut off still
+ * answers such a client, since the node has removed nothing and may be the last node running.
  */
 export function checkStarted(lists: Lists): void {
   if (!hasStarted(lists)) checkComplete(lists)
 }
 
-/** Whether `checkStarted` would pass. A list that is pushed waits for this. */
+/** Whether `checkStarted` would pass. Lists are not pushed to clients until this is true. */
 export function hasStarted({ gapToPeers }: Lists): boolean {
   return gapToPeers !== 'starting'
 }

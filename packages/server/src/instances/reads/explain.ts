@@ -63,9 +63,9 @@ export interface Explanation {
   readonly sentence: string
   readonly instance: ShownInstance | undefined
   readonly traffic: Traffic | undefined
-  /** Undefined if weights make no difference. */
+  /** The kind of weights that clients must support. Undefined if weights make no difference. */
   readonly weighting: WeightKind | undefined
-  /** Only if the heartbeat of `instance` is overdue. */
+  /** Present only if the heartbeat of `instance` is overdue. */
   readonly overdue: OverdueInstance | undefined
   /** Other places with a visible instance of that name. */
   readonly elsewhere: readonly OtherPlace[]
@@ -280,7 +280,7 @@ function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
   return ` ${which} ${RESERVE[state] ?? `is "${state}": ${whoSetStatus(record)}`}.`
 }
 
-/** Returns the entry for the query; of several, the entry that is closest to being usable. */
+/** Returns the entry that is closest to being usable. */
 function bestEntry(entries: readonly Entry[], heartbeats: OverdueText): Entry | undefined {
   let [best, bestRank]: [Entry | undefined, number] = [undefined, 0]
   for (const entry of entries) {

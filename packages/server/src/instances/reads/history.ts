@@ -15,7 +15,9 @@ export interface HistoryEvent {
   readonly detail?: string
 }
 
-/** Immutable, since most instances share the empty history. */
+/**
+ * The events of an instance. The array is immutable, since most instances share the empty history.
+ */
 export type History = readonly HistoryEvent[]
 
 export const NO_HISTORY: History = []
@@ -50,7 +52,10 @@ function withPrincipal(detail: string, { principal }: Life | Override): string {
   return principal === undefined ? detail : `${detail} ${byPrincipal(principal)}`.trimStart()
 }
 
-/** Returns the result of `principalText` if a detail has it. It comes before any text of a client. */
+/**
+ * Extracts the `principalText` from a detail, if it has one. In a detail, the principal comes
+ * before any text from a client.
+ */
 export function principalIn(detail: string): string | undefined {
   return /^[^;]*?(principal "[^"]+"(?: \((?:(?:subject|user) "(?:[^"\\]|\\.)*"(?:, )?)+\))?)/.exec(
     detail,
@@ -63,7 +68,10 @@ export function overrideNote(override: Override): Omit<HistoryEvent, 'atMs'> {
   return detail === '' ? { event } : { event, detail }
 }
 
-/** Adds the reason of a new registration, so that it is still known when the instance has recovered. */
+/**
+ * Adds the status reason of a new registration to a note, so that the history still shows the
+ * reason after the instance has recovered.
+ */
 export function withReason<Note extends { readonly detail?: string }>(
   note: Note,
   { content: before }: InstanceRecord,

@@ -29,7 +29,7 @@ const REASONS_MAX = 3
 const FAILING: ReadonlySet<RollState> = new Set(FAILING_STATES)
 
 export interface Roll extends Pick<ServiceRoll, 'versions' | 'groups' | 'gone' | 'lostAt'> {
-  /** The wall time at which it changes without an event. */
+  /** The wall time at which the roll call changes even if no event occurs. */
   readonly expiresAtMs: number
 }
 
@@ -88,7 +88,10 @@ function groupOf({ failing, ...group }: Tally): RollGroup {
   }
 }
 
-/** Versions may be any text, so the one whose first instance appeared last counts as the newest. */
+/**
+ * Returns the versions, newest first. A version may be any text, so the version whose first
+ * instance appeared last counts as the newest.
+ */
 function versionsOf(shown: readonly ShownInstance[]): string[] {
   const firstAt = new Map<string, number>()
   for (const { record } of shown) {
@@ -104,7 +107,10 @@ function stateOf(instance: ShownInstance, newest: string | undefined): RollState
   return state === 'up' && instance.record.content.version !== newest ? 'older' : state
 }
 
-/** Newest first. An instance that has moved to another site is not gone. */
+/**
+ * Returns the instances that disappeared after `sinceMs`, newest first. An instance that has moved
+ * to another site does not count.
+ */
 function goneSince(absent: readonly Entry[], sinceMs: number): GoneInstance[] {
   const gone = new Map<string, GoneInstance>()
   for (const { service, zone, id, record, history } of absent) {

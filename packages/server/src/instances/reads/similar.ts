@@ -10,7 +10,7 @@ import type { ServiceKey } from '../record/instance-key.ts'
 import { inEnvOrder } from '../table/table.ts'
 
 const SIMILAR_MAX = 5
-/** Most shorter names differ from each other by one character. */
+/** Shorter names are not checked for typos, since most of them differ by only one character. */
 const MISTYPED_LENGTH_MIN = 4
 
 interface Asked extends ServiceKey {
@@ -51,7 +51,7 @@ function* similarInstances(core: PlaneCore, service: string, asked: string): Ite
     for (const { id, zone } of table.shown()) {
       const isCompleted = id.startsWith(start)
       const distance = isCompleted ? 0 : matcher.distanceTo(id)
-      // `web-2` is another instance than `web-1`, and no typo of it.
+      // `web-2` is a different instance from `web-1`, not a typo.
       if (distance === undefined || (!isCompleted && digitsOf(asked) !== digitsOf(id))) continue
       yield { name: { env: table.env, service, zone, id }, distance }
     }
@@ -69,7 +69,10 @@ function* similarServices(core: PlaneCore, asked: string): Iterable<Found> {
   }
 }
 
-/** Compares many names with one name, without letter case, and with `-`, `_` and `.` as one letter. */
+/**
+ * Compares many names with one name. It ignores case, and treats `-`, `_` and `.` as the same
+ * character.
+ */
 class NameMatcher {
   readonly #asked: readonly (number | undefined)[]
 
@@ -77,7 +80,10 @@ class NameMatcher {
     this.#asked = Array.from(asked, (_, at) => letterAt(asked, at))
   }
 
-  /** 0 for equal names, 1 for one missing, additional or other letter or two swapped ones. */
+  /**
+   * Returns 0 for equal names, and 1 if one letter is missing, added or replaced, or two adjacent
+   * letters are swapped. Returns undefined otherwise.
+   */
   distanceTo(name: string): 0 | 1 | undefined {
     const { length } = this.#asked
     const shift = name.length - length
@@ -101,7 +107,10 @@ class NameMatcher {
   }
 }
 
-/** Names are ASCII. A table creates no strings, and a service can have a million instances. */
+/**
+ * Maps each ASCII code to its normalised form; names are ASCII. A lookup table allocates no
+ * strings, which matters because a service can have a million instances.
+ */
 const LETTERS = Uint8Array.from({ length: 128 }, (_, code) =>
   String.fromCharCode(code).toLowerCase().replace(/[_.]/, '-').charCodeAt(0),
 )

@@ -1,6 +1,6 @@
 /**
- * Which site a caller gets. The site of an instance is the zone of
- * the nodes that hold it, and that of a caller is the zone of this node. ADR 55 has the reasons.
+ * Chooses the site whose instances a caller gets. The site of an instance is the zone of the nodes
+ * that hold it, and the site of a caller is the zone of this node. ADR 55 has the reasons.
  *
  * @module
  */
@@ -11,19 +11,26 @@ import { trafficFactsOf, type ServiceTable, type ShownInstance } from '../table/
 import { NO_FALLBACK, SiteTally } from '../table/site-tally.ts'
 
 /**
- * `chosen`: the site that the node offers. `own-and-chosen`: also the own site during a fall-back,
- * for readers that must see its failed instances. Under the policy `all`, both mean all sites,
- * unless the service forbids the fall-back.
+ * The sites that a read covers. `chosen` is the site that the node offers. `own-and-chosen` also
+ * includes the node's own site during a fall-back, for readers that must see the failed instances
+ * there. Under the policy `all`, both values mean all sites, unless the service forbids the
+ * fall-back.
  */
 export type SiteScope = 'chosen' | 'own-and-chosen' | { readonly site: string }
 
 export interface SiteView {
   readonly instances: Iterable<ShownInstance>
-  /** The revision of the service since which it has this choice. Older instances may be new in the view. */
+  /**
+   * The revision of the service at which the current site was chosen. Instances that last changed
+   * before that revision may still be new in this view.
+   */
   readonly chosenAt: number
 }
 
-/** Returns the visible instances of a service in a scope, or without one those of all sites. */
+/**
+ * Returns the visible instances of a service in a scope. Without a scope, returns the instances of
+ * all sites.
+ */
 export function siteView(core: PlaneCore, service: ServiceTable, scope?: SiteScope): SiteView {
   const { zone } = core.options
   if (typeof scope === 'object')
@@ -36,7 +43,10 @@ export function siteView(core: PlaneCore, service: ServiceTable, scope?: SiteSco
   return { instances, chosenAt }
 }
 
-/** Returns the choice for callers that apply it themselves; undefined for a service that has been at one site only. */
+/**
+ * Returns the choice of site, for callers that apply the choice themselves. Returns undefined for a
+ * service that has only ever been at one site.
+ */
 export function siteChoiceOf(core: PlaneCore, service: ServiceTable): SiteChoice | undefined {
   const tally = tallyOf(core, service)
   if (!tally) return undefined
@@ -45,7 +55,10 @@ export function siteChoiceOf(core: PlaneCore, service: ServiceTable): SiteChoice
   return { policy, ...(fallback !== undefined && { fallback }), others }
 }
 
-/** The sentence of `explain`. Empty unless another site has an instance of the service. */
+/**
+ * Returns the sentence about sites for `explain`. It is empty unless another site has an instance
+ * of the service.
+ */
 export function siteText(core: PlaneCore, service: ServiceTable | undefined): string {
   if (!service || service.shownCount === service.ownCount) return ''
   const gets = ` At the site "${core.options.zone}", clients`
@@ -77,7 +90,10 @@ function tallyOf(core: PlaneCore, service: ServiceTable): SiteTally | undefined 
   return tally
 }
 
-/** Returns undefined if the callers of the service may use other sites. */
+/**
+ * Returns why callers of the service must stay at their own site; undefined if they may use other
+ * sites.
+ */
 function whyStays({ options }: PlaneCore, { name, tally }: ServiceTable): string | undefined {
   if (options.sites === 'own') return 'this node runs with --sites own'
   if (isReserved(name))

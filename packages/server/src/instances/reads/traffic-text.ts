@@ -23,13 +23,16 @@ export interface Traffic {
 }
 
 /**
- * What clients must understand to divide the traffic as the weights say: that the weight 0 means no
- * traffic, weights with a fraction, or only whole weights.
+ * What clients must support to divide the traffic according to the weights: that the weight 0 means
+ * no traffic (`zero`), fractional weights (`fraction`), or only integer weights (`whole`).
  */
 export type WeightKind = 'zero' | 'fraction' | 'whole'
 
 const KEYS_MAX = 5
-/** A share needs a pass over the whole service, which must not delay heartbeats. */
+/**
+ * Shares are not computed for services with more instances than this. Computing a share takes a
+ * pass over the whole service, which must not delay heartbeats.
+ */
 const SHARES_MAX = 2_000
 
 export function stateOf(instance: ShownInstance): TrafficState {
@@ -47,8 +50,9 @@ export function trafficOf(core: PlaneCore, entry: Entry & ShownInstance): Traffi
 }
 
 /**
- * Returns undefined if the instances that are up all have the same weight, or if `asked` is not up.
- * Without `asked`, the result covers the whole service.
+ * Returns the kind of weights that clients must support for `asked`, or for the whole service if
+ * `asked` is omitted. Returns undefined if all instances that are up have the same weight, or if
+ * `asked` is not up.
  */
 export function weightingOf(service: ServiceTable, asked?: ShownInstance): WeightKind | undefined {
   if (asked && effectiveStatus(asked.record) !== 'up') return undefined
@@ -60,7 +64,10 @@ export function weightingOf(service: ServiceTable, asked?: ShownInstance): Weigh
   return [...weights].every((weight) => Number.isInteger(weight)) ? 'whole' : 'fraction'
 }
 
-/** Without `isAsked`, the instance stands for its service. */
+/**
+ * Returns the sentence about the traffic of an instance. `isAsked` is false if the query was for
+ * the service and this instance represents it.
+ */
 export function trafficText(
   { id, record }: ShownInstance,
   { state, share }: Traffic,

@@ -19,22 +19,28 @@ export interface ServiceSnapshot extends ServiceKey, SiteView {
   readonly known: boolean
   /** The revision of its last visible change on this node, or 0. */
   readonly revision: number
-  /** Wall time of that change, and the number of earlier changes in the same millisecond. Together they only grow. */
+  /**
+   * The wall time of that change, and the number of earlier changes in the same millisecond. As a
+   * pair, the two values only increase.
+   */
   readonly changedAtMs: number
   readonly changedSeq: number
   /** The resume token for this snapshot. */
   readonly token: string
   readonly protected: ProtectionState | null
-  /** For callers that get the instances of all sites, and choose among them. */
+  /** The choice of site, for callers that get the instances of all sites and choose among them. */
   readonly sites: SiteChoice | undefined
-  /** Only those that the nodes of this zone hold. Use them for the catalog, which belongs to one zone. */
+  /**
+   * Only the instances that the nodes of this zone hold. Use them for the catalog, which belongs to
+   * one zone.
+   */
   readonly own: Iterable<ShownInstance>
 }
 
 /** One line of a list of services. */
 export interface ServiceSummary extends ServiceKey {
   readonly instanceCount: number
-  /** Those in the state `up`. */
+  /** The number of instances in the state `up`. */
   readonly upCount: number
   readonly states: Readonly<Record<TrafficState, number>>
   readonly zones: ReadonlyMap<string, number>

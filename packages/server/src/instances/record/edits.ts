@@ -1,7 +1,8 @@
 /**
- * The weight and the metadata that an operator has set. They replace those of the client in the facts,
- * so every reader and every release shows them. The fact `clientValues` has the values that they hide,
- * and so names the fields that the next registration must not overwrite. Pure.
+ * Pure functions for the weight and the metadata that an operator has set. The operator's values
+ * replace the client's values in the facts, so every reader and every release shows them. The fact
+ * `clientValues` keeps the client's values that were replaced, and thereby names the fields that
+ * the next registration must not overwrite.
  *
  * @module
  */
@@ -11,14 +12,14 @@ import { tryJson } from '@rollcall/runtime'
 import { overlayWithout } from './overlay.ts'
 import { exactWeightOf, WEIGHT_KEY, weighted, type WeightFacts } from './weight.ts'
 
-/** A merge patch of the two fields: null is a key that does not exist. */
+/** A merge patch of the weight and the metadata. Null means that a key does not exist. */
 export interface Values {
   readonly weight?: number | undefined
   readonly metadata?: Readonly<Record<string, string | null>> | undefined
 }
 
 interface ClientValues extends Values {
-  /** The stamp of the last patch, also if that has restored all values of the client. */
+  /** The stamp of the last patch, even if that patch restored all of the client's values. */
   readonly at: number
   /** The metadata key `weight` was set after the operator's weight. */
   readonly isWeightKeyNewer?: boolean
@@ -35,7 +36,7 @@ export function clientValuesOf({ clientValues }: Pick<Edited, 'clientValues'>): 
   return clientValues === '' ? UNEDITED : (JSON.parse(clientValues) as ClientValues)
 }
 
-/** Returns the two fields as the client has registered them. */
+/** Returns the weight and the metadata as the client registered them. */
 export function asRegistered(facts: Edited): WeightFacts {
   return withValues(facts, clientValuesOf(facts))
 }
@@ -51,8 +52,9 @@ export function metadataWithWeight(facts: Edited): WeightFacts['metadata'] {
 }
 
 /**
- * Like `metadataWithWeight`, for an instance that has registered through another protocol than that of
- * the reader. Its client could not know about the key, so its own weight is passed on too.
+ * Like `metadataWithWeight`, for an instance that registered through a different protocol than the
+ * reader uses. Its client could not know about the key `weight`, so the client's own weight is
+ * passed on too.
  */
 export function metadataWithAnyWeight(facts: Edited): WeightFacts['metadata'] {
   const metadata = metadataWithWeight(facts)
@@ -68,7 +70,9 @@ export function withValues(facts: WeightFacts, values: Values): WeightFacts {
 
 interface Pinned {
   readonly at?: number
-  /** The weight and these keys are the operator's, even if the client has the same values. */
+  /**
+   * The weight and these keys count as set by the operator, even if the client has the same values.
+   */
   readonly hasWeight?: boolean
   readonly keys?: readonly string[]
   readonly isWeightKeyNewer?: boolean | undefined

@@ -30,7 +30,7 @@ interface Fact<T> {
 
 type Metadata = Readonly<Record<string, string>>
 
-/** In UTF-8, for one unit of `length`. */
+/** The maximum number of UTF-8 bytes for one unit of a string's `length`. */
 const CHARACTER_MAX_BYTES = 3
 
 export const FACTS = {
@@ -66,12 +66,15 @@ export const FACTS = {
     isValid: isPersistence,
     isEqual: isSamePersistence,
   }),
-  /** The fields of another protocol that no fact models, as the name of the protocol and JSON. */
+  /**
+   * The fields of another protocol that have no fact of their own, stored as the protocol name
+   * followed by JSON.
+   */
   foreign: text('characters of other fields', LIMITS.foreignMaxLength),
   registrant: fact<string>({ absent: '', isValid: isText, isEqual: isSameRegistrant }),
   /**
-   * Not 0 for an instance that lives with a connection: a checksum of the weight and the metadata
-   * that its client has sent, which a patch does not change.
+   * For an instance that lives as long as a connection: a non-zero checksum of the weight and the
+   * metadata that its client sent. A patch does not change the checksum. 0 for other instances.
    */
   connection: fact<number>({ absent: 0, isValid: Number.isSafeInteger }),
   /** What the last overlay has changed in the metadata. See `withOverlay`. */
@@ -86,7 +89,7 @@ export type Facts = {
 
 export type FactName = keyof Facts
 
-/** In the order of the declarations, which is that of files and messages. */
+/** The names of the facts in declaration order, which is also their order in files and messages. */
 export const FACT_NAMES = Object.freeze(Object.keys(FACTS) as FactName[])
 
 /** Facts of a request. Omitted facts get their defaults. */

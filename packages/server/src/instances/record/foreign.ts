@@ -1,7 +1,8 @@
 /**
- * The fact `foreign` of an instance: the name of a protocol, a space, and a JSON object with those of
- * its fields that no other fact has. A node of 0.1.0 drops it, and another release may have written
- * it, so a reader checks each field that it reads. No other file relies on the form of this text.
+ * Reads and writes the fact `foreign` of an instance. It consists of a protocol name, a space, and
+ * a JSON object with the protocol's fields that no other fact covers. A node of release 0.1.0 drops
+ * the fact, and another release may have written it, so a reader must check each field that it
+ * reads. No other file depends on this format.
  *
  * @module
  */
@@ -17,7 +18,7 @@ export function isForeignOf(protocol: Protocol, fact: string): boolean {
   return fact.startsWith(protocol) && fact.startsWith(' {', protocol.length)
 }
 
-/** Returns undefined for an instance of another protocol. */
+/** Decodes the fields in the fact. Returns undefined for an instance of another protocol. */
 export function foreignFields(
   protocol: Protocol,
   fact: string,
@@ -26,14 +27,17 @@ export function foreignFields(
   return tryJson(fact.slice(protocol.length + 1)) as Record<string, unknown> | undefined
 }
 
-/** Saves decoding most facts. If it is false, the name of no field starts with `nameStart`. */
+/**
+ * A quick test that avoids decoding most facts. If it returns false, no field name starts with
+ * `nameStart`.
+ */
 export function mayHaveField(fact: string, nameStart: string): boolean {
   return fact.includes(nameStart)
 }
 
 /**
- * The fields with these names at any depth, if their values are texts. Lists read them for each
- * instance, and decoding the whole fact would take several times as long.
+ * Reads and replaces the string fields with the given names, at any depth, without decoding the
+ * fact. Lists read these fields for each instance, and decoding would take several times as long.
  */
 export class TextFields {
   readonly #pattern: RegExp

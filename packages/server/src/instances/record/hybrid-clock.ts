@@ -59,8 +59,9 @@ export class HybridClock {
    */
   next(...previous: readonly (Stamp | undefined)[]): Stamp {
     let at = this.#tick()
-    // If the clock of one node is ahead, all others count on from its stamps, and could create
-    // equal numbers. So each node then uses only the numbers of its own remainder.
+    // If the clock of one node is ahead, all other nodes continue from its stamps, and could create
+    // equal numbers. So each node then uses only the numbers with its own remainder modulo
+    // `STRIDES`.
     if (at > stampAt(this.#clock.wallMs() + FOLLOWING_MS)) {
       at += (this.#stride + STRIDES - (at % STRIDES)) % STRIDES
       this.#last = at
@@ -81,10 +82,16 @@ export class HybridClock {
   }
 }
 
-/** A clock that is further ahead of the wall clock uses only the numbers that belong to its stride. */
+/**
+ * A hybrid clock that is ahead of the wall clock by more than this uses only the numbers that
+ * belong to its stride.
+ */
 const FOLLOWING_MS = 1_000
 
-/** A prime. It is small, so that nodes that constantly create successors stay behind their clocks. */
+/**
+ * The number of different strides, a prime. It is small, so that the stamps of nodes that
+ * constantly create successors do not run ahead of their clocks.
+ */
 const STRIDES = 61
 
 /** Returns 1 to 61. Names that differ in one character have different strides. */

@@ -11,10 +11,16 @@ import type { Facts } from './facts.ts'
 import { isReleased, type Life, type LiveRecord } from './record.ts'
 import { CLIENT, compareStamps, lifetimeOf, processStartOf, type Stamp } from './stamp.ts'
 
-/** A client without a process start that returns this soon after it was lost counts as the same process. */
+/**
+ * A client without a process start counts as the same process if it registers again within this
+ * time after its eviction.
+ */
 const RETURN_MS = 60_000
 
-/** The lifetime of a client, compared with the registered one; `none` without a process start. */
+/**
+ * How the process start of a request compares with the registered lifetime. `none` means that the
+ * request has no process start.
+ */
 export type ProcessOrder = 'none' | 'older' | 'same' | 'newer'
 
 export function compareProcess(
@@ -33,7 +39,10 @@ interface ProcessFacts {
   readonly facts: Facts
 }
 
-/** Whether a registration is for the process of an earlier one, as far as a node can tell. */
+/**
+ * Whether a registration comes from the same process as the earlier registration, as far as a node
+ * can tell.
+ */
 export function isSameProcess(
   { lifetime, facts }: ProcessFacts,
   { life, content }: Pick<LiveRecord, 'life' | 'content'>,
@@ -42,7 +51,8 @@ export function isSameProcess(
   const hasClosed = isReleased(life) && life.principal === undefined
   if (life.cancelled && !hasClosed) return false
   if (lifetime?.by.node !== CLIENT.node) return !life.evicted || wallMs - life.tombAtMs <= RETURN_MS
-  // The process start of an agent is its own, and a new agent takes over programs that still run.
+  // An agent sends its own process start, not the program's, and a new agent takes over programs
+  // that are still running. So compare the program's pid.
   const pid = agentPidOf(facts)
   if (pid !== undefined && pid === content.metadata['pid']) return true
   return compareStamps(lifetime, content.lifetime) === 0
@@ -54,8 +64,9 @@ export function isSameProcess(
  * start when a program restarts.
  */
 export function mayBeNewRelease({ lifetime, facts }: ProcessFacts, before: Facts): boolean {
-  // An equal checksum proves that the client has repeated its values. The values alone can mislead,
-  // since a node of release 0.4.0 stores those of an operator as if the client had sent them.
+  // An equal checksum proves that the client has repeated its values. Comparing the values can
+  // mislead, since a node of release 0.4.0 stores an operator's values as if the client had sent
+  // them.
   if (facts.connection !== 0) return facts.connection !== before.connection
   return lifetime?.by.node !== CLIENT.node || agentPidOf(facts) !== agentPidOf(before)
 }
@@ -82,7 +93,10 @@ export function checkNewProcessStart(processStartMs: number, wallMs: number): vo
   throw invalidArgument(message, { field: 'session', session: processStartMs, nodeTime: wallMs })
 }
 
-/** The error for an old process of an instance. `lifetime` is the registered one. */
+/**
+ * Returns the error for a request from an outdated process of an instance. `lifetime` is the
+ * lifetime that is registered.
+ */
 export function superseded({ service, id }: InstanceRef, lifetime: Stamp): RegistryError {
   const message = `A newer process has registered instance "${id}" of "${service}", or this session was cancelled; stop this process, or register with a greater session.`
   return new RegistryError('superseded', message, {

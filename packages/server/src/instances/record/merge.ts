@@ -37,8 +37,8 @@ export function compareLives(left: Life, right: Life): number {
 }
 
 /**
- * Two copies of one version can differ, since a node of the first release drops the facts that it
- * does not know. The complete copy wins.
+ * Compares two contents. Two copies of the same version can differ, since a node of the first
+ * release drops the facts that it does not know. The complete copy wins.
  */
 function compareContents(left: Content, right: Content): number {
   return (

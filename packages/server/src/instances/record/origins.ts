@@ -19,8 +19,8 @@ export interface OriginWriter {
 const LISTED_MAX = 20_000
 
 /**
- * The origins of one file or channel, with one object for each, so that a million records share
- * a few objects.
+ * Interns the origins of one file or channel: equal origins share one object, so a million records
+ * need only a few objects.
  */
 export class OriginPool {
   readonly #byNode = new Map<string, Map<number, Origin>>()
@@ -32,7 +32,7 @@ export class OriginPool {
     this.#sizeMax = sizeMax
   }
 
-  /** Reads the list of a line or message. */
+  /** Reads the list of origins of a line or message. */
   read(part: unknown, reader: PartReader): Origin[] {
     return reader.list(part, LISTED_MAX, (item) => {
       const fields = reader.fields(item, 2)

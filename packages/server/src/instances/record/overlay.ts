@@ -1,6 +1,7 @@
 /**
- * An overlay is metadata that an update adds to that of the client, and that the next overlay replaces.
- * The fact `overlay` lists the keys that it has changed, with their earlier values. Pure.
+ * Pure functions for overlays. An overlay is metadata that an update adds to the client's metadata,
+ * and that the next overlay replaces. The fact `overlay` lists the keys that the overlay changed,
+ * with their earlier values.
  *
  * @module
  */
@@ -17,7 +18,10 @@ interface Overlaid {
 /** `before` is null for a key that the overlay has added. */
 type Change = readonly [key: string, before: string | null, after: string]
 
-/** Takes back the earlier overlay, except for the keys that something else has written since. */
+/**
+ * Applies an overlay. First undoes the previous overlay, except for keys that something else has
+ * written since.
+ */
 export function withOverlay(facts: Overlaid, overlay: Metadata): Overlaid {
   const pairs = new Map(Object.entries(facts.metadata))
   for (const [key, before, after] of changesIn(facts.overlay)) {

@@ -1,6 +1,6 @@
 /**
- * Who has set an override. The origin of its stamp has the answer, as `set-by:PROTOCOL:NODE`.
- * `docs/adr/0051-an-override-names-its-protocol.md` has the reasons.
+ * Records who set an override. The information is stored in the origin of the override's stamp, as
+ * `set-by:PROTOCOL:NODE`. `docs/adr/0051-an-override-names-its-protocol.md` has the reasons.
  *
  * @module
  */
@@ -17,17 +17,26 @@ import { protocolOf } from './registrant.ts'
 import type { Stamp } from './stamp.ts'
 
 const OPERATOR = 'operator'
-/** Release 0.5.0 reads this label as `operator`, which it also wrote for one protocol. */
+/**
+ * The label of an operator's override. Release 0.5.0 reads it as `operator`. The plain label
+ * `operator` is ambiguous, because that release also wrote it for one protocol.
+ */
 const CERTAIN_OPERATOR = `${OPERATOR}:certain`
 const LABELLED = /^set-by:([^:]+):/
 
-/** Without a protocol, the stamp is that of an operator. */
+/**
+ * Labels a stamp with the protocol that sets an override. Without a protocol, the stamp is labelled
+ * as an operator's.
+ */
 export function stampThrough({ at, by }: Stamp, protocol: string = CERTAIN_OPERATOR): Stamp {
   const node = `set-by:${protocol}:${by.node}`.slice(0, LIMITS.nameMaxLength)
   return { at, by: { node, inc: by.inc } }
 }
 
-/** Returns the protocol whose deregistration ends the override; undefined for that of an operator. */
+/**
+ * Returns the protocol whose deregistration ends the override; undefined for an operator's
+ * override.
+ */
 export function overrideProtocol({ override, content }: InstanceRecord): string | undefined {
   if (!override?.value) return undefined
   const label = LABELLED.exec(override.over.by.node)?.[1]
@@ -46,7 +55,10 @@ export function hasOverrideOf(record: InstanceRecord, protocol: Protocol | undef
   return overrideProtocol(record) === protocol
 }
 
-/** Whether a release before 0.6.0 has set the override, for an operator or for `ONCE_UNLABELLED_PROTOCOL`. */
+/**
+ * Whether the override was set by a release before 0.6.0, so that it may come either from an
+ * operator or from `ONCE_UNLABELLED_PROTOCOL`.
+ */
 export function isOfUncertainOrigin(record: InstanceRecord): boolean {
   const { override } = record
   if (!override?.value || overrideProtocol(record) !== undefined) return false

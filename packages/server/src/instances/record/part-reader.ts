@@ -31,7 +31,7 @@ export class PartReader {
     return 0
   }
 
-  /** A number of at least 0, not necessarily whole. */
+  /** Reads a non-negative number, which may have a fraction. */
   duration(part: unknown): number {
     const ms = this.number(part)
     if (ms < 0) this.refuse()
@@ -44,7 +44,7 @@ export class PartReader {
     return 0
   }
 
-  /** 0 or 1. */
+  /** Reads a boolean that is encoded as 0 or 1. */
   flag(part: unknown): boolean {
     return this.count(part, 1) === 1
   }

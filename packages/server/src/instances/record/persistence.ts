@@ -1,6 +1,7 @@
 /**
- * The fact that only a persistent instance has. Clients cannot set it. The first node also uses it
- * to ask the second for its results, so the checks need no messages of their own.
+ * The fact `persistence`, which only a persistent instance has. Clients cannot set it. The home
+ * also uses this fact to ask a second node for its check results, so checks need no messages of
+ * their own.
  *
  * @module
  */
@@ -9,26 +10,33 @@ import { isDeepStrictEqual } from 'node:util'
 import { signerOf, type CheckStatus, type InstanceCheck } from '@rollcall/protocol'
 
 /**
- * Whose checks decide the status. `none`: it has no checks. `home`: those of its home. `asked`: they
- * fail, and the home waits for a second node. `second`: those of that node, for as long as the
- * checks of the home fail. `nobody`: no live node can run them.
+ * Which node's checks decide the status.
+ *
+ * - `none`: the instance has no checks.
+ * - `home`: the checks of its home.
+ * - `asked`: the home's checks fail, and the home is waiting for a second node.
+ * - `second`: the checks of that second node, for as long as the home's checks fail.
+ * - `nobody`: no live node can run the checks.
  */
 export type Checker = 'none' | 'home' | 'asked' | 'second' | 'nobody'
 
 /** The last result of a check that has a key. */
 export interface CheckState {
   readonly key: string
-  /** `starting`: it has not passed yet, nor failed often enough. */
+  /** `starting` means that the check has neither passed yet nor failed often enough. */
   readonly status: 'starting' | CheckStatus
   readonly output: string
   /** Epoch milliseconds at which it last began to pass, warn or fail. */
   readonly sinceMs?: number
-  /** The principal of the report, unless that one has registered the instance. */
+  /** The principal that sent the report. Omitted if the same principal registered the instance. */
   readonly principal?: string
-  /** Only if the instance reports it: counts the reports that were written to the record. */
+  /**
+   * The number of reports that were written to the record. Present only for a check that the
+   * instance reports itself.
+   */
   readonly reports?: number
   readonly ttlMs?: number
-  /** The ttl has passed since the report that `status` and `output` are from. */
+  /** True if the ttl has expired since the report that set `status` and `output`. */
   readonly isLapsed?: boolean
   /** Set if the check belongs to the machine of the instance, and this state is a copy. */
   readonly ofNode?: NodeCheck
@@ -48,7 +56,10 @@ export interface Persistence {
   readonly checker: Checker
   /** The id of the node, if `checker` is `second`. */
   readonly second?: string
-  /** All its checks, if they have keys. `checker` is only about those that the nodes call. */
+  /**
+   * The states of all checks of the instance, if they have keys. `checker` applies only to the
+   * checks that nodes call.
+   */
   readonly checks?: readonly CheckState[]
   /**
    * The client has registered the instance as `out_of_service`. The status in the record is the result
@@ -57,7 +68,10 @@ export interface Persistence {
   readonly isDisabled?: boolean
 }
 
-/** The checks that have states, as all protocols show them: the called ones, the reported ones, those of the node. */
+/**
+ * Returns the checks that have a state, in the form that all protocols show: the checks that nodes
+ * call, the checks that the instance reports, and the checks of its machine.
+ */
 export function checksOf(persistence: Persistence | null): InstanceCheck[] {
   return (persistence?.checks ?? []).map((state) => {
     const { key, output, sinceMs, ttlMs, principal, isLapsed, ofNode } = state
@@ -77,7 +91,7 @@ export function checksOf(persistence: Persistence | null): InstanceCheck[] {
   })
 }
 
-/** A check without a result, and one whose ttl has passed, is `critical`. */
+/** Returns the status of a check: `critical` if it has no result or its ttl has expired. */
 export function checkStatusOf({ status, isLapsed }: CheckState): CheckStatus {
   return isLapsed === true || status === 'starting' ? 'critical' : status
 }
@@ -99,7 +113,10 @@ export function isSamePersistence(left: Persistence | null, right: Persistence |
   )
 }
 
-/** Most states are the same object, which `isDeepStrictEqual` sees at once, unless it is in a list. */
+/**
+ * Compares the states one by one. Most states are the same object, which `isDeepStrictEqual`
+ * detects at once, but not for the items of a list.
+ */
 function isSameStates(left: Persistence['checks'], right: Persistence['checks']): boolean {
   if (!left || left.length !== right?.length) return left === right
   return left.every((state, at) => isDeepStrictEqual(state, right[at]))

@@ -27,11 +27,11 @@ import { CLIENT, type Origin, type Stamp } from './stamp.ts'
 export interface RecordSource {
   readonly reader: PartReader
   readonly origins: readonly Origin[]
-  /** For content without later facts. */
+  /** The registrant to use for content that has no later facts. */
   readonly registrant?: string
 }
 
-/** Stamps and times before the facts. */
+/** The index of the first fact. The fields before it are stamps and times. */
 const FIRST_FACT_AT = 6
 const FIRST_RELEASE_FACTS = FACT_NAMES.slice(0, 8)
 const LATER_FACTS = FACT_NAMES.slice(FIRST_RELEASE_FACTS.length)
@@ -65,14 +65,14 @@ export function lifeParts(life: Life, origins: OriginWriter): unknown[] {
   return parts
 }
 
-/** The fields that every release can read. */
+/** Encodes content with only the fields that every release can read. */
 export function contentParts(content: Content, origins: OriginWriter): unknown[] {
   const parts = firstParts(content, origins)
   if (isPatched(content)) addClientVersion(parts, content, origins)
   return parts
 }
 
-/** Includes the facts that were added after the first release. */
+/** Encodes content including the facts that were added after the first release. */
 export function wholeContentParts(content: Content, origins: OriginWriter): unknown[] {
   const later = laterFactsOf(content)
   if (later.length === 0) return contentParts(content, origins)
@@ -82,7 +82,10 @@ export function wholeContentParts(content: Content, origins: OriginWriter): unkn
   return parts
 }
 
-/** The facts that a reader of the first release does not know, in their order, without absent ones at the end. */
+/**
+ * Returns the facts that the first release does not know, in declaration order. Absent facts at the
+ * end are omitted.
+ */
 export function laterFactsOf(content: Content): readonly unknown[] {
   const facts = LATER_FACTS.map((name) => content[name])
   if (content.unknownFacts.length > 0) return [...facts, ...content.unknownFacts]
@@ -186,7 +189,10 @@ function readContent(part: unknown, source: RecordSource, life: Life | null): Co
   })
 }
 
-/** Names each fact, in the order of `FACTS`, since a start calls it for every instance. */
+/**
+ * Reads the facts in the order of `FACTS`. It names each fact instead of looping, since a starting
+ * node calls it for every instance.
+ */
 function factsIn(fields: readonly unknown[], { registrant = '' }: RecordSource): Facts {
   const hasLater = fields.length > PATCHED_FIELDS
   const facts: Record<FactName, unknown> = {

@@ -47,7 +47,10 @@ export interface Content extends Facts {
 /** The decision of an operator for a whole service. Stored under the reserved id `POLICY_ID`. */
 export type ProtectionPolicy = 'protection_ended' | 'protection_forbidden'
 
-/** The decision of an operator. It survives the end of a life and new registrations, unless `liftOwnOverride` ends it; null removes it. */
+/**
+ * A status or protection policy that an operator has set. It survives the end of a life and new
+ * registrations, unless `liftOwnOverride` ends it. A null `value` removes the override.
+ */
 export interface Override {
   readonly over: Stamp
   readonly value: InstanceStatus | ProtectionPolicy | null
@@ -72,12 +75,15 @@ export const NO_FACTS: readonly unknown[] = Object.freeze([])
 
 export const EMPTY_RECORD: InstanceRecord = { life: null, content: null, override: null }
 
-/** Not a valid name, so no client can register it. */
+/**
+ * The id under which the protection policy of a service is stored. It is not a valid name, so no
+ * client can register it.
+ */
 export const POLICY_ID = '!protection'
 
 /**
- * Copies each field explicitly. Spreading would give every instance its own hidden class, which
- * costs more memory than the instance.
+ * Builds a `Content` by copying each field explicitly. Spreading would give every instance its own
+ * hidden class, which costs more memory than the instance.
  */
 export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Content {
   return {
@@ -150,9 +156,10 @@ export function isLive(record: InstanceRecord): record is LiveRecord {
 }
 
 /**
- * True when the connection of an instance has cancelled it, and no operator. Such a cancel has both
- * flags, which earlier releases keep and read as a plain cancel. It has a principal if the client
- * asked for it, and none if the connection closed.
+ * True when an instance was cancelled through its connection, and not by an operator. Such a cancel
+ * sets both `cancelled` and `evicted`; earlier releases keep both flags and read them as a plain
+ * cancel. The life has a principal if the client asked for the cancel, and none if the connection
+ * closed.
  */
 export function isReleased({ cancelled, evicted }: Life): boolean {
   return cancelled && evicted
@@ -196,20 +203,32 @@ export interface Patch {
   readonly metadata?: Readonly<Record<string, string | null>> | null
   /** May have a fraction; null restores the weight of the client. */
   readonly weight?: number | null
-  /** Changes the metadata in the name of the client, so its next registration overwrites it. */
+  /**
+   * Changes the metadata on behalf of the client, so the client's next registration overwrites the
+   * change.
+   */
   readonly isOfClient?: boolean
   /** Replaces the metadata of the previous overlay. It applies before `metadata`. */
   readonly overlay?: Readonly<Record<string, string>> | undefined
-  /** Makes `statusOverride` end with a deregistration through this protocol. An operator names none. */
+  /**
+   * Makes `statusOverride` end when the instance is deregistered through this protocol. An
+   * operator's patch has no protocol.
+   */
   readonly protocol?: Protocol | undefined
 }
 
-/** Ignores the life, which claims and refreshes change. */
+/**
+ * Whether two records have the same content and override. Ignores the life, which claims and
+ * refreshes change.
+ */
 export function hasSameFacts(before: InstanceRecord, after: InstanceRecord): boolean {
   return before.content === after.content && before.override === after.override
 }
 
-/** Ignores the life, which clients do not see. Claims and refreshes only change the life. */
+/**
+ * Whether two records look the same to clients. Ignores the life, which clients do not see and
+ * which is all that claims and refreshes change.
+ */
 export function isSameToClients(before: InstanceRecord, after: InstanceRecord): boolean {
   return (
     sameContent(before.content, after.content) &&

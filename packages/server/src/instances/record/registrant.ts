@@ -10,13 +10,13 @@ import type { Protocol } from '@rollcall/protocol'
 /** The part of a request that says who sends it. `operations` adds the principal and the address. */
 export interface RegistrantFields {
   readonly protocol?: Protocol | undefined
-  /** With its subject, if it has one: see `signatureOf`. */
+  /** The principal, with its subject if it has one. See `signatureOf`. */
   readonly principal?: string | undefined
   readonly address?: string | undefined
 }
 
 export interface Registrant extends Omit<RegistrantFields, 'protocol'> {
-  /** A newer release may know more protocols. */
+  /** Any string, since a newer release may know more protocols. */
   readonly protocol: string | undefined
 }
 
@@ -45,14 +45,20 @@ export function registrantOf(facts: RegistrantFacts): Registrant {
   }
 }
 
-/** Releases before 0.4.0 stored no registrant, but began the fact `foreign` with its protocol. */
+/**
+ * Returns the protocol that registered an instance. Releases before 0.4.0 stored no registrant, but
+ * their fact `foreign` begins with the protocol.
+ */
 export function protocolOf({ registrant, foreign }: RegistrantFacts): string | undefined {
   const text = registrant || foreign
   const end = text.indexOf(' ')
   return (end < 0 ? text : text.slice(0, end)) || undefined
 }
 
-/** Ignores the address, so that a registration that a client repeats on another path is no change. */
+/**
+ * Compares two registrants without their address, so that a registration that a client repeats over
+ * another network path does not count as a change.
+ */
 export function isSameRegistrant(left: string, right: string): boolean {
   const end = left.lastIndexOf(' ') + 1
   return left === right || (end > 0 && right.startsWith(left.slice(0, end)))

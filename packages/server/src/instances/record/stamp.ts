@@ -19,7 +19,10 @@ export interface Stamp {
   readonly by: Origin
 }
 
-/** The origin of the lifetimes that clients name. Equal process starts have the same lifetime on every node. */
+/**
+ * The origin of lifetimes that come from a client's process start. With this fixed origin, equal
+ * process starts give the same lifetime on every node.
+ */
 export const CLIENT: Origin = { node: '', inc: 0 }
 
 const COUNTERS_PER_MS = 2_048
@@ -39,12 +42,15 @@ export function lifetimeOf(processStartMs: number): Stamp {
   return { at: processStartMs * COUNTERS_PER_MS, by: CLIENT }
 }
 
-/** The process start that a lifetime stands for. A client with a later one is newer. */
+/**
+ * Returns the process start that a lifetime stands for. A client with a later process start is
+ * newer.
+ */
 export function processStartOf(lifetime: Stamp): number {
   return Math.floor(lifetime.at / COUNTERS_PER_MS)
 }
 
-/** Returns 0 for the same write. */
+/** Orders two stamps. Returns 0 if they belong to the same write. */
 export function compareStamps(left: Stamp, right: Stamp): number {
   if (left === right) return 0
   if (left.at !== right.at) return left.at - right.at

@@ -1,6 +1,6 @@
 /**
- * Weights with a fraction. The fact `weight` is whole, since most protocols and all earlier releases
- * expect that, and the metadata has the exact value. Pure.
+ * Pure functions for fractional weights. The fact `weight` is an integer, since most protocols and
+ * all earlier releases expect that. The exact value is stored in the metadata.
  *
  * @module
  */
@@ -12,7 +12,10 @@ export interface WeightFacts {
   readonly metadata: Readonly<Record<string, string>>
 }
 
-/** Returns the weight with its fraction, unless an earlier release has set another one since. */
+/**
+ * Returns the exact weight from the metadata, or the integer weight if an earlier release has
+ * changed that since.
+ */
 export function exactWeightOf({ weight, metadata }: WeightFacts): number {
   const exact = Number(metadata[WEIGHT_KEY] ?? weight)
   return exact > 0 && wholeWeight(exact) === weight ? exact : weight
@@ -27,7 +30,7 @@ export function weighted(exact: number, metadata: WeightFacts['metadata']): Weig
   return { weight, metadata: others }
 }
 
-/** Only 0 takes an instance out of the traffic. */
+/** Rounds a weight, but never down to 0, since 0 takes an instance out of the traffic. */
 function wholeWeight(exact: number): number {
   return exact === 0 ? 0 : Math.max(1, Math.round(exact))
 }

@@ -122,7 +122,8 @@ export class Batches {
     if (taken.entries.length === 0 && !beat) return
     const isSent = this.#send(link, taken, { nowMs, direct: true })
     const isRelaySent = isRelayed && this.#send(link, taken, { nowMs, direct: false })
-    // The next batch follows in a later turn of the event loop, so that heartbeats pass in between.
+    // Send the next batch in a later turn of the event loop, so that heartbeats are handled in
+    // between.
     if (taken.isFull && (isSent || isRelaySent)) this.#flushSoon(nowMs)
   }
 

@@ -9,7 +9,7 @@ import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { PlaneCore } from '../plane-core.ts'
 import { BEAT_MS, BOOT_ALONE_MS, BOOT_MAX_MS, BOOT_OTHERS_MS } from './constants.ts'
 
-/** How a boot ended: with the instances of peers, or without any peer. */
+/** How a boot ended: with the instances copied from peers, or without any peer. */
 export type BootEnd = 'peers' | 'alone'
 
 export class Boot {
@@ -24,7 +24,7 @@ export class Boot {
   readonly #synced = new Set<string>()
   readonly #unreadyAtMs = new Map<string, number>()
 
-  /** `expected`: addresses or nodes. */
+  /** `expected` lists the addresses or nodes from which the boot expects an answer. */
   constructor(expected: Iterable<string>, nowMs: number) {
     this.#startedAtMs = nowMs
     this.#progressAtMs = nowMs
@@ -78,7 +78,10 @@ export class Boot {
     this.#unreadyAtMs.set(node, nowMs)
   }
 
-  /** Returns the next peer for a sync. The first sync copies most records, the others only differences. */
+  /**
+   * Returns the next peer to sync with. The first sync copies most records, and later syncs copy
+   * only differences.
+   */
   next(nowMs: number): string | undefined {
     for (const node of this.#asked) {
       const unreadyAtMs = this.#unreadyAtMs.get(node)

@@ -28,10 +28,16 @@ export const SYNC_RETRY_MAX_MS = 4_000
 /** A sync fails after this time without an answer. */
 export const SYNC_DEAD_MS = 5_000
 
-/** Minimum interval of comparisons with a peer during constant changes, when digests always differ. */
+/**
+ * Minimum interval between digest comparisons with a peer while records change constantly, so that
+ * the digests always differ.
+ */
 export const COMPARE_EVERY_MS = 10_000
 
-/** A comparison during constant changes skips buckets that changed within this time. */
+/**
+ * While records change constantly, a digest comparison skips the buckets that changed within this
+ * time.
+ */
 export const RESTING_MS = 5_000
 
 /** How long a booting node waits for further peers after a sync. */
@@ -62,8 +68,9 @@ export const BATCH_BYTES = 524_288
 export const BATCHES_IN_FLIGHT_MAX = 4
 
 /**
- * Maximum number of records that are queued for one peer. Beyond it the node drops the queue and starts
- * a sync, which visits the whole table. So it has room for the claims after the loss of a large node.
+ * Maximum number of records that are queued for one peer. Beyond this limit, the node drops the
+ * queue and starts a sync, which visits the whole table. The limit is therefore high enough for the
+ * claims that follow the loss of a large node.
  */
 export const OUTBOX_MAX = 500_000
 
@@ -73,12 +80,15 @@ export const FORWARD_RENEWALS_MAX = 4_000
 /** Maximum number of records in one page of a sync. A page has at least one bucket. */
 export const PAGE_RECORDS_MAX = 1_000
 
-/** Maximum number of buckets in the request for one page. The answer lists those that did not fit. */
+/**
+ * Maximum number of buckets in the request for one page. The answer lists the buckets that did not
+ * fit.
+ */
 export const PAGE_BUCKETS_MAX = 1_024
 
 /**
- * A request asks for this many times as many buckets as fitted into the previous page. Pages should be
- * full, since the time until a request is repeated assumes answers of a similar size.
+ * A request asks for this multiple of the number of buckets that fitted into the previous page.
+ * Pages should be full, since the retry timeout assumes answers of a similar size.
  */
 export const PAGE_GROWTH = 2
 

@@ -107,9 +107,9 @@ export class RenewalForwarder {
     const isLost = core.neighbours.standing(home) === 'lost'
     if (!isLost && !isOverdue(forward, ttlMs, nowMs)) return home.node
     this.#queue.forget(entry)
-    // Only the node that received the renewal of the client may claim the entry. A forwarding node does
-    // not know whether it was delivered by another route. A former home may claim it only if the new home
-    // is lost.
+    // Only the node that received the renewal from the client may claim the entry. A node that
+    // merely passes a renewal on does not know whether it was delivered by another route. A former
+    // home may claim the entry only if the new home is lost.
     const isOurs = forward.isFresh || (isLost && forward.hops === 0)
     if (isOurs && entry.lastRenewalMs !== UNKNOWN && nowMs - forward.renewedAtMs < ttlMs)
       claim(core, entry)

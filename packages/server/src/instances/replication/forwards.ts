@@ -15,7 +15,10 @@ export interface Forward {
   sinceMs: number
   /** The number of nodes that forwarded it before this node. */
   readonly hops: number
-  /** True for a renewal of a client at this node; false for a forwarded one, or for one from before a change of home. */
+  /**
+   * True if a client sent the renewal to this node. False if another node forwarded it, or if it
+   * dates from before a change of home.
+   */
   isFresh: boolean
   sentAtMs: number
 }

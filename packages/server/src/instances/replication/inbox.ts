@@ -28,7 +28,9 @@ export interface InboxOptions extends BatchesOptions {
 
 export class Inbox {
   readonly #options: InboxOptions
-  /** Plane time of the last message that was full, so that its sender probably has more. */
+  /**
+   * Plane time of the last full message. The sender of a full message probably has more records.
+   */
   #fullAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: InboxOptions) {
@@ -52,7 +54,10 @@ export class Inbox {
     } else if (message.from === node) routes.passOn(node, message.to, message.message)
   }
 
-  /** Merges a record of a peer. `isNewChange`: it is a new change, not part of a sync. */
+  /**
+   * Merges a record from a peer. `isNewChange` is true for a new change, and false for a record
+   * that is part of a sync.
+   */
   receive(from: string, shipped: ShippedRecord, isNewChange: boolean): Reception {
     const { core, forwarding, rejoinLog, isBooting } = this.#options
     const isReturning = rejoinLog.includes(from)
@@ -152,8 +157,8 @@ export class Inbox {
     for (const beat of beats) {
       this.#reincarnateAfter(beat.node, beat.inc)
       if (beat.node === core.options.node || !members.hear(beat, nowMs)) continue
-      // This is the first beat of that node. Until now this node decided about its instances, which
-      // it knew from disk, so visit them again.
+      // This is the first beat from that node. Until now, this node decided about the other node's
+      // instances, which it knew from disk, so visit those instances again.
       for (const group of core.homes.groups()) {
         if (group.origin.node === beat.node) core.homes.walk(group)
       }

@@ -1,8 +1,9 @@
 /**
- * Tracks whether a process has met its peers. Until then, a node that was down at another time may
- * have later records on its disk, so this node marks its lists as incomplete.
+ * Tracks whether this process has met its peers. Until it has, a node that was down at a different
+ * time may have newer records on its disk, so this node marks its lists as incomplete.
  *
- * It has met them when it has synchronized with all of them, or with one that has met them.
+ * A process has met its peers when it has synchronized with all of them, or with one peer that has
+ * itself met them.
  *
  * @module
  */
@@ -20,14 +21,14 @@ import type { ReplicatorOptions } from './replicator-options.ts'
 export class Meetings {
   readonly #core: PlaneCore
   readonly #address: () => string
-  /** Without those that are known to be nodes of another zone. */
+  /** The seeds, except those that are known to be nodes of another zone. */
   readonly #seeds: Set<string>
   /** Seeds that have not answered yet. */
   readonly #unanswered: Set<string>
   /** The node at each seed that leads to a peer. */
   readonly #seedNodes = new Map<string, string>()
   readonly #met = new Set<string>()
-  /** The number of peers of the earlier process. */
+  /** The number of peers that the previous process of this node had. */
   #expected = 0
   #hasPeerThatMetAll = false
   #hasCompletePeer = false
@@ -44,7 +45,7 @@ export class Meetings {
     this.#unanswered = new Set(seeds)
   }
 
-  /** Call it when the memory from disk is known, before the first sync. */
+  /** Starts tracking. Call it after `core.memory` was read from disk, and before the first sync. */
   start(): void {
     this.#expected = this.#core.memory.peerCount
     this.#core.memory.hasUnmetPeers = !this.#hasMetAll()
@@ -59,12 +60,15 @@ export class Meetings {
     this.#needsReview ||= this.#met.size > 0
   }
 
-  /** A node whose seeds are all in other zones has no peer to wait for, like one without seeds. */
+  /**
+   * Records that a seed is in another zone. A node whose seeds are all in other zones has no peer
+   * to wait for, like a node without seeds.
+   */
   foundOtherZone(address: string): void {
     if (this.#seeds.delete(address)) this.#needsReview ||= this.#seeds.size === 0
   }
 
-  /** Records a sync of all records. A peer of an earlier release reports no memory. */
+  /** Records a sync of all records. A peer of an earlier release reports no `PeerMemory`. */
   synced(node: string, theirs: PeerMemory = this.#assumed()): void {
     const { memory } = this.#core
     memory.peersForgottenMs = Math.max(memory.peersForgottenMs, theirs.forgottenMs)
@@ -153,7 +157,10 @@ export class Meetings {
     memory.peerCountChanges.notify()
   }
 
-  /** An earlier release reports no memory, so assume the worst: it has run all the time. */
+  /**
+   * Returns the `PeerMemory` for a peer of an earlier release, which reports none. It assumes the
+   * worst case: that the peer has been running all the time.
+   */
   #assumed(): PeerMemory {
     const forgottenMs = this.#core.options.clock.wallMs() - HORIZON_MS + QUIET_MS
     return { forgottenMs, servedMs: HORIZON_MS, hasMetAll: false, isComplete: true }

@@ -1,6 +1,6 @@
 /**
- * The changes that are queued for one peer. A set of entries, not a list of changes, since only the
- * newest state of a record is ever sent.
+ * The changes that are queued for one peer. The queue is a set of entries and not a list of
+ * changes, since only the newest state of a record is ever sent.
  *
  * @module
  */
@@ -20,7 +20,7 @@ import { roughBytes } from './wire/shipped-codec.ts'
 import { LOST_MS, UNKNOWN } from '../constants.ts'
 
 interface Waiting {
-  /** Plane time of the last sending, or `NEVER`. */
+  /** Plane time at which the entry was last sent, or `NEVER`. */
   sentAtMs: number
   /** True when the peer already has the other parts of the record. */
   lifeOnly: boolean
@@ -47,15 +47,20 @@ export interface SentBatch {
 }
 
 const NEVER = -1_000_000
-/** A `Waiting`, and its slot in the map. */
+/** The memory used by a `Waiting` and its slot in the map. */
 const WAITING_BYTES = 112
-/** After this many times `resendMs`, a batch counts as lost, and another one may take its place. */
+/**
+ * After this multiple of `resendMs`, a batch counts as lost, and another batch may take its place.
+ */
 const LOST_AFTER_RESENDS = 4
-/** The weight of a faster acknowledgement in the round trip. A slower one replaces it. */
+/**
+ * The weight of a faster acknowledgement in the estimate of the round-trip time. A slower
+ * acknowledgement replaces the estimate.
+ */
 const RECOVERY_WEIGHT = 0.25
 
 export class Outbox {
-  /** Ordered by the time of the last sending. */
+  /** The queued entries, ordered by the time at which they were last sent. */
   readonly #waiting = new Map<Entry, Waiting>()
   readonly #inFlight = new Map<number, SentBatch>()
   readonly #sizeMax: number
@@ -66,7 +71,7 @@ export class Outbox {
     this.#sizeMax = Math.min(sizeMax, OUTBOX_MAX)
   }
 
-  /** Without the entries, which belong to the table. */
+  /** The memory of the queue, excluding the entries themselves, which belong to the table. */
   get heldBytes(): number {
     return this.size * WAITING_BYTES
   }
@@ -76,8 +81,8 @@ export class Outbox {
   }
 
   /**
-   * How long to wait for an answer of the peer. It follows the time of its acknowledgements, since
-   * repeated messages would slow a busy peer down further.
+   * How long to wait for the peer's answer before resending. The time adapts to the peer's
+   * acknowledgements, since repeated messages would slow a busy peer down further.
    */
   get resendMs(): number {
     return Math.min(Math.max(RESEND_MS, 2 * this.#roundTripMs), RESEND_MAX_MS)
@@ -115,7 +120,7 @@ export class Outbox {
     this.#inFlight.clear()
   }
 
-  /** Returns the next batch: new entries, and entries without an acknowledgement in time. */
+  /** Returns the next batch: new entries, and entries that were not acknowledged in time. */
   take(nowMs: number): NextBatch {
     this.#expire(nowMs)
     const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }

@@ -13,7 +13,7 @@ export class PeerLink {
   readonly node: string
   /** Addresses with an open channel. A node may have several addresses. */
   readonly open = new Set<string>()
-  /** The process of the last handshake. */
+  /** The identity of the peer's process, from the last handshake. */
   peer: PeerIdentity | undefined
   readonly outbox: Outbox
   /** Plane time of the last acknowledgement of a direct message. */
@@ -36,7 +36,7 @@ export class PeerLink {
   mismatches = 0
   digestEqual: boolean | undefined
   comparedAtMs = UNKNOWN
-  /** Its wall clock minus the clock of this node, from its last batch. */
+  /** The peer's wall clock minus this node's wall clock, measured at the peer's last batch. */
   clockOffsetMs: number | undefined
   readonly #sinceMs: number
 
@@ -64,8 +64,9 @@ export class PeerLink {
   }
 
   /**
-   * Handles a peer that does not answer. It needs a sync when it is back. While a channel is open, the
-   * queue is kept and sent with the heartbeats, since the peer may still receive them.
+   * Handles a peer that does not answer. The peer needs a sync when it is back. While a channel is
+   * open, the queue is kept and sent with the heartbeats, since the peer may still receive
+   * messages.
    */
   giveUp(): void {
     this.needsSync = true

@@ -21,7 +21,7 @@ export interface PeerIdentity {
   readonly inc: number
   /** `host:port` at which other nodes reach it. */
   readonly address: string
-  /** The latest version of messages that it can read; see `peer-version.ts`. */
+  /** The latest message version that the peer can read; see `peer-version.ts`. */
   readonly version: number
 }
 
@@ -50,8 +50,8 @@ export interface PeerListener {
   /** Returns the identity of this node, at each handshake. */
   identity(): PeerIdentity
   /**
-   * A process has accepted the connection to an address, and may be too busy to answer; or no process
-   * accepts connections there.
+   * Reports whether a process accepts connections at an address. A process that accepts them may
+   * still be too busy to answer.
    */
   reached(address: string, isReached: boolean): void
   /** A channel to a peer is open. */
@@ -59,8 +59,8 @@ export interface PeerListener {
   /** A channel to a peer broke. The transport dials again, unless `disconnect` was called. */
   disconnected(address: string, node: string): void
   /**
-   * Returns the address of another running process with the id of an authenticated node, which is
-   * then refused.
+   * If another running process already has the id of an authenticated node, returns the address of
+   * that process. The authenticated node is then refused.
    */
   takenAt(peer: PeerIdentity): string | undefined
   /** Other nodes refuse this node, since the process at `address` has the same id. */
@@ -70,8 +70,8 @@ export interface PeerListener {
   /** An authenticated node has sent a message. */
   received(peer: PeerIdentity, message: PeerMessage): void
   /**
-   * The node at an address is not a peer, or was rejected. `reason` is for operators. `isBusy`: it
-   * did not answer in time, and may still be a peer.
+   * The node at an address is not a peer, or was rejected. `reason` is a text for operators.
+   * `isBusy` means that the node did not answer in time, and may still be a peer.
    */
   refused(address: string, reason: string, isBusy?: boolean): void
 }

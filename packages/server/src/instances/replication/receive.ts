@@ -34,15 +34,15 @@ export type Reception = 'merged' | 'known' | 'incomplete' | RecordRefusalCause
 export interface ReceiveOptions {
   /** True for new changes; false for the records of a sync. */
   readonly isNewChange: boolean
-  /** While this node boots, it uses the hide times of its peers. */
+  /** True while this node boots. It then adopts the hide times of its peers. */
   readonly isBooting: boolean
   /** Sends the time of the last renewal to the new home of an instance. */
   readonly handOver: (entry: Entry, lastRenewalMs: number) => void
 }
 
 /**
- * Merges a record. If this node has seen a renewal within the ttl, it refutes an eviction, and its
- * clients never see the eviction.
+ * Merges a record from a peer. If the record is an eviction and this node has seen a renewal within
+ * the ttl, this node refutes the eviction, and its own clients never see it.
  */
 export function receive(
   core: PlaneCore,
@@ -77,9 +77,10 @@ export function receive(
 }
 
 /**
- * The client has registered at a node that lacked the last patch of an operator, or runs a release that
- * drops patches. This node has the patch, and applies it again. The new version follows directly on
- * that of the registration, so that it hides no later one.
+ * Applies an operator's last patch again if the merged record has lost it. That happens when the
+ * client registered at a node that lacked the patch, or at a node whose release drops patches. The
+ * new version directly follows the version of the registration, so that it cannot hide a later
+ * write.
  */
 function withLaterEdits(
   core: PlaneCore,
@@ -168,7 +169,8 @@ function applyMerged(
   if (isEvicted && isLive(before)) core.protection.lostElsewhere(entry, nowMs)
   if (isNewChange && !isLive(before) && isLive(merged)) entry.appearedAtMs = nowMs
   if (wasOwn && lifeChanged) core.protection.recover(entry)
-  // Before the record changes. Otherwise watchers would see the instance for a moment.
+  // Hide the entry before the record changes. Otherwise watchers would see the instance for a
+  // moment.
   if (hideTime?.hidden === true && !entry.isShown()) entry.hidden = true
   core.setRecord(entry, merged, noteOf(before, merged))
   if (!isLive(merged)) {
@@ -184,8 +186,8 @@ function applyMerged(
   }
   if (wasOwn) {
     core.release(entry)
-    // The last renewal of a persistent instance came from the keeper. Do not forward it: the new
-    // home would count it as a report of the instance.
+    // The last renewal of a persistent instance came from the keeper, not from a client. Do not
+    // forward it: the new home would count it as a report from the instance.
     if (entry.lastRenewalMs !== UNKNOWN && !merged.content.persistence)
       handOver(entry, entry.lastRenewalMs)
   }

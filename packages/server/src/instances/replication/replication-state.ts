@@ -16,7 +16,7 @@ export interface ReplicationState {
 export interface Conditions {
   readonly isBooting: boolean
   readonly isRemoved: boolean
-  /** The problem with the clock, if any. */
+  /** A description of the problem with the clock, if there is one. */
   readonly clock: string | undefined
 }
 

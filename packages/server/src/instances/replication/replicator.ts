@@ -68,13 +68,17 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly #meetings: Meetings
   readonly #membershipLog: MembershipLog
   readonly #rejoinLog: RejoinLog
-  /** Peers may connect before the disk is read, which changes the incarnation. They must recognize the process later. */
+  /**
+   * The incarnation that identifies this process in handshakes. Peers may connect before the disk
+   * is read, which changes the current incarnation, and they must still recognize the process
+   * later.
+   */
   readonly #processInc: number
   #boot: Boot | undefined
   #isStarted = false
   #state = BEGINNING
 
-  /** Pass it to `connect` of the core. It does not dial before `start`. */
+  /** Pass the new replicator to `PlaneCore.connect`. It dials no peer before `start`. */
   constructor(options: ReplicatorOptions) {
     const { core, metrics } = options
     this.#options = options

@@ -18,7 +18,7 @@ export interface RoutesOptions {
   readonly node: string
   readonly transport: Pick<PeerTransport, 'send'>
   readonly metrics: Metrics
-  /** Lowers the number of records that are queued for one peer. */
+  /** A limit for the records that are queued for one peer. It can only lower `OUTBOX_MAX`. */
   readonly outboxMax?: number
 }
 
@@ -42,7 +42,9 @@ export class Routes {
     return getOrAdd(this.links, node, () => new PeerLink(node, nowMs, this.#options.outboxMax))
   }
 
-  /** Returns the address of another running process with the id of a node. */
+  /**
+   * Returns the address of another running process that has the same id as a node, if there is one.
+   */
   takenAt({ node, inc }: PeerIdentity, nowMs: number): string | undefined {
     const link = this.links.get(node)
     return link?.isProved(nowMs) && link.peer?.inc !== inc ? link.peer?.address : undefined

@@ -1,7 +1,8 @@
 /**
  * Decides when to start a sync: with nodes that are back, with peers that may have missed changes,
- * and with peers whose digest differs although no change is queued. If a heartbeat names a node that
- * is not known as a member, a different digest probably means that the node has registered itself.
+ * and with peers whose digest differs although no change is queued. If a heartbeat names a node
+ * that is not known as a member, a different digest probably means that the node has registered
+ * itself.
  *
  * @module
  */
@@ -54,7 +55,7 @@ export function beginSyncs(options: SyncPlanOptions, nowMs: number): void {
   }
 }
 
-/** Whether a node is alive that this node does not know as a member. */
+/** Whether this node hears a live node that it does not know as a member. */
 function lacksMember({ core, members }: SyncPlanOptions, nowMs: number): boolean {
   return members.alive(nowMs).some((node) => {
     const entry = memberEntry(core, node)

@@ -45,14 +45,14 @@ export interface SyncPort {
   send(node: string, message: DirectMessage): void
   /** Merges a record of a sync with a node. */
   receive(record: ShippedRecord, node: string): Reception
-  /** Called with entries of which a node had another state, or none. */
+  /** Called with the entries that a node lacked or had in a different state. */
   differed(node: string, entries: Iterable<Entry>): void
   /** Queues an entry for a peer with an older version of it. */
   queueFor(node: string, entry: Entry): void
   /** True while the table lacks the records of the peers or of the disk. */
   isBooting(): boolean
   memory(): PeerMemory
-  /** Nodes that this node reaches directly, and whose changes it has completely. */
+  /** Returns the nodes that this node reaches directly and whose changes it has all received. */
   direct(): readonly string[]
   /** How long to wait for an answer of a node. */
   resendMs(node: string): number
@@ -80,7 +80,9 @@ interface Run {
   readonly whole: boolean
   /** True to use the hide times of the peer. */
   readonly withHideTimes: boolean
-  /** Undefined until the peer has answered the digest. */
+  /**
+   * The buckets that are still to be requested. Undefined until the peer has answered the digest.
+   */
   todo: number[] | undefined
   buckets: number
   page: number
@@ -98,7 +100,7 @@ interface Run {
 
 export class Syncs {
   readonly #port: SyncPort
-  /** At most one for each peer. */
+  /** The running syncs, at most one for each peer. */
   readonly #runs = new Map<string, Run>()
   #lastId = 0
 
@@ -196,7 +198,8 @@ export class Syncs {
     run.fullPageMs = answer.left.length > 0 ? core.time.lastMs - run.heardAtMs : 0
     run.heardAtMs = core.time.lastMs
     const isLast = run.todo.length === 0
-    // The peer prepares the next page while this node merges this one, which has other buckets.
+    // Ask first, so that the peer prepares the next page while this node merges the current page.
+    // The two pages cover different buckets.
     if (!isLast) this.#askNextPage(run)
     for (const shipped of answer.records) this.#take(node, shipped)
     for (const key of answer.lacking) {
@@ -207,7 +210,10 @@ export class Syncs {
     else this.#port.progressed()
   }
 
-  /** The buckets of entries with a lost home. For a large group it returns all buckets, since hashing its entries would stall the node. */
+  /**
+   * Yields the buckets of the entries whose home is lost. For a large group it yields all buckets,
+   * since hashing the entries would stall the node.
+   */
   *#orphaned(buckets: number): Iterable<number> {
     for (const group of this.#port.core.homes.groups()) {
       if (group.standing !== 'lost') continue

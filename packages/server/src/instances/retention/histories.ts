@@ -18,7 +18,7 @@ export class Histories implements MemoryHolder {
   /** The entries with more than `HISTORY_MIN` events, ordered by their last event. */
   readonly #long = new SizedQueue<Entry>()
   readonly #maxBytes: number
-  /** The history of the entry that got the last event, before and after that event. */
+  /** The history of the entry that most recently got an event, before and after that event. */
   #lastBefore: History = []
   #lastAfter: History = []
 

@@ -10,7 +10,10 @@ interface Keepers {
   readonly feed: ChangeFeed
 }
 
-/** Shrinks an entry that leaves the table, and counts the rest for the change feed, which may refer to it. */
+/**
+ * Shrinks an entry that leaves the table, and charges its remaining memory to the change feed,
+ * which may still refer to the entry.
+ */
 export function retire({ histories, feed }: Keepers, entry: Entry): void {
   histories.shorten(entry)
   // An outbox may still send the entry, and a live record is not complete without its content.

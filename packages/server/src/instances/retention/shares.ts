@@ -1,6 +1,6 @@
 /**
- * The shares of the node's memory limit for what the plane keeps about past changes.
- * `docs/reference/memory.md` lists them together with those of the catalog.
+ * The shares of the node's memory limit that the plane may use for data about past changes.
+ * `docs/reference/memory.md` lists them together with the catalog's shares.
  *
  * @module
  */
@@ -15,7 +15,7 @@ const SHARES = {
   remoteContents: 0.005,
   histories: 0.01,
   changes: 0.015,
-  /** Only a disk that does not respond lets it grow so far. */
+  /** The queue only grows this large if the disk does not respond. */
   unwrittenTimeline: 0.1,
 } as const
 
@@ -33,14 +33,17 @@ export function shareBytes(
 }
 
 /**
- * Returns at least the number of tombstones that the node can keep. A longer queue of changed entries
- * would keep tombstones in memory that the table has dropped.
+ * Returns an upper bound for the number of tombstones that the node can keep. A queue of changed
+ * entries should not be longer, or it would keep tombstones in memory that the table has dropped.
  */
 export function tombstonesThatFit(options: Pick<PlaneOptions, 'memoryLimitBytes'>): number {
   return shareBytes(options, 'tombstones') / ENTRY_BYTES
 }
 
-/** Returns how much a queue must free: 0 within its limit, and otherwise enough for many more items. */
+/**
+ * Returns how many bytes a queue must free: 0 while it is within its limit, and otherwise the
+ * excess plus room for many more items.
+ */
 export function excessBytes(heldBytes: number, maxBytes: number): number {
   if (heldBytes <= maxBytes) return 0
   return heldBytes - maxBytes + Math.min(STEP_MAX_BYTES, STEP_SHARE * maxBytes)

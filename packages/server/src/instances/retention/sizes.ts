@@ -11,9 +11,9 @@ import type { Entry } from '../table/entry.ts'
 
 /** An entry with its life and its stamps, and its slots in the maps of the plane. */
 export const ENTRY_BYTES = 700
-/** What an instance of another zone needs in addition. */
+/** The additional memory for an instance of another zone. */
 const REMOTE_BYTES = 400
-/** The tables of a service, which exist as long as one of its entries. */
+/** The tables of a service, which exist as long as the service has an entry. */
 const SERVICE_BYTES = 2_500
 const OVERRIDE_BYTES = 250
 const CONTENT_BYTES = 500
@@ -22,7 +22,7 @@ const EVENT_BYTES = 72
 /** The header of a string, and the slot that refers to it. */
 const TEXT_BYTES = 40
 
-/** The events that every entry keeps, whatever the memory. */
+/** The number of events that every entry keeps, even when memory is short. */
 export const HISTORY_MIN = 2
 
 /** Returns the bytes of an entry without its content, and with the last events of its history. */

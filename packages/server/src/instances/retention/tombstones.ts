@@ -17,20 +17,23 @@ import { bareBytes, contentBytes } from './sizes.ts'
 
 export interface TombstonesOptions<Ended extends Entry> {
   readonly countMax: number
-  /** For the tombstones without their contents. */
+  /** The memory limit for the tombstones, excluding their contents. */
   readonly maxBytes: number
   readonly contentsMaxBytes: number
-  /** Removes an entry before its time. It must call `delete`. */
+  /** Removes an entry before its tombstone expires. The function must call `delete`. */
   readonly drop: (entry: Ended) => void
 }
 
-/** The contents of ordinary instances are smaller. */
+/** A content above this size counts as large. The contents of ordinary instances are smaller. */
 const LARGE_BYTES = 8_192
 
 export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, Iterable<Ended> {
   readonly #options: TombstonesOptions<Ended>
   readonly #all = new SizedQueue<Ended>()
-  /** The largest queue loses its oldest contents, so a flood of one kind leaves room for the others. */
+  /**
+   * The contents, in four queues by kind and size. When memory is short, the largest queue loses
+   * its oldest contents, so a flood of one kind leaves room for the other kinds.
+   */
   readonly #contents = {
     plain: { small: new SizedQueue<Ended>(), large: new SizedQueue<Ended>() },
     withState: { small: new SizedQueue<Ended>(), large: new SizedQueue<Ended>() },
@@ -38,7 +41,7 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
   readonly #queues = Object.values(this.#contents).flatMap(({ small, large }) => [small, large])
   /** The latest `tombAtMs` of the tombstones that were dropped before their time. */
   #droppedUntilMs = 0
-  /** True if the last of them was dropped because the whole node was short of memory. */
+  /** True if the last early drop happened because the whole node was short of memory. */
   #wasReleased = false
 
   constructor(options: TombstonesOptions<Ended>) {
@@ -80,8 +83,9 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
   }
 
   /**
-   * False for a tombstone that is as old as those dropped early, unless there is room again. A peer
-   * with more memory offers such tombstones in every sync, and they would displace newer ones.
+   * Whether to store a peer's tombstone. Returns false if it is no newer than the tombstones that
+   * were dropped early, unless there is room again. A peer with more memory offers such tombstones
+   * in every sync, and they would displace newer tombstones.
    */
   accepts({ tombAtMs }: Life): boolean {
     const { countMax, maxBytes } = this.#options
@@ -162,7 +166,10 @@ function hasState({ content, override }: InstanceRecord): boolean {
   return override !== null || content?.clientValues !== '' || content.persistence !== null
 }
 
-/** Neither clients nor digests see the content of a tombstone, so this is not a change. */
+/**
+ * Drops the content of a tombstone. Neither clients nor digests see that content, so this does not
+ * count as a change.
+ */
 export function dropContent(entry: Entry): void {
   const { life, override } = entry.record
   entry.record = { life, content: null, override }

@@ -17,7 +17,10 @@ import { instanceKeyOf, type Entry } from './entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import type { Origin, Stamp } from '../record/stamp.ts'
 
-/** With a million records, a bucket has about 64. All sums still fit in one message. */
+/**
+ * The number of buckets. With a million records, a bucket has about 64 records, and all sums still
+ * fit in one message.
+ */
 export const BUCKETS = 16_384
 
 /** Most syncs compare at most this many buckets. */
@@ -207,7 +210,7 @@ class Lanes {
 
   addStamp(stamp: Stamp | undefined): void {
     const at = stamp?.at ?? 0
-    // The low word. A remainder would call the slow `fmod`.
+    // The low word. The remainder operator would call the slow `fmod`.
     this.add(at | 0)
     this.add(Math.floor(at / WORD))
     this.add(stamp ? originHash(stamp.by) : 0)

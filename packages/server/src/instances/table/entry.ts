@@ -47,7 +47,7 @@ export class Entry implements WheelItem<Entry> {
   readonly zone: string
   readonly id: string
   record: InstanceRecord = EMPTY_RECORD
-  /** Plane time of its deadline, hide time or horizon, depending on its state. */
+  /** Plane time of the entry's deadline, hide time or horizon, depending on its state. */
   dueAtMs = NOT_DUE
   wheelNext: Entry | null = null
   wheelPrevious: Entry | null = null
@@ -60,14 +60,16 @@ export class Entry implements WheelItem<Entry> {
    * protection.
    */
   appearedAtMs = UNKNOWN
-  /** Links of the group of its home. Only `homes.ts` writes them. */
+  /**
+   * The group of the entry's home, and the links in that group's list. Only `homes.ts` writes them.
+   */
   home: HomeGroup | null = null
   homeNext: Entry | null = null
   homePrevious: Entry | null = null
   /** Links of its bucket in the digest. Only `digest.ts` writes them. */
   bucketNext: Entry | null = null
   inDigest = false
-  /** Plane time at which this node hides it. Known while its home is lost. */
+  /** Plane time at which this node hides the entry. `UNKNOWN` unless its home is lost. */
   hideAtMs = UNKNOWN
   /** Set when `hideAtMs` has passed; cleared by a renewal or by a trusted home. */
   hidden = false
@@ -75,7 +77,7 @@ export class Entry implements WheelItem<Entry> {
   roaming = 0
   /** True when another node received the last renewal. Only `liveness/grace.ts` writes it. */
   wasForwarded = false
-  /** Bits for the sets of protection that count it. Only `protection.ts` writes it. */
+  /** One bit for each protection set that counts the entry. Only `protection.ts` writes it. */
   countedIn = 0
   heldSinceMs = 0
   revision = 0
@@ -100,7 +102,7 @@ export class Entry implements WheelItem<Entry> {
   }
 }
 
-/** The last heartbeat in plane time, and the time between it and the one before. */
+/** The plane time of the last heartbeat, and the interval between the last two heartbeats. */
 export interface LastBeat {
   readonly atMs: number
   readonly gapMs: number
@@ -118,7 +120,7 @@ export interface HomeGroup {
   standing: HomeStanding
   head: Entry | null
   size: number
-  /** The next entry of the walk after a change of standing. */
+  /** The next entry to visit in the walk that follows a change of standing. */
   walker: Entry | null
 }
 
@@ -127,15 +129,18 @@ export interface HomeZone {
   readonly zone: string
   /** `expired`: unreachable for longer than the operator's limit. */
   readonly state: 'reachable' | 'unreachable' | 'expired' | 'removed'
-  /** Epoch milliseconds of its last news; 0 while it is reachable. */
+  /** Epoch milliseconds at which the zone was last heard from; 0 while it is reachable. */
   readonly unreachableSinceMs: number
 }
 
 export class RemoteEntry extends Entry {
   declare homeZone: HomeZone
-  /** The latest state from its zone. `record` is the state that readers here have seen. */
+  /**
+   * The latest state received from the instance's zone. `record` is the state that readers on this
+   * node have seen.
+   */
   copy: Copy = { record: EMPTY_RECORD, isListed: false, heldSinceMs: 0 }
-  /** The last stream that contained it. */
+  /** The last stream that contained this instance. */
   stream = 0
   readonly replica: {
     readonly homeZone: HomeZone
@@ -158,7 +163,10 @@ interface Zone {
   readonly entries: Map<string, Entry>
 }
 
-/** The number of nanoseconds in a millisecond, since some clients expect nanoseconds. */
+/**
+ * The upper limit of `changedSeq`. It is the number of nanoseconds in a millisecond, since some
+ * clients expect nanoseconds.
+ */
 const SEQ_END = 1_000_000
 
 /** The entries of one service, by zone and id, with the counts for lists. */
@@ -194,7 +202,10 @@ export class ServiceTable {
   /** Entries that are visible only because this node is cut off, the oldest first. Created when that happens. */
   isolated: Set<Entry> | undefined
   readonly #zones = new SmallMap<string, Zone>()
-  /** The entries whose id is an address with a suffix, by that address. Created with the first. */
+  /**
+   * The entries whose id is an address with a suffix, keyed by that address. The map is created
+   * with the first such entry.
+   */
   #suffixed: Map<string, readonly Entry[]> | undefined
   readonly #shownByZone = new SmallMap<string, number>()
 
@@ -247,7 +258,10 @@ export class ServiceTable {
     return this.#suffixed?.get(address) ?? []
   }
 
-  /** A fast path for services with a single zone, which are nearly all. */
+  /**
+   * Returns the entry of an id if the service has a single zone. This is a fast path for nearly all
+   * services.
+   */
   onlyZone(id: string): Entry | undefined {
     return this.#zones.only()?.entries.get(id)
   }
@@ -294,7 +308,10 @@ export class ServiceTable {
     return new Map(this.#shownByZone)
   }
 
-  /** The visible instances with the status `up`, including the reserve. */
+  /**
+   * The number of visible instances with the status `up`, including those that are held,
+   * unreachable or have the weight 0.
+   */
   get statusUpCount(): number {
     const { starting, out_of_service: drained, down } = this.states
     return this.shownCount - starting - drained - down

@@ -1,5 +1,5 @@
 /**
- * Finds the entries for the references of callers.
+ * Finds the entry that a caller's instance reference names.
  *
  * @module
  */
@@ -42,17 +42,20 @@ export function find(core: PlaneCore, ref: InstanceRef): Entry | undefined {
   return live[0] ?? service.get(core.options.zone, id)
 }
 
-/** What a client has registered without a connection. */
+/**
+ * Selects the instances that clients have registered through one protocol and without a connection.
+ */
 export interface OwnKind {
   readonly protocol: Protocol
-  /** Default: both kinds. */
+  /** Selects only persistent or only non-persistent instances. By default, both kinds match. */
   readonly isPersistent?: boolean | undefined
 }
 
 /**
- * For a protocol in which the address identifies an instance, and ids are `HOST:PORT` with an optional
- * `/SUFFIX`. Returns the reference of a live instance at that address whatever its suffix, and
- * prefers `ref` itself. Throws `ambiguous_zone`.
+ * Finds a live instance by its address, for a protocol in which the address identifies an instance
+ * and ids are `HOST:PORT` with an optional `/SUFFIX`. If `ref` is not live, returns the reference
+ * of a live instance at the same address with any suffix. In all other cases, returns `ref`. Throws
+ * `ambiguous_zone`.
  */
 export function refAtAddress(core: PlaneCore, ref: InstanceRef, kind: OwnKind): InstanceRef {
   const service = core.table.service(ref)
@@ -67,7 +70,10 @@ export function refAtAddress(core: PlaneCore, ref: InstanceRef, kind: OwnKind): 
   return found ? { env: ref.env, service: ref.service, id: found.id } : ref
 }
 
-/** Finds the instance that a reader sees: of this site, or else of another one. Throws `ambiguous_zone`. */
+/**
+ * Finds the instance that a reader sees, first at this site and then at other sites. Throws
+ * `ambiguous_zone`.
+ */
 export function findShown(core: PlaneCore, ref: InstanceRef): Entry | undefined {
   const own = find(core, ref)
   if (own?.isShown()) return own

@@ -64,7 +64,7 @@ export class Homes {
     }
   }
 
-  /** True when another trusted node is home of an instance too. */
+  /** True when another trusted node is also the home of an instance. */
   get areShared(): boolean {
     for (const { standing } of this.groups()) if (standing === 'trusted') return true
     return false

@@ -1,5 +1,6 @@
 /**
- * Counts the instances of one service by site and rank, so that choosing a site visits no instance.
+ * Counts the instances of one service by site and rank, so that a site can be chosen without
+ * visiting the instances.
  *
  * @module
  */
@@ -17,7 +18,7 @@ export class SiteTally {
   /** The last choice for the readers of the service. */
   policy: SiteChoice['policy']
   fallback: string | undefined
-  /** The revision of the service at which readers last got other sites than before. */
+  /** The revision of the service at which the sites offered to readers last changed. */
   chosenAt = 0
   /** The number of instances at each site, by their rank. */
   readonly #byRank = new Map<number, Map<string, number>>()
@@ -48,7 +49,10 @@ export class SiteTally {
     else if (sites.delete(site) && sites.size === 0) this.#byRank.delete(rank)
   }
 
-  /** Returns the first by name of the sites with the best rank; undefined if no site is better than the own. */
+  /**
+   * Returns the site with the best rank, and the first by name if several have that rank. Returns
+   * undefined if no site is better than this node's site.
+   */
   betterSite(): string | undefined {
     const best = this.#byRank.get(Math.min(...this.#byRank.keys()))
     const [first = OWN] = [...(best?.keys() ?? [])].sort()

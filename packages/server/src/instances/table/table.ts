@@ -23,7 +23,7 @@ export class Table {
   readonly #envs = new Map<string, Map<string, ServiceTable>>()
   /** A cache for lists, which is never changed in place. Undefined before the first list. */
   #sorted: readonly Placed[] | undefined
-  /** The services that were added (true) or removed since it was sorted. */
+  /** The services that were added (true) or removed (false) since `#sorted` was built. */
   readonly #moved = new Map<ServiceTable, boolean>()
 
   constructor(aliases: Aliases) {
@@ -54,7 +54,7 @@ export class Table {
     return service
   }
 
-  /** Removes an entry, and its service with the last entry. */
+  /** Removes an entry, and also its service if that was the last entry. */
   drop(entry: Entry): void {
     entry.service.drop(entry)
     this.dropIfEmpty(entry.service)
@@ -109,7 +109,10 @@ export class Table {
     }
   }
 
-  /** Sorting a list that is sorted except for its end takes only one pass. */
+  /**
+   * Returns the sorted list. New services are appended before sorting, since a list that is sorted
+   * except for its end takes only one pass to sort.
+   */
   #sort(): readonly Placed[] {
     const moved = this.#moved
     if (this.#sorted && moved.size === 0) return this.#sorted

@@ -13,11 +13,11 @@ import { sentencesOf, timeText, shortageOf } from './shortage.ts'
 import type { Span, StatusChange } from './status-change.ts'
 import type { Timeline } from './timeline.ts'
 
-/** Times are epoch milliseconds. By default, the last hour. */
+/** A query of the timeline. Times are epoch milliseconds. By default, it covers the last hour. */
 export interface TimelineQuery extends ServiceKey, Pick<ExplainQuery, 'among'> {
-  /** Describes the minute from this time, compared with the hour around it. */
+  /** Asks about the minute that starts at this time, compared with the hour around it. */
   readonly at?: number | undefined
-  /** Describes the moment after the greatest loss since this time. */
+  /** Asks about the moment after the greatest loss since this time. */
   readonly since?: number | undefined
 }
 
@@ -65,7 +65,7 @@ export async function lookBack(
 interface Asked extends Span {
   /** The described moment, if the query names one. */
   readonly atMs: number | undefined
-  /** True when the query is about a time before the record. */
+  /** True when the query is about a time before the recording began. */
   readonly isTooEarly: boolean
 }
 
@@ -102,7 +102,10 @@ async function gapsOf({ core, timeline }: Source, span: Asked): Promise<string[]
   return gaps
 }
 
-/** Returns the changes closest to a moment, half of them before it if there are as many. */
+/**
+ * Returns the changes closest to a moment. Half of them are from before the moment, if there are
+ * enough earlier changes.
+ */
 function around(changes: readonly StatusChange[], atMs: number): readonly StatusChange[] {
   const position = changes.findLastIndex((change) => change.atMs <= atMs) + 1
   const latestStart = Math.max(0, changes.length - EVENTS_MAX)

@@ -16,14 +16,19 @@ export interface SegmentLimits {
 }
 
 interface Segment {
-  /** No line is older. The next segment begins after the last line. */
+  /**
+   * The start of the segment; none of its lines is older. The next segment begins after the last
+   * line of this segment.
+   */
   readonly fromMs: number
   bytes: number
   /** Empty when the segment is in a file. */
   readonly chunks: Buffer[]
 }
 
-/** A new segment begins after this part of a limit. */
+/**
+ * A new segment begins when the current segment exceeds 1 / `SEGMENTS` of the size or age limit.
+ */
 const SEGMENTS = 8
 const FILE = /^timeline-(\d{1,16})\.ndjson$/
 
@@ -61,7 +66,10 @@ export class Segments {
     return this.#segments[0]?.fromMs
   }
 
-  /** Call it before the first `append`, so that `fromMs` includes the time without lines. */
+  /**
+   * Begins a new segment if one is needed. Call it before the first `append`, so that `fromMs` also
+   * covers the time before the first line.
+   */
   begin(nowMs: number): void {
     const last = this.#segments.at(-1)
     const { keepMs, maxBytes } = this.#limits

@@ -1,9 +1,9 @@
 /**
- * Compares a moment of a service with the moment around it that had the most instances,
- * and describes the difference in sentences.
+ * Compares a service at one moment with the nearby moment at which it had the most instances, and
+ * describes the difference in sentences.
  *
- * Positions in the list of changes stand for moments, since many changes can have the same time.
- * Position 0 is before the first change.
+ * A moment is identified by a position in the list of changes, since many changes can have the same
+ * time. Position 0 is before the first change.
  *
  * @module
  */
@@ -23,7 +23,10 @@ export interface Shortage {
   readonly moment: Moment
   /** The moment with the most instances that were up. */
   readonly peak: Moment
-  /** Instances that were up at the peak, but not at the moment, with the change that explains it. */
+  /**
+   * The instances that were up at the peak but not at the moment, each as the change that explains
+   * why.
+   */
   readonly missing: readonly StatusChange[]
   /** The number of instances that were up at the moment, but not at the peak. */
   readonly others: number
@@ -32,8 +35,9 @@ export interface Shortage {
 const MINUTE_MS = 60_000
 
 /**
- * Describes the moment after the greatest loss: in the minute from `atMs`, since people remember a time
- * without seconds, or in the whole time. If there was none, describes `atMs`, or the end of the time.
+ * Describes the moment after the greatest loss. With `atMs`, it searches the minute that starts
+ * there, since people remember a time without its seconds. Otherwise it searches the whole span. If
+ * there was no loss, it describes `atMs`, or else the end of the span.
  */
 export function shortageOf(
   { start, changes }: RecordedChanges,
@@ -61,8 +65,9 @@ function momentAt(moments: readonly Moment[], position: number): Moment {
 }
 
 /**
- * Compares the moments from `first` to `last` with the most instances before each. A service that
- * only grows has no loss.
+ * Returns the position from `first` to `last` at which the service was furthest below its earlier
+ * maximum of instances that were up. Returns undefined if there was no loss, as in a service that
+ * only grows.
  */
 function greatestLoss(moments: readonly Moment[], first: number, last: number): number | undefined {
   let most = 0
@@ -78,7 +83,10 @@ function greatestLoss(moments: readonly Moment[], first: number, last: number): 
   return position
 }
 
-/** Of equal moments, prefers the last one before the position: the changes since then explain it. */
+/**
+ * Returns the position with the most instances up. In a tie, it prefers the last position before
+ * `position`, because the changes since then explain the shortage.
+ */
 function peakAround(moments: readonly Moment[], position: number): number {
   let peak = position
   const consider = (at: number) => {

@@ -14,19 +14,22 @@ import { tryJson } from '@rollcall/runtime'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { PartReader } from '../record/part-reader.ts'
 
-/** A time that a query covers. Epoch milliseconds. */
+/** The period that a query covers, in epoch milliseconds. */
 export interface Span {
   readonly fromMs: number
   readonly toMs: number
 }
 
-/** The visible instances of a service. */
+/** The number of visible instances of a service, and how many of them are up. */
 export interface Counts {
   readonly instanceCount: number
   readonly upCount: number
 }
 
-/** An instance appeared, disappeared, got another status, or protection began or stopped to hold it. */
+/**
+ * One event of the timeline: an instance appeared, disappeared or changed its status, or protection
+ * started or stopped holding it.
+ */
 export interface StatusChange extends Counts {
   /** Epoch milliseconds. */
   readonly atMs: number
@@ -39,7 +42,10 @@ export interface StatusChange extends Counts {
   readonly after: InstanceStatus | undefined
 }
 
-/** Begins every line of a service. A newline in front separates it from a line that a killed process left. */
+/**
+ * Returns the prefix of every line of a service. The leading newline separates the line from an
+ * incomplete line that a killed process may have left.
+ */
 export function lineStart({ env, service }: ServiceKey): string {
   return `\n["${env}","${service}",`
 }

@@ -1,9 +1,9 @@
 /**
- * Records what changes the visible instances of the services, so that an operator can ask later why
- * a service was short of instances.
+ * Records the changes of each service's visible instances, so that an operator can ask later why a
+ * service was short of instances.
  *
- * No answer waits for the record. The changes are encoded and written in small steps, four times a
- * second.
+ * No request waits for the recording. The changes are encoded and written in small steps, four
+ * times a second.
  *
  * @module
  */
@@ -38,7 +38,7 @@ export interface TimelineOptions {
 }
 
 export interface RecordedChanges {
-  /** The counts at the start of the time. */
+  /** The counts at the start of the period. */
   readonly start: Counts
   readonly changes: readonly StatusChange[]
 }
@@ -53,9 +53,12 @@ export const TIMELINE_LIMITS: SegmentLimits = { keepMs: DAY_MS, maxBytes: 67_108
 const EVERY_MS = 250
 /** Changes that are encoded or decoded in one step, which takes a few milliseconds. */
 const STEP = 2_000
-/** Changes that wait for the disk. They are dropped when there are more. */
+/**
+ * The maximum number of changes that may wait for the disk. Beyond it, all waiting changes are
+ * dropped.
+ */
 const PENDING_MAX = 500_000
-/** A change that waits. It shares its texts with the entry and its history. */
+/** The memory used by a waiting change. It shares its strings with the entry and its history. */
 const PENDING_BYTES = 200
 const NEWLINE = 0x0a
 
@@ -114,7 +117,9 @@ export class Timeline implements Actor {
     return this.#written
   }
 
-  /** Returns the changes of a service in a time. `now`: its current counts. */
+  /**
+   * Returns the changes of a service within a period. `now` has the current counts of the service.
+   */
   async read(
     { env, service }: ServiceKey,
     { fromMs, toMs }: Span,
@@ -123,7 +128,7 @@ export class Timeline implements Actor {
     await this.write()
     const changes: StatusChange[] = []
     for await (const change of this.#changesOf({ env, service }, fromMs)) {
-      // The first change after the time still has the counts before it.
+      // If the period had no changes, the first change after it gives the counts during the period.
       if (change.atMs > toMs) return { start: countsBefore(changes[0] ?? change), changes }
       changes.push(change)
     }
@@ -145,7 +150,10 @@ export class Timeline implements Actor {
     }
   }
 
-  /** Later changes wait for the next write. Otherwise a busy node would write without pause. */
+  /**
+   * Writes the changes that are pending now. Later changes wait for the next write, since a busy
+   * node would otherwise write without pause.
+   */
   async #writePending(): Promise<void> {
     const slices = new Slices(this.#options.clock)
     const pending = this.#pending
@@ -185,7 +193,9 @@ interface Cause {
 
 const NOTHING: Counts = { instanceCount: 0, upCount: 0 }
 
-/** An event of the node itself, which is an instance of the registry. */
+/**
+ * Returns the event that marks the start of this node, which is itself an instance of the registry.
+ */
 function startOf({ options, table }: PlaneCore, atMs: number): Pending {
   const { node: id, env, zone } = options
   const key = { env, service: DISCOVERY_SERVICE }

@@ -26,7 +26,10 @@ import type { Origin } from '../record/stamp.ts'
 const FORMAT = 'rollcall-instances'
 const VERSION = 1
 
-/** Includes the newline. Far more than an instance within the limits needs. */
+/**
+ * The maximum length of a line, including the newline. It is far more than an instance within the
+ * limits needs.
+ */
 export const LINE_MAX_BYTES = 1_048_576
 
 export interface FileHeader {
@@ -36,7 +39,7 @@ export interface FileHeader {
   readonly writtenAt: number
   /** The last stamp number of the node. */
   readonly clock: number
-  /** Absent in the files of earlier releases, which ignore it. */
+  /** The node's `KeptMemory`. Earlier releases do not write it, and ignore it when they read. */
   readonly memory?: KeptMemory
 }
 
@@ -44,7 +47,7 @@ export function encodeHeader({ node, writtenAt, clock, memory }: FileHeader): st
   return JSON.stringify({ format: FORMAT, version: VERSION, node, writtenAt, clock, memory })
 }
 
-/** Writes the line of a journal with the memory of the node. */
+/** Encodes the journal line that holds the node's `KeptMemory`. */
 export function encodeMemory({ forgottenMs, peerCount }: KeptMemory): string {
   return JSON.stringify({ memory: { forgottenMs, peerCount } })
 }
@@ -70,7 +73,7 @@ export function decodeHeader(line: string): FileHeader | undefined {
   return reader.isValid ? { node, ...times, ...(memory && { memory }) } : undefined
 }
 
-/** The header of a snapshot that does not exist: a journal can begin before the first one. */
+/** The placeholder header that a journal names if it begins before the first snapshot. */
 export const NO_SNAPSHOT: FileHeader = { node: '', writtenAt: 0, clock: 0, memory: NO_MEMORY }
 
 /** Writes the line that begins a journal. It names the snapshot to which the journal belongs. */
@@ -89,8 +92,8 @@ export function encodeInstance(stored: StoredInstance): string {
 }
 
 /**
- * Writes a record with all its facts, live or not. A hidden instance is written as evicted at no
- * time, so that earlier releases do not show it either.
+ * Encodes a record with all its facts, live or not. A hidden instance is encoded as evicted with an
+ * end time of 0, so that earlier releases do not show it either.
  */
 export function encodeChange({ key, record, hidden = false }: StoredInstance): string {
   const life = record.life && hidden ? { ...record.life, evicted: true } : record.life
@@ -121,13 +124,17 @@ function encode({ key, record }: StoredInstance, parts: PartWriters): string {
 }
 
 /**
- * Earlier releases reject a file with a further field, but accept origins that no stamp uses. So a
- * principal is stored as two origins: one of these labels with the incarnation 0, and its name with 1.
+ * Earlier releases reject a file with an additional field, but accept origins that no stamp uses.
+ * So a principal is stored as two origins: one of these labels with incarnation 0, followed by the
+ * principal's name with incarnation 1.
  */
 const CANCELLED_BY = 'principal:cancel'
 const OVERRIDDEN_BY = 'principal:override'
 
-/** The registrant comes last: this label with its protocol, its principal with 1, and its address with 2. */
+/**
+ * The registrant is stored last, as three origins: this label and the protocol with incarnation 0,
+ * the principal with incarnation 1, and the address with incarnation 2.
+ */
 const REGISTERED_WITH = 'registrant:'
 
 function registrantIn(origins: readonly Origin[]): string {
@@ -154,7 +161,10 @@ class LineOrigins implements OriginWriter {
     return this.pairs.push([node, inc]) - 1
   }
 
-  /** Returns the list. Call it after the last stamp. */
+  /**
+   * Returns the list of origins, with the principals and the registrant appended. Call it after the
+   * last stamp was encoded.
+   */
   withPrincipals({ life, override }: InstanceRecord, registrant = ''): unknown[] {
     if (life?.principal) this.pairs.push([CANCELLED_BY, 0], [life.principal, 1])
     if (override?.principal) this.pairs.push([OVERRIDDEN_BY, 0], [override.principal, 1])

@@ -1,6 +1,6 @@
 /**
- * The port through which the warm start uses files, and reading in chunks and lines on top of it.
- * The simulator implements the port too.
+ * The port through which the warm start accesses files, and helpers that read a file in chunks and
+ * lines. The simulator also implements the port.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 import { appendFile, open, readdir, rename, rm } from 'node:fs/promises'
 import { LINE_MAX_BYTES } from './codec.ts'
 
-/** Its functions reject like those of `node:fs/promises`. */
+/** A file system. Its functions reject with the same errors as those of `node:fs/promises`. */
 export interface Disk {
   open(path: string, flags: 'r' | 'r+' | 'w'): Promise<DiskFile>
   /** Creates the file if it is missing. */
@@ -49,7 +49,10 @@ export async function* chunksOf(file: DiskFile, from: number, to: number): Async
   }
 }
 
-/** Closes the file after its use. If both fail, it rejects with the error of the close. */
+/**
+ * Opens a file, uses it and closes it. If both the use and the close fail, it rejects with the
+ * error from the close.
+ */
 export async function withFile<T>(
   opening: Promise<DiskFile>,
   use: (file: DiskFile) => Promise<T>,

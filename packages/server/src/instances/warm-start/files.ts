@@ -42,7 +42,10 @@ export function unlistedFile({ folder }: WarmStartFiles, clock: number): string 
   return join(folder, `${UNLISTED}${clock}.ndjson`)
 }
 
-/** Removes the files that belong to other snapshots than one. */
+/**
+ * Removes the journals and unlisted files of all snapshots except the snapshot identified by
+ * `clock`.
+ */
 export async function removeOthers(files: WarmStartFiles, clock: number): Promise<void> {
   const kept = [journalFile(files, clock), unlistedFile(files, clock)]
   for (const name of await files.disk.list(files.folder)) {
@@ -65,8 +68,8 @@ export async function syncPath(disk: Disk, path: string, flags: 'r' | 'r+'): Pro
 }
 
 /**
- * Renames a damaged file and returns its new path, so that an operator can inspect it. Keeps the
- * two latest damaged files besides it.
+ * Renames a damaged file so that an operator can inspect it, and returns the new path. Of the
+ * earlier damaged files, it keeps the latest two.
  */
 export async function setAside(files: WarmStartFiles, wallMs: number): Promise<string> {
   const name = `${DAMAGED}${wallMs}`

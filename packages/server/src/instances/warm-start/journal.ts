@@ -29,11 +29,14 @@ export interface JournalOptions extends ClockAndLog {
 }
 
 export interface JournalLimits {
-  /** A longer journal is replaced by a new snapshot. */
+  /** When a journal reaches this size, a new snapshot replaces it. */
   readonly longBytes: number
   /** A journal ends at this size. The next snapshot begins another one. */
   readonly maxBytes: number
-  /** Changed instances that wait for the disk. The journal ends when there are more. */
+  /**
+   * The maximum number of changed instances that may wait for the disk. Beyond it, the journal
+   * ends.
+   */
   readonly waitingMax: number
 }
 
@@ -43,7 +46,7 @@ const LIMITS: JournalLimits = {
   waitingMax: 1_000_000,
 }
 const EVERY_MS = 50
-/** The text that is encoded in one step, which takes a few milliseconds. */
+/** The length of the text that is encoded in one step, which takes a few milliseconds. */
 const STEP_LENGTH = 262_144
 
 /** The journal of one snapshot. */
@@ -59,12 +62,12 @@ interface Part {
 export class Journal implements Actor {
   readonly #options: JournalOptions
   readonly #limits: JournalLimits
-  /** Only the entries: the file gets their state at the time of the write. */
+  /** The changed entries. Their state is read at the time of the write. */
   readonly #changed = new Set<Entry>()
   #current: Part | undefined
   /** The journal of the snapshot that is being written. */
   #next: Part | undefined
-  /** Starts the timer of the next write; undefined while it runs. */
+  /** Starts the timer for the next write. Undefined while that timer is running. */
   #wake: (() => void) | undefined
   #hasNewMemory = false
   #isLongReported = false
@@ -83,7 +86,8 @@ export class Journal implements Actor {
       this.#hasNewMemory = true
       this.#wake?.()
     })
-    // Beyond the entries of the table, the set may keep as many as there is room for tombstones.
+    // In addition to the live entries, the set may hold ended entries, up to twice the number of
+    // tombstones that fit in memory.
     const endedMax = 2 * tombstonesThatFit(core.options)
     core.changes.add((entry) => {
       this.#changed.add(entry)
@@ -113,7 +117,10 @@ export class Journal implements Actor {
     await unlessRefused(removeOthers(this.#options.files, this.#current.snapshot.clock))
   }
 
-  /** Appends the changes 50 ms after the first one, and the last ones when `signal` aborts. */
+  /**
+   * Appends changes 50 ms after the first unwritten change, and appends the remaining changes when
+   * `signal` aborts.
+   */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#waitUntilDue(signal)
@@ -164,10 +171,14 @@ export class Journal implements Actor {
     })
   }
 
-  /** Changes during the last step wait for the next write. Otherwise a busy node would write without pause. */
+  /**
+   * Writes the changed entries in steps. Changes during the last step wait for the next write,
+   * since a busy node would otherwise write without pause.
+   */
   async #write(): Promise<void> {
     for (let isDue = this.#hasUnwritten; isDue;) {
-      // Chosen together with the lines: a snapshot that begins later contains their state.
+      // Choose the journals at the same time as the lines. A snapshot that begins later already
+      // contains the state in these lines.
       const parts = this.#parts().filter(({ ended }) => !ended)
       if (parts.length === 0) this.#changed.clear()
       const lines = this.#takeLines()

@@ -1,8 +1,8 @@
 /**
- * Reads a journal: the changes between a snapshot and the end of the process.
+ * Reads a journal: the changes between a snapshot and the exit of the process.
  *
- * A process may die in the middle of a line, and the next one continues the file. So a line that is
- * not valid is skipped, and all others count.
+ * A process may die in the middle of a line, and the next process continues the file. So an invalid
+ * line is skipped, and all other lines are used.
  *
  * @module
  */
@@ -20,7 +20,10 @@ import { journalFile, type WarmStartFiles } from './files.ts'
 export class JournaledChanges {
   readonly #decoder = new InstanceDecoder()
   readonly #last = new Map<string, StoredInstance>()
-  /** An instance that was registered again during the write of a snapshot may be in both of its files. */
+  /**
+   * The changes that `update` has applied. They stay in `#last`, because an instance that was
+   * registered again while a snapshot was being written may be in both files of that snapshot.
+   */
   readonly #used = new Set<StoredInstance>()
   readonly #header: string
   #isOurs = false
@@ -28,7 +31,7 @@ export class JournaledChanges {
   clock = 0
   /** The size of the file. */
   bytes = 0
-  /** The last memory of the node in the journal. */
+  /** The last `KeptMemory` in the journal. */
   memory: KeptMemory | undefined
 
   /** Accepts only changes that follow the header of this snapshot. */
@@ -58,7 +61,10 @@ export class JournaledChanges {
     return { ...change, record: merge(stored.record, change.record) }
   }
 
-  /** The instances that the snapshot does not contain. Call it after `update` for those that it contains. */
+  /**
+   * Yields the instances that the snapshot does not contain. Call it after `update` was called for
+   * all instances of the snapshot.
+   */
   *added(): Iterable<StoredInstance> {
     for (const change of this.#last.values())
       if (!this.#used.has(change) && isWhole(change)) yield change
@@ -92,7 +98,7 @@ export async function readJournal(
   return journaled
 }
 
-/** Earlier releases wrote a hidden instance without its content. */
+/** False for a hidden instance without its content, which earlier releases wrote. */
 function isWhole({ record, hidden }: StoredInstance): boolean {
   return hidden !== true || isLive(record)
 }

@@ -19,7 +19,10 @@ export interface LaterFacts {
   readonly facts: readonly unknown[]
 }
 
-/** Every instance has a registrant, so the first file has it too, and most instances need no second line. */
+/**
+ * Whether content needs a line in the second file. Every instance has a registrant, so the first
+ * file stores that fact too, and most instances need no second line.
+ */
 export function needsSecondFile(content: Content): boolean {
   return hasLaterFacts(content, 'registrant')
 }

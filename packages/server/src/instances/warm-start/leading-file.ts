@@ -1,7 +1,7 @@
 /**
- * Preserves the leading clock across a restart. The file has its time and the wall time of the same
- * moment, so that the next process can add the time since. It exists only once an answer has had such a
- * time, and earlier releases ignore it.
+ * Preserves the leading clock across a restart. The file stores the leading time together with the
+ * wall time of the same moment, so that the next process can add the time that has passed. The file
+ * exists only after an answer has used the leading clock, and earlier releases ignore it.
  *
  * @module
  */
@@ -31,7 +31,10 @@ export interface LeadingFileOptions extends ClockAndLog {
 const FILE = 'leading-clock.json'
 const FILE_MAX_BYTES = 256
 const EVERY_MS = 10_000
-/** How long a process may have run after its last write. Assumed if the wall clock has gone back. */
+/**
+ * How long a process may have run after its last write. This is the assumed age of the file if the
+ * wall clock has gone back.
+ */
 const UNWRITTEN_MS = 3 * EVERY_MS
 
 export class LeadingFile implements Actor {
@@ -87,7 +90,10 @@ export class LeadingFile implements Actor {
     return buffer.toString('utf8', 0, bytesRead)
   }
 
-  /** Returns false while there is no time to keep. Logs an error of the disk, since the node can serve without the file. */
+  /**
+   * Writes the file. Returns false while there is no time to save. A disk error is only logged,
+   * since the node can serve without the file.
+   */
   async #write(): Promise<boolean> {
     const { leading, clock, log } = this.#options
     const leadingMs = leading.sharedMs()

@@ -15,7 +15,7 @@ import { addLaterFacts, decodeLaterFacts } from './later-facts.ts'
 import { DamagedFileError, readLines, readTable, type StoredTable } from './reader.ts'
 
 export interface ReadOptions {
-  /** Their folder must exist. */
+  /** The paths of the files. Their folder must exist. */
   readonly files: WarmStartFiles
   /** The node's id. */
   readonly node: string
@@ -25,7 +25,7 @@ export interface ReadOptions {
 
 /** The instances on disk: a snapshot, and the changes after it. */
 export interface StoredState {
-  /** `NO_SNAPSHOT` if there is no usable one. */
+  /** The header of the snapshot, or `NO_SNAPSHOT` if there is no usable snapshot. */
   readonly snapshot: FileHeader
   /** The stamp number after which the next process of the node must start. */
   readonly clock: number
@@ -36,9 +36,9 @@ export interface StoredState {
 }
 
 /**
- * Returns undefined when `signal` aborts. Renames a damaged file and logs a warning. Removes the
- * files of an unfinished write, and the journals of other snapshots. Rejects only when the folder
- * cannot be used.
+ * Reads the snapshot and its journal. Renames a damaged file and logs a warning. Removes the files
+ * of an unfinished write, and the journals of other snapshots. Returns undefined when `signal`
+ * aborts, and rejects only when the folder cannot be used.
  */
 export async function readWarmStart(
   options: ReadOptions,
@@ -55,7 +55,7 @@ export async function readWarmStart(
   if (signal.aborted) return undefined
   await removeOthers(files, snapshot.clock)
   const clock = Math.max(table?.clock ?? 0, journaled.clock)
-  // An earlier release has dropped every record at its horizon.
+  // An earlier release saved no memory, so assume that it dropped every record at its horizon.
   const assumed = {
     forgottenMs: Math.max(0, snapshot.writtenAt - HORIZON_MS + QUIET_MS),
     peerCount: 0,
@@ -127,7 +127,10 @@ async function readChanges(
   }
 }
 
-/** Resolves to undefined for a missing file, and after a warning for a damaged or unreadable one. */
+/**
+ * Reads the lines of an optional file. Resolves to undefined if the file is missing, and also,
+ * after a warning, if it is damaged or unreadable.
+ */
 async function readIfUsable<T>(
   { files: { disk }, log, signal }: Reading,
   path: string,

@@ -22,8 +22,8 @@ import {
 export interface StoredTable {
   readonly header: FileHeader
   /**
-   * The stamp number after which the next process of the node must start. It is later than in the
-   * header when the node took a new incarnation during the write.
+   * The stamp number after which the next process of the node must start. It is later than the
+   * number in the header if the node started a new incarnation during the write.
    */
   readonly clock: number
   readonly instances: readonly StoredInstance[]
@@ -38,8 +38,8 @@ export class DamagedFileError extends Error {
 const END_MAX_BYTES = 256
 
 /**
- * Returns undefined when `signal` aborts. Throws `DamagedFileError`, or an error of the file
- * system.
+ * Reads a snapshot. Returns undefined when `signal` aborts. Throws `DamagedFileError`, or a file
+ * system error.
  */
 export async function readTable(
   path: string,

@@ -29,7 +29,7 @@ export interface TableLinesOptions {
 export interface WrittenLines {
   readonly bytes: number
   readonly count: number
-  /** Omitted instances, because a reader would reject them. */
+  /** The number of instances that were omitted because a reader would reject them. */
   readonly unsound: number
 }
 
@@ -73,7 +73,10 @@ export class TableLines {
     return !this.#ended && BUFFER_BYTES - this.#length >= LINE_MAX_BYTES
   }
 
-  /** Returns the lines since the last call. They are valid until the next call of `addNext`. */
+  /**
+   * Returns the lines added since the last call. The bytes are valid until the next call of
+   * `addNext`.
+   */
   take(): Uint8Array {
     this.#digest()
     const bytes = this.#buffer.subarray(0, this.#length)
@@ -116,7 +119,10 @@ export class TableLines {
   }
 }
 
-/** Undefined for the nodes of the registry, which register themselves again. */
+/**
+ * Returns which file an entry belongs in. Returns undefined for the nodes of the registry, which
+ * register themselves again.
+ */
 function kindOf(entry: Entry): LineKind | undefined {
   if (entry.service.name === DISCOVERY_SERVICE) return undefined
   if (entry.isShown() || (entry.id === POLICY_ID && entry.record.override !== null)) return 'listed'

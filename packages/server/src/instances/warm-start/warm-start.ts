@@ -44,7 +44,10 @@ export interface WarmStartOptions extends Surroundings {
 
 /** Time between the end of a write and the start of the next one. */
 const EVERY_MS = 30_000
-/** The first write is earlier by up to this share, so that nodes that start together write at different times. */
+/**
+ * The first write happens earlier by up to this fraction of the interval, so that nodes that start
+ * together write at different times.
+ */
 const FIRST_SOONER = 0.5
 /** The write rests nine times as long as it works, and so uses a tenth of the event loop. */
 const REST_FACTOR = 9
@@ -55,7 +58,7 @@ const OPTIONAL_WITHIN_MS = 1_500
 /** Instances that are loaded in one step, which takes a few milliseconds. */
 const LOADED_AT_ONCE = 1_000
 const NOTHING_LOADED: LoadTally = { loaded: 0, refused: 0, leftOut: 0 }
-/** Differs from every value of `core.writes`. */
+/** A value of `#kept` that differs from every value of `core.writes`, and so forces a write. */
 const NOTHING_KEPT = -1
 
 export class WarmStart implements Actor {
@@ -86,8 +89,9 @@ export class WarmStart implements Actor {
   }
 
   /**
-   * Reads the files, and advances the clock of the plane past the stamps in it. Must be called before
-   * the plane is used. Stops early when `signal` aborts. Rejects only when the folder cannot be used.
+   * Reads the files, and advances the plane's clock past the stamps in them. Must be called before
+   * the plane is used. Stops early when `signal` aborts. Rejects only when the folder cannot be
+   * used.
    */
   async read(signal: AbortSignal): Promise<void> {
     const { folder, disk, plane, clock, log, timelineLimits = TIMELINE_LIMITS } = this.#options
@@ -105,7 +109,10 @@ export class WarmStart implements Actor {
     if (!disk) this.#timeline = await Segments.inFolder(folder, timelineLimits)
   }
 
-  /** Merges the records from `read` into the plane, after those of the peers. Stops early when `signal` aborts. */
+  /**
+   * Merges the records from `read` into the plane, after the records of the peers. Stops early when
+   * `signal` aborts.
+   */
   async fill(signal: AbortSignal): Promise<LoadTally> {
     const { plane, log } = this.#options
     const stored = this.#read
@@ -151,7 +158,10 @@ export class WarmStart implements Actor {
     return tally
   }
 
-  /** Appends changes to the journal and the timeline, writes the table regularly, and a last time when `signal` aborts. */
+  /**
+   * Appends changes to the journal and the timeline. Writes the table regularly, and once more when
+   * `signal` aborts.
+   */
   async run(signal: AbortSignal): Promise<void> {
     const { timeline } = this.#options.plane
     const writing = { run: (stopped: AbortSignal) => this.#writeRegularly(stopped) }
@@ -245,7 +255,10 @@ export class WarmStart implements Actor {
   }
 }
 
-/** The instances of the snapshot with their later changes, then those that it does not contain. */
+/**
+ * Yields the instances of the snapshot with their later changes, and then the instances that only
+ * the journal has.
+ */
 function* restored({ instances, journaled }: StoredState): Iterable<StoredInstance> {
   for (const instance of instances) yield journaled.update(instance)
   yield* journaled.added()

@@ -43,15 +43,15 @@ export async function writeTable(
   signal: AbortSignal,
 ): Promise<WrittenLines | undefined> {
   const { disk, file, laterFacts } = job.files
-  // First, so that the snapshot never exists without it.
+  // Write the unlisted file first, so that the snapshot never exists without it.
   if (job.hasUnlisted === true && !(await writeUnlisted(job, signal))) return undefined
   let hasMore = false
   const encode = (stored: StoredInstance) => {
     hasMore ||= stored.record.content !== null && needsSecondFile(stored.record.content)
     return encodeInstance(stored)
   }
-  // Write the later facts before the rename: it discards the old journal, which has them until
-  // then.
+  // Write the later facts before the rename. The rename discards the old journal, which holds those
+  // facts until then.
   const prepare = async () => !hasMore || (await writeLaterFacts(job, signal)) !== undefined
   const written = await writeFile({ ...job, file, kind: 'listed', encode, prepare }, signal)
   if (written && !hasMore) await disk.remove(laterFacts)
@@ -72,7 +72,7 @@ function writeUnlisted(job: WriteJob, signal: AbortSignal): Promise<WrittenLines
 
 interface FileJob extends WriteJob, Pick<TableLinesOptions, 'kind' | 'encode'> {
   readonly file: string
-  /** Runs before the new file replaces the old one, and prevents that by returning false. */
+  /** Runs before the new file replaces the old file. Returning false prevents the replacement. */
   readonly prepare?: () => Promise<boolean>
 }
 

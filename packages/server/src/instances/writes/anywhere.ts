@@ -1,5 +1,6 @@
 /**
- * A cancel that resolves only when the catalog, a peer, or the site that holds the instance has it.
+ * Cancels an instance, and resolves only when the catalog, a peer, or the site that holds the
+ * instance has received the cancel.
  *
  * @module
  */
@@ -23,7 +24,10 @@ interface Plane {
   readonly persistent: PersistentRecords
 }
 
-/** The instances of other sites that a write means. Throws `forbidden` for a reserved name. */
+/**
+ * Returns the instances of other sites that a write refers to. Throws `forbidden` for a reserved
+ * name.
+ */
 export function remotesOf(
   core: PlaneCore,
   ref: InstanceRef,
@@ -51,15 +55,16 @@ export async function cancelAnywhere(
     await cancelRemotes()
     return { hasLifted: false }
   }
-  // First, since the zone is unknown once the instance is cancelled.
+  // Resolve the key first, since the zone is unknown once the instance is cancelled.
   const key = resolve(core, ref)
   const draining =
     processStartMs === undefined ? disablingProtocol(persistent.recordOf(key)) : undefined
   const removal = processStartMs === undefined ? persistent.undefine(key) : undefined
   if (removal) await removal
   const record = persistent.recordOf(key)
-  // `cancel` throws for an instance that has ended. That is no failure if this call has removed its
-  // definition, or if it ends an override that has outlasted an operator's cancel or a restore.
+  // `cancel` throws for an instance that has already ended. That is not a failure if this call has
+  // removed the instance's definition, or if this call ends an override that outlasted an
+  // operator's cancel or a restore.
   const hasEffect = removal !== undefined || hasOverrideOf(record, context.protocol)
   if (!hasEffect || record.life?.cancelled === false) cancel(core, key, context)
   // A drain that represents the registered status ends with the registration, whoever cancels it.

@@ -21,9 +21,10 @@ import { lifetimeOf, type Stamp } from '../record/stamp.ts'
 export type CancelRequest = CancelContext & { readonly processStartMs: number | undefined }
 
 /**
- * Has no effect, and does not throw, for a process that is older than the registered one. For a
- * process that is not known yet it leaves a tombstone, which rejects a late registration of that
- * process. Throws `instance_not_found`, `ambiguous_zone`, `forbidden`.
+ * Cancels an instance. A request from a process that is older than the registered process has no
+ * effect and does not throw. A request from a process that is not known yet leaves a tombstone,
+ * which rejects a late registration from that process. Throws `instance_not_found`,
+ * `ambiguous_zone` or `forbidden`.
  */
 export function cancel(core: PlaneCore, ref: InstanceRef, context: CancelRequest): void {
   const { processStartMs, local, principal } = context

@@ -1,9 +1,10 @@
 /**
- * What the plane offers to the node that has the connection of an instance, and takes the place of
- * its client.
+ * The plane's operations for connected instances. The node that has the connection acts on behalf
+ * of the instance's client.
  *
- * Each connection registers with a lifetime of its own. So the end of an old connection cannot
- * cancel what a newer one has registered, in whatever order the nodes hear of the two.
+ * Each connection registers with its own lifetime. So when an old connection closes, it cannot
+ * cancel what a newer connection has registered, regardless of the order in which the nodes learn
+ * of the two events.
  *
  * @module
  */
@@ -33,7 +34,7 @@ import { renewAsHome } from './renew.ts'
 import { liftOwnOverride } from './set.ts'
 import type { CancelContext } from './write-context.ts'
 
-/** An instance as one connection has registered it. */
+/** The registration of an instance by one connection. */
 export interface Tenancy {
   readonly key: InstanceKey
   readonly facts: Facts
@@ -42,8 +43,12 @@ export interface Tenancy {
 }
 
 /**
- * `taken`: another client has registered the instance since. `missing`: no client has it, or the node
- * of that client is lost. `cancelled`: by an operator.
+ * The state of a tenancy.
+ *
+ * - `own`: the tenancy still has the instance.
+ * - `taken`: another client has registered the instance since.
+ * - `missing`: no client has the instance, or the node of that client is lost.
+ * - `cancelled`: an operator has cancelled the instance.
  */
 type TenancyState = 'own' | 'taken' | 'missing' | 'cancelled'
 
@@ -54,7 +59,7 @@ export class ConnectedRecords {
     this.#core = core
   }
 
-  /** Changes after a long stall. */
+  /** The current incarnation of this node, which changes after a long stall. */
   get incarnation(): Origin {
     this.#core.time.nowMs()
     return this.#core.stamps.origin
@@ -73,7 +78,10 @@ export class ConnectedRecords {
     return { key: completeKey(core, ref, found), facts, lifetime: undefined }
   }
 
-  /** Throws `limit_exceeded` unless all of these fit, and the node may keep `count` tenancies. */
+  /**
+   * Throws `limit_exceeded` unless the plane has room for all these tenancies, and the node may
+   * keep `count` tenancies in total.
+   */
   checkRoom(tenancies: Iterable<Tenancy>, count: number): void {
     const core = this.#core
     let { liveCount } = core
@@ -114,12 +122,17 @@ export class ConnectedRecords {
     return state
   }
 
-  /** For an instance that its client deregisters. See `liftOwnOverride`. */
+  /**
+   * Lifts the protocol's override when the client deregisters the instance. See `liftOwnOverride`.
+   */
   liftOwnOverride({ key }: Tenancy, context: CancelContext): boolean {
     return liftOwnOverride(this.#core, key, context)
   }
 
-  /** Cancels the instance if it is `own`. Without a principal, the connection has closed. */
+  /**
+   * Cancels the instance if its state is `own`. An undefined `principal` means that the connection
+   * has closed.
+   */
   release(tenancy: Tenancy, principal: string | undefined): void {
     const core = this.#core
     const nowMs = core.time.nowMs()
@@ -146,7 +159,10 @@ function isOwn({ record: { life, content } }: Entry, { lifetime }: Tenancy): boo
   return compareStamps(life.lifetime, lifetime) === 0
 }
 
-/** Keeps a patch of release 0.4.0, which noted only the checksum of the values of the client. */
+/**
+ * Keeps a patch that a node of release 0.4.0 applied. That release recorded only a checksum of the
+ * client's values.
+ */
 function withEarlierPatch(facts: Facts, { record }: Entry): Facts {
   if (!isLive(record) || record.content.connection !== facts.connection) return facts
   const { weight, metadata, overlay, clientValues } = record.content
@@ -160,7 +176,7 @@ function withEarlierPatch(facts: Facts, { record }: Entry): Facts {
   }
 }
 
-/** Never 0, and small enough for V8 to store it without a box. */
+/** Returns a checksum that is never 0, and small enough for V8 to store it unboxed. */
 function checksumOf({ weight, metadata }: Facts): number {
   return (crc32(JSON.stringify([weight, metadata])) >>> 3) + 1
 }

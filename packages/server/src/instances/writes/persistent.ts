@@ -1,5 +1,6 @@
 /**
- * What the plane offers to the keeper of persistent instances, which takes the place of their client.
+ * The plane's operations for the keeper of persistent instances, which acts on behalf of their
+ * client.
  *
  * @module
  */
@@ -56,7 +57,10 @@ export class PersistentRecords {
     return this.#core.options.clock.wallMs()
   }
 
-  /** When a client last renewed an instance with checks, and whether all its renewals come here. */
+  /**
+   * Returns when a client last renewed an instance with checks, and whether this node is its home
+   * and so receives all its renewals.
+   */
   renewalsOf(key: InstanceKey): { readonly renewedAtMs: number; readonly isHome: boolean } {
     const core = this.#core
     const entry = core.table.find(key)
@@ -64,7 +68,10 @@ export class PersistentRecords {
     return { renewedAtMs, isHome: entry !== undefined && core.isHome(entry) }
   }
 
-  /** Calls `listener` during each change of a record that is or was persistent. It must not write yet. */
+  /**
+   * Calls `listener` during each change of a record that is or was persistent. The listener must
+   * not write to the plane, because the change is still in progress.
+   */
   follow(listener: (key: InstanceKey) => void): void {
     this.#core.persistentChanges.add((entry) => listener(instanceKeyOf(entry)))
   }
@@ -86,7 +93,10 @@ export class PersistentRecords {
     checkRoom(this.#core, this.#core.table.find(key))
   }
 
-  /** Shows the instance with these facts. The home of a visible one stays. Throws `limit_exceeded`. */
+  /**
+   * Makes the instance visible with these facts. An instance that is already visible keeps its
+   * home. Throws `limit_exceeded`.
+   */
   write(key: InstanceKey, { facts, isNew, isPatched }: PersistentWrite): ShownInstance {
     const core = this.#core
     const nowMs = core.time.nowMs()

@@ -56,7 +56,7 @@ export interface RegisterRequest extends WriteContext, RegistrantFields {
 }
 
 export interface RegisteredInstance {
-  /** True if the instance was registered with the same content. */
+  /** True if the instance was already registered with the same content. */
   readonly isRenewal: boolean
   /** True when the registration began a new life. */
   readonly created: boolean
@@ -67,8 +67,9 @@ export interface RegisteredInstance {
 export type RegisterOutcome = 'created' | 'changed' | 'renewed'
 
 /**
- * Throws `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden` for a reserved name,
- * `already_exists` for a persistent instance, and `superseded` when a newer process owns the instance.
+ * Registers an instance. Throws `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden`
+ * for a reserved name, `already_exists` for a persistent instance, and `superseded` when a newer
+ * process owns the instance.
  */
 export function register(core: PlaneCore, request: RegisterRequest) {
   const { ref, session: processStartMs, local } = request
@@ -136,7 +137,7 @@ export function registerSelf(core: PlaneCore, facts: FactsRequest): void {
   const entry = core.takeForLife(key, core.table.find(key))
   const nowMs = core.time.nowMs()
   // An earlier process of this node cancelled its record when it stopped. That cancel may still be
-  // in flight, so take a new lifetime, which it does not end.
+  // in flight, so take a new lifetime, which the cancel does not affect.
   const newer = isLive(entry.record) && !core.isHome(entry)
   const lifetime = newer ? core.stamps.next(entry.record.life?.lifetime) : undefined
   applyRegistration(core, { entry, facts: complete, lifetime, newer, nowMs })
@@ -200,9 +201,9 @@ function beginLife(core: PlaneCore, registration: Registration): void {
 }
 
 /**
- * Returns the lifetime for a registration without a process start. It must be later than the earlier
- * one, whose client may have a clock that is hours ahead. Only the lifetime jumps ahead then, so
- * that versions keep the order of the writes.
+ * Returns the lifetime for a registration without a process start. It must be later than the
+ * previous lifetime, whose client may have a clock that is hours ahead. In that case only the
+ * lifetime jumps ahead, so that versions stay in the order of the writes.
  */
 function lifetimeAfter(core: PlaneCore, stamp: Stamp, earlier: Life | null): Stamp {
   const isLater = earlier === null || compareStamps(stamp, earlier.lifetime) > 0

@@ -15,10 +15,13 @@ import type { PlaneCore } from '../plane-core.ts'
 import { isLive, type Content } from '../record/record.ts'
 import { noteDirect } from '../liveness/grace.ts'
 
-/** What the client expects to be registered. If it differs, the renewal fails. */
+/**
+ * The registration that the client expects the node to have. If the node has a different
+ * registration, the renewal fails.
+ */
 export interface ExpectedRegistration {
   readonly session?: number | undefined
-  /** The content version of its last registration. */
+  /** The content version of the client's last registration. */
   readonly content?: number | undefined
 }
 
@@ -46,7 +49,10 @@ export function renew(core: PlaneCore, ref: InstanceRef, expected: ExpectedRegis
   return renewal
 }
 
-/** Renews a live instance and returns its entry. Does nothing for any other, and does not count it. */
+/**
+ * Renews a live instance and returns its entry. If the instance is not live, does nothing and
+ * counts no renewal in the metrics.
+ */
 export function renewLive(core: PlaneCore, ref: InstanceRef): Entry | undefined {
   const nowMs = core.time.nowMs()
   const entry = find(core, ref)
@@ -104,11 +110,13 @@ function outcomeOf(
 }
 
 /**
- * True when this node has the latest content that the client registered, with or without a patch of
- * an operator. Otherwise the client has to register again: this node may lack a later registration
- * at another node, or an earlier registration or a patch may have won because of different clocks.
- * A client without a process start may name an older version, since another process may have registered
- * in between.
+ * True when this node has the latest content that the client registered, with or without an
+ * operator's patch. Otherwise the client has to register again: this node may lack a later
+ * registration from another node, or an earlier registration or a patch may have won because clocks
+ * differ.
+ *
+ * A client without a process start may name an older version, since another process may have
+ * registered in between.
  */
 function isLatestContent(
   { contentVersion, clientVersion }: Content,
@@ -142,7 +150,7 @@ function extend(core: PlaneCore, entry: Entry, nowMs: number): void {
   }
 }
 
-/** Renews a live entry for which this node takes the place of the client, and so has to be the home. */
+/** Renews a live entry on behalf of its client, and makes this node the entry's home. */
 export function renewAsHome(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (core.isHome(entry)) return extend(core, entry, nowMs)
   core.renewed(entry, nowMs)

@@ -1,5 +1,5 @@
 /**
- * Changes of operators: patches of instances, and the protection of services.
+ * The changes that operators make: patching instances, and controlling the protection of services.
  *
  * @module
  */
@@ -63,7 +63,8 @@ export function patchedParts(
 ): Omit<InstanceRecord, 'life'> {
   const { statusOverride: value, protocol } = patch
   const disabling = value === null ? disablingProtocol(record) : undefined
-  // Only the protocol of a disabled registration can enable it. Any other undrain restores its drain.
+  // An instance that registered as disabled can only be enabled through the same protocol. Any
+  // other undrain restores the drain that represents the registered status.
   const override =
     disabling !== undefined && disabling !== protocol
       ? registeredDrain(core, record, disabling)
@@ -114,8 +115,9 @@ const VALUES = {
 } as const
 
 /**
- * Returns undefined when the override is already set. `protection_ended` applies to the current time,
- * so it is always new. An operator takes over an equal override of a protocol, and never the reverse.
+ * Returns the new override, or undefined if the same override is already set. `protection_ended`
+ * applies to the current moment, so it is always new. If an operator and a protocol set the same
+ * value, the override becomes the operator's, never the reverse.
  */
 function patchedOverride(
   core: PlaneCore,
@@ -156,7 +158,7 @@ function patchedContent(
   const registered = asRegistered(content)
   const { metadata, overlay } = patch.overlay ? withOverlay(content, patch.overlay) : content
   const weight = patch.weight === undefined ? exactWeightOf(content) : patch.weight
-  // Some protocols have the weight in the metadata, so their patches have set both.
+  // Some protocols keep the weight in the metadata, so their patches set both. Reset both.
   const reset = weight === null ? { weight: before.metadata?.['weight'] } : {}
   const edited = withValues(
     { weight: content.weight, metadata: patch.metadata === null ? {} : metadata },
@@ -165,13 +167,15 @@ function patchedContent(
       metadata: { ...present(reset), ...patch.metadata },
     },
   )
-  // The keys of the client and of an operator may together exceed the limit, which must not block a weight.
+  // Check the size only if the metadata is patched. The client's and the operator's keys may
+  // together exceed the limit, and that must not block a change of the weight.
   if (patch.metadata ?? patch.overlay) checkMetadata(edited.metadata)
   const client = patch.isOfClient
     ? withValues(registered, { metadata: patch.metadata ?? {} })
     : registered
   const isWeightSet = patch.weight === undefined ? before.weight !== undefined : weight !== null
-  // The catalog orders the edits of a persistent instance, and stores only those that differ.
+  // For a persistent instance, the catalog orders the edits, and stores only the values that differ
+  // from the client's.
   const hasWeight = isWeightSet && !content.persistence
   const keys = Object.keys(before.metadata ?? {}).filter(
     (key) => edited.metadata[key] === content.metadata[key],

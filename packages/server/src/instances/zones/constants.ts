@@ -7,16 +7,22 @@
 /** A request without an answer is repeated after this time. Sources answer within a second. */
 export const REPEAT_MS = 1_500
 
-/** A follower tries the next source after this silence. */
+/** A follower tries the next source when its source has been silent for this long. */
 export const SOURCE_SILENT_MS = 3_500
 
-/** The same during a sync, whose large pages take long on a slow link. */
+/** Replaces `SOURCE_SILENT_MS` during a sync, whose large pages take long on a slow link. */
 export const SYNC_SILENT_MS = 10_000
 
-/** A zone is unreachable after this time without news, which is enough to change the source. */
+/**
+ * A zone counts as unreachable when nothing has arrived from it for this long. The time is long
+ * enough for a follower to switch to another source.
+ */
 export const UNREACHABLE_MS = 8_000
 
-/** By how much a new source must be ahead of the last change, since the nodes of its zone may lag. */
+/**
+ * The state of a new source must be this much more recent than the replica's last change, since the
+ * nodes of the source's zone may lag behind each other.
+ */
 export const OVERLAP_MS = 1_000
 
 /** A follower stays with an isolated source if all others have failed within this time. */
@@ -31,7 +37,7 @@ export const SELECTED_MAX = 1_024
 /** Maximum number of instances in one message. Receivers of all releases reject more. */
 export const COPIES_MAX = 1_000
 
-/** A node warns if a linked zone has sent nothing for this long after the link. */
+/** A node logs a warning if a zone has sent nothing for this long after it was linked. */
 export const FIRST_ANSWER_MS = 30_000
 
 export const LINK_ADVICE =

@@ -21,7 +21,7 @@ export type Contact = Pick<PeerIdentity, 'zone' | 'node' | 'address'>
 
 export class Contacts {
   readonly #options: ContactsOptions
-  /** By the dialled address. */
+  /** The peers with an open channel, by the address that was dialled. */
   readonly #open = new Map<string, PeerIdentity>()
   /** A cache of `nodesOf`. */
   readonly #byZone = new Map<string, readonly string[]>()
@@ -31,7 +31,9 @@ export class Contacts {
     this.#options = options
   }
 
-  /** True while a node of the own zone cannot show the instances of other zones. */
+  /**
+   * True while a node of this zone runs a release that cannot show the instances of other zones.
+   */
   get hasOlderPeer(): boolean {
     return [...this.#open.values()].some(
       ({ zone, version }) => zone === this.#options.zone && version < ZONES_PEER_VERSION,
@@ -65,7 +67,9 @@ export class Contacts {
     this.#dialled.add(address)
   }
 
-  /** Dials these nodes, and no longer those of earlier calls. */
+  /**
+   * Dials these nodes, and stops dialling the nodes from earlier calls that are no longer needed.
+   */
   dialOnly(contacts: Iterable<Contact>): void {
     const { zone, transport, peers } = this.#options
     const before = this.#dialled
@@ -73,7 +77,7 @@ export class Contacts {
     for (const contact of contacts) this.dial(contact)
     for (const address of before) {
       const isNeeded = this.#dialled.has(address) || peers.includes(address)
-      // A node of the own zone may have taken over the address.
+      // A node of this zone may have taken over the address.
       if (!isNeeded && this.#open.get(address)?.zone !== zone) transport.disconnect(address)
     }
   }

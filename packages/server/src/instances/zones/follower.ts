@@ -53,7 +53,9 @@ export class Follower {
     return this.#asking?.phase
   }
 
-  /** Repeats a request, leaves a silent source, and opens a stream to a better one. */
+  /**
+   * Repeats an unanswered request, leaves a silent source, and opens a stream to a better source.
+   */
   tick(): void {
     const { replica, sources, clock } = this.#options
     const nowMs = clock.monotonicMs()

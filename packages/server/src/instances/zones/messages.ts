@@ -13,7 +13,7 @@
 import type { InstanceKey, ServiceKey } from '../record/instance-key.ts'
 import type { InstanceRecord } from '../record/record.ts'
 
-/** An instance as the clients in its own zone see it. */
+/** An instance as the clients in the instance's own zone see it. */
 export interface Copy {
   readonly record: InstanceRecord
   /** False after a cancel or an eviction, and while it is hidden. */
@@ -41,7 +41,10 @@ export interface FollowMessage extends OfStream {
   readonly kind: 'zone-follow'
   readonly selection: readonly string[]
   readonly sums: Uint32Array
-  /** The source answers when its state is at least this recent, counted from the arrival of this message. */
+  /**
+   * The source answers only when its state is at least as recent as this time, which is relative to
+   * the arrival of this message.
+   */
   readonly asOfMs: number
 }
 
@@ -50,7 +53,7 @@ export interface PageMessage extends OfStream {
   /** The number of the previous page; 0 for the first. */
   readonly after: number
   readonly page: number
-  /** How recent the state of the source is, counted from the arrival of the request. */
+  /** The time up to which the source's state is current, relative to the arrival of the request. */
   readonly asOfMs: number
   /** True when the follower has all differences that existed at the start of the stream. */
   readonly isSynced: boolean
@@ -60,7 +63,10 @@ export interface PageMessage extends OfStream {
   readonly isIsolated: boolean
   readonly copies: readonly KeyedCopy[]
   readonly names: readonly ServiceName[]
-  /** Sent once. Names, and instances in these buckets, are gone unless the stream has contained them. */
+  /**
+   * Sent once in a stream. The follower removes the service names, and the instances in these
+   * buckets, that the stream did not contain.
+   */
   readonly sweep: readonly number[] | undefined
 }
 
@@ -74,18 +80,23 @@ export interface EndMessage extends OfStream {
   readonly kind: 'zone-end'
 }
 
-/** What a node has of another zone. */
+/** The state of a node's copy of another zone. */
 export interface ZoneNote {
   readonly zone: string
-  /** Odd while the zone is removed. Each removal and each return adds one, and the greatest wins. */
+  /**
+   * A counter that is odd while the zone is removed. Each removal and each return of the zone adds
+   * one, and the highest value wins.
+   */
   readonly epoch: number
-  /** True while the node follows the zone itself, so that its peers can follow the node. */
+  /**
+   * True while the node follows the other zone directly, so that its peers can follow this node.
+   */
   readonly isRelay: boolean
   /** Milliseconds since its copy was current; undefined without a copy. */
   readonly ageMs: number | undefined
 }
 
-/** Sent every second to the nodes of the own zone. */
+/** Sent every second to the other nodes of the sender's zone. */
 interface NotesMessage {
   readonly kind: 'zone-notes'
   readonly notes: readonly ZoneNote[]

@@ -59,7 +59,7 @@ export class OtherZone {
     return this.follower.currentAtMs > -Infinity
   }
 
-  /** Removes the zone, or accepts it again, if the epoch is later than the known one. */
+  /** Removes the zone, or accepts it again, if `epoch` is later than the known epoch. */
   advance(epoch: number): void {
     if (epoch <= this.epoch) return
     this.epoch = epoch

@@ -1,9 +1,9 @@
 /**
- * Fits the pages of a stream to the speed of the link to its follower.
+ * Adapts the page size of a stream to the speed of the link to its follower.
  *
- * A follower repeats its request after 1.5 s, and leaves a source that is silent for 3.5 s. It cannot
- * see that a page is still arriving. So a page of the full size would never complete on a slow link,
- * and each repeated request would put another copy of the page in the way.
+ * A follower repeats its request after 1.5 s, and leaves a source that is silent for 3.5 s. It
+ * cannot see that a page is still arriving. On a slow link, a full-size page would therefore never
+ * complete, and each repeated request would queue another copy of the page.
  *
  * @module
  */
@@ -12,11 +12,11 @@ import { BATCH_BYTES } from '../replication/constants.ts'
 
 /** The slowest link that works: 160 kbit/s. */
 const SLOWEST_BYTES_PER_MS = 20
-/** Takes 2.5 s on the slowest link. */
+/** The minimum page size, which takes 2.5 s on the slowest link. */
 const PAGE_MIN_BYTES = 50_000
 /** Pages double while a page of twice the size would still arrive within `SLOW_MS`. */
 const SLOW_MS = 2_500
-/** A page is sent again after this time at the latest, which is half of what a sync waits. */
+/** A page counts as in transit for at most this long, which is half of `SYNC_SILENT_MS`. */
 const IN_TRANSIT_MAX_MS = 5_000
 
 export class PagePace {

@@ -1,6 +1,6 @@
 /**
- * Patches and cancels of remote instances. The zone that holds the instance merges the write like one of a peer,
- * so it can be repeated until the replica contains it.
+ * Patches and cancels of remote instances. The zone that holds the instance merges such a write
+ * like a write from a peer, so the write can be repeated until the replica contains it.
  *
  * @module
  */
@@ -28,7 +28,10 @@ export interface RemoteWritesOptions {
   readonly send: Send
 }
 
-/** Both writes reject with `unavailable` or `outcome_unknown` if the zone does not answer. */
+/**
+ * Sends writes to the zone that holds an instance. Both methods reject with `unavailable` or
+ * `outcome_unknown` if the zone does not answer.
+ */
 export class RemoteWrites {
   readonly #options: RemoteWritesOptions
 

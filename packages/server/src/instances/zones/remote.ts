@@ -1,6 +1,7 @@
 /**
- * A remote instance is one that the nodes of another zone hold. Readers see it like any other, but it
- * has no deadline here, and neither writes nor protection nor the digest of this zone find it.
+ * Shows remote instances, which are instances that the nodes of another zone hold. Readers see a
+ * remote instance like any other. But it has no deadline on this node, and the writes, the
+ * protection and the digest of this zone ignore it.
  *
  * @module
  */
@@ -12,8 +13,9 @@ import type { PlaneCore } from '../plane-core.ts'
 import { isSameToClients, statusOverride, type InstanceRecord } from '../record/record.ts'
 
 /**
- * Updates what readers see under one key. A client that moves between sites is held by two of them
- * for a while. Readers then see the instance of this site, or else the best remote instance.
+ * Updates what readers see under one key. When a client moves between sites, two sites hold its
+ * instance for a while. Readers then see the instance of this site, or else the best remote
+ * instance.
  */
 export function showRemotes(core: PlaneCore, { service, zone, id }: EntryPlace): void {
   const remotes = service.remotes?.get(id)?.filter((remote) => remote.zone === zone)
@@ -45,7 +47,8 @@ function present(core: PlaneCore, remote: RemoteEntry, as: 'shown' | 'replaced' 
   core.recount(remote, () => {
     remote.record = copy.record
     remote.hidden = !isShown
-    // Keep the first time: each node of the other zone reports another one for the same hold.
+    // Keep the first time, since each node of the other zone reports a different time for the same
+    // hold.
     remote.heldSinceMs = isHeld ? heldSinceMs || copy.heldSinceMs : 0
     remote.homeZone = replica.homeZone
   })

@@ -23,7 +23,7 @@ export interface ReplicaOptions {
 export class Replica implements StreamSource {
   homeZone: HomeZone
   readonly sums = noSums()
-  /** The remote instances that readers see. */
+  /** The number of remote instances that readers see. */
   shownCount = 0
   heardAtMs = -Infinity
   gap: StreamSource['gap'] = 'starting'
@@ -50,7 +50,7 @@ export class Replica implements StreamSource {
     return this.#remotes
   }
 
-  /** Whether it has neither instances nor their tombstones. */
+  /** Whether the replica has neither instances nor tombstones. */
   get isEmpty(): boolean {
     return this.#remotes.size === 0
   }
@@ -83,7 +83,7 @@ export class Replica implements StreamSource {
     this.#walk((remote) => showRemotes(this.#options.core, remote))
   }
 
-  /** Continues the walks, and drops remote instances that have been gone for long. */
+  /** Continues the walks, and drops the remote instances that have been unlisted for two hours. */
   tick(): void {
     const { time } = this.#options.core
     let visits = 0
@@ -151,7 +151,10 @@ export class Replica implements StreamSource {
     this.#options.onChange(name)
   }
 
-  /** Removes the names and the covered remote instances that are older than a stream. */
+  /**
+   * Removes the service names, and the remote instances that `covers` selects, if they were last
+   * seen before this stream.
+   */
   #sweep(stream: number, covers: (remote: RemoteEntry) => boolean): void {
     for (const name of this.#names.values()) {
       if (name.stream < stream) this.#name({ ...name, isListed: false }, stream)

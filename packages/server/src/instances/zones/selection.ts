@@ -17,14 +17,20 @@ export function selectionFor(zone: string, rules: readonly string[]): readonly s
   return named.filter((service) => service !== '').sort()
 }
 
-/** The nodes of a zone are always selected, since their addresses are needed to reach it. */
+/**
+ * Returns a test of whether a service is selected. The service of the zone's own nodes is always
+ * selected, since their addresses are needed to reach the zone.
+ */
 export function selector(selection: readonly string[]): (service: string) => boolean {
   const names = new Set([DISCOVERY_SERVICE, ...selection])
   const prefixes = selection.filter((item) => item.endsWith(ANY)).map((item) => item.slice(0, -1))
   return (service) => names.has(service) || prefixes.some((prefix) => service.startsWith(prefix))
 }
 
-/** Completes a message about a service that these zones have, and that is not selected. */
+/**
+ * Returns the end of a message about a service that these zones have but this node does not copy:
+ * where to ask for it.
+ */
 export function whereToAsk(zones: readonly ZoneView[]): string {
   const places = zones.map(
     ({ zone, nodes }) => `zone "${zone}" (${nodes.map(({ http }) => http).join(', ')})`,

@@ -1,5 +1,6 @@
 /**
- * Divides the events of one transport between the replication inside the zone and that between zones.
+ * Dispatches the events of one transport to the replication inside the zone and to the replication
+ * between zones.
  *
  * @module
  */
@@ -18,7 +19,10 @@ interface Inner extends Omit<PeerListener, 'received'> {
   received(node: string, message: MemberMessage): void
 }
 
-/** Nodes of other zones never become members, and their ids may equal those of members. */
+/**
+ * Creates the transport that both kinds of replication share. Nodes of other zones never become
+ * members, and their ids may equal the ids of members.
+ */
 export function shareChannels(
   inner: Inner,
   create: (listener: PeerListener) => PeerTransport,

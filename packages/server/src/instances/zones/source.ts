@@ -1,5 +1,6 @@
 /**
- * Answers the requests of followers. A request waits until there are changes, or for a second.
+ * Answers the requests of followers. A request waits until there are changes, but at most for a
+ * second.
  *
  * @module
  */
@@ -25,7 +26,7 @@ interface Served {
   readonly pace: PagePace
   /** No page is sent before the listing is this recent. */
   readonly notBeforeMs: number
-  /** The page that the follower has acknowledged, and when that arrived. */
+  /** The last page that the follower has acknowledged, and when the acknowledgement arrived. */
   after: number
   askedAtMs: number
   /** The answer, which is kept for a repeated request. */
@@ -36,7 +37,7 @@ interface Served {
 
 export class Source {
   readonly #options: SourceOptions
-  /** By follower and zone. */
+  /** The open streams, by follower and zone. */
   readonly #served = new Map<string, Served>()
   #pages = 0
   #flushedAtMs = -Infinity

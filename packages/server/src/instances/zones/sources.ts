@@ -1,7 +1,8 @@
 /**
- * Chooses the node from which this node copies a zone. One node of the own zone, the relay, follows a
- * node over there, and its peers follow the relay. There is no election: a node that hears of no relay
- * becomes one, and of two relays, the one with the worse rank follows the other.
+ * Chooses the node from which this node copies another zone. One node of this zone, the relay,
+ * follows a node of the other zone, and the relay's peers follow the relay. There is no election: a
+ * node that hears of no relay becomes the relay, and if there are two relays, the lower-ranked
+ * relay follows the other.
  *
  * @module
  */
@@ -31,7 +32,7 @@ interface Progress {
 
 export class Sources {
   readonly #options: SourcesOptions
-  /** The recent notes of the peers in the own zone. */
+  /** The recent notes from the peers in this zone. */
   readonly #notes = new Map<string, ZoneNote & { readonly atMs: number }>()
   /** The recent failures, oldest first. */
   readonly #failedAtMs = new Map<string, number>()
@@ -54,12 +55,14 @@ export class Sources {
     return source !== undefined && this.#direct().includes(source)
   }
 
-  /** Whether another node of the zone is worth a try. */
+  /**
+   * Whether the other zone has a connected node, other than `source`, that has not failed recently.
+   */
   hasOtherThan(source: string): boolean {
     return this.#direct().some((node) => node !== source && !this.#hasFailed(node, RETRY_SOURCE_MS))
   }
 
-  /** Returns the best source, which is the current one unless there is a reason to change. */
+  /** Returns the best source. It keeps the current source unless there is a reason to change. */
   choose({ source, phase, currentAtMs, changedAtMs }: Progress): string | undefined {
     const { self, contacts } = this.#options
     const isDirect = this.isDirect(source)
@@ -104,7 +107,10 @@ export class Sources {
     return this.#options.clock.monotonicMs() - (this.#failedAtMs.get(node) ?? -Infinity) < withinMs
   }
 
-  /** Rendezvous hashing: all nodes of a zone get the same order, and each pair of zones another one. */
+  /**
+   * Sorts nodes by rendezvous hashing: all nodes of a zone get the same order, and each pair of
+   * zones gets a different order.
+   */
   #ranked(nodes: readonly string[]): string[] {
     const { zone, self } = this.#options
     const rank = (id: string): number =>

@@ -1,5 +1,6 @@
 /**
- * The content of the pages for one follower: first the differences to its digest, then changes.
+ * Produces the pages for one follower: first the differences from the follower's digest, then the
+ * changes.
  *
  * @module
  */
@@ -27,7 +28,10 @@ export type Item = Entry | ServiceKey
 export class Stream {
   readonly listing: StreamSource
   readonly #selects: (service: string) => boolean
-  /** A set, since only the newest state is sent. Names are keyed by their text. */
+  /**
+   * The changed items. Each item occurs once, since only its newest state is sent. Service names
+   * are keyed by their text.
+   */
   readonly #changed = new Map<Entry | string, Item>()
   /** The names that the follower has. */
   readonly #named = new Set<string>()
@@ -117,8 +121,8 @@ export class Stream {
     }
     const differing = differingBuckets(ours, theirs)
     const filled = differingBuckets(noSums(), theirs)
-    // While this listing is incomplete, the follower does not remove what a stream omits. So it
-    // needs every tombstone, also to pass it on to its peers.
+    // While this listing is incomplete, the follower does not remove what a stream omits. So the
+    // follower needs every tombstone, also to pass it on to its peers.
     const needsEnds = listing.gap !== undefined
     const isNeeded = ({ key, isListed }: KeyedCopy): boolean => {
       const bucket = zoneBucketOf(key)
@@ -137,7 +141,7 @@ export class Stream {
   }
 }
 
-/** What a stream reads: the instances of the own zone, or the replica of another one. */
+/** What a stream reads: the instances of this zone, or the replica of another zone. */
 export interface StreamSource {
   /** Includes instances that have recently disappeared. */
   entries(): Iterable<Entry>
@@ -145,9 +149,9 @@ export interface StreamSource {
   services(): Iterable<ServiceKey>
   /** Whether one of `services` has listed instances. */
   has(service: ServiceKey): boolean
-  /** Why instances may be missing. A follower then keeps those that it has. */
+  /** Why instances may be missing. A follower then keeps the instances that it has. */
   readonly gap: Gap['reason'] | undefined
-  /** The monotonic time of its latest news. */
+  /** The monotonic time up to which the listing is known to be current. */
   readonly heardAtMs: number
 }
 
@@ -167,7 +171,10 @@ export function ownListing(core: PlaneCore): StreamSource {
   }
 }
 
-/** Of an instance that is not listed, only its life is needed, which contains the reason. */
+/**
+ * Returns the copy to send. For an instance that is not listed, it contains only the life, which
+ * says why.
+ */
 function copyOf(entry: Entry): KeyedCopy {
   const { record, heldSinceMs } = entry instanceof RemoteEntry ? entry.copy : entry
   const isListed = entry instanceof RemoteEntry ? entry.copy.isListed : entry.isShown()

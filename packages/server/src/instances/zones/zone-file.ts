@@ -32,18 +32,18 @@ export interface ZoneFileOptions extends ClockAndLog {
 }
 
 const PAUSE_MS = 1_000
-/** The pause is also this multiple of the duration of the last write. */
+/** The pause between writes is also at least this multiple of the duration of the last write. */
 const REST_FACTOR = 50
-/** Without changes, the file is written at this interval for the ages in it. */
+/** Without changes, the file is still written at this interval, to update the ages in it. */
 const REFRESH_MS = 300_000
-/** A file that takes longer is not written again when the node stops. */
+/** When the node stops, the last write is abandoned if it takes longer than this. */
 const STOP_WITHIN_MS = 1_000
 
 export class ZoneFile implements Actor {
   readonly #options: ZoneFileOptions
   readonly #path: string
   readonly #log: Logger
-  /** Half-filled replicas must not replace the file. */
+  /** False until the file has been read, so that half-filled replicas cannot replace it. */
   #isRead = false
 
   constructor(options: ZoneFileOptions) {

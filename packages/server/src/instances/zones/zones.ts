@@ -1,6 +1,6 @@
 /**
- * Links this node to other zones. It shares the channels with the replication inside the zone, and
- * runs synchronously like it. `DESIGN.md` has the reasons.
+ * Links this node to other zones. The replication between zones shares its channels with the
+ * replication inside the zone, and also runs synchronously. `DESIGN.md` has the reasons.
  *
  * @module
  */
@@ -86,7 +86,10 @@ export class Zones {
       .sort()
   }
 
-  /** The zones that are not removed, by name. With `service`: those that have it, if it is not selected. */
+  /**
+   * Returns the zones that are not removed, sorted by name. With `service`, returns only the zones
+   * that have that service if this node does not copy it.
+   */
   views(service?: ServiceKey): ZoneView[] {
     const found = this.#linked().filter(({ replica }) => !service || replica.has(service))
     return found
@@ -112,8 +115,8 @@ export class Zones {
   }
 
   /**
-   * Resolves when this node has the instances of all zones that answer, so that its first clients do
-   * not lose them.
+   * Resolves when this node has the instances of all zones that answer, so that those instances are
+   * not missing for the node's first clients.
    */
   async waitUntilSynced(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.core.options
@@ -175,7 +178,10 @@ export class Zones {
     }
   }
 
-  /** Returns a zone that a peer or the disk knows of; undefined if this node cannot have it. */
+  /**
+   * Adds or updates a zone that a peer or the disk knows of. Returns undefined for this node's own
+   * zone, and when there is no room for another zone.
+   */
   learn({ zone, epoch }: Pick<ZoneNote, 'zone' | 'epoch'>): OtherZone | undefined {
     const other = this.others.get(zone) ?? this.#add(zone, epoch)
     other?.advance(epoch)

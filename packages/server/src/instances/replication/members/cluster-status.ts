@@ -14,10 +14,10 @@ import type { Replicator } from '../replicator.ts'
 /** The part of `GET /cluster` about the instance plane. */
 export interface ClusterStatus {
   readonly ready: boolean
-  /** Includes this node, and excludes replaced members. */
+  /** The number of members, including this node and excluding replaced members. */
   readonly members: number
   readonly alive: number
-  /** Lost members whose address now leads to another node. */
+  /** The number of lost members whose address now leads to another node. */
   readonly replaced: number
   /** True while this node hears fewer than half of the members. */
   readonly minority: boolean
@@ -41,13 +41,19 @@ export interface MemberStatus {
   /** The node that now has the address of this lost member, if any. */
   readonly replacedBy: string | undefined
   readonly lastHeardMs: number | undefined
-  /** Records that are queued for it. */
+  /** The number of records that are queued for this member. */
   readonly outbox: number
-  /** Age of the oldest queued record in milliseconds, or 0. Of a lost member: how long it is silent. */
+  /**
+   * Age of the oldest queued record in milliseconds, or 0. For a lost member, at least the time for
+   * which it has been silent.
+   */
   readonly lag: number
-  /** Undefined if it has not sent a digest, or is not alive. */
+  /**
+   * Whether the member's digest equals this node's. Undefined if the member has not sent a digest,
+   * or is not alive.
+   */
   readonly digestEqual: boolean | undefined
-  /** Its wall clock minus the clock of this node. */
+  /** The member's wall clock minus this node's wall clock. */
   readonly clockOffsetMs: number | undefined
 }
 

@@ -42,7 +42,7 @@ export class MemberDialler {
     if (this.#options.routes.links.get(node)?.connected !== true) this.#dial(node, address)
   }
 
-  /** Stops dialling the other addresses of a node that was reached at `open`. */
+  /** Stops dialling the other addresses of a node that was reached at the addresses in `open`. */
   connected(node: string, open: ReadonlySet<string>): void {
     for (const address of this.#dialled.get(node) ?? []) {
       if (!open.has(address)) this.#hangUp(node, address)
@@ -77,11 +77,11 @@ export class MemberDialler {
   }
 
   #reach(node: string, address: string, nowMs: number): void {
-    // Created before there is a channel, since another peer may relay messages to it.
+    // Create the link before there is a channel, since another peer may relay messages to the node.
     const link = this.#options.routes.linkTo(node, nowMs)
     const sinceMs = this.#known.get(node)
     if (sinceMs === undefined) this.#known.set(node, nowMs)
-    // A seed may lead to it under another address.
+    // Wait before dialling, since a seed may lead to the same node under another address.
     else if (nowMs - sinceMs >= DIAL_AFTER_MS && !link.connected) {
       this.#dial(node, address)
     }
@@ -100,7 +100,8 @@ export class MemberDialler {
     const other = this.#options.routes.nodeAt(address)
     if (other !== undefined && other !== node) return
     for (const addresses of this.#dialled.values()) if (addresses.has(address)) return
-    // The transport does not report the end of this channel. Without it, the node is dialled again when it returns.
+    // The transport does not report that this channel closed, so remove the address here. The node
+    // is then dialled again when it returns.
     this.#options.routes.links.get(node)?.open.delete(address)
     this.#options.transport.disconnect(address)
   }

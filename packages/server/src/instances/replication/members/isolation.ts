@@ -42,7 +42,10 @@ export class Isolation implements Reach {
     return this.#state === 'isolated'
   }
 
-  /** True after these two hours. No other node can then decide about an instance. */
+  /**
+   * True after this node has been cut off for two hours. It then decides about all instances
+   * itself.
+   */
   get isAlone(): boolean {
     return this.#state === 'alone'
   }
@@ -80,7 +83,8 @@ export class Isolation implements Reach {
   }
 
   /**
-   * Instances were kept because of the earlier state, so visit all entries again when it changes.
+   * Enters a state. When the state changes, all entries are visited again, because the previous
+   * state may have kept instances visible.
    */
   #enter(state: State, missesMember: boolean): void {
     const isStricter = (this.#missesMember && !missesMember) || state !== this.#state

@@ -20,7 +20,7 @@ interface Heard {
   heardAtMs: number
   /** Plane time at which the node was heard first, or again after a loss. */
   backAtMs: number
-  /** Plane time at which the last sync began that includes the records of the node. */
+  /** Plane time at which the last sync that covered this node's records began. */
   syncedAtMs: number
 }
 
@@ -34,7 +34,7 @@ export class Members {
     this.#bootAtMs = nowMs
   }
 
-  /** Plane time since which this node listens. */
+  /** Plane time since which this node has been listening for beats. */
   get bootAtMs(): number {
     return this.#bootAtMs
   }
@@ -65,7 +65,10 @@ export class Members {
     return false
   }
 
-  /** Records that an incarnation of a node has left or was removed. A later one may already be known. */
+  /**
+   * Records that an incarnation of a node has left or was removed. A later incarnation may already
+   * be known.
+   */
   leave(node: string, inc: number): void {
     this.#left.set(node, Math.max(inc, this.#left.get(node) ?? 0))
     if (this.incarnationOf(node) <= inc) this.#heard.delete(node)
@@ -87,8 +90,8 @@ export class Members {
   }
 
   /**
-   * Returns the nodes whose changes this node has completely. Excludes nodes that are back, but were
-   * not synchronized yet.
+   * Returns those of `nodes` whose changes this node has all received. Excludes nodes that are
+   * back, but have not been synchronized yet.
    */
   known(nodes: readonly string[], nowMs: number): string[] {
     const doubted = this.doubted(nowMs)

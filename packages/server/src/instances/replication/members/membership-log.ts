@@ -1,8 +1,8 @@
 /**
- * Logs changes of the membership, each once, regardless of broken connections.
+ * Logs each change of the membership once, however often connections break.
  *
- * A new channel shows that a node joins, and its address. The record and the beats of the node show
- * whether it left, was removed, or is lost.
+ * A new channel shows that a node is joining, and gives its address. The record and the beats of
+ * the node show whether it left, was removed, or is lost.
  *
  * @module
  */
@@ -22,7 +22,10 @@ interface Seen {
   isLost: boolean
 }
 
-/** Far more than the nodes of a cluster. Beyond it, the oldest node is dropped, and logged again if it returns. */
+/**
+ * The maximum number of nodes to remember, far more than a cluster has. Beyond it, the oldest node
+ * is forgotten, and is logged again if it returns.
+ */
 const SEEN_MAX = 1_000
 
 export interface MembershipLogOptions {
@@ -49,7 +52,7 @@ export class MembershipLog {
     this.#options.log.info({ member: node, address, from }, 'admitted a node')
   }
 
-  /** Logs the removal of this node, which any node may have received. */
+  /** Logs that this node was removed. The request to remove it may have gone to any node. */
   removed(): void {
     const message = 'this node was removed from the cluster; start it again to let it join'
     this.#options.log.info({}, message)
@@ -73,7 +76,8 @@ export class MembershipLog {
     const by = record?.life?.cancelled === true ? record.life.lifeVersion.by.node : undefined
     if (by === undefined) log.info(facts, 'forgot a node after a day without heartbeats')
     else if (by === node) log.info(facts, 'a node left')
-    // The request logs a removal at this node, with the address of the client.
+    // If the removal was requested at this node, the request has already logged it, with the
+    // client's address.
     else if (by !== core.options.node) log.info({ ...facts, at: by }, 'a node was removed')
   }
 

@@ -37,7 +37,7 @@ export function hasOtherMembers(core: PlaneCore): boolean {
   return false
 }
 
-/** Also includes nodes that have left. */
+/** Like `members`, but also includes nodes that have left. */
 export function* membersSeen(core: PlaneCore): Iterable<KnownMember> {
   const { zone } = core.options
   for (const service of core.table.named(DISCOVERY_SERVICE)) {

@@ -1,6 +1,6 @@
 /**
- * Logs what a lost node and this node had missed of each other, when the node is back and
- * synchronized.
+ * When a lost node is back and synchronized, logs how many changes each of the two nodes had
+ * missed.
  *
  * @module
  */
@@ -22,7 +22,10 @@ interface Differences {
   syncedAtMs: number | undefined
 }
 
-/** The last changes are acknowledged within this time. During constant changes, the queue is never empty. */
+/**
+ * How long to wait after the sync for the last changes to be acknowledged. Waiting for an empty
+ * queue is not enough, since it never empties while records change constantly.
+ */
 const SETTLE_MS = 2_000
 
 export interface RejoinLogOptions {
@@ -33,7 +36,7 @@ export interface RejoinLogOptions {
 
 export class RejoinLog {
   readonly #options: RejoinLogOptions
-  /** By lost node, until the sync after its return. */
+  /** The differences for each lost node, kept until the sync after its return. */
   readonly #differences = new Map<string, Differences>()
 
   constructor(options: RejoinLogOptions) {
@@ -45,7 +48,7 @@ export class RejoinLog {
     return this.#differences.has(node)
   }
 
-  /** Counts an entry that a record of a node has changed. */
+  /** Counts an entry that was changed by a record from `node`. */
   received(node: string, entry: Entry, before: InstanceRecord | undefined): void {
     const differences = this.#differences.get(node)
     if (!differences || entry.service.name === DISCOVERY_SERVICE) return
@@ -54,7 +57,7 @@ export class RejoinLog {
     else if (before && isLive(before)) differences.removed.add(entry)
   }
 
-  /** Counts entries of which a node had an older state, or none. */
+  /** Counts the entries that `node` lacked or had in an older state. */
   sent(node: string, entries: Iterable<Entry>): void {
     const differences = this.#differences.get(node)
     if (!differences) return

@@ -39,8 +39,8 @@ export class Replacements {
     for (const member of membersOf(core)) {
       const { node, address } = member
       const isAlive = node === core.options.node || members.isAlive(node, nowMs)
-      // A relayed beat may be from the process that this one replaced, and make it look alive. Only
-      // a beat since this boot proves that both ran at the same time.
+      // A relayed beat may come from the process that this process replaced, and make that process
+      // look alive. Only a beat since this boot proves that both ran at the same time.
       const hasOverlapped = (members.silentMs(node, nowMs) ?? Infinity) <= nowMs - members.bootAtMs
       if ((isAlive && hasOverlapped) || this.#met.has(node)) met.add(node)
       const known = this.#successors.get(node)
@@ -57,8 +57,8 @@ export class Replacements {
 
   #nodeAt({ node, address }: KnownMember, nowMs: number): string | undefined {
     const { core, members, routes } = this.#options
-    // Members that were alive together with this node have the same address only by a wrong
-    // configuration, for example if all nodes advertise 127.0.0.1.
+    // A member that was alive at the same time as this node can only have the same address through
+    // a misconfiguration, for example if all nodes advertise 127.0.0.1.
     if (address === this.#options.address()) {
       return this.#met.has(node) ? undefined : core.options.node
     }

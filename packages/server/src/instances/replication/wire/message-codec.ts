@@ -19,7 +19,7 @@ import { ZONE_WRITERS } from '../../zones/codec.ts'
 import { shippedParts } from './shipped-codec.ts'
 import { runsOf } from './sum-runs.ts'
 
-/** The number of nodes times their recent incarnations. */
+/** The size of the origin pool: enough for the number of nodes times their recent incarnations. */
 const ORIGINS_MAX = 4_096
 
 /** Writes a message for a reader of `version`. */

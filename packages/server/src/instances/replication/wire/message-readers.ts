@@ -17,7 +17,7 @@ import { LANE_MAX, readRuns } from './sum-runs.ts'
 export const RECORDS_MAX = 20_000
 const NODES_MAX = 2_000
 
-/** Reads the body of a message. The result is only valid while the reader is sound. */
+/** Reads the body of a message. The result may only be used if `reader.isValid` is still true. */
 export function readMessage(part: unknown, message: MessageParts): PeerMessage | undefined {
   const kind: unknown = Array.isArray(part) ? part[0] : undefined
   if (typeof kind === 'string' && Object.hasOwn(ZONE_READERS, kind)) {

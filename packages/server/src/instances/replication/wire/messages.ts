@@ -22,7 +22,10 @@ export interface Beat {
 export interface ShippedRecord {
   readonly key: InstanceKey
   readonly record: InstanceRecord
-  /** The state of a record with a lost home at the sender. A receiver that already has the record ignores it. */
+  /**
+   * The sender's hide state for a record whose home is lost. A receiver that already has the record
+   * ignores it, unless the receiver is booting.
+   */
   readonly orphan?: {
     /** Milliseconds until it is hidden; 0 or less when this time has passed. */
     readonly hideInMs: number
@@ -57,7 +60,7 @@ export interface AckMessage {
   readonly missing: readonly number[]
 }
 
-/** Renewals that other nodes received, on their route to their home. */
+/** Renewals that other nodes received, on their way to the home of each instance. */
 export interface ForwardMessage {
   readonly kind: 'forward'
   readonly seq: number
@@ -94,24 +97,30 @@ export interface DigestAnswerMessage {
   readonly differing: readonly number[]
   /** True when the responder is booting too, and cannot answer. */
   readonly booting: boolean
-  /** Nodes that the responder reaches directly, and whose changes it has completely. */
+  /** The nodes that the responder reaches directly and whose changes it has all received. */
   readonly direct: readonly string[]
   readonly beats: readonly Beat[]
   /** Absent on a channel of an earlier version. */
   readonly memory?: PeerMemory
 }
 
-/** What a starting node must know of a peer to merge its disk; see `loading/memory.ts`. */
+/**
+ * What a starting node must know about a peer before it merges the records from its own disk; see
+ * `loading/memory.ts`.
+ */
 export interface PeerMemory {
-  /** Epoch milliseconds of the latest record that it has dropped. */
+  /** Epoch milliseconds of the latest record that the peer has dropped. */
   readonly forgottenMs: number
-  /** For how long it has accepted renewals. */
+  /** How long the peer has been accepting renewals. */
   readonly servedMs: number
-  /** True when it has the records of all its peers. */
+  /** True when the peer has the records of all its own peers. */
   readonly hasMetAll: boolean
-  /** True when it no longer reports its lists as incomplete because of its start. */
+  /** True when the peer no longer marks its lists as incomplete because it has just started. */
   readonly isComplete: boolean
-  /** As in a batch, which may arrive only after the first answer to a client. */
+  /**
+   * The same value as in a batch. It is repeated here because the first batch may arrive only after
+   * this node has answered a client.
+   */
   readonly leadingMs?: number | undefined
 }
 

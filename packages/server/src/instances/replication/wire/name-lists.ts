@@ -29,7 +29,7 @@ export class NameWriter implements OriginWriter {
   /** A cache, since most stamps share the object of their origin. */
   readonly #met = new Map<Origin, number>()
 
-  /** `version`: that of the reader. */
+  /** `version` is the message version of the reader. */
   constructor(version: number) {
     this.takesLaterFacts = version > FIRST_PEER_VERSION
     this.takesPrincipals = version >= PRINCIPALS_PEER_VERSION

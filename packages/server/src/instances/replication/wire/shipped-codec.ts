@@ -69,7 +69,7 @@ export function shippedParts({ key, record, orphan }: ShippedRecord, names: Name
   return fields
 }
 
-/** The result is only valid while the reader is sound. */
+/** Reads a record. The result may only be used if `reader.isValid` is still true. */
 export function readShipped(part: unknown, message: MessageParts): ShippedRecord {
   const { reader, check } = message
   const fields = reader.fields(part, 6, 8)
