@@ -19,7 +19,10 @@ export const PREAMBLE = Buffer.from('retry: 1000\n\n')
 
 const BYE = frame('bye', { reason: 'shutting_down' })
 
-/** Ends a stream for this reason. Only a node that stops says `bye`; any other needs the memory at once. */
+/**
+ * Ends a stream because of `reason`. If the node is shutting down, it sends `bye` first. For any
+ * other reason it destroys the connection, since the node needs the memory at once.
+ */
 export function endStream(raw: Writable, reason: RegistryError): void {
   if (reason.code === 'shutting_down') raw.end(BYE)
   else raw.destroy()
@@ -54,11 +57,12 @@ export function openEventStream(
     ...headers,
   })
   reply.raw.socket?.setNoDelay(true)
-  // Without `bye`, since the client may return to this node. Events after the end fail, and are dropped.
+  // When the token expires, end the stream without `bye`, since the client may return to this node.
+  // Writing an event after the end fails, and the event is dropped.
   whenExpired(reply.raw, () => reply.raw.on('error', () => {}).end())
 }
 
-/** Calls `ping` at the interval of pings, until the result is called. */
+/** Calls `ping` every `PING_MS`, until the returned function is called. */
 export function keepPinging(clock: Pick<Clock, 'after'>, ping: () => void): () => void {
   const next = (): void => {
     cancel = clock.after(PING_MS, next)

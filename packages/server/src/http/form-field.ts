@@ -7,8 +7,9 @@
 import { unescape } from 'node:querystring'
 
 /**
- * V8 copies a shorter part of a string. A longer one would keep the whole request in memory, so it
- * passes through `unescape`, which copies it in 420 ns on Node.js 20; `ownText` takes 890 ns.
+ * V8 copies a substring that is shorter than this. A longer substring would keep the whole request
+ * in memory, so it is passed through `unescape`, which copies it in 420 ns on Node.js 20; `ownText`
+ * takes 890 ns.
  */
 const SLICE_MIN_LENGTH = 13
 const ENCODED = /[%+]/
@@ -32,7 +33,7 @@ function encodedField(form: string, name: string): string | undefined {
   return undefined
 }
 
-/** Returns the first value of a field. Bytes that are no UTF-8 become U+FFFD. */
+/** Returns the first value of a field, decoded. Bytes that are not valid UTF-8 become U+FFFD. */
 export function formField(form: string, name: string): string | undefined {
   const value = encodedField(form, name)
   if (value === undefined || (value.length < SLICE_MIN_LENGTH && !ENCODED.test(value))) return value

@@ -24,7 +24,7 @@ export type PlainRequest<Parts extends RouteGenericInterface = RouteGenericInter
 
 /** A long body, which is written part by part at the speed of the client. */
 export interface LongBody {
-  /** The bytes of all chunks. */
+  /** The total number of bytes in all chunks. */
   readonly length: number
   /** All bytes in a few buffers, if writing them at once does not delay other work. */
   readonly buffers?: readonly Buffer[]
@@ -35,12 +35,18 @@ export interface LongBody {
 /** An encoded answer. `Value` is the type of what its body encodes. */
 export interface PlainAnswer<Value = unknown> {
   readonly status: number
-  /** By lower-case name, with `content-type` if there is a body, and without `content-length`. */
+  /**
+   * The headers by lowercase name. They include `content-type` if there is a body, and never
+   * `content-length`.
+   */
   readonly headers: Readonly<Record<string, string | number>>
   readonly body?: string | Buffer
-  /** In place of `body`. Nothing compresses it later. */
+  /** A long body, used instead of `body`. It is not compressed afterwards. */
   readonly parts?: LongBody
-  /** Whether many requests get this same object. Then its bytes are cached while it lives. */
+  /**
+   * Whether many requests get this same object. If so, its encoded bytes are cached for as long as
+   * the object lives.
+   */
   readonly isShared?: boolean
   /** Exists only in the type. */
   readonly encodes?: Value
@@ -57,8 +63,9 @@ export interface FrequentCall<
    */
   readonly takes?: 'json' | 'bytes' | 'form'
   /**
-   * The error handler of the front answers what this throws. Returning undefined, before any effect,
-   * leaves the request to `otherwise`. A read that will wait for a change calls `wait` before it returns.
+   * Handles the call. If it throws, the front's error handler answers the request. If it returns
+   * undefined, which it must do before any side effect, `otherwise` handles the request. A read
+   * that will wait for a change must call `wait` before it returns.
    */
   handle(
     request: PlainRequest<Parts>,
@@ -91,7 +98,7 @@ export function declareFrequent<Parts extends RouteGenericInterface>(
   })
 }
 
-/** By the stream that sends it. */
+/** The long bodies, keyed by the stream that sends each of them. */
 const longBodies = new WeakMap<Readable, LongBody>()
 
 /** Returns the long body that a payload of `sendPlain` sends. */

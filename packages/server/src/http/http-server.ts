@@ -1,5 +1,5 @@
 /**
- * The HTTP server below the routes: its limits, and the fast path before its parser.
+ * The HTTP server underneath the routes: its limits, and the fast path in front of its parser.
  *
  * @module
  */
@@ -49,8 +49,8 @@ export interface HttpServerOptions extends Omit<TlsConnectionsOptions, 'catchUp'
   readonly isUrgent: FastConnectionOptions['isUrgent']
   readonly unread: FastConnectionOptions['unread']
   /**
-   * Closes a connection without traffic for this time, since its client no longer reads. Must exceed
-   * the longest wait of an answer.
+   * A connection without traffic for this long is closed, since its client no longer reads. The
+   * value must exceed the longest time that an answer may wait.
    */
   readonly stuckAfterMs: number
   readonly clock: TlsConnectionsOptions['clock'] & FastConnectionOptions['clock']
@@ -59,12 +59,15 @@ export interface HttpServerOptions extends Omit<TlsConnectionsOptions, 'catchUp'
   /** The time since this process was last paused. */
   readonly sinceStallMs: () => number
   readonly accept: FastConnectionOptions['accept']
-  /** Accept the connections of other nodes. Without them, the server ignores upgrades. */
+  /** The acceptors for connections from other nodes. Without any, the server ignores upgrades. */
   readonly peers: readonly PeerAcceptor[]
   readonly answerWireError: AnswerWireError
 }
 
-/** Creates a server that passes to `listener` what the fast path does not answer. It does not listen yet. */
+/**
+ * Creates a server that passes every request to `listener` unless the fast path answers it. The
+ * server does not listen yet.
+ */
 export function createHttpServer(options: HttpServerOptions, listener: RequestListener): Server {
   const { stuckAfterMs, peers, answerWireError, log } = options
   const catchUp = new CatchUp(options)
@@ -84,7 +87,7 @@ export function createHttpServer(options: HttpServerOptions, listener: RequestLi
   const server = createServer(
     {
       maxHeaderSize: HEADERS_MAX_BYTES,
-      // These limit slow senders, not waiting answers.
+      // These timeouts limit slow senders. They do not limit how long an answer may wait.
       headersTimeout: 15_000,
       requestTimeout: 30_000,
       connectionsCheckingInterval: 5_000,
@@ -125,7 +128,7 @@ function takeConnections(
     endAfterAnswer(socket, clock)
     parse(socket)
   }
-  /** By the socket of the port, also for a connection inside of TLS. */
+  /** The connections, keyed by their plain TCP socket, also for a connection inside TLS. */
   const connections = new Map<Duplex, FastConnection>()
   const ofNodes = new WeakSet<Duplex>()
   const serve = (socket: Socket, how: FastConnectionOptions) => {
@@ -173,7 +176,8 @@ function takeConnections(
   const closeIdle = server.closeIdleConnections.bind(server)
   let closing: Promise<unknown> | undefined
   server.closeIdleConnections = () => {
-    // The server would take a connection for idle while the fast path works on its answer.
+    // Close the fast connections first. The server would consider a connection idle while the fast
+    // path is still working on its answer.
     closing ??= Promise.all([...connections.values()].map((connection) => connection.close()))
     void closing.then(closeIdle)
   }
@@ -209,7 +213,11 @@ function upgrade(
   return !refused
 }
 
-/** With two hosts, a proxy and the node could each check another one (RFC 9112 §3.2). */
+/**
+ * Whether a request has exactly one `Host` header, or none if it is not HTTP/1.1. With two, a proxy
+ * and the node could each check a different host (RFC 9112
+ * 3.2).
+ */
 function hasOneHost({ rawHeaders, httpVersion }: IncomingMessage): boolean {
   const { length } = rawHeaders.filter((text, at) => at % 2 === 0 && HOST.test(text))
   return length === 1 || (length === 0 && httpVersion !== '1.1')

@@ -1,6 +1,7 @@
 /**
- * Requests that may take longer than others, because of a large body and the work after it. The
- * timeouts of the server apply to connections, so it checks here before it closes one.
+ * Marks requests that may take longer than others, because they upload a large body and then
+ * process it. The server's timeouts apply to connections, so the server checks these marks before
+ * it closes a connection.
  *
  * @module
  */

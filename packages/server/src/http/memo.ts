@@ -4,10 +4,13 @@
  * @module
  */
 
-/** A full memo starts anew after it has refused this many times as many entries as it holds. */
+/** A full memo is cleared after it has refused this multiple of its capacity in new entries. */
 const REFUSALS_PER_ENTRY = 32
 
-/** Refuses entries while it is full: replacing them would cost more than it saves if keys do not repeat. */
+/**
+ * A cache that refuses new entries while it is full. If keys do not repeat, replacing entries would
+ * cost more than it saves.
+ */
 export class Memo<Value> {
   readonly #values = new Map<string, Value>()
   readonly #entriesMax: number
@@ -21,7 +24,7 @@ export class Memo<Value> {
     return this.#values.get(key)
   }
 
-  /** Returns the value. */
+  /** Stores a value if there is room, and returns the value in any case. */
   offer(key: string, value: Value): Value {
     if (this.#values.size < this.#entriesMax) this.#values.set(key, value)
     else if ((this.#refusals += 1) > this.#entriesMax * REFUSALS_PER_ENTRY) {

@@ -81,7 +81,10 @@ export const RETRY_AFTER_S: Partial<Record<ErrorCode, number>> = {
   generation_changed: 1,
 }
 
-/** Returns the header `Retry-After` if a retry helps. An error may know a better time than its code. */
+/**
+ * Returns the header `Retry-After` if a retry helps. A time in the error's details takes precedence
+ * over the default for its code.
+ */
 export function retryHeader({ code, details }: RegistryError): { 'retry-after'?: number } {
   const { retryAfterMs } = details
   const seconds = typeof retryAfterMs === 'number' ? retryAfterMs / 1_000 : RETRY_AFTER_S[code]
@@ -90,7 +93,7 @@ export function retryHeader({ code, details }: RegistryError): { 'retry-after'?:
 
 export const PROBLEM_TYPE = 'application/problem+json'
 
-/** Presents an expected failure. */
+/** Converts an expected failure to a problem document. */
 export function problemOf({ code, message, details }: RegistryError): Problem {
   return {
     type: `urn:rollcall:error:${code}`,
@@ -102,7 +105,7 @@ export function problemOf({ code, message, details }: RegistryError): Problem {
   }
 }
 
-/** Stands for a bug. The client learns no details of it. */
+/** The error that a client receives for a bug. It reveals no details of the bug. */
 export const INTERNAL = new RegistryError(
   'internal',
   'The node failed to answer because of a bug; see its log for details.',

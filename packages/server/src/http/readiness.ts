@@ -24,7 +24,7 @@ export class Readiness {
     if (this.isReady) this.#waiting.notify()
   }
 
-  /** Fails the probes of load balancers from now on. The node still serves all requests. */
+  /** Makes the probes of load balancers fail from now on. The node still serves all requests. */
   announceStop(): void {
     this.#isLeaving = true
   }

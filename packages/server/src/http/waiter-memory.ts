@@ -14,9 +14,12 @@ export const WAITER_BYTES = {
   plain: 7_000,
   /** A long poll that keeps the objects of the framework. */
   routed: 12_000,
-  /** An estimate for each byte of the URL and the headers, which exist as received and as parsed. */
+  /**
+   * The estimated heap for each byte of the URL and the headers, which are kept both as received
+   * and as parsed.
+   */
   headByte: 2,
-  /** Each service or key of a waiter that has many. */
+  /** For each service or key of a waiter that watches several. */
   subject: 400,
   /** A subscription on a gRPC connection. */
   subscription: 1_400,
@@ -29,7 +32,10 @@ export function headBytesOf({ url = '', rawHeaders }: IncomingMessage): number {
 
 export interface WaiterShares {
   readonly usual: MemoryShare
-  /** Has a little more room. Other addresses may use it while one address has most of the memory. */
+  /**
+   * A slightly larger share. While one address holds most of the memory, the other addresses may
+   * use this share.
+   */
   readonly reserve: Pick<MemoryShare, 'makeRoom'>
 }
 
@@ -37,7 +43,7 @@ export interface Claim {
   readonly address: string
   /** Ends the waiter, because the node needs its memory. */
   readonly evict: (error: RegistryError) => void
-  /** Only `WaiterMemory` writes it. */
+  /** The memory counted for this claim. Only `WaiterMemory` writes it. */
   bytes: number
 }
 
@@ -47,7 +53,7 @@ export class WaiterMemory implements MemoryHolder {
   readonly #claims = new Set<Claim>()
   readonly #bytesByAddress = new Map<string, number>()
   #bytes = 0
-  /** The last address that has had more than half of the bytes. */
+  /** The last address that held more than half of the bytes. */
   #largest = ''
 
   constructor(shares: WaiterShares) {
@@ -73,7 +79,7 @@ export class WaiterMemory implements MemoryHolder {
     if (ofAddress > this.#bytes / 2) this.#largest = claim.address
   }
 
-  /** Ends the newest waiters of the addresses that have the most. */
+  /** Frees memory by ending the newest waiters of the addresses that hold the most memory. */
   release(bytes: number): void {
     const goalBytes = this.#bytes - bytes
     const byShare = [...this.#claims]

@@ -15,13 +15,16 @@ import {
   type WaiterShares,
 } from './waiter-memory.ts'
 
-/** The operations of a request, as far as they count its watchers. */
+/** The part of a request's operations that is needed to count its watchers. */
 interface Watching {
   readonly caller: { readonly address?: string | undefined }
   readonly ownLimits: { watch(count: number): () => void }
 }
 
-/** The further places for other addresses, while one address has most of the usual ones. */
+/**
+ * While one address holds most of the watcher slots, other addresses may exceed the limit by this
+ * fraction.
+ */
 const RESERVE_RATIO = 0.1
 
 /**
@@ -62,10 +65,10 @@ export class Waiters {
   #load = 0
   #draining = false
   readonly #loadByAddress = new Map<string, number>()
-  /** The last address that has had more than half of the places. */
+  /** The last address that held more than half of the watcher slots. */
   #largest: string | undefined
 
-  /** Allows at most `max` at a time. */
+  /** Allows at most `max` watchers at a time. */
   constructor(max: number, shares: WaiterShares = UNLIMITED) {
     this.memory = new WaiterMemory(shares)
     this.#max = max
@@ -120,7 +123,7 @@ export class Waiters {
     this.#load += weight
   }
 
-  /** Ends all and rejects new ones. Idempotent. */
+  /** Ends all waiters and rejects new waiters. Idempotent. */
   drain(): void {
     if (this.#draining) return
     this.#draining = true
@@ -135,10 +138,16 @@ interface Subscriber {
   cutOff(): void
 }
 
-/** The memory of the subscriptions is counted separately. */
+/**
+ * The size of one watcher slot. It has no bytes, because the memory of the subscriptions is counted
+ * separately.
+ */
 const PLACE: WaiterSize = { weight: 1, bytes: 0 }
 
-/** The watchers that the subscriptions of one connection count as. The owner ends that connection when the node stops. */
+/**
+ * Counts the subscriptions of one connection as watchers. The owner of the connection must close it
+ * when the node stops.
+ */
 export class ConnectionWatchers {
   readonly #waiters: Pick<Waiters, 'enter' | 'memory'>
   readonly #watched: Watched
@@ -157,8 +166,8 @@ export class ConnectionWatchers {
   }
 
   /**
-   * Takes all places that `count` subscriptions need, or none. Throws `too_many_watchers` or
-   * `shutting_down`.
+   * Takes all the watcher slots that `count` subscriptions need, or none of them. Throws
+   * `too_many_watchers` or `shutting_down`.
    */
   growTo(count: number, watching: Watching): void {
     const before = this.#leaves.length
@@ -172,7 +181,7 @@ export class ConnectionWatchers {
     }
   }
 
-  /** Gives back the places that `count` subscriptions do not need. */
+  /** Releases the watcher slots that `count` subscriptions do not need. */
   shrinkTo(count: number): void {
     this.#keep(watchersFor(this.#watched, count))
     const bytes = Math.min(this.#claim.bytes, count * WAITER_BYTES.subscription)

@@ -10,7 +10,10 @@ import { waitOnPurpose } from './order/request-order.ts'
 import { headBytesOf, WAITER_BYTES } from './waiter-memory.ts'
 import { whenGone } from './when-gone.ts'
 
-/** Without an error, the request answers with what it has. With one, it throws that error. */
+/**
+ * Ends a wait. Without an error, the request answers with the current state. With an error, the
+ * request throws that error.
+ */
 type End = (error?: Error) => void
 
 export interface WaitingRequest {
@@ -24,14 +27,14 @@ export interface WaitingRequest {
   whenOver(end: End): () => void
 }
 
-/** Marks the answer as one that waits on purpose. */
+/** Returns the `WaitingRequest` for a route, and marks its answer as waiting on purpose. */
 export function waitingOf({ request, raw }: FastifyReply): WaitingRequest {
   waitOnPurpose(raw)
   return {
     operations: request.operations,
     bytes: WAITER_BYTES.routed + headBytesOf(request.raw),
     whenOver: (end) => {
-      // A closed connection would never report its end.
+      // A connection that is already closed would never emit `close`.
       if (request.socket.destroyed) queueMicrotask(end)
       whenExpired(raw, end)
       return whenGone(request.raw, raw, end)
@@ -59,7 +62,7 @@ export class FastWaiting implements WaitingRequest {
     }
   }
 
-  /** Ends the current wait and each later one. */
+  /** Ends the current wait, and makes every later wait end at once. */
   stop(error?: Error): void {
     this.#over ??= { error }
     this.#end?.(error)

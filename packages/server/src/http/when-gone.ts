@@ -35,7 +35,10 @@ export function whenGone(
   return stop
 }
 
-/** Returns a flag for long work, which is set if the client leaves before the flag is disposed. */
+/**
+ * Returns a flag that long-running work can poll. `aborted` is set if the client disconnects before
+ * the flag is disposed.
+ */
 export function endingOf({
   request,
   raw,

@@ -1,6 +1,7 @@
 /**
- * Decides first whether a request is allowed: by the origin of the page that sent it, then by its
- * credentials. This applies to every route of every protocol, and to paths without a route.
+ * The first check of every request: whether the origin of the page that sent it is allowed, and
+ * then whether its credentials are. This applies to every route of every protocol, and to paths
+ * without a route.
  *
  * @module
  */
@@ -38,11 +39,12 @@ const METHODS = 'GET, HEAD, POST, PUT, PATCH, DELETE'
 const PREFLIGHT_MAX_AGE_S = 600
 
 /**
- * Answers a request that is not allowed, and calls `proceed` for every other. Only a new token of an
- * issuer has to wait for that. `bug` is an exception after the wait.
+ * Answers a request that is not allowed, and calls `proceed` for every other request. The call is
+ * synchronous, unless a new token of an issuer has to be verified first. `bug` is an exception that
+ * occurred after that wait.
  *
- * A request whose token may be in its form proceeds without rights, and with `hasAwaitedForm`. Its
- * front must admit it again when the body is parsed.
+ * If a request's token may be in its form body, the request proceeds without rights and with
+ * `hasAwaitedForm` set. Its front must admit it again when the body is parsed.
  */
 export type Admit = (
   request: FastifyRequest,
@@ -75,7 +77,8 @@ export function createAdmission(options: AdmissionOptions): Admit {
         answerPreflight(request, reply)
         return undefined
       }
-      // The certificate of a node proves the cluster secret, which allows more than the token.
+      // A node's certificate proves knowledge of the cluster secret, which allows more than the
+      // token.
       if (isNode(raw)) return { ...CALLERS.node, address: raw.socket.remoteAddress }
       if (!request.hasAwaitedForm && awaitsForm(request, routeOptions.url ?? '')) {
         request.hasAwaitedForm = true
@@ -83,7 +86,7 @@ export function createAdmission(options: AdmissionOptions): Admit {
       }
       const credentials = credentialsOf(request, routeOptions.url ?? requested, raw.socket)
       const caller = authorize(credentials)
-      // A closed connection would never report its end.
+      // A connection that is already closed would never emit `close`.
       if (accessFile && !raw.socket.destroyed) {
         const onChange = (): void => void raw.socket.destroy()
         const onExpiry = (): void => expire(reply.raw)
@@ -93,7 +96,7 @@ export function createAdmission(options: AdmissionOptions): Admit {
     } catch (error) {
       if (!(error instanceof UnverifiedTokenError)) return reject(error, request, reply)
       return error.verify().then(
-        // If the client has left meanwhile, no event would end a watch of it.
+        // If the client has disconnected meanwhile, drop the request: no event would end its watch.
         () => (raw.socket.destroyed ? undefined : admit(request, reply)),
         (reason: unknown) => reject(reason, request, reply),
       )

@@ -1,5 +1,6 @@
 /**
- * Records the refusals that no operation has seen: those of credentials, of pages, and of routes.
+ * Writes audit records for the refusals that happen before any operation runs: refused credentials,
+ * refused browser pages, and refusals by a route.
  *
  * @module
  */
@@ -16,7 +17,7 @@ import {
   type Credentials,
 } from '../../security/index.ts'
 
-/** The rest may contain values or a token. */
+/** Matches the end of a path. What follows may contain values or a token, and is not recorded. */
 const END_OF_PATH = /[?#;]/
 const START = /^(?:\/{1,8}[^/?#;]{1,64}){0,3}/
 
@@ -26,7 +27,7 @@ export interface RefusedRequest {
   readonly error: unknown
 }
 
-/** Ignores other errors. */
+/** Records a refused request. Errors that are not refusals are ignored. */
 export function auditRefusal(audit: Audit, { request, caller, error }: RefusedRequest): void {
   if (!isRefusal(error)) return
   const { method, routeOptions, url, headers } = request
@@ -35,12 +36,18 @@ export function auditRefusal(audit: Audit, { request, caller, error }: RefusedRe
   audit.refused(error, { ...attributionOf(caller), operation, name, origin: headers.origin })
 }
 
-/** The first three segments of an unknown path. A later one may be a token, as in `/v1/acl/info/TOKEN`. */
+/**
+ * Returns the first three segments of an unknown path. A later segment may be a token, as in
+ * `/v1/acl/info/TOKEN`.
+ */
 export function startOfPath(url: string): string {
   return START.exec(url)?.[0] ?? ''
 }
 
-/** Identifies the sender of a refused request as far as possible. A refused page may have a principal. */
+/**
+ * Identifies the sender of a refused request as far as possible. A request that was refused because
+ * of its page may still have a valid principal.
+ */
 export function senderOf(
   credentials: Credentials,
   authorize: Authorize,

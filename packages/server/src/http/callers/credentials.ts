@@ -14,13 +14,16 @@ export interface RequestHead {
   readonly method: string
   readonly url: string
   readonly headers: IncomingHttpHeaders
-  /** Text, once a form has arrived. */
+  /** The body as text, once a form has arrived. */
   readonly body?: unknown
 }
 
 const BASIC = /^Basic +(\S+) *$/i
 
-/** `path` is that of the matching route: another spelling of a URL must not bypass a check. */
+/**
+ * Collects the credentials of a request. `path` is the pattern of the matching route, so that a
+ * different spelling of the URL cannot bypass a check.
+ */
 export function credentialsOf(request: RequestHead, path: string, socket: Socket): Credentials {
   const { method, headers } = request
   const token = foreignToken(path, request)
@@ -34,7 +37,7 @@ export function credentialsOf(request: RequestHead, path: string, socket: Socket
   }
 }
 
-/** Whether the caller is known only when the body has arrived. */
+/** Whether the caller can only be identified after the body has arrived. */
 export function awaitsForm(request: RequestHead, path: string): boolean {
   const { method, headers } = request
   if (!hasTokenInForm(path) || method === 'GET' || method === 'HEAD') return false
@@ -46,7 +49,10 @@ export function hasTokenInForm(path: string): boolean {
   return path.startsWith('/nacos/')
 }
 
-/** Returns the token that the clients of another protocol send in their own way, only on its routes. */
+/**
+ * Returns a token that was sent in the way of another registry's protocol. Each way is accepted
+ * only on the routes of its protocol.
+ */
 function foreignToken(path: string, request: RequestHead): string | undefined {
   const { url, headers, body } = request
   const { authorization } = headers
@@ -77,7 +83,10 @@ function nacosTokenIn(form: string): string | undefined {
   return tokenIn(form, 'accessToken') ?? tokenIn(form, 'password')
 }
 
-/** No token has a space, so a plus sign is one that the client has not encoded. */
+/**
+ * Reads a token from a form. No token contains a space, so a decoded space must be a plus sign that
+ * the client did not encode.
+ */
 function tokenIn(form: string, name: string): string | undefined {
   return formField(form, name)?.replaceAll(' ', '+') || undefined
 }

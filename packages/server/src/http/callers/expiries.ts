@@ -1,6 +1,6 @@
 /**
- * Acts when credentials expire. Their dates are wall time, which may jump, so one timer looks at the
- * clock at least every second while there is a date.
+ * Runs callbacks when credentials expire. Expiry dates are wall times, and the wall clock may jump,
+ * so one timer checks the clock at least every second while any date is pending.
  *
  * @module
  */
@@ -11,7 +11,10 @@ import type { Clock } from '@rollcall/runtime'
 export type ExpiryClock = Pick<Clock, 'after' | 'wallMs'>
 
 const LOOK_EVERY_MS = 1_000
-/** All watches of a fleet may have the same token. */
+/**
+ * The maximum number of expiries in one turn of the event loop. All watches of a fleet may use the
+ * same token, and so expire together.
+ */
 const ENDS_PER_TURN = 100
 
 export class Expiries {
@@ -23,7 +26,7 @@ export class Expiries {
     this.#clock = clock
   }
 
-  /** Calls `end` within a second after `atMs`, unless the result is called first. */
+  /** Calls `end` within a second after `atMs`, unless the returned function is called first. */
   add(atMs: number, end: () => void): () => void {
     const ends = this.#byTime.get(atMs) ?? new Set()
     this.#byTime.set(atMs, ends.add(end))
@@ -43,7 +46,7 @@ export class Expiries {
     this.#clock.after(Math.min(ms, LOOK_EVERY_MS), look, 'background')
   }
 
-  /** Returns the time until the next one is due. */
+  /** Runs the callbacks that are due, and returns the time until the next callback is due. */
   #endDue(): number {
     const nowMs = this.#clock.wallMs()
     let nextMs = Number.POSITIVE_INFINITY
@@ -68,13 +71,19 @@ export class Expiries {
 const expired = new WeakSet<ServerResponse>()
 const waits = new WeakMap<ServerResponse, () => void>()
 
-/** Ends the wait of an answer whose token has expired. An answer that does not wait is completed. */
+/**
+ * Ends the wait of an answer whose token has expired. An answer that does not wait completes
+ * normally.
+ */
 export function expire(response: ServerResponse): void {
   expired.add(response)
   waits.get(response)?.()
 }
 
-/** Says how the current wait of an answer ends if its token expires, or has expired meanwhile. */
+/**
+ * Sets the callback that ends the current wait of an answer when its token expires. If the token
+ * has already expired, the callback runs in a microtask.
+ */
 export function whenExpired(response: ServerResponse, end: () => void): void {
   if (expired.has(response)) queueMicrotask(end)
   else waits.set(response, end)

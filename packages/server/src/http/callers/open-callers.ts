@@ -1,6 +1,7 @@
 /**
- * Follows the callers of open requests and connections, and reports when a token expires, or when an
- * identity or its rights have changed. Their clients connect again, and get what they may have now.
+ * Tracks the callers of open requests and connections, and reports when a token expires, or when an
+ * identity or its rights change. The affected clients then reconnect, and get the rights that they
+ * have now.
  *
  * @module
  */
@@ -18,7 +19,7 @@ export interface OpenCaller {
 
 export interface OpenCallersOptions {
   readonly authorize: Authorize
-  /** These two report when `authorize` may have other answers. */
+  /** `accessFile` and `issuers` report when the results of `authorize` may have changed. */
   readonly accessFile?: { onChange(listener: () => void): void } | undefined
   readonly issuers?: { onChange(listener: () => void): void } | undefined
   readonly tokenUses?: TokenUses | undefined
@@ -28,7 +29,7 @@ export interface OpenCallersOptions {
 export class OpenCallers {
   readonly #options: OpenCallersOptions
   readonly #expiries: Expiries
-  /** Each has the function that cancels its expiry, if it has one. */
+  /** The open callers, each with the function that cancels its expiry timer, if it has one. */
   readonly #open = new Map<OpenCaller, (() => void) | undefined>()
 
   constructor(options: OpenCallersOptions) {
@@ -41,7 +42,10 @@ export class OpenCallers {
     }
   }
 
-  /** The token counts as in use until the result is called, once. */
+  /**
+   * Tracks a caller. Its token counts as in use until the returned function is called, which must
+   * happen only once.
+   */
   add(open: OpenCaller): () => void {
     const { tokenHash, address, endsAtMs } = open.caller
     const release =
@@ -59,7 +63,7 @@ export class OpenCallers {
       const now = unlessCode('any', () => this.#options.authorize(open.credentials))
       const { principal, rights } = open.caller
       const isUnchanged = now?.principal === principal && now.rights.digest === rights.digest
-      // The token may have another date.
+      // The token may have a different expiry date now.
       if (isUnchanged) this.#endAt(open, now.endsAtMs)
       else open.onChange()
     }

@@ -12,8 +12,9 @@ import { expectedFailure } from '../foreign-errors.ts'
 import { requesterOf } from './requester.ts'
 
 /**
- * Errors that show a wrong configuration of a client, or a limit that is too low. Others are part of
- * normal operation, such as a missing key, or the node logs their cause.
+ * The errors that are logged, because they show a misconfigured client or a limit that is too low.
+ * Other errors are part of normal operation, such as a missing key, or the node logs their cause
+ * elsewhere.
  */
 const LOGGED: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'unauthenticated',

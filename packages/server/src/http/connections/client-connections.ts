@@ -1,5 +1,6 @@
 /**
- * TLS connections of clients. They share no authority and no session with those of nodes.
+ * The TLS connections of clients. They share no CA and no TLS session with the connections of
+ * nodes.
  *
  * @module
  */
@@ -17,7 +18,10 @@ import { AbandonedHandshakes, type AbandonedHandshakesOptions } from './abandone
 import { isNode } from './node-connections.ts'
 import { addressOf } from './plain-socket.ts'
 
-/** They need no credentials and return no data, and many probes cannot verify a certificate. */
+/**
+ * Probes are allowed without TLS: they need no credentials and return no data, and many probes
+ * cannot verify a certificate.
+ */
 const PROBE = /^\/(?:healthz|readyz)(?:\?|$)/
 
 const PLAIN = refusal(
@@ -51,7 +55,10 @@ const TICKET_KEYS_BYTES = 48
 
 const namesBySocket = new WeakMap<Socket, readonly string[]>()
 
-/** The names of the certificate of a connection; undefined unless a client authority has issued it. */
+/**
+ * Returns the names in the client certificate of a connection; undefined unless a client CA has
+ * issued the certificate.
+ */
 export function certificateNamesOf(socket: Socket): readonly string[] | undefined {
   return namesBySocket.get(socket)
 }
@@ -77,7 +84,8 @@ export class ClientConnections {
     files.onChange(() => {
       for (const socket of this.#certified) if (!this.#isTrusted(socket, used)) socket.destroy()
       used = files.current
-      // A new server resumes no session, which would keep the verdict of the old authorities.
+      // Create a new server, which resumes no session. A resumed session would keep the result of
+      // the verification with the old CAs.
       this.#server = this.#createServer(used)
     })
   }
@@ -107,7 +115,7 @@ export class ClientConnections {
   }
 
   #admit(socket: TLSSocket, files: TlsFiles): void {
-    // The identity of a connection never changes.
+    // Renegotiation could change the identity of the connection.
     socket.disableRenegotiation()
     socket.allowHalfOpen = true
     // A resumed session without a certificate counts as authorized, and has no names.
@@ -129,13 +137,18 @@ export class ClientConnections {
     this.#serve(socket)
   }
 
-  /** New keys end all sessions, so the client has to show its current certificate. */
+  /**
+   * Closes a connection whose certificate has expired. New ticket keys invalidate all sessions, so
+   * the client has to present its current certificate.
+   */
   #expire(socket: TLSSocket): void {
     this.#server.setTicketKeys(randomBytes(TICKET_KEYS_BYTES))
     socket.destroy()
   }
 
-  /** Whether a certificate that was verified with the files `earlier` still has its authority. */
+  /**
+   * Whether the CA of a certificate that was verified with the files `earlier` is still trusted.
+   */
   #isTrusted(socket: TLSSocket, earlier: TlsFiles): boolean {
     const { authorities } = this.#options.files.current
     const hasAll = earlier.authorities.every((old) =>
@@ -158,8 +171,8 @@ export function refusalOfRequest(
 }
 
 /**
- * Returns the error for an upgrade, to a channel of nodes or the tunnel to etcd, on a connection that
- * may not have one.
+ * Returns the error for an upgrade on a connection that may not be upgraded. Upgrades open a
+ * channel between nodes or the tunnel to etcd.
  */
 export function refusalOfUpgrade(
   request: IncomingMessage,

@@ -1,9 +1,10 @@
 /**
- * Shares the connections that a node may have among the addresses of its clients.
+ * Shares the node's connection limit among the addresses of its clients.
  *
- * At the limit, a new connection replaces an idle one, of the address that has the most idle
- * connections. So a program that leaks connections only displaces its own. A working connection is
- * closed only if no connection is idle, and its address has more than the address of the new one.
+ * At the limit, a new connection replaces an idle connection of the address that has the most idle
+ * connections. So a program that leaks connections only displaces its own. A busy connection is
+ * closed only if no connection is idle, and its address has more connections than the address of
+ * the new connection.
  *
  * @module
  */
@@ -66,7 +67,10 @@ export class ConnectionRoom implements MemoryHolder {
     return this.#bytes
   }
 
-  /** Counts a new connection until it closes. Returns false if there is no room, and closes it then. */
+  /**
+   * Counts a new connection until it closes. If there is no room, closes the connection and returns
+   * false.
+   */
   admit(socket: Socket, useOf: () => Use, bytes: number): boolean {
     const from = socket.remoteAddress ?? ''
     const shortage = this.#shortage(bytes)
@@ -88,7 +92,7 @@ export class ConnectionRoom implements MemoryHolder {
     return true
   }
 
-  /** Closes only idle connections. */
+  /** Frees memory by closing connections, but only idle connections. */
   release(bytes: number): void {
     const goalBytes = this.#bytes - bytes
     while (this.#bytes > goalBytes) {
@@ -117,9 +121,13 @@ export class ConnectionRoom implements MemoryHolder {
     return true
   }
 
-  /** Returns the oldest connection of the address that has the most, if the newcomer has fewer. */
+  /**
+   * Returns the oldest connection of the address that has the most connections, if the newcomer's
+   * address has fewer.
+   */
   #busyToClose(newcomer: string): Connection | undefined {
-    // With a smaller lead, two addresses would take a busy connection from each other in turn.
+    // With a difference of only one, two addresses would take a busy connection from each other in
+    // turn.
     if (this.#largest <= (this.#byAddress.get(newcomer)?.size ?? 0) + 1) return undefined
     const [largest = ''] = this.#bySize.get(this.#largest) ?? []
     for (const connection of this.#byAddress.get(largest) ?? []) {
@@ -129,7 +137,8 @@ export class ConnectionRoom implements MemoryHolder {
   }
 
   #close(connection: Connection): void {
-    // Its `close` event comes too late for the next connection.
+    // Remove the connection now, since its `close` event would come too late for the next
+    // connection.
     this.#leave(connection)
     this.#options.metrics.closedConnections.displaced.inc()
     connection.socket.destroy()
@@ -152,7 +161,7 @@ export class ConnectionRoom implements MemoryHolder {
     this.#resize(from, size + 1, size)
   }
 
-  /** `before` and `after` differ by one. */
+  /** Updates `#bySize` and `#largest`. `before` and `after` differ by one. */
   #resize(from: string, before: number, after: number): void {
     removeFrom(this.#bySize, before, from)
     if (after > 0) getOrAdd(this.#bySize, after, () => new Set()).add(from)

@@ -21,9 +21,9 @@ export interface Candidate {
   useOf(): Use | undefined
 }
 
-/** The first request of a younger connection may be on its way. */
+/** A connection younger than this counts as new, since its first request may be on its way. */
 const OPENING_MS = 1_000
-/** An address may have this many such connections that count as working. */
+/** This many new connections of each address count as busy, and are not closed. */
 const OPENING_SPARED = 2
 /** A scan visits all connections. The next scan waits this many times as long as the last one took. */
 const REST_FACTOR = 20
@@ -68,8 +68,9 @@ export class IdleConnections<Connection extends Candidate> {
 }
 
 /**
- * Returns the newest connection of each address, then the second newest, and so on, without the first
- * `spared` rounds. So the result ends with the oldest connections of the address that has the most.
+ * Orders connections in rounds: the newest connection of each address, then the second newest, and
+ * so on. The first `spared` rounds are omitted. So the result ends with the oldest connections of
+ * the address that has the most.
  */
 function inRounds<Connection>(byAddress: Iterable<Connection[]>, spared: number): Connection[] {
   const rounds: Connection[][] = []

@@ -43,7 +43,8 @@ export function closeLingering(
   const cancel = clock.after(LINGER_MAX_MS, cut)
   socket.setTimeout(SILENCE_MAX_MS, cut)
   const takeOver = () => {
-    // The parser would handle the requests after the rejected one.
+    // Detach the parser, which would otherwise handle the requests that follow the rejected
+    // request.
     socket.removeAllListeners('data')
     socket.on('data', drop)
   }

@@ -9,8 +9,8 @@ import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 
 /**
- * Connections that wait to be accepted. Beyond that, the operating system of the client retries after
- * a second. The kernel may impose a lower limit (`net.core.somaxconn`).
+ * The maximum number of connections that wait to be accepted. Beyond it, the client's operating
+ * system retries after a second. The kernel may impose a lower limit (`net.core.somaxconn`).
  */
 export const BACKLOG = 4_096
 
@@ -48,7 +48,10 @@ const REASONS: Readonly<Record<string, string>> = {
   ENOTFOUND: 'the host name does not resolve; choose another',
 }
 
-/** Stops accepting requests, answers the pending ones, and closes the remaining connections after `withinMs`. */
+/**
+ * Stops accepting requests, answers the pending requests, and closes the remaining connections
+ * after `withinMs`.
+ */
 export async function unlisten(
   app: FastifyInstance,
   clock: Clock,

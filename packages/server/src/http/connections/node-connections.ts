@@ -1,7 +1,7 @@
 /**
- * TLS connections of other nodes, on the port of the clients. Both ends have a certificate of the
- * authority of their cluster, which proves the cluster secret (`security/tls/between-nodes.ts`). The requests
- * are handled like all others.
+ * The TLS connections of other nodes, on the same port as the clients. Both ends have a certificate
+ * from the cluster's CA, which proves that they know the cluster secret
+ * (`security/tls/between-nodes.ts`). Their requests are handled like all others.
  *
  * @module
  */
@@ -22,19 +22,25 @@ export interface NodeConnectionsOptions extends AbandonedHandshakesOptions {
   readonly log: Logger
 }
 
-/** Alerts of TLS from which the other node concludes the reason (`security/tls/between-nodes.ts`). */
+/** The TLS alerts that tell the other node why it was refused (`security/tls/between-nodes.ts`). */
 const ALERTS = { access_denied: 49, unknown_ca: 48 } as const
 
 const NO_SECRET =
   'the connection uses TLS, which nodes with a --cluster-secret do, and this node has none; if the other end is a client, use http:// instead of https://, or set --tls-cert'
 const NO_CERTIFICATE =
   'the connection uses TLS without the certificate of a node; clients must use http:// instead of https://, unless the node has --tls-cert'
-/** The other end has closed at once, so it does not trust the certificate of this node. */
+/**
+ * The reason when the other end closes at once, which means that it does not trust this node's
+ * certificate.
+ */
 const ENDED =
   'the other end closed the connection during the TLS handshake; if it is a node, start both with the same --cluster-secret; if it is a client, use http:// instead of https://, or set --tls-cert'
 const STALLED = 'the TLS handshake was not complete in time; check the network between the nodes'
 
-/** Verified by a server that trusts only the authority of the cluster. A client can be `authorized` too. */
+/**
+ * The sockets that were verified by the server that trusts only the cluster's CA.
+ * `socket.authorized` is no substitute, since it can be true for a client too.
+ */
 const verified = new WeakSet<Socket>()
 
 /** Whether a request comes from a node that has proved the cluster secret with its certificate. */
@@ -92,7 +98,7 @@ export class NodeConnections {
     )
     server.on('tlsClientError', (error, socket) => {
       this.#reportFailure(error, socket)
-      // Node.js only reports a handshake that has timed out.
+      // Node.js reports a handshake that has timed out, but does not close its socket.
       socket.destroy()
     })
     return server
@@ -100,7 +106,7 @@ export class NodeConnections {
 
   #refuse(socket: Socket, alert: keyof typeof ALERTS, reason: string): void {
     this.#report(socket, reason)
-    // A record with a fatal alert, in the version with which each handshake starts.
+    // A TLS record with a fatal alert, in the protocol version with which every handshake starts.
     socket.write(Buffer.from([0x15, 3, 1, 0, 2, 2, ALERTS[alert]]))
     socket.destroySoon()
   }

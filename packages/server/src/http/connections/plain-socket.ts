@@ -1,17 +1,23 @@
 /**
- * Finds the socket of the port behind a TLS connection.
+ * Finds the plain TCP socket underneath a TLS connection.
  *
  * @module
  */
 
 import type { Socket } from 'node:net'
 
-/** Returns the socket that the port has accepted: the given one, or the one around its TLS. */
+/**
+ * Returns the socket that the port accepted: the given socket, or the TCP socket underneath it if
+ * it is a TLS socket.
+ */
 export function plainOf(socket: Socket & { readonly _parent?: Socket | null }): Socket {
   return socket._parent ?? socket
 }
 
-/** A closed connection has no address, unless its `remoteAddress` was read while it was open. */
+/**
+ * Returns the remote address of a connection. A closed socket has no address, unless its
+ * `remoteAddress` was read while it was open.
+ */
 export function addressOf(socket: Socket): string | undefined {
   return socket.remoteAddress ?? plainOf(socket).remoteAddress
 }

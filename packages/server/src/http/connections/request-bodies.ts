@@ -1,7 +1,7 @@
 /**
- * Counts the memory of long request bodies, from their first byte until their answer.
+ * Counts the memory of long request bodies, from their first byte until the request is answered.
  *
- * No request is refused here. A node that is short of memory disconnects the senders that are slow.
+ * No request is refused here. A node that is short of memory disconnects slow senders instead.
  * Their requests are incomplete, so they have had no effect.
  *
  * @module
@@ -13,9 +13,12 @@ import { isUploadingLong } from '../long-requests.ts'
 import { whenGone } from '../when-gone.ts'
 import { bodyBytes } from './unread-bodies.ts'
 
-/** A shorter body usually arrives with its head. */
+/** A shorter body is not counted, since it usually arrives together with the request head. */
 const LONG_BODY_BYTES = 16_384
-/** A longer body is that of a restore, which goes to a file as it arrives. */
+/**
+ * The most that one body counts. Only a restore has a longer body, which is written to a file as it
+ * arrives.
+ */
 const BODY_MAX_BYTES = 8 * 1_024 * 1_024
 /** On a node that is short of memory, a sender is slow if its body is incomplete after this time. */
 const SLOW_AFTER_MS = 1_000
@@ -48,14 +51,17 @@ export class RequestBodies implements MemoryHolder {
     return this.#bytes
   }
 
-  /** Counts the bytes that have arrived, since a client can announce any length. */
+  /**
+   * Starts counting the body of a request. Only bytes that have arrived count, since a client can
+   * announce any length.
+   */
   count(request: IncomingMessage, response: ServerResponse): void {
     if (bodyBytes(request) < LONG_BODY_BYTES) return
     const upload: Upload = { request, startedMs: this.#options.clock.monotonicMs(), bytes: 0 }
     this.#uploads.add(upload)
     const push = request.push.bind(request)
     request.push = (chunk: Buffer | null, encoding?: BufferEncoding): boolean => {
-      // At its end, the body is copied into one buffer or text.
+      // When the body ends, it is copied into one buffer or string, which doubles its memory.
       this.#grow(upload, chunk?.length ?? upload.bytes)
       return push(chunk, encoding)
     }

@@ -1,6 +1,7 @@
 /**
- * Divides the TLS connections of the port between nodes and clients, by the first record. That only
- * selects the certificate and the authorities of the handshake, and proves nothing.
+ * Sorts the TLS connections on the port into those of nodes and those of clients, by their first
+ * TLS record. This only selects the certificate and the CAs for the handshake, and authenticates
+ * nothing.
  *
  * @module
  */
@@ -19,7 +20,7 @@ export interface TlsConnectionsOptions extends Omit<NodeConnectionsOptions, 'han
   readonly clock: Pick<Clock, 'after' | 'wallMs' | 'monotonicMs'>
 }
 
-/** These get each connection after its handshake. */
+/** The functions that receive each connection after its handshake. */
 export type Serve = Readonly<Record<'node' | 'client', (socket: Socket) => void>>
 
 /** The type of the first record of a TLS connection; no HTTP request starts with this byte. */
@@ -55,9 +56,10 @@ export class TlsConnections {
     this.#open.add(socket)
     socket.once('close', () => this.#open.delete(socket))
     socket.on('error', () => socket.destroy())
-    // An end of the connection must end the handshake.
+    // If the other end closes the connection, the handshake must end.
     socket.allowHalfOpen = false
-    // Nodes of release 0.2.0 do not name their protocol.
+    // Without TLS for clients, the server for nodes gets every connection. That includes nodes of
+    // release 0.2.0, which do not name their protocol.
     if (!clients) this.#nodes.accept(socket)
     else {
       this.#peekRecord(socket, (record) => {

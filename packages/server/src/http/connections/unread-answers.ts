@@ -1,10 +1,11 @@
 /**
  * Bounds the memory of the answers that clients have not read yet.
  *
- * A body counts once, however many readers share it. When a new body does not fit, readers lose their
- * connections, the slowest first: those that are overdue, and those of another address that holds most
- * of the bytes. If that frees too little, the new read is refused. The limit is the smaller of
- * `maxBytes` and the room in the memory budget of the node.
+ * A body counts once, however many readers share it. When a new body does not fit, the node
+ * disconnects readers, the slowest first. It disconnects readers that are overdue, and the readers
+ * of an address that holds most of the bytes, unless the new read comes from that address. If that
+ * frees too little, the new read is refused. The limit is the smaller of `maxBytes` and the room in
+ * the node's memory budget.
  *
  * @module
  */
@@ -22,14 +23,22 @@ import type { FastifyInstance } from 'fastify'
 import { longBodyIn } from '../frequent-calls.ts'
 import { whenGone } from '../when-gone.ts'
 
-/** The buffer of a socket takes a shorter answer at once, or holds no more than one. */
+/**
+ * An answer of this size or more is counted. A socket's buffer takes a shorter answer at once, or
+ * holds at most one such answer.
+ */
 export const LONG_BYTES = 65_536
-/** A reader is overdue after this time, plus the time for its bytes at the following rate. */
+/** A reader is overdue after this time, plus the time that its bytes take at `BYTES_PER_MS`. */
 const GRACE_MS = 5_000
 const BYTES_PER_MS = 4_096
-/** An answer that is larger than this part of the limit counts only that much, so that others still fit. */
+/**
+ * A body counts as at most this fraction of the limit, so that other answers still fit beside a
+ * very large answer.
+ */
 const BODY_SHARE = 1 / 4
-/** If other parts of the node need the memory, a reader may be disconnected after this time already. */
+/**
+ * If other parts of the node need the memory, a reader may be disconnected after only this long.
+ */
 const HURRIED_MS = 1_000
 /** Even a node that is full of data sends this many answers of any length at the same time. */
 const BODIES_GUARANTEED = 2
@@ -44,7 +53,7 @@ export interface UnreadAnswersOptions {
 
 export interface Unread {
   readonly socket: Socket
-  /** Readers that share a body give the same object. */
+  /** The identity of the body. Readers that share a body must pass the same object. */
   readonly body: Buffer | object
   readonly bytes: number
 }
@@ -87,9 +96,10 @@ export class UnreadAnswers implements MemoryHolder {
   }
 
   /**
-   * Counts an answer until the result is called. Throws `unavailable` if there is no room for the
-   * answer to a `GET`. Any other request may have had an effect, which its client must learn. An
-   * event of a stream has no method.
+   * Counts an answer as unread until the returned function is called. Throws `unavailable` if there
+   * is no room for the answer to a `GET`. The answer to any other request is always accepted, since
+   * the request may have had an effect that its client must learn of. An event of a stream has no
+   * `method`.
    */
   hold(unread: Unread, method?: string): () => void {
     const { maxBytes, clock } = this.#options
@@ -111,7 +121,10 @@ export class UnreadAnswers implements MemoryHolder {
     return () => this.#forget(reader)
   }
 
-  /** Disconnects the readers that have taken longest. Those of the guaranteed bodies get their full time. */
+  /**
+   * Frees memory by disconnecting the readers that have taken longest. When only the guaranteed
+   * bodies are left, their readers get their full time.
+   */
   release(bytes: number): void {
     const goalBytes = this.#heldBytes - bytes
     const nowMs = this.#options.clock.monotonicMs()
@@ -123,7 +136,10 @@ export class UnreadAnswers implements MemoryHolder {
     }
   }
 
-  /** Returns the limit that the body would exceed although the slow readers are gone. */
+  /**
+   * Disconnects slow readers to make room for a body. Returns the limit that the body would still
+   * exceed, if any.
+   */
   #makeRoom(sizes: Sizes, asker: string | undefined): Shortage | undefined {
     let shortage = this.#shortage(sizes)
     if (!shortage) return undefined
@@ -148,7 +164,10 @@ export class UnreadAnswers implements MemoryHolder {
     return memory.makeRoom(bytes) || this.#bodies.size < BODIES_GUARANTEED ? undefined : 'memory'
   }
 
-  /** Returns the address that holds more than half of these bytes. The readers of a body share its bytes. */
+  /**
+   * Returns the address that holds more than half of `allBytes`. The bytes of a shared body are
+   * divided among its readers.
+   */
   #hoarder(allBytes: number): string | undefined {
     const held = new Map<string | undefined, number>()
     for (const { from, body } of this.#readers) {
@@ -187,7 +206,10 @@ export class UnreadAnswers implements MemoryHolder {
   }
 }
 
-/** Counts the long answers of the framework. Add it after the hooks that compress them. */
+/**
+ * Adds a hook that counts the long answers of the framework. Call it after adding the hooks that
+ * compress answers.
+ */
 export function countUnread(app: FastifyInstance, unread: UnreadAnswers): void {
   app.addHook('onSend', async ({ socket, method, raw }, reply, payload: unknown) => {
     const body =
@@ -198,7 +220,7 @@ export function countUnread(app: FastifyInstance, unread: UnreadAnswers): void {
       whenGone(raw, reply.raw, unread.hold(held, method))
       return payload
     } catch (error) {
-      // These describe the body that the error replaces.
+      // These headers describe the body that the error replaces.
       void reply.removeHeader('content-encoding').removeHeader('etag')
       throw error
     }

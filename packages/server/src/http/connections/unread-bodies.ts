@@ -1,8 +1,9 @@
 /**
- * Requests that are answered before their body has arrived, usually because they are rejected.
+ * Handles requests that are answered before their body has arrived, usually because they are
+ * rejected.
  *
- * The client always receives the answer. The node discards a short rest of the body and keeps the
- * connection. For a longer one, the answer has `Connection: close`, so that the client stops
+ * The client always receives the answer. If the body is short, the node discards the rest and keeps
+ * the connection. If it is long, the answer has `Connection: close`, so that the client stops
  * sending.
  *
  * @module
@@ -17,7 +18,10 @@ import { latestAnswer } from '../order/request-order.ts'
 /** Up to about this size, reading the rest is cheaper than a new connection. */
 const REST_MAX_BYTES = 256 * 1_024
 
-/** Makes the connection close such that its last answer arrives while the client is still sending. */
+/**
+ * Changes how the connection closes, so that its last answer reaches a client that is still
+ * sending.
+ */
 export function endAfterAnswer(socket: Socket, clock: Pick<Clock, 'after'>): void {
   // The HTTP server calls this after the last answer.
   socket.destroySoon = () => {

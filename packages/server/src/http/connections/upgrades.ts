@@ -20,9 +20,9 @@ export interface PeerAcceptor {
 }
 
 /**
- * Returns a class of requests that support upgrades only at the given paths. Other clients offer upgrades
- * too: Java's client offers HTTP/2 with each first request, even with a body. The server must ignore
- * such an offer and answer the request.
+ * Returns a request class that supports upgrades only at the given paths. Other clients offer
+ * upgrades too: Java's client offers HTTP/2 with the first request of each connection, even with a
+ * body. The server must ignore such an offer and answer the request.
  */
 export function upgradesOnlyAt(paths: ReadonlySet<string>): typeof IncomingMessage {
   return class extends IncomingMessage {

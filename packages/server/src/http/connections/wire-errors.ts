@@ -76,7 +76,7 @@ function refusalOf({ code }: NodeJS.ErrnoException): RegistryError {
   return code === TIMEOUT || code === UPLOAD_STUCK.code ? TOO_SLOW : GARBAGE
 }
 
-/** Returns a complete answer with an error. Its connection ends with it. */
+/** Returns a complete HTTP response for an error, with `Connection: close`. */
 export function answerText(node: string, refused: RegistryError): string {
   const problem = problemOf(refused)
   const body = JSON.stringify(problem)

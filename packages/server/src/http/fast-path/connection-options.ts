@@ -12,20 +12,28 @@ import type { FastWaiting } from '../waiting.ts'
 import type { LongWire, SlowReading } from './long-wire.ts'
 import type { PlainHead } from './plain-head.ts'
 
-/** A complete answer. */
+/** A complete answer, encoded for the wire. */
 export type Wire = Buffer | string | LongWire
-/** Runs the handler, and may throw or reject. Returns undefined if it has done nothing. */
+/**
+ * Runs the handler, and may throw or reject. Returns undefined if it has done nothing, so that the
+ * parser must get the request.
+ */
 export type Respond = (
   body: Buffer | undefined,
   connection: { waitsWith(waiting: FastWaiting): void },
 ) => Later<Wire> | undefined
 
 export interface FastConnectionOptions extends Pick<SlowReading, 'unread'> {
-  /** Returns undefined for a request that the parser must get. */
+  /**
+   * Returns the function that answers a request; undefined if Node's parser must get the request.
+   */
   readonly accept: (head: PlainHead, socket: Socket) => Respond | undefined
   /** Gives the socket to the HTTP server, which adds a listener for its data. */
   readonly attachParser: (socket: Socket) => void
-  /** Whether the parser gets each connection for good, at its first bytes. */
+  /**
+   * Whether each connection is handed to Node's parser permanently, as soon as its first bytes
+   * arrive.
+   */
   readonly isParserAlone: boolean
   /** Takes over a paused connection that starts with TLS. Omitted inside of TLS. */
   readonly acceptTls?: (socket: Socket) => void

@@ -1,8 +1,9 @@
 /**
  * Divides the requests of one connection between the fast path and Node's parser.
  *
- * All bytes pass through here, in order: the parser never reads from the system itself. The fast path
- * gets a request only while the parser is between two requests and all its answers are sent.
+ * All bytes pass through here, in order: the parser never reads from the operating system itself.
+ * The fast path gets a request only while the parser is between two requests and has sent all its
+ * answers.
  *
  * @module
  */
@@ -24,17 +25,23 @@ import { joinBatch, writeBatch } from './write-batch.ts'
 export const KEEP_ALIVE_MS = 75_000
 /** The limit for a connection that has not sent anything yet. */
 const SILENCE_MAX_MS = 15_000
-/** A slower body goes to the parser, which has the time limits and their errors. */
+/**
+ * If a body takes longer, the request goes to the parser, which enforces the time limits and sends
+ * their errors.
+ */
 const BODY_WAIT_MS = 1_000
 const HELD_MAX_BYTES = 16_384
 /** The length of a request whose end only the parser knows. */
 const UNKNOWN = Number.POSITIVE_INFINITY
 const EMPTY_LINE = 0x0d_0a_0d_0a
-/** A client that ends its direction of the connection this long after its request has given up. */
+/** A client that half-closes the connection this long after its request has given up. */
 const GIVEN_UP_MS = 500
 const ABANDONED = new Error('The fast path no longer serves this wait.')
 
-/** What the first request of some bytes has waited for. */
+/**
+ * What the first request in some bytes has waited for: its turn in the queue, or the catch-up after
+ * a pause (`ends`).
+ */
 type Waited = 'nothing' | 'turn' | 'ends'
 
 /** A frequent call whose body is still arriving. */
@@ -52,14 +59,17 @@ export class FastConnection {
   readonly #options: FastConnectionOptions
   #hasParser = false
   #hooks: ParserHooks | undefined
-  /** The rest of the request that the parser is reading. */
+  /** The number of bytes left in the request that the parser is reading. */
   #parserBytes = 0
   #unfinished: Unfinished | undefined
   #hasAsked = false
   #isReleased = false
   /** Whether a request or an answer of the fast path is pending. */
   #isBusy = false
-  /** The bytes that wait for it. Reading continues meanwhile, to notice that the client has left. */
+  /**
+   * The bytes that wait while the connection is busy. Reading continues meanwhile, to notice when
+   * the client disconnects.
+   */
   #held: Buffer | undefined
   /** Whether to close the connection after the pending answer. */
   #isLast = false
@@ -84,7 +94,7 @@ export class FastConnection {
     return isWorking || !this.#isParserIdle() ? 'busy' : 'idle'
   }
 
-  /** Lets the pending answer wait for a change, without a timeout. It must be that of a read. */
+  /** Lets the pending answer wait for a change, without a timeout. The request must be a read. */
   waitsWith(waiting: FastWaiting): void {
     this.#waiting = waiting
     mayWorkLong({ socket: this.#socket })
@@ -95,7 +105,10 @@ export class FastConnection {
     this.#waiting?.stop(ABANDONED)
   }
 
-  /** Closes the connection after its pending answer, and resolves when the fast path has none. */
+  /**
+   * Closes the connection after its pending answer. Resolves when the fast path has no pending
+   * answer.
+   */
   async close(): Promise<void> {
     this.#isLast = true
     writeBatch()
@@ -130,10 +143,12 @@ export class FastConnection {
 
   readonly #onEnd = (): void => {
     if (this.#queuedMs !== undefined) {
-      // The current time would also count a long turn, during which the end was not read.
+      // Do not use the current time: it would include a long turn, during which the end was not
+      // read.
       if (this.#options.order.lastTurnMs - this.#queuedMs >= GIVEN_UP_MS) return this.cutOff()
       this.#takeQueued()
-      // The parser aborts its requests at the end, so they get one turn to be answered.
+      // The parser aborts its requests when the connection ends, so give them one turn to be
+      // answered.
       return void setImmediate(this.#onEnd)
     }
     if (this.#isReleased) return
@@ -192,7 +207,7 @@ export class FastConnection {
     }
   }
 
-  /** The rest of a request never waits, and neither does a request after the end of the connection. */
+  /** The rest of a started request is never queued, nor is a request after a half-close. */
   #mustQueue(): boolean {
     const isBetween = this.#parserBytes === 0 && !this.#unfinished
     return isBetween && !this.#options.order.hasTime() && !this.#socket.readableEnded
@@ -285,7 +300,7 @@ export class FastConnection {
     } else this.#send(answer, keepsAlive)
   }
 
-  /** Ends a wait of the fast path with `act`, which may begin another one. */
+  /** Ends a wait of the fast path by running `act`, which may begin another wait. */
   #settle(act: (() => void) | undefined, waited: Waited = 'nothing'): void {
     const socket = this.#socket
     const held = this.#held
@@ -295,7 +310,7 @@ export class FastConnection {
     this.#isBusy = false
     if (socket.isPaused()) socket.resume()
     if (socket.writable) act?.()
-    // A client that has closed the connection retries the requests that had to wait.
+    // Drop the held requests if the client has closed the connection, since it will retry them.
     if (held && (waited === 'turn' || !socket.readableEnded)) this.#take(held, waited)
     if (!this.#isBusy) this.#whenSettled?.()
   }
@@ -331,7 +346,7 @@ export class FastConnection {
     )
   }
 
-  /** Has the framework answer with the error, in the form of the front. Only an abandoned wait runs again. */
+  /** Lets the framework send the error in the front's format. Only an abandoned wait runs again. */
   #fail(bytes: Buffer, endAt: number, error: unknown): void {
     const socket = this.#socket
     if (error !== ABANDONED) failNext(socket, error)
@@ -339,14 +354,14 @@ export class FastConnection {
     if (this.#isLast) latestAnswer(socket)?.once('close', () => socket.destroySoon())
   }
 
-  /** Passes on bytes of unknown requests, and notices when the parser is certainly between two. */
+  /** Gives the parser requests of unknown length, and detects when it is between two requests. */
   #findEnd(bytes: Buffer): number {
     const { length } = bytes
     const isComplete = () => latestAnswer(this.#socket)?.req.complete
     const wasInBody = isComplete() === false
     const isAtEmptyLine = length >= 4 && bytes.readUInt32BE(length - 4) === EMPTY_LINE
     if (!isAtEmptyLine && length > 1 && (wasInBody || parsePlainHead(bytes)?.endAt === length)) {
-      // The last byte goes alone, to see whether it completes a body.
+      // Pass the last byte separately, to see whether it completes a body.
       return this.#toParser(bytes.subarray(0, -1), UNKNOWN)
     }
     this.#toParser(bytes, UNKNOWN)
@@ -355,12 +370,12 @@ export class FastConnection {
     return length
   }
 
-  /** Passes on the bytes of a request of which `restBytes` remain, and returns their number. */
+  /** Gives the parser up to `restBytes` bytes of a request, and returns how many it gave. */
   #toParser(bytes: Buffer, restBytes: number): number {
     const taken = Math.min(bytes.length, restBytes)
     this.#parserBytes = restBytes - taken
     if (this.#socket.destroyed) return taken
-    // The parser may destroy the socket, together with an answer that waits.
+    // Write the batch first: the parser may destroy the socket, and with it a waiting answer.
     if (this.#socket.writableCorked > 0) writeBatch()
     this.#hooks ??= this.#attachParser()
     this.#hooks.parse(bytes.subarray(0, taken))

@@ -38,7 +38,10 @@ export interface FastPathOptions extends OpenCallersOptions {
   readonly clock: Pick<Clock, 'after' | 'monotonicMs' | 'wallMs'>
 }
 
-/** A wait has no duration. */
+/**
+ * Records a request in the metrics. The duration is undefined for a request that waited for a
+ * change.
+ */
 type Observe = (durationMs: number | undefined) => void
 
 interface Served {
@@ -47,7 +50,7 @@ interface Served {
   readonly observers: Map<number, Observe>
 }
 
-/** What a valid URL asks for. */
+/** The call that a valid URL matches, with its parsed parameters and query. */
 interface MatchedCall {
   readonly served: Served
   readonly params: UrlFields
@@ -56,7 +59,7 @@ interface MatchedCall {
 
 const KEEP_ALIVE = `Connection: keep-alive\r\nKeep-Alive: timeout=${KEEP_ALIVE_MS / 1_000}\r\n\r\n`
 const CLOSE = 'Connection: close\r\n\r\n'
-/** A list of media types, none of which has the weight 0. */
+/** Matches a list of media types in which no type has the weight 0. */
 const WELCOMING = /^(?:[\w*/.+-]+(?:; ?q=(?:1|1\.0|0?\.[1-9]\d*))?(?:, ?|$))+$/
 const WITH_JSON = /(?:^|[, ])(?:\*\/\*|application\/(?:problem\+)?json)(?:[,;]|$)/
 const USUAL_ACCEPTS: ReadonlySet<string> = new Set([
@@ -69,9 +72,9 @@ const HEADER_VALUE = /^[ -~]*$/
 export class FastPath {
   readonly #options: FastPathOptions
   readonly #byMethod = new Map<string, Served[]>()
-  /** The bytes of shared answers, which contain the date. */
+  /** The encoded bytes of shared answers, with the `Date` header that they contain. */
   readonly #wires = new WeakMap<PlainAnswer, { readonly date: string; readonly wire: Wire }>()
-  /** By the URL of a read. */
+  /** The matched calls of `GET` requests, by URL. */
   readonly #targets = new Memo<MatchedCall>(2_048)
   readonly #open: OpenCallers
   #second = -1
@@ -101,7 +104,10 @@ export class FastPath {
     })
   }
 
-  /** Returns how to answer a request once its body is there; undefined if the framework must. */
+  /**
+   * Returns the function that answers a request once its body has arrived. Returns undefined if the
+   * framework must answer it.
+   */
   accept(head: PlainHead, socket: Socket): Respond | undefined {
     const { method, url, headers } = head
     const target = (method === 'GET' ? this.#targets.get(url) : undefined) ?? this.#targetOf(head)
@@ -152,8 +158,8 @@ export class FastPath {
   }
 
   /**
-   * Counts a long answer until it is sent. Throws `unavailable` if there is no room for it. While all
-   * readers keep up, `writeUncounted` decides whether an answer must be counted.
+   * Counts a long answer as unread until it is sent. Throws `unavailable` if there is no room for
+   * it. While all readers keep up, `writeUncounted` decides whether an answer must be counted.
    */
   #counted(
     wire: Wire,

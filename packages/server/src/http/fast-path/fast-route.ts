@@ -24,14 +24,19 @@ export interface FastRouteOptions {
   readonly compile: Compile
 }
 
-/** The framework schedules longer bodies, since parsing them may take milliseconds. */
+/**
+ * Longer bodies go to the framework, which schedules them, since parsing them may take
+ * milliseconds.
+ */
 const BODY_MAX_BYTES = 65_536
 /** The framework rejects longer parameters of a path. */
 const PATH_MAX_LENGTH = 2_048
 const MEDIA_TYPE = /^[\w.+-]+\/[\w.+-]+(?:; ?charset=[\w-]+)?$/
 const JSON_TYPE = /^application\/json(?:;|$)/
 const FORM_TYPE = /^application\/x-www-form-urlencoded(?:;|$)/
-/** The framework looks for keys that could change a prototype. */
+/**
+ * JSON that matches goes to the framework, which checks for keys that could pollute a prototype.
+ */
 const RISKY_JSON = /__proto__|constructor|\\u00[5-7]/
 const NO_FIELDS: UrlFields = Object.freeze({})
 
@@ -74,7 +79,8 @@ export class FastRoute {
   suits({ headers, bodyAt, endAt }: PlainHead): boolean {
     if (endAt - bodyAt > this.#bodyMaxBytes) return false
     if (this.#checks.headers) return this.#checks.headers(headers) === true
-    // A front may have to reject the conditions of a write that does not declare them.
+    // Leave a conditional write to the framework if the call declares no headers, since its front
+    // may have to reject the conditions.
     return (
       this.call.method === 'GET' || (headers['if-match'] ?? headers['if-none-match']) === undefined
     )
@@ -92,7 +98,10 @@ export class FastRoute {
     return passes(this.#checks.params, params) ? params : undefined
   }
 
-  /** A call without a schema for its query reads the query from the URL itself. */
+  /**
+   * Returns the validated query. It is empty for a call without a query schema, which reads the
+   * query from the URL itself.
+   */
   queryOf(match: RegExpExecArray): UrlFields | undefined {
     const check = this.#checks.querystring
     if (!check) return NO_FIELDS

@@ -13,7 +13,7 @@ import { joinBatch } from './write-batch.ts'
 export interface LongWire {
   readonly head: Buffer
   readonly parts: LongBody | Buffer
-  /** Ends the count of the answer as unread. Absent if it is not counted yet. */
+  /** Stops counting the answer as unread. Absent if the answer is not counted yet. */
   readonly release?: () => void
 }
 
@@ -51,8 +51,9 @@ export interface SlowReading {
 }
 
 /**
- * Writes an answer that fits one write and is not counted yet. The system usually takes all of it, so
- * it is counted only if a part remains. That saves the cost of counting for readers that keep up.
+ * Writes an answer that fits in one write and is not counted as unread yet. The operating system
+ * usually takes all of it, so it is counted only if a part remains. That saves the cost of counting
+ * for readers that keep up.
  */
 export function writeUncounted(socket: Socket, wire: LongWire, reading: SlowReading): void {
   joinBatch(socket, () => {

@@ -1,6 +1,6 @@
 /**
- * What the fast path uses of Node's HTTP server, although Node.js does not document it, and a trial
- * that shows whether the running version has it.
+ * The undocumented internals of Node's HTTP server that the fast path uses, and a self-test that
+ * shows whether the running Node.js version has them.
  *
  * @module
  */
@@ -27,8 +27,8 @@ export function detachParser(server: Server): (socket: Socket) => void {
 }
 
 /**
- * Removes the listeners that the server has just added. The next listener for data stops its parser
- * from reading from the system directly.
+ * Removes and returns the listeners that the server has just added to a socket. Adding the next
+ * `data` listener stops the server's parser from reading directly from the operating system.
  */
 export function takeHooks(socket: Socket): ParserHooks {
   const parse = socket.listeners('data').at(-1) as ParserHooks['parse']
@@ -37,14 +37,20 @@ export function takeHooks(socket: Socket): ParserHooks {
   return { parse, end }
 }
 
-/** Whether the answers of the server pile up. It accepts no bytes then. */
+/**
+ * Whether the server has paused the socket because its answers pile up. The parser then accepts no
+ * bytes.
+ */
 export function isParserFull(socket: Socket & { readonly _paused?: boolean }): boolean {
   return socket._paused === true
 }
 
-/** Returns how the HTTP server of this Node.js differs from what the functions above expect, if it does. */
+/**
+ * Describes how the HTTP server of this Node.js version differs from what the functions above
+ * expect. Returns undefined if it does not differ.
+ */
 export function findOtherInternals(): string | undefined {
-  // It never finishes a write, like the socket of a client that reads nothing.
+  // This socket never finishes a write, like the socket of a client that reads nothing.
   const socket = new Duplex({ read() {}, write() {}, highWaterMark: 1 }) as Socket
   try {
     return tryHooks(socket)

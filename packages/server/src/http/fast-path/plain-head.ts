@@ -29,7 +29,10 @@ const VERSION_BYTES = ' HTTP/1.1\r\n'.length
 const LENGTH = /^(?:0|[1-9][0-9]{0,9})$/
 /** Each proxy may add a line of these headers. */
 const REPEATABLE = /^(?:x-forwarded-[a-z]+|forwarded|via|tracestate|baggage)$/
-/** Longer heads usually contain a trace id, and do not repeat. */
+/**
+ * Only heads up to this size are cached. Longer heads usually contain a trace id, and so do not
+ * repeat.
+ */
 const SHORT_BYTES = 256
 const GET_INITIAL = 0x47
 
@@ -84,7 +87,10 @@ function headersOf(text: string, from: number): IncomingHttpHeaders | undefined 
   return headers
 }
 
-/** A name that has been a key before is much faster as a key than a new string. */
+/**
+ * Returns the lowercase name of a header from a cache. A string that has been used as a property
+ * key before is much faster as a key than a new string.
+ */
 function nameOf(spelling: string): string {
   return names.get(spelling) ?? names.offer(spelling, spelling.toLowerCase())
 }

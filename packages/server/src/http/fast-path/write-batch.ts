@@ -1,6 +1,6 @@
 /**
- * Writes the answers of the fast path in a row. That wakes their readers less often than writing each
- * between two requests.
+ * Writes the answers of the fast path in batches. That wakes the readers less often than writing
+ * each answer between two requests.
  *
  * @module
  */

@@ -15,17 +15,23 @@ export const CLUSTER_HEADER = 'rollcall-cluster'
 /** Instances are not replicated between zones, so a cluster has nodes of one zone. */
 export const ZONE_HEADER = 'rollcall-zone'
 
-/** A node answers at once, unless it is overloaded or lost. Then another one may answer. */
+/**
+ * A node answers at once, unless it is overloaded or lost. After this time, another node can be
+ * tried.
+ */
 const ANSWER_WITHIN_MS = 3_000
 
-/** The place of a node, which both ends of a tunnel must share. */
+/** The zone and the cluster of a node, which must be the same at both ends of a tunnel. */
 export interface TunnelPlace {
   readonly zone: string
   /** The token of the cluster; empty before the node has joined one. */
   readonly cluster: string
 }
 
-/** Opens a connection to the member of etcd of another node. Rejects with the reason of a refusal. */
+/**
+ * Opens a connection to the etcd member of another node. If the node refuses, rejects with the
+ * reason.
+ */
 export function dialTunnel(
   node: OtherNode,
   { zone, cluster }: TunnelPlace,

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net'
 
 /**
- * Copies the bytes of each connection to the other, at the speed of its reader. Each direction ends by
- * itself. When a connection is lost, the other one is closed.
+ * Pipes two connections into each other, each direction at the speed of its reader. Each direction
+ * ends independently. When one connection is lost, the other is closed.
  */
 export function joinSockets(one: Socket, other: Socket): void {
   one.pipe(other).pipe(one)
@@ -11,7 +11,7 @@ export function joinSockets(one: Socket, other: Socket): void {
 }
 
 function closeWith(one: Socket, other: Socket): void {
-  // `close` follows.
+  // Ignore errors, since `close` follows.
   one.on('error', () => {})
   one.once('close', (hasFailed) => {
     if (hasFailed) other.destroy()

@@ -44,7 +44,10 @@ export class RaftRelays implements Disposable {
     this.#options = options
   }
 
-  /** Keeps exactly these relays: the raft addresses (`host:port`), by the name of the socket. */
+  /**
+   * Keeps exactly the wanted relays open. `wanted` maps the name of a socket to a raft address
+   * (`host:port`).
+   */
   set(wanted: ReadonlyMap<string, string>): void {
     for (const [name, { address, server, open }] of this.#relays) {
       if (wanted.get(name) === address) continue

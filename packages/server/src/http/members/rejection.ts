@@ -1,5 +1,6 @@
 /**
- * Tells a node that runs with another cluster secret from an address at which no node runs.
+ * Distinguishes a node that runs with a different cluster secret from an address at which no node
+ * runs.
  *
  * @module
  */
@@ -23,7 +24,7 @@ const CONNECT_WITHIN_MS = 2_000
 export async function rejectionBy(address: string, error: unknown): Promise<string | undefined> {
   const failure = tlsFailureOf(error)
   if (failure === 'no_secret') return TLS_REASONS.no_secret
-  // Any other server with a certificate of its own causes the same error.
+  // Any other server with its own certificate causes the same error, so check that it is a node.
   const isRejected = failure === 'other_secret' && (await hasNodeCertificate(address))
   return isRejected ? TLS_REASONS.other_secret : undefined
 }
@@ -47,7 +48,10 @@ export async function isListening(url: string): Promise<boolean> {
   return isOpen
 }
 
-/** Reads the certificate without trusting it, and sends nothing. */
+/**
+ * Whether the server at an address presents a node's certificate. It reads the certificate without
+ * trusting it, and sends no data.
+ */
 async function hasNodeCertificate(address: string): Promise<boolean> {
   const place = hostAndPortOf(`tcp://${address}`)
   if (!place) return false
@@ -69,7 +73,7 @@ async function reaches(socket: Socket, event: 'connect' | 'secureConnect'): Prom
 }
 
 function hostAndPortOf(url: string): { readonly host: string; readonly port: number } | undefined {
-  // With its own scheme, a URL would omit the ports 80 and 443.
+  // Replace the scheme, since `URL` omits the default ports 80 and 443 for `http:` and `https:`.
   const plain = url.replace(/^https?:/, 'tcp:')
   if (!plain.startsWith('tcp:') || !URL.canParse(plain)) return undefined
   const { hostname, port } = new URL(plain)

@@ -1,5 +1,5 @@
 /**
- * Requests from one node to another, such as that of a node that joins a cluster.
+ * Sends requests from one node to another, for example when a node joins a cluster.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * The end of the tunnel at a node with a member of etcd: connects other nodes to that member.
+ * The accepting end of the tunnel, at a node that runs an etcd member. It connects other nodes to
+ * that member.
  *
  * @module
  */
@@ -29,8 +30,9 @@ export interface TunnelAcceptorOptions {
   readonly node: string
   readonly place: () => TunnelPlace
   /**
-   * Returns the endpoint of the member of this node, `unix:/path`, while it can serve requests. When
-   * it no longer does, the connections to it are closed, so that the other nodes use another one.
+   * Returns the endpoint of this node's etcd member, `unix:/path`, while the member can serve
+   * requests. When it no longer can, the connections to it are closed, so that the other nodes use
+   * another member.
    */
   readonly member: () => string | undefined
   /** Whether other nodes need a certificate. True if the node has a token or a cluster secret. */
@@ -39,10 +41,13 @@ export interface TunnelAcceptorOptions {
   readonly log: Logger
 }
 
-/** A node needs about one connection. */
+/** The maximum number of tunnel connections. Each other node needs about one. */
 const CONNECTIONS_MAX = 256
 const CHECK_EVERY_MS = 1_000
-/** How long a member may answer after the other node has ended a connection. A stopped one never ends it. */
+/**
+ * How long the member may keep answering after the other node has half-closed a connection. A
+ * stopped member would never close the connection itself.
+ */
 const ENDS_WITHIN_MS = 10_000
 const ACCEPTED = `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${TUNNEL_PROTOCOL}\r\n\r\n`
 
@@ -72,7 +77,7 @@ export class TunnelAcceptor implements PeerAcceptor {
   readonly path = TUNNEL_PATH
   readonly #options: TunnelAcceptorOptions
   readonly #log: Logger
-  /** The connections to the member, by those of the other nodes. */
+  /** Maps the socket of each other node to its connection to the member. */
   readonly #open = new Map<Socket, Socket>()
   #isClosed = false
   #isChecking = false
@@ -161,7 +166,10 @@ export class TunnelAcceptor implements PeerAcceptor {
     })
   }
 
-  /** Closes the connections when the member stops to serve, until none is open. */
+  /**
+   * While any connection is open, checks regularly that the member still serves, and closes all
+   * connections if it does not.
+   */
   #check(): void {
     if (this.#isChecking) return
     this.#isChecking = true

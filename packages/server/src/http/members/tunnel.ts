@@ -31,10 +31,16 @@ export interface TunnelOptions {
 }
 
 const NAME = 'tunnel.sock'
-/** Nodes that start together need a moment until the first member runs. */
+/**
+ * Failures are logged only after this long, since nodes that start together need a moment until the
+ * first member runs.
+ */
 const WARN_AFTER_MS = 10_000
 
-/** The engine closes a connection when a ping has no answer for two seconds. */
+/**
+ * A member counts as silent if the engine closes a connection after waiting this long for an
+ * answer. The engine closes it when a ping has no answer for two seconds.
+ */
 const SILENT_AFTER_MS = 1_000
 
 export class Tunnel implements AsyncDisposable {
@@ -139,7 +145,10 @@ export class Tunnel implements AsyncDisposable {
     return undefined
   }
 
-  /** Starts with the node that worked last, unless its member stopped answering. */
+  /**
+   * Returns the addresses to try. The node that worked last comes first, unless its member stopped
+   * answering.
+   */
   #candidates(): readonly string[] {
     const rank = (address: string) => {
       if (address === this.#silent) return 2

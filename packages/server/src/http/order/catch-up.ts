@@ -1,13 +1,14 @@
 /**
- * Finds requests whose clients have given up while this process was paused.
+ * Finds requests whose clients gave up while this process was paused.
  *
- * After a pause, thousands of them may wait before the first request of a live client. Node.js reads
- * the end of a connection one turn of the event loop after its last request. So for some time after
- * a pause, each request waits for that turn, and is dropped if its connection has ended. This
- * includes heartbeats: a pause extends all deadlines, and clients repeat them.
+ * After a pause, thousands of such requests may be waiting ahead of the first request from a live
+ * client. Node.js reads the end of a connection one turn of the event loop after its last request.
+ * So for some time after a pause, each request waits for that turn, and is dropped if its
+ * connection has ended. This includes heartbeats: a pause extends all deadlines, and clients repeat
+ * heartbeats.
  *
- * At other times, requests do not wait. A client may then close its direction of the connection
- * before it reads the answer.
+ * At other times, requests do not wait, and a client may half-close its connection before it reads
+ * the answer.
  *
  * @module
  */
@@ -35,13 +36,14 @@ export class CatchUp {
   get isUnderWay(): boolean {
     const { sinceStallMs, clock } = this.#options
     if (sinceStallMs() >= CATCH_UP_MS) return false
-    // Whether the pause ended after the port opened. Its age is read last, so a tie counts as before.
+    // Whether the pause ended after the port opened. The time since the pause is read last, so a
+    // tie counts as a pause before the opening.
     return clock.monotonicMs() - this.#listensSinceMs > sinceStallMs()
   }
 
   /** Call this when the port opens. No request has waited during an earlier pause, such as a slow start. */
   listens(): void {
-    // A pause counts as ended only at the next such call, so make that call now.
+    // `sinceStallMs` detects the end of a pause only when it is called, so call it now.
     this.#options.sinceStallMs()
     this.#listensSinceMs = this.#options.clock.monotonicMs()
   }

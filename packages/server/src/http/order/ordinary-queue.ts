@@ -13,7 +13,10 @@ type Act = () => void
 export class OrdinaryQueue {
   readonly #ofEarlier = new Fifo()
   readonly #ofLater = new Fifo()
-  /** Changes only while no request waits, so that the requests of a connection keep their order. */
+  /**
+   * When the node fell behind. It changes only while no request waits, so that the requests of a
+   * connection keep their order.
+   */
   #behindSinceMs = 0
   #wasEarlierLast = false
 
@@ -39,7 +42,10 @@ export class OrdinaryQueue {
 
 class Fifo {
   readonly #acts = new Set<Act>()
-  /** A new iterator for each request would first skip the slots of all deleted ones. */
+  /**
+   * A single iterator is reused, since a new iterator would first have to skip the slots of all
+   * deleted requests.
+   */
   readonly #oldest = this.#acts.values()
 
   get size(): number {

@@ -36,10 +36,13 @@ const SAFE: ReadonlySet<string | undefined> = new Set(['GET', 'HEAD', 'OPTIONS']
 const WAITING_MAX = 64
 
 const lines = new WeakMap<Socket, Line>()
-/** By the answer to a read: a function that lets later writes proceed. */
+/** Maps the answer to a read to a function that lets later writes proceed. */
 const releases = new WeakMap<ServerResponse, () => void>()
 const waitingOnPurpose = new WeakSet<ServerResponse>()
-/** By the connection until its next request is parsed, and then by that request. */
+/**
+ * The errors of requests that failed on the fast path. The key is the connection until its next
+ * request is parsed, and then that request.
+ */
 const failures = new WeakMap<Socket | IncomingMessage, { readonly error: unknown }>()
 
 /** Notes that the next request of a connection has already run on the fast path, and has failed. */
@@ -82,7 +85,8 @@ export function inOrder(catchUp: CatchUp, answer: Answer): Answer {
       failures.set(request, failure)
       return begin(line, asked, answer)
     }
-    // The client of a queued request may have ended its direction, and still read the answer.
+    // The client of a queued request may have half-closed the connection, and may still read the
+    // answer.
     const isNext = waiting.length === 0 && !catchUp.isUnderWay && isItsTurn(line, asked)
     if (isNext && socket.readableEnded) return begin(line, asked, answer)
     waiting.push(asked)
@@ -110,7 +114,7 @@ function advance(line: Line, answer: Answer): void {
   for (let [next] = waiting; next && isItsTurn(line, next); [next] = waiting) {
     waiting.shift()
     const { socket } = next.request
-    // The client has closed the connection, or it is lost: the client retries the request.
+    // Skip the request if the connection is closed or lost, since the client will retry it.
     if (socket.destroyed || socket.readableEnded) continue
     // The body of the last request may not have arrived yet.
     if (waiting.length === 0 && socket.isPaused()) socket.resume()

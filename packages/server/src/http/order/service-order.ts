@@ -1,9 +1,10 @@
 /**
- * Decides what the thread does next when there is more work than time. `DESIGN.md` has the classes.
+ * Decides what the thread does next when there is more work than time. `DESIGN.md` has the classes
+ * of work.
  *
  * Node.js accepts one connection in each turn of its event loop, and reads all open connections. If
  * every request were answered as it is read, busy connections would make the turns long, and new
- * ones would wait for seconds. So requests are queued once a turn has used its time.
+ * connections would wait for seconds. So requests are queued once a turn has used up its time.
  *
  * @module
  */
@@ -16,9 +17,12 @@ import { OrdinaryQueue } from './ordinary-queue.ts'
 
 /** The time for requests in a turn while connections arrive. */
 const ACCEPTING_TURN_MS = 0.2
-/** Work that comes first gets this many times as much time as the work behind it, which never starves. */
+/**
+ * Higher-priority work gets this multiple of the time of lower-priority work, so lower-priority
+ * work never starves.
+ */
 const LEAD = 3
-/** A slice that a garbage collection has prolonged does not pause its kind of work for longer. */
+/** The longest pause after a slice, even if a garbage collection has prolonged the slice. */
 const PAUSE_MAX_MS = 10 * SLICE_MS
 /** A longer round of urgent requests would keep the node from sending its own heartbeats to its peers. */
 const URGENT_ROUND_MS = 10 * SLICE_MS
@@ -26,18 +30,21 @@ const URGENT_ROUND_MS = 10 * SLICE_MS
 type Act = () => void
 
 export class ServiceOrder {
-  /** The given clock, whose `spare` calls follow this order. */
+  /** A wrapper of the given clock. Its timers of the kind `spare` are scheduled by this class. */
   readonly clock: Clock
   readonly #urgent = new Set<Act>()
   readonly #ordinary = new OrdinaryQueue()
   readonly #spare = new Set<Act>()
-  /** When this turn began its work. Undefined until it has any. */
+  /** When this turn began its work. Undefined until the turn has work. */
   #begunMs: number | undefined
   #lastTurnMs = Number.NEGATIVE_INFINITY
   #hasAccepted = false
   /** Whether the turn before this one has accepted a connection. */
   #hadAccepted = false
-  /** When urgent requests, and when all other work, are next served although connections arrive. */
+  /**
+   * While connections arrive: the time at which urgent requests are next served, and the time at
+   * which all other work is.
+   */
   #urgentDueMs = Number.NEGATIVE_INFINITY
   #sliceDueMs = Number.NEGATIVE_INFINITY
   /** The number of connections to accept before the next slice. See `leaveTurnToConnection`. */
@@ -62,7 +69,7 @@ export class ServiceOrder {
     return this.#urgent.size + this.#ordinary.size
   }
 
-  /** When the last complete turn began its work. What is read now had not arrived by then. */
+  /** When the last complete turn began its work. Data that is read now had not arrived by then. */
   get lastTurnMs(): number {
     return this.#lastTurnMs
   }
@@ -118,7 +125,7 @@ export class ServiceOrder {
     }
   }
 
-  /** Returns when this turn began its work, and sees to it that the turn ends. */
+  /** Returns when this turn began its work, and schedules the end of the turn. */
   #begin(): number {
     if (this.#begunMs === undefined) setImmediate(() => void this.#end())
     return (this.#begunMs ??= this.clock.monotonicMs())
@@ -169,14 +176,20 @@ export class ServiceOrder {
     this.#sliceLatestMs = this.clock.monotonicMs() + PAUSE_MAX_MS
   }
 
-  /** Returns when work that has run since `startMs` may run again, ahead of the work before it. */
+  /**
+   * Returns the time at which work that has run since `startMs` may run again although
+   * higher-priority work is waiting.
+   */
   #dueAfter(startMs: number, pauseMaxMs: number): number {
     const nowMs = this.clock.monotonicMs()
     return nowMs + Math.min((nowMs - startMs) * LEAD, pauseMaxMs)
   }
 }
 
-/** Resolves after `act` and all that follows it through promises, since that is a part of its time. */
+/**
+ * Runs `act`, and resolves after all promise callbacks that follow from it, since they count
+ * towards its time.
+ */
 function run(act: Act): Promise<void> {
   act()
   // A tick that a microtask has queued runs when no microtask is left.

@@ -16,7 +16,7 @@ export class UrgentRoutes {
   readonly #lines: string[]
   #pattern: RegExp | undefined
 
-  /** `peerPaths` are those at which other nodes connect. */
+  /** `peerPaths` are the paths at which other nodes connect. */
   constructor(peerPaths: readonly string[]) {
     this.#lines = peerPaths.map((path) => `GET ${sourceOf(path)}`)
   }

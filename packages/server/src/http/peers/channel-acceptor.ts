@@ -28,7 +28,10 @@ export interface ChannelAcceptorOptions extends SecretRule {
   readonly metrics: Metrics
 }
 
-/** A close may have 123 bytes of text, and a character up to three bytes. */
+/**
+ * The maximum number of characters in a close reason. A close frame may have 123 bytes of text, and
+ * a character needs up to three bytes.
+ */
 const CLOSE_TEXT_MAX = 41
 
 const FROM_BROWSER = refusal(
@@ -132,7 +135,7 @@ export class ChannelAcceptor implements PeerAcceptor {
   }
 }
 
-/** Browsers add one of these headers to each WebSocket of a page; nodes send neither. */
+/** Browsers add one of these headers to every WebSocket request; nodes send neither. */
 function isFromBrowser({ headers }: IncomingMessage): boolean {
   return headers.origin !== undefined || headers['sec-fetch-site'] !== undefined
 }

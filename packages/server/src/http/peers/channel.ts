@@ -17,7 +17,10 @@ import { tlsFailureOf } from '../../security/index.ts'
 import { PacedMessages } from './paced-messages.ts'
 import { closeCode, refusalOf, REFUSAL_BY_TLS, type PeerRefusal } from './refusals.ts'
 
-/** How a channel ended. `byOther`: the other node refused the channel, not this one. */
+/**
+ * How a channel ended. `byOther` is true if the other node refused the channel, and false if this
+ * node did.
+ */
 export type ChannelEnd =
   | { readonly kind: 'broken' }
   | {
@@ -26,7 +29,7 @@ export type ChannelEnd =
       readonly byOther: boolean
       /** The text of the other node; for `id_taken`, the address of the node with the same id. */
       readonly text?: string
-      /** Whether the handshake of TLS has failed. */
+      /** Whether the TLS handshake failed. */
       readonly isInTls?: boolean
     }
 
@@ -105,7 +108,10 @@ export class Channel {
     if (!this.#end) this.#socket.send(text)
   }
 
-  /** Closes the channel with a reason and a text; immediately if it is already closing. */
+  /**
+   * Closes the channel with a reason and a text. If the channel is already closing, it is cut off
+   * immediately.
+   */
   refuse(reason: PeerRefusal, text: string = reason): void {
     if (this.#end) {
       this.cutOff()
@@ -161,8 +167,8 @@ export class Channel {
 }
 
 /**
- * Translates an error of the WebSocket: invalid data and a failed TLS handshake are refused,
- * everything else is a broken connection.
+ * Translates a WebSocket error. Invalid data and a failed TLS handshake count as refusals, and
+ * everything else as a broken connection.
  */
 function endOf(error: NodeJS.ErrnoException): ChannelEnd {
   const failure = tlsFailureOf(error)

@@ -18,15 +18,19 @@ export const QUESTION_PATH = `${API_BASE}/cluster/question`
  */
 export const PROTOCOL = 'rollcall-peer/2'
 
-/** The limit of one message. A batch is a sixteenth of it. */
+/** The maximum size of one message. A batch is about a sixteenth of this size. */
 export const MESSAGE_MAX_BYTES = 8 * 1_024 * 1_024
 
-/** The limit for the other end before it has proved to be a peer, and for everything an accepter sends. */
+/**
+ * The maximum number of bytes from the other end before it has proved to be a peer. It also limits
+ * every message that an accepter sends.
+ */
 export const HANDSHAKE_MAX_BYTES = 16_384
 
 /**
- * Seconds that one step of the handshake may take. A handshake has five round trips, so a limit for
- * all of them would keep busy nodes apart. A count of seconds ignores stalls of this node.
+ * The number of seconds that one step of the handshake may take. A handshake has five round trips,
+ * so a single limit for all of them would keep busy nodes from connecting. Counting timer ticks,
+ * instead of measuring the time, ignores stalls of this node.
  */
 export const HANDSHAKE_STEP_SECONDS = 5
 
@@ -36,12 +40,15 @@ export const FULL_AT_BYTES = 4 * 1_024 * 1_024
 /** The interval of pings from each end. */
 export const PING_EVERY_MS = 5_000
 
-/** Ping intervals without data until a channel is broken. A count ignores stalls of this node. */
+/**
+ * The number of ping intervals without data after which a channel counts as broken. Counting
+ * intervals ignores stalls of this node.
+ */
 export const SILENT_INTERVALS_MAX = 3
 
 /**
- * How long other nodes must refuse this node until it stops, since its id is taken. They may still
- * take its previous process for running.
+ * How long other nodes must keep reporting that this node's id is taken before this node stops. At
+ * first, they may still believe that its previous process is running.
  */
 export const ID_TAKEN_MS = 6_000
 

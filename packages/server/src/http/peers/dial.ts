@@ -38,7 +38,10 @@ interface DialRule extends SecretRule {
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
   /** Whether it dials again without TLS if the other node cannot use it. */
   readonly mayFallBack?: boolean
-  /** Reports a node from before `--tls-cert`. Without a greeting, it may also be another HTTP server. */
+  /**
+   * Reports a node whose release predates `--tls-cert`. If it has sent no greeting, it may also be
+   * some other HTTP server.
+   */
   readonly onOlder?: ((address: string, hasGreeted: boolean) => void) | undefined
 }
 
@@ -50,7 +53,7 @@ export interface DialOptions extends DialRule, Surroundings {
 /** `host:port`; a host in brackets may contain colons. */
 const ADDRESS = /^(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/
 
-/** Refusals that may end by themselves. */
+/** The refusals that may be temporary. */
 const MAY_PASS: ReadonlySet<PeerRefusal> = new Set(['silent', 'id_taken'])
 
 export class Dial implements Actor {
@@ -107,7 +110,8 @@ export class Dial implements Actor {
       this.#refused('the address does not have the form HOST:PORT')
       return
     }
-    // The library passes these options on to Node.js, but declares one of them differently.
+    // The WebSocket library passes these options on to Node.js, but declares one of them with a
+    // different type.
     const tls = certificate && (tlsToNode(certificate) as unknown as ClientOptions)
     do {
       let end = await this.#attempt({ url, tls }, signal)
@@ -131,8 +135,9 @@ export class Dial implements Actor {
       ...tls,
       perMessageDeflate: false,
       maxPayload: HANDSHAKE_MAX_BYTES,
-      // Both ends skip a mask of zeros. Masks keep a proxy from taking a payload for an HTTP request,
-      // which JSON cannot contain, since it escapes line breaks.
+      // With a mask of zeros, both ends skip the masking. Masks exist so that a proxy cannot
+      // mistake a payload for an HTTP request. JSON cannot contain a request, since it escapes line
+      // breaks.
       generateMask: (mask) => void mask.fill(0),
       finishRequest(request) {
         request.once('socket', (tcp) => {

@@ -37,7 +37,7 @@ export type HandshakeStep =
 export interface SecretRule {
   /** The secret that all nodes of the cluster share. */
   readonly secret: string | undefined
-  /** The previous secret, which is as good as `secret` while the cluster changes it. */
+  /** The previous secret, which is accepted like `secret` while the cluster rotates its secret. */
   readonly oldSecret?: string | undefined
   /** If true and `secret` is undefined, this node neither accepts nor joins others. */
   readonly isSecretRequired: boolean
@@ -52,7 +52,10 @@ export class Handshake {
   readonly #secrets: readonly (string | undefined)[]
   readonly #isBarred: boolean
   readonly #self: Party
-  /** Set once its greeting was accepted, which means that both ends have a secret or neither has. */
+  /**
+   * The other end. It is set once its greeting was accepted, which means that both ends have a
+   * secret or neither has.
+   */
   #other: Party | undefined
   /** Whether the other end is a release that ignores the proof of an old secret. */
   #isOldProofIgnored = false
@@ -93,7 +96,7 @@ export class Handshake {
     if (!party) return GARBAGE
     if (party.proves !== this.#self.proves) return refuse('secret_missing')
     this.#other = party
-    // Also when barred: the greeting lets the dialler know that this end has no secret either.
+    // Greet even when barred, so that the dialler learns that this end has no secret either.
     if (this.#role === 'accepter') return { kind: 'send', text: this.greeting() }
     if (this.#isBarred) return refuse('secret_missing')
     const [proof, oldProof] = this.#secrets.map((secret) => this.#proof(secret, party))

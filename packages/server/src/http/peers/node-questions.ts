@@ -1,7 +1,7 @@
 /**
- * Questions from one node to another. Each has a channel of its own: the handshake of peers, the
- * question, and one answer. So a slow answer delays neither the replication nor another question,
- * and only a process that could join the cluster can ask.
+ * Sends questions from one node to another. Each question has its own channel, which carries the
+ * peer handshake, the question, and one answer. So a slow answer delays neither the replication nor
+ * another question, and only a process that could join the cluster can ask.
  *
  * @module
  */
@@ -55,7 +55,8 @@ export class NodeQuestions implements Actor {
   async ask(question: Question): Promise<string> {
     const { certificate, mayFallBack } = this.#options
     const own = await certificate?.()
-    // The library passes these options on to Node.js, but declares one of them differently.
+    // The WebSocket library passes these options on to Node.js, but declares one of them with a
+    // different type.
     let outcome = await this.#dial(question, own && (tlsToNode(own) as unknown as ClientOptions))
     if ('reason' in outcome && outcome.isInTls && mayFallBack) outcome = await this.#dial(question)
     if ('answer' in outcome) return outcome.answer

@@ -1,17 +1,22 @@
 /**
- * Passes on the messages of a channel, a limited number of bytes in each turn of the event loop.
+ * Delivers the messages of a channel, with a limited number of bytes in each turn of the event
+ * loop.
  *
- * Without a limit, a busy peer would delay all requests. With one message in each turn, acknowledgements
- * and heartbeats would queue up on a busy node, until it takes its peer for lost.
+ * Without a limit, a busy peer would delay all requests. With only one message in each turn,
+ * acknowledgements and heartbeats would queue up on a busy node, until the node considers its peer
+ * lost.
  *
  * @module
  */
 
 import { setImmediate } from 'node:timers'
 
-/** A full batch is larger, so a turn has at most one. */
+/**
+ * The bytes to deliver in one turn. A full batch is larger, so a turn delivers at most one full
+ * batch.
+ */
 const TURN_BYTES = 65_536
-/** Even a short message costs some time. */
+/** Every message counts as at least this size, since even a short message costs some time. */
 const MESSAGE_MIN_BYTES = 1_024
 
 /** The socket, which is not read while messages wait. */

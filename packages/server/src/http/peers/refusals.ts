@@ -18,20 +18,20 @@ const CODES = {
   // Never sent: the request is rejected with 403 before the WebSocket exists.
   browser: 4_006,
   id_taken: 4_007,
-  // Never sent: the handshake of TLS fails before the WebSocket exists.
+  // Never sent: the TLS handshake fails before the WebSocket exists.
   no_tls: 4_008,
 }
 
 export type PeerRefusal = keyof typeof CODES
 
-/** The reasons of failed handshakes of TLS. */
+/** The refusal for each kind of failed TLS handshake. */
 export const REFUSAL_BY_TLS: Readonly<Record<TlsFailure, PeerRefusal>> = {
   no_tls: 'no_tls',
   no_secret: 'secret_missing',
   other_secret: 'wrong_secret',
 }
 
-/** The nodes without a cluster secret, from the perspective of one of the two. */
+/** Which of the two nodes lacks a cluster secret, from the perspective of the node that logs it. */
 export type SideWithoutSecret = 'self' | 'other' | 'both'
 
 const SECRET_MISSING: Readonly<Record<SideWithoutSecret, string>> = {
@@ -67,7 +67,10 @@ export function closeCode(reason: PeerRefusal): number {
   return CODES[reason]
 }
 
-/** Returns the reason and its remedy, for the log of the node that `lacking` calls `self`. */
+/**
+ * Returns the reason for a refusal and its remedy, for the log. In `lacking`, `self` means the node
+ * that logs it.
+ */
 export function refusalSentence(reason: PeerRefusal, lacking: SideWithoutSecret): string {
   return reason === 'secret_missing' ? SECRET_MISSING[lacking] : SENTENCES[reason]
 }

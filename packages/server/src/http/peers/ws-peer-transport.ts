@@ -25,15 +25,15 @@ export interface PeerTransportOptions extends DialOptions {
 }
 
 /**
- * It can dial before `run`, but only `run` stops it. Then it closes every channel, and `connect` has
- * no effect.
+ * The WebSocket transport. It can dial before `run` is called, but only `run` stops it. When it
+ * stops, it closes every channel, and `connect` no longer has an effect.
  */
 export class WsPeerTransport implements PeerTransport, Actor {
   readonly #options: PeerTransportOptions
   /** Accepts other nodes; the HTTP server needs it. */
   readonly acceptor: ChannelAcceptor
   readonly #dials = new Map<string, { readonly dial: Dial; readonly stopping: AbortController }>()
-  /** Includes dials that are stopping. */
+  /** The promises for the end of each dial, including dials that are stopping. */
   readonly #ends = new Set<Promise<void>>()
   #isStopped = false
   /** Resolves with the error of the first dial that fails. */
