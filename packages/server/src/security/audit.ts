@@ -16,7 +16,7 @@ import type { Caller } from './caller.ts'
 
 type Field = Exclude<keyof AuditLine, 'time' | 'node' | 'principal' | 'by' | 'operation' | 'result'>
 
-/** The names that a call concerns. It never contains a stored value. */
+/** The names that a call concerns. They never include a stored value. */
 export type AuditSubject = { readonly [K in Field]?: AuditLine[K] | undefined }
 
 export interface AuditAttempt extends AuditSubject {
@@ -35,7 +35,10 @@ export type AuditPlace = readonly [timeMs: number, inode: number, start: number,
 export interface AuditSearch extends AuditFilter {
   /** `name` in the escaped form in which services are stored. A line may match either form. */
   readonly escapedName?: string | undefined
-  /** The first line to look at. If it is no longer there, the search begins at its time. */
+  /**
+   * The line at which the search starts. If that line is no longer there, the search starts at its
+   * time.
+   */
   readonly from?: AuditPlace | undefined
   readonly limit: number
 }
@@ -48,7 +51,7 @@ export interface FoundLine {
 export interface AuditWriter {
   /** Never throws, and never waits. */
   write(event: AuditEvent): void
-  /** Returns the matching lines, the last written first. */
+  /** Returns the matching lines, most recently written first. */
   search(search: AuditSearch): Promise<FoundLine[]>
 }
 
@@ -113,8 +116,8 @@ export class Audit {
   }
 
   /**
-   * Records a refusal once. Each layer that it passes reports it, and the first knows most about
-   * the call.
+   * Records a refusal only once. Each layer that the error passes reports it, and the first layer
+   * knows most about the call.
    */
   refused(error: RegistryError, attempt: AuditAttempt): void {
     if (this.#recorded.has(error)) return

@@ -1,7 +1,7 @@
 /**
- * Finds out who is calling: by the token, else by the client certificate, else by the network. Only
- * the health routes, the files of the dashboard and two routes for signing in are open to all. Two
- * routes of Consul admit a caller without a token, who has no rights there.
+ * Identifies the caller of a request: by its token, else by its client certificate, else by its
+ * network. Only the health routes, the dashboard's files and two sign-in routes are open to
+ * everyone. Two Consul routes admit a caller without a token, but that caller has no rights.
  *
  * @module
  */
@@ -25,9 +25,9 @@ export const NACOS_PROBES: readonly string[] = [
 ].flatMap((at) => [`/nacos/${at}/liveness`, `/nacos/${at}/readiness`])
 /** Routes that need no token, since they only show whether the node is alive and ready. */
 const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz', ...NACOS_PROBES])
-/** Static files without data of the registry. The sign-in page has to load without a token. */
+/** Static files, which contain no registry data. The sign-in page has to load without a token. */
 const FILES = /^\/($|ui$|ui\/)/
-/** The sign-in of lodastack has the token in its form, and checks it there. */
+/** The lodastack sign-in route. Its form contains the token, and the route itself checks it. */
 const SIGN_IN = '/api/v1/user/signin'
 /** Lists the issuers at which a person without a token can sign in. */
 const ISSUERS = '/registry/v1/sign-in'
@@ -35,7 +35,10 @@ const ISSUERS = '/registry/v1/sign-in'
 const CONSUL_PROBES: ReadonlySet<string> = new Set(['/v1/status/leader', '/v1/catalog/services'])
 
 export interface Credentials {
-  /** Only GET and HEAD read files. Omitted when the path is not a file. */
+  /**
+   * The HTTP method, which decides whether some routes are open. For example, only GET and HEAD may
+   * read the static files.
+   */
   readonly method?: string
   /** The path of the matching route, or else the path of the request without its query. */
   readonly path: string
@@ -50,25 +53,28 @@ export interface Credentials {
 }
 
 /**
- * Returns the caller. Throws `unauthenticated`, with the address of the client in `details`. For the
- * token of an issuer, it may also throw `forbidden` or `Unverified`.
+ * Returns the caller. Throws `unauthenticated`, with the client's address in `details`. For a token
+ * from an issuer, it may also throw `forbidden` or `UnverifiedTokenError`.
  */
 export type Authorize = (credentials: Credentials) => Caller
 
 export interface AccessOptions {
-  /** Has the current version of the access file. */
+  /** Holds the current version of the access file. */
   readonly file?: { readonly current: AccessList } | undefined
   readonly issued?: IssuedTokens | undefined
-  /** Addresses and networks. */
+  /** The addresses and networks of trusted proxies. */
   readonly trustedProxies?: readonly string[]
-  /** Without it, no token with a date is accepted. */
+  /** Without a clock, no token with an expiry date is accepted. */
   readonly clock?: { wallMs(): number }
   readonly uses?: Pick<TokenUses, 'note'> | undefined
-  /** While it has a problem, `token` gives no rights. */
+  /** While `root.problem` is set, the root token gives no rights. */
   readonly root?: Pick<RootToken, 'problem'> | undefined
 }
 
-/** Without a token and without an access file, every request is allowed. */
+/**
+ * Creates the function that identifies callers. Without a token and without an access file, it
+ * allows every request.
+ */
 export function createAuthorize(token: string | undefined, options: AccessOptions = {}): Authorize {
   const { file, issued, trustedProxies = [] } = options
   const root = token === undefined ? undefined : Buffer.from(token)
@@ -118,7 +124,10 @@ function unknownCertificate(name: string): string {
   return `No principal has the certificate ${JSON.stringify(name)}; add the name to the access file of the node, or send a token.`
 }
 
-/** Returns the caller with a token of the file, and notes the use. Throws if the token has expired. */
+/**
+ * Returns the caller for a token from the access file, and records the use of the token. Throws if
+ * the token has expired.
+ */
 function callerWith(
   { principal: { name, rights }, hash, name: tokenName, endsAtMs }: OwnedToken,
   address: string | undefined,
@@ -140,7 +149,10 @@ function callerWith(
   throw new RegistryError('unauthenticated', message, { details })
 }
 
-/** Identifies a caller by its certificate or network, or else as `anonymous` if that has any right. */
+/**
+ * Identifies a caller by its certificate or network. Otherwise returns `anonymous`, if that
+ * principal has any rights.
+ */
 function withoutToken(
   list: AccessList,
   certificateNames: Credentials['certificateNames'],
@@ -182,7 +194,10 @@ function isOpen({ method, path }: Credentials): boolean {
   return (method === 'GET' || method === 'HEAD') && (path === ISSUERS || FILES.test(path))
 }
 
-/** Always compares as many bytes as the token has, so that the time reveals nothing about it. */
+/**
+ * Compares a token in constant time. It always compares as many bytes as the expected token has, so
+ * that the time reveals nothing about that token.
+ */
 function isSame(shown: Buffer, expected: Buffer): boolean {
   const isAsLong = shown.length === expected.length
   return timingSafeEqual(isAsLong ? shown : expected, expected) && isAsLong

@@ -32,14 +32,18 @@ interface BrowserRequest {
 }
 
 /**
- * Returns the configured origin that sent a request, which may read the response; undefined for the
- * node's own pages and for clients that are not browsers. Throws a `RegistryError` `forbidden`.
+ * Checks a request. If it comes from a configured origin, returns that origin, which may read the
+ * response. Returns undefined for the node's own pages and for clients that are not browsers.
+ * Throws `forbidden` for any other page.
  */
 export type AdmitBrowser = (request: BrowserRequest) => string | undefined
 
 /** Room for the longest host name, with scheme and port. */
 const ORIGIN_MAX_LENGTH = 270
-/** Origins that a message may repeat. The origins of extensions and files cannot be configured. */
+/**
+ * Matches the origins that an error message may quote. The origins of browser extensions and files
+ * cannot be configured.
+ */
 const PLAIN_ORIGIN = /^https?:\/\/[a-z0-9._:[\]-]{1,260}$/
 
 export function isFromBrowser(headers: IncomingHttpHeaders): boolean {
@@ -67,9 +71,10 @@ function isMarked(headers: IncomingHttpHeaders): boolean {
 }
 
 /**
- * Over plain http, browsers omit `Sec-Fetch-*` unless the host is `localhost` or a loopback address,
- * and `Origin` from GET. They always send the three headers below, and a page can only change the value of
- * the first. Other clients rarely send all three; Node's `fetch` does, with `Sec-Fetch-Mode`.
+ * Whether a request without the usual marks still looks like a browser's. Over plain HTTP, browsers
+ * omit `Sec-Fetch-*` unless the host is `localhost` or a loopback address, and they omit `Origin`
+ * from a GET. They always send the three headers below, and a page can only change the value of the
+ * first. Other clients rarely send all three; Node's `fetch` does, but also sends `Sec-Fetch-Mode`.
  */
 function looksUnmarked(headers: IncomingHttpHeaders): boolean {
   return (
@@ -80,7 +85,10 @@ function looksUnmarked(headers: IncomingHttpHeaders): boolean {
   )
 }
 
-/** Prefers `Sec-Fetch-Site`, since a reverse proxy may have changed `Host`. */
+/**
+ * Whether a request comes from one of the node's own pages. Prefers `Sec-Fetch-Site`, since a
+ * reverse proxy may have changed `Host`.
+ */
 function isOwnPage({ origin, host, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
   if (site !== undefined) return site === 'same-origin'
   return origin === undefined || parse(origin)?.host === host?.toLowerCase()

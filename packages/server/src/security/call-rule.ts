@@ -1,6 +1,6 @@
 /**
- * The addresses that a node may call for a registrant. Without this rule, the right to register
- * would let a client reach everything that the node reaches. Pure.
+ * Decides which addresses a node may call on behalf of a registrant. Without this rule, the right
+ * to register would let a client reach everything that the node can reach. The module is pure.
  *
  * @module
  */
@@ -10,10 +10,13 @@ import { isLoopback } from '@rollcall/protocol'
 import ipaddr from 'ipaddr.js'
 import { networksOf, type Networks } from './networks.ts'
 
-/** Where a registration came from. It is empty for one through a proxy. */
+/** Where a registration came from. Both fields are absent if it came through a proxy. */
 export interface CallOrigin {
   readonly address?: string
-  /** The host name of the node that accepted it, if it came from the machine of that node. */
+  /**
+   * The host name of the node that accepted the registration, if the client was on that node's
+   * machine.
+   */
   readonly machine?: string
 }
 
@@ -31,7 +34,10 @@ export interface CallSettings {
 }
 
 const FORWARDING = /^(?:forwarded|via|x-real-ip|x-forwarded-.*)$/
-/** Includes IPv4 link-local addresses behind NAT64, and metadata services in other ranges. */
+/**
+ * The addresses that a node never calls. They include IPv4 link-local addresses behind NAT64, and
+ * metadata services in other ranges.
+ */
 const NEVER = networksOf([
   '0.0.0.0/8',
   '169.254.0.0/16',
@@ -54,7 +60,10 @@ export function directAddress(
   return Object.keys(headers).some((name) => FORWARDING.test(name)) ? undefined : connected
 }
 
-/** Unlike `isLoopback`, it is false for the name `localhost`, which may resolve to any address. */
+/**
+ * Whether an address is a loopback IP address. Unlike `isLoopback`, it is false for the name
+ * `localhost`, which may resolve to any address.
+ */
 export function isLoopbackIp(address: string): boolean {
   return isLoopback(plain(address) ?? '')
 }
@@ -79,7 +88,9 @@ export class CallRule {
     return this.#isHere(address) ? { address, machine: this.#settings.machine } : { address }
   }
 
-  /** Returns why this node must not call an address, or undefined if it may. Names are refused. */
+  /**
+   * Returns why this node must not call an address, or undefined if it may. Host names are refused.
+   */
   refusal(origin: CallOrigin, address: string, port: number): string | undefined {
     const ip = plain(address)
     if (ip === undefined) return `${address} is no IP address`
@@ -96,9 +107,10 @@ export class CallRule {
   }
 
   /**
-   * Whether only the nodes on the machine of the client may call an address. That is so for loopback,
-   * and for an address of this machine that is allowed only because the client is on this machine too.
-   * Such an address may belong to a bridge, like that of Docker, which other machines have as well.
+   * Whether only the nodes on the client's machine may call an address. That is true for loopback,
+   * and for an address of this machine that is allowed only because the client is also on this
+   * machine. Such an address may belong to a bridge, such as Docker's, and exist on other machines
+   * as well.
    */
   isLocalCall(origin: CallOrigin, address: string): boolean {
     const ip = plain(address) ?? ''
@@ -125,8 +137,8 @@ export class CallRule {
   }
 
   /**
-   * If a node listens on a host name, its port is refused at every address, since the name may
-   * resolve to any.
+   * Whether an address and port belong to a node or its etcd. If a node listens on a host name, its
+   * port is refused at every address, since the name may resolve to any address.
    */
   #isRegistry(ip: string, port: number): boolean {
     return this.#settings.registry.some((listener) => {
@@ -141,7 +153,10 @@ export class CallRule {
   }
 }
 
-/** Returns the one notation of an IP address, with IPv4 in IPv6 as IPv4; undefined for other texts. */
+/**
+ * Returns the canonical form of an IP address, with IPv4-mapped IPv6 addresses as IPv4. Returns
+ * undefined for any other text.
+ */
 function plain(address: string | undefined): string | undefined {
   const version = isIP(address ?? '')
   if (address === undefined || version === 0) return undefined

@@ -1,5 +1,6 @@
 /**
- * Who is calling, and the policies and callers that exist without a file.
+ * The identity of a caller, and the built-in policies and callers that exist without an access
+ * file.
  *
  * @module
  */
@@ -13,31 +14,35 @@ interface Subject {
   readonly id: string
   /** The claim `email` unless it is unverified, or else `preferred_username`. */
   readonly user: string | undefined
-  /** With the principal, as instances store it. */
+  /** The subject together with its principal, in the form that instances store. */
   readonly signature: string
 }
 
 export interface Caller {
-  /** Of several, the first by name. */
+  /** The name of the principal. If the caller matches several principals, the first by name. */
   readonly principal: string
   /** What has identified the principal. */
   readonly by: 'token' | 'certificate' | 'network' | 'secret' | 'nothing'
   /**
-   * Principals with the same policies have the same object, which can serve as a key. With several
-   * principals, `rights.others` has those of each, in their order.
+   * The caller's rights. Principals with the same policies share one object, which can serve as a
+   * key. If the caller has several principals, `rights.others` has the rights of each, in the order
+   * of `principals`.
    */
   readonly rights: Rights
   /** The IP address of the client, also behind a trusted proxy. */
   readonly address: string | undefined
   /** The name of a token in the access file. */
   readonly tokenName?: string | undefined
-  /** When its credentials expire, by the wall clock. */
+  /** When the caller's credentials expire, in wall time. */
   readonly endsAtMs?: number | undefined
-  /** Only for a token of the access file. No answer and no log may show it. */
+  /**
+   * The hash of the token, if it is a token from the access file. It must never appear in an answer
+   * or a log.
+   */
   readonly tokenHash?: string | undefined
-  /** Only behind a trusted proxy: the IP address of the machine of the client. */
+  /** The IP address of the client's machine. Present only behind a trusted proxy. */
   readonly forwardedMachine?: string
-  /** Only for the token of an issuer: all principals that it matches, sorted. */
+  /** All principals that the token matches, sorted. Present only for a token from an issuer. */
   readonly principals?: readonly string[] | undefined
   readonly subject?: Subject | undefined
 }
@@ -69,13 +74,13 @@ export const BUILT_IN_POLICIES: ReadonlyMap<string, Policy> = new Map([
 const ALL = new Rights([OPERATOR])
 
 export const CALLERS = {
-  /** Has sent the token of `--token`. */
+  /** A caller that has sent the token of `--token`. */
   root: { principal: 'root', by: 'token', rights: ALL, address: undefined },
-  /** Has proved the cluster secret. */
+  /** A node that has proved that it knows the cluster secret. */
   node: { principal: 'node', by: 'secret', rights: ALL, address: undefined },
-  /** Calls a node that has neither a token nor an access file. */
+  /** Any caller of a node that has neither a token nor an access file. */
   anyone: { principal: 'anonymous', by: 'nothing', rights: ALL, address: undefined },
-  /** Calls a route that is open to everybody. */
+  /** A caller of a route that is open to everyone. */
   anonymous: { principal: 'anonymous', by: 'nothing', rights: new Rights([]), address: undefined },
 } as const satisfies Record<string, Caller>
 

@@ -13,14 +13,14 @@ export interface ListenChoice {
   readonly http: { readonly host: string; readonly port: number }
   /** The address for DNS. */
   readonly dns?: string | undefined
-  /** The address for the gRPC clients of Nacos. */
+  /** The address for Nacos gRPC clients. */
   readonly nacosGrpc?: string | undefined
   readonly token?: string | undefined
   /** The path of the access file. */
   readonly access?: string | undefined
   /** Addresses of other nodes. */
   readonly peers?: readonly string[]
-  /** The address of the member of etcd that the node runs. */
+  /** The address of the etcd member that the node runs. */
   readonly raft?: string | undefined
   /** Addresses of nodes of the cluster to join. */
   readonly join?: readonly string[]
@@ -34,14 +34,15 @@ export interface ListenChoice {
 }
 
 /**
- * Throws a `RegistryError` `invalid_argument` for a node
- * - with an old cluster secret, but no other one that replaces it;
+ * Refuses unsafe configurations. Throws `invalid_argument` for a node:
+ *
+ * - that has an old cluster secret, but no different secret that replaces it;
  * - that belongs to a cluster and has a token, but no cluster secret;
- * - on a reachable address with neither a token nor `insecure`;
+ * - on a reachable address with neither a token, an access file nor `insecure`;
  * - with DNS on a reachable address, with neither an access file nor `insecure`;
- * - with a member of etcd on a reachable address, with neither a cluster secret nor `insecure`;
+ * - with an etcd member on a reachable address, with neither a cluster secret nor `insecure`;
  * - whose cluster secret is too short for the certificates that it needs;
- * - with an incomplete set of options for TLS.
+ * - with an incomplete set of TLS options.
  */
 export function assertSafeToListen(choice: ListenChoice): void {
   const { http, raft, clusterSecret = '', insecure } = choice
@@ -104,8 +105,9 @@ function assertWholeTls(choice: ListenChoice): void {
 }
 
 /**
- * True when the node connects to other nodes only with TLS. Other nodes with a secret prefer it, but
- * may belong to a cluster with release 0.1.0.
+ * True when the node connects to other nodes only with TLS. A node that has a secret but does not
+ * meet this condition prefers TLS, but can do without it, since its cluster may contain release
+ * 0.1.0.
  */
 export function usesTls(choice: ListenChoice): boolean {
   const { raft, join = [], clusterSecret } = choice
@@ -130,8 +132,8 @@ function clusterOption({ peers = [], raft, join = [] }: ListenChoice): string | 
 
 /**
  * True when other nodes may join this node. A node with a token but without a cluster secret
- * rejects all of them. Otherwise any process that reaches the port could join, and then read and
- * change everything without the token.
+ * rejects all other nodes. Otherwise any process that reaches the port could join, and then read
+ * and change everything without the token.
  */
 export function mayAdmitPeers(choice: ListenChoice): boolean {
   return !isGuarded(choice) || !isMissing(choice.clusterSecret)

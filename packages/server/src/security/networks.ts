@@ -22,7 +22,9 @@ export function parseNetwork(text: string): string | undefined {
   return `${kind.networkAddressFromCIDR(`${address}/${bits}`).toString()}/${bits}`
 }
 
-/** Finds the value of the smallest network that contains an address. */
+/**
+ * Maps IP networks to values, and finds the value of the smallest network that contains an address.
+ */
 export class Networks<Value> {
   readonly #entries: readonly (readonly [ReturnType<typeof ipaddr.parseCIDR>, Value])[]
   readonly #remembered = new Map<string, Value | undefined>()
@@ -47,7 +49,7 @@ export class Networks<Value> {
   }
 }
 
-/** Takes networks and single addresses, and skips other texts. */
+/** Builds a set from networks and single addresses. Any other text is skipped. */
 export function networksOf(texts: readonly string[]): Networks<true> {
   const networks = texts.flatMap((text) => parseNetwork(text) ?? [])
   return new Networks(networks.map((network) => [network, true] as const))
@@ -55,8 +57,8 @@ export function networksOf(texts: readonly string[]): Networks<true> {
 
 /**
  * Returns the address of a client. It reads `X-Forwarded-For` from the end and stops at the first
- * address that is no trusted proxy, since a client can write the entries before that itself. Returns
- * undefined if a trusted proxy has added an entry that is no address.
+ * address that is not a trusted proxy, since a client can forge the entries before that. Returns
+ * undefined if a trusted proxy has added an entry that is not an address.
  */
 export function clientAddress(
   connected: string | undefined,
@@ -68,8 +70,8 @@ export function clientAddress(
 }
 
 /**
- * Returns the machine of a client that a trusted proxy has named; undefined for other clients. A
- * client on loopback is on the machine of the proxy that it has called.
+ * Returns the address of the client's machine if a trusted proxy has named the client; undefined
+ * for other clients. A client on loopback is on the machine of the proxy that it called.
  */
 export function forwardedMachine(
   connected: string | undefined,
@@ -105,7 +107,10 @@ function wayOf(
   return way
 }
 
-/** A socket that listens on `::` reports IPv4 clients in the form of IPv6. */
+/**
+ * Converts an IPv4-mapped address to IPv4. A socket that listens on `::` reports IPv4 clients in
+ * that form.
+ */
 function unmapped(address: string | undefined): string | undefined {
   const isMapped = address?.startsWith(MAPPED) === true && address.includes('.')
   return isMapped ? address.slice(MAPPED.length) : address

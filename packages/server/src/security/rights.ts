@@ -1,6 +1,6 @@
 /**
- * Policies and rights with digests, by which a node recognizes equal ones. The decision itself is in
- * `protocol`, since the dashboard makes it too.
+ * Policies and rights with digests, which let a node recognize equal policies and rights. The
+ * access decision itself is in `protocol`, since the dashboard makes it too.
  *
  * @module
  */

@@ -1,8 +1,9 @@
 /**
- * Decides whether the token of `--token` may be root.
+ * Decides whether the token of `--token` may have root rights.
  *
- * The commands read the same variable as a node, `ROLLCALL_TOKEN`. So a node can inherit the token of
- * a team from a shell. That token must not become root when the team loses it.
+ * The client commands read the same variable as a node, `ROLLCALL_TOKEN`. So a node can inherit a
+ * team's token from a shell. That token must not become the root token when it is removed from the
+ * access file.
  *
  * @module
  */
@@ -32,12 +33,15 @@ export class RootToken {
     }
   }
 
-  /** Why the token must not be root, and what to do. Once it is set, it stays. */
+  /**
+   * Why the token must not have root rights, and what to do about it. Once set, it is never
+   * cleared.
+   */
   get problem(): string | undefined {
     return this.#problem
   }
 
-  /** Looks for the token in a version of the access file. */
+  /** Sets `problem` if a version of the access file lists the token or its issuer. */
   check(list: AccessList): void {
     const principal = list.tokens.get(hashToken(this.#token))?.principal.name
     if (principal !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Notes when each token of the access file was last used. A use in another minute than the last
- * one is *news*, which goes to the disk and to the other nodes.
+ * Records when each token of the access file was last used. A use in a different minute than the
+ * previous use is *news*, which is saved to disk and sent to the other nodes.
  *
  * @module
  */
@@ -11,10 +11,10 @@ import type { AccessList } from './file/access-list.ts'
 type Sighting = NonNullable<TokenView['lastUse']>
 type SightingKind = 'use' | 'refusal'
 
-/** It is stored and sent to other nodes as JSON. */
+/** The last use and the last refusal of one token. It is stored and sent to other nodes as JSON. */
 export interface TokenNote {
   readonly hash: string
-  /** From when this node has noted the uses of the token. */
+  /** Since when this node has been recording the uses of the token. */
   sinceMs: number
   use?: Sighting | undefined
   refusal?: Sighting | undefined
@@ -31,11 +31,11 @@ const MINUTE_MS = 60_000
 const REMOVED_MAX = 10_000
 
 export class TokenUses {
-  /** Grows when the notes should be stored. */
+  /** A counter that increases whenever the notes should be stored. */
   version = 0
   readonly #options: TokenUsesOptions
   readonly #notes = new Map<string, TokenNote>()
-  /** The open requests of each token, with the address of the latest. */
+  /** The number of open requests of each token, with the address of the latest request. */
   readonly #open = new Map<string, { count: number; address: string | undefined }>()
   readonly #news = new Set<TokenNote>()
   readonly #removed = new Set<string>()
@@ -57,7 +57,10 @@ export class TokenUses {
     return this.#removed
   }
 
-  /** Takes a hash of an earlier version of the access file. It counts as removed if the present one lacks it. */
+  /**
+   * Records a hash from an earlier version of the access file. It counts as removed if the current
+   * version lacks it.
+   */
   noteEarlier(hash: string): void {
     if (this.#notes.has(hash)) return
     this.#removed.add(hash)
@@ -75,7 +78,7 @@ export class TokenUses {
     if (this.#set(note, kind, sighting)) this.#news.add(note)
   }
 
-  /** Counts the token as in use until the result is called. */
+  /** Counts the token as in use until the returned function is called. */
   hold(hash: string, address: string | undefined): () => void {
     const open = this.#open.get(hash) ?? { count: 0, address }
     this.#open.set(hash, open)
@@ -101,8 +104,8 @@ export class TokenUses {
   }
 
   /**
-   * Takes over the use and the refusal in a note of another node, if they are later than the known
-   * ones.
+   * Merges the use and the refusal from another node's note, if they are later than those known
+   * here.
    */
   merge(other: TokenNote): void {
     const note = this.#notes.get(other.hash)
@@ -112,7 +115,7 @@ export class TokenUses {
     }
   }
 
-  /** Continues a note that this node has stored before its start. */
+  /** Restores a note that this node stored before it restarted. */
   restore(stored: TokenNote): void {
     const note = this.#notes.get(stored.hash)
     if (note) note.sinceMs = Math.min(note.sinceMs, stored.sinceMs)

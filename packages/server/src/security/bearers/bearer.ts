@@ -10,15 +10,21 @@ import { CALLERS, type Caller } from '../caller.ts'
 import { valuesAt, type Claims } from './claims.ts'
 import { Rights } from '../rights.ts'
 
-/** A caller without its address. It has no `principals` if its claims match none. */
+/**
+ * The caller for an issuer's token, without its address. `principals` is empty if its claims match
+ * no principal.
+ */
 export type Bearer = Pick<Caller, 'principal' | 'rights'> & {
   readonly [K in 'principals' | 'subject']: NonNullable<Caller[K]>
 } & {
-  /** Sentences about claims that could not count, and that may explain missing rights. */
+  /** Sentences about claims that were ignored, which may explain missing rights. */
   readonly caveats: readonly string[]
 }
 
-/** OpenID Connect has this limit for `sub`. The text becomes part of keys, sentences and lines. */
+/**
+ * Matches 1 to 255 printable characters, the length that OpenID Connect allows for `sub`. The text
+ * becomes part of keys, messages and log lines.
+ */
 const PRINTABLE = /^[^\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]{1,255}$/u
 const GROUPS_SHOWN = 20
 const UNVERIFIED =
@@ -33,7 +39,10 @@ export function isPrintable(claim: unknown): claim is string {
   return typeof claim === 'string' && PRINTABLE.test(claim)
 }
 
-/** Returns the id of the subject of a token, and its name for people. `issuer` is a name in the file. */
+/**
+ * Returns the id of a token's subject, and its display name. `issuer` is the issuer's name in the
+ * access file.
+ */
 export function subjectNamesOf(
   issuer: string,
   claims: Claims,
@@ -72,12 +81,18 @@ function hasUnverifiedEmail(claims: Claims): boolean {
   return claims['email'] !== undefined && valuesAt(claims, ['email_verified']).includes('false')
 }
 
-/** OpenID Connect lets a token refer to a claim that is kept elsewhere. Entra ID also has a flag. */
+/**
+ * Whether a token omits its groups. OpenID Connect lets a token refer to a claim that is kept
+ * elsewhere, and Entra ID also has the flag `hasgroups`.
+ */
 function omitsGroups(claims: Claims): boolean {
   return valuesAt(claims, ['_claim_names', 'groups']).length > 0 || claims['hasgroups'] === true
 }
 
-/** Callers with the same principals get the same object, by which they share watches and caches. */
+/**
+ * Returns the combined rights of some principals. Callers with the same principals get the same
+ * object, which lets them share watches and caches.
+ */
 function rightsOf(list: AccessList, matches: readonly Principal[]): Rights {
   const all = matches.map(({ rights }) => rights)
   if (all.length < 2) return all[0] ?? CALLERS.anonymous.rights

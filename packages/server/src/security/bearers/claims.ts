@@ -7,10 +7,13 @@
 /** The payload of a token. */
 export type Claims = Readonly<Record<string, unknown>>
 
-/** The path has several steps for a claim inside of another. */
+/** The path and the value of a claim. The path has several steps for a nested claim. */
 export type Claim = readonly [path: readonly string[], value: string]
 
-/** An entry of `claims`. It matches a token of its issuer that has all its claims. */
+/**
+ * An entry of `claims` in the access file. It matches a token from its issuer that has all of its
+ * claims.
+ */
 export interface ClaimRule {
   readonly issuer: string
   readonly claims: readonly Claim[]
@@ -21,7 +24,9 @@ interface Claimant {
   readonly claims: readonly ClaimRule[]
 }
 
-/** The rules of one issuer that start with the same path, by its value. */
+/**
+ * The rules of one issuer whose first claim has the same path, indexed by the value of that claim.
+ */
 interface Branch<P> {
   readonly path: readonly string[]
   readonly byValue: Map<string, { readonly rule: ClaimRule; readonly principal: P }[]>
@@ -67,7 +72,10 @@ export class ClaimIndex<P extends Claimant> {
   }
 }
 
-/** Returns the texts by which a claim matches: its value, its elements, or also each of its scopes. */
+/**
+ * Returns the strings against which a claim is matched: its value, or the elements of a list. For a
+ * scope claim, each scope is included too.
+ */
 export function valuesAt(claims: Claims, path: readonly string[]): string[] {
   let value: unknown = claims
   for (const name of path) {

@@ -1,6 +1,6 @@
 /**
- * The tokens of issuers whose signatures this node has verified. A signature takes long and is
- * checked in another thread, so only the first request with a token waits for it.
+ * Caches the tokens from issuers whose signatures this node has verified. Verifying a signature is
+ * slow and happens in another thread, so only the first request with a token waits for it.
  *
  * @module
  */
@@ -15,35 +15,45 @@ import type { Claims } from './claims.ts'
 export interface VerifiedToken {
   /** The name of the issuer. */
   readonly issuer: string
-  /** `kid` */
+  /** The id of the signing key (`kid`). */
   readonly keyId: string | undefined
   readonly claims: Claims
   readonly endsAtMs: number
 }
 
 export interface IssuedTokensOptions {
-  /** Rejects with a `RegistryError`. Checks are queued by `address`, which is that of the client. */
+  /**
+   * Verifies a token, or rejects with a `RegistryError`. Checks are queued by `address`, the
+   * client's address.
+   */
   readonly verify: (token: string, address: string | undefined) => Promise<VerifiedToken>
   readonly clock: { wallMs(): number }
 }
 
 interface CachedToken extends VerifiedToken {
   readonly token: string
-  /** The version of the file from which `bearer` follows. */
+  /** The version of the access file from which `bearer` was computed. */
   list: AccessList | undefined
   bearer: Bearer | undefined
 }
 
-/** About 30,000 usual tokens, which take three times as much memory with their claims. */
+/**
+ * The total length of the cached tokens: about 30,000 typical tokens. With their claims, they take
+ * three times as much memory.
+ */
 const CHARACTERS_MAX = 32 * 1_024 * 1_024
 /**
- * The key of a token in the cache is the end of its signature, since hashing a whole token takes too
- * long. V8 would represent a longer part as a slice, which a map compares more slowly.
+ * The cache key of a token is this many characters from the end of its signature, since hashing a
+ * whole token takes too long. V8 would represent a longer substring as a slice, which a map
+ * compares more slowly.
  */
 const KEY_LENGTH = 12
 const JWT = /^[\w-]+\.[\w-]+\.[\w-]*$/
 
-/** Thrown for a token that may be valid. A caller that can wait verifies it, and asks again. */
+/**
+ * Thrown for a token that may be valid but has not been verified yet. Code that can wait calls
+ * `verify`, and then authorizes again.
+ */
 export class UnverifiedTokenError extends RegistryError {
   /** Rejects with the reason for a refusal. */
   readonly verify: () => Promise<void>
@@ -68,14 +78,17 @@ export class IssuedTokens {
     this.#options = options
   }
 
-  /** Returns undefined unless the token is verified and unexpired. Throws `forbidden` without a principal. */
+  /**
+   * Returns the caller for a verified token that has not expired, and otherwise undefined. Throws
+   * `forbidden` if the token matches no principal.
+   */
   callerOf(token: string, list: AccessList, address: string | undefined): Caller | undefined {
     if (this.#entries.size === 0) return undefined
     const entry = this.#entries.get(token.slice(-KEY_LENGTH))
     if (entry?.token !== token || entry.endsAtMs <= this.#options.clock.wallMs()) return undefined
     if (entry.list !== list) {
       entry.list = list
-      // The hash of a token in the file has priority, whatever the form of the token is.
+      // If the access file lists the token's hash, that entry takes precedence, even for a JWT.
       entry.bearer = list.byToken(token) ? undefined : bearerOf(list, entry.issuer, entry.claims)
     }
     const { bearer, endsAtMs } = entry
@@ -85,7 +98,7 @@ export class IssuedTokens {
     return { principal, by: 'token', rights, address, principals, subject, endsAtMs }
   }
 
-  /** Returns the error for an unknown token, if it could be one of an issuer. */
+  /** Returns the error to throw for an unknown token, if the token could come from an issuer. */
   unverified(
     token: string,
     list: AccessList,

@@ -1,5 +1,5 @@
 /**
- * Reads the text of an access file. A mistake could grant too much, so the reader guesses nothing.
+ * Parses the text of an access file. A mistake could grant too much, so the parser never guesses.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { digestOf, Policy, Rights } from '../rights.ts'
 import { readTokens } from './static-tokens.ts'
 
 const RESERVED: readonly string[] = [CALLERS.root.principal, CALLERS.node.principal]
-/** Areas without names. */
+/** The areas whose rules apply to the whole area, because it contains no names. */
 const WHOLE: ReadonlySet<Area> = new Set(['metrics', 'operator'])
 const NAME_FORM = '1 to 128 of A-Z a-z 0-9 . _ - : /'
 
@@ -45,7 +45,7 @@ export interface AccessContent {
 /** A principal with the sorted names of its policies. */
 type NamedPolicies = Omit<Principal, 'rights'> & { readonly policies: readonly string[] }
 
-/** Throws as `readAccessContent`. */
+/** Parses and indexes an access file at once. Throws the same errors as `readAccessContent`. */
 export function parseAccessFile(path: string, text: string, bytes?: Uint8Array): AccessList {
   const steps = indexAccess(readAccessContent(path, text, bytes))
   for (;;) {
@@ -54,7 +54,10 @@ export function parseAccessFile(path: string, text: string, bytes?: Uint8Array):
   }
 }
 
-/** Throws `invalid_argument` with the problems and their lines. No message contains a token. */
+/**
+ * Parses an access file. Throws `invalid_argument` with the problems and their lines. No message
+ * contains a token.
+ */
 export function readAccessContent(path: string, text: string, bytes?: Uint8Array): AccessContent {
   const yaml = new YamlReader(path, text)
   const reader = new AccessReader(yaml)
@@ -67,7 +70,10 @@ export function readAccessContent(path: string, text: string, bytes?: Uint8Array
   return { policies, principals, issuers: reader.issuers, unusedPolicies, sha256 }
 }
 
-/** Yields the number of rules that it has worked on, so that its caller can pause. */
+/**
+ * Builds the `AccessList` in steps. Each step yields the number of rules that it processed, so that
+ * the caller can pause.
+ */
 export function* indexAccess(content: AccessContent): Generator<number, AccessList> {
   const policies = new Map(BUILT_IN_POLICIES)
   for (const [name, rules] of content.policies) {
@@ -106,7 +112,7 @@ class AccessReader {
       'issuers',
     ])
     this.issuers = readIssuers(yaml, issuers)
-    // An empty file is more likely an interrupted copy than the wish to refuse everybody.
+    // An empty file is more likely an interrupted copy than a decision to refuse everybody.
     if (!principals.node)
       yaml.report(principals, '"principals" is missing; write "principals: {}" for none')
     for (const [name, item] of yaml.entries(policies, '"policies"')) this.#readPolicy(name, item)

@@ -1,5 +1,5 @@
 /**
- * The principals of one version of the access file, by what identifies them.
+ * The principals of one version of the access file, indexed by their credentials.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { digestFormOf, type StaticToken } from './static-tokens.ts'
 export interface Principal {
   readonly name: string
   readonly tokens: readonly StaticToken[]
-  /** Names in client certificates, in lower case. */
+  /** Names in client certificates, in lowercase. */
   readonly certificates: readonly string[]
   /** `ADDRESS/BITS` */
   readonly networks: readonly string[]
@@ -35,7 +35,7 @@ export interface PrincipalChange {
 
 export const ANONYMOUS = CALLERS.anonymous.principal
 
-/** Returns the form in which the file has a token. */
+/** Returns the hash of a token, in the form in which the access file stores it. */
 export function hashToken(token: string): string {
   return `sha256:${digestOf(token)}`
 }
@@ -51,10 +51,13 @@ export class AccessList {
   readonly claims: ClaimIndex<Principal>
   /** The policies of the file that no principal has. */
   readonly unusedPolicies: readonly string[]
-  /** By their hash. */
+  /** The tokens, by their hash. */
   readonly tokens: ReadonlyMap<string, OwnedToken>
   readonly #byCertificate: ReadonlyMap<string, Principal>
-  /** Spares later requests the hash. It cannot grow beyond the tokens of this version of the file. */
+  /**
+   * A cache that saves later requests from hashing their token. It cannot grow beyond the tokens in
+   * this version of the file.
+   */
   readonly #byToken = new Map<string, OwnedToken>()
 
   constructor(
@@ -97,7 +100,7 @@ export class AccessList {
     return found
   }
 
-  /** Returns the principal of the first name that has one. */
+  /** Returns the principal for the first of these names that belongs to a principal. */
   byCertificate(names: readonly string[]): Principal | undefined {
     for (const name of names) {
       const found = this.#byCertificate.get(name.toLowerCase())
@@ -109,7 +112,8 @@ export class AccessList {
 
 function digestTextOf(principal: Principal): string {
   const tokens = principal.tokens.map(digestFormOf)
-  // A file without claims has the same digest on the nodes of earlier releases.
+  // Omit empty claims, so that a file without claims has the same digest as on nodes of earlier
+  // releases.
   const claims = principal.claims.length > 0 ? principal.claims : undefined
   return JSON.stringify({ ...principal, tokens, claims, rights: principal.rights.digest })
 }

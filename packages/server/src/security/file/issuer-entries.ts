@@ -10,15 +10,15 @@ import type { Claim, ClaimRule } from '../bearers/claims.ts'
 
 export interface Issuer {
   readonly name: string
-  /** Equal to `iss` in its tokens. */
+  /** The issuer's URL, which equals the claim `iss` in its tokens. */
   readonly url: string
-  /** The claim `aud` of a token must contain one of them. */
+  /** The claim `aud` of a token must contain one of these audiences. */
   readonly audiences: readonly string[]
-  /** The id with which the dashboard and the commands sign in. */
+  /** The client id with which the dashboard and the commands sign in. */
   readonly client: string | undefined
-  /** The scopes with which they sign in, in place of their defaults. */
+  /** The scopes with which the dashboard and the commands sign in, instead of their defaults. */
   readonly scope?: string
-  /** The path of a JWKS file. Without it, the keys come by discovery. */
+  /** The path of a JWKS file. Without it, the keys are fetched through OpenID Connect discovery. */
   readonly keys: string | undefined
 }
 
@@ -97,7 +97,10 @@ export function readClaimRules(
   })
 }
 
-/** An empty value is a problem: without that claim, the entry would match more tokens. */
+/**
+ * Reads the claims under a path. An empty value is reported as a problem, because without that
+ * claim the entry would match more tokens.
+ */
 function claimsIn(yaml: YamlReader, path: readonly string[], item: Item): Claim[] {
   const inner = path.length < CLAIM_DEPTH_MAX && yaml.isMap(item) && yaml.entries(item, 'a claim')
   if (inner && inner.size > 0)

@@ -1,5 +1,5 @@
 /**
- * The `limits` of a principal in the access file, and the errors for a call beyond them.
+ * The `limits` of a principal in the access file, and the errors for a call that exceeds them.
  *
  * @module
  */
@@ -21,11 +21,14 @@ export interface Excess {
   readonly principal: string
   readonly what: LimitName | ShareName
   readonly limit: number
-  /** Whether `limit` is the share of a limit of the node. */
+  /** Whether `limit` is the principal's share of a node-wide limit. */
   readonly isShare?: boolean
-  /** For a size: the use with this call. */
+  /** For a limit on a size: the usage including this call. */
   readonly actual?: number
-  /** Only for limits at which waiting helps. It is a number of whole seconds, as in `Retry-After`. */
+  /**
+   * Present only for limits at which waiting helps. The value is a whole number of seconds,
+   * expressed in milliseconds, since `Retry-After` has whole seconds.
+   */
   readonly retryAfterMs?: number
 }
 
@@ -65,7 +68,7 @@ const REMEDIES: Readonly<Record<Excess['what'], string>> = {
   searches: 'wait for the answers to its other searches',
 }
 
-/** The others are `limit_exceeded`, for which a retry does not help. */
+/** The error codes of the limits at which a retry helps. All other limits give `limit_exceeded`. */
 const CODES: Readonly<Partial<Record<Excess['what'], ErrorCode>>> = {
   writesPerSecond: 'rate_limited',
   watchers: 'too_many_watchers',

@@ -1,5 +1,5 @@
 /**
- * The tokens of the access file, which may have a name and a date.
+ * The tokens of the access file, which may have a name and an expiry date.
  *
  * @module
  */
@@ -16,7 +16,10 @@ export interface StaticToken {
 }
 
 const WARN_BEFORE_MS = 14 * 86_400_000
-/** Enough to find the entry in the file, and too little to confirm a guess of the token. */
+/**
+ * The number of hash digits in the id of a token: enough to find the entry in the file, and too few
+ * to confirm a guess of the token.
+ */
 const ID_DIGITS = 6
 
 /** Reads a list of hashes and of `{ hash, name, expires }`. `readHash` reports a wrong hash. */
@@ -33,7 +36,8 @@ export function readTokens(
     const hash = readHash(fields?.hash ?? item)
     const details = fields && readDetails(yaml, fields)
     if (hash === undefined) return []
-    // A hash may repeat only in its plain form. Otherwise it would be unclear which date counts.
+    // A hash may repeat only in its plain form. Otherwise it would be unclear which expiry date
+    // applies.
     if (isPlainByHash.has(hash) && (fields || isPlainByHash.get(hash) === false))
       yaml.report(item, 'the principal has this token twice; keep one entry')
     isPlainByHash.set(hash, !fields)
@@ -62,7 +66,10 @@ function readDetails(
   }
 }
 
-/** Returns a token without a name and a date as its hash, as in the digests of release 0.3.0. */
+/**
+ * Returns the form of a token for the file's digest. A token without a name and an expiry date is
+ * just its hash, as in the digests of release 0.3.0.
+ */
 export function digestFormOf(token: StaticToken): StaticToken | string {
   return (token.name ?? token.endsAtMs) === undefined ? token.hash : token
 }

@@ -1,12 +1,13 @@
 /**
  * TLS between nodes: their certificates, the settings of both ends, and the reasons why it fails.
  *
- * Each node derives the same authority from the cluster secret, and issues its own certificate. So a
- * certificate of this authority proves the secret, and no node has to distribute certificates.
+ * Each node derives the same CA from the cluster secret, and issues its own certificate. So a
+ * certificate from this CA proves knowledge of the secret, and no certificates have to be
+ * distributed.
  *
- * A node with an old secret trusts both authorities, and its chain contains the new authority signed
- * by the old one. So two nodes accept each other if they share any secret. The new authority never
- * signs the old one: chains are public, and that certificate would keep the old secret valid forever.
+ * A node that also has an old secret trusts both CAs, and its chain contains the new CA signed by
+ * the old CA. So two nodes accept each other if they share any secret. The new CA never signs the
+ * old CA: chains are public, and such a certificate would keep the old secret valid forever.
  *
  * @module
  */
@@ -18,7 +19,7 @@ import { certify, generateKeys, keyText, pairOf } from './x509.ts'
 
 /** The certificate of a node, as PEM. */
 export interface NodeCertificate {
-  /** The certificates of the authorities that the node trusts. */
+  /** The certificates of the CAs that the node trusts. */
   readonly ca: string
   /** The certificate of the node, followed by the rest of its chain. */
   readonly cert: string
@@ -26,12 +27,12 @@ export interface NodeCertificate {
 }
 
 /**
- * The certificates show everyone the public key of the authority, against which guesses of the secret
- * can be tested.
+ * The secret must be long, because the certificates show everyone the CA's public key, against
+ * which guesses of the secret can be tested.
  */
 const SECRET_MIN_LENGTH = 16
 
-// All releases must derive the same authority, so these values never change.
+// All releases must derive the same CA, so these values never change.
 const SALT = 'rollcall-authority/1'
 const COST = { N: 65_536, r: 8, p: 1, maxmem: 128 * 1_024 * 1_024 }
 /** 128 bits more than the key, so that the remainder is uniformly distributed. */
@@ -42,13 +43,16 @@ const ORDER = 0xffffffff_00000000_ffffffff_ffffffff_bce6faad_a7179e84_f3b9cac2_f
 
 const derive = promisify<string, string, number, typeof COST, Buffer>(scrypt)
 
-/** The dates never matter: clocks of machines differ, and a new secret ends the old certificates. */
+/**
+ * The validity period is so long that it never matters: the clocks of machines differ, and a new
+ * secret invalidates the old certificates.
+ */
 const VALIDITY = { notBefore: new Date('2020-01-01'), notAfter: new Date('2120-01-01') }
 
 /**
- * Issues a certificate for a node, which is valid for both ends of a connection. `hosts` are its IP
- * addresses and names. Takes some tenths of a second. Throws `invalid_argument` for a short secret.
- * Ignores a short `oldSecret`, since no node has a certificate of it.
+ * Issues a certificate for a node, which is valid for both ends of a connection. `hosts` are the
+ * node's IP addresses and names. Takes a few hundred milliseconds. Throws `invalid_argument` for a
+ * short secret. Ignores a short `oldSecret`, since no node can have a certificate derived from it.
  */
 export async function issueCertificate(
   secret: string,
@@ -93,7 +97,7 @@ function certifyAuthority(
   )
 }
 
-/** Derives the keys of the authority. */
+/** Derives the CA's keys from the secret. */
 async function deriveKeys(secret: string): Promise<webcrypto.CryptoKeyPair> {
   const seed = await derive(secret, SALT, SEED_BYTES, COST)
   const scalar = (BigInt(`0x${seed.toString('hex')}`) % (ORDER - 1n)) + 1n
@@ -113,8 +117,8 @@ async function deriveKeys(secret: string): Promise<webcrypto.CryptoKeyPair> {
 }
 
 /**
- * Returns the options with which both ends verify each other. Only the authority matters, not the
- * name: every node has the secret, and can issue a certificate for every name.
+ * Returns the options with which both ends verify each other. Only the CA is checked, not the host
+ * name: every node has the secret, and can issue a certificate for any name.
  */
 export function tlsBetweenNodes({ ca, cert, key }: NodeCertificate) {
   return {
@@ -127,7 +131,10 @@ export function tlsBetweenNodes({ ca, cert, key }: NodeCertificate) {
   } as const
 }
 
-/** A node offers this protocol (ALPN) to get the certificate for nodes. No host name contains it. */
+/**
+ * The protocol that a node offers (ALPN) so that the other node presents its node certificate. No
+ * host name can contain this text.
+ */
 export const NODE_PROTOCOL = 'rollcall-node/1'
 
 /** Returns the options for a connection to the HTTP port of another node. */
@@ -153,7 +160,10 @@ export const TLS_REASONS: Readonly<Record<TlsFailure, string>> = {
 export const LACKS_SECRET =
   'this node has no --cluster-secret and the other node has one; start this node with the same secret'
 
-/** Node.js reports errors of OpenSSL by their code or only by their text, depending on the moment. */
+/**
+ * Node.js reports an OpenSSL error either with its code or only with its text, depending on when it
+ * occurs.
+ */
 const FAILURES: Readonly<Record<TlsFailure, RegExp>> = {
   // An older release answers in plain HTTP.
   no_tls: /wrong.version.number|packet.length.too.long/i,
@@ -169,7 +179,7 @@ export function tlsFailureOf(error: unknown): TlsFailure | undefined {
   return TLS_FAILURES.find((failure) => FAILURES[failure].test(text))
 }
 
-/** Returns the reason of such an error, with its remedy. */
+/** Returns the reason and the remedy for a TLS error of an outgoing connection. */
 export function tlsReasonOf(error: unknown): string | undefined {
   const failure = tlsFailureOf(error)
   return failure && TLS_REASONS[failure]

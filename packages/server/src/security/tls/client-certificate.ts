@@ -1,5 +1,5 @@
 /**
- * What the certificate of a client says.
+ * Reads the names, the expiry and the issuers of a client certificate.
  *
  * @module
  */
@@ -22,14 +22,14 @@ export function clientNamesOf({
   return alternatives.concat(subject?.CN ?? [])
 }
 
-/** Returns when a verified certificate, or one of its authorities, expires. */
+/** Returns when a verified certificate, or any CA in its chain, expires first. */
 export function endOfChain(leaf: DetailedPeerCertificate, nowMs: number): number {
   const endsMs = chainOf(leaf).map((link) => Date.parse(link.valid_to))
-  // A client may also send an expired authority, which the verification has not used.
+  // A client may also send an expired CA certificate, which the verification did not use.
   return Math.min(Date.parse(leaf.valid_to), ...endsMs.filter((endMs) => endMs > nowMs))
 }
 
-/** Whether signatures lead from a certificate through its chain to one of the authorities. */
+/** Whether a certificate's chain of signatures leads to one of these CAs. */
 export function isIssuedBy(
   leaf: DetailedPeerCertificate,
   authorities: readonly X509Certificate[],
@@ -44,7 +44,10 @@ export function isIssuedBy(
   return false
 }
 
-/** Returns a certificate and its issuers. A root is its own issuer, so only the limit ends such a chain. */
+/**
+ * Returns a certificate and its issuers. A root is its own issuer, so only the length limit ends a
+ * chain that reaches a root.
+ */
 function chainOf(leaf: DetailedPeerCertificate): DetailedPeerCertificate[] {
   const chain: DetailedPeerCertificate[] = []
   let link = leaf as DetailedPeerCertificate | undefined

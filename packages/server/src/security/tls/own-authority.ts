@@ -1,5 +1,6 @@
 /**
- * The authority that `rollcall init` creates, for the certificates that clients see and present.
+ * The CA that `rollcall init` creates. It issues the certificates that nodes present to clients,
+ * and the clients' own certificates.
  *
  * @module
  */
@@ -7,7 +8,7 @@
 import { randomBytes, type KeyObject, type X509Certificate } from 'node:crypto'
 import { certify, generateKeys, keyText, pairOf, type CertificateContent } from './x509.ts'
 
-/** As PEM. */
+/** A certificate and its private key, as PEM. */
 export interface CertificateAndKey {
   readonly cert: string
   readonly key: string
@@ -29,12 +30,15 @@ export interface CertificateRequest extends Lifespan {
   readonly names: readonly string[]
 }
 
-/** A certificate begins in the past, so that a machine whose clock is behind accepts it at once. */
+/**
+ * Certificates are backdated by this much, so that a machine whose clock is behind accepts them at
+ * once.
+ */
 const BACKDATED_MS = 86_400_000
 
 export async function createAuthority({ nowMs, forMs }: Lifespan): Promise<CertificateAndKey> {
-  // The name is unique: during a rotation clients trust two authorities, and some try only the
-  // first of a name.
+  // The name is unique because clients trust two CAs during a rotation, and some clients try only
+  // the first CA with a given name.
   const subject = `CN=Rollcall authority ${randomBytes(4).toString('hex')}`
   const keys = await generateKeys()
   const holder = { subject, publicKey: keys.publicKey, ...datesOf(nowMs, nowMs + forMs) }
@@ -42,15 +46,15 @@ export async function createAuthority({ nowMs, forMs }: Lifespan): Promise<Certi
   return { cert: `${cert}\n`, key: keyText(keys.privateKey) }
 }
 
-/** The certificate has a new key, and expires with the authority at the latest. */
+/** Issues a certificate with a new key. It expires no later than the CA. */
 export async function issueWith(
   authority: Authority,
   { use, names, nowMs, forMs }: CertificateRequest,
 ): Promise<CertificateAndKey> {
   const { publicKey, privateKey } = await generateKeys()
   const endMs = Math.min(nowMs + forMs, Date.parse(authority.certificate.validTo))
-  // The common name is fixed, since the access file matches it too, and it must not select another
-  // principal.
+  // The common name is fixed, since the access file also matches common names, and this name must
+  // not select another principal.
   const subject = `CN=Rollcall ${use === 'serverAuth' ? 'node' : 'client'}`
   const holder = { subject, publicKey, ...datesOf(nowMs, endMs) }
   const issuer = { subject: authority.certificate.subject, keys: await pairOf(authority.key) }

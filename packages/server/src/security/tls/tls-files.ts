@@ -1,6 +1,6 @@
 /**
- * Reads the certificate, the key and the client authorities with which a node serves TLS to clients,
- * and decides whether new files may replace those in use.
+ * Reads the certificate, the key and the client CAs with which a node serves TLS to clients, and
+ * decides whether new files may replace the files in use.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
 
 interface PemFile {
-  /** For messages, such as `--tls-cert`. */
+  /** The option that names the file, such as `--tls-cert`, for use in messages. */
   readonly option: string
   readonly path: string
   readonly text: string
@@ -26,13 +26,13 @@ export interface PemFiles {
 export interface TlsFiles {
   readonly context: SecureContextOptions
   readonly certificate: X509Certificate
-  /** When the last certificate of the chain becomes valid. */
+  /** The time from which all certificates of the chain are valid. */
   readonly beginsMs: number
-  /** When the first certificate of the chain expires. */
+  /** The earliest expiry of any certificate in the chain. */
   readonly expiresMs: number
-  /** Empty without a client CA. */
+  /** The certificates of the client CAs. Empty without a client CA. */
   readonly authorities: readonly X509Certificate[]
-  /** When the last authority expires. Undefined without a client CA. */
+  /** The latest expiry of any client CA. Undefined without a client CA. */
   readonly authoritiesExpireMs: number | undefined
 }
 
@@ -46,7 +46,9 @@ const TRUSTED_FOR_CLIENTS = Buffer.from('300c300a06082b06010505070302', 'hex')
 /** The extended key usages "authentication of servers" and "any". */
 const SERVER_USES = new Set(['1.3.6.1.5.5.7.3.1', '2.5.29.37.0'])
 
-/** Throws `invalid_argument` with the option and the path of a file that is unusable. */
+/**
+ * Parses the TLS files. If a file is unusable, throws `invalid_argument` with its option and path.
+ */
 export function parseTlsFiles({ cert, key, clientCa }: PemFiles): TlsFiles {
   const found = certificatesOf(cert)
   const privateKey = privateKeyIn(key)
@@ -60,7 +62,7 @@ export function parseTlsFiles({ cert, key, clientCa }: PemFiles): TlsFiles {
   const context = {
     cert: chain.join(''),
     key: privateKey.export({ type: 'pkcs8', format: 'pem' }),
-    // Without a list, Node.js would trust the public authorities.
+    // Without a list, Node.js would trust the public CAs.
     ca: authorities.map(asAnchor),
     minVersion: 'TLSv1.2',
   } as const
@@ -107,7 +109,7 @@ export function certifiedHostsOf({ subjectAltName = '' }: X509Certificate): stri
   const hosts = subjectAltName
     .split(', ')
     .flatMap((entry) => /^(?:DNS|IP Address):(.+)$/.exec(entry)?.[1] ?? [])
-  // OpenSSL writes an IPv6 address in capitals, and with all zeros.
+  // OpenSSL writes an IPv6 address in uppercase, and without compressing its zeros.
   return hosts.map((host) =>
     isIP(host) === 6 ? new URL(`http://[${host}]`).hostname.slice(1, -1) : host,
   )
@@ -149,8 +151,9 @@ function blocksOf({ text }: PemFile, begin: RegExp): string[] {
 }
 
 /**
- * OpenSSL trusts only roots by default. An operator who names an intermediate authority would have
- * to add its root, and with it every other authority below that root.
+ * Marks a CA certificate as a trust anchor. OpenSSL trusts only root CAs by default, so an operator
+ * who names an intermediate CA would have to add its root, and thereby trust every other CA below
+ * that root.
  */
 function asAnchor({ raw }: X509Certificate): string {
   const lines = Buffer.concat([raw, TRUSTED_FOR_CLIENTS])

@@ -65,7 +65,8 @@ export async function certify(holder: CertificateContent, issuer: Signer): Promi
       extensions: [
         ...usesOf(x509, holder),
         await x509.SubjectKeyIdentifierExtension.create(publicKey, false, webcrypto),
-        // The authorities of all cluster secrets have the same name, so only this identifies the issuer.
+        // The CAs of all cluster secrets have the same name, so only this extension identifies the
+        // issuer.
         await x509.AuthorityKeyIdentifierExtension.create(issuer.keys.publicKey, false, webcrypto),
       ],
     },
@@ -77,7 +78,8 @@ export async function certify(holder: CertificateContent, issuer: Signer): Promi
 function usesOf(x509: typeof X509, { uses, hosts = [] }: CertificateContent): X509.Extension[] {
   if (uses === 'authority') {
     return [
-      // Go counts the authority of a new cluster secret against this length; OpenSSL does not.
+      // The path length is 1 because Go counts the CA of a new cluster secret against it; OpenSSL
+      // does not.
       new x509.BasicConstraintsExtension(true, 1, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
     ]
