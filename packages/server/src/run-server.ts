@@ -43,15 +43,18 @@ export interface RunServerOptions extends CommandSources {
   readonly stdout: (line: string) => void
   /** Receives the token that clients of the node need, from whichever source it comes. */
   readonly onToken?: (token: string) => void
-  /** Each makes the node read its files again. */
+  /** Requests to reload. Each request makes the node read its files again. */
   readonly reloads?: Reloads
   /** Aborting stops the node. */
   readonly signal: AbortSignal
-  /** Aborting ends the delay of the stop. */
+  /** Aborting this signal ends the stop delay (`stopDelay`) early. */
   readonly hurry?: AbortSignal | undefined
 }
 
-/** The parts of a node have shorter limits, so only a slow disk or a bug reaches this one. */
+/**
+ * The time limit for stopping. The parts of a node have shorter limits, so only a slow disk or a
+ * bug reaches it.
+ */
 const STOP_WITHIN_MS = 10_000
 
 /**
@@ -94,7 +97,10 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   return 1
 }
 
-/** Actors that run together reject with an `AggregateError`. */
+/**
+ * Whether an error is an expected failure and not a bug. Actors that run together reject with an
+ * `AggregateError`.
+ */
 function isExpected(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.every(isExpected)
   return error instanceof RegistryError || isSystemError(error)
@@ -117,7 +123,7 @@ export async function checkConfig(sources: CommandSources): Promise<CheckResults
 
 /** An option of the server, for a command line. */
 export interface ServerOption {
-  /** `--http` */
+  /** The flag, such as `--http`. */
   readonly flag: string
   /** The name of the value after the flag; a switch has none. */
   readonly argument?: string
@@ -164,7 +170,10 @@ function load({ flags, env, warn }: CommandSources, readFile = readConfigFile): 
   return loaded
 }
 
-/** Without any, as in a sandbox, the node needs `advertise`, and says so. */
+/**
+ * Returns the external IP addresses of the machine. If there are none, as in a sandbox, the node
+ * needs `advertise`, and reports that.
+ */
 function machineAddresses(): readonly string[] {
   return networkAddresses().flatMap(({ internal, address }) => (internal ? [] : address))
 }

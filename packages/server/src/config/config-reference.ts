@@ -90,7 +90,7 @@ function defaultOf({ defaultValue, defaultText }: ConfigField): string {
   return typeof defaultValue === 'string' ? code(defaultText) : defaultText
 }
 
-/** Escapes stars and underscores, which a form contains literally. */
+/** Escapes asterisks and underscores, which the `form` of a field contains literally. */
 function asMarkdown(text: string): string {
   return text.replaceAll(/[*_]/g, String.raw`\$&`)
 }

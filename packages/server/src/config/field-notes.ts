@@ -1,6 +1,6 @@
 /**
- * What describes a field of the configuration besides its JSON schema. The notes are extra
- * keywords of the schema, so that a field is described in one place.
+ * The notes that describe a configuration field beyond its JSON schema. They are extra keywords in
+ * the schema, so that each field is described in one place.
  *
  * @module
  */
@@ -20,7 +20,7 @@ export interface OptionNotes extends CommonNotes {
   readonly form?: string
   /** Describes a default that is not a constant. */
   readonly defaultText?: string
-  /** What a change costs. */
+  /** The consequences of changing the value. */
   readonly changing: string
   /** Gives a field of a section a flag: `sentinelStore` for `--sentinel-store`. */
   readonly flag?: string
@@ -31,9 +31,9 @@ export interface OptionNotes extends CommonNotes {
 /** Notes of a quantity. */
 export interface LimitNotes extends CommonNotes, Pick<OptionNotes, 'placeholder'> {
   readonly unit: string
-  /** What a greater value costs. */
+  /** The consequences of raising the value. */
   readonly raising: string
-  /** What a smaller value costs. */
+  /** The consequences of lowering the value. */
   readonly lowering: string
 }
 

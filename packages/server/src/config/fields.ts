@@ -12,24 +12,27 @@ type FieldKind = 'text' | 'list' | 'boolean' | 'integer' | 'choice'
 
 /** The names of a field, the values it accepts, and what a change costs. */
 export interface ConfigField {
-  /** Its path in the file, joined by dots: `limits.pageMax`. */
+  /** The field's path in the file, joined by dots: `limits.pageMax`. */
   readonly key: string
   readonly path: readonly string[]
-  /** `ROLLCALL_LIMITS_PAGE_MAX` */
+  /** The environment variable, such as `ROLLCALL_LIMITS_PAGE_MAX`. */
   readonly envName: string
-  /** `--log-level`; absent where there is no flag. */
+  /** The flag, such as `--log-level`; absent if the field has no flag. */
   readonly flagName?: string
   /** The name of the value after the flag; absent for switches. */
   readonly placeholder?: string
   readonly kind: FieldKind
-  /** Absent when there is none, or when it is not a constant. */
+  /** Absent if the field has no default, or if its default is not a constant. */
   readonly defaultValue?: string | number | boolean | readonly string[]
   /** The default, for people. */
   readonly defaultText: string
   /** Completes "must be …". */
   readonly form: string
   readonly description: string
-  /** What a change costs, by `changing`, or by `raising` and `lowering` for a quantity. */
+  /**
+   * The consequences of a change, under the key `changing`, or under `raising` and `lowering` for a
+   * quantity.
+   */
   readonly costs: Readonly<Record<string, string>>
   readonly unit?: string
   readonly secret: boolean

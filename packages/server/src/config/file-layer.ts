@@ -94,7 +94,10 @@ function isEmpty(node: Node | null): boolean {
   return node === null || (isScalar(node) && node.value === null)
 }
 
-/** The value of a node. A table or a nested list becomes an empty one, since no field accepts it. */
+/**
+ * Returns the value of a YAML node. A map or a nested list is returned empty, since no field
+ * accepts it.
+ */
 function settingOfNode(node: Node | null): unknown {
   if (node === null) return null
   if (isScalar(node)) return node.value

@@ -1,5 +1,5 @@
 /**
- * The configuration of a node: read, checked, printed and described.
+ * Reads, checks, prints and documents the configuration of a node.
  *
  * @module
  */

@@ -14,7 +14,7 @@ export const ORIGIN_FORM =
 export interface ListenAddress {
   /** An IP address or a host name; an IPv6 address without its brackets. */
   readonly host: string
-  /** 0 lets the machine choose. */
+  /** The port. 0 lets the operating system choose. */
   readonly port: number
 }
 

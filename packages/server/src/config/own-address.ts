@@ -19,8 +19,9 @@ export interface OwnAddressFacts {
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
 /**
- * Returns the entry of `join` that names this node, if it listens on all interfaces and exactly one
- * entry does. Resolves no names: those of a new container may be unknown, or lead to its predecessor.
+ * Returns the entry of `join` that names this node, if the node listens on all interfaces and
+ * exactly one entry names it. It does not resolve host names: the name of a new container may not
+ * be known yet, or may still lead to its predecessor.
  */
 export function ownAddress({
   id,
@@ -38,7 +39,7 @@ export function ownAddress({
   return own.length === 1 ? own[0] : undefined
 }
 
-/** Either name may lack its domain. */
+/** Compares two host names, either of which may lack its domain. */
 function isSameName(left: string, right: string): boolean {
   return `${left}.`.startsWith(`${right}.`) || right.startsWith(`${left}.`)
 }

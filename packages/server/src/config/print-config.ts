@@ -14,7 +14,9 @@ import type { Config } from './schema.ts'
 
 export interface ConfigEntry {
   readonly key: string
-  /** As in a file; null when there is no value, the mask for a secret. */
+  /**
+   * The value as it would appear in a file: null if there is no value, and the mask for a secret.
+   */
   readonly value: ConfigValue | null
   readonly origin: Origin
 }
@@ -68,7 +70,10 @@ function configValueOf(config: Config, { key, path }: ConfigField): ConfigValue 
   return found as ConfigValue | undefined
 }
 
-/** Returns the keys whose values differ. Defaults do not count: some follow the machine. */
+/**
+ * Returns the keys whose values differ. A key that has its default in both configurations is
+ * ignored, since some defaults depend on the machine.
+ */
 export function changedOptions(before: LoadedConfig, after: LoadedConfig): readonly string[] {
   return FIELDS.filter(
     (field) =>

@@ -50,7 +50,7 @@ interface Unit {
 }
 
 const MILLISECONDS: Unit = { name: 'milliseconds', read: durationMsOf }
-/** By the `unit` of a field. */
+/** The units, keyed by the `unit` of a field. */
 const UNITS: Readonly<Record<string, Unit>> = {
   ms: MILLISECONDS,
   milliseconds: MILLISECONDS,
@@ -129,7 +129,10 @@ function hintFor(field: ConfigField, raw: unknown): string {
   return fits(field, String(raw)) ? '; put it in quotes' : unitHint(field, String(raw))
 }
 
-/** Explains a duration that lacks its unit, and a number of milliseconds, seconds or bytes that has a unit. */
+/**
+ * Returns a hint for a duration that lacks its unit, or for a value with a unit where a plain
+ * number of milliseconds, seconds or bytes is expected.
+ */
 function unitHint(field: ConfigField, text: string): string {
   if (/^\d+$/.test(text)) return fits(field, `${text}s`) ? '; add the unit' : ''
   const convert = UNITS[field.unit ?? '']
@@ -153,7 +156,7 @@ function misfit(setting: RawSetting, hint = ''): SettingProblem {
 /** True when a value may be a URL with a user and password, or with a token in its query. */
 function mayHoldPassword({ key }: ConfigField, raw: unknown): boolean {
   if (typeof raw !== 'string') return false
-  // `--etcd root:password` is an easy mistake for `--etcd-user root:password`.
+  // It is easy to write `--etcd root:password` instead of `--etcd-user root:password`.
   return /[@?]/.test(raw) || (key in CREDENTIALS && /:(?![\d/]|$)/.test(raw))
 }
 

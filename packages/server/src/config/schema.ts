@@ -203,10 +203,13 @@ export interface Config extends Frozen<Omit<Settings, 'http'>> {
   readonly http: ListenAddress
 }
 
-/** Lists are normalized and have no duplicates: `origins`, for one, as browsers send them. */
+/**
+ * Makes the options read-only. Lists are normalized and have no duplicates; for example, `origins`
+ * has the form that browsers send.
+ */
 type Frozen<Options> = { readonly [Key in keyof Options]: Readonly<Options[Key]> }
 
-/** `stopDelay` must have passed the schema. */
+/** Converts `stopDelay` to milliseconds. The value must have passed the schema. */
 export function stopDelayMs({ stopDelay }: { readonly stopDelay: string }): number {
   return durationMsOf(stopDelay) ?? Number.NaN
 }

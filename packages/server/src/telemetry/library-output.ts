@@ -1,6 +1,6 @@
 /**
- * Moves the messages of libraries and of Node.js into the log. They are texts of several lines,
- * often with a stack, and would otherwise appear between the JSON lines of the log.
+ * Redirects the output of libraries and of Node.js to the log. That output has several lines, often
+ * with a stack trace, and would otherwise appear between the JSON lines of the log.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import type { Logger } from '@rollcall/runtime'
 
 const EXIT_CODE = 1
 
-/** Applies to the whole process until it is disposed. */
+/** Redirects the output of the whole process, until the result is disposed. */
 export function logLibraryOutput(log: Logger): Disposable {
   const printing = { ...processConsole }
   const ofNode = process.listeners('warning')
@@ -28,7 +28,7 @@ export function logLibraryOutput(log: Logger): Disposable {
     process.exit(EXIT_CODE)
   }
   Object.assign(processConsole, { error: write, warn: write })
-  // The listener of Node.js prints each warning.
+  // Remove Node's own listener, which prints each warning.
   process.removeAllListeners('warning').on('warning', onWarning)
   process.on('uncaughtException', onUncaught)
   return {

@@ -1,5 +1,6 @@
 /**
- * The log of a node: JSON lines on stderr, written by pino behind the port of the runtime.
+ * The log of a node: JSON lines on stderr. pino writes them, behind the runtime's `Logger`
+ * interface.
  *
  * @module
  */
@@ -46,7 +47,7 @@ export function createLog({ level, fields = {}, sink = stderrSink() }: LogOption
       },
     },
   )
-  // A change of the level replaces the methods of pino, so each call looks its method up.
+  // Changing the level replaces pino's methods, so each call looks up its method again.
   const at = (name: LogLevel) => (facts: LogFields, message: string) => log[name](facts, message)
   const setLevel = (next: LogLevel): void => {
     log.level = next

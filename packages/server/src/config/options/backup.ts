@@ -32,7 +32,7 @@ export const BACKUP_FIELDS = {
   }),
 }
 
-/** `backupEvery` must have passed the schema. */
+/** Converts `backupEvery` to milliseconds. The value must have passed the schema. */
 export function backupEveryMs({ backupEvery }: { readonly backupEvery: string }): number {
   return durationMsOf(backupEvery) ?? Number.NaN
 }

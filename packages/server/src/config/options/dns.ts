@@ -78,7 +78,7 @@ export const DNS_FIELDS = {
   }),
 }
 
-/** Returns the domain in lower case and without outer dots; undefined if it is not valid. */
+/** Returns the domain in lowercase and without outer dots; undefined if it is not valid. */
 export function parseDomain(text: string): string | undefined {
   const domain = text.toLowerCase().replace(/^\.|\.$/g, '')
   return DOMAIN.test(domain) ? domain : undefined

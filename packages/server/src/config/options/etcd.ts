@@ -6,7 +6,7 @@
 
 import { list, optionalPath, optionalText, text } from '../field-notes.ts'
 
-/** One endpoint is enough; the node uses the others when it fails. */
+/** One endpoint is enough; the node uses the others when that endpoint fails. */
 const ENDPOINTS_MAX = 16
 
 const ETCD_URL_FORM =

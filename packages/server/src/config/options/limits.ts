@@ -14,7 +14,10 @@ const HOUR_MS = 3_600_000
 /** The longest string in Node.js. A body becomes one string before it is parsed. */
 const STRING_MAX = 536_870_888
 
-/** Half of the 2^24 entries of a JavaScript map, since live records and tombstones may share one. */
+/**
+ * Half of the 2^24 entries that a JavaScript map can hold, since live records and tombstones may
+ * share one map.
+ */
 const HALF_MAP_MAX = 8_000_000
 
 /** A longer timer in Node.js fires at once. */

@@ -1,5 +1,5 @@
 /**
- * The options of a cluster whose nodes run their own members of etcd.
+ * The options of a cluster whose nodes run their own etcd members.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * How long machines of Sentinel clients stay in the lists, and where the node reads the history of
- * their metrics (`sentinel.…`).
+ * How long the machines of Sentinel clients stay in the lists, and where the node reads the history
+ * of their metrics (`sentinel.…`).
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
- * The kinds of metrics, and the handles with which code records them. Values are plain numbers until
- * a scrape, since prom-client checks and hashes the labels of each observation, which takes a
- * twentieth of the time of a frequent call.
+ * The kinds of metrics, and the handles with which code records them. Values are kept as plain
+ * numbers until a scrape. prom-client would check and hash the labels of each observation, which
+ * takes a twentieth of the time of a frequent call.
  *
  * @module
  */
@@ -85,7 +85,10 @@ export function gauge(description: Description): Metric<Gauge> {
   }
 }
 
-/** A gauge with a value for each peer, worker group or the like. One that was removed has none. */
+/**
+ * A gauge with a value for each peer, worker group or similar item. An item that was removed has no
+ * value.
+ */
 export function labelledGauge(
   description: Description & {
     readonly label: 'check' | 'peer' | 'group' | 'growth' | 'part' | 'zone' | 'file' | 'principal'
@@ -134,7 +137,7 @@ export class Count implements Counter {
 
 export class Histogram {
   readonly #bounds: readonly number[]
-  /** The observations that belong to each bucket and to no lower one. */
+  /** The number of observations in each bucket, not cumulative. */
   readonly #counts: Float64Array
   #sum = 0
 

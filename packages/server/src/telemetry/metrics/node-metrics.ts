@@ -31,7 +31,7 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
   })
   const loopDelay = ofProcess ? monitorEventLoopDelay({ resolution: SAMPLE_EVERY_MS }) : undefined
   if (loopDelay !== undefined) {
-    // It does not keep the process running.
+    // The monitor does not keep the process running.
     loopDelay.enable()
     handles.eventLoopDelay.collect(() => takeP99Seconds(loopDelay))
     prometheus.collectDefaultMetrics({ register: registry })

@@ -1,5 +1,6 @@
 /**
- * The metrics of `/metrics/services`. They have no handles, since the page is made for each caller.
+ * The metrics of `/metrics/services`. They have no handles, since the page is generated for each
+ * caller.
  *
  * @module
  */
