@@ -23,7 +23,7 @@ test.each([
   ['-id a', 'data folder is missing'],
   ['-id', '-id needs a value'],
   ['-port 1 ./n', 'no flag -port'],
-  ['./n -id a', 'follows "-id"'],
+  ['./n -id a', 'Unexpected argument "-id"'],
   ['-constructor 1 ./n', 'no flag -constructor'],
 ])('rejects "%s", and shows the usage', (line, problem) => {
   const given = line === '' ? [] : words(line)

@@ -46,7 +46,7 @@ export function serverArguments(
     values.set(name, value)
   }
   if (folder === undefined) throw wrong('The data folder is missing.')
-  if (left.length > 0) throw wrong(`After the data folder follows "${left[0] ?? ''}".`)
+  if (left.length > 0) throw wrong(`Unexpected argument "${left[0] ?? ''}" after the data folder.`)
   refuseOriginal(folder)
   const options = [...new Map([...Object.entries(DEFAULTS), ...values])].flatMap(
     ([name, value]) => {

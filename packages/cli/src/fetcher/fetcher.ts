@@ -69,7 +69,7 @@ export class Fetcher {
 
   async #fetch({ id }: WorkShard, own: OwnShard): Promise<void> {
     const machine = machineOf(id)
-    if (!machine) throw new Error('It is no machine of Sentinel.')
+    if (!machine) throw new Error('It is not a Sentinel machine.')
     this.#machines += 1
     try {
       const problem = await this.#follow(machine, own)

@@ -365,7 +365,7 @@ test.each([
 })
 
 test.each([
-  ['untrusted', /^No\. Give its authority with --remote-ca\.$/],
+  ['untrusted', /^No\. Give its CA certificate with --remote-ca\.$/],
   ['absent', /^No\.$/],
 ])('refuses to start if TLS is %s', async (tls, message) => {
   const { store, receiver } = setUp()
@@ -383,7 +383,7 @@ test('starts while the store is away', async () => {
   await store.check(NEVER)
   expect(warnings).toEqual([
     expect.stringMatching(/answered 429 \(slow down\)\.$/),
-    'the store is away, starting all the same: refused',
+    'the store is unreachable, starting anyway: refused',
   ])
 })
 

@@ -85,12 +85,12 @@ export class RemoteStore implements Store {
     } catch (error) {
       if (!hasCode(error, 'unavailable')) throw error
       const { tls } = error.details
-      const advice = tls === 'untrusted' ? ' Give its authority with --remote-ca.' : ''
+      const advice = tls === 'untrusted' ? ' Give its CA certificate with --remote-ca.' : ''
       if (tls !== undefined) throw invalidArgument(error.message + advice)
       reason = error.message
     }
     if (signal.aborted) return
-    this.#parts.log.warn({ reason }, 'the store is away, starting all the same')
+    this.#parts.log.warn({ reason }, 'the store is unreachable, starting anyway')
   }
 
   open({ shard, app, id }: FetchedMachine, saved: Checkpoint | undefined): MachineWriter {

@@ -271,7 +271,7 @@ function isUnavailable({ status, header }: Answer): boolean {
 
 /** The error for a page of another program, which must not count as an empty registry. */
 export function notUnderstood({ url }: Answer, advice?: string): RegistryError {
-  const sentence = `${url} did not answer in the protocol. Check the URL.`
+  const sentence = `${url} did not answer in the expected protocol. Check the URL.`
   return new RegistryError('unavailable', withAdvice(sentence, advice))
 }
 

@@ -130,7 +130,7 @@ function withHint(
   if (error.message.includes('Did you mean')) return error
   if (isGroup(command)) {
     const list = `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`
-    return sentence(`${error.message}. Only ${list} may stand before the command.`)
+    return sentence(`${error.message}. Only ${list} may come before the command.`)
   }
   const isMoved = globals.some((word) => error.message.endsWith(`'${word}'`))
   if (isMoved || command.registeredArguments.length === 0) return error

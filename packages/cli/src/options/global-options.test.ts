@@ -25,7 +25,7 @@ test.each([
   ['--env a', /^Usage: rollcall /],
   [
     '--prefix a services',
-    "Unknown option '--prefix'. Only --server, --token, --token-file, --ca, --client-cert, --client-key, --env, --zone, --json and --timeout may stand before the command.",
+    "Unknown option '--prefix'. Only --server, --token, --token-file, --ca, --client-cert, --client-key, --env, --zone, --json and --timeout may come before the command.",
   ],
   ['--timeout 1s agent', /^Unknown option '--timeout'/],
   ['lock a ls -l', `Unknown option '-l'. Put "--" before arguments that start with "-".`],

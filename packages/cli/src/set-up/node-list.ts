@@ -49,7 +49,7 @@ export function parseNodes(text: string): NodeList {
   const twice = addresses.find((address, at) => addresses.indexOf(address) < at)
   if (twice !== undefined) throw invalidArgument(`Two nodes would use ${twice}; correct --nodes.`)
   if (nodes.some(({ raftPort }) => raftPort > PORT_MAX)) {
-    throw invalidArgument('The nodes need a further port above theirs; choose lower ports.')
+    throw invalidArgument('Each node needs a second port above its own; choose lower ports.')
   }
   return { nodes, isTrial }
 }

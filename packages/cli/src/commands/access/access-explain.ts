@@ -100,7 +100,7 @@ export function addAccessExplain(access: Command, context: CommandContext): void
 function decisionText({ isAllowed, rule }: Decision, { below }: Need): string {
   if (rule) return `This rule of the policy "${rule.policy}" decides: ${ruleText(rule)}`
   if (isAllowed) return 'It is built in, and has all rights.'
-  return `No rule of its policies matches${below ? ' all of them' : ''}.`
+  return `No rule of its policies matches${below ? ' all of these names' : ''}.`
 }
 
 function needOf(

@@ -21,7 +21,7 @@ const HEADINGS = ['PRINCIPAL', 'NAME', 'HASH', 'EXPIRES', 'LAST USE', 'FROM', 'N
 const REMARKS = { valid: '', expiring: ' (soon)', expired: ' (expired)' } as const
 const explain = ifOlder(
   'unavailable',
-  'The node is older than this command, and notes no uses of tokens; update it.',
+  'The node is older than this command, and does not track the use of tokens; update it.',
 )
 
 const HELP = `

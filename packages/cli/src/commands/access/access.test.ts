@@ -72,7 +72,12 @@ test('check gives hints for a valid file', async () => {
 policies: { old: [] }`,
   )
   const { code, text } = await access('check', file, '--json')
-  const hints = [/"idle" may do nothing/, /No caller can be "lost"/, /write as "world"/, /"old"/]
+  const hints = [
+    /"idle" may do nothing/,
+    /No caller can authenticate as "lost"/,
+    /write as "world"/,
+    /"old"/,
+  ]
   expect([code, JSON.parse(text)]).toEqual([
     0,
     { valid: true, problems: [], hints: hints.map((hint): unknown => expect.stringMatching(hint)) },

@@ -177,7 +177,7 @@ function hintsFor({ name, tokens, certificates, networks, claims, rights }: Prin
   return [
     !isAnonymous &&
       tokens.length + certificates.length + networks.length + claims.length === 0 &&
-      `No caller can be "${name}"; give it "tokens", "certificate" or "networks".`,
+      `No caller can authenticate as "${name}"; give it "tokens", "certificate" or "networks".`,
     !isAnonymous && rights.isNone && `"${name}" may do nothing; give it "policies".`,
     isForAll &&
       rights.rules.some(({ may }) => may === 'write') &&

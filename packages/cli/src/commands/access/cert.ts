@@ -137,7 +137,7 @@ async function issue(job: Job): Promise<Done> {
     `The certificate for ${name} is valid until ${expires}. The client needs:`,
     `  ROLLCALL_CLIENT_CERT=${shellWord(certFile)}`,
     `  ROLLCALL_CLIENT_KEY=${shellWord(keyFile)}`,
-    `Give its principal in the access file: certificate: ${name}`,
+    `Add this to its principal in the access file: certificate: ${name}`,
   ]
   return { lines, name, cert: certFile, key: keyFile, expires }
 }
@@ -194,7 +194,8 @@ async function signed(
   const leftMs = Date.parse(authority.certificate.validTo) - nowMs
   const replace = 'replace it with "rollcall cert authority add"'
   if (leftMs <= 0) throw invalidArgument(`The authority has expired; ${replace}.`)
-  if (leftMs < forMs) context.warn(`The certificate ends early, with its authority; ${replace}.`)
+  if (leftMs < forMs)
+    context.warn(`The certificate expires early, together with its CA; ${replace}.`)
   const issued = await (
     await context.loadServer()
   ).issueWith(authority, { use, names, nowMs, forMs })

@@ -22,7 +22,7 @@ import { byteText, jsonLine, tableLines, timeText } from '../../io/output.ts'
 const HEADINGS = ['AREA', 'PREFIX', 'ENV', 'MAY', 'POLICY']
 const OF_LIMITS = ['USED', 'MAX', 'PRINCIPAL']
 const UNKNOWN_CERTIFICATE =
-  "The node does not identify this client by its certificate. That must be valid, from an authority in the node's --tls-client-ca, and have a name that is in the access file."
+  "The node does not identify this client by its certificate. The certificate must be valid, be signed by a CA in the node's --tls-client-ca, and have a name that is in the access file."
 
 export function addWhoami(program: Command, context: CommandContext): void {
   const command = program

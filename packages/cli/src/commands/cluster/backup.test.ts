@@ -67,6 +67,14 @@ test.each(['plain', 'packed'])('saves the catalog to a file and restores it (%s)
   expect(kv.list({ prefix: '', limit: 9 }).entries.map(({ key }) => key)).toEqual(['a', 'b'])
 })
 
+test('counts a single key in the singular', async () => {
+  await using s = await setUp()
+  await s.registry.t.catalog.catalog.kv.delete('b')
+  expect((await s.registry.run(['backup', s.file])).text).toMatch(/^Saved 1 key as of /)
+  expect((await restore(s.registry, s.file, '--dry-run')).text).toContain('with 1 key, ')
+  expect((await restore(s.registry, s.file)).text).toMatch(/^Restored 1 key at /)
+})
+
 test('prints a backup to a pipe, and to a terminal only with "-"', async () => {
   await using s = await setUp()
   const piped = await s.registry.run(['backup'])

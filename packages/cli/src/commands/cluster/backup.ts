@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { BackupDownload } from '@rollcall/client'
-import { RegistryError, invalidArgument, STALE_BACKUP } from '@rollcall/protocol'
+import { countText, RegistryError, invalidArgument, STALE_BACKUP } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
@@ -76,6 +76,6 @@ async function save(call: Call, download: BackupDownload, file: OutputFile): Pro
   const stale = download.isStale ? { isStale: true } : {}
   call.print(
     { file: path, revision, count, bytes, ...stale },
-    `Saved ${count} keys as of revision ${revision} to ${path}, ${byteText(bytes)}.`,
+    `Saved ${countText(count, 'key')} as of revision ${revision} to ${path}, ${byteText(bytes)}.`,
   )
 }

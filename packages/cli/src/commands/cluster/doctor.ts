@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import { CHECKS, invalidArgument } from '@rollcall/protocol'
+import { CHECKS, countText, invalidArgument } from '@rollcall/protocol'
 import {
   connect,
   registrySettings,
@@ -47,7 +47,7 @@ export function addDoctor(program: Command, context: CommandContext): void {
     } else {
       // Scripts read each line of stdout as a risk.
       for (const line of memory.flatMap(memoryLines)) err(line)
-      if (risks.length === 0) out(`No risks found in ${checks.length} checks.`)
+      if (risks.length === 0) out(`No risks found in ${countText(checks.length, 'check')}.`)
       for (const { node, message } of risks) out(node === null ? message : `${node}: ${message}`)
     }
     if (risks.length > 0) context.exitWith(EXIT.failed)

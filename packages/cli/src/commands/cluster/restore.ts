@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
 import {
+  countText,
   invalidArgument,
   present,
   RegistryError,
@@ -124,7 +125,7 @@ function printSubtree(
   if (changes.length > 0)
     for (const line of tableLines(HEADINGS, changes.map(changeRow), io)) io.out(line)
   const unlisted = added + changed + removed + skipped - changes.length
-  if (unlisted > 0) io.out(`${unlisted} more are not listed.`)
+  if (unlisted > 0) io.out(`${unlisted} more ${unlisted === 1 ? 'is' : 'are'} not listed.`)
   const sums = `${added} added, ${changed} changed, ${removed} removed, ${skipped} skipped, ${unchanged} unchanged.`
   io.out(dryRun ? `Preview of ${ns}: ${sums} Nothing was changed.` : `Restored ${ns}: ${sums}`)
 }
@@ -144,15 +145,15 @@ function changeRow({
 }
 
 function checkedText(count: number): string {
-  return `The backup is complete, with ${count} keys, and there is room for it. Nothing was changed.`
+  return `The backup is complete, with ${countText(count, 'key')}, and there is room for it. Nothing was changed.`
 }
 
 function doneText({ count, revision, replacedWrites, tookMs }: Answer): string {
   const lost =
     replacedWrites === 0
       ? ''
-      : ` ${replacedWrites} writes arrived during the restore and were discarded.`
-  return `Restored ${count} keys at revision ${revision} in ${formatDuration(tookMs)}.${lost}`
+      : ` ${countText(replacedWrites, 'write')} arrived during the restore and ${replacedWrites === 1 ? 'was' : 'were'} discarded.`
+  return `Restored ${countText(count, 'key')} at revision ${revision} in ${formatDuration(tookMs)}.${lost}`
 }
 
 function interrupted(dryRun: boolean, ns: string | undefined): RegistryError {

@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import type { Groups } from '@rollcall/client'
 import {
+  countText,
   droppedSettings,
   hasCode,
   invalidArgument,
@@ -64,7 +65,7 @@ export function addPut(group: Command, context: CommandContext): void {
       }
       return written
     })
-    const text = `Group ${name} has ${view.shards} shards. Start members with: rollcall work ${shellWord(name)} -- COMMAND {shard}`
+    const text = `Group ${name} has ${countText(view.shards, 'shard')}. Start members with: rollcall work ${shellWord(name)} -- COMMAND {shard}`
     call.print(view, text)
   })
 }
@@ -99,7 +100,7 @@ export function addSet(group: Command, context: CommandContext): void {
       if (flags.affinity === false) delete next.affinity
       return groups.put(name, next, { ifRevision: revision })
     })
-    const text = `Group ${name} has ${view.shards} shards. Settings: ${settingTexts(view.settings).join(', ')}`
+    const text = `Group ${name} has ${countText(view.shards, 'shard')}. Settings: ${settingTexts(view.settings).join(', ')}`
     call.print(view, text)
   })
 }

@@ -94,7 +94,9 @@ inLongRun(test.concurrent)('waits while the group has lost its settings', async 
   const run = s.scale('say(n)')
   await until('it has scaled', () => run.err[0])
   await s.run(['group', 'set', 'g', '--no-elastic'])
-  expect(await until('it warns', () => run.err[1])).toContain('waiting: The group "g" does not say')
+  expect(await until('it warns', () => run.err[1])).toContain(
+    'waiting: The group "g" has no setting',
+  )
   await s.resize(4)
   await s.untilOutput('2;4;')
   run.signal('SIGTERM')

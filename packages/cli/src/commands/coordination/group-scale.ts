@@ -176,7 +176,7 @@ class Scaler {
     const view = await client.groups.get(group, { consistency: 'linearizable', signal })
     if (view.settings.elastic) return view.desiredMembers
     throw invalidArgument(
-      `The group "${group}" does not say how many members it needs. Run, for example: rollcall group set ${shellWord(group)} --shards-per-member 10 --max-members 5`,
+      `The group "${group}" has no settings for its desired number of members. Run, for example: rollcall group set ${shellWord(group)} --shards-per-member 10 --max-members 5`,
     )
   }
 

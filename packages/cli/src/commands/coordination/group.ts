@@ -6,6 +6,7 @@
 
 import type { Command } from 'commander'
 import {
+  countText,
   settingTexts,
   type GroupMember,
   type GroupSummary,
@@ -124,7 +125,7 @@ function groupLines(view: GroupView, io: Io): string[] {
   const by =
     coordinator === null ? 'No node assigns shards yet.' : `Node ${coordinator} assigns them.`
   return [
-    `${name}: ${shards} shards, ${members.length} members${wanted}. ${by}`,
+    `${name}: ${countText(shards, 'shard')}, ${countText(members.length, 'member')}${wanted}. ${by}`,
     `Settings: ${settingTexts(view.settings).join(', ')}`,
     ...Object.entries(idle).map(
       ([reason, count]) => `${count} without an owner: ${REASONS[reason] ?? reason}.`,
@@ -150,7 +151,11 @@ function failureLines({ failing = 0, failures = [] }: GroupView, io: Io): string
     error,
   ])
   const more = failing - failures.length
-  return ['', ...tableLines(FAILURES, rows, io), ...(more > 0 ? [`${more} more shards fail.`] : [])]
+  return [
+    '',
+    ...tableLines(FAILURES, rows, io),
+    ...(more > 0 ? [`${more} more ${more === 1 ? 'shard fails' : 'shards fail'}.`] : []),
+  ]
 }
 
 function memberRow(member: GroupMember): string[] {

@@ -31,7 +31,7 @@ test('lists, shows and ends a session', async () => {
   ])
   expect(await r.rows(`session get ${r.id}`)).toEqual([
     `The session ${r.id} "patroni" on "db-1" has a ttl of 15 s, and ends in 30 s unless it is renewed.`,
-    'Its end releases its keys, with a lock delay of 15 s.',
+    'When the session ends, it releases its keys, with a lock delay of 15 s.',
     'db/leader',
   ])
   expect(await r.rows(`session end ${r.id}`)).toEqual([`Ended session ${r.id}.`])

@@ -142,7 +142,7 @@ function sentencesOf(view: SessionView): string[] {
   const delay = lockDelayMs > 0 ? `, with a lock delay of ${formatDuration(lockDelayMs)}` : ''
   return [
     `The ${sessionText(view)}${owner ? ` of ${owner}` : ''} ${life}.`,
-    `Its end ${atEnd}s its keys${delay}.`,
+    `When the session ends, it ${atEnd}s its keys${delay}.`,
   ]
 }
 

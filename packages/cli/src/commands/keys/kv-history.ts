@@ -69,7 +69,7 @@ export function addKvHistory(kv: Command, context: CommandContext): void {
     const table = tableLines(['PREFIX', 'VERSIONS'], rows, io)
     const defaults = (answer.defaults ?? []).map(
       ({ prefix, versions }) =>
-        `Without a rule, each key that starts with "${prefix}" keeps ${versions} earlier versions.`,
+        `Without a rule, each key that starts with "${prefix}" keeps ${countText(versions, 'earlier version')}.`,
     )
     print(answer, () => [...table, ...defaults, size])
   })

@@ -61,7 +61,7 @@ test("takes the node's env for the default namespace, and refuses options of the
   for (const [options, given, sentence] of [
     [['--prefix', 'dev'], input, 'Use --namespace'],
     [['--namespace', 'a/b'], input, 'must not contain "/"'],
-    [['--namespace', 'dev'], '[]', 'is no zip archive'],
+    [['--namespace', 'dev'], '[]', 'is not a zip archive'],
   ] as const) {
     const { code, err } = await r.run(['kv', 'import', ...options], { input: given })
     expect({ code, err }).toEqual({ code: 2, err: [expect.stringContaining(sentence)] })

@@ -82,7 +82,9 @@ function readKeyFile(
   { prefix = '', stripPrefix = '', namespace }: Flags,
 ): ReturnType<typeof parseKeyFile> {
   if (namespace !== undefined) {
-    throw invalidArgument(`${name} is no zip archive, and --namespace is for an export of Nacos.`)
+    throw invalidArgument(
+      `${name} is not a zip archive, and --namespace applies only to a Nacos export.`,
+    )
   }
   return parseKeyFile(bytes, name, { from: stripPrefix, to: prefix })
 }

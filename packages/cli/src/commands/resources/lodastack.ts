@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
-import { RegistryError, type NamespaceTree } from '@rollcall/protocol'
+import { countText, RegistryError, type NamespaceTree } from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { splitPath } from '../../options/namespace-path.ts'
@@ -43,7 +43,7 @@ export function addLodastack(program: Command, context: CommandContext): void {
     const namespaces = missing.map(({ path }) => path)
     const advice = `lodastack expects the root "${ROOT_NAME}"; start the nodes with --root-name ${ROOT_NAME}.`
     print({ namespaces, collects, rootName: root?.name }, () => [
-      `Created ${missing.length} namespaces, and added ${collects} collects to existing ones.`,
+      `Created ${countText(missing.length, 'namespace')}, and added ${countText(collects, 'collect')} to existing ones.`,
       ...(root?.name === ROOT_NAME ? [] : [advice]),
     ])
   })

@@ -55,7 +55,7 @@ async function runExport(type: string, flags: Flags, context: CommandContext): P
   const format = flags.format ?? (extname(file ?? '') === '' ? 'json' : formatOfName(file))
   if (format === undefined) {
     throw invalidArgument(
-      `The name "${file}" shows no format. Use --format with one of ${FORMATS.join(', ')}.`,
+      `The format cannot be inferred from the name "${file}". Use --format with one of ${FORMATS.join(', ')}.`,
     )
   }
   await using connection = await connect(flags, context)

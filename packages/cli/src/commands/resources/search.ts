@@ -7,6 +7,7 @@
 import { Option, type Command } from 'commander'
 import type { SearchQuery } from '@rollcall/client'
 import {
+  countText,
   invalidArgument,
   LIMITS,
   parseCondition,
@@ -74,7 +75,9 @@ export function addSearch(program: Command, context: CommandContext): void {
         tableLines(HEADINGS, hits.map(hitRow), context.io),
       )
       if (isMore && !connection.json)
-        err(`There are more than ${limit} results; raise --limit to see them.`)
+        err(
+          `There ${limit === 1 ? 'is' : 'are'} more than ${countText(limit, 'result')}; raise --limit to see them.`,
+        )
     },
   )
 }
@@ -86,7 +89,9 @@ function soughtBy(value: string | undefined, { key, mode, where = [] }: Flags): 
     throw invalidArgument('Give a value to look for, or a condition such as --where os=linux.')
   }
   if (key === undefined && mode === 'exact') return { where: conditions }
-  throw invalidArgument('--key and --mode belong to the value; each --where has its own.')
+  throw invalidArgument(
+    '--key and --mode apply only to a value; each --where has its own key and operator.',
+  )
 }
 
 function hitRow(hit: SearchHit): string[] {

@@ -135,7 +135,7 @@ function nextSteps(
   const file = (name: string): string => shellWord(folder.shown(name))
   // A shell looks for a file without a slash in the PATH.
   const sourced = (name: string): string => shellWord(folder.shown(name).replace(/^[^/]*$/, './$&'))
-  const certify = `Ask your authority for a certificate for ${names.join(', ')}, and save it as ${file(NODE_CERT)} and ${file(NODE_KEY)}.`
+  const certify = `Ask your CA for a certificate for ${names.join(', ')}, and save it as ${file(NODE_CERT)} and ${file(NODE_KEY)}.`
   const start = isTrial
     ? [
         'Start each node in a terminal of its own:',
@@ -155,7 +155,7 @@ function nextSteps(
     ['Check the cluster:', `. ${sourced('admin.env')}`, 'rollcall doctor'],
     agents,
     [
-      `Keep ${file('')} in your store of secrets: no backup contains it.${authority === undefined ? ` The certificate lasts a year; "rollcall cert renew ${file('')}" renews it.` : ''}`,
+      `Keep ${file('')} in your secret store: no backup contains it.${authority === undefined ? ` The certificate lasts a year; "rollcall cert renew ${file('')}" renews it.` : ''}`,
     ],
   ]
   const lines = steps.flatMap(([title, ...commands], at) => [

@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import type { Sentinel } from '@rollcall/client'
 import {
+  countText,
   isGatewayKind,
   RegistryError,
   shownName,
@@ -67,7 +68,7 @@ function problemOf(state: SentinelApp, written: SentinelRules | undefined): stri
   if (healthy.length === 0) return `${shownName(state.app)} has no healthy machine.`
   const behind = healthy.filter(({ delivery }) => delivery !== 'current').length
   if (behind > 0)
-    return `The rules are not current on ${behind} of ${healthy.length} healthy machines.`
+    return `The rules are not current on ${behind} of ${countText(healthy.length, 'healthy machine')}.`
   if (!written || healthy.some((machine) => hasRules(machine, written))) return undefined
   return `No healthy machine of ${shownName(state.app)} is a gateway.`
 }

@@ -152,13 +152,13 @@ async function wholeHistory(
       'The node has no source for --since. Run "rollcall sentinel fetch --store DIR" and start the node with --sentinel-store DIR, or use --remote-write URL and --sentinel-query URL.'
     throw new RegistryError('precondition_failed', message)
   }
-  if (answer.incomplete !== undefined) warn(`${answer.incomplete} Waiting for the whole sums.`)
+  if (answer.incomplete !== undefined) warn(`${answer.incomplete} Waiting for the complete sums.`)
   while (answer.incomplete !== undefined && systemClock.monotonicMs() < endsAtMs) {
     await pause(systemClock, POLL_MS)
     answer = await patientlyUntil(endsAtMs, ask)
   }
   if (answer.incomplete !== undefined) {
-    warn(`The sums are not whole. ${answer.incomplete} Run the command again.`)
+    warn(`The sums are incomplete. ${answer.incomplete} Run the command again.`)
     exitWith(1)
   }
   return answer
@@ -213,7 +213,9 @@ function print(
 ): void {
   for (const line of table) io.out(line)
   if (total > resources.length) {
-    warn(`Shows ${resources.length} of ${total} resources. Use --search, or a greater --limit.`)
+    warn(
+      `Shows ${resources.length} of ${countText(total, 'resource')}. Use --search, or a greater --limit.`,
+    )
   }
   for (const { machine, reason } of missing.slice(0, MISSING_SHOWN)) {
     warn(`${machine} is missing: ${reason}`)

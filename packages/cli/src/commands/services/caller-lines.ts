@@ -32,7 +32,8 @@ export function lastText({ watching, lastAt }: Pick<Consumer, 'watching' | 'last
 }
 
 export function omitted(count: number): string[] {
-  return count > 0 ? [`${count} more are not listed; --limit shows up to 1000.`] : []
+  const verb = count === 1 ? 'is' : 'are'
+  return count > 0 ? [`${count} more ${verb} not listed; --limit shows up to 1000.`] : []
 }
 
 export function caveatLines({ caveats }: Coverage): string[] {

@@ -60,7 +60,7 @@ test('kv watchers judges the running clients, and lists the others with --all', 
     '',
     'SERVICE KNOWN BY ADDRESS PRINCIPAL PROTOCOL LAST WATCHES SENT',
     expect.stringMatching(/this key current$/),
-    '1 more are not listed; --limit shows up to 1000.',
+    '1 more is not listed; --limit shows up to 1000.',
     '',
     'Not counted: 1 client that stopped watching in the last day; see --all.',
   ])

@@ -84,11 +84,12 @@ function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline, io
     ]
   })
   const omitted = eventCount - events.length
+  const more = `${omitted} more ${omitted === 1 ? 'event is' : 'events are'}`
   return [
     ...sentences.map(withLocalTimes).map(withShownNames),
     `Answered by node ${node}.`,
     ...sectionLines(['AT', 'ID', 'EVENT', 'STATUS', 'UP', 'DETAIL'], rows, io),
-    ...(omitted > 0 ? ['', `${omitted} more events are further from that time.`] : []),
+    ...(omitted > 0 ? ['', `${more} further from that time.`] : []),
   ]
 }
 

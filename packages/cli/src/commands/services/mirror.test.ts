@@ -197,7 +197,9 @@ test.each(['eureka', 'consul'])('does not take another program for an empty %s',
   const { code, err } = await run(['mirror', system, other.url, '--server', own.url, '--dry-run'])
 
   expect(code).toBe(1)
-  expect(err).toEqual(Array(2).fill(expect.stringContaining('did not answer in the protocol')))
+  expect(err).toEqual(
+    Array(2).fill(expect.stringContaining('did not answer in the expected protocol')),
+  )
 })
 
 test('asks the next node if one is incomplete', async () => {

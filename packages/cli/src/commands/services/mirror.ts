@@ -125,7 +125,9 @@ function checkKubernetes({ name = '', namespace = [], into, only, remove, ...fla
     )
   }
   if (![...namespace, into ?? 'default'].every((one) => NAMESPACE.test(one))) {
-    throw invalidArgument('A namespace of Kubernetes has up to 63 small letters, digits and "-".')
+    throw invalidArgument(
+      'A namespace of Kubernetes has up to 63 lowercase letters, digits and "-".',
+    )
   }
   const isExport = (flags.export ?? into) !== undefined || only === 'from-rollcall'
   if (isExport && (into === undefined || (!flags.export && !remove))) {

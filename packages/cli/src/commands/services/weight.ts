@@ -31,7 +31,8 @@ and applies as long as the instance's process runs. An instance with the weight 
 if no other instance is up. Some clients ignore weights; the command warns if such clients have
 looked up the service. "rollcall drain" stops the traffic from all clients.`
 
-const NOTHING_TO_RESET = ' The node knows no weight of an operator for it, so nothing changes.'
+const NOTHING_TO_RESET =
+  ' The node knows of no weight that an operator has set for it, so nothing changes.'
 
 export function addWeight(program: Command, context: CommandContext): void {
   const command = program

@@ -112,7 +112,7 @@ export class NamespaceSide implements Side {
     const copies = isEnd ? [] : [...byId.values()]
     const own = found && this.#isOwn(found) ? found : undefined
     if (found && !own && copies.length > 0)
-      throw invalidArgument('The Service is not that of this mirror.')
+      throw invalidArgument('The Service does not belong to this mirror.')
     const service = copies.length === 0 ? own : await this.#writeService(name, own, copies)
     const left = new Map(before.map((slice) => [slice.metadata.name, slice]))
     // New slices come first, so that an endpoint that moves is never missing.
