@@ -114,7 +114,7 @@ const NAMESPACE_CHANGES = [
 /** The changes of one revision to one namespace. A revision may cause several of these events. */
 export const NsEvent = Type.Object({
   revision: Revision,
-  path: Field.String('The path of the namespace; of a moved one, the old path.'),
+  path: Field.String('The path of the namespace; for a moved namespace, the old path.'),
   kind: Type.Enum([...NAMESPACE_CHANGES]),
   namespace: Type.Optional(Namespace),
   id: Optional.String('The id of a deleted namespace.'),
@@ -138,7 +138,8 @@ export type NsEvent = { revision: number; path: string; more?: true } & (
 export const ResyncEvent = Type.Object({
   reason: Type.Enum([...RESYNC_REASONS]),
   part: Optional.Enum([...WATCH_PARTS], {
-    description: 'In a watch of several parts, the part that starts over. Absent: all of them.',
+    description:
+      'In a watch of several parts, the part that starts over. If absent, all parts start over.',
   }),
 })
 export type ResyncEvent = Static<typeof ResyncEvent>

@@ -18,18 +18,24 @@ export const AuditLine = Type.Object({
   ...SUBJECT_FIELDS,
   token: Optional.String('The name of the token in the access file.'),
   address: Optional.String('The IP address of the client.'),
-  operation: Field.String('Such as `catalog.kv.put`, or a method and a route.'),
+  operation: Field.String(
+    'The operation, such as `catalog.kv.put`, or an HTTP method and a route.',
+  ),
   name: Optional.String('The service, key, namespace, lock, group or node.'),
   env: Optional.String('The env of a service.'),
-  type: Optional.String('The type of a resource, or the check of a report.'),
+  type: Optional.String(
+    'The type of a resource, the kind of a Sentinel rule, or the check whose result a client reports.',
+  ),
   id: Optional.String('The instance, resource, lease, candidate or worker.'),
   to: Optional.String('The target of a move, a copy or a rename.'),
-  action: Optional.String('What an operation with several effects did.'),
+  action: Optional.String('What exactly was done, if the operation can have several effects.'),
   needs: Optional.String('The missing right, such as `keys:write`.'),
-  origin: Optional.String('The site of a refused page.'),
+  origin: Optional.String('In a refusal: the site of the web page that sent the request.'),
   via: Optional.String('The zone and the node that forwarded the write.'),
   result: Field.String('`ok`, or the code of the error.'),
-  repeated: Optional.Integer('The line stands for so many requests of the last minute.'),
+  repeated: Optional.Integer(
+    'The number of further identical requests in the last minute that this line summarises.',
+  ),
 })
 export type AuditLine = Static<typeof AuditLine>
 
@@ -75,10 +81,18 @@ export interface ClusterAuditQuery extends AuditFilter {
 
 export const AuditPage = Type.Object({
   lines: Type.Array(AuditLine, { description: 'Newest first.' }),
-  next: nullable(Type.String(), { description: 'The cursor of the older lines.' }),
+  next: nullable(Type.String(), {
+    description: 'The cursor of the next page, which has older lines.',
+  }),
   nodes: Type.Array(
-    Type.Object({ id: Type.String(), failure: Optional.String('Why its lines are missing.') }),
-    { description: 'Later pages omit the nodes that have no more lines.' },
+    Type.Object({
+      id: Type.String(),
+      failure: Optional.String("Why this node's lines are missing."),
+    }),
+    {
+      description:
+        'The nodes that were queried. Later pages omit the nodes that have no more lines.',
+    },
   ),
   complete: Field.Boolean('Whether no node has a `failure`.'),
 })

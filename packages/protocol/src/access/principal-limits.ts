@@ -34,11 +34,12 @@ export const LimitUse = Type.Object({
   limit: Type.Enum([...new Set([...LIMIT_NAMES, ...SHARE_NAMES])]),
   max: Type.Integer(),
   used: Optional.Integer(
-    'Writes of the last whole second and watchers are those of this node. Absent while the node counts.',
+    'How much of the limit is in use. For writes (in the last whole second) and watchers, this covers only this node. Absent while the node is still counting.',
   ),
 })
 export type LimitUse = Static<typeof LimitUse>
 
 export const Shares = Optional.Array(LimitUse, {
-  description: 'Of a principal with limits: the shares of limits of the node that it uses.',
+  description:
+    'Only for a principal with limits: the shares of node-wide limits that the principal is using.',
 })

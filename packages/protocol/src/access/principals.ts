@@ -13,7 +13,7 @@ const time = (description: string) => Field.Integer(`${description}, in epoch mi
 const sighting = (description: string) =>
   Optional.Object(
     {
-      at: time('By the clock of that node'),
+      at: time('The time of the request by the clock of `node`'),
       node: Type.String(),
       address: Optional.String('The IP address of the client.'),
     },
@@ -21,16 +21,20 @@ const sighting = (description: string) =>
   )
 
 export const TokenView = Type.Object({
-  id: Field.String('The first six digits of its hash.'),
+  id: Field.String("The first six digits of the token's hash."),
   name: Optional.String(),
-  expiresAt: Type.Optional(time('From when it is refused')),
+  expiresAt: Type.Optional(time('When the token expires')),
   state: Type.Enum(['valid', 'expiring', 'expired'], {
-    description: '`expiring`: within 14 days.',
+    description: '`expiring`: the token expires within 14 days.',
   }),
-  lastUse: sighting('The latest on any node. An open watch counts as a use now.'),
-  lastRefusal: sighting('The latest request with it after it has expired.'),
+  lastUse: sighting(
+    'The latest use of the token on any node. An open watch counts as a current use.',
+  ),
+  lastRefusal: sighting('The latest request that sent the token after it had expired.'),
   unusedSince: Type.Optional(
-    time('Only without `lastUse`, and if all nodes have answered: since when they all take notes'),
+    time(
+      'Only if there is no `lastUse` and all nodes have answered: the time since which every node has been recording the uses of this token',
+    ),
   ),
 })
 export type TokenView = Static<typeof TokenView>
@@ -42,7 +46,8 @@ export const PrincipalView = Type.Object({
   certificates: Type.Array(Type.String()),
   networks: Type.Array(Type.String()),
   claims: Type.Array(Type.Record(Type.String(), Type.String()), {
-    description: 'Each has `issuer` and the claims. Dots join the path of a nested claim.',
+    description:
+      'Each entry has `issuer` and the claims that a token must match. The path of a nested claim is joined with dots.',
   }),
   limits: Identity.properties.limits,
   shares: Identity.properties.shares,
@@ -50,12 +55,14 @@ export const PrincipalView = Type.Object({
 export type PrincipalView = Static<typeof PrincipalView>
 
 export const PrincipalList = Type.Object({
-  principals: Type.Array(PrincipalView, { description: 'By name. Empty without an access file.' }),
+  principals: Type.Array(PrincipalView, {
+    description: 'Sorted by name. Empty without an access file.',
+  }),
   nowMs: time('The wall clock of the node'),
   nodes: Type.Array(
     Type.Object({
       id: Type.String(),
-      failure: Optional.String('Why it has not answered.'),
+      failure: Optional.String('Why this node has not answered.'),
     }),
   ),
   complete: Field.Boolean('Whether `caveats` is empty.'),

@@ -8,8 +8,10 @@ import { Optional } from '../schemas.ts'
 
 /** The fields that follow `principal` in an answer. */
 export const SUBJECT_FIELDS = {
-  subject: Optional.String('Only for the token of an issuer: `SUB@ISSUER`.'),
+  subject: Optional.String(
+    'Only if the caller used the token of an issuer: the subject of the token, as `SUB@ISSUER`.',
+  ),
   user: Optional.String(
-    'The `email` of that token unless it is unverified, or else its `preferred_username`.',
+    "The `email` claim of the issuer's token. If the email is missing or unverified, the `preferred_username` claim.",
   ),
 }

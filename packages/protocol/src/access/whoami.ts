@@ -11,7 +11,9 @@ import { AREAS, LEVELS } from './rights.ts'
 import { SUBJECT_FIELDS } from './subject.ts'
 
 const Rule = Type.Object({
-  principal: Optional.String('Only with several `principals`, each of which decides alone.'),
+  principal: Optional.String(
+    'The principal that has this rule. Only present with several `principals`, whose rules are evaluated separately.',
+  ),
   policy: Field.String('The name of the policy that has this rule.'),
   area: Type.Enum([...AREAS]),
   prefix: Type.String(),
@@ -21,27 +23,32 @@ const Rule = Type.Object({
 
 export const Identity = Type.Object({
   principal: Type.String(),
-  principals: Optional.Array(Type.String(), 'All that the token of an issuer matches.'),
+  principals: Optional.Array(
+    Type.String(),
+    "All principals that match the caller's token, if it is the token of an issuer.",
+  ),
   ...SUBJECT_FIELDS,
   expiresAt: Optional.Integer('When the credentials expire, in epoch milliseconds.'),
   by: Type.Enum(['token', 'certificate', 'network', 'secret', 'nothing'], {
-    description: 'What has identified the principal; `secret` is another node.',
+    description: 'What identified the principal. `secret` means that the caller is another node.',
   }),
   address: nullable(Type.String(), 'The IP address of the client, as the node sees it.'),
   env: Optional.String('The default env of requests to this node.'),
   allRights: Field.Boolean('Whether every call is allowed.'),
   rules: Type.Array(Rule),
-  limits: Optional.Array(LimitUse, { description: 'Absent without limits.' }),
+  limits: Optional.Array(LimitUse, { description: 'Absent if the principal has no limits.' }),
   shares: Shares,
 })
 export type Identity = Static<typeof Identity>
 
 const SignInIssuer = Type.Object({
   name: Field.String('The name of the issuer in the access file.'),
-  url: Field.String('The base of OpenID Connect discovery.'),
-  client: Field.String('The id of a client without a secret.'),
-  audiences: Type.Array(Type.String(), { description: '`aud` of a token must have one of them.' }),
-  scope: Optional.String('The scopes to request, if the file names them.'),
+  url: Field.String('The base URL for OpenID Connect discovery.'),
+  client: Field.String('The id of a public OAuth client, which has no secret.'),
+  audiences: Type.Array(Type.String(), {
+    description: 'The `aud` claim of a token must contain one of these audiences.',
+  }),
+  scope: Optional.String('The scopes to request, if the access file names them.'),
 })
 export type SignInIssuer = Static<typeof SignInIssuer>
 

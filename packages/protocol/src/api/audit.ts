@@ -25,7 +25,7 @@ export const AUDIT_ROUTES = {
     id: 'searchAuditLogs',
     summary: 'Changes and refusals on all nodes of the cluster',
     description:
-      'The node asks all others, and names those whose lines are missing. If no node has an audit log in a file, it returns `precondition_failed`.',
+      'The node queries all other nodes, and names the nodes whose lines are missing. If no node writes its audit log to a file, the request returns `precondition_failed`.',
     needs: 'read operator',
     query: {
       person: text(
@@ -35,7 +35,8 @@ export const AUDIT_ROUTES = {
       principal,
       name,
       area: Optional.Enum([...AUDIT_AREAS], {
-        description: 'Only lines of this area. `name` is then a whole name.',
+        description:
+          'Only lines of this area. With `area`, `name` must match a whole name instead of a prefix.',
       }),
       env: Optional.String({ ...Name, description: 'Only lines with this env.' }),
       since: time('Only lines from this time on, in epoch milliseconds.'),
@@ -51,7 +52,8 @@ export const AUDIT_ROUTES = {
   'GET /audit': {
     id: 'readAuditLog',
     summary: 'Recent changes and refusals on this node',
-    description: 'A node without an audit log in a file returns `precondition_failed`.',
+    description:
+      'If the node does not write its audit log to a file, the request returns `precondition_failed`.',
     needs: 'read operator',
     query: { principal, name, limit: limit(AUDIT_LINES_MAX) },
     answers: { 200: AuditAnswer },

@@ -15,7 +15,7 @@ export const BACKUP_ROUTES = {
   'GET /backup': {
     id: 'getBackup',
     summary: 'Back up the whole catalog as one file',
-    description: `The file shows one revision, which is in \`X-Rollcall-Revision\`. It is compressed for clients that accept gzip, and has these lines of JSON:
+    description: `The file is a snapshot of the catalog at one revision, which is in the header \`X-Rollcall-Revision\`. It is compressed for clients that accept gzip, and has these lines of JSON:
 
 | line | content |
 | --- | --- |
@@ -24,11 +24,11 @@ export const BACKUP_ROUTES = {
 | leases | \`{lease: {id, name, ttlMs, kind}}\` |
 | last | \`{end: true, count, sha256, revision}\`: the number of keys, and a checksum of all bytes before this line |
 
-A file without the last line is incomplete, whatever the status was. At most eight backups can be read at the same time.`,
+A file without the last line is incomplete, even if the HTTP status was 200. At most eight backups can be read at the same time.`,
     needs: 'read operator',
     query: {
       stale: switchFor(
-        'without a majority, return a backup that [may lack the last writes](backup.md#without-a-majority) instead of `unavailable`. That answer has `X-Rollcall-Stale`, and the `generation` in its first line is 0',
+        'if the catalog has lost its majority, return a backup that [may lack the last writes](backup.md#without-a-majority) instead of `unavailable`. That answer has `X-Rollcall-Stale`, and the `generation` in its first line is 0',
       ),
     },
     answers: { 200: File },
@@ -37,20 +37,20 @@ A file without the last line is incomplete, whatever the status was. At most eig
   'POST /restore': {
     id: 'restoreBackup',
     summary: 'Replace the content of the catalog, or one subtree, with a backup',
-    description: `The body is the file, plain or with \`Content-Encoding: gzip\`, of up to 8 GiB (\`limits.restoreBodyMaxBytes\`). The node stores and checks the file, writes the new content beside the old one, and activates it in one step. If the restore fails before that step, the old content stays unchanged.
+    description: `The body is the file, plain or with \`Content-Encoding: gzip\`, of up to 8 GiB (\`limits.restoreBodyMaxBytes\`). The node stores and checks the file, writes the new content beside the old content, and activates it in one step. If the restore fails before that step, the old content stays unchanged.
 Afterwards every lease has its full ttl, and watchers receive \`resync\` with the reason \`restored\`.
 
-The node answers when it shows the new content, or after one minute with \`X-Rollcall-View: behind\`. After the upload, the restore continues even if the client disconnects. \`invalid_backup\` names the line. After \`outcome_unknown\`, compare the generation in \`GET /registry/v1/restore\`.
+The node answers when it shows the new content, or after one minute with \`X-Rollcall-View: behind\`. After the upload, the restore continues even if the client disconnects. \`invalid_backup\` names the first invalid line. After \`outcome_unknown\`, read \`GET /registry/v1/restore\`: if the generation has increased, the restore was done.
 
-A [subtree](../operate/backup.md#restore-one-subtree) is restored with ordinary writes, which \`GET /registry/v1/restore\` does not show. It can also return \`namespace_not_found\` if the backup lacks the path, \`invalid_parent\`, \`schema_violation\` and \`revision_conflict\`.`,
+A [subtree](../operate/backup.md#restore-one-subtree) is restored with ordinary writes, which \`GET /registry/v1/restore\` does not show. The restore of a subtree can also return \`namespace_not_found\` if the backup lacks the path, \`invalid_parent\`, \`schema_violation\` and \`revision_conflict\`.`,
     needs: 'write operator',
     query: {
-      ns: Optional.String('Restore only this namespace and those below.'),
+      ns: Optional.String('Restore only this namespace and the namespaces below it.'),
       dryRun: switchFor(
         'only check the file and the free space, and return the current `generation` and `revision`',
       ),
       consulServices: switchFor(
-        "add the registrations of Consul's agent API that only the backup has, even if the registry has [some of its own](backup.md#services-of-consuls-agent-api). Rejected with `ns`",
+        "also restore the registrations of Consul's agent API that exist only in the backup, even if the registry [already has such registrations](backup.md#services-of-consuls-agent-api). Cannot be combined with `ns`",
       ),
     },
     body: File,

@@ -31,7 +31,7 @@ export const CLUSTER_ROUTES = {
     id: 'listSignInIssuers',
     summary: 'The issuers at which people can sign in',
     description:
-      'Needs no token, and ignores a wrong one. It lists the issuers of the access file that have a `client`.',
+      'Needs no token, and ignores an invalid token. The answer lists the issuers of the access file that have a `client`.',
     needs: 'nothing',
     answers: { 200: SignInIssuers },
   },
@@ -39,7 +39,7 @@ export const CLUSTER_ROUTES = {
     id: 'whoami',
     summary: 'The principal of the caller, and its rules',
     description:
-      'A wrong token, or an anonymous caller without any rights, gets 401 with its address in `details`.',
+      "If the token is invalid, or if the caller is anonymous and has no rights at all, the node answers 401 with the caller's address in `details`.",
     needs: 'nothing',
     answers: { 200: Identity },
   },
@@ -47,7 +47,7 @@ export const CLUSTER_ROUTES = {
     id: 'listPrincipals',
     summary: 'The principals of the access file, with the last use of each token',
     description:
-      'The node asks all nodes for the [last uses](access.md#the-last-use-of-a-token). A page ends early if its principals have many rules or tokens.',
+      'The node asks all nodes for the [last uses](access.md#the-last-use-of-a-token). A page may be shorter than `limit` if its principals have many rules or tokens.',
     needs: 'read operator',
     query: PAGING,
     answers: { 200: PrincipalPage },
@@ -69,7 +69,7 @@ export const CLUSTER_ROUTES = {
     id: 'removeZone',
     summary: 'Remove a zone that was shut down, with its instances',
     description:
-      'All nodes of this zone remove it. The request also succeeds if it was removed before, and returns `not_empty` while its nodes run.',
+      'All nodes in the zone of the answering node forget the named zone. The request also succeeds if that zone was already removed. It returns `not_empty` while nodes of that zone are still running.',
     needs: 'write operator',
     params: { zone: Name },
     answers: { 204: null },
@@ -79,8 +79,8 @@ export const CLUSTER_ROUTES = {
   'DELETE /cluster/members/{id}': {
     id: 'removeNode',
     summary: 'Remove a member that will not return',
-    description: `The node informs the others, and logs the removal with the address and the \`User-Agent\` of the client. It answers 204 for a dead member. For a running one it answers 202, and tells it to leave; this may be the node that answers. That member then returns \`not_ready\`, and joins again when it is restarted.
-If it has a member of the catalog, that is removed too. Then it can only join again after its folder \`<data>/member\` was deleted.`,
+    description: `The node informs the other nodes, and logs the removal with the client's address and \`User-Agent\`. If the member is dead, the node answers 204. If the member is running, the node answers 202 and tells the member to leave; a node can also remove itself in this way. The removed member then returns \`not_ready\`, and rejoins when it is restarted.
+If the removed node runs a catalog member, that member is removed too. The node can then rejoin only after its folder \`<data>/member\` has been deleted.`,
     needs: 'write operator',
     params: { id: Name },
     answers: { 202: MemberRemoval, 204: null },
@@ -108,7 +108,7 @@ If it has a member of the catalog, that is removed too. Then it can only join ag
   'POST /cluster/members': {
     id: 'addCatalogMember',
     summary: 'Add a member of the catalog for a node without data',
-    description: `The member replaces an earlier one of that node, and has no vote yet. An etcd can be started with the answer. More than five members cause \`limit_exceeded\`.
+    description: `The new member replaces any earlier member of that node, and has no vote yet. The answer contains the values that are needed to start its etcd process. If the catalog would have more than five members, the request returns \`limit_exceeded\`.
 Nodes with \`--raft\` and \`--join\` join by themselves, so this route is only for other tools. If the cluster has a token or a secret, only a node can use it.`,
     needs: 'write operator',
     body: closedObject({ id: Name, raft: Address, http: Address }),
@@ -127,9 +127,9 @@ Nodes with \`--raft\` and \`--join\` join by themselves, so this route is only f
   },
   'POST /cluster/members/recover': {
     id: 'recoverCatalog',
-    summary: 'Make the member of this node the only one, after a majority was lost for good',
+    summary: 'Make this node the only member of the catalog, after a majority was permanently lost',
     description: `The node accepts writes when it has copied its catalog, and \`catalog.member.state\` in \`GET /cluster\` is then \`running\`.
-It returns \`precondition_failed\` while a majority runs, if another running node has newer writes, or if it has no member with a vote. It needs \`--join\` besides \`--raft\`.`,
+The request returns \`precondition_failed\` while a majority is running, if another running node has newer writes, or if this node has no voting member. The node must have been started with both \`--raft\` and \`--join\`.`,
     needs: 'write operator',
     body: closedObject({ force: Type.Literal(true, { description: 'Must be `true`.' }) }),
     answers: { 202: Type.Object({}) },
@@ -152,9 +152,9 @@ export const NODE_ROUTES = {
   'GET /readyz': {
     id: 'getReadiness',
     summary: 'Whether the node is ready, with the reasons if not',
-    description: `For load balancers. The answer 503 has the \`status\` \`not_ready\`, and the header \`Retry-After\`. \`OPTIONS /\`, the default check of HAProxy, also answers 200 or 503 without a token.
+    description: `For load balancers. A 503 answer has the \`status\` \`not_ready\`, and the header \`Retry-After\`. \`OPTIONS /\`, the default check of HAProxy, also answers 200 or 503 without a token.
 
-A starting node is ready when it knows the instances, and has read the catalog or found it unavailable. Later failures of the catalog do not affect readiness: the node still serves instances, reads return the last known keys, and writes of keys fail. A node that has been told to stop answers 503 at once, and serves on for \`--stop-delay\`.`,
+A starting node is ready when it knows the instances, and has read the catalog or found it unavailable. Later failures of the catalog do not affect readiness: the node still serves instances, reads return the last known keys, and writes of keys fail. A node that has been told to stop answers 503 at once, and continues to serve requests for \`--stop-delay\`.`,
     needs: 'nothing',
     query: Type.Object({
       catalog: flag(
@@ -168,14 +168,14 @@ A starting node is ready when it knows the instances, and has read the catalog o
   },
   'GET /metrics': {
     id: 'getMetrics',
-    summary: 'Metrics in the text format of Prometheus',
+    summary: 'Metrics in the Prometheus text format',
     needs: 'read metrics',
     query: Type.Object({}),
     answers: { 200: media<string>('text/plain', Type.String()) },
   },
   'GET /metrics/services': {
     id: 'getServiceMetrics',
-    summary: 'The instances and the last use of each service, in the text format of Prometheus',
+    summary: 'The instances and the last use of each service, in the Prometheus text format',
     description: 'The node returns `unavailable` rather than counts that may be incomplete.',
     needs: 'read services',
     query: Type.Object({}),

@@ -20,9 +20,9 @@ const candidate = 'worker-1'
 export const ELECTION_ROUTES = {
   'POST /elections/{name}/campaign': {
     id: 'campaign',
-    summary: 'Join an election, and wait for the lead',
+    summary: 'Join an election, and wait to become the leader',
     description: `If \`leading\` is false, the candidate stays in the queue: repeat the request to wait again.
-The same candidate with the same lease keeps its place, its token and its value, and gets \`already_exists\` with another lease. \`not_holder\` means that it was removed from the queue during the wait.`,
+A candidate that repeats the request with the same lease keeps its place, its token and its value. With a different lease, it gets \`already_exists\`. \`not_holder\` means that the candidate was removed from the queue while it waited.`,
     needs: 'write coordination',
     params,
     query: { wait: waitFor('the lead') },
@@ -39,15 +39,15 @@ The same candidate with the same lease keeps its place, its token and its value,
   'GET /elections/{name}': {
     id: 'getElection',
     summary: 'The leader of an election, at once or when it changes',
-    description: `With \`after\`, the request answers 304 if there is no other leader or value within \`wait\`. With \`wait\` alone, it waits until there is a leader.
+    description: `With \`after\`, the request answers 304 if neither the leader nor its value changes within \`wait\`. With \`wait\` alone, it waits until there is a leader.
 
-With \`Accept: text/event-stream\`, the answer is a stream of server-sent events: \`leader\` with the same fields for the current leader and each later one, \`ping\` every 15 seconds, and \`bye\` when the node stops.
-The id of an event is its \`revision\`. A client that reconnects with it in \`Last-Event-ID\` only receives another leader or value.`,
+With \`Accept: text/event-stream\`, the answer is a stream of server-sent events: \`leader\` with the same fields for the current leader and each later leader, \`ping\` every 15 seconds, and \`bye\` when the node stops.
+The id of an event is its \`revision\`. A client that reconnects with this id in \`Last-Event-ID\` receives an event only if the leader or its value has changed.`,
     needs: 'read coordination',
     params,
     query: {
       after: Optional.Like(Revision, 'The `revision` that the client already has.'),
-      wait: waitFor('another leader or value'),
+      wait: waitFor('a change of the leader or its value'),
       ...FRESHNESS,
     },
     answers: { 200: ElectionView, 304: null },
@@ -74,7 +74,7 @@ The id of an event is its \`revision\`. A client that reconnects with it in \`La
   },
   'POST /elections/{name}/resign': {
     id: 'resign',
-    summary: 'Give up the lead, or leave the queue of an election',
+    summary: 'Give up the leadership, or leave the queue of an election',
     needs: 'write coordination',
     isKeyed: true,
     params,

@@ -26,7 +26,7 @@ export const FILTERS = {
     'Lists the instances of this zone first. Default: the header `X-Rollcall-Zone`, or else the site of the node.',
   ),
   status: Type.Optional(InstanceStatus),
-  tag: several(Tag, 'Repeat it to require several.'),
+  tag: several(Tag, 'Only instances with this tag. Repeat the parameter to require several tags.'),
   version: Optional.String({ maxLength: LIMITS.versionMaxLength }),
 }
 

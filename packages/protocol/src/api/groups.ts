@@ -38,7 +38,8 @@ export const GROUP_ROUTES = {
     query: {
       ifRevision: Optional.Integer({
         ...Revision,
-        description: 'Only if the settings have this revision; 0: if the group is new.',
+        description:
+          'Write only if the settings have this revision; 0: only if the group does not exist.',
       }),
     },
     body: GroupSettings,
@@ -79,8 +80,8 @@ export const GROUP_ROUTES = {
   },
   'PUT /groups/{name}/members/{member}': {
     id: 'joinGroup',
-    summary: 'Join a worker group, or change an own membership',
-    description: `A member that is present can change its membership with the same lease, and gets \`already_exists\` with another lease. Without \`state\`, a member that was drained or disabled stays so.
+    summary: 'Join a worker group, or change your own membership',
+    description: `A current member can change its membership by repeating the request with the same lease. With a different lease, it gets \`already_exists\`. If \`state\` is omitted, a member that was drained or disabled keeps that state.
 In a cluster, the lease needs a ttl of at least 5 seconds.`,
     needs: 'write coordination',
     isKeyed: true,
@@ -94,7 +95,7 @@ In a cluster, the lease needs a ttl of at least 5 seconds.`,
     id: 'getAssignment',
     summary: 'The shards of a member, at once or when they change',
     description:
-      'Stop the work on all other shards, then acknowledge the generation. 304 means that there is no later generation. `lease_lost` also ends a wait.',
+      'Stop working on every shard that the answer does not assign to you, and then acknowledge the generation. 304 means that there is no later generation. A waiting request also ends with `lease_lost` if the membership is lost.',
     needs: 'read coordination',
     params: OF_MEMBER,
     query: {
@@ -109,7 +110,8 @@ In a cluster, the lease needs a ttl of at least 5 seconds.`,
   'POST /groups/{name}/members/{member}/ack': {
     id: 'acknowledgeAssignment',
     summary: 'Confirm that the work on revoked shards has stopped',
-    description: 'Only then do others get the shards that the member has lost up to `generation`.',
+    description:
+      'The shards that were revoked from the member up to `generation` go to other members only after this acknowledgement.',
     needs: 'write coordination',
     params: OF_MEMBER,
     body: AckBody,
@@ -119,8 +121,9 @@ In a cluster, the lease needs a ttl of at least 5 seconds.`,
   },
   'PUT /groups/{name}/members/{member}/report': {
     id: 'reportWork',
-    summary: 'Release single shards, announce a stop, and say which shards fail',
-    description: 'A member that reports needs no `ack`. Each report replaces the last one.',
+    summary: 'Release individual shards, announce a shutdown, and report failing shards',
+    description:
+      'A member that sends reports does not need to call `ack`. Each report replaces the previous report.',
     needs: 'write coordination',
     params: OF_MEMBER,
     body: ReportBody,
@@ -139,9 +142,9 @@ In a cluster, the lease needs a ttl of at least 5 seconds.`,
   },
   'PATCH /groups/{name}/members/{member}': {
     id: 'editGroupMember',
-    summary: 'Change a member without its help: drain it, or change its weight',
+    summary: 'Change a member as an operator: drain it, or change its weight',
     description:
-      'The group remembers `state` beyond the membership, so that of a drained member can also be changed while it is absent.',
+      'The group remembers `state` after a membership ends, so the `state` of a drained member can also be changed while the member is absent.',
     needs: 'write coordination',
     isKeyed: true,
     params: OF_MEMBER,
@@ -153,8 +156,8 @@ In a cluster, the lease needs a ttl of at least 5 seconds.`,
   'PUT /groups/{name}/shards/{shard}/checkpoint': {
     id: 'saveCheckpoint',
     summary: 'Store up to 64 KiB for the next owner of a shard',
-    description: `A member may store checkpoints until it has released the shard or has left. \`not_holder\` means that it does not have the shard with this token. A checkpoint is deleted when its shard leaves the count or list of the group, when its instance is cancelled or its machine is removed, or 7 days after the instance or machine has expired.
-With a growing number in the header \`X-Rollcall-Sequence\`, a request that arrives late does not overwrite a later one.`,
+    description: `A member may store checkpoints until it has released the shard or has left. \`not_holder\` means that the member does not own the shard with this token. A checkpoint is deleted when its shard leaves the count or list of the group, when its instance is cancelled or its machine is removed, or 7 days after the instance or machine has expired.
+Send an increasing number in the header \`X-Rollcall-Sequence\`, so that a delayed request cannot overwrite a newer checkpoint.`,
     needs: 'write coordination',
     params: OF_SHARD,
     body: CheckpointBody,
@@ -169,7 +172,7 @@ With a growing number in the header \`X-Rollcall-Sequence\`, a request that arri
     id: 'getCheckpoint',
     summary: 'The checkpoint of a shard',
     description:
-      '204 means that there is none. A new owner sends its token as `X-Rollcall-Min-Revision`, so that any node returns the last checkpoint of the earlier owners.',
+      '204 means that the shard has no checkpoint. A new owner sends its token as `X-Rollcall-Min-Revision`, so that any node returns the last checkpoint of the earlier owners.',
     needs: 'read coordination',
     params: OF_SHARD,
     query: FRESHNESS,
@@ -181,7 +184,7 @@ With a growing number in the header \`X-Rollcall-Sequence\`, a request that arri
     id: 'deleteCheckpoint',
     summary: 'Delete the checkpoint of a shard',
     description:
-      'The next owner of the shard starts without a checkpoint. A member that has the shard now is not interrupted, and can save a new one. The request also succeeds if there is no checkpoint.',
+      'The next owner of the shard starts without a checkpoint. The current owner is not interrupted, and can save a new checkpoint. The request also succeeds if there is no checkpoint.',
     needs: 'write coordination',
     isKeyed: true,
     params: OF_SHARD,
@@ -193,14 +196,14 @@ With a growing number in the header \`X-Rollcall-Sequence\`, a request that arri
     id: 'leaveGroup',
     summary: 'Leave a worker group after the work has stopped',
     description:
-      'Others get the shards at once. If the membership has ended already, the request confirms the stop: after a lease was revoked, the shards wait for this request, or for the ttl of the lease.',
+      "Other members get the shards immediately. If the membership has already ended, the request confirms that the work has stopped: after a member's lease is revoked, its shards are not reassigned until this request arrives or the ttl of the lease has passed.",
     needs: 'write coordination',
     params: OF_MEMBER,
     query: {
       inc: Incarnation,
       returns: Optional.Enum(['true', 'false'], {
         description:
-          '`true`: the shards of an active member wait for `graceMs`. `false`: the name is not used again, so its drain is forgotten.',
+          "Whether the member will return. `true`: the shards of an active member are reserved for it for `graceMs`. `false`: the member's name will not be used again, so the group forgets that the member was drained.",
       }),
     },
     answers: { 204: null },
@@ -214,7 +217,10 @@ With a growing number in the header \`X-Rollcall-Sequence\`, a request that arri
     isKeyed: true,
     params: OF_GROUP,
     query: {
-      force: Optional.Enum(['true'], 'Also if it has members, which lose their shards.'),
+      force: Optional.Enum(
+        ['true'],
+        'Delete the group even if it has members. The members lose their shards.',
+      ),
     },
     answers: { 204: null },
     errors: ['not_empty', 'group_not_found'],

@@ -9,7 +9,8 @@ const orIn = ['coordination', 'operator'] as const
 const params = { id: Name }
 const Owner = Type.String({
   minLength: 1,
-  description: 'A principal with its subjects, or one subject of an issuer.',
+  description:
+    'The owner: either a principal, which includes all its subjects, or a single subject of an issuer.',
 })
 const example = { path: { id: '$SESSION' } }
 
@@ -33,7 +34,7 @@ export const HOLDER_ROUTES = {
     id: 'endHolders',
     summary: 'End up to 500 leases and sessions of one owner',
     description:
-      'A caller without `write` in `operator` ends only its own. Without `kind`, the request ends both kinds.',
+      'A caller without `write` in `operator` can end only its own leases and sessions. Without `kind`, the request ends both kinds.',
     needs: 'write keys',
     orIn,
     query: { owner: Owner, kind: Type.Optional(HolderKind) },
@@ -46,7 +47,7 @@ export const HOLDER_ROUTES = {
     needs: 'read keys',
     orIn,
     query: {
-      prefix: Optional.String('Default: every key.'),
+      prefix: Optional.String('Only keys that start with this prefix. Default: all keys.'),
       session: Optional.Like(Name, 'Only the keys of the session with this id.'),
       ...PAGING,
       ...FRESHNESS,
@@ -69,7 +70,7 @@ export const HOLDER_ROUTES = {
     id: 'endSession',
     summary: 'End a session, which loses its keys',
     description:
-      "As with Consul's `session/destroy`, its keys are released or deleted, and cannot be acquired during its lock delay.",
+      "As with Consul's `session/destroy`, the session's keys are released or deleted, and cannot be acquired during its lock delay.",
     needs: 'write keys',
     orIn,
     params,

@@ -28,8 +28,8 @@ export const INSTANCE_ROUTES = {
   'PUT /services/{service}/instances/{id}': {
     id: 'registerInstance',
     summary: 'Register an instance, or update its registration',
-    description: `Repeating the request renews the instance. 201 means that it is new.
-An ordinary registration of a persistent instance returns \`already_exists\`. Only a persistent registration returns \`catalog_not_shared\` and \`unavailable\`.`,
+    description: `Repeating the request renews the instance. 201 means that the instance is new.
+If the instance exists as a persistent instance, a registration without \`persistent\` returns \`already_exists\`. Only a persistent registration returns \`catalog_not_shared\` and \`unavailable\`.`,
     needs: 'write services',
     params,
     query: PLACE,
@@ -42,7 +42,7 @@ An ordinary registration of a persistent instance returns \`already_exists\`. On
     id: 'registerInstances',
     summary: 'Register up to 1,000 instances at once',
     description: `The body has up to 1 MiB.
-A refused item does not affect the others. Its \`problem\` is the error of a single registration: \`superseded\`, \`ambiguous_zone\`, \`limit_exceeded\`, \`forbidden\`, or \`invalid_argument\` for a session that is too far ahead. If the body does not match the schema, or if the caller may not write one of the services, the node rejects the request and registers nothing.`,
+A refused item does not affect the others. Its \`problem\` is the error that a single registration would return: \`superseded\`, \`ambiguous_zone\`, \`limit_exceeded\`, \`forbidden\`, or \`invalid_argument\` for a \`session\` that is too far ahead of the node's clock. If the body does not match the schema, or if the caller may not write one of the services, the node rejects the request and registers nothing.`,
     needs: 'write services',
     query: { full: switchFor('each result also has the `instance`') },
     body: RegistrationsBody,
@@ -54,8 +54,8 @@ A refused item does not affect the others. Its \`problem\` is the error of a sin
   'POST /services/{service}/instances/{id}/heartbeat': {
     id: 'renewInstance',
     summary: 'Renew an instance for another ttl',
-    description: `The header \`X-Rollcall-Home\` of the answer names the home of the instance.
-After \`instance_not_found\`, register again; the node returns it even if the request has other errors too. After \`superseded\`, stop.`,
+    description: `The header \`X-Rollcall-Home\` of the answer names the home of the instance, which is the node that tracks its deadline.
+After \`instance_not_found\`, register again; the node returns this code even if the request also has other errors. After \`superseded\`, stop renewing.`,
     needs: 'write services',
     params,
     query: { ...PLACE, session, content: HeartbeatItem.properties.content },
@@ -87,7 +87,7 @@ After \`instance_not_found\`, register again; the node returns it even if the re
   },
   'GET /instances': {
     id: 'findInstances',
-    summary: 'Up to 20 instances of any service and env, or those of a machine',
+    summary: 'Up to 20 instances of any service and env, or the instances of one machine',
     needs: 'read services',
     query: {
       q: sought(512, 'A part of an id, a hostname or an address, in any letter case.'),
@@ -102,8 +102,8 @@ After \`instance_not_found\`, register again; the node returns it even if the re
   'PATCH /services/{service}/instances/{id}': {
     id: 'overrideInstance',
     summary: "Override an instance's status, metadata or weight as an operator",
-    description: `The body is a merge patch (RFC 7396). \`null\` removes the override, deletes one pair or all pairs of the metadata, and sets the weight 1.
-\`statusOverride\` replaces the status that the client reports, and stays when the client registers again. Metadata and weight hold as long as the process of the client runs.`,
+    description: `The body is a merge patch (RFC 7396). \`null\` for \`statusOverride\` removes the override. \`null\` for a metadata key deletes that pair, and \`null\` for \`metadata\` deletes all pairs. \`null\` for \`weight\` sets the weight to 1.
+\`statusOverride\` replaces the status that the client reports, and stays when the client registers again. Changes of the metadata and the weight last as long as the client's process runs.`,
     needs: 'write services',
     params,
     query: PLACE,
@@ -115,8 +115,8 @@ After \`instance_not_found\`, register again; the node returns it even if the re
   'DELETE /services/{service}/instances/{id}': {
     id: 'cancelInstance',
     summary: 'Cancel an instance',
-    description: `It disappears at once, until its client registers again. With a \`session\`, the request cancels only that process and its predecessors, so a late request of an old process returns 204 and changes nothing.
-The cancel of a persistent instance has no \`session\`, and needs the catalog.`,
+    description: `Deregisters the instance. The instance disappears immediately, until its client registers again. With a \`session\`, the request cancels only the registration of that process or of an earlier process, so a delayed request from an old process returns 204 and changes nothing.
+To cancel a persistent instance, omit \`session\`. This needs the catalog.`,
     needs: 'write services',
     params,
     query: { ...PLACE, session },

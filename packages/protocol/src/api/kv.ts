@@ -47,7 +47,9 @@ const CONDITIONS = Type.Object({
   ),
 })
 
-const OF_RULE = { prefix: Field.String('That of the rule; empty for all keys.') }
+const OF_RULE = {
+  prefix: Field.String('The key prefix to which the rule applies; empty for all keys.'),
+}
 
 export const KV_ROUTES = {
   'PUT /kv/{key}': {
@@ -80,18 +82,18 @@ An unchanged key returns 304 with \`If-None-Match\`, and at the end of a [long p
   'GET /kv': {
     id: 'listKeys',
     summary: 'Keys below a prefix in byte order, at once or when one changes',
-    description: `A page ends early if its values exceed 4 MiB. Each page shows the state at its own \`revision\`, and no key appears twice.
-A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whatever the other parameters select.`,
+    description: `A page is shorter than \`limit\` if its values exceed 4 MiB. Each page shows the state at its own \`revision\`, and no key appears twice.
+A [long poll](#long-poll-of-keys) wakes for every change below the prefix, even if the other parameters exclude the changed key.`,
     needs: 'read keys',
     query: {
-      prefix: Optional.String('Default: every key.'),
+      prefix: Optional.String('Only keys that start with this prefix. Default: all keys.'),
       ...PAGING,
       keysOnly: switchFor('omit the values'),
       separator: Optional.String({
         minLength: 1,
         maxLength: 16,
         description:
-          'Such as `/`. Keys that contain it after the prefix are omitted, and their `folders` count for `limit`.',
+          'The text that separates folders, such as `/`. Keys that contain the separator after the prefix are omitted, and their folders are listed in `folders` instead. Each folder counts towards `limit`.',
       }),
       contains: Optional.String({
         maxLength: 512,
@@ -125,10 +127,16 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
   'DELETE /kv': {
     id: 'deleteKeys',
     summary: 'Delete up to 10,000 keys below a prefix',
-    description: 'All are deleted in one revision. More keys return `limit_exceeded`.',
+    description:
+      'All keys are deleted in one revision. If more than 10,000 keys have the prefix, the request returns `limit_exceeded`.',
     needs: 'write keys',
     isKeyed: true,
-    query: { prefix: Type.String({ minLength: 1, description: 'At least one byte.' }) },
+    query: {
+      prefix: Type.String({
+        minLength: 1,
+        description: 'The prefix of the keys to delete; at least one byte.',
+      }),
+    },
     answers: { 200: KvDeleted },
     example: { query: 'prefix=config/' },
   },
@@ -136,7 +144,7 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
     id: 'getKeyHistory',
     summary: 'The last change and versions of a key, or one version with its value',
     description:
-      'To [roll back](../use/keys.md#history-and-rollback), put the value of a version with the `modRevision` of this answer as `ifRevision`. If the version has `flags`, put the value with these `flags` in a transaction that compares the `modRevision`, which also restores its type. An unknown `revision` returns `key_not_found`.',
+      'To [roll back](../use/keys.md#history-and-rollback), put the value of a version with the `modRevision` of this answer as `ifRevision`. If the version has `flags`, put the value with these `flags` in a transaction that compares the `modRevision`, which also restores the Nacos type of the version. An unknown `revision` returns `key_not_found`.',
     needs: 'read keys',
     ...OF_KEY,
     query: {
@@ -160,7 +168,8 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
   'PUT /kv-retention': {
     id: 'putKeyRetention',
     summary: 'Keep earlier versions of the keys below a prefix',
-    description: 'For each key, the longest prefix decides. At most 100 prefixes have a rule.',
+    description:
+      'If several rules cover a key, the rule with the longest prefix applies. At most 100 prefixes can have a rule.',
     needs: 'write operator',
     query: OF_RULE,
     body: KvRetentionBody,
@@ -176,7 +185,7 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
   },
   'DELETE /kv-retention': {
     id: 'deleteKeyRetention',
-    summary: 'Remove the rule of a prefix, and the versions that no other rule keeps',
+    summary: 'Remove the retention rule of a prefix, and the versions that no other rule keeps',
     description: '`deleted` is 1, or 0 if the prefix had no rule.',
     needs: 'write operator',
     query: OF_RULE,
@@ -187,7 +196,7 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
     id: 'putKeySyntax',
     summary: 'Refuse values below a prefix that are not valid in their format',
     description:
-      'From then on, a write of a [broken value](keys.md#rules-of-syntax) returns `invalid_argument` with `details: {key, format, line, column}`. At most 256 prefixes have a rule.',
+      'From then on, a write of a [malformed value](keys.md#rules-of-syntax) returns `invalid_argument` with `details: {key, format, line, column}`. At most 256 prefixes have a rule.',
     needs: 'write keys',
     query: OF_RULE,
     answers: { 204: null },
@@ -195,15 +204,15 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
   },
   'GET /kv-syntax': {
     id: 'listKeySyntax',
-    summary: 'The prefixes that refuse broken values',
-    description: 'It omits those below which the caller may read nothing.',
+    summary: 'The prefixes that have a syntax rule',
+    description: 'The answer omits a prefix if the caller may not read any key below it.',
     needs: 'read keys',
     query: FRESHNESS,
     answers: { 200: KvSyntax },
   },
   'DELETE /kv-syntax': {
     id: 'deleteKeySyntax',
-    summary: 'Remove the rule of syntax of a prefix',
+    summary: 'Remove the syntax rule of a prefix',
     description: '`deleted` is 1, or 0 if the prefix had no rule.',
     needs: 'write keys',
     query: OF_RULE,

@@ -20,13 +20,16 @@ export const LOCK_ROUTES = {
   'POST /locks/{name}/acquire': {
     id: 'acquireLock',
     summary: 'Acquire a lock, at once or when it is free',
-    description: `If the lock is not free in time, the request returns \`lock_held\` and the owner leaves the queue. With \`queue=keep\`, it answers 202 instead; repeat it to wait again.
-The same owner with the same lease keeps its place and its token, and gets \`already_exists\` with another lease. \`not_holder\` means that it was removed from the queue during the wait.`,
+    description: `If the lock does not become free within \`wait\`, the request returns \`lock_held\` and the owner leaves the queue. With \`queue=keep\`, the node answers 202 instead; repeat the request to wait again.
+An owner that repeats the request with the same lease keeps its place and its token. With a different lease, it gets \`already_exists\`. \`not_holder\` means that the owner was removed from the queue while it waited.`,
     needs: 'write coordination',
     params,
     query: {
       wait: waitFor('the lock'),
-      queue: Optional.Enum(['keep'], 'Stay in the queue if the lock is not free in time.'),
+      queue: Optional.Enum(
+        ['keep'],
+        'Stay in the queue if the lock does not become free within `wait`.',
+      ),
     },
     body: AcquireBody,
     answers: { 200: HeldLock, 202: QueuedLock },
@@ -57,9 +60,9 @@ The same owner with the same lease keeps its place and its token, and gets \`alr
   },
   'POST /locks/{name}/check': {
     id: 'checkLock',
-    summary: 'Whether a fencing token is that of the holder',
+    summary: 'Whether a fencing token belongs to the current holder of a lock',
     description:
-      'For a resource that cannot compare tokens itself. The answer includes the latest write on any node.',
+      'Use this route if the resource that the lock protects cannot compare tokens itself. The answer reflects the latest write on any node.',
     needs: 'read coordination',
     params,
     body: CheckBody,

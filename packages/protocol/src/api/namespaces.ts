@@ -35,7 +35,7 @@ export const NAMESPACE_ROUTES = {
   'POST /namespaces': {
     id: 'createTopNamespace',
     summary: 'Create a namespace below the root',
-    description: '`Location` has its URL.',
+    description: 'The header `Location` contains the URL of the new namespace.',
     ...CREATE,
     errors: ['already_exists', 'idempotency_conflict'],
     example: { body: { name: 'shop', kind: 'inner', comment: 'all that sells' } },
@@ -44,7 +44,7 @@ export const NAMESPACE_ROUTES = {
     id: 'createNamespace',
     summary: 'Create a namespace below another',
     description:
-      'It gets copies of the templates of its parent, and `Location` has its URL. A parent that is an empty leaf without `match` becomes a branch, if the caller may write it. Any other leaf returns `invalid_parent`.',
+      "The new namespace gets copies of its parent's templates, and the header `Location` contains its URL. If the parent is an empty leaf without `match`, and the caller may write it, the parent becomes a branch. If the parent is any other leaf, the request returns `invalid_parent`.",
     ...CREATE,
     ...AT_PATH,
     errors: ['namespace_not_found', 'invalid_parent', 'already_exists', 'idempotency_conflict'],
@@ -67,9 +67,9 @@ export const NAMESPACE_ROUTES = {
   },
   'PATCH /namespaces/{path}': {
     id: 'changeNamespace',
-    summary: 'Rename, move or describe a namespace, or change the kind of an empty one',
+    summary: 'Rename, move or describe a namespace, or change the kind of an empty namespace',
     description:
-      'A move takes along everything below it, and makes a branch of a new parent that is an empty leaf. A change of the root, and another name, parent or kind of `pool`, return `forbidden`.',
+      'A move includes everything below the namespace. If the new parent is an empty leaf, it becomes a branch. The request returns `forbidden` if it changes the root, or the name, parent or kind of `pool`.',
     needs: 'write namespaces',
     isKeyed: true,
     ...AT_PATH,
@@ -88,7 +88,8 @@ export const NAMESPACE_ROUTES = {
   'DELETE /namespaces/{path}': {
     id: 'deleteNamespace',
     summary: 'Delete a namespace that holds neither namespaces nor machines',
-    description: 'Its other resources are deleted with it. The root and `pool` return `forbidden`.',
+    description:
+      "The namespace's other resources are deleted with it. Deleting the root or `pool` returns `forbidden`.",
     needs: 'write namespaces',
     isKeyed: true,
     ...AT_PATH,

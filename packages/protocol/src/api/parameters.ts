@@ -12,7 +12,7 @@ import { Optional } from '../schemas.ts'
 export const FRESHNESS = {
   consistency: Optional.Enum(['view', 'linearizable'], {
     description:
-      'linearizable: includes every write that any node has answered before. Default view: the state that this node has received.',
+      '`linearizable`: the read includes every write that any node has already acknowledged. `view`, the default: the read returns the state that this node has received so far.',
   }),
 }
 
@@ -26,7 +26,7 @@ export const PAGING = {
 export const CallersLimit = Optional.Integer({
   minimum: 1,
   maximum: 1_000,
-  description: 'Callers in a list. Default 100.',
+  description: 'The maximum number of callers in each list. Default 100.',
 })
 
 export const NamePrefix = Optional.String('Only names that start with this text.')

@@ -33,14 +33,18 @@ const params = {
 const withId = { ...params, id: Type.String({ minLength: 1 }) }
 
 const template = switchFor(
-  'the templates that a branch copies to new namespaces, instead of resources',
+  'address the templates that a branch copies to new namespaces, instead of resources',
 )
 const IN_ONE = { ns: Field.String('The path of the namespace. Required.'), template }
 const IN_ONE_OR_ALL = {
-  ns: Optional.String('Only this namespace, not those below. Default: all that contain the id.'),
+  ns: Optional.String(
+    'Only this namespace, without the namespaces below it. Default: all namespaces that contain the id.',
+  ),
   template,
 }
-const SUBTREE = Optional.String('This namespace and those below it. Default: the root.')
+const SUBTREE = Optional.String(
+  'Only this namespace and the namespaces below it. Default: the root.',
+)
 
 /** One resource if the request names a namespace. Otherwise a list, since several may contain the same id. */
 const OneOrAll = Type.Union([Resource, ResourceRows])
@@ -70,7 +74,7 @@ export const RESOURCE_ROUTES = {
     id: 'putType',
     summary: 'Set the primary key and the schema of a resource type',
     description:
-      'A new description gets 201, with `Location`. The request returns `schema_violation` if existing resources do not match, `already_exists` if two of them would have the same primary key, and `limit_exceeded` if the primary key of more than 2,000 would change.',
+      'The primary key and the schema together are the *description* of the type. If the type had no description, the node answers 201 with the header `Location`. The request returns `schema_violation` if existing resources do not match the schema, `already_exists` if two of them would have the same primary key, and `limit_exceeded` if the primary key of more than 2,000 resources would change.',
     ...WRITE,
     needs: 'write operator',
     body: TypeBody,
@@ -84,7 +88,8 @@ export const RESOURCE_ROUTES = {
   'GET /types/{type}': {
     id: 'getType',
     summary: 'The primary key and the schema of a resource type',
-    description: 'Missing parts are null. The type must be built in, or have a description.',
+    description:
+      '`primaryKey` and `schema` are null if the type does not have them. The type must be built in, or have a description.',
     ...READ,
     query: FRESHNESS,
     answers: { 200: ResourceType },
@@ -102,7 +107,7 @@ export const RESOURCE_ROUTES = {
     id: 'deleteType',
     summary: 'Delete the description of a resource type and keep its resources',
     description:
-      'They need no primary key any more. The request returns `limit_exceeded` if more than 2,000 have one.',
+      'Afterwards the resources no longer need a primary key. The request returns `limit_exceeded` if more than 2,000 resources have a primary key.',
     ...WRITE,
     needs: 'write operator',
     answers: { 204: null },
@@ -113,7 +118,7 @@ export const RESOURCE_ROUTES = {
     id: 'addResource',
     summary: 'Add a resource',
     description:
-      '`Location` has its URL. The namespace must be a leaf (`invalid_parent`), and contain neither the id nor the primary key (`already_exists`).',
+      'The header `Location` contains the URL of the new resource. The request returns `invalid_parent` if the namespace is not a leaf, and `already_exists` if the namespace already contains the id or the primary key.',
     ...WRITE,
     query: IN_ONE,
     body: NewResource,
@@ -129,7 +134,7 @@ export const RESOURCE_ROUTES = {
     id: 'listResources',
     summary: 'Resources of a type in a namespace and the namespaces below it',
     description:
-      'They are sorted by namespace and key. Each appears once, unless it is moved or renamed between two pages: then it may appear twice or not at all.',
+      'The resources are sorted by namespace and key. Each resource appears once, unless it is moved or renamed between two pages: then it may appear twice or not at all.',
     ...READ,
     query: { ns: SUBTREE, template, ...PAGING, ...FRESHNESS },
     answers: { 200: ResourceList },
@@ -150,7 +155,7 @@ export const RESOURCE_ROUTES = {
   'PATCH /resources/{type}/{id}': {
     id: 'mergeResource',
     summary: 'Merge properties into a resource, in one namespace or in all that contain it',
-    description: 'The answer has the same form as that of a read.',
+    description: 'The answer has the same form as the answer of `GET` on this path.',
     ...WRITE,
     params: withId,
     query: IN_ONE_OR_ALL,
@@ -163,7 +168,7 @@ export const RESOURCE_ROUTES = {
     id: 'replaceResources',
     summary: 'Replace all resources of a type in a namespace',
     description:
-      'Given ids are kept. At most 4,000 resources may be added, changed and deleted together.',
+      'Resources that have an id in the request keep that id. One request may add, change and delete at most 4,000 resources in total.',
     ...WRITE,
     query: IN_ONE,
     body: ReplaceBody,
@@ -179,7 +184,7 @@ export const RESOURCE_ROUTES = {
     id: 'batchResources',
     summary: 'Add, update and delete up to 4,000 resources in one transaction',
     description:
-      'An operation can change the result of an earlier one. A change of a primary key counts as two operations.',
+      'An operation can change the result of an earlier operation. A change of a primary key counts as two operations.',
     ...WRITE,
     query: { template },
     body: BatchBody,
@@ -194,7 +199,7 @@ export const RESOURCE_ROUTES = {
     id: 'checkResources',
     summary: 'List the operations that a batch would reject, without writing',
     description:
-      'The node skips a rejected operation and checks the next one. The right to read any namespace is enough; a missing right to write is the problem of an operation. A batch that is too large as a whole gets `limit_exceeded`.',
+      'The node skips a rejected operation and checks the next one. The caller only needs the right to read some namespace. If the caller lacks the right to write, this is reported as a problem of the affected operation. A batch that is too large as a whole gets `limit_exceeded`.',
     ...READ,
     body: BatchBody,
     answers: { 200: BatchCheck },
@@ -219,20 +224,20 @@ export const RESOURCE_ROUTES = {
   'POST /resources/{type}/copy': {
     id: 'copyResources',
     summary: 'Copy resources to another namespace; the copies get new ids',
-    description: 'Like a move, it copies all or nothing.',
+    description: 'As with a move, the node copies either all resources or none.',
     ...TRANSFER,
     example: { path: collect, body: { from: ns, to: 'pool', ids: ['c-1'] } },
   },
   'GET /search': {
     id: 'searchResources',
     summary: 'Search resources by the values of their properties',
-    description: `Send \`q\`, or \`key\` with \`value\`; [conditions](../use/namespaces.md#search) in \`where\` go beside them or in their place.
+    description: `Send \`q\`, or \`key\` with \`value\`; [conditions](../use/namespaces.md#search) in \`where\` can be combined with these parameters, or used alone.
 
-All searches return hits in the same fixed order, on every node and after a restart. So a \`cursor\` stays valid, and a resource that matches all the time appears once, whatever is added, renamed or deleted in between. A page may be shorter than \`limit\` although \`next\` is not null.
+All searches return hits in the same fixed order, on every node and after a restart. So a \`cursor\` stays valid, and a resource that matches throughout the search appears once, whatever is added, renamed or deleted in between. A page may be shorter than \`limit\` although \`next\` is not null.
 
 An invalid expression or condition returns \`invalid_argument\`. More than 16 conditions, an expression of more than 512 characters or 1,000 instructions, a value of more than 4,096 characters, and a search of more than ten seconds return \`limit_exceeded\`. \`unavailable\` means that too many long searches are waiting, or that the node is indexing many changes, such as after a start.
 
-An expression skips values that are too long for it: those with more characters than a million divided by its number of instructions.`,
+A regular expression skips values that are too long for it. The maximum length in characters is one million divided by the number of instructions of the compiled expression.`,
     needs: 'read namespaces',
     query: {
       type: Optional.String({ minLength: 1, description: 'Default: all types.' }),
@@ -262,7 +267,7 @@ An expression skips values that are too long for it: those with more characters 
   'GET /agent-rules': {
     id: 'listAgentRules',
     summary: 'The resources of the type agent-rule in the namespaces of a machine',
-    description: `These are the [rules for the agent](../use/agent.md#rules-for-a-fleet) of the machine \`hostname\`. More than 256 return \`limit_exceeded\`. The caller needs \`read\` on all its leaves, or \`write\` on the service \`infra.machine\`. Leaves that are not its [home](access.md#machines) are listed in \`guests\`.`,
+    description: `These are the [rules for the agent](../use/agent.md#rules-for-a-fleet) of the machine \`hostname\`. If there are more than 256 rules, the request returns \`limit_exceeded\`. The caller needs \`read\` on all leaves of the machine, or \`write\` on the service \`infra.machine\`. Leaves that contain the machine but do not [decide for it](access.md#machines) are listed in \`guests\`.`,
     needs: 'read namespaces',
     orIn: ['services'],
     query: {

@@ -25,11 +25,12 @@ const withKind = { ...params, kind: Type.Enum([...SENTINEL_RULE_KINDS]) }
 
 const search = Optional.String({
   maxLength: 1_024,
-  description: 'Words, in any letter case. Each must be a part of the name of the resource.',
+  description:
+    'Search words, in any letter case. The name of the resource must contain every word.',
 })
 
 function limitOf(usual: string, max: string): TOptional<TInteger> {
-  const description = `How many resources: by default ${usual}, and at most ${max}.`
+  const description = `The maximum number of resources: by default ${usual}, and at most ${max}.`
   return Optional.Integer({ minimum: 1, description })
 }
 
@@ -56,13 +57,13 @@ const flow = { ...shop, kind: 'flow' }
 export const SENTINEL_ROUTES = {
   'GET /sentinel/apps': {
     id: 'listSentinelApps',
-    summary: "Sentinel's applications that have machines or rules, by name",
+    summary: 'Sentinel applications that have machines or rules, by name',
     needs: 'read sentinel',
     query: {
       search: Optional.String({
         maxLength: 512,
         description:
-          'Words, in any letter case. Each must be a part of the name of the application, or of `IP:PORT` or the host name of one machine.',
+          'Search words, in any letter case. Every word must occur in the name of the application, or in the `IP:PORT` or host name of one of its machines.',
       }),
       ...PAGING,
     },
@@ -84,7 +85,7 @@ export const SENTINEL_ROUTES = {
     id: 'adoptSentinelRules',
     summary: 'Store the rules of a running machine',
     description:
-      'The request returns `instance_not_found` without such a healthy machine, `invalid_argument` if the nodes may not call it, and `unavailable` if it does not answer.',
+      'The request returns `instance_not_found` if there is no matching healthy machine, `invalid_argument` if the nodes may not call the machine, and `unavailable` if the machine does not answer.',
     needs: 'write sentinel',
     params,
     body: SentinelAdoptBody,
@@ -96,7 +97,7 @@ export const SENTINEL_ROUTES = {
     id: 'removeSentinelMachine',
     summary: 'Remove a machine from the list of an application',
     description:
-      '`machine` is `IP:PORT`. A machine that still runs returns with its next heartbeat. `removed` is empty if the application has no such machine.',
+      '`machine` is `IP:PORT`. A machine that is still running reappears with its next heartbeat. `removed` is empty if the application has no such machine.',
     needs: 'write sentinel',
     params: { ...params, machine: Name },
     answers: { 200: SentinelRemoval },
@@ -115,7 +116,7 @@ export const SENTINEL_ROUTES = {
     id: 'listSentinelResources',
     summary: 'The resources that the machines of an application know, by name',
     description:
-      'These are the [resources](sentinel.md#resources-and-metrics) that the healthy machines have used since their start. An application without machines has none.',
+      'These are the [resources](sentinel.md#resources-and-metrics) that the healthy machines have used since their start. For an application without machines, the list is empty.',
     needs: 'read sentinel',
     params,
     query: { search, limit: limitOf('1,000', '10,000') },
@@ -133,9 +134,9 @@ export const SENTINEL_ROUTES = {
   },
   'GET /sentinel/apps/{app}/metrics/history': {
     id: 'getSentinelHistory',
-    summary: 'The calls of an application in up to 31 days, with the changes of its rules',
+    summary: 'The calls of an application over up to 31 days, with the changes of its rules',
     description:
-      'The node reads [what fetchers have stored](sentinel.md#charts-of-an-hour-a-day-and-a-week). If that takes more than a few seconds, the answer has `incomplete`: ask again.',
+      'The node reads [what fetchers have stored](sentinel.md#charts-of-an-hour-a-day-and-a-week). If that takes more than a few seconds, the answer has `incomplete`; repeat the request to get the rest.',
     needs: 'read sentinel',
     params,
     query: {
@@ -153,7 +154,7 @@ export const SENTINEL_ROUTES = {
     id: 'putSentinelRules',
     summary: 'Replace the rules of one kind, on all machines of the application',
     description:
-      'The application needs no machines. The answer has the [rules](sentinel.md#rules) as stored, and equal rules keep their revision. An invalid rule returns `invalid_argument` with its `index`, from 0, and its `field`.',
+      'The application does not need to have machines. The answer contains the [rules](sentinel.md#rules) as stored. If the new rules equal the stored rules, the revision does not change. An invalid rule returns `invalid_argument` with its `index`, from 0, and its `field`.',
     ...WRITE_RULES,
     body: SentinelRulesBody,
     errors: ['revision_conflict'],
@@ -162,7 +163,7 @@ export const SENTINEL_ROUTES = {
   'GET /sentinel/apps/{app}/rules/{kind}': {
     id: 'getSentinelRules',
     summary: 'The stored rules of one kind',
-    description: 'If none are stored, `revision` is 0 and the list is empty.',
+    description: 'If no rules are stored, `revision` is 0 and the list is empty.',
     needs: 'read sentinel',
     params: withKind,
     query: FRESHNESS,
@@ -171,8 +172,8 @@ export const SENTINEL_ROUTES = {
   },
   'DELETE /sentinel/apps/{app}/rules/{kind}': {
     id: 'deleteSentinelRules',
-    summary: 'Stop managing one kind of rules; machines keep those that they have',
-    description: 'The answer has the revision 0 and no rules, also if none were stored.',
+    summary: 'Stop managing one kind of rules; machines keep their current rules',
+    description: 'The answer has the revision 0 and no rules, even if no rules were stored.',
     ...WRITE_RULES,
     query: { ifRevision: SentinelRulesBody.properties.ifRevision },
     errors: ['revision_conflict'],
@@ -191,7 +192,7 @@ export const SENTINEL_ROUTES = {
     id: 'rollBackSentinelRules',
     summary: 'Return to an earlier version of the rules of one kind',
     description:
-      'Stores a version of the history again, or repeats its removal. `key_not_found` means that the history lacks the version.',
+      'Stores a version from the history as the current rules. If that version is a removal, the stored rules are removed. `key_not_found` means that the version is not in the history.',
     ...WRITE_RULES,
     body: SentinelRollbackBody,
     errors: ['key_not_found', 'revision_conflict'],

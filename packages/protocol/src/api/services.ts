@@ -31,8 +31,8 @@ export const SERVICE_ROUTES = {
   'GET /services': {
     id: 'listServices',
     summary: 'Services that have instances, by env and name',
-    description: `\`prefix\` selects by the start of the name. No service appears twice, but one that is added or removed between two pages may be missing.
-With \`zone\`, \`status\`, \`tag\`, \`version\` or metadata, it lists the services with an instance that matches all of them, and counts only those instances.`,
+    description: `\`prefix\` selects the services whose names start with it. No service appears twice, but a service that is added or removed between two pages may be missing.
+With \`zone\`, \`status\`, \`tag\`, \`version\` or metadata, the answer lists the services with an instance that matches all of them, and counts only those instances.`,
     needs: 'read services',
     query: withMetadata({
       env: Optional.String({ minLength: 1, description: '`*` for all envs.' }),
@@ -50,7 +50,7 @@ With \`zone\`, \`status\`, \`tag\`, \`version\` or metadata, it lists the servic
   'GET /services/{service}': {
     id: 'getService',
     summary: 'One service with its instances, at once or when it changes',
-    description: `An instance must match all filters: \`zone\`, \`status\` (the effective one), \`tag\`, \`version\` and its metadata. Apart from \`near\`, the order of the instances is undefined.
+    description: `An instance must match all filters: \`zone\`, \`status\` (the effective status), \`tag\`, \`version\` and its metadata. The order of the instances is undefined, except that \`near\` puts the instances of one zone first.
 The headers \`ETag\` and \`X-Rollcall-Token\` identify the same state as \`token\`. With \`If-None-Match\`, an unchanged service returns 304. The header \`X-Rollcall-Incomplete\` means that the node may lack live instances.
 
 A service returns an empty list for two hours after its last instance has ended. Then it returns \`service_not_found\`, which lists other envs with a service of this name.`,
@@ -74,7 +74,7 @@ A service returns an empty list for two hours after its last instance has ended.
     id: 'setProtection',
     summary: 'End, forbid or allow the protection of expired instances of a service',
     description:
-      '`end` removes the kept instances, `forbid` also disables protection for this service, and `allow` enables it again.',
+      '`end` removes the expired instances that protection keeps. `forbid` removes them and also disables protection for this service. `allow` enables protection again.',
     needs: 'write services',
     params,
     query: { env },
@@ -107,8 +107,8 @@ A service returns an empty list for two hours after its last instance has ended.
   'GET /services/{service}/overdue': {
     id: 'listOverdueInstances',
     summary: 'The instances of a service that are listed, although their heartbeats have stopped',
-    description: `A heartbeat is overdue after half the ttl and a second, or three quarters for the first TTL check of a client of Consul. A client that is known to renew more slowly gets more time, up to 90 % of the ttl.
-The node asks the nodes that receive the heartbeats. It omits instances that need no heartbeats, those of other zones, and those that protection keeps. An overdue heartbeat is no change of the service.`,
+    description: `A heartbeat is overdue after half the ttl plus one second, or after three quarters of the ttl for the first TTL check of a Consul client. A client that is known to renew more slowly gets more time, up to 90 % of the ttl.
+The node queries the nodes that receive the heartbeats. The answer omits instances that need no heartbeats, instances of other zones, and instances that protection keeps. An overdue heartbeat does not count as a change of the service.`,
     needs: 'read services',
     params,
     query: { env },
@@ -117,9 +117,9 @@ The node asks the nodes that receive the heartbeats. It omits instances that nee
   },
   'GET /services/{service}/timeline': {
     id: 'getServiceTimeline',
-    summary: 'Explain why a service was short of instances, also before a restart',
+    summary: 'Explain why a service was short of instances, even before a restart',
     description:
-      'Send either `at` or `since`; the `at` of the answer is the worst moment, at which the number of instances that were up had fallen furthest. Each node answers from its own record, which `limits.timelineKeepMs` and `limits.timelineMaxBytes` limit.',
+      'Send either `at` or `since`. In the answer, `at` is the worst moment: the moment at which the number of instances that were up had dropped the most. Each node answers from its own timeline, which is limited by `limits.timelineKeepMs` and `limits.timelineMaxBytes`.',
     needs: 'read services',
     params,
     query: {
@@ -135,9 +135,9 @@ The node asks the nodes that receive the heartbeats. It omits instances that nee
   'GET /services/{service}/consumers': {
     id: 'listConsumers',
     summary: 'Who watches a service, or has looked it up in the last day',
-    description: `The node asks all nodes of its cluster, and names those that do not answer. The service need not exist.
+    description: `The node asks all nodes of its cluster, and names the nodes that do not answer. The service need not exist.
 
-A client of any HTTP protocol names its own service with the header \`X-Rollcall-Consumer: NAME\` or \`NAME@ENV\`, several with commas, in up to 512 characters. Names may be percent-encoded. With the value \`(none)\`, its reads do not count.`,
+A client of any HTTP protocol can name its own service with the header \`X-Rollcall-Consumer: NAME\` or \`NAME@ENV\`. The header may list several services, separated by commas, in up to 512 characters. Names may be percent-encoded. If the value is \`(none)\`, the client's reads are not counted.`,
     needs: 'write services',
     params,
     query: { env, limit: CallersLimit },
@@ -155,7 +155,7 @@ A client of any HTTP protocol names its own service with the header \`X-Rollcall
   },
   'GET /prometheus/targets': {
     id: 'listPrometheusTargets',
-    summary: 'Instances or machines as targets for http_sd of Prometheus',
+    summary: 'Instances or machines as targets for the http_sd discovery of Prometheus',
     description: 'The node returns `unavailable` rather than a list that may be incomplete.',
     needs: 'read services',
     query: withMetadata({
@@ -163,19 +163,25 @@ A client of any HTTP protocol names its own service with the header \`X-Rollcall
       port: Optional.Integer({
         minimum: 1,
         maximum: PORT_MAX,
-        description: 'The port to scrape. Required for machines; replaces that of an instance.',
+        description:
+          'The port to scrape. Required for machines; for an instance, it replaces the registered port.',
       }),
-      service: several(Name, 'Repeat it for up to 256 services.'),
+      service: several(Name, 'Only this service. Repeat the parameter for up to 256 services.'),
       prefix,
       env: Type.Optional(
         Type.Union([Type.Literal('*'), Name], { description: '`*` for all envs.' }),
       ),
       zone: FILTERS.zone,
-      status: several(InstanceStatus, 'Repeat it to accept several. Default: all.'),
+      status: several(
+        InstanceStatus,
+        'Only instances with this status. Repeat the parameter to accept several statuses. Default: all.',
+      ),
       tag: FILTERS.tag,
       version: FILTERS.version,
       ns: Optional.String('The path of the namespace; empty for the root.'),
-      catalog: Optional.Boolean('false: omits all that comes from namespaces.'),
+      catalog: Optional.Boolean(
+        'false: do not use the catalog. The list then has no namespaces, no properties of machines, and no machines that lack an agent.',
+      ),
     }),
     answers: { 200: Type.Array(TargetGroup) },
     errors: ['namespace_not_found', 'unavailable'],

@@ -16,7 +16,7 @@ export const SubtreeChange = Type.Object({
   type: Optional.String(),
   id: Optional.String(),
   key: Optional.String('The primary key, if the type has one.'),
-  detail: Optional.String('What differs, or why it is skipped.'),
+  detail: Optional.String('What differs, or why the object is skipped.'),
 })
 export type SubtreeChange = Static<typeof SubtreeChange>
 
@@ -29,9 +29,11 @@ const SubtreeReport = Type.Object(
       skipped: Type.Integer(),
       unchanged: Type.Integer(),
     }),
-    changes: Type.Array(SubtreeChange, { description: 'The first 1,000 of each action.' }),
+    changes: Type.Array(SubtreeChange, { description: 'The first 1,000 changes for each action.' }),
   },
-  { description: 'Only with `ns`, also in a dry run.' },
+  {
+    description: 'The changes in the restored subtree. Only with `ns`; a dry run returns them too.',
+  },
 )
 
 const Deleted = Type.Object(
@@ -41,27 +43,31 @@ const Deleted = Type.Object(
   >,
   {
     description:
-      'What the restore would delete; only in a dry run of the whole catalog. `versions` are those of the history, and `candidates` hold or await a lock or a lead.',
+      'What the restore would delete; only in a dry run of the whole catalog. `versions` counts the versions in the history. `candidates` counts the lock owners and election candidates, including those that wait in a queue.',
   },
 )
 
 const ConsulServices = Type.Object(
   {
-    kept: Field.Integer('Those of the registry, which stay as they are.'),
-    restored: Field.Integer('Those that only the backup has, and that are added.'),
-    skipped: Field.Integer('Those that only the backup has, and that are left out.'),
+    kept: Field.Integer('The number of registrations in the registry, which stay unchanged.'),
+    restored: Field.Integer(
+      'The number of registrations that exist only in the backup, and are added.',
+    ),
+    skipped: Field.Integer(
+      'The number of registrations that exist only in the backup, and are skipped.',
+    ),
   },
   { description: "Registrations of Consul's agent API. Absent for a subtree." },
 )
 
 const Generation = Field.Integer(
-  'The number of the active content, which increases with every restore.',
+  "The generation of the catalog's current content, which increases with every restore.",
 )
 
 export const RestoreAnswer = Type.Object({
   generation: Generation,
   revision: Field.Integer(
-    'Greater than every earlier revision, of this registry and of the backup.',
+    'The revision after the restore. It is greater than every earlier revision, of this registry and of the backup.',
   ),
   count: Field.Integer('Number of keys in the backup.'),
   replacedWrites: Field.Integer(
@@ -69,7 +75,7 @@ export const RestoreAnswer = Type.Object({
   ),
   tookMs: Type.Integer(),
   isEmptyOverData: Optional.Boolean(
-    'True if the backup [has no data](../operate/recovery.md#after-a-loss-of-data), and the restore deletes some.',
+    'True if the backup [has no data](../operate/recovery.md#after-a-loss-of-data), and the restore deletes existing data.',
   ),
   isStale: Optional.Boolean('True if the backup was taken without a majority.'),
   deleted: Type.Optional(Deleted),
@@ -83,13 +89,13 @@ const RESTORE_STATES = ['idle', 'verifying', 'writing', 'flipping', 'cleaning'] 
 export const RestoreStatus = Type.Object({
   state: Type.Enum([...RESTORE_STATES], {
     description:
-      '`verifying`: receives and checks the file. `writing`: writes the new content. `flipping`: activates it. `cleaning`: reads it, and deletes the old content.',
+      '`verifying`: the node is receiving and checking the file. `writing`: it is writing the new content. `flipping`: it is activating the new content. `cleaning`: it is loading the new content and deleting the old content.',
   }),
   generation: Generation,
   progress: nullable(Type.Number(), 'Progress of this state, 0 to 1; null if unknown.'),
   error: Optional.Object(
     { code: Type.String(), detail: Type.String() },
-    'Why the last restore failed, which then changed nothing.',
+    'Why the last restore failed. The failed restore changed nothing.',
   ),
 })
 export type RestoreStatus = Static<typeof RestoreStatus>

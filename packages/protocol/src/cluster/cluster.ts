@@ -13,14 +13,16 @@ export const ZoneView = Type.Object({
   zone: Type.String(),
   state: Type.Enum(['connecting', 'waiting_for_upgrade', 'reachable', 'unreachable', 'expired'], {
     description:
-      'waiting_for_upgrade: a node of the own zone cannot link zones. unreachable: its instances are marked. expired: they are hidden.',
+      "`waiting_for_upgrade`: a node in this node's own zone runs a release that cannot link zones. `unreachable`: the instances of the other zone are marked as unreachable. `expired`: those instances are hidden.",
   }),
   reachable: Type.Boolean(),
   lagMs: nullable(Type.Integer(), {
     description:
-      'This node has all changes of the zone that are older than this, which is up to 3,000 in normal operation; null before the first copy.',
+      'The replication lag in milliseconds: this node has all changes of the zone that are older than this. Up to 3,000 in normal operation; null before the first copy.',
   }),
-  instances: Field.Integer('Its instances that this node shows, without its nodes.'),
+  instances: Field.Integer(
+    "The number of the zone's instances that this node shows, not counting the zone's nodes.",
+  ),
   services: Field.Array(Type.String(), 'The services that this node copies; `*` matches any text.'),
   via: nullable(Type.String(), {
     description: 'The node that sends the changes: a peer, or `ZONE/NODE` in the other zone.',
@@ -42,13 +44,13 @@ const ETCD_MEMBER_STATES = ['running', 'failed', 'unknown'] as const
 /** A member of the etcd that stores the catalog. */
 export const EtcdMemberView = Type.Object({
   memberId: Field.String('Hexadecimal, as in etcdctl.'),
-  name: Field.String('Empty for a member that has never started.'),
+  name: Field.String('The name of the member. Empty for a member that has never started.'),
   role: Type.Enum([...ETCD_ROLES], {
-    description: 'As the queried member sees it; a learner has no vote yet.',
+    description: 'The role, as the queried member sees it. A learner has no vote yet.',
   }),
   state: Optional.Enum([...ETCD_MEMBER_STATES], {
     description:
-      'failed: it has not answered this node for a few seconds. unknown: it has never answered at the address that it advertises, which is not in `--etcd` and may belong to another network.',
+      '`failed`: the member has not answered this node for a few seconds. `unknown`: the member has never answered at its advertised address, which is not in `--etcd` and may belong to another network.',
   }),
 })
 export type EtcdMemberView = Static<typeof EtcdMemberView>
@@ -60,20 +62,23 @@ const FOUNDING_STATES = ['undecided', 'never', 'possible', 'claimed'] as const
 export const OwnMemberView = Type.Object({
   state: Type.Enum([...OWN_MEMBER_STATES], {
     description:
-      'empty: it has no data, and waits to join or found a cluster. starting: it does not answer yet, for example without a majority.',
+      '`empty`: the member has no data, and is waiting to join or found a cluster. `starting`: the member does not answer yet, for example because there is no majority.',
   }),
-  reason: Optional.String('Why it does not run, and what to do.'),
-  url: Field.String('At which other members reach it.'),
+  reason: Optional.String('Why the member is not running, and what to do.'),
+  url: Field.String('The URL at which other members reach this member.'),
   memberId: Optional.String('Hexadecimal, as in etcdctl.'),
   revision: Optional.Integer(
-    'The revision up to which it has all writes. Also known without a majority.',
+    'The revision up to which the member has all writes. It is known even without a majority.',
   ),
-  recoveredAt: Optional.Integer('Epoch milliseconds; the last recovery that its data includes.'),
+  recoveredAt: Optional.Integer(
+    "The time of the last recovery that the member's data includes, in epoch milliseconds.",
+  ),
   founding: Optional.Enum([...FOUNDING_STATES], {
-    description: 'Only while it is empty: whether its node may found a cluster, or is about to.',
+    description:
+      'Only while the member is `empty`: whether its node may found a cluster, or is about to found one.',
   }),
   hasOwnCatalog: Optional.Boolean(
-    'Only while it is empty: its node has a catalog from running alone.',
+    'Only while the member is `empty`: whether its node has a catalog from the time when it ran alone.',
   ),
 })
 export type OwnMemberView = Static<typeof OwnMemberView>
@@ -97,14 +102,18 @@ export const CatalogView = Type.Object({
   dbBytes: Type.Integer(),
   quotaBytes: nullable(Type.Integer(), {
     description:
-      'The limit of `dbBytes`, the size on disk; null if only the disk limits it, or if etcd does not report it (before 3.6).',
+      'The maximum for `dbBytes`, which is the size of the catalog on disk. Null if only the disk limits it, or if etcd does not report it (before 3.6).',
   }),
   clusterToken: Optional.String('Identifies the cluster of nodes that stores the catalog.'),
   foundedAt: Optional.Integer('Epoch milliseconds; when that cluster was founded.'),
-  member: Optional.Object(OwnMemberView.properties, 'Only with `--raft`: that of this node.'),
-  etcdVersion: Optional.String('Only with etcd: that of the queried member.'),
+  member: Optional.Object(
+    OwnMemberView.properties,
+    'Only with `--raft`: the catalog member that this node runs.',
+  ),
+  etcdVersion: Optional.String('Only with etcd: the etcd version of the queried member.'),
   etcdMembers: Optional.Array(EtcdMemberView, {
-    description: 'Only with etcd. Absent, like `etcdVersion`, if its user may not read the status.',
+    description:
+      "Only with etcd: its members. Absent, like `etcdVersion`, if the node's etcd user may not read the status.",
   }),
 })
 export type CatalogView = Static<typeof CatalogView>
@@ -112,10 +121,10 @@ export type CatalogView = Static<typeof CatalogView>
 /** The etcd member of a node that was started with `--raft`. */
 export const CatalogMember = Type.Object({
   memberId: Field.String('Hexadecimal, as in etcdctl.'),
-  raft: Field.String('At which other members reach it, `host:port`.'),
+  raft: Field.String('The address at which other members reach this member, as `host:port`.'),
   role: Type.Enum([...ETCD_ROLES], { description: 'A learner has no vote yet.' }),
   state: Type.Enum([...ETCD_MEMBER_STATES], {
-    description: 'failed: it no longer answers the node that was asked.',
+    description: '`failed`: the member no longer answers the node that was asked.',
   }),
 })
 export type CatalogMember = Static<typeof CatalogMember>
@@ -129,7 +138,9 @@ export const Cluster = Type.Object({
   version: Type.String(),
   env: Field.String('The default env of requests to this node.'),
   zone: Type.String(),
-  incarnation: Field.Integer('Grows with every start of this node, and after every long stall.'),
+  incarnation: Field.Integer(
+    'Increases with every start of this node, and after every long stall.',
+  ),
   startedAt: Field.Integer('Epoch milliseconds; start of the process.'),
   instances: Type.Object({
     ready: Field.Boolean('Whether this node answers requests about instances.'),
@@ -144,7 +155,7 @@ export const Cluster = Type.Object({
       'Number of nodes that were stopped, and still have a vote in the catalog.',
     ),
     minority: Field.Boolean(
-      'Whether fewer than half of the members are reachable, not counting stopped ones. The node then removes no instances for two hours, and protects services with the reason `isolated`.',
+      'Whether fewer than half of the members are reachable, not counting stopped members. The node then removes no instances for two hours, and protects services with the reason `isolated`.',
     ),
     protected: Field.Boolean('Whether protection keeps instances whose deadline has passed.'),
     records: Field.Integer('Number of records, including tombstones.'),
@@ -160,7 +171,7 @@ const MEMBER_STATES = ['alive', 'lost', 'removed'] as const
 export const Member = Type.Object({
   id: Type.String(),
   http: Field.String(
-    'Its address for clients, `http://host:port` or `https://host:port`; empty if this node does not know it.',
+    "The member's address for clients, `http://host:port` or `https://host:port`; empty if this node does not know it.",
   ),
   zone: Type.String(),
   incarnation: Field.Integer('The last known incarnation; 0 if unknown.'),
@@ -180,17 +191,19 @@ export const Member = Type.Object({
       replacedBy: Optional.String(
         'Only for a lost member whose address now leads to another node: the id of that node. Such a member does not count towards the majority.',
       ),
-      lastHeardMs: unlessUnknown('Milliseconds since its last heartbeat; null if there was none.'),
-      outbox: Field.Integer('Number of records that are still to be sent to it.'),
+      lastHeardMs: unlessUnknown(
+        "Milliseconds since the member's last heartbeat; null if there was none.",
+      ),
+      outbox: Field.Integer('Number of records that are still to be sent to the member.'),
       lag: Field.Integer(
-        'Age of the oldest of these records in milliseconds; 0 if there are none. For a lost node: the time since its last heartbeat.',
+        'Age of the oldest record in `outbox`, in milliseconds; 0 if there are none. For a lost node: the time since its last heartbeat.',
       ),
       digestEqual: nullable(Type.Boolean(), {
         description:
-          'Whether its last digest equals that of this node; null if it has not sent one, or is not alive. Short differences are normal under load.',
+          "Whether the member's last digest equals this node's digest; null if the member has not sent a digest, or is not alive. Short differences are normal under load.",
       }),
       clockOffsetMs: unlessUnknown(
-        'Milliseconds by which its wall clock is ahead of that of this node; null if unknown.',
+        "Milliseconds by which the member's wall clock is ahead of this node's clock; null if unknown.",
       ),
     }),
     catalog: nullable(CatalogMember, 'Null for a node without `--raft`.'),
@@ -220,10 +233,10 @@ export const ClusterLeader = Type.Object({
   }),
   memberId: nullable(Type.String(), {
     description:
-      "The engine's id of the leader; null on a single node, and if the user of etcd may not read its status.",
+      "The leader's member id in the engine. Null on a single node, and if the node's etcd user may not read the status.",
   }),
   self: Field.Boolean('Whether this is the node that answers.'),
-  term: Field.Integer('0 on a single node, which elects no leader.'),
+  term: Field.Integer('The Raft term; 0 on a single node, which elects no leader.'),
 })
 export type ClusterLeader = Static<typeof ClusterLeader>
 

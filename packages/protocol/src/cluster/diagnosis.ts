@@ -43,7 +43,7 @@ export type Risk = Static<typeof Risk>
 
 export const Diagnosis = Type.Object({
   node: Field.String('The node that answers.'),
-  nowMs: Field.Integer('Its wall clock, in epoch milliseconds.'),
+  nowMs: Field.Integer("The node's wall clock, in epoch milliseconds."),
   checks: Field.Array(Check, 'The completed checks. A node omits checks that do not apply to it.'),
   risks: Type.Array(Risk),
 })

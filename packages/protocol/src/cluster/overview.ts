@@ -120,6 +120,6 @@ export interface CatalogEvent {
 
 export const FoundInstances = Type.Object({
   instances: Type.Array(Instance),
-  more: Optional.Boolean('With `hostname`: whether it has further instances.'),
+  more: Optional.Boolean('With `hostname`: whether the machine has more instances.'),
 })
 export type FoundInstances = Static<typeof FoundInstances>

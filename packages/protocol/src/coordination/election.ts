@@ -11,7 +11,7 @@ import { closedObject, Field, nullable, pageOf } from '../schemas.ts'
 const Candidate = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 const Token = Type.Integer({
   ...Revision,
-  description: 'The fencing token. Each leader has a greater one than all leaders before.',
+  description: 'The fencing token. Each leader has a greater token than all earlier leaders.',
 })
 const Value = Field.String(
   'What the leader publishes, such as its address. Up to 1 MiB, in base64.',
@@ -19,7 +19,11 @@ const Value = Field.String(
 
 export const CampaignBody = closedObject({
   candidate: Candidate,
-  lease: Type.Integer({ ...LeaseId, description: 'The candidate leaves with this lease.' }),
+  lease: Type.Integer({
+    ...LeaseId,
+    description:
+      "The candidate's lease. When the lease expires or is revoked, the candidate leaves the election.",
+  }),
   valueBase64: Type.Optional(Value),
 })
 
@@ -27,7 +31,7 @@ const LEADER = {
   candidate: Type.String(),
   token: Token,
   lease: Type.Integer(),
-  since: Field.Integer('When it joined the election.'),
+  since: Field.Integer('When the leader joined the election.'),
 }
 
 export const Leader = Type.Object({ ...LEADER, valueBase64: Value })
@@ -57,14 +61,16 @@ export const ElectionView = Type.Object({
   queue: Type.Array(Type.Object({ candidate: Type.String(), token: Token }), {
     description: 'All candidates in their order, the leader first.',
   }),
-  revision: Field.Integer('Changes with the leader and with its value. 0: no candidate.'),
+  revision: Field.Integer(
+    'Changes whenever the leader or its value changes; 0 if there is no candidate.',
+  ),
 })
 export type ElectionView = Static<typeof ElectionView>
 
 export const ElectionSummary = Type.Object({
   name: Type.String(),
   leader: Type.Object(LEADER),
-  candidates: Field.Integer('Their number, with the leader.'),
+  candidates: Field.Integer('The number of candidates, including the leader.'),
 })
 export type ElectionSummary = Static<typeof ElectionSummary>
 

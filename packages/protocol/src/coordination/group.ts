@@ -26,7 +26,7 @@ export const ShardSource = Type.Union(
   {
     title: 'source',
     description:
-      'What the shards are. `count`: those named `0` to `count - 1`. `shards`: a list. `service`: one for each live instance. `machines`: one for each machine below a namespace that is neither dead nor offline. `sentinel`: one for each live machine of a Sentinel application, or of all with `*`.',
+      'Where the shards come from. `count`: shards named `0` to `count - 1`. `shards`: an explicit list. `service`: one shard for each live instance of the service. `machines`: one shard for each machine below this namespace, except dead and offline machines. `sentinel`: one shard for each live machine of a Sentinel application, or of all applications with `*`.',
   },
 )
 export type ShardSource = Static<typeof ShardSource>
@@ -39,12 +39,12 @@ const Elastic = closedObject(
     cooldownMs: Optional.Integer({
       minimum: 0,
       description:
-        'How long fewer members must have been enough before the desired number falls. Default 300,000, at most a day.',
+        'How long a smaller number of members must have been sufficient before `desiredMembers` decreases. Default 300,000, at most a day.',
     }),
   },
   {
     description:
-      'The [rules](coordination.md#elastic-groups) for `desiredMembers`, which an autoscaler can follow. The number rises at once.',
+      'The [rules](coordination.md#elastic-groups) for `desiredMembers`, which an autoscaler can follow. An increase takes effect immediately.',
   },
 )
 
@@ -53,7 +53,7 @@ const SETTINGS = {
   affinity: Optional.String({
     minLength: 1,
     description:
-      'The name of a label. Shards with a label go only to members whose label of this name has the same value. The label of an instance is its metadata with this name, or its zone for `zone`; that of a machine is its property.',
+      "The name of a label. Shards with a label go only to members whose label of this name has the same value. If the shard is an instance, its label is the metadata value with this name, or the instance's zone if the name is `zone`. If the shard is a machine, its label is the property with this name.",
   }),
   debounceMs: Optional.Integer({
     minimum: 0,
@@ -76,21 +76,26 @@ const MEMBER_STATES = ['active', 'draining', 'disabled'] as const
 const MEMBER_SETTINGS = {
   weight: Optional.Integer({
     minimum: 1,
-    description: 'Its part of the shards. Default 1, up to 1,000.',
+    description:
+      "The member's share of the shards, relative to the other members. Default 1, up to 1,000.",
   }),
   capacity: Optional.Integer({
     minimum: 0,
-    description: 'The most shards that it takes. Default and limit 1,000.',
+    description:
+      'The maximum number of shards that the member takes. The default and the upper limit are 1,000.',
   }),
   labels: Type.Optional(Type.Record(Type.String(), Type.String())),
   state: Optional.Enum([...MEMBER_STATES], {
     description:
-      '`draining`: hands over its shards, and keeps those that no other member can take. `disabled`: gets no shards.',
+      '`draining`: the member hands over its shards, but keeps any shard that no other member can take. `disabled`: the member gets no shards.',
   }),
 }
 
 export const MemberBody = closedObject({
-  lease: Type.Integer({ ...LeaseId, description: 'The membership ends with this lease.' }),
+  lease: Type.Integer({
+    ...LeaseId,
+    description: "The member's lease. The membership ends when the lease expires or is revoked.",
+  }),
   ...MEMBER_SETTINGS,
 })
 export type MemberBody = Static<typeof MemberBody>
@@ -100,14 +105,17 @@ export type MemberPatch = Static<typeof MemberPatch>
 
 export const Incarnation = Type.Integer({
   ...Revision,
-  description: 'Identifies a membership. A member that joins anew gets another number.',
+  description: 'Identifies a membership. A member that joins again gets a different number.',
 })
 const Token = Type.Integer({
   ...Revision,
-  description: 'The fencing token. Each grant of a shard has a greater one than all before.',
+  description:
+    'The fencing token. Each grant of a shard has a greater token than all earlier grants.',
 })
 export const Received = Field.Like(Revision, 'The last generation that the member has received.')
-const Generation = Field.Integer('The number of a change of the assignments.')
+const Generation = Field.Integer(
+  "A number that increases with each change of the group's assignments.",
+)
 
 export const JoinedMember = Type.Object({
   group: Type.String(),
@@ -120,10 +128,11 @@ export const AssignmentView = Type.Object({
   inc: Incarnation,
   generation: Generation,
   shards: Type.Array(Type.Object({ id: Type.String(), token: Token, payload: Optional.String() }), {
-    description: 'The shards to work on. Stop all others.',
+    description: 'The shards to work on. Stop working on all other shards.',
   }),
   revoking: Type.Array(Type.String(), {
-    description: 'Shards that others get when you have acknowledged this generation.',
+    description:
+      'Revoked shards, which other members get after you have acknowledged this generation.',
   }),
 })
 export type AssignmentView = Static<typeof AssignmentView>
@@ -135,20 +144,24 @@ export const ReportBody = closedObject({
   inc: Incarnation,
   sequence: Type.Integer({
     ...Revision,
-    description: 'Grows with each report. One that arrives after a greater one is ignored.',
+    description:
+      'Must increase with each report. A report is ignored if a report with a greater number has already arrived.',
   }),
   generation: Received,
   stopping: Type.Array(Type.String({ minLength: 1 }), {
     description:
-      'Shards on which the work has not ended yet. All others that were revoked up to `generation` are released.',
+      'The shards on which the member has not stopped working yet. All other shards that were revoked up to `generation` are released.',
   }),
   leaving: Optional.Boolean(
-    'The member starts no more work, gets no more shards, and releases all shards that are not in `stopping`.',
+    'If true, the member starts no more work, gets no more shards, and releases all shards that are not in `stopping`.',
   ),
   returns: Optional.Boolean(
-    'With `leaving`: an active member keeps its shards if the group has a `graceMs`.',
+    'With `leaving`: true if the member will return. An active member then keeps its shards if the group has a `graceMs`.',
   ),
-  failing: Optional.Integer({ minimum: 0, description: 'How many of its shards fail. Default 0.' }),
+  failing: Optional.Integer({
+    minimum: 0,
+    description: "How many of the member's shards are failing. Default 0.",
+  }),
   failures: Optional.Array(
     closedObject({
       shard: Text,
@@ -178,7 +191,7 @@ export const CheckpointBody = closedObject({
 })
 
 export const CheckpointView = Type.Object({
-  token: Field.Integer('The token of the owner that stored it.'),
+  token: Field.Integer('The token of the owner that stored the checkpoint.'),
   dataBase64: Type.String(),
 })
 
@@ -190,9 +203,9 @@ export const GroupMember = Type.Object({
   weight: Type.Integer(),
   capacity: Type.Integer(),
   labels: Type.Record(Type.String(), Type.String()),
-  shards: Field.Integer('How many shards it has.'),
+  shards: Field.Integer('How many shards the member owns.'),
   revoking: Field.Integer('How many shards the member still has to stop.'),
-  failing: Optional.Integer('How many of its shards fail.'),
+  failing: Optional.Integer("How many of the member's shards are failing."),
   leaving: Optional.Boolean('The member is stopping, and gets no more shards.'),
 })
 export type GroupMember = Static<typeof GroupMember>
@@ -260,7 +273,7 @@ export const ShardView = Type.Object({
   token: Type.Optional(Token),
   reason: Optional.Enum([...IDLE_REASONS], { description: 'Why `owner` is null.' }),
   from: Optional.String('The member that still has to stop a moving shard.'),
-  to: Optional.String('The member that waits for it.'),
+  to: Optional.String('The member that is waiting to take over a moving shard.'),
   payload: Optional.String(),
   error: Optional.String('The last error of a failing shard.'),
 })

@@ -11,13 +11,18 @@ import { closedObject, Field, nullable, pageOf } from '../schemas.ts'
 const Owner = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 const Token = Type.Integer({
   ...Revision,
-  description: 'The fencing token. Each grant of a lock has a greater one than all grants before.',
+  description:
+    'The fencing token. Each grant of a lock has a greater token than all earlier grants.',
 })
 const Waiting = Field.Integer('How many owners wait in the queue.')
 
 export const AcquireBody = closedObject({
   owner: Owner,
-  lease: Type.Integer({ ...LeaseId, description: 'The owner loses the lock with this lease.' }),
+  lease: Type.Integer({
+    ...LeaseId,
+    description:
+      "The owner's lease. When the lease expires or is revoked, the owner loses the lock.",
+  }),
 })
 export type AcquireBody = Static<typeof AcquireBody>
 
@@ -63,6 +68,8 @@ export const CheckBody = closedObject({ token: Token })
 
 export const CheckAnswer = Type.Object({
   current: Field.Boolean('Whether the owner with this token holds the lock.'),
-  token: nullable(Token, { description: 'That of the holder, null if free.' }),
+  token: nullable(Token, {
+    description: 'The token of the current holder; null if the lock is free.',
+  }),
 })
 export type CheckAnswer = Static<typeof CheckAnswer>

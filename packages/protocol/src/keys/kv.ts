@@ -17,7 +17,7 @@ export const Revision = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTE
 export const LeaseId = Type.Integer({
   minimum: 1,
   maximum: Number.MAX_SAFE_INTEGER,
-  description: 'An existing lease; the key is deleted when it ends.',
+  description: 'An existing lease; the key is deleted when the lease expires or is revoked.',
 })
 
 /** The catalog checks the length in bytes, which causes `limit_exceeded`. */
@@ -27,7 +27,7 @@ export const Key = Type.String({ minLength: 1, description: '1 to 1,900 bytes of
  * A key's flags as a string, because a JSON number would round them. The catalog checks the range.
  */
 export const KeyFlags = Field.String(
-  'The [flags of Consul](consul.md#keys-and-sessions) as a decimal text of up to 64 bits, such as `"42"`. A list omits 0.',
+  'The key\'s [Consul flags](consul.md#keys-and-sessions): a number of up to 64 bits as a decimal string, such as `"42"`. In a list of keys, the field is omitted if it is 0.',
 )
 
 export const KeySession = Type.Object(
@@ -39,7 +39,7 @@ export const KeySession = Type.Object(
   },
   {
     description:
-      'The session that holds the key. It has only its `id` if the caller may not read it, or if it has just ended.',
+      'The session that holds the key. Only `id` is present if the caller may not read the session, or if the session has just ended.',
   },
 )
 export type KeySession = Static<typeof KeySession>
@@ -49,9 +49,11 @@ export const KvChange = Type.Object(
     at: Field.Integer('Epoch milliseconds; see `source`.'),
     source: Type.Enum(['history', 'node', 'unknown'], {
       description:
-        '`history`: the time was recorded with the write. `node`: this node received the write then, within a second, or a minute for old writes. `unknown`: the write was before `at`, from when this node remembers.',
+        'Where `at` comes from. `history`: the time was recorded with the write. `node`: `at` is when this node received the write, accurate to a second, or to a minute for old writes. `unknown`: the write happened some time before `at`, which is the earliest time that this node remembers.',
     }),
-    principal: Optional.String('Only if the history has recorded it.'),
+    principal: Optional.String(
+      'The principal that made the change. Only if the history has recorded it.',
+    ),
     ...SUBJECT_FIELDS,
   },
   { description: 'The last change. Absent for a missing key without a recorded delete.' },
@@ -63,7 +65,7 @@ export const KvEntry = Type.Object({
   valueBase64: Optional.String('Omitted with `keysOnly`.'),
   modRevision: Field.Integer('The revision of the last put of the key.'),
   createRevision: Field.Integer('The revision of the put that created the key.'),
-  lease: Optional.Integer('The lease with which the key ends; absent if there is none.'),
+  lease: Optional.Integer('The lease to which the key is attached; absent if there is none.'),
   flags: Type.Optional(KeyFlags),
   session: Type.Optional(KeySession),
   bytes: Optional.Integer('With `details`: the length of the value.'),
@@ -97,9 +99,11 @@ export const KvDeleted = Type.Object({
 export type KvDeleted = Static<typeof KvDeleted>
 
 export const KvVersion = Type.Object({
-  revision: Field.Integer('Of a version: the revision of its write.'),
+  revision: Field.Integer('The revision of the write that created this version.'),
   at: Optional.Integer('The time of the write, if it was recorded.'),
-  principal: Optional.String('Only from a node with an access file.'),
+  principal: Optional.String(
+    'The principal that wrote this version. Only if the node that accepted the write had an access file.',
+  ),
   ...SUBJECT_FIELDS,
   deleted: Field.Boolean('Whether the write deleted the key.'),
   bytes: Field.Integer('The length of the value.'),
@@ -113,11 +117,13 @@ export type KvVersion = Static<typeof KvVersion>
 
 export const KvHistory = Type.Object({
   key: Type.String(),
-  keeps: Field.Integer('How many earlier versions are kept. With 0, the list is empty.'),
-  modRevision: Field.Integer('That of the key, or 0 if it does not exist.'),
+  keeps: Field.Integer('How many earlier versions are kept. If 0, `versions` is empty.'),
+  modRevision: Field.Integer(
+    'The current `modRevision` of the key, or 0 if the key does not exist.',
+  ),
   changed: Type.Optional(KvChange),
   versions: Type.Array(KvVersion, {
-    description: 'The newest first. If the key exists, the first is its present value.',
+    description: 'Newest first. If the key exists, the first version is its current value.',
   }),
 })
 export type KvHistory = Static<typeof KvHistory>
@@ -125,7 +131,8 @@ export type KvHistory = Static<typeof KvHistory>
 const KEPT = { minimum: 0, maximum: 100 }
 const Versions = Type.Integer({
   ...KEPT,
-  description: 'Earlier versions of each key; 0 excludes the prefix from a shorter one.',
+  description:
+    'How many earlier versions of each key to keep. Use 0 to exclude this prefix from the rule of a shorter prefix.',
 })
 
 export const KvRetentionBody = closedObject({ versions: Versions })
@@ -137,16 +144,18 @@ export const KvRetention = Type.Object({
   rules: Type.Array(KvRetentionRule),
   defaults: Optional.Array(KvRetentionRule, {
     description:
-      'They apply to the keys that no rule covers. A node of an earlier release may omit them.',
+      'The default rules, which apply to the keys that `rules` does not cover. A node of an earlier release may omit them.',
   }),
   bytes: Field.Integer('The size of all versions.'),
   maxBytes: Field.Integer(
-    'Above it, the [largest user](../use/keys.md#history-and-rollback) loses its oldest versions.',
+    'The maximum for `bytes`. When it is exceeded, the [user with the most bytes](../use/keys.md#history-and-rollback) loses its oldest versions.',
   ),
 })
 export type KvRetention = Static<typeof KvRetention>
 
 export const KvSyntax = Type.Object({
-  prefixes: Type.Array(Type.String(), { description: 'Those that refuse broken values.' }),
+  prefixes: Type.Array(Type.String(), {
+    description: 'The prefixes below which malformed values are rejected.',
+  }),
 })
 export type KvSyntax = Static<typeof KvSyntax>

@@ -12,7 +12,9 @@ import { LeaseId } from './kv.ts'
 const State = Type.Enum(['CREATE', 'ALIVE'], {
   description: '`CREATE` until the lease is used for the first time, then `ALIVE`.',
 })
-const GrantedTtl = Field.Integer('The granted ttl: whole seconds, at least 2,000.')
+const GrantedTtl = Field.Integer(
+  'The granted ttl in milliseconds: a whole number of seconds, and at least 2,000.',
+)
 
 export const GrantBody = closedObject({
   ttlMs: Type.Integer({
@@ -20,7 +22,7 @@ export const GrantBody = closedObject({
     maximum: LIMITS.leaseTtlMaxMs,
     description: 'How long the lease lives without a renewal.',
   }),
-  name: Optional.String('Up to 512 bytes, to find the lease by.'),
+  name: Optional.String('A name by which the lease can be found. Up to 512 bytes.'),
 })
 export type GrantBody = Static<typeof GrantBody>
 
@@ -44,8 +46,10 @@ export type LeaseList = Static<typeof LeaseList>
 
 export const LeaseView = Type.Object({
   ...LeaseSummary.properties,
-  remainingMs: Field.Integer('Time until the lease ends if it is not renewed.'),
-  keys: Type.Array(Type.String(), { description: 'The keys that end with the lease.' }),
+  remainingMs: Field.Integer('Time until the lease expires if it is not renewed.'),
+  keys: Type.Array(Type.String(), {
+    description: 'The keys that are deleted when the lease expires or is revoked.',
+  }),
 })
 export type LeaseView = Static<typeof LeaseView>
 
@@ -53,11 +57,13 @@ export const RenewedLease = Type.Object({ id: Type.Integer(), ttlMs: GrantedTtl 
 export type RenewedLease = Static<typeof RenewedLease>
 
 export const KeepAliveBody = closedObject({
-  ids: Type.Array(LeaseId, { description: 'Up to 10,000.' }),
+  ids: Type.Array(LeaseId, { description: 'Up to 10,000 lease ids.' }),
 })
 
 export const KeepAliveAnswer = Type.Object({
   renewed: Type.Array(RenewedLease),
-  missing: Type.Array(Type.Integer(), { description: 'Leases that have ended.' }),
+  missing: Type.Array(Type.Integer(), {
+    description: 'The ids of the leases that no longer exist.',
+  }),
 })
 export type KeepAliveAnswer = Static<typeof KeepAliveAnswer>

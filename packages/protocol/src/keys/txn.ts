@@ -10,16 +10,18 @@ import { Key, KeyFlags, LeaseId, Revision } from './kv.ts'
 
 const op = Optional.Enum(['=', '<', '>'], {
   description:
-    'How the revision of the key must compare with the given one; default `=`. A missing key has 0.',
+    'How the revision of the key must compare with the given revision; default `=`. A missing key has the revision 0.',
 })
 /** An empty prefix means every key. */
 const Prefix = Type.String()
 const Base64 = Field.String('The exact value, up to 1 MiB.')
 const exists = Field.Boolean('Whether the key must exist, or must not.')
-const empty = Type.Literal(true, { description: 'Always `true`: no key must have the prefix.' })
+const empty = Type.Literal(true, {
+  description: 'Always `true`. The compare succeeds if no key has the prefix.',
+})
 const unchangedSince = Field.Like(
   Revision,
-  'No existing key with the prefix must have been put after this revision. Deletes do not count.',
+  'The compare succeeds if no existing key with the prefix was written after this revision. Deletes do not count.',
 )
 
 export const TxnCompare = Type.Union(
@@ -54,7 +56,7 @@ export const TxnOperation = Type.Union(
 export type TxnOperation = Static<typeof TxnOperation>
 
 export const TxnBody = closedObject({
-  compares: Optional.Array(TxnCompare, { description: 'Up to 96.' }),
+  compares: Optional.Array(TxnCompare, { description: 'Up to 96 conditions.' }),
   then: Optional.Array(TxnOperation, { description: 'Run in order if all compares are true.' }),
   otherwise: Optional.Array(TxnOperation, { description: 'Run if a compare is false.' }),
 })
@@ -79,7 +81,7 @@ export const TxnAnswer = Type.Object({
   ),
   results: Type.Array(TxnResult, {
     description:
-      'One for each operation that ran. A `get` sees the operations before it, and is null for a missing key.',
+      'One result for each operation that ran. A `get` sees the operations before it, and is null for a missing key.',
   }),
 })
 export type TxnAnswer = Static<typeof TxnAnswer>

@@ -19,17 +19,18 @@ export const KIND_WORDS: Readonly<Record<NamespaceKind, string>> = { leaf: 'leaf
 
 const Name = Type.String({
   pattern: NAMESPACE_NAME_PATTERN,
-  description: '1 to 64 letters of any script, digits and `-`, without capitals. Stored in NFC.',
+  description:
+    '1 to 64 letters of any script, digits and `-`, without uppercase letters. Stored in NFC.',
 })
 
 const Kind = Type.Enum([...NAMESPACE_KINDS], {
   description:
-    'leaf: contains resources. inner: a branch, which contains namespaces, and templates that new namespaces copy.',
+    '`leaf`: contains resources. `inner`: a branch, which contains namespaces, and templates that are copied into new namespaces.',
 })
 
 const MATCH = {
   description:
-    'An RE2 expression. New machines whose hostname contains a match are registered in this leaf. It has no effect in a branch. In an answer or a change, null means none.',
+    'An RE2 expression. New machines whose hostname contains a match are registered in this leaf. It has no effect in a branch. In an answer or a patch, null means that there is no expression.',
 }
 
 /** A namespace without its children and resources. */
@@ -37,25 +38,30 @@ export const Namespace = Type.Object(
   {
     id: Field.String('Does not change when the namespace is renamed or moved.'),
     path: Type.String(),
-    name: Field.String('The last part of the path; that of the root is set with `--root-name`.'),
+    name: Field.String(
+      'The last part of the path. The name of the root is set with `--root-name`.',
+    ),
     kind: Kind,
     match: nullable(Type.String(), MATCH),
     comment: Type.String(),
-    revision: Field.Integer('Revision of its last change, not counting its resources.'),
+    revision: Field.Integer(
+      "The revision of the namespace's last change, not counting changes of its resources.",
+    ),
   },
   { title: 'namespace' },
 )
 export type Namespace = Static<typeof Namespace>
 
 const counts = {
-  description: 'Number of its own resources by type; of templates for a branch.',
+  description:
+    'The number of resources in this namespace itself, by type. For a branch, the number of templates.',
 }
 
 /** A namespace with its descendants, down to the requested depth. */
 export const NamespaceTree = Type.Object({
   ...Namespace.properties,
   children: Type.Array(Type.Unsafe<Namespace>(Type.Ref('NamespaceTree')), {
-    description: 'Each has the same fields as its parent.',
+    description: 'The child namespaces. Each child has the same fields as its parent.',
   }),
   resources: Type.Record(Type.String(), Type.Integer(), counts),
 })
@@ -79,10 +85,10 @@ export const NamespacePatch = closedObject({
   ),
   kind: Optional.Enum([...NAMESPACE_KINDS], {
     description:
-      'Only for an empty namespace. Its copies of the templates of its parent turn from resources into templates, or back.',
+      "Only an empty namespace can change its kind. The copies that it received of its parent's templates are converted from resources into templates, or the reverse.",
   }),
   match: Type.Optional(nullable(Type.String(), MATCH)),
   comment: Optional.String(),
-  ifRevision: Optional.Like(Revision, 'Change it only if this is its revision.'),
+  ifRevision: Optional.Like(Revision, 'Change the namespace only if it has this revision.'),
 })
 export type NamespacePatch = Static<typeof NamespacePatch>

@@ -10,7 +10,8 @@ import { closedObject, Field, nullable, Optional, pageOf } from '../schemas.ts'
 export const TypeBody = closedObject({
   primaryKey: Optional.String({
     minLength: 1,
-    description: 'A property that every resource must have, unique in its namespace. Absent: none.',
+    description:
+      'A property that every resource must have, with a value that is unique in its namespace. If absent, the type has no primary key.',
   }),
   schema: Type.Optional(
     Type.Record(Type.String(), Type.Unknown(), {
@@ -34,7 +35,7 @@ export const ResourceField = Type.Object({
   description: Type.String(),
   example: Optional.String('A valid value.'),
   default: Optional.String("What lodastack's services receive if the property is absent."),
-  required: Optional.Boolean('True if every resource needs it.'),
+  required: Optional.Boolean('True if every resource needs this property.'),
   requiredIf: condition('The property is required if'),
   requiredUnless: condition('The property is required unless'),
   choices: Optional.Array(Type.String(), { description: 'The valid values.' }),
@@ -42,7 +43,7 @@ export const ResourceField = Type.Object({
     Type.Object({
       when: condition('The format applies only if'),
       pattern: Field.String('A regular expression that the value must match.'),
-      reason: Field.String('The fault of a value that does not match.'),
+      reason: Field.String('The reason that is reported for a value that does not match.'),
     }),
   ),
 })
@@ -53,10 +54,12 @@ export const ResourceType = Type.Object(
     type: Type.String(),
     primaryKey: nullable(Type.String()),
     schema: nullable(Type.Record(Type.String(), Type.Unknown())),
-    revision: Field.Integer('Revision of the description; 0 for a built-in type without one.'),
+    revision: Field.Integer(
+      "The revision of the type's description; 0 for a built-in type without a description.",
+    ),
     fields: Optional.Array(ResourceField, {
       description:
-        'Only for `alarm` and `collect`; no description changes them. A resource that does not fit them is stored, and marked as incomplete.',
+        'The built-in fields. Only for `alarm` and `collect`; a description of the type does not change them. A resource that does not fit these fields is still stored, but is marked as incomplete.',
     }),
   },
   { title: 'type' },

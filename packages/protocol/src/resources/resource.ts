@@ -19,20 +19,22 @@ const Path = Field.String('The path of a namespace.')
 
 export const FieldFault = Type.Object({
   property: Type.String(),
-  reason: Field.String('Follows the name in a sentence, such as `is missing`.'),
+  reason: Field.String(
+    'What is wrong, as a phrase that follows the name of the property, such as `is missing`.',
+  ),
 })
 export type FieldFault = Static<typeof FieldFault>
 
 export const Resource = Type.Object(
   {
     id: Field.String('Does not change when the resource is moved.'),
-    ns: Field.String('The path of the namespace that holds it.'),
+    ns: Field.String('The path of the namespace that contains the resource.'),
     type: Type.String(),
     properties: Properties,
-    revision: Field.Integer('Revision of its last change.'),
+    revision: Field.Integer("The revision of the resource's last change."),
     incomplete: Optional.Array(FieldFault, {
       description:
-        "Where it does not fit the fields of its type. lodastack's services do not receive it. Absent: it is complete.",
+        "The properties that do not fit the built-in fields of the resource's type. lodastack's services do not receive an incomplete resource. Absent if the resource is complete.",
     }),
   },
   { title: 'resource' },
@@ -53,7 +55,8 @@ export const ReplaceBody = closedObject({
   resources: Type.Array(NewResource, { description: 'Up to 4,000; may be empty.' }),
   ifRevision: Optional.Integer({
     ...Revision,
-    description: 'Replace them only if none of this type has changed here since this revision.',
+    description:
+      'Replace the resources only if no resource of this type in this namespace has changed since this revision.',
   }),
 })
 
@@ -65,11 +68,14 @@ export type ReplaceAnswer = Static<typeof ReplaceAnswer>
 
 export const ResourcePatch = closedObject({
   properties: PropertiesPatch,
-  ifRevision: Optional.Like(Revision, 'Change it only if this is its revision.'),
+  ifRevision: Optional.Like(Revision, 'Change the resource only if it has this revision.'),
 })
 
 const RowId = Type.String({ minLength: 1 })
-const ifRevision = Optional.Like(Revision, 'Only if this was its revision before the batch.')
+const ifRevision = Optional.Like(
+  Revision,
+  'Apply the operation only if the resource had this revision before the batch.',
+)
 
 export const ResourceOperation = Type.Union([
   closedObject({
@@ -90,7 +96,7 @@ export const BatchAnswer = Type.Object({
   revision: Type.Integer(),
   results: Type.Array(Resource, {
     description:
-      'One for each operation: the added or updated resource, or the deleted one as it was.',
+      'One result for each operation: the added or updated resource, or the last state of the deleted resource.',
   }),
 })
 export type BatchAnswer = Static<typeof BatchAnswer>
@@ -102,7 +108,7 @@ export const BatchCheck = Type.Object({
       code: Field.String('The code of the error.'),
       detail: Type.String(),
     }),
-    { description: 'One for each operation that a batch would reject, in their order.' },
+    { description: 'One problem for each operation that a batch would reject, in their order.' },
   ),
 })
 export type BatchCheck = Static<typeof BatchCheck>
@@ -114,7 +120,7 @@ export const PlacementBody = closedObject({
 export const PlacementAnswer = Type.Object({
   namespaces: Type.Array(Type.Array(Path), {
     description:
-      'For each hostname, the leaves whose `match` fits, or else `pool`; none if the caller may not read one of them.',
+      'For each hostname, the leaves whose `match` expression matches it, or `pool` if no leaf matches. The list of a hostname is empty if the caller may not read one of its leaves.',
   }),
 })
 export type PlacementAnswer = Static<typeof PlacementAnswer>
@@ -138,7 +144,8 @@ export const AgentRuleList = Type.Object({
     description: 'The leaves that contain the machine, or in which it would be placed.',
   }),
   guests: Optional.Array(Type.String(), {
-    description: 'Those of the leaves whose rules come after all others, whatever their `order`.',
+    description:
+      'The leaves in `namespaces` that do not decide for the machine. Their rules come after all other rules, regardless of `order`.',
   }),
   rules: Type.Array(Resource),
   token: Field.String('Send it as `after` to get 304 while nothing has changed.'),

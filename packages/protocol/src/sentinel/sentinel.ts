@@ -34,7 +34,7 @@ const Kind = Type.Enum([...SENTINEL_RULE_KINDS])
 const Rule = Type.Record(Type.String(), Type.Unknown(), {
   examples: [{ resource: 'checkout', count: 5 }],
 })
-const Rules = Field.Array(Rule, "In Sentinel's own format.")
+const Rules = Field.Array(Rule, "The rules, in Sentinel's own format.")
 const IfRevision = Optional.Integer({
   minimum: 0,
   maximum: Number.MAX_SAFE_INTEGER,
@@ -45,7 +45,7 @@ const MachineId = Field.String('`IP:PORT`.')
 export const SentinelRules = Type.Object({
   app: Type.String(),
   kind: Kind,
-  revision: Field.Integer('0 if none are stored: machines then keep their own.'),
+  revision: Field.Integer('0 if no rules are stored; the machines then keep their own rules.'),
   rules: Rules,
 })
 export type SentinelRules = Static<typeof SentinelRules>
@@ -56,7 +56,8 @@ export const SentinelRollbackBody = closedObject(
   {
     revision: Optional.Integer({
       minimum: 1,
-      description: 'Default: the version before the current one.',
+      description:
+        'The revision of the version to restore. Default: the version before the current one.',
     }),
     ifRevision: IfRevision,
   },
@@ -81,9 +82,14 @@ export type SentinelRulesHistory = Static<typeof SentinelRulesHistory>
 
 export const SentinelAdoptBody = closedObject(
   {
-    machine: Optional.String('`IP:PORT`. Default: a healthy machine.'),
-    kinds: Optional.Array(Kind, { description: 'Default: those of which the machine has rules.' }),
-    replace: Optional.Boolean('Also kinds that are already stored.'),
+    machine: Optional.String(
+      'The machine whose rules to store, as `IP:PORT`. Default: a healthy machine.',
+    ),
+    kinds: Optional.Array(Kind, {
+      description:
+        'The kinds of rules to store. Default: every kind of which the machine has rules.',
+    }),
+    replace: Optional.Boolean('If true, also replace the kinds of rules that are already stored.'),
   },
   { examples: [{}] },
 )
@@ -97,7 +103,7 @@ export const SentinelAdoption = Type.Object({
       kind: Kind,
       reason: Type.String(),
       failed: Field.Boolean(
-        'The machine may have rules of this kind that could not be read or stored.',
+        'True if the machine may have rules of this kind that could not be read or stored.',
       ),
     }),
   ),
@@ -118,7 +124,8 @@ export const SentinelAppList = pageOf({
       healthy: Type.Integer(),
       kinds: Type.Array(Kind, { description: 'The kinds of rules that are stored.' }),
       matches: Optional.Array(Type.Object({ id: MachineId, hostname: Type.String() }), {
-        description: 'Up to five machines that match `search`, unless the name has all words.',
+        description:
+          'Up to five machines that match `search`. Omitted if the name of the application itself contains all the words.',
       }),
     }),
   ),
@@ -128,30 +135,34 @@ export type SentinelAppList = Static<typeof SentinelAppList>
 export const SentinelMachine = Type.Object({
   id: MachineId,
   hostname: Type.String(),
-  version: Field.String('Of Sentinel.'),
-  gateway: Optional.Boolean('True if it reports that it is a gateway.'),
+  version: Field.String('The version of Sentinel that the machine runs.'),
+  gateway: Optional.Boolean('True if the machine reports that it is a gateway.'),
   healthy: Type.Boolean(),
   lastHeartbeatAt: Field.Integer('Epoch milliseconds.'),
-  node: Optional.String('The node that calls it.'),
+  node: Optional.String('The node that calls this machine.'),
   callableFrom: Optional.String(
-    'Where a fetcher may call it: `*` for anywhere, or the host name of its machine if only that machine may call it, as with a loopback address. Absent unless its node may call it.',
+    'From where a fetcher may call this machine: `*` for anywhere, or a host name if only that host may call it, as with a loopback address. Absent unless `node` may call the machine.',
   ),
-  delivery: Type.Enum([...DELIVERY_STATES], { description: 'Whether it has the stored rules.' }),
-  reason: Optional.String('Why it is not `current`, or why some rules do not apply to it.'),
+  delivery: Type.Enum([...DELIVERY_STATES], {
+    description: 'Whether the machine has the stored rules.',
+  }),
+  reason: Optional.String(
+    'Why `delivery` is not `current`, or why some rules do not apply to the machine.',
+  ),
 })
 export type SentinelMachine = Static<typeof SentinelMachine>
 
 export const SentinelApp = Type.Object({
   app: Type.String(),
   rules: Type.Array(Type.Object({ kind: Kind, revision: Type.Integer(), count: Type.Integer() }), {
-    description: 'The kinds that are stored.',
+    description: 'The kinds of rules that are stored.',
   }),
   machines: Type.Array(SentinelMachine),
 })
 export type SentinelApp = Static<typeof SentinelApp>
 
 const Missing = Type.Array(Type.Object({ machine: MachineId, reason: Type.String() }), {
-  description: 'Healthy machines that this answer lacks.',
+  description: 'Healthy machines whose data is missing from this answer.',
 })
 
 export const SentinelResources = Type.Object({
@@ -159,11 +170,11 @@ export const SentinelResources = Type.Object({
   resources: Type.Array(
     Type.Object({
       resource: Type.String(),
-      machines: Field.Integer('How many of the machines that were asked know it.'),
+      machines: Field.Integer('How many of the queried machines know this resource.'),
     }),
     { description: 'Sorted by name.' },
   ),
-  total: Field.Integer('How many match, also beyond `limit`.'),
+  total: Field.Integer('How many resources match, including those beyond `limit`.'),
   missing: Missing,
 })
 export type SentinelResources = Static<typeof SentinelResources>
@@ -173,7 +184,9 @@ export const SentinelPoint = Type.Object({
   passed: Type.Integer(),
   blocked: Type.Integer(),
   failed: Type.Integer(),
-  responseMs: Type.Number({ description: 'The mean of the calls that ended in it.' }),
+  responseMs: Type.Number({
+    description: 'The mean response time of the calls that ended in this second or step.',
+  }),
 })
 export type SentinelPoint = Static<typeof SentinelPoint>
 
@@ -184,18 +197,23 @@ export const SentinelMetrics = Type.Object({
   resources: Type.Array(
     Type.Object({
       resource: Type.String(),
-      points: Type.Array(SentinelPoint, { description: 'Without the seconds that had no calls.' }),
+      points: Type.Array(SentinelPoint, {
+        description: 'One point for each second that had calls.',
+      }),
     }),
-    { description: 'The one with the most passed and blocked calls first.' },
+    { description: 'Sorted by the number of passed and blocked calls, highest first.' },
   ),
-  total: Field.Integer('How many resources match, also beyond `limit`.'),
-  machines: Field.Integer('How many healthy machines the sums contain completely.'),
+  total: Field.Integer('How many resources match, including those beyond `limit`.'),
+  machines: Field.Integer(
+    'The number of healthy machines whose calls are completely included in the sums.',
+  ),
   missing: Missing,
 })
 export type SentinelMetrics = Static<typeof SentinelMetrics>
 
 const Steps = Type.Array(SentinelPoint, {
-  description: 'One for each step that had calls, oldest first. `at` is the start of the step.',
+  description:
+    'One point for each step that had calls, oldest first. `at` is the start of the step.',
 })
 
 /** In a history, this name stands for the resources beyond a limit. */
@@ -204,17 +222,20 @@ export const SENTINEL_OTHER_RESOURCES = '__other__'
 export const SentinelHistory = Type.Object({
   app: Type.String(),
   source: Type.Enum(['folder', 'query', 'none'], {
-    description: 'Where the node reads the sums. With `none`, all lists are empty.',
+    description:
+      'The source from which the node reads the stored metrics. With `none`, all lists are empty.',
   }),
   from: Field.Integer('Epoch milliseconds; a multiple of `stepMs`.'),
-  to: Field.Integer('Likewise, and exclusive. The last step may still be running.'),
+  to: Field.Integer(
+    'The exclusive end of the range, in epoch milliseconds; a multiple of `stepMs`. The last step may still be in progress.',
+  ),
   stepMs: Type.Integer(),
   points: Steps,
   resources: Type.Array(Type.Object({ resource: Type.String(), points: Steps }), {
     description:
-      'The one with the most passed and blocked calls first. `points` of the answer sums all that match, also beyond `limit`.',
+      'Sorted by the number of passed and blocked calls, highest first. The top-level `points` is the sum over all matching resources, including those beyond `limit`.',
   }),
-  total: Field.Integer('How many resources match, also beyond `limit`.'),
+  total: Field.Integer('How many resources match, including those beyond `limit`.'),
   changes: Type.Array(
     Type.Object({
       at: Field.Integer('Epoch milliseconds.'),
@@ -222,12 +243,15 @@ export const SentinelHistory = Type.Object({
       revision: Type.Integer(),
       principal: Optional.String(),
       resources: Type.Array(Type.String(), {
-        description: 'Those whose rules differ. Empty if the change concerns the application.',
+        description:
+          'The resources whose rules changed. Empty if the change concerns the whole application.',
       }),
     }),
     { description: 'The changes of rules in the range, oldest first.' },
   ),
-  lostSeconds: Field.Integer('Seconds of machines that fetchers could not get.'),
-  incomplete: Optional.String('Why the sums are not whole yet.'),
+  lostSeconds: Field.Integer(
+    'The number of seconds of metrics that the fetchers could not read, summed over all machines.',
+  ),
+  incomplete: Optional.String('Why the sums are not complete yet.'),
 })
 export type SentinelHistory = Static<typeof SentinelHistory>

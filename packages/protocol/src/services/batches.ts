@@ -38,8 +38,13 @@ export type InstanceRef = Static<typeof InstanceRef>
 
 export const HeartbeatsAnswer = Type.Object({
   renewed: Field.Integer('The number of renewed instances.'),
-  missing: Type.Array(InstanceRef, { description: 'Register these again.' }),
-  superseded: Field.Array(InstanceRef, 'A newer process has registered these; stop renewing them.'),
+  missing: Type.Array(InstanceRef, {
+    description: 'The instances that were not found. Register them again.',
+  }),
+  superseded: Field.Array(
+    InstanceRef,
+    'A newer process has registered these instances; stop renewing them.',
+  ),
   homes: Type.Optional(
     Type.Record(Type.String(), Type.Array(Type.Integer()), {
       description: 'With `homes=1`: for each node id, the indexes of its instances in the request.',
@@ -63,7 +68,7 @@ export const RegistrationsBody = closedObject({
 export type RegistrationsBody = Static<typeof RegistrationsBody>
 
 export const RegistrationResult = Type.Object({
-  status: Field.Integer('The status of the same registration as a single request.'),
+  status: Field.Integer('The HTTP status that this registration would get as a single request.'),
   contentVersion: Optional.Integer('Only with status 200 or 201.'),
   instance: Type.Optional(Instance),
   problem: Type.Optional(Problem),

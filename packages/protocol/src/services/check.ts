@@ -30,12 +30,24 @@ export const Check = closedObject({
   target: Type.String({
     minLength: 1,
     maxLength: LIMITS.checkTargetMaxLength,
-    description: `${TARGET_FORMS}. Without a host, it is the first address of the instance.`,
+    description: `${TARGET_FORMS}. If the target names no host, the check uses the first address of the instance.`,
   }),
-  intervalMs: duration(LIMITS.checkIntervalMinMs, LIMITS.checkIntervalMaxMs, 'Default 10 s.'),
-  timeoutMs: duration(LIMITS.checkTimeoutMinMs, LIMITS.checkTimeoutMaxMs, 'Default 3 s.'),
-  failures: threshold('Failures in a row that set `down`; default 2.'),
-  successes: threshold('Successes in a row that set `up` again; default 1.'),
+  intervalMs: duration(
+    LIMITS.checkIntervalMinMs,
+    LIMITS.checkIntervalMaxMs,
+    'The time between two checks. Default 10 s.',
+  ),
+  timeoutMs: duration(
+    LIMITS.checkTimeoutMinMs,
+    LIMITS.checkTimeoutMaxMs,
+    'The timeout of one check. Default 3 s.',
+  ),
+  failures: threshold(
+    'The number of consecutive failures after which the instance is `down`; default 2.',
+  ),
+  successes: threshold(
+    'The number of consecutive successes after which the instance is `up` again; default 1.',
+  ),
   host: Optional.String({
     maxLength: LIMITS.hostnameMaxLength,
     pattern: HOST_NAME_PATTERN,

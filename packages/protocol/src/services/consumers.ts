@@ -12,7 +12,7 @@ const ServiceName = Type.Object({ env: Type.String(), service: Type.String() })
 
 const By = Type.Enum(['name', 'address'], {
   description:
-    '`name`: the client has sent the name of its service. `address`: the service is registered at the address of the client, which is a guess on a shared machine.',
+    "How the client's service was identified. `name`: the client has sent the name of its service. `address`: the service is registered at the address of the client, which is a guess on a shared machine.",
 })
 
 const ACTIVITY = {
@@ -27,7 +27,8 @@ export const Consumer = Type.Object({
     '`native`, `prometheus`, `bilibili`, `article`, `eureka`, `consul`, `nacos` or `dns`.',
   ),
   services: Type.Array(ServiceName, {
-    description: 'Up to 20 services to which it belongs, of those that the reader may read.',
+    description:
+      'Up to 20 services to which this client belongs. Only services that you may read are listed.',
   }),
   by: Type.Optional(By),
   ...ACTIVITY,
@@ -47,28 +48,32 @@ export const Coverage = Type.Object({
   nodes: Type.Array(
     Type.Object({
       id: Type.String(),
-      since: Optional.Integer('From when it remembers, in epoch milliseconds.'),
-      failure: Optional.String('Why its callers are missing.'),
+      since: Optional.Integer(
+        'The time since which this node has recorded callers, in epoch milliseconds.',
+      ),
+      failure: Optional.String("Why this node's callers are missing."),
     }),
   ),
   complete: Field.Boolean(
-    'Whether every node has answered, and has noted every caller for a whole day.',
+    'Whether every node has answered, and has recorded every caller for a whole day.',
   ),
-  caveats: Field.Array(Type.String(), 'Sentences that say what this answer cannot know.'),
+  caveats: Field.Array(Type.String(), 'Sentences that say what may be missing from this answer.'),
 })
 export type Coverage = Static<typeof Coverage>
 
 export const ConsumerSummary = Type.Object({
   ...ServiceName.properties,
-  services: Type.Array(Neighbour, { description: 'Up to 1,000, those with most callers first.' }),
+  services: Type.Array(Neighbour, {
+    description: 'Up to 1,000 consuming services, those with the most callers first.',
+  }),
   total: Field.Integer('The number of all callers.'),
-  unnamed: Field.Integer('The number of callers without a service.'),
+  unnamed: Field.Integer('The number of callers whose service is unknown.'),
 })
 export type ConsumerSummary = Static<typeof ConsumerSummary>
 
 export const ServiceConsumers = Type.Object({
   ...ConsumerSummary.properties,
-  consumers: Type.Array(Consumer, { description: 'Watchers first, then the latest.' }),
+  consumers: Type.Array(Consumer, { description: 'Watchers first, then the most recent callers.' }),
   readAll: Type.Array(Consumer, {
     description: 'Callers that fetch all services at once, and so may use this one.',
   }),
@@ -82,18 +87,18 @@ export const ServiceDependencies = Type.Object({
   dependencies: Type.Array(
     Type.Object({
       ...Neighbour.properties,
-      up: Field.Integer('The number of its instances that get traffic.'),
-      total: Field.Integer('The number of all its instances.'),
+      up: Field.Integer("The number of the dependency's instances that get traffic."),
+      total: Field.Integer("The total number of the dependency's instances."),
       notUp: Type.Optional(
         Type.Record(Type.String(), Type.Integer(), {
-          description: `The number of the others by their state: ${TRAFFIC_STATES.slice(1).join(', ')}.`,
+          description: `The number of the other instances, by state: ${TRAFFIC_STATES.slice(1).join(', ')}.`,
         }),
       ),
     }),
-    { description: 'Up to 1,000, those without an instance up first.' },
+    { description: 'Up to 1,000 services. Services without an instance that is up come first.' },
   ),
   readsAll: Field.Boolean(
-    'Whether it fetches all services at once, and so may use more than these.',
+    'Whether the service fetches all services at once, and so may use more services than `dependencies` lists.',
   ),
   ...Coverage.properties,
 })
@@ -104,27 +109,34 @@ export const KeyWatchers = Type.Object({
   watchers: Type.Array(
     Type.Object({
       ...Consumer.properties,
-      prefix: Optional.String('Absent if it watches only this key.'),
+      prefix: Optional.String(
+        'The prefix that the client watches. Absent if it watches only this key.',
+      ),
       current: Optional.Boolean(
-        'Whether it has been sent the present version, or that the key is missing. Absent if a node cannot tell.',
+        'Whether the client has been sent the current version, or has been told that the key is missing. Absent if a node cannot tell.',
       ),
       running: Optional.Boolean(
-        'Whether its watch is open, or it is [expected to ask again](consumers.md#running-watchers). A node of an earlier release omits it.',
+        "Whether the client's watch is open, or the client is [expected to ask again](consumers.md#running-watchers). A node of an earlier release omits it.",
       ),
     }),
-    { description: 'Open watches first, then the other running clients, then the latest.' },
+    {
+      description:
+        'Open watches first, then the other running clients, then the most recent clients.',
+    },
   ),
   total: Type.Integer(),
   arrival: Type.Optional(
     Type.Object(
       {
         running: Field.Integer('The number of running watchers.'),
-        current: Field.Integer('How many of these have been sent the present version.'),
-        unknown: Field.Integer('For how many of these a node cannot tell.'),
+        current: Field.Integer('How many running watchers have been sent the current version.'),
+        unknown: Field.Integer(
+          'The number of running watchers for which a node cannot tell which version they have.',
+        ),
       },
       {
         description:
-          'Also counts the watchers beyond `limit`. A change has arrived when `current` equals `running`. A node of an earlier release omits it.',
+          'How far the current version has spread. The counts include the watchers beyond `limit`. A change has reached all running watchers when `current` equals `running`. A node of an earlier release omits this field.',
       },
     ),
   ),

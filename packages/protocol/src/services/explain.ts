@@ -86,10 +86,10 @@ export const Explanation = Type.Object({
     {
       state: Type.Enum([...TRAFFIC_STATES], {
         description:
-          '`up` gets traffic. `zero_weight`, `held` and `unreachable` get it only while no instance is in an earlier state.',
+          '`up` gets traffic. `zero_weight`, `held` and `unreachable` get traffic only while no instance is in a state that comes earlier in the list of values.',
       }),
       share: Optional.Number(
-        'From 0 to 1, for the callers at the site of the node. Absent in a service of more than 2,000 instances.',
+        "The instance's share of the traffic, from 0 to 1, for the callers at the site of the node. Absent in a service of more than 2,000 instances.",
       ),
     },
     'Whether `instance` gets traffic.',
@@ -103,14 +103,14 @@ export const Explanation = Type.Object({
   ),
   similar: Optional.Array(SimilarName, {
     description:
-      'For an unknown name: up to 5 visible ones that differ in letter case, in `-`, `_` and `.`, or by one typing error, the closest first.',
+      'For an unknown name: up to 5 visible names that differ from it in letter case, in `-`, `_` and `.`, or by one typing error, the closest first.',
   }),
   askedBy: Optional.Object(
     ConsumerSummary.properties,
-    'The consumers of a service without an instance up, for those who may write it.',
+    'The consumers of the service, if it has no instance that is up. Only for callers that may write the service.',
   ),
   weightWarning: Optional.String(
-    'If the weights of the service differ: the end of `sentence`, which names the consumers that may not follow them. Only for those who may write the service.',
+    'If the instances of the service have different weights: the last part of `sentence`, which names the consumers that may ignore weights. Only for callers that may write the service.',
   ),
   history: Type.Array(HistoryEvent, { description: 'Up to 64 events, oldest first.' }),
   node: Field.String('The node that answers.'),

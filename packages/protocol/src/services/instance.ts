@@ -32,7 +32,8 @@ const Metadata = Type.Record(Type.String(), Type.String(), {
   description: 'Up to 128 pairs, 48 KiB of UTF-8 in all. Default: none.',
 })
 const Tags = Type.Array(Type.String({ minLength: 1 }), {
-  description: 'Up to 256 tags of 4,096 characters, 49,152 in all. Default: none.',
+  description:
+    'Up to 256 tags of at most 4,096 characters each, and 49,152 characters in total. Default: none.',
 })
 const Addresses = Type.Array(Type.String({ pattern: ADDRESS_PATTERN }), {
   description:
@@ -47,7 +48,7 @@ const TtlMs = Type.Integer({
   minimum: LIMITS.ttlMinMs,
   maximum: LIMITS.ttlMaxMs,
   description:
-    'How long the instance lives without a renewal; renew after a third of it. Default 90,000.',
+    'How long the instance lives without a renewal; renew it after a third of this time. Default 90,000.',
 })
 
 export const Session = Type.Integer({
@@ -71,14 +72,14 @@ export const RegisterBody = closedObject({
   ttlMs: Type.Optional(TtlMs),
   session: Type.Optional(Session),
   persistent: Optional.Boolean(
-    'The instance needs no renewals, and stays until a cancel without a session. `session` is ignored.',
+    'If true, the instance needs no renewals, and stays until it is cancelled by a request without `session`. The `session` of the registration is ignored.',
   ),
-  checks: Optional.Array(Check, 'Up to 8, which the nodes run. Needs `persistent`.'),
+  checks: Optional.Array(Check, 'Up to 8 health checks, which the nodes run. Needs `persistent`.'),
   removeAfterDownMs: Optional.Integer({
     minimum: LIMITS.checkIntervalMinMs,
     maximum: Number.MAX_SAFE_INTEGER,
     description:
-      'Cancels the instance when its checks have failed for so long, at least 1,000. Needs `checks`.',
+      'Cancels the instance when its checks have been failing for this many milliseconds, at least 1,000. Needs `checks`.',
   }),
 })
 export type RegisterBody = Static<typeof RegisterBody>
@@ -93,9 +94,12 @@ export const PatchBody = closedObject({
   exactWeight: Optional.Number({
     minimum: 0,
     maximum: LIMITS.weightMax,
-    description: 'A weight with a fraction.',
+    description:
+      'Sets a fractional weight. Give only one of `weight`, `exactWeight` and `resetWeight`.',
   }),
-  resetWeight: Optional.Boolean('If true, the instance gets the weight of its client again.'),
+  resetWeight: Optional.Boolean(
+    'If true, the instance returns to the weight that its client registered.',
+  ),
 })
 export type PatchBody = Static<typeof PatchBody>
 
@@ -117,7 +121,7 @@ export type CheckStatus = (typeof CHECK_STATUSES)[number]
 export const InstanceCheck = Type.Object({
   id: Type.String(),
   kind: Type.Enum(['called', 'reported'], {
-    description: 'Whether the nodes run it, or a client reports its results.',
+    description: '`called`: the nodes run the check. `reported`: a client reports its results.',
   }),
   status: Type.Enum([...CHECK_STATUSES], {
     description: 'An instance stays `up` with `warning`. A check without a result is `critical`.',
@@ -126,10 +130,10 @@ export const InstanceCheck = Type.Object({
   since: Optional.Integer('Epoch milliseconds; the last change of `status`.'),
   ttlMs: Optional.Integer('The longest time between two reports.'),
   ofNode: Optional.String(
-    'The node of Consul that has this check. It counts for all its services.',
+    'The Consul node to which this check belongs. The check applies to all services of that node.',
   ),
   reportedBy: Optional.String(
-    'The principal that reported this state, if another one registered the instance.',
+    'The principal that reported this state, if a different principal registered the instance.',
   ),
 })
 export type InstanceCheck = Static<typeof InstanceCheck>
@@ -143,29 +147,38 @@ export const Instance = Type.Object(
     hostname: Type.String(),
     addresses: Type.Array(Type.String()),
     version: Type.String(),
-    weight: Field.Integer('The effective weight: that of an operator, if set.'),
-    exactWeight: Optional.Number('Only if the weight has a fraction, which `weight` rounds.'),
+    weight: Field.Integer(
+      "The effective weight: the operator's weight if one is set, otherwise the client's weight.",
+    ),
+    exactWeight: Optional.Number(
+      'The exact weight. Only present if it is fractional; `weight` is then rounded.',
+    ),
     tags: Type.Array(Type.String()),
     metadata: Type.Record(Type.String(), Type.String()),
     status: Type.Enum([...INSTANCE_STATUSES], {
       description: 'The effective status: the override if there is one.',
     }),
-    statusReason: Optional.String('From its client or a failed check; absent during an override.'),
-    statusOverride: Optional.Enum([...INSTANCE_STATUSES], 'Only if an operator has set it.'),
+    statusReason: Optional.String(
+      'The reason for the status, from the client or from a failed check. Absent while the status is overridden.',
+    ),
+    statusOverride: Optional.Enum(
+      [...INSTANCE_STATUSES],
+      'The status that an operator has set, if any.',
+    ),
     clientValues: Optional.Object(
       {
         status: Optional.Enum([...INSTANCE_STATUSES]),
         weight: Type.Optional(Type.Number()),
         metadata: Type.Optional(MetadataPatch),
       },
-      'The fields that an operator has set, with the values of the client. Null is a key that the client has not registered.',
+      'For each field that an operator has overridden, the value that the client registered. In `metadata`, null means that the client did not register that key.',
     ),
-    persistent: Optional.Boolean('True if it stays without renewals; otherwise absent.'),
+    persistent: Optional.Boolean('True if the instance stays without renewals; otherwise absent.'),
     connected: Optional.Boolean(
-      'True if it lives as long as a connection of its client to `home`; otherwise absent.',
+      'True if the instance lives as long as a connection of its client to `home`; otherwise absent.',
     ),
     protocol: Optional.String(
-      `The protocol that registered it, if known: ${PROTOCOLS.join(', ')}.`,
+      `The protocol that registered the instance, if known: ${PROTOCOLS.join(', ')}.`,
     ),
     registeredBy: Optional.Object(
       {
@@ -173,35 +186,40 @@ export const Instance = Type.Object(
         ...SUBJECT_FIELDS,
         address: Optional.String(),
       },
-      'The caller that registered it, where known. Only in the read of one instance, and in `explain`.',
+      'The caller that registered the instance, if known. Only in the read of one instance, and in `explain`.',
     ),
     aliases: Optional.Array(Type.String(), {
       description:
-        "Other names under which clients of Eureka, Consul and DNS find it: Eureka's `vipAddress`.",
+        "Other names under which Eureka, Consul and DNS clients find the instance. They come from Eureka's `vipAddress`.",
     }),
     checkStates: Optional.Array(InstanceCheck, {
-      description: "Checks with states of their own, such as those of Consul's clients.",
+      description:
+        'The checks that each have a separate state, such as the checks that Consul clients register.',
     }),
     ttlMs: Type.Integer(),
     registeredAt: Field.Integer(
-      'Epoch milliseconds; when its current process first registered it.',
+      'Epoch milliseconds; when its current process first registered the instance.',
     ),
-    upSince: Field.Integer('Since when its client reports `up`, or 0.'),
+    upSince: Field.Integer('The time since which the client has reported `up`, or 0.'),
     home: Field.String(
-      'The node that tracks its deadline. A new home is no change, so that the loss of a node wakes no watcher: lists and watches may name the earlier one. A read of one instance is current.',
+      "The node that tracks the instance's deadline. A move to another home does not count as a change, so that the loss of a node does not wake watchers. Lists and watches may therefore name the previous home; a read of one instance names the current home.",
     ),
-    contentVersion: Field.Integer('Grows when its client or an operator changes it.'),
-    revision: Field.Integer('Revision of its last visible change on the node that answers.'),
+    contentVersion: Field.Integer('Increases when the client or an operator changes the instance.'),
+    revision: Field.Integer(
+      "The revision of the instance's last visible change on the node that answers.",
+    ),
     heldSince: Optional.Integer(
-      'When its deadline passed. Protection keeps the instance; prefer others.',
+      "When the instance's deadline passed. Present while protection keeps the instance; clients should prefer other instances.",
     ),
     homeZone: Optional.String(
-      'The zone of its home, if that is not the zone of the node that answers.',
+      "The zone of the instance's home node, if that is not the zone of the node that answers.",
     ),
     unreachableSince: Optional.Integer(
-      'Since when `homeZone` is unreachable. The instance may have ended; prefer others.',
+      'The time since which `homeZone` has been unreachable. The instance may no longer be running; clients should prefer other instances.',
     ),
-    lastRenewedAt: Optional.Integer('Only in the read of one instance, if the node knows it.'),
+    lastRenewedAt: Optional.Integer(
+      'The time of the last renewal. Only in the read of one instance, if the node knows it.',
+    ),
   },
   { title: 'instance' },
 )

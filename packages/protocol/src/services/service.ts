@@ -17,7 +17,9 @@ export const Protected = Type.Union(
       reason: Type.Enum([...PROTECTION_REASONS]),
       since: Field.Integer('Epoch milliseconds.'),
       held: Field.Integer('Number of instances that are kept although their deadline has passed.'),
-      endsAt: Field.Integer('Epoch milliseconds; protection may end earlier.'),
+      endsAt: Field.Integer(
+        'When protection ends at the latest, in epoch milliseconds. It may end earlier.',
+      ),
     }),
   ],
   { description: 'Why lapsed instances are kept; null if the service is not protected.' },
@@ -34,7 +36,7 @@ export const SiteChoice = Type.Object(
   },
   {
     description:
-      'Which sites a caller should use, whatever the filters. Absent if no other site has the service.',
+      'Which sites a caller should use, regardless of the filters. Absent if no other site has the service.',
   },
 )
 export type SiteChoice = Static<typeof SiteChoice>
@@ -44,9 +46,11 @@ export const ServiceSummary = Type.Object({
   env: Type.String(),
   instanceCount: Type.Integer(),
   upCount: Field.Integer(
-    'Those that get traffic: up, with a weight above 0, and neither held nor unreachable.',
+    'The number of instances that get traffic: up, with a weight above 0, and neither held nor unreachable.',
   ),
-  zones: Type.Record(Type.String(), Type.Integer(), { description: 'How many are in each zone.' }),
+  zones: Type.Record(Type.String(), Type.Integer(), {
+    description: 'The number of instances in each zone.',
+  }),
   revision: Type.Integer(),
   protected: Protected,
 })
@@ -81,13 +85,15 @@ export const OverdueInstance = Type.Object({
   lastRenewedAt: Optional.Integer(
     'Epoch milliseconds. Absent if the node that received its heartbeats is lost or has restarted.',
   ),
-  expiresAt: Field.Integer('Epoch milliseconds at which its ttl ends, unless a heartbeat arrives.'),
+  expiresAt: Field.Integer(
+    "Epoch milliseconds at which the instance's ttl expires, unless a heartbeat arrives.",
+  ),
 })
 export type OverdueInstance = Static<typeof OverdueInstance>
 
 export const OverdueList = Type.Object({
   count: Type.Integer(),
-  instances: Type.Array(OverdueInstance, { description: 'Up to 5,000 of them.' }),
+  instances: Type.Array(OverdueInstance, { description: 'Up to 5,000 of the overdue instances.' }),
   unanswered: Type.Array(Type.String(), {
     description:
       'Nodes that receive heartbeats of this service, and did not answer within a second or run a release that cannot answer.',

@@ -10,8 +10,8 @@ import { HISTORY_EVENTS } from './explain.ts'
 import { InstanceStatus } from './instance.ts'
 
 const COUNTS = {
-  instanceCount: Field.Integer('Visible instances.'),
-  upCount: Field.Integer('Visible instances that were `up`.'),
+  instanceCount: Field.Integer('The number of visible instances.'),
+  upCount: Field.Integer('The number of visible instances that were `up`.'),
 }
 const AT = Field.Integer('Epoch milliseconds.')
 
@@ -44,8 +44,8 @@ export const ServiceTimeline = Type.Object({
   }),
   missingCount: Type.Integer(),
   events: Field.Array(TimelineEvent, 'The events closest to `at`, the oldest first. Up to 200.'),
-  eventCount: Field.Integer('All events in the time of the query.'),
-  completeSince: Field.Integer('Since when the node has recorded all events.'),
+  eventCount: Field.Integer('The total number of events in the queried time range.'),
+  completeSince: Field.Integer('The time since which the node has recorded all events.'),
   node: Field.String('The node that answers.'),
 })
 export type ServiceTimeline = Static<typeof ServiceTimeline>
