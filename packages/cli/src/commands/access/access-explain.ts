@@ -129,7 +129,7 @@ function needOf(
 function decide({ principals }: AccessList, principal: string, need: Need): Decision {
   if (principal === 'root') return { isAllowed: true, rule: undefined }
   const rights = principals.get(principal)?.rights
-  // The right to read any service includes the addresses of the nodes.
+  // A principal that may read any service may also read the addresses of the nodes.
   const isNodes =
     need.area === 'services' &&
     need.may === 'read' &&
@@ -157,7 +157,10 @@ interface ReadFile {
   readonly file: AccessList
 }
 
-/** Returns undefined for the name of a principal, which starts with neither `@` nor `{`. */
+/**
+ * Resolves `who` to a bearer if it is `@FILE` with a JWT, or claims as JSON. Returns undefined if
+ * `who` is the name of a principal.
+ */
 async function bearerIn(
   who: string,
   { path, file }: ReadFile,

@@ -1,5 +1,5 @@
 /**
- * `rollcall access`: makes and lists tokens, and checks and explains an access file.
+ * `rollcall access`: generates and lists tokens, and checks and explains an access file.
  *
  * @module
  */
@@ -31,7 +31,7 @@ interface Flags {
 
 const WITHOUT_TOKENS = ['root', 'node', 'anonymous']
 
-/** The year of a date has four digits. */
+/** Expiry dates must be earlier than this, because the access file has four digits for the year. */
 const DATE_MAX_MS = Date.UTC(10_000, 0)
 
 const TOKEN_HELP = `

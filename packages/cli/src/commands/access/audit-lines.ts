@@ -1,6 +1,7 @@
 /**
- * Collects the lines for `rollcall audit`. Each server joins the logs of its cluster, but the servers
- * may belong to several zones, or run a release that has only its own lines.
+ * Collects the audit log lines for `rollcall audit`. Each server merges the logs of its cluster.
+ * The command still asks all servers, because they may belong to different zones, or run a release
+ * that returns only the node's own lines.
  *
  * @module
  */
@@ -24,11 +25,14 @@ export interface LinesQuery extends AuditFilter {
 interface Answer {
   /** Oldest first. */
   readonly lines: readonly AuditLine[]
-  /** By the id of a node, or by the URL of a server: why its lines are missing. */
+  /** Why lines are missing, keyed by node id or by server URL. */
   readonly failures: ReadonlyMap<string, string>
 }
 
-/** Returns the newest lines, oldest first. Throws if no server has answered, or one has refused. */
+/**
+ * Returns the newest lines, oldest first. Throws if no server answers, or if any server refuses the
+ * request.
+ */
 export async function readAuditLines(
   wanted: LinesQuery,
   flags: ClientFlags,
@@ -90,14 +94,17 @@ async function askEarlierRelease(
       'The node runs an earlier release, which lacks --person, --since, --until and --refused; omit them, or upgrade it.'
     throw new RegistryError('precondition_failed', message)
   }
-  // Services have escaped names, and keys do not.
+  // Service names are stored escaped and keys are not, so search for both spellings.
   const names = [...new Set([name, name && storedName(name)])]
   const lines = await Promise.all(names.map((one) => client.audit({ principal, name: one, limit })))
   const reason = `${server} runs an earlier release, which returns only its own lines; name all nodes in --server.`
   return { lines: lines.flat(), failures: new Map([[server, reason]]) }
 }
 
-/** Nodes of one cluster return the same lines. Equal lines within one answer are separate requests. */
+/**
+ * Merges the answers without duplicates, since the nodes of a cluster return the same lines.
+ * Identical lines within one answer stand for separate requests, and are all kept.
+ */
 function unionOf(answers: readonly Answer[]): AuditLine[] {
   const union = new Map<string, AuditLine>()
   for (const { lines } of answers) {

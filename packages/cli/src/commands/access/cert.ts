@@ -144,7 +144,8 @@ async function issue(job: Job): Promise<Done> {
 
 async function addAuthority({ folder, context }: Job): Promise<Done> {
   const trusted = await folder.certificates(TRUSTED[0])
-  // A key that is not ours may be the only copy, so it is refused and not overwritten.
+  // If `ca.key` is not the key of this folder's CA, it may be the only copy of some other key. So
+  // the command fails instead of overwriting it.
   const signing = folder.has(AUTHORITY_KEY) ? await folder.authority() : undefined
   const [served] = await folder.certificates(NODE_CERT)
   if (signing && trusted.length > 1 && !served.verify(signing.certificate.publicKey)) {
@@ -157,7 +158,8 @@ async function addAuthority({ folder, context }: Job): Promise<Done> {
     nowMs: systemClock.wallMs(),
     forMs: AUTHORITY_MS,
   })
-  // Trusted first, so that an interruption leaves a key that can sign.
+  // Trust the new CA before replacing the key. If the command is interrupted in between, the key in
+  // the folder still belongs to a trusted CA.
   await folder.trust([cert, ...trusted])
   await folder.replace({ [AUTHORITY_KEY]: key })
   const dir = shellWord(folder.shown(''))

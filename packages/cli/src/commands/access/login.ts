@@ -1,5 +1,6 @@
 /**
- * `rollcall login` and `rollcall logout`: a person signs in at an issuer of the registry.
+ * `rollcall login` and `rollcall logout`: sign a person in and out at an issuer that the registry
+ * trusts.
  *
  * @module
  */

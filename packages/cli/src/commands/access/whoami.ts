@@ -1,5 +1,6 @@
 /**
- * `rollcall whoami`: prints the principal for which a node takes this client, and its rules.
+ * `rollcall whoami`: prints the principal as which a node identifies this client, and the
+ * principal's access rules.
  *
  * @module
  */

@@ -37,7 +37,8 @@ export function addBackup(program: Command, context: CommandContext): void {
     await using call = await openCall(flags, context)
     using lifetime = context.openLifetime()
     const { signal } = lifetime
-    // A wrong path fails before the download starts, and the node does not wait for a pipe's reader.
+    // Open the output before the download starts. A wrong path then fails early, and the node does
+    // not have to wait until a pipe has a reader.
     await using output =
       file === undefined
         ? undefined

@@ -15,13 +15,13 @@ import { isRegistryError } from '../../errors.ts'
 import { formatDuration } from '../../options/durations.ts'
 import { memoryIn, upgradeRisks, type NodeMemory } from './node-memory.ts'
 
-/** The check whether the node answers. */
+/** The name of the check that tests whether the node answers. */
 export const ANSWER = 'answer'
 
 export interface NodeExamination {
   readonly checks: readonly string[]
   readonly risks: readonly {
-    /** The node that has found the risk; null for this client. */
+    /** The node that found the risk, or null if this client found it. */
     readonly node: string | null
     readonly check: string
     readonly message: string
@@ -33,7 +33,7 @@ const CLOCKS_APART_MS = 60_000
 const WARN_BEFORE_MS = 30 * 86_400_000
 const CONNECT_WITHIN_MS = 3_000
 
-/** `url`: the only server of the client. */
+/** Examines the node at `url`, which must be the only server of `client`. */
 export async function examineNode(
   client: RollcallClient,
   url: string,
@@ -112,7 +112,10 @@ async function examineCertificate(url: string): Promise<NodeExamination> {
   return { checks: [check], risks: [{ node: null, check, message }] }
 }
 
-/** Reads an invalid certificate too. Returns undefined if the server does not answer. */
+/**
+ * Returns when the server's certificate expires, even if the certificate is invalid. Returns
+ * undefined if the server does not answer.
+ */
 async function expiryOf({ hostname, port }: URL): Promise<number | undefined> {
   const host = withoutBrackets(hostname)
   const socket = connectTls({ host, port: Number(port || 443), rejectUnauthorized: false })

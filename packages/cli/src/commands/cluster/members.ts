@@ -98,7 +98,7 @@ function zoneLines(zones: readonly ZoneView[], io: Io): string[] {
   return sectionLines(ZONE_HEADINGS, rows, io)
 }
 
-/** Only nodes with members of the catalog have a value in the last column. */
+/** Builds the table. It has the column CATALOG only if some node runs a catalog member. */
 function tableOf(members: readonly Member[]): [readonly string[], readonly (readonly string[])[]] {
   const rows = members.map(memberRow)
   if (members.every(({ planes }) => planes.catalog === null)) return [HEADINGS, rows]
@@ -140,7 +140,10 @@ function digestText(isEqual: boolean | null): string {
   return isEqual ? 'yes' : 'no'
 }
 
-/** A plus means that the clock is ahead of that of the node that answers. */
+/**
+ * Formats a clock offset. A plus sign means that the member's clock is ahead of the answering
+ * node's clock.
+ */
 function offsetText(offsetMs: number | null): string {
   if (offsetMs === null) return '-'
   return `${offsetMs < 0 ? '-' : '+'}${formatDuration(Math.abs(offsetMs))}`
@@ -151,11 +154,14 @@ const CONSEQUENCES = [
   'Writes that this node has not received are gone, and all locks and leaderships end. Start every node that still has its data first: the command then names the one with the newest writes.',
   'To continue, add --force.',
 ]
-/** The node copies its whole catalog. */
+/** How long to wait for a recovery, during which the node copies its whole catalog. */
 const RECOVERS_WITHIN_MS = 300_000
 const ASK_EVERY_MS = 250
 
-/** Continues the catalog with one node, and waits until it accepts writes. */
+/**
+ * Adds `members recover`, which recovers the catalog from one node and waits until it accepts
+ * writes.
+ */
 function addRecover(list: Command, context: CommandContext): void {
   const recover = list
     .command('recover')

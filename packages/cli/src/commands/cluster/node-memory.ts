@@ -1,5 +1,6 @@
 /**
- * Reads the memory of a node from its metrics, which nodes of earlier releases have too. Pure.
+ * Reads a node's memory use from its metrics, because nodes of earlier releases have metrics too.
+ * Pure.
  *
  * @module
  */
@@ -10,23 +11,28 @@ export interface NodeMemory {
   readonly node: string
   /** Absent for a node before 0.5.0, which has no memory limit. */
   readonly limitBytes?: number
-  /** Objects and buffers. For a node before 0.5.0, it includes garbage. */
+  /** Memory used by objects and buffers. For a node before 0.5.0, this includes garbage. */
   readonly liveBytes: number
   /** Absent for a node before 0.6.0, like `workingBytes`. */
   readonly storedBytes?: number
-  /** By part. */
+  /** Working memory, keyed by the part of the node that uses it. */
   readonly workingBytes?: Readonly<Record<string, number>>
   /** Present if the node runs a member of etcd, and measures it. */
   readonly etcd?: { readonly bytes: number; readonly limitBytes: number }
 }
 
 const MIB = 1_024 ** 2
-/** Half of the limit in the smallest container that the manual allows. */
+/**
+ * An old node that uses this much may lack memory after an upgrade. It is half of the memory limit
+ * in the smallest container that the manual allows.
+ */
 const UPGRADE_RISK_BYTES = 128 * MIB
-/** A node warns from 40 % of its limit on. */
+/**
+ * The limit must be this multiple of the memory in use, since a node warns at 40 % of its limit.
+ */
 const LIMIT_FACTOR = 2.5
 
-/** Returns undefined if the text has no figures of memory. */
+/** Parses a node's metrics text. Returns undefined if it has no memory metrics. */
 export function memoryIn(node: string, metrics: string): NodeMemory | undefined {
   const read = (name: string): number | undefined => {
     const value = new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1]
@@ -53,7 +59,7 @@ export function memoryIn(node: string, metrics: string): NodeMemory | undefined 
   return { ...measured, storedBytes, workingBytes, ...(etcd.bytes > 0 && { etcd }) }
 }
 
-/** Returns the lines that show the parts. */
+/** Formats a node's memory use, broken down by part. */
 export function memoryLines(memory: NodeMemory): string[] {
   const { node, limitBytes, liveBytes, storedBytes, workingBytes = {}, etcd } = memory
   const limit = limitBytes === undefined ? ', including garbage' : ` of ${byteText(limitBytes)}`
@@ -75,7 +81,10 @@ export function memoryLines(memory: NodeMemory): string[] {
   ]
 }
 
-/** A node before 0.5.0 does not report its heap limit, so only the operator can tell whether it is enough. */
+/**
+ * Returns a warning if a node before 0.5.0 uses much memory. Such a node does not report its heap
+ * limit, so only the operator can tell whether the limit will suffice after an upgrade.
+ */
 export function upgradeRisks({ limitBytes, liveBytes }: NodeMemory): string[] {
   if (limitBytes !== undefined || liveBytes < UPGRADE_RISK_BYTES) return []
   const neededMib = Math.ceil((LIMIT_FACTOR * liveBytes) / MIB)

@@ -94,7 +94,10 @@ export function addRestore(program: Command, context: CommandContext): void {
 
 type Answer = Awaited<ReturnType<RollcallClient['backups']['restore']>>
 
-/** Throws unless the restore may begin. */
+/**
+ * Prints the warnings of the preview. If an empty backup would replace data, asks for confirmation,
+ * and throws unless the user confirms.
+ */
 async function warnAndAsk(
   preview: Answer,
   { warn, confirm, io }: CommandContext,

@@ -1,5 +1,5 @@
 /**
- * Saves the lines that the command of a shard writes to file descriptor 3 as its checkpoint.
+ * Saves each line that a shard's command writes to file descriptor 3 as the shard's checkpoint.
  *
  * @module
  */
@@ -7,9 +7,11 @@
 import type { Readable } from 'node:stream'
 import { systemClock, type Logger } from '@rollcall/runtime'
 
-/** The limit of a checkpoint. */
+/** The maximum size of a checkpoint. */
 const LINE_MAX_BYTES = 65_536
-/** A process that the command has left may keep the pipe open. */
+/**
+ * How long to wait for the pipe to close. A process that the command left running may keep it open.
+ */
 const DRAIN_MAX_MS = 100
 const NEWLINE = 0x0a
 
@@ -18,7 +20,10 @@ export class CheckpointLines implements AsyncDisposable {
   readonly #log: Logger
   #pipe: Readable | undefined
   #rest: Buffer = Buffer.alloc(0)
-  /** Replaced by each line, so that a fast command never waits for the registry. */
+  /**
+   * The newest line that is not saved yet. Each new line replaces it, so that a fast command never
+   * waits for the registry.
+   */
   #unsaved: Uint8Array | undefined
   #saving: Promise<void> | undefined
 
@@ -35,7 +40,8 @@ export class CheckpointLines implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const pipe = this.#pipe
     if (pipe && !pipe.closed) {
-      // The second step lets Node.js read what is left, even if the first was late.
+      // The second timer gives Node.js a turn to read the remaining data, even if the first timer
+      // fired late.
       const cancel = systemClock.after(DRAIN_MAX_MS, () =>
         systemClock.after(0, () => pipe.destroy()),
       )
@@ -50,7 +56,7 @@ export class CheckpointLines implements AsyncDisposable {
   readonly #take = (chunk: Buffer): void => {
     const bytes = Buffer.concat([this.#rest, chunk])
     const end = bytes.lastIndexOf(NEWLINE)
-    // A longer line stays too long, so that the registry refuses it.
+    // Truncate an overlong line to one byte above the limit, so that the registry still rejects it.
     this.#rest = bytes.subarray(end + 1, end + 2 + LINE_MAX_BYTES)
     if (end < 0) return
     const lines = bytes.subarray(0, end)

@@ -1,5 +1,6 @@
 /**
- * `rollcall group put` and `rollcall group set`: all settings of a worker group, or single ones.
+ * `rollcall group put` replaces all settings of a worker group, and `rollcall group set` changes
+ * individual settings.
  *
  * @module
  */
@@ -41,7 +42,7 @@ interface Flags extends ClientFlags, SourceFlags, ElasticFlags {
   readonly debounce?: number
 }
 
-/** How often a change is tried while other clients write the settings first. */
+/** The maximum number of attempts when other clients change the settings concurrently. */
 const ATTEMPTS = 20
 
 export function addPut(group: Command, context: CommandContext): void {

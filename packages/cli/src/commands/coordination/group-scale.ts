@@ -79,7 +79,10 @@ class Scaler {
   readonly #job: Job
   readonly #backoff = new Backoff({ ...RETRY, random: systemRandom })
   readonly #quietLog: Logger
-  /** A program that has started once may be missing only for a moment, as during its upgrade. */
+  /**
+   * Whether the program has ever started. If so, it may be missing only briefly, for example during
+   * its upgrade.
+   */
   #hasStarted = false
 
   constructor(job: Job) {
@@ -101,7 +104,8 @@ class Scaler {
           options,
         )
         if (code !== undefined) return code
-        // Without the lead, so that a machine on which the command works can take over.
+        // Back off without holding the leadership, so that a machine on which the command works can
+        // take over.
         await systemClock.sleep(this.#backoff.nextMs(), signal)
       }
     } catch (error) {
@@ -115,7 +119,10 @@ class Scaler {
     await patiently(() => this.#read(signal), signal, this.#noteUnread.bind(this))
   }
 
-  /** Applies each number until the lead ends or the command fails. Returns a code to exit with. */
+  /**
+   * Runs the command for each new desired number, until the leadership ends or the command fails.
+   * Returns an exit code if this process should exit.
+   */
   async #follow(held: OwnLead): Promise<number | undefined> {
     const { group, log, io, json, supervisor } = this.#job
     const { signal } = held
@@ -129,7 +136,8 @@ class Scaler {
         if (!signal.aborted) this.#noteUnread(error)
         return [null, 0] as const
       })
-      // A copy that joins may have been suspended, while its command applied an older number.
+      // A scaler that has just joined the election may have been suspended while its command
+      // applied an older number. So apply the current number again.
       if (token > newestToken) [applied, newestToken] = [undefined, token]
       if (desired === null || desired === applied || !held.isLeading) continue
       const { code, isMissing, failure } = await this.#apply(desired, held)
@@ -166,11 +174,15 @@ class Scaler {
       },
     )
     const ending = code === 0 ? undefined : `The command ended with ${code}.`
-    // A command may answer SIGTERM with 0, without having done its work.
+    // A timeout is a failure even with exit code 0: a command may exit with 0 on SIGTERM without
+    // having done its work.
     return { code, isMissing, failure: limited.signal.aborted ? late : (startError ?? ending) }
   }
 
-  /** Returns null while the group has no number. A node that lags would return an older one. */
+  /**
+   * Returns the desired number of members, or null while the group has none. The read is
+   * linearizable, because a lagging node would return an outdated number.
+   */
   async #read(signal: AbortSignal): Promise<number | null> {
     const { client, group } = this.#job
     const view = await client.groups.get(group, { consistency: 'linearizable', signal })

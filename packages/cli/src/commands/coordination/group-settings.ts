@@ -39,8 +39,8 @@ export function withSource(command: Command): Command {
 }
 
 /**
- * Returns undefined without such an option. `env` is that of a service. Throws `invalid_argument`
- * for more than one.
+ * Returns settings with the shard source that the options name, or undefined if they name none.
+ * `env` is the env of `--service`. Throws `invalid_argument` if they name several sources.
  */
 export function settingsOf(flags: SourceFlags, env?: string): GroupSettings | undefined {
   const { count, service, machines, sentinel } = flags

@@ -86,7 +86,8 @@ export function addLocks(program: Command, context: CommandContext): void {
     const keys = await allOf(client.holders.everyKey(query)).catch((error: unknown) =>
       withoutKeys(error, context),
     )
-    // The locks of Consul's clients need only the right for their keys.
+    // Keys locked by Consul clients need only the right to read those keys, so list them even if
+    // the caller may not list locks.
     const locks = await allOf(client.locks.every(query)).catch((error: unknown) => {
       if (keys.length > 0 && hasCode(error, 'forbidden')) return []
       throw error
@@ -96,7 +97,9 @@ export function addLocks(program: Command, context: CommandContext): void {
   })
 }
 
-/** A caller may have the right for locks, and none for keys. */
+/**
+ * Handles a failure to list locked keys. A caller may have the right to list locks, but not keys.
+ */
 function withoutKeys(error: unknown, { warn }: CommandContext): HeldKey[] {
   if (hasCode(error, 'forbidden') || hasCode(error, 'unauthenticated')) return []
   if (!hasCode(error, 'route_not_found')) throw error

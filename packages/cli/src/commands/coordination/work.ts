@@ -79,7 +79,8 @@ async function runWorker(call: Call<Flags>, group: string, words: string[]): Pro
   const { member: name, weight, capacity, label } = flags
   const labels = label && propertiesOf(label)
   let exitCode = 0
-  // A program that is the same for all shards, and has never started, is a mistake in the line.
+  // If the program's name has no placeholder and the program has never started, a missing program
+  // is a typo in the command line, and ends the worker.
   let mayBeMistyped = filledIn(words, { id: '', payload: '' })[0] === words[0]
   const run = async (shard: WorkShard, held: OwnShard): Promise<void> => {
     await using lines = new CheckpointLines((line) => held.save(line), log)
@@ -115,7 +116,10 @@ function newGroupOf(flags: Flags): GroupSettings | undefined {
   )
 }
 
-/** One pass, so that a placeholder in an id or a payload stays text. */
+/**
+ * Replaces `{shard}` and `{payload}` in a single pass, so that a placeholder inside an id or a
+ * payload is not expanded.
+ */
 function filledIn(words: readonly string[], { id, payload = '' }: WorkShard): string[] {
   return words.map((word) =>
     word.replaceAll(/\{shard\}|\{payload\}/g, (found) => (found === '{shard}' ? id : payload)),
@@ -128,7 +132,8 @@ function variablesOf({ id, payload = '' }: WorkShard, own: OwnShard): Environmen
     ROLLCALL_SHARD: id,
     ROLLCALL_SHARD_PAYLOAD: payload,
     ROLLCALL_SHARD_TOKEN: String(own.token),
-    // The SDK may have saved bytes that no variable can hold.
+    // A checkpoint saved with the SDK may contain NUL bytes, which an environment variable cannot
+    // hold.
     ROLLCALL_SHARD_CHECKPOINT: checkpoint.includes('\0') ? '' : checkpoint,
   }
 }

@@ -1,5 +1,5 @@
 /**
- * What commands say about the keys that sessions hold.
+ * Messages and warnings about keys that are locked by a session.
  *
  * @module
  */
@@ -34,13 +34,19 @@ export function warningOf(held: HeldKey, does: KeyWrite['does']): string {
   return `${heldSentence(held)} ${does === 'put' ? PUT : DELETE}`
 }
 
-/** Returns undefined if no session holds the key. A key sorts first among those with its prefix. */
+/**
+ * Returns the key with its session, or undefined if no session holds it. One result is enough,
+ * since a key sorts first among the keys that start with it.
+ */
 export async function heldKey(client: RollcallClient, key: string): Promise<HeldKey | undefined> {
   const { keys } = await client.holders.keys({ prefix: key, limit: 1 })
   return keys.find((held) => held.key === key)
 }
 
-/** Call it before the writes, since a delete leaves no trace of the holder. */
+/**
+ * Warns about each write to a key that a session holds. Call this before the writes, since a delete
+ * leaves no trace of the holder.
+ */
 export async function warnOfHeldKeys(call: Call, writes: readonly KeyWrite[]): Promise<void> {
   const { client, warn } = call
   const warnings = (await ifAnswered(warningsOf(client, writes))) ?? []

@@ -1,5 +1,6 @@
 /**
- * `rollcall holders` and `rollcall session`: who holds what, and the sessions of Consul's clients.
+ * `rollcall holders` lists leases and sessions with what they hold. `rollcall session` shows and
+ * ends the sessions of Consul clients.
  *
  * @module
  */
@@ -123,7 +124,7 @@ function addListing(command: Command, listing: Listing, context: CommandContext)
   })
 }
 
-/** The largest first. */
+/** Counts the holders by owner and kind, largest count first. */
 function countsOf(holders: readonly Holder[]): OwnerCount[] {
   const counts = new Map<string, OwnerCount>()
   for (const { kind, owner = null } of holders) {
@@ -157,13 +158,13 @@ function holdsOf({ holds, holdsMore }: Holder): string {
 
 export interface HolderEnder<Id> {
   readonly kind: HolderKind
-  /** Ends one holder, and prints that. */
+  /** Ends one holder, and prints a confirmation. */
   readonly endOne: (call: Call, id: Id) => Promise<void>
 }
 
 /**
- * Gives `session end` or `lease revoke` its action, which takes ids or an owner. An id that has ended
- * does not stop the others; the command fails afterwards.
+ * Adds the action of `session end` or `lease revoke`, which takes either ids or an owner. If an id
+ * no longer exists, the command still ends the other holders, and fails afterwards.
  */
 export function addEnding<Id>(
   command: Command,

@@ -17,7 +17,10 @@ interface Flags {
   readonly brief?: true
 }
 
-/** The search takes a time that grows with the square of this. */
+/**
+ * The maximum number of line edits in a diff. The time to compute a diff grows with the square of
+ * this number.
+ */
 const EDITS_MAX = 2_000
 const HELP = `
 The exit code is 0 if both sides are equal, and 1 if values, types or flags differ. A failed request

@@ -131,7 +131,7 @@ function versionRows(history: KvHistory): string[][] {
   ])
 }
 
-/** Says what the node knows about a last change that no version has recorded. */
+/** Describes the key's last change if the history has no version for it. */
 function unrecordedChange({ key, changed }: KvHistory): string[] {
   if (!changed || changed.source === 'history') return []
   const time = localTime(changed.at)

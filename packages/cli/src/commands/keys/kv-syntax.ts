@@ -1,5 +1,5 @@
 /**
- * `rollcall kv syntax`: the prefixes that refuse broken values.
+ * `rollcall kv syntax`: manages syntax rules, which reject malformed values below a prefix.
  *
  * @module
  */
@@ -54,7 +54,10 @@ export function addKvSyntax(kv: Command, context: CommandContext): void {
   })
 }
 
-/** A new rule leaves the stored values as they are, so its author should know the broken ones. */
+/**
+ * Finds the stored values below a prefix that are malformed. A new rule does not change stored
+ * values, so the command reports them to the user.
+ */
 async function brokenBelow(client: Call['client'], prefix: string): Promise<BrokenKey[]> {
   const { syntaxFaultOf } = await import('@rollcall/protocol/syntax')
   const broken: BrokenKey[] = []

@@ -169,7 +169,10 @@ async function deletePrefix(call: Call<DeleteFlags>, prefix: string): Promise<vo
   note()
 }
 
-/** Lists the keys once, so keys that are added meanwhile remain. */
+/**
+ * Deletes the keys with a prefix in several writes. It lists the keys only once, so keys that are
+ * added meanwhile remain.
+ */
 async function deleteInParts(
   client: Call['client'],
   prefix: string,
@@ -178,7 +181,10 @@ async function deleteInParts(
   return { deleted: plan.writes.length, revision: (await writeKeys(client, plan)).revision }
 }
 
-/** Warns of keys that sessions hold. Call the result after the write: it warns of lost values. */
+/**
+ * Warns if a session holds a key that the write affects. Returns a function to call after the
+ * write, which warns if a value without a history was lost.
+ */
 async function beforeWrite(call: Call, write: KeyWrite): Promise<() => void> {
   await warnOfHeldKeys(call, [write])
   return await noteOfLostValues(call, [write])

@@ -9,10 +9,16 @@ import type { Call } from '../../action.ts'
 import { ifAnswered } from '../../errors.ts'
 import { type KeyWrite } from './held-keys.ts'
 
-/** How many writes are checked. Each costs two requests, and one key is enough for the note. */
+/**
+ * The maximum number of writes to check. Each check costs two requests, and the warning needs only
+ * one key.
+ */
 const CHECKED_MAX = 5
 
-/** Call it before the writes, and call its result when they are done. */
+/**
+ * Checks whether the writes will destroy a value without a history. Call this before the writes,
+ * and call the returned function afterwards to print the warning.
+ */
 export async function noteOfLostValues(
   { client, json, io, warn }: Call,
   writes: readonly KeyWrite[],
@@ -24,7 +30,10 @@ export async function noteOfLostValues(
   }
 }
 
-/** Advises a history for the folder of a key, or for the key itself if it is in none. */
+/**
+ * Returns advice to enable history for the key's folder, or for the key itself if it is not in a
+ * folder.
+ */
 export function historyAdvice(key: string): string {
   const prefix = key.slice(0, key.lastIndexOf('/') + 1) || key
   return `To keep versions from now on, run: rollcall kv retention set ${shellWord(prefix)}`

@@ -22,14 +22,17 @@ export function valueText(value: Uint8Array): string {
   return countText(value.length, 'byte')
 }
 
-/** Prints a value byte for byte. In a terminal it ends the last line, for the prompt that follows. */
+/**
+ * Prints a value byte for byte. In a terminal, adds a missing final newline, so that the prompt
+ * starts on a new line.
+ */
 export async function printValue(value: Uint8Array, io: Io): Promise<void> {
   await io.bytes(value)
   const isOpen = value.length > 0 && value.at(-1) !== LINE_END
   if (io.isTerminal && isOpen) await io.bytes(Uint8Array.of(LINE_END))
 }
 
-/** Returns an entry or an event with its value as the HTTP API has it. */
+/** Returns an entry or an event with its value as `valueBase64`, as in the HTTP API. */
 export function withBase64({ value, ...entry }: { readonly value?: Uint8Array }): object {
   return value === undefined ? entry : { ...entry, valueBase64: base64Of(value) }
 }

@@ -66,7 +66,10 @@ export function withChecks(command: Command): Command {
     .option('--check-skip-verify', 'let a check accept any certificate')
 }
 
-/** `fallback` is the target without `--check`. Throws `invalid_argument`. */
+/**
+ * Builds the checks that the options describe. `fallback` is the target to check if `--check` is
+ * not given. Throws `invalid_argument`.
+ */
 export function checksOf(flags: CheckFlags, fallback?: string): AnyCheck[] {
   const { checkIntervalMinMs, checkIntervalMaxMs, checkTimeoutMinMs, checkTimeoutMaxMs } = LIMITS
   checkDuration('--check-interval', flags.checkInterval, [checkIntervalMinMs, checkIntervalMaxMs])
@@ -97,7 +100,8 @@ export function checksOf(flags: CheckFlags, fallback?: string): AnyCheck[] {
 
 function checkTarget(target: string, { port, address = [] }: CheckFlags): void {
   const hasAddress = port !== undefined || address.length > 0
-  // The host of `--port` is not known yet, and does not matter for the form.
+  // The host for `--port` is not known yet. A placeholder is enough to validate the target's
+  // syntax.
   endpointOf(target, (port === undefined ? address[0] : undefined) ?? 'tcp://localhost:1')
   if (hasAddress || hasOwnHost(target)) return
   throw invalidArgument(`--check ${target} needs --port or --address.`)

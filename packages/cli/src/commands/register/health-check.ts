@@ -14,7 +14,7 @@ const TCP = { target: 'tcp' }
 export interface HealthCheckOptions {
   readonly checks: readonly AnyCheck[]
   readonly port: OwnPort | undefined
-  /** The first of `--address`, which is checked if there is no port. */
+  /** The first `--address`, which is checked if `--port` is not given. */
   readonly given: string | undefined
   readonly prober: Prober
 }
@@ -27,7 +27,10 @@ export class HealthCheck {
     this.#options = options
   }
 
-  /** Where the port has answered last; before that, the address of the network card. */
+  /**
+   * The address at which the port last answered. Until it has answered, the address of the network
+   * interface.
+   */
   get address(): string | undefined {
     return this.#address ?? this.#options.port?.onCard
   }
@@ -36,7 +39,9 @@ export class HealthCheck {
   async run(signal: AbortSignal): Promise<Problem | undefined> {
     const { checks, port, given } = this.#options
     if (!port) return await this.#firstProblem(checks, given, signal)
-    // After a reload, a program may have left the card, or may no longer be on loopback alone.
+    // After a reload, a program may stop listening on the network interface, or may no longer
+    // listen only on loopback. So the port is searched again unless it still answers on the
+    // interface.
     if (this.#address === port.onCard) {
       const isOfPort = checks.some(({ target }) => target !== undefined && !hasOwnHost(target))
       const all = isOfPort ? checks : [TCP, ...checks]

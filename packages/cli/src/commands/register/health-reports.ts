@@ -19,7 +19,7 @@ const FIRST_CHECKS_FOR_MS = 60_000
 const CHECK_EVERY_MS = 2_000
 /** A program that does not listen within this time is reported as slow. */
 const START_WITHIN_MS = 5_000
-/** The most reasons that are printed until the program is up again. */
+/** The maximum number of reasons to print until the program is up again. */
 const REASONS_MAX = 10
 
 export type StatusReport =
@@ -27,7 +27,7 @@ export type StatusReport =
   | {
       readonly status: 'starting' | 'down'
       readonly reason: string
-      /** Worth a line: the reason is new since the last success. */
+      /** Whether to print the reason, because it is new since the last success. */
       readonly isNews: boolean
     }
 

@@ -1,6 +1,6 @@
 /**
- * What `rollcall register` does with its arguments: it keeps an instance listed until it is
- * interrupted, or as long as a program runs.
+ * Keeps the instance of `rollcall register` registered, either until the command is interrupted or
+ * as long as its program runs.
  *
  * @module
  */
@@ -46,10 +46,10 @@ import { followProgram, type ListedProgram } from './listed-program.ts'
 export interface OwnInstance {
   readonly service: string
   readonly id: string | undefined
-  /** Without the address of `port`. */
+  /** The registration, without the address that is derived from `port`. */
   readonly body: Registration['body']
   readonly port: number | undefined
-  /** They all have the same timing. */
+  /** The health checks, which all have the same timing. */
   readonly checks: readonly AnyCheck[]
 }
 
@@ -61,7 +61,10 @@ export interface KeeperParts extends Pick<Connection, 'client' | 'log' | 'json'>
   readonly random: Random
 }
 
-/** Runs until `signal` aborts. Throws if the registry rejects the instance, or it gets a successor. */
+/**
+ * Keeps the instance registered until `signal` aborts. Throws if the registry rejects the instance,
+ * or if a newer process takes over its id.
+ */
 export async function keepRegistered(
   wanted: OwnInstance,
   around: KeeperParts,
@@ -106,7 +109,7 @@ export async function prepareProgram(
   const { service, body } = wanted
   const { io, host } = around
   const opened = open(wanted, around, {
-    // Copies of a program without an address differ in nothing else.
+    // Several copies of a program without an address differ only in their pid.
     spareId: `${host.hostname}:pid-${process.pid}`,
     onLost: (error) => {
       io.err(
@@ -126,7 +129,7 @@ export async function prepareProgram(
   return (signal) => together(claims, { run: follow }).run(signal)
 }
 
-/** Returns undefined without checks. */
+/** Combines the program with its health checks. Returns undefined if it has no checks. */
 function checkedProgram(
   { service, body, checks }: OwnInstance,
   { clock, io, log }: KeeperParts,
@@ -134,7 +137,7 @@ function checkedProgram(
 ): ListedProgram | undefined {
   const [timing] = checks
   if (!timing) return undefined
-  // Like the search for the port, a check waits for a real socket.
+  // Use the system clock, because a check waits for a real socket, as the search for the port does.
   const prober = new Prober(systemClock, { log })
   const check = new HealthCheck({ checks, port, given: body.addresses[0], prober })
   const named = withOwnMetadata(body, CHECKS_METADATA_KEY, checksText(checks))
@@ -166,7 +169,7 @@ function open(
     machine,
     onLost,
     onRegistered: (instance, { status, statusReason }) => {
-      // Scripts take the first line for the sign that the program is ready.
+      // Scripts treat the first line of output as the sign that the program is ready.
       if (statusReason !== undefined && (status === 'starting' || !json)) return
       io.out(json ? jsonLine(instance) : withShownNames(sentence(instance)))
     },

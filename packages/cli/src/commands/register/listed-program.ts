@@ -13,12 +13,15 @@ import type { HealthCheck } from './health-check.ts'
 import { HealthReports, type StatusReport } from './health-reports.ts'
 
 const PORT_EVERY_MS = 200
-/** A program that cannot listen has usually ended by then. */
+/**
+ * How long to wait for a port that is in use. A program that cannot listen has usually exited by
+ * then.
+ */
 const PORT_WAIT_MS = 10_000
 
 export interface ListedProgram {
   readonly service: string
-  /** Without the address of the port, which the check finds. */
+  /** The registration, without the address of the port, which the check finds. */
   readonly body: Registration['body']
   readonly claim: Pick<IdClaim, 'offer' | 'hasPredecessor'>
   readonly check: HealthCheck
@@ -64,8 +67,9 @@ function publish({ service, body, claim, check, warn }: ListedProgram, report: S
 }
 
 /**
- * While another process has the port, the check would pass for a program that is about to fail. But
- * programs may also share a port, so the wait ends when the predecessor signs off, or after a while.
+ * Waits while another process listens on the port, because the check would then pass for a program
+ * that is about to fail. Programs may also share a port, so the wait also ends when the previous
+ * process deregisters, or after `PORT_WAIT_MS`.
  */
 async function untilPortIsOurs(program: ListedProgram, signal: AbortSignal): Promise<void> {
   const { service, occupied, claim, clock, warn } = program

@@ -97,7 +97,7 @@ export function addRegister(program: Command, context: CommandContext): void {
   withClientOptions(withGrace(withChecks(command))).action(
     async (...[service, id, words, flags]: [string, string | undefined, string[], Flags]) => {
       const { program } = context
-      // Without an id, the first word of the program takes its place.
+      // If no id is given, Commander puts the first word of the program into `id`.
       const count = (id === undefined ? 0 : 1) + words.length - program.length
       if (count > 1) throw invalidArgument('Put "--" before the command that register runs.')
       if (flags.grace !== undefined && program.length === 0) {
@@ -147,7 +147,10 @@ async function register(
   await keepRegistered(wanted, around, lifetime.signal)
 }
 
-/** Returns undefined unless the instance is persistent. Refuses options that do not fit together. */
+/**
+ * Returns the checks that the nodes run for a persistent instance, or undefined if the instance is
+ * not persistent. Throws if the options conflict.
+ */
 function checksOfNodes(
   { persistent, removeAfterDown, ttl }: Flags,
   checks: readonly AnyCheck[],
@@ -167,7 +170,10 @@ function checksOfNodes(
   })
 }
 
-/** Checks the usual mistakes, so that no program starts with options that the registry would refuse. */
+/**
+ * Builds the registration. It checks for common mistakes, so that no program starts with options
+ * that the registry would reject.
+ */
 function bodyOf(flags: Flags): Registration['body'] {
   const { address = [], hostname, version, weight, tag, meta, status, ttl } = flags
   checkDuration('--ttl', ttl, [LIMITS.ttlMinMs, LIMITS.ttlMaxMs])
@@ -200,8 +206,8 @@ function parsePort(text: string): number {
 type KeepListed = (signal: AbortSignal) => Promise<void>
 
 /**
- * Returns the exit code of the program. A signal to stop cancels the registration before it goes to
- * the program, so that no more requests arrive.
+ * Runs the program and returns its exit code. On a stop signal, the registration is cancelled
+ * before the signal is forwarded, so that the program gets no more requests.
  */
 async function runRegistered(
   keepListed: KeepListed,

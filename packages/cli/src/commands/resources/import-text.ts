@@ -24,7 +24,7 @@ const PHASES: Readonly<Record<ImportProgress['phase'], readonly [string, string]
   writing: ['Made', 'writes'],
 }
 
-/** Omits the counts that are 0, except that of the adds. */
+/** Summarizes an import. Omits counts of 0, except the number of added resources. */
 export function summaryText(plan: ImportPlan, tense: keyof typeof VERBS): string {
   const [add, ...verbs] = VERBS[tense]
   const others = [plan.updates, plan.moves, plan.removals].map(({ length }, at) =>
@@ -61,7 +61,10 @@ export function previewLines(plan: ImportPlan): string[] {
   ]
 }
 
-/** Returns a function that gives a line for some of the reports, few enough for a log file. */
+/**
+ * Returns a function that turns progress reports into lines. It skips most reports, so that the
+ * output suits a log file.
+ */
 export function progressTexts(): (progress: ImportProgress) => string | undefined {
   const steps = new Map<ImportProgress['phase'], number>()
   return ({ phase, done, total }) => {

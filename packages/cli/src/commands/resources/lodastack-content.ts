@@ -37,7 +37,9 @@ export const MONITOR_NAMESPACES: readonly MonitorNamespace[] = [
   { path: 'monitor/ui', kind: 'leaf', comment: 'The page' },
 ]
 
-/** An agent has one interval for each type. */
+/**
+ * Collection intervals in seconds. A lodastack agent has one interval for each measurement type.
+ */
 const INTERVALS_S: Readonly<Record<string, number>> = {
   FS: 120,
   KERNEL: 300,
@@ -46,7 +48,7 @@ const INTERVALS_S: Readonly<Record<string, number>> = {
 }
 const DEFAULT_INTERVAL_S = 10
 
-/** By their type, each with its comment. */
+/** The standard measurements with their comments, grouped by type. */
 const MEASUREMENTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   HEALTH: { 'agent.alive': 'The agent is running' },
   CPU: {

@@ -12,7 +12,7 @@ import type { CommandContext } from '../../context.ts'
 import { splitPath } from '../../options/namespace-path.ts'
 import { MONITOR_NAMESPACES, STANDARD_COLLECTS } from './lodastack-content.ts'
 
-/** alarm-adapter has this name in its code. */
+/** The name of the root namespace, which is hard-coded in lodastack's alarm-adapter. */
 const ROOT_NAME = 'loda'
 const WHOLE_TREE = 64
 const COLLECT = 'collect'

@@ -50,7 +50,9 @@ const LISTINGS = {
 const KINDS = { leaf: 'leaf', branch: 'inner', inner: 'inner' } as const
 const MATCH = 'new machines whose hostname matches are placed in this leaf'
 
-/** No tree is deeper; the registry rejects a read of too many namespaces. */
+/**
+ * A depth that covers any tree. The registry rejects a read that would return too many namespaces.
+ */
 const WHOLE_TREE = 64
 const INDENT = '  '
 const HEADINGS = ['NAMESPACE', 'KIND', 'RESOURCES', 'HOSTNAME PATTERN', 'COMMENT']

@@ -36,7 +36,7 @@ interface Flags extends ClientFlags {
 
 /** The command reads the whole input into memory. */
 const INPUT_MAX_BYTES = 256 * 1_024 * 1_024
-/** The package of the readers is loaded only when the command runs. */
+/** Listed here, because the package with the parsers is loaded only when the command runs. */
 const FORMATS = ['csv', 'tsv', 'json', 'jsonl', 'yaml'] satisfies Format[]
 
 const HELP = `
@@ -173,7 +173,7 @@ function progressPrinter({ io, json }: Call): (progress: ImportProgress) => void
   }
 }
 
-/** The name of a column may contain `=`. */
+/** Parses one `--map`. Splits at the last `=`, because a column name may contain `=`. */
 function withColumn(text: string, before: Columns = {}): Columns {
   const at = text.lastIndexOf('=')
   if (at < 1) throw invalidArgument(`--map must be COLUMN=PROPERTY, not "${text}".`)

@@ -122,7 +122,10 @@ async function filesOf(
   }
 }
 
-/** Returns only the certificates, since the copies go to every client. */
+/**
+ * Reads the file of `--authority`. Returns only its certificates and never a key, since every
+ * client gets a copy.
+ */
 async function readAuthority(path: string): Promise<string> {
   const bytes = await orUnreadable(path, () => readFile(path))
   return certificatesIn(decodePem(bytes, path), path).join('')

@@ -71,7 +71,10 @@ export function addServer(
   })
 }
 
-/** Passes the values on as text, since the server validates those of all sources alike. */
+/**
+ * Adds the options of a node. Their values stay unparsed, since the server validates options,
+ * variables and files in the same way.
+ */
 export function withServerOptions(command: Command, options: readonly ServerOption[]): Command {
   for (const { flag, argument, description, env } of options) {
     const value = argument === undefined ? '' : ` <${argument}>`
@@ -80,7 +83,10 @@ export function withServerOptions(command: Command, options: readonly ServerOpti
   return command
 }
 
-/** The server rejects unknown variables. */
+/**
+ * Returns the environment without the variables that wrapper commands set, because the server
+ * rejects unknown variables.
+ */
 export function environmentOf({ env }: CommandContext): Environment {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !OF_WRAPPERS.test(name)))
 }

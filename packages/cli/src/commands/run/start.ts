@@ -1,5 +1,6 @@
 /**
- * `rollcall start`, also without its name: a registry node with an agent, for a first look.
+ * `rollcall start`, the default command: runs a registry node together with an agent, for trying
+ * Rollcall out.
  *
  * @module
  */
@@ -56,7 +57,10 @@ interface Both {
   readonly hurry: AbortSignal
 }
 
-/** The agent ends first, because it cancels its registrations at the node. */
+/**
+ * Runs the node and the agent. The agent stops first, because it needs the node to cancel its
+ * registrations.
+ */
 async function runBoth({ server, flags, context, reloads, signal, hurry }: Both): Promise<number> {
   const stopping = new AbortController()
   const sinceMs = systemClock.monotonicMs()
@@ -99,7 +103,10 @@ interface Beside extends Pick<Both, 'context' | 'reloads' | 'signal'> {
   readonly sinceMs: number
 }
 
-/** The agent names no env and no zone, so it gets those of the node. */
+/**
+ * Runs the agent once the node is ready. The agent sets no env or zone, so it gets the node's
+ * defaults.
+ */
 async function runAgentAt(url: string, beside: Beside): Promise<void> {
   const { token, context, sinceMs, reloads, signal } = beside
   const { io, env, hostname } = context

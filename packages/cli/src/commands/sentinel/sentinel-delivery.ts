@@ -44,7 +44,10 @@ export function withWait(command: Command): Command {
   )
 }
 
-/** Returns the last state of the application, with a sentence if it is not current by then. */
+/**
+ * Polls for up to `waitMs` until all healthy machines have the rules. Returns the application's
+ * last state, and a `problem` if they still do not.
+ */
 export async function untilCurrent(
   sentinel: Sentinel,
   { app, waitMs, written }: DeliveryWait,
@@ -73,7 +76,10 @@ function problemOf(state: SentinelApp, written: SentinelRules | undefined): stri
   return `No healthy machine of ${shownName(state.app)} is a gateway.`
 }
 
-/** A machine that is no gateway is current without the kinds of gateways, and has a reason. */
+/**
+ * Whether a machine has received these rules. A machine that is not a gateway never gets gateway
+ * rules, but is still reported as current, with a `reason`.
+ */
 export function hasRules(
   { delivery, reason }: SentinelApp['machines'][number],
   { kind, revision }: SentinelRules,
@@ -82,7 +88,10 @@ export function hasRules(
   return delivery === 'current' && !isExempt
 }
 
-/** The registry answers for any name, so a typing error would look like an idle application. */
+/**
+ * Throws if the application has no machines and no rules. The registry answers for any name, so a
+ * typo would otherwise look like an idle application.
+ */
 export function demandKnown({ app, machines, rules }: SentinelApp): void {
   if (machines.length > 0 || rules.length > 0) return
   const message = `The application "${app}" has no machines and no rules; see: rollcall sentinel list`

@@ -15,7 +15,7 @@ import {
 } from '@rollcall/protocol'
 
 export interface RulesSource {
-  /** Starts a sentence, such as `The file "flow.json"`. */
+  /** Names the source at the start of an error message, such as `The file "flow.json"`. */
   readonly name: string
   readonly kind: SentinelRuleKind
   readonly encoding?: string | undefined
@@ -34,7 +34,7 @@ export async function parseRules(bytes: Uint8Array, source: RulesSource): Promis
   const { name, kind, encoding } = source
   const text = decodeText(bytes, { name, encoding, option: '--encoding' })
   const content = await unwrapped(await contentOf(text, name), name)
-  // An empty input is more often a failed command than the wish to lift all limits.
+  // Empty input more often comes from a failed command than from a wish to remove all rules.
   if (content === undefined) throw invalidArgument(`${name} is empty. For no rules, write [].`)
   const whole = isObject(content) ? content : { rules: content }
   if (typeof whole['kind'] === 'string' && whole['kind'] !== kind) {
@@ -49,13 +49,17 @@ export async function parseRules(bytes: Uint8Array, source: RulesSource): Promis
     if (!isObject(rule)) {
       throw invalidArgument(`${name} has no fields ${place}; each rule must be an object.`)
     }
-    // The registry refuses this key before it looks at the rules, so it cannot name the rule.
+    // The registry rejects `__proto__` before it validates the rules, so its error would not name
+    // the rule.
     if (!JSON.stringify(rule).includes('"__proto__":')) return rule
     throw invalidArgument(`${name} has the field "__proto__" ${place}; remove it.`)
   })
 }
 
-/** The original dashboard has the list in `data`. Nacos has its text in `data`, `content` or both. */
+/**
+ * Extracts the rules from an API response. Sentinel's own dashboard returns the list in `data`.
+ * Nacos returns it as text in `data`, `content` or `data.content`.
+ */
 async function unwrapped(given: unknown, name: string): Promise<unknown> {
   if (!isObject(given) || 'rules' in given) return given
   const { success, code = 0, msg, message, data = given } = given
@@ -85,7 +89,7 @@ function shown(value: unknown): string {
 async function contentOf(text: string, name: string): Promise<unknown> {
   const start = text.trimStart()
   if (/^(?:[[{]|\/[/*])/.test(start)) {
-    // Sentinel's own parser accepts comments and a last comma, so the files of its users have them.
+    // Sentinel's own parser accepts comments and trailing commas, so users' files contain them.
     const json = blanked(blanked(text, STRING_OR_COMMENT), STRING_OR_LAST_COMMA)
     return parseJsonText(json, name)
   }
@@ -106,7 +110,9 @@ async function contentOf(text: string, name: string): Promise<unknown> {
   throw invalidArgument(`${name} has ${documents.length} documents. Put all rules in one list.`)
 }
 
-/** Keeps strings, and the line and column of all that follows. */
+/**
+ * Replaces the matches with spaces, except for strings, so that errors keep their line and column.
+ */
 function blanked(text: string, pattern: RegExp): string {
   return text.replace(pattern, (found, kept?: string) => kept ?? found.replaceAll(/./g, ' '))
 }

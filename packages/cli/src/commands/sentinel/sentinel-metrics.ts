@@ -1,5 +1,6 @@
 /**
- * `rollcall sentinel resources` and `metrics`: what the machines of an application protect.
+ * `rollcall sentinel resources` and `metrics`: show the resources that Sentinel protects in an
+ * application, and their call counts.
  *
  * @module
  */
@@ -37,9 +38,12 @@ type Query = Parameters<Sentinel['metricsHistory']>[1]
 
 const CALLS = ['PASSED', 'BLOCKED', 'FAILED', 'RESPONSE MS']
 const MISSING_SHOWN = 10
-/** Enough for a node to read a full folder. */
+/** How long to wait for complete sums. It is enough for a node to read a full metrics folder. */
 const WAIT_MS = 300_000
-/** The node holds each request for some seconds itself. */
+/**
+ * The pause between requests. It is short, because the node itself holds each request for some
+ * seconds.
+ */
 const POLL_MS = 100
 const NAMES_SHOWN = 5
 const explainNoHistory = ifOlder(
@@ -116,7 +120,10 @@ async function showHistory(call: Call<Flags>, app: string): Promise<void> {
   }
 }
 
-/** Finds out why a history is empty: the limit of the fetchers, the filter, or no fetcher. */
+/**
+ * Finds out why a history is empty: the fetchers' resource limit was reached, the filter matches
+ * nothing, or no fetcher runs.
+ */
 async function adviceWithoutCalls(
   call: Call<Flags>,
   { app, source }: SentinelHistory,
@@ -127,7 +134,7 @@ async function adviceWithoutCalls(
     return total > 0
   }
   const isFiltered = search !== undefined || resource !== undefined
-  // A folder has every resource under its own name.
+  // Only a remote store has a resource limit. A folder stores every resource under its own name.
   if (isFiltered && source === 'query' && (await hasCalls({ resource: OTHER_RESOURCES }))) {
     return `A machine has more resources than a fetcher keeps series for, so rarely used resources count as ${OTHER_RESOURCES}. See them with --resource ${OTHER_RESOURCES}, and remove ids from the names of resources in the application.`
   }
@@ -137,7 +144,10 @@ async function adviceWithoutCalls(
   return 'Check that "rollcall sentinel fetch" runs, and writes to where the node reads.'
 }
 
-/** Asks until the sums are whole. Sets the exit code 1 if they are not after some minutes. */
+/**
+ * Repeats the query until the sums are complete. Sets the exit code to 1 if they are still
+ * incomplete after `WAIT_MS`.
+ */
 async function wholeHistory(
   { client, warn, exitWith }: Call,
   app: string,
@@ -178,7 +188,10 @@ function resourceLines(answer: SentinelHistory, io: Io): string[] {
   return [...sums, ...sectionLines(['TIME', 'CHANGE'], changes, io)]
 }
 
-/** A change has a line of its own, after that of the step in which it was made. */
+/**
+ * Formats one row for each time step. A rule change gets its own row, after the step in which it
+ * was made.
+ */
 function stepLines({ points, changes }: SentinelHistory, io: Io): string[] {
   const rows = [
     ...points.map((point) => ({ at: point.at, cells: cellsOf([point]) })),
@@ -201,7 +214,7 @@ function isEmpty({ total, missing }: SentinelResources | SentinelMetrics): boole
   return total === 0 && missing.length === 0
 }
 
-/** Says on stderr what the table lacks. */
+/** Prints the table, and warns about the resources and machines that it omits. */
 function print(
   {
     resources,
@@ -239,7 +252,7 @@ function cellsOf(points: readonly SentinelPoint[]): string[] {
   const sum = (valueOf: (point: SentinelPoint) => number): number =>
     points.reduce((total, point) => total + valueOf(point), 0)
   const passed = sum((point) => point.passed)
-  // A slow call may end in a second in which none has passed.
+  // A slow call may finish in a second in which no call passed. Such a second gets the weight 1.
   const weightOf = (point: SentinelPoint): number => point.passed || Math.sign(point.responseMs)
   const weight = sum(weightOf)
   const meanMs = sum((point) => point.responseMs * weightOf(point)) / weight

@@ -128,7 +128,8 @@ async function getRules(call: Call<Flags>, app: string, kind: SentinelRuleKind):
     revision === undefined
       ? await sentinel.rules({ app, kind })
       : versionIn(await sentinel.history({ app, kind }), revision)
-  // An empty list, passed on to "set", would remove the rules that the machines have from code.
+  // Fail instead of printing an empty list. Piped into "set", that list would remove the rules that
+  // the application sets in its code.
   demandStored(found)
   call.print(found, JSON.stringify(found.rules, undefined, 2))
 }
@@ -142,7 +143,10 @@ function versionIn({ app, kind, versions }: SentinelRulesHistory, revision: numb
   )
 }
 
-/** A space around the name of a resource is no error, since an SQL statement may have one. */
+/**
+ * Warns about a resource name with a leading or trailing space. That is not an error, since the
+ * name may be an SQL statement.
+ */
 function warnOfSpaces({ rules }: SentinelRules, { warn }: CommandContext): void {
   const at = rules.findIndex(
     ({ resource }) => typeof resource === 'string' && resource !== resource.trim(),
@@ -183,7 +187,10 @@ async function rollback(call: Call<Flags>, app: string, kind: SentinelRuleKind):
   await report(call, written)
 }
 
-/** Prints a write. Text is printed before the wait, JSON after it and with the machines. */
+/**
+ * Prints the result of a write, and handles `--wait`. Text is printed before the wait. JSON is
+ * printed after it, and includes the machines.
+ */
 async function report(call: Call<Flags>, written: SentinelRules): Promise<void> {
   const { app, kind, rules, revision } = written
   const { client, json, io, warn } = call

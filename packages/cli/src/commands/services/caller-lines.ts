@@ -18,7 +18,7 @@ export function withLimit(command: Command): Command {
   return command.addOption(numberOption('--limit <N>', description))
 }
 
-/** A service of another env than `ownEnv` is shown with its env. */
+/** Formats a caller as a table row. A service outside `ownEnv` is shown as `service@env`. */
 export function callerRow(one: Consumer, ownEnv: string | undefined): string[] {
   const { services, by = '-', address = '-', principal, protocol } = one
   const names = services.map(({ env, service }) =>

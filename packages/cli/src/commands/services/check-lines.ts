@@ -1,5 +1,5 @@
 /**
- * The checks of instances, as a table or as one cell.
+ * Formats the health checks of instances, as a table or as a single cell.
  *
  * @module
  */

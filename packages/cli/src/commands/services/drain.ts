@@ -57,8 +57,8 @@ function sentence({ service, id, env, zone, status, statusOverride }: Instance):
 }
 
 /**
- * Names the consumers of a service that has no instance up any more. The command has succeeded, so a
- * node that cannot answer this causes no error.
+ * Warns if the service has consumers but no instance is up any more. Errors from the node are
+ * ignored, because the command itself has already succeeded.
  */
 export async function warnIfLast({ client, warn }: Call, service: string): Promise<void> {
   try {

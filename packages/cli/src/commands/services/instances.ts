@@ -104,7 +104,10 @@ function warningsOf({ count, unanswered }: OverdueList, service: string): string
   ]
 }
 
-/** A script gets all in columns. A terminal has no room for them, and gets further tables. */
+/**
+ * Formats the instances. Piped output has everything in the columns of one table. A terminal is too
+ * narrow for that, so checks and operator overrides get separate tables.
+ */
 function instanceLines(
   { instances, sites }: ServiceView,
   overdue: readonly OverdueInstance[],
@@ -130,7 +133,7 @@ function instanceLines(
   return [...table, ...edits, ...checkLines(instances, io)]
 }
 
-/** The values of the client for the fields that an operator has set. */
+/** Formats the values that the client registered for the fields that an operator has overridden. */
 function clientCell({ clientValues: { metadata = {}, ...fields } = {} }: Instance): string {
   const pairs = Object.entries(metadata).map(([key, value]) => [`metadata.${key}`, value ?? ''])
   return [...Object.entries(fields), ...pairs].map((pair) => pair.join('=')).join(',')

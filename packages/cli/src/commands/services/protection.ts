@@ -1,6 +1,6 @@
 /**
- * `rollcall protection`: ends, forbids or allows the protection of a service. Other commands use its
- * sentence about a protected service.
+ * `rollcall protection`: ends, forbids or allows the protection of a service. Also exports the
+ * sentence with which other commands describe a protected service.
  *
  * @module
  */

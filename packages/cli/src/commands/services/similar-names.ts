@@ -34,7 +34,10 @@ export async function suggestionFor(
   return { sentence, similar }
 }
 
-/** Returns a handler of errors that adds the suggestion to those for an unknown name. */
+/**
+ * Returns an error handler that adds a suggestion to `service_not_found` and `instance_not_found`
+ * errors.
+ */
 export function withSuggestion(
   connection: Connection,
   asked: Asked,

@@ -1,5 +1,6 @@
 /**
- * `rollcall weight`: shows or sets the weight of an instance, or gives it that of its client again.
+ * `rollcall weight`: shows or sets the weight of an instance, or resets it to the weight that its
+ * client registered.
  *
  * @module
  */
@@ -66,7 +67,10 @@ export function addWeight(program: Command, context: CommandContext): void {
   })
 }
 
-/** The command has succeeded, so a node that cannot answer this causes no error. */
+/**
+ * Warns if consumers of the service ignore the weight. Errors from the node are ignored, because
+ * the command itself has already succeeded.
+ */
 async function warnIfIgnored({ client, warn }: Call, instance: Instance): Promise<void> {
   const { env, service, zone, id } = instance
   try {
