@@ -7,7 +7,10 @@
 
 import { LinkedSignal } from '@rollcall/runtime'
 
-/** While the store is away, a fetcher reads on up to this, since a machine may stop meanwhile. */
+/**
+ * While the store is unreachable, a fetcher keeps reading up to this many lines, since a machine
+ * may stop in the meantime.
+ */
 const LINES_MAX = 300_000
 const LARGE_PAGES_MAX = 16
 
@@ -20,7 +23,10 @@ export class Backlog {
     return this.lines >= LINES_MAX
   }
 
-  /** Runs `work`, which reads and stores a large page, in its turn. Rejects if `signal` aborts before. */
+  /**
+   * Runs `work`, which reads and stores a large page, once fewer than `LARGE_PAGES_MAX` are in
+   * progress. Rejects if `signal` aborts while it waits.
+   */
   async withLargePage<Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result> {
     if (this.#largePages < LARGE_PAGES_MAX) this.#largePages += 1
     else await this.#turn(signal)

@@ -1,11 +1,12 @@
 /**
- * The counters of one machine, and the samples that `series.ts` of `@rollcall/sentinel` promises.
- * The same totals and lines give the same value at each time, however they are cut into batches.
- * Pure.
+ * Keeps the counters of one machine, and produces the samples that `series.ts` in
+ * `@rollcall/sentinel` specifies. The same totals and lines give the same value at each time,
+ * however the lines are split into batches. Pure.
  *
- * The number of resources is limited. Up to the limit, every resource gets counters. Beyond it, a
- * busy resource gets them at once from a reserve, and idle resources are then dropped to free the
- * reserve again. They are not dropped for rarely called resources, whose series would have no bound.
+ * The number of resources is limited. Up to the limit, every resource gets counters. Beyond the
+ * limit, a busy resource gets counters at once from a reserve, and idle resources are then dropped
+ * to free the reserve again. No resource is dropped to make room for a rarely called one, because
+ * the number of series would then be unbounded.
  *
  * @module
  */
@@ -64,7 +65,7 @@ class Counter {
   total: number
   readonly #count: Count
   readonly #resource: string
-  /** The time for which `total` holds. */
+  /** The time at which the counter reached `total`. */
   #grewMs = 0
   /** The times of the last samples. */
   #fineMs = 0
@@ -86,7 +87,10 @@ class Counter {
     this.#holdAt(atMs + 1_000)
   }
 
-  /** Sends the total if it has grown before `beforeMs` without a sample. */
+  /**
+   * Emits a sample of the total if the counter last grew no later than `beforeMs`, and that value
+   * has no sample yet.
+   */
   flush(resolution: Resolution, beforeMs: number, out: Sample[]): void {
     if (this.#grewMs <= beforeMs) this.#sample(resolution, this.#grewMs, out)
   }
@@ -102,7 +106,10 @@ class Counter {
     this.#sample(resolution, Math.max(atMs, this.#grewMs), out)
   }
 
-  /** A line may be late, and a store takes no second sample for a time. */
+  /**
+   * Moves the time of the total forward, past the last samples. A line may arrive late, and a store
+   * rejects a second sample with the same timestamp.
+   */
   #holdAt(atMs: number): void {
     this.#grewMs = Math.max(atMs, this.#grewMs, this.#fineMs + 1, this.#coarseMs + 1)
   }
@@ -133,7 +140,7 @@ export class Counters {
   /** The end of the coarse step of the newest line. */
   #stepEndMs = 0
 
-  /** `totals` may be anything that a checkpoint had. */
+  /** `totals` comes from a checkpoint and is not trusted: invalid parts are ignored. */
   constructor(totals: unknown) {
     const lostSeconds = fieldOf(totals, 'lostSeconds')
     this.#lostSeconds = typeof lostSeconds === 'number' ? lostSeconds : 0
@@ -162,7 +169,10 @@ export class Counters {
     return this.#leftOut
   }
 
-  /** Returns the new samples. No later call may have a second before `completeMs`, unless it is late. */
+  /**
+   * Counts the lines and returns the new samples. `completeMs` says that all seconds before it have
+   * been added, apart from late lines.
+   */
   add(lines: readonly MetricLine[], completeMs: number): Sample[] {
     const out: Sample[] = []
     this.#leftOut = undefined
@@ -176,8 +186,8 @@ export class Counters {
   }
 
   /**
-   * For a store that may lack the totals of the time `atMs`: each counter gets a sample as if it had
-   * grown then, and one before it grows again.
+   * Call this if the store may lack the totals at `atMs`. Each counter then gets a sample as if it
+   * had grown at that time, and another sample before it grows again.
    */
   doubt(atMs: number): void {
     this.#forEach((counter) => counter.doubt(atMs))
@@ -225,8 +235,9 @@ export class Counters {
   }
 
   /**
-   * Ends the former step of all counters at once. So a store that has a later sample of one counter has
-   * that step of all, and it does no harm if it refuses them together when they are sent again.
+   * Ends the previous step for all counters at once. If a store has a later sample of any counter,
+   * it therefore has that step for all counters, and nothing is lost if it rejects them together
+   * when they are resent.
    */
   #beginStep(startMs: number, out: Sample[]): void {
     this.#stepEndMs = startMs + COARSE.stepMs
@@ -265,7 +276,10 @@ function bytesOf(name: string): number {
   return Buffer.byteLength(JSON.stringify(name))
 }
 
-/** Returns the part of the reserve that so many resources use: 0 within the limit, above 1 if too many. */
+/**
+ * Returns the fraction of the reserve that this many resources use: 0 within the limit, and above 1
+ * if they do not fit.
+ */
 function reserveUsedBy(count: number, nameBytes: number): number {
   const excess = nameBytes + count * LIMIT.bytesEach - LIMIT.maxBytes
   const free = LIMIT_WITH_RESERVE.maxBytes - nameBytes - count * LIMIT_WITH_RESERVE.bytesEach

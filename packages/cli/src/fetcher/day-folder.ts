@@ -1,6 +1,7 @@
 /**
- * Appends to the files of a folder, within its limits, so that a crash can be undone. The caller
- * holds the lock of the folder, and numbers its commits.
+ * Appends to the daily metrics files in a folder, and enforces the folder's age and size limits. An
+ * append that was interrupted by a crash can be undone. The caller holds the folder's lock, and
+ * numbers the commits.
  *
  * @module
  */
@@ -41,9 +42,15 @@ interface SizedFile extends DayFile {
   readonly bytes: number
 }
 
-/** Has the number of the last commit that began, and the sizes of its files before. */
+/**
+ * The undo file. It records the number of the last commit that was started, and the sizes of its
+ * files before that commit.
+ */
 const UNDO = '.undo'
-/** A busy day has several files, so that the limit of size deletes only a part of the data. */
+/**
+ * A day gets another file when its file reaches a tenth of the size limit, so that enforcing the
+ * limit deletes only part of the data.
+ */
 const PARTS_OF_LIMIT = 10
 const NEWLINE = 0x0a
 
@@ -94,7 +101,9 @@ export class DayFolder {
     return { name: dayFileName({ day, part: last.part + 1 }), bytes: 0 }
   }
 
-  /** Returns the files that remain, oldest first. */
+  /**
+   * Deletes the files beyond the age and size limits. Returns the remaining files, oldest first.
+   */
   #prune(nowMs: number, addedBytes: number): SizedFile[] {
     const { path, keepMs, maxBytes } = this.#settings
     const files = readdirSync(path).flatMap((name) => {
@@ -134,7 +143,10 @@ export class DayFolder {
   }
 }
 
-/** Another program may have left half a line, which would spoil the next one. */
+/**
+ * Whether the file ends with a newline. Another program may have left half a line, which would
+ * corrupt the next line.
+ */
 function endsLine(fd: number, bytes: number): boolean {
   const last = Buffer.alloc(1, NEWLINE)
   if (bytes > 0) readSync(fd, last, 0, 1, bytes - 1)

@@ -39,7 +39,7 @@ export function additionsOf(batches: readonly MachineBatch[], nowMs: number): Ad
   ]
 }
 
-/** By application, second and resource. */
+/** Sums the lines by application, second and resource. */
 function sumsOf(batches: readonly MachineBatch[]): Map<string, Map<number, Map<string, Sum>>> {
   const apps = new Map<string, Map<number, Map<string, Sum>>>()
   for (const { machine, batch } of batches) {

@@ -1,5 +1,6 @@
 /**
- * Stores the batches of one machine in their order, and saves checkpoints behind them.
+ * Stores the batches of one machine in order, and saves a checkpoint only for batches that are
+ * stored.
  *
  * @module
  */
@@ -21,17 +22,17 @@ export interface DeliveryOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly random: Random
   readonly log: Logger
-  /** For what happens to many machines at once. */
+  /** A log that suppresses repeats, for problems that affect many machines at once. */
   readonly quietLog: Logger
 }
 
-/** Batches that have waited are joined up to this. */
+/** Waiting batches are merged up to this many lines. */
 const JOINED_LINES = 5_000
 
 export class Delivery {
   readonly #options: DeliveryOptions
   readonly #waiting: Batch[] = []
-  /** They go with the next batch. */
+  /** Losses that will be stored with the next batch. */
   readonly #losses: Loss[] = []
   #writing: Promise<void> | undefined
   #failure: { readonly error: unknown } | undefined
@@ -44,12 +45,13 @@ export class Delivery {
     this.#savedMs = options.clock.monotonicMs() - options.random() * options.saveEveryMs()
   }
 
-  /** Does not wait for the store. Throws if an earlier batch has failed. */
+  /** Queues a batch without waiting for the store. Throws if an earlier batch has failed. */
   add(batch: Omit<Batch, 'losses'>): void {
     if (this.#failure) throw this.#failure.error
     const { lines, progress, isLast = false } = batch
     const last = this.#waiting.at(-1)
-    // Otherwise an idle machine would add a batch at each call while the store is away.
+    // Merge with the last waiting batch. Otherwise an idle machine would add a batch at each poll
+    // while the store is unreachable.
     const joined = last && last.lines.length + lines.length <= JOINED_LINES && this.#waiting.pop()
     this.#waiting.push({
       lines: joined ? joined.lines.concat(lines) : lines,
@@ -100,7 +102,10 @@ export class Delivery {
     this.#writing = undefined
   }
 
-  /** The fetching goes on while the registry is slow. A checkpoint that fails only gets older. */
+  /**
+   * Saves a checkpoint in the background, so that fetching continues while the registry is slow. If
+   * the save fails, the previous checkpoint stays valid.
+   */
   #saveIfDue({ lines, losses, progress, isLast }: Batch): void {
     const { clock, quietLog, saveEveryMs } = this.#options
     this.#hasUnsaved ||= lines.length + losses.length > 0

@@ -26,11 +26,17 @@ export interface FetcherOptions extends OutboxParts {
 }
 
 const SOCKETS_MAX = 512
-/** Sentinel searches its files for an old second, and resources may have long names. */
+/**
+ * The limits for a metrics request. They are generous, because Sentinel searches its files for an
+ * old second, and resources may have long names.
+ */
 const METRIC_CALL = { timeoutMs: 10_000, maxBytes: 16 * 1_024 * 1_024 }
-/** Each checkpoint is a write of the catalog. */
+/** Limits the checkpoint rate of a fetcher, since each checkpoint is a write to the catalog. */
 const CHECKPOINTS_PER_SECOND = 20
-/** How long a fetcher that stops waits for its store. The next owner reads again what is left. */
+/**
+ * How long a stopping fetcher waits for its store. The next owner of a machine rereads whatever was
+ * not stored.
+ */
 const STOP_WITHIN_MS = 5_000
 
 export class Fetcher {
@@ -114,8 +120,8 @@ export class Fetcher {
   }
 
   /**
-   * Spreads the calls over time. The machines of an application are called together, so that a
-   * folder gets their sum in one line.
+   * Returns the offset at which a machine is polled, to spread the requests over time. The machines
+   * of an application are polled together, so that a folder store gets their sum in one line.
    */
   #phaseOf({ app }: FetchedMachine): number {
     const hash = createHash('sha256').update(`${this.#salt} ${app}`).digest()

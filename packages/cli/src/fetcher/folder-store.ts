@@ -1,7 +1,7 @@
 /**
- * `--store DIR`. The folder has the position of each machine beside its files, and a commit changes
- * both or neither. The positions are in LMDB, whose transaction also locks out other fetchers, and
- * is released when its process is killed.
+ * The store for `--store DIR`. Beside the metrics files, the folder holds the log position of each
+ * machine, and a commit changes both or neither. The positions are in LMDB. Its write transaction
+ * also locks out other fetchers, and is released if the process is killed.
  *
  * @module
  */
@@ -30,7 +30,7 @@ import {
 } from './store.ts'
 
 interface Write extends MachineBatch {
-  /** How far it was before the batch; undefined for the first batch of a new machine. */
+  /** The machine's progress before the batch. Undefined for the first batch of a new machine. */
   readonly from: Progress | undefined
 }
 
@@ -38,7 +38,10 @@ const POSITIONS = '.positions'
 const COMMITS = 'commits'
 const COLLECTING = { collectMs: 250, fullSize: 50_000, atOnce: 1 }
 const TIDY_EVERY_MS = 3_600_000
-/** No log of Sentinel reaches this far back, unless its machine is idle. */
+/**
+ * A machine's position is deleted after this time. No Sentinel log reaches this far back, unless
+ * its machine is idle.
+ */
 const FORGET_AFTER_MS = 30 * 86_400_000
 const FIRST_BYTES = 256 * 1_024
 
@@ -49,7 +52,10 @@ export class FolderStore implements Store {
   readonly #root: RootDatabase
   readonly #positions: Database<Progress, string>
   readonly #counts: Database<number, string>
-  /** Its result has the writes that another fetcher has overtaken. */
+  /**
+   * Batches the writes. A commit returns the writes that it skipped because another fetcher had
+   * already stored those seconds.
+   */
   readonly #outbox: Outbox<Write, ReadonlySet<Write>>
   #cancelTidying = (): void => {}
 
@@ -88,7 +94,10 @@ export class FolderStore implements Store {
     return this.#positions.get(shard)
   }
 
-  /** The checkpoint is ahead if the last owner had another folder, or the log has been idle. */
+  /**
+   * Continues from the folder's position or from the checkpoint, whichever is later. The checkpoint
+   * is later if the previous owner used another folder, or if the log has been idle.
+   */
   open(machine: FetchedMachine, saved: Progress | undefined): MachineWriter {
     const own = this.progressOf(machine.shard)
     const start = own && (!saved || isAfter(own, saved)) ? own : saved
@@ -145,7 +154,10 @@ export class FolderStore implements Store {
     }
   }
 
-  /** Undoes what a fetcher has left that failed in its commit. Throws `unavailable`. */
+  /**
+   * Runs `write` under the folder's lock, after undoing any commit that a fetcher left unfinished.
+   * Throws `unavailable`.
+   */
   #locked<Result>(write: (commit: number) => Result): Result {
     try {
       return this.#root.transactionSync(() => {
@@ -163,7 +175,10 @@ export class FolderStore implements Store {
   }
 }
 
-/** On a full disk, LMDB ends the process with SIGBUS when it creates its files. */
+/**
+ * Creates the folder, and throws if its disk is full. LMDB would crash the process with SIGBUS
+ * while creating its files.
+ */
 function prepare(path: string): void {
   mkdirSync(path, { recursive: true })
   const { bavail, bsize } = statfsSync(path)

@@ -43,7 +43,10 @@ interface FetchContext extends CommandContext, Pick<Connection, 'client' | 'json
 const ELASTIC = { shardsPerMember: MACHINES_PER_FETCHER, min: 1, max: 32 }
 const EVERY_APP = '*'
 
-/** Resolves when the signal has aborted. Waits for a registry that is away, also at the start. */
+/**
+ * Fetches until the signal aborts. If the registry is unreachable, even at the start, it waits for
+ * it.
+ */
 export async function runFetch(settings: FetchSettings, context: FetchContext): Promise<void> {
   const { client, io, json, log, hostname, env, own, words, signal } = context
   const { group, ttlMs } = settings
@@ -76,7 +79,7 @@ export async function runFetch(settings: FetchSettings, context: FetchContext): 
   )
 }
 
-/** Each store has its own libraries. */
+/** Opens the store. It is imported lazily, since each kind of store has its own libraries. */
 async function openStore(
   settings: FetchSettings['store'],
   parts: RemoteStoreParts,
@@ -95,7 +98,7 @@ async function groupFor(
   { group, app = EVERY_APP }: FetchSettings,
   { client, signal }: FetchContext,
 ): Promise<GroupSettings> {
-  // Without this right, each machine would fail by itself.
+  // Check the right to read the applications now. Without it, each machine would fail separately.
   if (app === EVERY_APP) await client.sentinel.list({ limit: 1, signal })
   else await client.sentinel.get(app, { signal })
   const wanted = { source: { sentinel: app }, elastic: ELASTIC }

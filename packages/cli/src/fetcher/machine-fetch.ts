@@ -32,12 +32,21 @@ export interface MachineFetchOptions {
   readonly clock: Clock
 }
 
-/** All machines may send a small page at once. */
+/**
+ * Page sizes in lines. All machines may send a small page at the same time, whereas `Backlog`
+ * limits the large pages.
+ */
 const PAGE_LINES = { least: 2, small: 400, large: 5_000 }
 const TRIES = 3
-/** A machine writes its log a little late. A shorter gap than `everyMs` and this is no loss. */
+/**
+ * A machine writes its log with a small delay. A gap of up to `everyMs` plus this time does not
+ * count as a loss.
+ */
 const SLACK_MS = 10_000
-/** A clock that is slow needs such a correction from time to time. */
+/**
+ * A backward correction of up to this size is normal drift of a slow clock, and does not count as a
+ * loss.
+ */
 const CLOCK_DRIFT_MS = 2_000
 const SHARES_LOG =
   'it seems to share its log with another process; start both with -Dcsp.sentinel.log.use.pid=true'
@@ -98,7 +107,10 @@ export class MachineFetch {
     return 'problem' in page ? page : undefined
   }
 
-  /** Without its clock, the metrics of a machine are still worth having, so a failure is ignored. */
+  /**
+   * Updates the offset of the machine's clock. A failure is ignored, since the metrics are useful
+   * even without the offset.
+   */
   async #compareClocks(): Promise<void> {
     const { call, delivery } = this.#options
     const { offsetMs, isOffsetAssumed, position } = this.#log
@@ -170,7 +182,10 @@ export class MachineFetch {
     this.#doubts.add(reason)
   }
 
-  /** Counts the time since the log was read last. */
+  /**
+   * Reports the time since the log was last read as lost, unless the gap is within the normal
+   * delay.
+   */
   #loseTo(toMs: number, reason: string): void {
     const { delivery, everyMs } = this.#options
     const lostMs = toMs - this.#readToMs

@@ -1,5 +1,6 @@
 /**
- * Collects the writes of many machines into few, and repeats those while the store is away.
+ * Combines the writes of many machines into few requests, and retries them while the store is
+ * unreachable.
  *
  * @module
  */
@@ -42,7 +43,7 @@ export class Outbox<Item, Result> implements Disposable {
   #sending = 0
   #isDue = false
   #cancelTimer: (() => void) | undefined
-  /** Undefined while the store accepts writes. */
+  /** When the last failure was logged. Undefined while the store accepts writes. */
   #warnedMs: number | undefined
 
   constructor(options: OutboxOptions<Item, Result>) {

@@ -1,6 +1,7 @@
 /**
- * Which machines a fetcher may call. Any client can report an address, and only the nodes know where
- * its heartbeat came from. So a fetcher calls a machine only after a node has said that it may.
+ * Tracks which machines a fetcher may call. Any client can report any address, and only the nodes
+ * know where the heartbeat came from. So a fetcher calls a machine only after a node has confirmed
+ * that it may.
  *
  * @module
  */
@@ -68,7 +69,10 @@ export class Permits {
     return added
   }
 
-  /** While the nodes do not answer, their last answer holds. */
+  /**
+   * Refreshes the permits of an application. If the nodes do not answer, their last answer stays
+   * valid.
+   */
   async #ask(app: string, known: AppPermits): Promise<void> {
     const { sentinel, clock } = this.#options
     await pause(clock, Math.max(0, known.startedMs + ASK_EVERY_MS - clock.monotonicMs()))
@@ -90,7 +94,8 @@ export class Permits {
     if (callableFrom !== undefined)
       return `only a fetcher on the machine ${callableFrom} may call its address`
     if (delivery === 'not_called') return reason ?? 'the nodes may not call it'
-    // Its heartbeats are late, or its node is away: the former answer holds.
+    // The machine's heartbeats are late, or its node is unreachable, so the previous answer stays
+    // valid.
     if (refusals.has(id) && refusals.get(id) === undefined) return undefined
     if (delivery === 'unhealthy') return reason ?? 'it is unhealthy'
     return 'no node has confirmed that it may be called; the nodes need release 0.5.0 for that'

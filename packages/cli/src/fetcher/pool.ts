@@ -1,8 +1,9 @@
 /**
  * Runs as many fetchers on this machine as its share of the group's desired members.
  *
- * All commands of a group are candidates in one election. Each runs an equal share, and at least one
- * fetcher. The leader starts and stops the rest.
+ * All `sentinel fetch` commands of a group are candidates in one election. Each command runs an
+ * equal share of the fetchers, and at least one. The leader adjusts its own share to reach the
+ * desired total.
  *
  * @module
  */
@@ -36,12 +37,14 @@ interface Child {
   readonly ended: Promise<void>
 }
 
-/** Makes the command a fetcher of a pool, with this name as a member. */
+/**
+ * If this variable is set, the command runs as one fetcher of a pool. The value is its member name.
+ */
 export const MEMBER_VARIABLE = '_ROLLCALL_FETCHER'
 export const MACHINES_PER_FETCHER = 500
 
 const READ_EVERY_MS = 1_000
-/** A fetcher that crashes at its start is not started more often. */
+/** The minimum time between starts of a fetcher that keeps crashing. */
 const RESTART_EVERY_MS = 5_000
 const KILL_AFTER_MS = 8_000
 
@@ -106,7 +109,10 @@ export class Pool {
     }
   }
 
-  /** Without an answer, the fetchers stay as they are. One of them creates a missing group again. */
+  /**
+   * Returns how many fetchers to run on this machine. If the registry does not answer, the number
+   * stays the same. If the group is missing, a fetcher creates it again.
+   */
   async #share(signal: AbortSignal): Promise<number> {
     const { client, group } = this.#options
     try {
@@ -170,8 +176,9 @@ export class Pool {
   }
 
   /**
-   * Does for a dead fetcher what it would have done at its stop. The next owner of a machine may
-   * have another folder, and then knows only the checkpoint.
+   * Saves the checkpoints of a crashed fetcher and removes it from the group, as it would have done
+   * when stopping. The next owner of a machine may use another folder, and then knows only the
+   * checkpoint.
    */
   async #handOver(member: string): Promise<void> {
     const { client, group, store } = this.#options

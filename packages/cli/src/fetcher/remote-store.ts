@@ -1,6 +1,7 @@
 /**
- * `--remote-write URL`. The store cannot say how far it has a machine. So the next owner sends again
- * what follows the checkpoint, with the same values, and the store ignores or refuses that.
+ * The store for `--remote-write URL`. A remote store cannot report how much of a machine's log it
+ * has. So the next owner resends everything after the checkpoint, with the same values, and the
+ * store ignores or rejects the duplicates.
  *
  * @module
  */
@@ -41,17 +42,22 @@ const COLLECTING = { collectMs: 100, fullSize: 5_000, atOnce: 4 }
 const TIMEOUT_MS = 30_000
 const ANSWER_MAX_BYTES = 1_024 * 1_024
 const REASON_MAX_LENGTH = 200
-/** A timeout and a rate limit say nothing about the samples. */
+/** Transient statuses. A timeout or a rate limit does not mean that the samples are invalid. */
 const PASSING: ReadonlySet<number> = new Set([408, 429])
-/** The answer to a refused login may repeat the secret, and is never shown. */
+/**
+ * Statuses for rejected credentials. The response body may repeat the secret, so it is never shown.
+ */
 const REFUSED_LOGIN: ReadonlySet<number> = new Set([401, 403])
-/** A lower status at the start means that the command is set up wrongly. */
+/** At startup, an error status below this one means that the command is misconfigured. */
 const PASSING_FROM = 429
 const PATH_ADVICE =
   ' The URL usually ends in /api/v1/write, and Prometheus needs --web.enable-remote-write-receiver.'
 const OLD = /out of bounds|too.old/i
 const REPEATED = /out.of.order|duplicate/i
-/** How long a store is believed that it refuses all samples before some time. */
+/**
+ * After the store rejects a sample as too old, skip older samples for this long instead of sending
+ * them.
+ */
 const OLD_HOLDS_MS = 60_000
 /** Like `LOGGED_AFTER_MS`, for a machine that pauses. */
 const SURELY_LOGGED_AFTER_MS = 60_000
@@ -113,7 +119,11 @@ export class RemoteStore implements Store {
     return Promise.resolve()
   }
 
-  /** All samples have the same time. After hours of absence, each machine has thousands of old ones. */
+  /**
+   * Sends samples with a single timestamp in a request of their own. Skips them if the store has
+   * just rejected that time as too old: after hours of downtime, each machine has thousands of old
+   * samples.
+   */
   async #sendAlone(part: MachineSamples, signal: AbortSignal): Promise<Refusal | undefined> {
     const { clock } = this.#parts
     const atMs = part.samples[0]?.atMs ?? 0
@@ -132,7 +142,8 @@ export class RemoteStore implements Store {
     if (answer.status < 300) return undefined
     if (!isClientError(answer)) throw new RegistryError('unavailable', this.#failureOf(answer))
     const kind = OLD.test(answer.text) ? 'old' : REPEATED.test(answer.text) ? 'repeated' : 'other'
-    // With a wrong token or URL, every request fails, which must lose no sample.
+    // With a wrong token or URL, every request fails. The probe then throws, so that the samples
+    // are retried instead of dropped.
     if (kind === 'other' || REFUSED_LOGIN.has(answer.status)) await this.#probe(signal)
     const advice =
       kind === 'old' ? '; Prometheus takes older ones with out_of_order_time_window' : ''
@@ -166,7 +177,7 @@ export class RemoteStore implements Store {
 interface SeriesWriterOptions {
   readonly clock: OutboxParts['clock']
   readonly send: Send
-  /** In a request without other machines. */
+  /** Like `send`, but in a request that has no samples of other machines. */
   readonly sendAlone: Send
   /** Gets the name of a resource that has no counters of its own. */
   readonly warnOfLimit: (resource: string) => void
@@ -212,8 +223,10 @@ class SeriesWriter implements MachineWriter {
   }
 
   /**
-   * Prometheus drops a whole request for one sample that is old, or older than the last one of its
-   * series. The samples of a machine up to some time are of that kind, and the later ones are not.
+   * Resends rejected samples with one request for each timestamp, and returns the losses.
+   * Prometheus drops a whole request if one sample is too old, or older than the last sample of its
+   * series. That applies to a machine's samples up to some time, and the later samples can still be
+   * stored.
    */
   async #sendByTime(
     samples: readonly Sample[],
@@ -232,7 +245,8 @@ class SeriesWriter implements MachineWriter {
       const later = seconds.filter((startMs) => startMs >= atMs)
       const count = seconds.length - later.length
       seconds = later
-      // A query cannot place the growth up to the first sample behind a gap.
+      // After a gap, a query cannot tell when the counter grew, so the seconds up to the first
+      // stored sample are lost too.
       const cause = refusal ?? tooOld
       tooOld = refusal?.kind === 'old' && count > 0 ? refusal : undefined
       if (!cause || cause.kind === 'repeated' || count === 0) continue

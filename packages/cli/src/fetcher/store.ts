@@ -1,5 +1,6 @@
 /**
- * What a fetcher needs of a store, and what it saves for the next owner of a machine.
+ * The interface between a fetcher and its store, and the checkpoint that a fetcher saves for the
+ * next owner of a machine.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import type { LogPosition, MetricLine } from '@rollcall/sentinel'
 export interface FetchedMachine {
   /** `APP/IP:PORT`, the id of its shard. */
   readonly shard: string
-  /** The stored name. */
+  /** The application's name in its stored (escaped) form. */
   readonly app: string
   /** `IP:PORT`. */
   readonly id: string
@@ -25,7 +26,10 @@ export interface Progress {
   readonly offsetMs: number
   /** Present if lines were read before the machine showed its clock, so that `offsetMs` may be wrong. */
   readonly isOffsetAssumed?: true
-  /** When the log had no further line; while a fetcher catches up, the time of the last line. */
+  /**
+   * When the fetcher last reached the end of the log. While it is catching up, the time of the last
+   * line that it read.
+   */
   readonly readToMs: number
 }
 
@@ -37,7 +41,7 @@ export interface Checkpoint extends Progress {
 /** Seconds of a machine whose calls will not be in the store. */
 export interface Loss {
   readonly seconds: number
-  /** Follows "because". */
+  /** The cause, as a clause that follows "because" in the log message. */
   readonly reason: string
 }
 
@@ -55,8 +59,8 @@ export interface MachineWriter {
   /** Where to continue; undefined for a new machine. */
   readonly start: Progress | undefined
   /**
-   * Waits for a store that is away, and returns what it has refused for good. Rejects when `signal`
-   * aborts; the writer is then useless.
+   * Stores a batch, and waits if the store is unreachable. Returns the seconds that the store has
+   * permanently rejected. Rejects when `signal` aborts, after which the writer must not be used.
    */
   write(batch: Batch, signal: AbortSignal): Promise<readonly Loss[]>
   /** Returns `Checkpoint.totals` after the last batch. */
@@ -64,26 +68,29 @@ export interface MachineWriter {
 }
 
 export interface Store extends AsyncDisposable {
-  /** For messages. */
+  /** The folder or URL, as shown in messages. */
   readonly name: string
-  /** Rejects if the store is set up wrongly, and only warns if it is away. */
+  /** Rejects if the store is misconfigured. Only warns if it is unreachable. */
   check(signal: AbortSignal): Promise<void> | void
-  /** Returns how far the store has a machine, if it keeps that itself. */
+  /** Returns how much of a machine's log is stored. Only stores that track this have the method. */
   progressOf?(shard: string): Progress | undefined
   open(machine: FetchedMachine, saved: Checkpoint | undefined): MachineWriter
 }
 
-/** The log of a running machine has a second this long after its start. */
+/** A running machine has logged a second at most this long after that second began. */
 export const LOGGED_AFTER_MS = 3_000
 
-/** Returns undefined for a shard that is no machine of Sentinel. */
+/** Parses a shard id. Returns undefined if the shard is not a Sentinel machine. */
 export function machineOf(shard: string): FetchedMachine | undefined {
   const [, app, ip, port] = /^(.+)\/([^/]+):(\d{1,5})$/.exec(shard) ?? []
   if (app === undefined || ip === undefined) return undefined
   return { shard, app, id: `${ip}:${port}`, ip, port: Number(port) }
 }
 
-/** A plain number is the first second that is not stored yet, as other programs save it. */
+/**
+ * Parses a checkpoint, or returns undefined if it is invalid. Other programs save a plain number,
+ * which is the first second that is not stored yet.
+ */
 export function checkpointIn(bytes: Uint8Array | undefined): Checkpoint | undefined {
   const saved = bytes && tryJson(new TextDecoder().decode(bytes))
   if (typeof saved === 'number' && Number.isSafeInteger(saved)) {
@@ -97,7 +104,10 @@ export function checkpointIn(bytes: Uint8Array | undefined): Checkpoint | undefi
   return numbers.every(Number.isSafeInteger) ? (saved as Checkpoint) : undefined
 }
 
-/** A position without lines may have been set before the clocks were compared. */
+/**
+ * Whether the first progress is further in the log than `other`. If `other` has no lines, it may
+ * have been set before the clocks were compared, so the difference of the offsets is applied.
+ */
 export function isAfter({ position, offsetMs }: Progress, other: Progress): boolean {
   const { atMs, lines } = other.position
   const shiftMs = lines === 0 ? offsetMs - other.offsetMs : 0

@@ -16,7 +16,7 @@ export interface MachineSamples {
   readonly samples: readonly Sample[]
 }
 
-/** The number of a field, shifted by three bits, and its wire type. */
+/** Protobuf tags: the field number shifted left by three bits, combined with the wire type. */
 const TAG = {
   series: 0x0a,
   label: 0x0a,
