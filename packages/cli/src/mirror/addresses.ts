@@ -21,7 +21,7 @@ const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
 
 export type System = 'eureka' | 'consul' | 'nacos' | 'kubernetes'
 
-/** The usual path of each API, which is also that of Rollcall's front. */
+/** The default base path of each system's API. Rollcall serves that protocol at the same path. */
 const PATHS: Readonly<Record<System, string>> = {
   eureka: '/eureka',
   consul: '',
@@ -46,7 +46,10 @@ export interface OtherFlags {
   readonly otherKey?: string
 }
 
-/** Without a system, it is the address of the native API. */
+/**
+ * Returns the address of Rollcall's API for the protocol of `system`, or of the native API if
+ * `system` is omitted.
+ */
 export function rollcallAddress(settings: RegistrySettings, log: Logger, system?: System): Address {
   const { token = '', tokenFile } = settings
   if (settings.servers.length === 0) throw invalidArgument('--server names no node.')
@@ -55,7 +58,8 @@ export function rollcallAddress(settings: RegistrySettings, log: Logger, system?
   const headersNow = () => {
     if (readToken) secrets[0] = readToken()
     const [current] = secrets
-    // With `via`, mirrors on all machines are one agent of Consul, and share their copies.
+    // The `via` header makes Rollcall treat the mirrors on all machines as one Consul agent, so
+    // they share their copies.
     return { via: '1.1 rollcall-mirror', ...(current && { authorization: `Bearer ${current}` }) }
   }
   const servers = settings.servers.map((text) => {
@@ -71,7 +75,10 @@ export function rollcallAddress(settings: RegistrySettings, log: Logger, system?
   return { servers, secrets, tls: settings, tlsAdvice }
 }
 
-/** Without a URL, it is the API server of this pod, with its service account. */
+/**
+ * Returns the address of the Kubernetes API server. Without a URL, it uses this pod's API server
+ * and service account.
+ */
 export function clusterAddress(
   { urls, flags }: { urls: string | undefined; flags: OtherFlags },
   env: Environment,
@@ -100,7 +107,10 @@ export function clusterAddress(
   }
 }
 
-/** `urls` is separated by commas, as in the settings of Eureka's clients. */
+/**
+ * Returns the address of the other registry. `urls` is comma-separated, as in the settings of
+ * Eureka clients.
+ */
 export async function otherAddress(
   { system, urls }: { system: System; urls: string },
   flags: OtherFlags,
@@ -145,7 +155,7 @@ export async function otherAddress(
   return { servers, secrets, tls, serverCheck: serverCheckIn(variables), tlsAdvice, account }
 }
 
-/** The clients of Nacos take a list of `HOST:PORT`. */
+/** Splits a list of URLs. For Nacos it also accepts a list of `HOST:PORT`, as Nacos clients do. */
 function itemsOf(system: System, urls: string, env: Environment): string[] {
   if (system === 'nacos' && !/[@/]/.test(urls)) {
     return urls.split(',').map((one) => `http://${one.trim()}`)
@@ -153,7 +163,10 @@ function itemsOf(system: System, urls: string, env: Environment): string[] {
   return (system === 'consul' ? withScheme(urls, env) : urls).split(/,\s*(?=https?:\/\/)/)
 }
 
-/** The servers of one cluster of Nacos share their users and tokens. */
+/**
+ * Returns the single account for all Nacos servers, since the servers of a cluster share their
+ * users and tokens.
+ */
 function accountOf(logins: readonly (string | undefined)[]): Account | undefined {
   const [login, other] = new Set(logins.flatMap((one) => one ?? []))
   if (login === undefined) return undefined
@@ -163,7 +176,9 @@ function accountOf(logins: readonly (string | undefined)[]): Account | undefined
   throw invalidArgument('Give one USER:PASSWORD for all servers of Nacos.')
 }
 
-/** An `@` in the path is the rest of a password that contains a slash. */
+/**
+ * Parses a URL. Rejects an `@` in the path, which is the rest of a password that contains a slash.
+ */
 function urlOf(text: string, what: string): URL {
   const url = URL.canParse(text) ? new URL(text) : undefined
   const isPlain = url?.search === '' && url.hash === '' && !/[@,]/.test(url.pathname)

@@ -1,5 +1,6 @@
 /**
- * The instances of Consul's catalog. Each service needs a request of its own, and may fail alone.
+ * Reads the instances in Consul's catalog. Each service needs its own request, which may fail
+ * independently.
  *
  * @module
  */
@@ -19,13 +20,19 @@ import {
 
 export const READS_AT_ONCE = 8
 export const SERVICES_PATH = '/v1/catalog/services'
-/** Consul registers such names, but redirects the path of their instances to another name. */
+/**
+ * Matches service names that cannot be part of a URL path. Consul accepts such names, but redirects
+ * the request for their instances to another name.
+ */
 const NOT_IN_PATH = /(^|\/)\.{0,2}(\/|$)/
 
 export interface ConsulEntries extends Required<
   Pick<SideReading, 'entries' | 'unreadable' | 'postponed'>
 > {
-  /** In lower case. A token that may not read nodes sees these services without instances. */
+  /**
+   * The lowercase names of the services without instances. A token that may not read nodes sees
+   * services in this way.
+   */
   readonly empty: ReadonlySet<string>
 }
 
@@ -44,14 +51,17 @@ interface Service {
 
 export class ConsulCatalog {
   readonly #endpoint: Endpoint
-  /** In the order in which they were last read. */
+  /** The services, in the order in which they were last read. */
   readonly #services = new Map<string, Service>()
 
   constructor(endpoint: Endpoint) {
     this.#endpoint = endpoint
   }
 
-  /** Begins with the services that have waited longest, so that all get their turn under a rate limit. */
+  /**
+   * Reads the services that may have changed. It starts with those that have waited longest, so
+   * that all get a turn under a rate limit.
+   */
   async read({ names, stamp, isLate }: CatalogQuestion): Promise<ConsulEntries> {
     const services = this.#services
     const listed = new Set(names)
@@ -76,12 +86,18 @@ export class ConsulCatalog {
     }
   }
 
-  /** Makes the next reading ask for all services. The servers may repeat an index with other data. */
+  /**
+   * Makes the next read fetch all services, because the servers may reuse an index for different
+   * data.
+   */
   distrust(): void {
     for (const [name, one] of this.#services) this.#services.set(name, { ...one, stamp: undefined })
   }
 
-  /** Returns undefined if a rate limit lasts. Throws if the whole side fails. */
+  /**
+   * Reads one service. Returns undefined if the request is still rate-limited after its retries.
+   * Throws if the whole registry fails.
+   */
   async #readService(name: string, stamp: string | undefined): Promise<Service | undefined> {
     try {
       const items = await this.#itemsOf(name)
@@ -108,7 +124,10 @@ export class ConsulCatalog {
   }
 }
 
-/** Takes an item of `/v1/health/service`. Its checks include those of its node, and maintenance. */
+/**
+ * Converts an item of `/v1/health/service` to an entry. The item's checks include the checks of its
+ * node, and maintenance mode.
+ */
 export function entryOf(item: unknown): SideEntry {
   const { Node, Service, Checks } = objectOf(item)
   const node = objectOf(Node)

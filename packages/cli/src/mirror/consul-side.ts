@@ -1,7 +1,7 @@
 /**
- * A side that speaks Consul's protocol. A copy is a service of the agent, with a TTL check. So
- * anti-entropy keeps it, and it becomes critical without a mirror. An entry of the catalog would
- * stay healthy for ever.
+ * A mirror side that speaks Consul's protocol. A copy is registered as an agent service with a TTL
+ * check. Consul's anti-entropy therefore keeps the copy, and the copy becomes critical when no
+ * mirror runs. A copy registered directly in the catalog would stay healthy for ever.
  *
  * @module
  */
@@ -25,7 +25,7 @@ export class ConsulSide implements Side {
   readonly #catalog: ConsulCatalog
   readonly #ttlMs: number
   readonly #isRollcall: boolean
-  /** A new one begins when the servers may have lost data, which the agents then send again. */
+  /** Incremented when the servers may have lost data, which the agents then send again. */
   #epoch = 0
   #index = 0
   #starts = ''
@@ -63,7 +63,7 @@ export class ConsulSide implements Side {
       },
     })
     this.#endpoint.check(answer)
-    // A known check keeps its status in a registration.
+    // Registering again does not change the status of an existing check, so update it separately.
     if (!isNew) await this.renew(copy)
   }
 
@@ -92,7 +92,8 @@ export class ConsulSide implements Side {
       if (listed.has(name) ? empty.has(name) : await this.#isDenied(service)) hidden.add(name)
       return true
     })
-    // The index of a node grows over a restart, even if it has lost its disk.
+    // A Rollcall node's index keeps growing across a restart, even if it has lost its disk. So
+    // restarts are detected by the nodes' start times.
     const starts = this.#isRollcall ? (await readNodes(this.#endpoint)).starts : ''
     if (index < this.#index || starts !== this.#starts) this.#epoch += 1
     this.#index = index
@@ -112,14 +113,20 @@ export class ConsulSide implements Side {
     )
   }
 
-  /** Consul's indexes cover all services, checks and nodes. Those of Rollcall cover one list each. */
+  /**
+   * Returns a value that changes whenever the catalog does. Only for Consul itself, whose indexes
+   * cover all services, checks and nodes. Rollcall's indexes cover one list each.
+   */
   async #readStamp(index: number, names: readonly string[]): Promise<string> {
     const checks = await this.#endpoint.get('/v1/health/state/critical')
     const nodes = await this.#endpoint.get('/v1/catalog/nodes')
     return JSON.stringify([index, indexOf(checks), indexOf(nodes), nodes.text.length, names])
   }
 
-  /** Lists omit what a token may not read, but this call refuses it. */
+  /**
+   * Whether the token may not read a service. Lists silently omit such services, but this route
+   * returns 403.
+   */
   async #isDenied(service: string): Promise<boolean> {
     const path = `/v1/agent/health/service/name/${segmentOf(service)}`
     return (await this.#endpoint.askHealth(path)).status === 403

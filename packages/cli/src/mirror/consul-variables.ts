@@ -1,5 +1,5 @@
 /**
- * The variables with which the `consul` command reaches its agent.
+ * Reads the `CONSUL_*` environment variables that the `consul` command uses to reach its agent.
  *
  * @module
  */
@@ -28,7 +28,10 @@ export function serverCheckIn(env: Environment): ServerCheck {
   return { name, isSkipped: booleanIn(env, 'CONSUL_HTTP_SSL_VERIFY') === false }
 }
 
-/** Returns a path or PEM. As in Consul, the file wins over the folder. */
+/**
+ * Returns the CA certificates as a path or as PEM text. As in Consul, `CONSUL_CACERT` takes
+ * precedence over `CONSUL_CAPATH`.
+ */
 export async function authoritiesIn(env: Environment): Promise<string | undefined> {
   const file = setIn(env, 'CONSUL_CACERT')
   const folder = setIn(env, 'CONSUL_CAPATH')
@@ -52,7 +55,7 @@ async function certificatesBelow(folder: string): Promise<string> {
   throw invalidArgument(`The folder "${folder}" of CONSUL_CAPATH has no certificate in PEM format.`)
 }
 
-/** Takes the spellings that Consul takes. */
+/** Parses a boolean variable, with the spellings that Consul accepts. */
 function booleanIn(env: Environment, name: string): boolean | undefined {
   const text = setIn(env, name)
   if (text === undefined) return undefined

@@ -26,7 +26,10 @@ import {
 const ID_START_MAX_LENGTH = 64
 const HASH_LENGTH = 12
 
-/** What `copiesFrom` has made of each entry. A side that follows changes lists the same objects again. */
+/**
+ * Caches the copy that `copiesFrom` made of each entry. A side that watches for changes returns the
+ * same objects for unchanged entries.
+ */
 type Made = WeakMap<CopyRoute, WeakMap<SideEntry, Copy | false>>
 const DUE: Made = new WeakMap()
 const LISTED: Made = new WeakMap()
@@ -49,7 +52,7 @@ export interface Copy extends SideEntry {
   readonly renamed?: ReadonlyMap<string, string>
 }
 
-/** What the source of a route says about the copies, by their ids. */
+/** The copies that should exist according to the source of a route, keyed by id. */
 export interface DueCopies extends Pick<
   SideReading,
   'epoch' | 'hides' | 'isCertain' | 'postponed'
@@ -86,7 +89,10 @@ export function listedOf({ writable }: SideReading, route: CopyRoute): ReadonlyM
   )
 }
 
-/** Returns the ids of the copies whose place another instance has. A write would change that instance. */
+/**
+ * Returns the ids of the copies whose address is taken by another instance. Writing such a copy
+ * would change that instance.
+ */
 export function displacedIn({ writable }: SideReading, route: CopyRoute): ReadonlySet<string> {
   if (!route.hasOnlyAddresses) return new Set()
   const ids = new Set(writable.map((one) => copyIdOf(one, route)))
@@ -94,7 +100,10 @@ export function displacedIn({ writable }: SideReading, route: CopyRoute): Readon
   return ids
 }
 
-/** The fingerprint covers only the original. An older mirror may have given the keys other names. */
+/**
+ * Whether the listed copy has all metadata keys of the wanted copy. The fingerprint covers only the
+ * original, and an older mirror may have renamed the keys differently.
+ */
 export function hasKeysOf(listed: Copy, wanted: Copy): boolean {
   return Object.keys(wanted.metadata).every((key) => Object.hasOwn(listed.metadata, key))
 }
@@ -120,7 +129,10 @@ function anyOf(patterns: readonly string[]): RegExp {
   return new RegExp(`^(?:${sources.join('|')})$`, 'is')
 }
 
-/** Rollcall passes on the copies of other mirrors. No copy ever enters it, so there is no loop. */
+/**
+ * Whether an entry should be copied. Copies that other mirrors made in Rollcall are copied onwards.
+ * A copy is never copied into Rollcall, so there is no loop.
+ */
 function isOriginal(entry: SideEntry, route: CopyRoute): boolean {
   if (!route.wants(entry.service)) return false
   const label = labelIn(entry)
@@ -142,7 +154,10 @@ function copyOf(original: SideEntry, route: CopyRoute): Copy {
   return { ...copy, metadata: Object.fromEntries(pairs), renamed }
 }
 
-/** The id is valid in every protocol, and unique among all services and nodes. */
+/**
+ * Returns the id of an entry's copy. The id is valid in every protocol, and unique across all
+ * services and nodes.
+ */
 function copyIdOf({ service, place, id }: EntryId, route: CopyRoute): string {
   const start = id.slice(0, ID_START_MAX_LENGTH).replace(/[^\w.:-]|\.\.+|:_:|^\./g, '_')
   return `${start}-mirror-${hashOf([labelOf(route), service.toLowerCase(), place, id])}`
@@ -183,7 +198,10 @@ function copiesFrom(
   return copies
 }
 
-/** Ignores the order of keys, which differs between the servers of one registry. */
+/**
+ * Hashes a value regardless of the order of its keys, which differs between the servers of one
+ * registry.
+ */
 function hashOf(value: unknown): string {
   const text = JSON.stringify(value, (_key, one: unknown) =>
     objectOf(one) === one ? Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)) : one,

@@ -1,5 +1,5 @@
 /**
- * Carries out the steps of one direction, and reports them.
+ * Carries out and reports the writes of one direction of a mirror.
  *
  * @module
  */
@@ -25,7 +25,10 @@ const WRITES_AT_ONCE = 8
 export interface NamedSide<Kind extends Source = Source> {
   readonly name: string
   readonly side: Kind
-  /** For a side whose lists omit what the token may not read, and that does not check this itself. */
+  /**
+   * Checks whether the token may read a service. Set for a side whose lists silently omit forbidden
+   * services, unless the side checks this itself.
+   */
   readonly refusalOf?: RefusalOf | undefined
 }
 
@@ -37,7 +40,7 @@ export interface DirectionOptions extends PlannerOptions {
   readonly report: MirrorLog
 }
 
-/** Lacks the sides that have not answered. */
+/** The reading of each side. Sides that did not answer are absent. */
 export type Readings = ReadonlyMap<NamedSide, SideReading>
 
 export class Direction {
@@ -80,7 +83,10 @@ export class Direction {
     return [...copies.values(), ...containers].map((copy) => ({ action: 'remove', copy }))
   }
 
-  /** Starts no step after `untilMs`, or when the target is unavailable. True if all are done. */
+  /**
+   * Carries out the steps. Starts no further step after `untilMs`, or once the target is
+   * unavailable. Returns true if all steps are done.
+   */
   async apply(steps: readonly CopyStep[], untilMs: number): Promise<boolean> {
     const { clock, report } = this.#options
     const { name } = this.target

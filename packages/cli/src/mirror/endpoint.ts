@@ -1,5 +1,6 @@
 /**
- * The servers of one side. A request goes to the first that answers, and errors show no secret.
+ * The HTTP client for the servers of one side. A request goes to the first server that answers, and
+ * errors never contain secrets.
  *
  * @module
  */
@@ -19,14 +20,16 @@ import { isRegistryError } from '../errors.ts'
 
 const ANSWER_MAX_BYTES = 256 * 1_024 * 1_024
 const REASON_MAX_LENGTH = 300
-/** These say nothing about the request, and another server may do better. */
+/**
+ * Statuses that indicate a problem of the server, not of the request. Another server may succeed.
+ */
 const UNAVAILABLE: ReadonlySet<number> = new Set([401, 408, 429, 502, 503, 504])
 const TOO_MANY_REQUESTS = 429
-/** The pauses before the repetitions of a request that a rate limit has refused. */
+/** The pauses before each retry of a rate-limited request. */
 const LIMITED_PAUSES_MS = [100, 200, 400, 800, 1_600, 3_200]
 /** If a server asks for a longer pause, the request fails, so that the round can serve the other side. */
 const PAUSE_MAX_MS = 5_000
-/** A longer `Retry-After` could let all copies lapse. */
+/** Caps `Retry-After`, since a longer wait could let all copies expire. */
 const RETRY_AFTER_MAX_MS = 60_000
 
 export interface Server {
@@ -37,11 +40,11 @@ export interface Server {
 
 export interface EndpointOptions {
   readonly servers: readonly Server[]
-  /** Texts that a server might repeat in an error. */
+  /** Secrets to mask, because a server might repeat them in an error. */
   readonly secrets: readonly string[]
   /** Called for each request; replaces the header `Authorization`. */
   readonly token?: (() => Promise<string> | string | undefined) | undefined
-  /** Follows an error of TLS. */
+  /** Advice that is appended to a TLS error. */
   readonly tlsAdvice: string
   readonly sender: Sender
   readonly timeoutMs: number
@@ -84,7 +87,7 @@ export class Endpoint {
     }
   }
 
-  /** Throws `unavailable` if no server can judge the request. */
+  /** Sends a request. Throws `unavailable` if no server is able to accept or reject it. */
   send(method: Call['method'], path: string, body?: object): Promise<Answer> {
     return this.#call({ method, path, body }, (answer) => !isUnavailable(answer))
   }
@@ -185,7 +188,7 @@ export class Endpoint {
     return (this.#resting.get(server)?.untilMs ?? 0) - this.#options.clock.monotonicMs()
   }
 
-  /** The header has a number of seconds, or a date. */
+  /** Records a server's `Retry-After` header, which is a number of seconds or a date. */
   #noteRetryAfter(server: Server, answer: Answer): void {
     const { clock } = this.#options
     const text = answer.header('retry-after') ?? ''
@@ -269,7 +272,10 @@ function isUnavailable({ status, header }: Answer): boolean {
   return UNAVAILABLE.has(status) || (status === 500 && header('retry-after') !== undefined)
 }
 
-/** The error for a page of another program, which must not count as an empty registry. */
+/**
+ * Returns the error for a response that is not in the expected protocol, such as another program's
+ * web page. It must not be mistaken for an empty registry.
+ */
 export function notUnderstood({ url }: Answer, advice?: string): RegistryError {
   const sentence = `${url} did not answer in the expected protocol. Check the URL.`
   return new RegistryError('unavailable', withAdvice(sentence, advice))

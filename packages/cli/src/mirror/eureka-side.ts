@@ -25,8 +25,8 @@ const FIELDS = (
 ).split(' ')
 
 /**
- * Eureka's XML does not escape these, nor an empty key. One such instance would make the whole
- * list unreadable for strict parsers, such as that of Python's client.
+ * Eureka does not escape these characters or an empty key in its XML. One such instance would make
+ * the whole list unreadable for strict parsers, such as the Python client's.
  */
 const NOT_XML_NAME = /:/gu
 const NOT_XML_TEXT = /[^\t\n\r -\uFFFD\u{10000}-\u{10FFFF}]/gu
@@ -54,7 +54,8 @@ export class EurekaSide implements Side {
   }
 
   async read(): Promise<SideReading> {
-    // A node of Rollcall that is cut off refuses the list only to a client that has read a delta.
+    // Read the delta first: an isolated Rollcall node refuses the full list only to a client that
+    // has read a delta.
     const ended = await this.#ended()
     const answer = await this.#endpoint.get('/apps')
     const instances = instancesIn(answer.json)
@@ -86,7 +87,10 @@ export class EurekaSide implements Side {
     return this.#call('DELETE', pathOf(copy))
   }
 
-  /** The delta has the removals of three minutes, and none after a restart. A server may disable it. */
+  /**
+   * Returns the instances that the delta lists as deleted. The delta covers three minutes, is empty
+   * after a restart, and may be disabled on a server.
+   */
   async #ended(): Promise<SideEntry[]> {
     const { status, text } = await this.#endpoint.send('GET', '/apps/delta')
     const changes = status === 200 ? (instancesIn(tryJson(text)) ?? []) : []
@@ -109,7 +113,7 @@ function withXmlTexts(value: unknown): unknown {
   return Object.fromEntries(pairs.map(([key, part]) => [key, withXmlTexts(part)]))
 }
 
-/** Old servers write a list of one item as that item. */
+/** Returns the instances in a response. Old servers write a one-item list as the bare item. */
 function instancesIn(document: unknown): Instance[] | undefined {
   const { applications } = objectOf(document)
   if (applications === undefined) return undefined

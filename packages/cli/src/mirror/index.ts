@@ -28,8 +28,9 @@ import { Mirror } from './mirror.ts'
 import { pairingsOf, type SidesOptions } from './sides.ts'
 
 /**
- * Eureka expects one renewal in 30 s, and its self-preservation counts them. Some servers of Nacos'
- * protocol ignore the ttl of an instance, and wait for 15 s.
+ * The maximum time between renewals. Eureka expects a renewal every 30 s, and counts renewals for
+ * its self-preservation. Some Nacos-compatible servers ignore an instance's ttl, and wait only 15
+ * s.
  */
 const RENEW_MAX_MS: Readonly<Record<System, number>> = {
   eureka: 30_000,

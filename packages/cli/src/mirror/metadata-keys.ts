@@ -1,5 +1,5 @@
 /**
- * The names that keys of metadata get in a registry that cannot hold them. Pure.
+ * Renames metadata keys that are not valid in the target registry. Pure.
  *
  * @module
  */
@@ -35,7 +35,10 @@ export function renamedKeys(keys: readonly string[], rule: KeyRule): Map<string,
   return renamed
 }
 
-/** Without its number, a letter of another script would look like every other one. */
+/**
+ * Returns the replacement for an invalid character. It includes the code point of a non-ASCII
+ * character, since all letters of another script would otherwise look the same.
+ */
 function replacementOf(character: string): string {
   const code = character.codePointAt(0) ?? 0
   return code < 0x80 ? '_' : `_${code.toString(16).padStart(4, '0')}`

@@ -9,7 +9,10 @@ import { jsonLine, plainText } from '../io/output.ts'
 import type { CopyStep } from './planner.ts'
 import type { SideReading } from './side.ts'
 
-/** Keys of metadata may contain a time or an id, and then never repeat. */
+/**
+ * Limits the notices that are printed once. Metadata keys may contain a time or an id, so the
+ * number of different notices is unbounded.
+ */
 const NOTICES_MAX = 1_000
 
 export interface StepFailure {
@@ -20,10 +23,13 @@ export interface StepFailure {
 export class MirrorLog {
   readonly #io: Pick<Io, 'out' | 'err'>
   readonly #json: boolean
-  /** The message of each condition that holds now, by the message for its end. */
+  /**
+   * The current problems. The key is the message to print when a problem ends, and the value
+   * describes the problem.
+   */
   readonly #problems = new Map<string, string>()
   readonly #notices = new Set<string>()
-  /** The names of services, by side. */
+  /** For each side, the services that could not be read in the last reading. */
   readonly #unreadable = new Map<string, ReadonlySet<string>>()
 
   constructor(io: Pick<Io, 'out' | 'err'>, { json }: { json: boolean }) {
@@ -50,7 +56,10 @@ export class MirrorLog {
     this.#say('warn', `${side} refuses to ${wordsOf(step)}: ${reason}`)
   }
 
-  /** `failure` is undefined if the side has answered. */
+  /**
+   * Reports when reads of a side start or stop failing. `failure` is undefined if the side has
+   * answered.
+   */
   reads(side: string, failure: string | undefined): void {
     const begin = failure && `Cannot read ${side}; the copies of its instances stay. ${failure}`
     this.#condition(`${side} can be read again.`, begin)

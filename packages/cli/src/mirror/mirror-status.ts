@@ -20,9 +20,12 @@ import type { MirrorLog } from './mirror-log.ts'
 
 const ROUNDS_PER_REPORT = 10
 const REPORT_EVERY_MAX_MS = 30_000
-/** The problem of a mirror counts after it has lasted for this many reports. */
+/** A problem is reported only after it has lasted for this many report intervals. */
 const REPORTS_OF_GRACE = 2
-/** Each refusal is a line in the audit log, and frequent ones are a risk for `doctor`. */
+/**
+ * How long to wait after the registration was refused. Each refusal adds a line to the audit log,
+ * and `doctor` reports frequent refusals as a risk.
+ */
 const RETRY_REFUSED_MS = 600_000
 const CHECK_EVERY_MAX_MS = 1_000
 const SCOPE_MAX_LENGTH = 500
@@ -34,7 +37,7 @@ export interface MirrorStatusOptions {
   readonly scope: string
   readonly readyFile: string | undefined
   readonly intervalMs: number
-  /** Leads to the native API of Rollcall. */
+  /** The endpoint for Rollcall's native API. */
   readonly endpoint: Endpoint
   readonly report: Pick<MirrorLog, 'once' | 'problem'>
   readonly clock: Clock
@@ -72,7 +75,10 @@ export class MirrorStatus {
     }
   }
 
-  /** Removes the instance. A token without the right for it has never registered one. */
+  /**
+   * Removes the mirror's status instance. A refusal is ignored: a token without the right has never
+   * registered the instance.
+   */
   async cancel(): Promise<void> {
     await unlessCode('unavailable', () => this.#options.endpoint.send('DELETE', this.#path))
   }
@@ -101,7 +107,7 @@ export class MirrorStatus {
       [MIRROR_KEYS.system]: system,
       [MIRROR_KEYS.name]: name,
       [MIRROR_KEYS.scope]: scope.slice(0, SCOPE_MAX_LENGTH),
-      // A registration without a change would not show when it has arrived.
+      // Include the time, because an unchanged registration would not show when it arrived.
       [MIRROR_KEYS.reportedAt]: new Date(clock.wallMs()).toISOString(),
       ...(succeededAtMs !== undefined && {
         [MIRROR_KEYS.lastSuccess]: new Date(succeededAtMs).toISOString(),

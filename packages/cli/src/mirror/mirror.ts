@@ -13,11 +13,14 @@ import type { PlannerOptions, CopyStep } from './planner.ts'
 import { hidingRefused } from './refused-services.ts'
 import type { SideReading } from './side.ts'
 
-/** Thousands of writes must not delay the next reading for long. */
+/**
+ * Limits the time for writes in a round, so that thousands of writes do not delay the next reading
+ * for long.
+ */
 const WRITING_MAX_MS = 5_000
-/** Nor must a slow reading delay the renewals. */
+/** Limits the time for reading in a round, so that a slow reading does not delay the renewals. */
 const READING_MAX_MS = 5_000
-/** Changes that are closer than this share a round. */
+/** The minimum pause between rounds. Changes within this time are handled in one round. */
 const PAUSE_MIN_MS = 100
 
 /** Two sides, and the directions between them. */
@@ -48,7 +51,10 @@ export class Mirror {
     })
   }
 
-  /** Leaves the copies when `signal` aborts, so that the next mirror can take them over. */
+  /**
+   * Runs rounds until `signal` aborts. The copies then stay, so that the next mirror can take them
+   * over.
+   */
   async run({ intervalMs, signal }: { intervalMs: number; signal: AbortSignal }): Promise<void> {
     const { clock, bell = new Bell() } = this.#options
     try {

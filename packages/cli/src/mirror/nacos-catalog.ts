@@ -1,6 +1,7 @@
 /**
- * The instances of one namespace of Nacos. Only the lists for operators have all groups and the
- * disabled instances. Each is read as one page, since Nacos keeps no order between pages.
+ * Reads the instances of one Nacos namespace. Only the admin lists include all groups and the
+ * disabled instances. Each list is read as a single page, since Nacos does not keep a stable order
+ * across pages.
  *
  * @module
  */
@@ -20,15 +21,20 @@ import { metadataOf, objectOf, stringIn, type SideEntry } from './side.ts'
 
 const ONE_PAGE = { pageNo: '1', pageSize: '1000000' }
 const READS_AT_ONCE = 8
-/** They time the heartbeats of one registration, and a copy has its own. */
+/**
+ * Metadata keys that configure the heartbeats of a registration. They are not copied, since a copy
+ * has its own timing.
+ */
 const TIMES: ReadonlySet<string> = new Set(Object.values(NACOS_BEAT_KEYS))
 const WITHOUT_LIST = "With --group, the mirror needs only the API of Nacos' clients."
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** Its id is its address. The status is `healthy`, `unhealthy` or `disabled`. */
+/**
+ * A Nacos instance. Its id is its address, and its status is `healthy`, `unhealthy` or `disabled`.
+ */
 export interface NacosHost extends SideEntry {
-  /** Only Rollcall sends it. */
+  /** The instance's id in Rollcall. Empty if the list comes from Nacos itself. */
   readonly ownId: string
 }
 
@@ -45,14 +51,17 @@ export interface CatalogPlace {
   readonly namespace: string
 }
 
-/** Reads the list for operators of Nacos 3, which Rollcall has too. */
+/** Reads the admin list of Nacos 3, which Rollcall also serves. */
 export async function readAdminList(place: CatalogPlace): Promise<NacosEntries> {
   const answer = await askForAll(place, '/v3/admin/ns/service/list')
   if (answer.status !== 200) throw place.endpoint.unavailable(answer)
   return adminListIn(answer)
 }
 
-/** Nacos 1 and 2 have the list of the console instead. Nacos 3 turns that off by default. */
+/**
+ * Reads the admin list of Nacos 3, or else the console list of Nacos 1 and 2, which Nacos 3
+ * disables by default.
+ */
 export async function readAnyList(
   place: CatalogPlace,
   known?: NacosEntries,
@@ -70,7 +79,7 @@ export async function readAnyList(
   return { url: answer.url, version: 'v1', hosts: services.flatMap(hostsOf) }
 }
 
-/** Reads what a client can: one service at a time, without its disabled instances. */
+/** Reads with the client API, which returns one service at a time and omits disabled instances. */
 export async function readClientLists(
   { endpoint, namespace: namespaceId }: CatalogPlace,
   { groups, wants }: { groups: readonly string[]; wants: (service: string) => boolean },
@@ -101,7 +110,7 @@ export async function readClientLists(
   return { url, version: 'v1', hosts, unreadable }
 }
 
-/** Splits the name that an entry has. */
+/** Splits the service name of an entry into its Nacos group and name. */
 export function partsOf(service: string): GroupAndName {
   const at = service.indexOf(NACOS_SEPARATOR)
   if (at === -1) return { group: NACOS_DEFAULT_GROUP, name: service }
@@ -129,7 +138,10 @@ function hostsOf(item: unknown): NacosHost[] {
   )
 }
 
-/** The list of the console says `valid` for `healthy`. */
+/**
+ * Converts an instance in a Nacos response. The console list calls the field `valid` instead of
+ * `healthy`.
+ */
 function hostOf(service: string, host: Fields): NacosHost {
   const { ip, port, clusterName, weight = 1, enabled, healthy = host['valid'] } = host
   const pairs = Object.entries(metadataOf(host['metadata']))

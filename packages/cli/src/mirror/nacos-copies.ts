@@ -11,18 +11,21 @@ import { notUnderstood, type Answer } from './endpoint.ts'
 import { partsOf, type NacosEntries, type CatalogPlace } from './nacos-catalog.ts'
 import { objectOf, stringIn, type SideEntry } from './side.ts'
 
-/** The codes of both versions for a heartbeat of an unknown instance. */
+/** The codes with which API v1 and v3 answer a heartbeat for an unknown instance. */
 const UNKNOWN: ReadonlySet<unknown> = new Set([20_404, 21_003])
 const PATHS = { v1: '/v1/ns/instance', v3: '/v3/client/ns/instance' } as const
 
 export interface CopiesOptions extends CatalogPlace {
   readonly ttlMs: number
-  /** Rollcall stores a copy under its own id. Nacos knows only the address. */
+  /**
+   * Whether to send the id of a copy. Rollcall stores a copy under its own id, whereas Nacos knows
+   * only the address.
+   */
   readonly sendsIds: boolean
 }
 
 export class NacosCopies {
-  /** That of the last reading. */
+  /** The API version that the last reading used. */
   version: NacosEntries['version'] = 'v3'
   readonly #options: CopiesOptions
 
@@ -45,7 +48,10 @@ export class NacosCopies {
     endpoint.check(await endpoint.send('POST', PATHS[this.version], form))
   }
 
-  /** Sends no `beat`. With it, Nacos would create an unknown instance, enabled and without a fingerprint. */
+  /**
+   * Sends a heartbeat without the `beat` parameter. With that parameter, Nacos would recreate an
+   * unknown instance, enabled and without a fingerprint.
+   */
   async renew(copy: SideEntry): Promise<boolean> {
     const { endpoint } = this.#options
     const answer: Answer = await (this.version === 'v3'
@@ -58,7 +64,7 @@ export class NacosCopies {
     return true
   }
 
-  /** Nacos does not say whether it has known the instance. */
+  /** Deregisters a copy. Nacos does not report whether the instance existed. */
   async remove(copy: SideEntry): Promise<void> {
     const { endpoint } = this.#options
     const path = `${PATHS[this.version]}?${this.#parametersOf(copy).toString()}`

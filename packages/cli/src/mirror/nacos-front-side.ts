@@ -1,5 +1,6 @@
 /**
- * One env of Rollcall, in the protocol of Nacos. Unlike Nacos, it gives each copy an id of its own.
+ * The Rollcall side of a Nacos mirror: one env, accessed with the Nacos protocol. Unlike Nacos,
+ * Rollcall gives each copy its own id.
  *
  * @module
  */
@@ -13,7 +14,7 @@ import { readNodes } from './rollcall-nodes.ts'
 import type { SideEntry, KnownCopy, SideReading, Side } from './side.ts'
 
 export interface FrontOptions extends Omit<NacosOptions, 'wants' | 'login'> {
-  /** The same nodes, without the path of the front. */
+  /** The endpoint for the native API of the same nodes. */
   readonly native: Endpoint
 }
 
@@ -70,8 +71,9 @@ export class NacosFrontSide implements Side {
 }
 
 /**
- * In Nacos a heartbeat makes an instance healthy, so the copy of an unhealthy one is disabled. Of
- * several instances with one address, the last gets the copy: a healthy one, if there is any.
+ * Prepares instances for copying to Nacos. There, a heartbeat makes an instance healthy, so the
+ * copy of an unhealthy instance is disabled. If several instances share an address, the last gets
+ * the copy, so healthy instances are sorted last.
  */
 function forNacos(hosts: readonly NacosHost[]): NacosHost[] {
   const sorted = hosts.toSorted((a, b) => (a.ownId < b.ownId ? -1 : 1))

@@ -38,7 +38,7 @@ export class NacosLogin {
     await this.#running
   }
 
-  /** A server may have lost its tokens, or have got another key for them. */
+  /** Forces a new login, since a server may have lost its tokens or changed its signing key. */
   distrust(): void {
     this.#renewAtMs = -Infinity
   }

@@ -1,6 +1,6 @@
 /**
- * One namespace of Nacos. It keeps one instance of HTTP for each address of a service, and has no
- * record of those that have ended.
+ * The Nacos side of a mirror: one namespace. Nacos keeps one HTTP-registered instance for each
+ * address of a service, and has no record of removed instances.
  *
  * @module
  */
@@ -17,12 +17,15 @@ import { NacosCopies } from './nacos-copies.ts'
 import type { NacosLogin } from './nacos-login.ts'
 import { stringIn, type SideEntry, type KnownCopy, type SideReading, type Side } from './side.ts'
 
-/** If so many addresses and no others were listed, their loss at once is taken for a restart. */
+/**
+ * If at least this many addresses were listed and all of them disappear at once, the mirror assumes
+ * that Nacos has restarted.
+ */
 const RESTART_MIN_ADDRESSES = 3
 
 export interface NacosOptions extends CatalogPlace {
   readonly ttlMs: number
-  /** Absent: all. */
+  /** The Nacos groups to mirror. Undefined means all. */
   readonly groups: readonly string[] | undefined
   readonly wants: (service: string) => boolean
   readonly login?: NacosLogin | undefined
@@ -96,7 +99,10 @@ export class NacosSide implements Side {
   }
 }
 
-/** Another server may have just started. A quick restart fits between two readings. */
+/**
+ * Whether Nacos may have lost its instances between two readings. A different server may have just
+ * started, and a quick restart can go unnoticed between readings.
+ */
 function mayHaveRestarted(before: NacosEntries, now: NacosEntries): boolean {
   const addresses = new Set(before.hosts.map(({ id }) => id))
   const isLost =

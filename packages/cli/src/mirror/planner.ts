@@ -1,8 +1,9 @@
 /**
  * Decides what one direction of a mirror writes. Pure: readings and the time are arguments.
  *
- * It follows the changes of the source at once, but corrects the target only after `SETTLE_MS`.
- * The list of the target may lag behind the writes, or another mirror may know more.
+ * The planner follows changes of the source at once, but corrects a difference in the target only
+ * after `SETTLE_MS`. The target's list may lag behind the writes, or another mirror may have newer
+ * information.
  *
  * @module
  */
@@ -10,17 +11,26 @@
 import { hasKeysOf, type Copy, type DueCopies } from './copies.ts'
 import type { SideStep } from './side.ts'
 
-/** Eureka's caches are up to 30 s behind, and so may be those of another mirror's server. */
+/**
+ * How long a difference in the target is tolerated. Eureka's caches lag by up to 30 s, and so may
+ * the caches of the server that another mirror reads.
+ */
 export const SETTLE_MS = 75_000
 
-/** At its start, a mirror may find a copy whose original is only in its next reading. */
+/**
+ * How long a starting mirror keeps an existing copy without an original. The original may only
+ * appear in the next reading.
+ */
 const CATCH_UP_MS = 3_000
 
 export interface CopyStep extends SideStep {
   readonly copy: Copy
 }
 
-/** `unknown`: the target does not have the copy. `failed`: it can be read, but has not judged the step. */
+/**
+ * The result of a step. `unknown`: the target does not have the copy. `failed`: the target can be
+ * read, but was unavailable for this write.
+ */
 export type StepOutcome = 'done' | 'unknown' | 'refused' | 'failed'
 
 export interface PlannerOptions {
@@ -29,7 +39,10 @@ export interface PlannerOptions {
   readonly keepMs: number
 }
 
-/** Each is undefined if its side has not answered. */
+/**
+ * The input of one round. `wanted` is undefined if the source did not answer, and `listed` if the
+ * target did not.
+ */
 export interface Sight {
   readonly wanted: DueCopies | undefined
   readonly listed: ReadonlyMap<string, Copy> | undefined
@@ -43,7 +56,10 @@ interface Tracked {
   renewAtMs: number
   /** The epoch in which the source last listed the original. */
   epoch?: number | undefined
-  /** For a copy that another mirror has written: until then, that one may know a new original. */
+  /**
+   * Set for a copy that another mirror wrote. Until this time, that mirror may know an original
+   * that this mirror has not seen yet.
+   */
   trustedUntilMs?: number
   hasEnded?: boolean
   isListed?: boolean
@@ -53,7 +69,10 @@ interface Tracked {
   failedAtMs?: number | undefined
 }
 
-/** A round may end early. Then copies that are wrong or would lapse have had their turn. */
+/**
+ * The order of steps. A round may run out of time, so copies that are wrong or about to expire come
+ * first.
+ */
 const URGENCY: readonly CopyStep['action'][] = ['remove', 'update', 'renew', 'add']
 
 /** The state of a copy that must be written again, whatever its fingerprint says. */
@@ -97,7 +116,10 @@ export class Planner {
     ]
   }
 
-  /** Returns false if the target has only repeated a refusal, also for another state of the copy. */
+  /**
+   * Records the outcome of a step. Returns false if the target has merely repeated its refusal of
+   * this action, even for another state of the copy.
+   */
   record(step: CopyStep, outcome: StepOutcome, nowMs: number): boolean {
     const { id, state } = step.copy
     const tracked = this.#tracked.get(id)
@@ -130,7 +152,8 @@ export class Planner {
       for (const one of this.#tracked.values()) {
         // The target may have restarted without its data. A renewal finds out.
         one.renewAtMs = nowMs
-        // Consul and Nacos refuse a token that is replaced late as they refuse a copy.
+        // Retry refused steps too. If a token was replaced too late, Consul and Nacos refused it in
+        // the same way as an invalid copy.
         one.refused &&= { ...one.refused, retryAtMs: nowMs }
       }
     }
@@ -172,7 +195,10 @@ export class Planner {
     return nowMs >= tracked.renewAtMs ? { action: 'renew', copy } : undefined
   }
 
-  /** Never writes old content: another mirror may still reach the source. */
+  /**
+   * Plans the step for a copy whose original is not in the reading. It only renews or removes the
+   * copy, and never writes old content, because another mirror may still reach the source.
+   */
   #miss(tracked: Tracked, { wanted, listed, nowMs }: Sight): CopyStep | undefined {
     const { id, service } = tracked.copy
     const isMissing = wanted !== undefined && !wanted.hides(service)

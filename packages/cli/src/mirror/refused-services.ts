@@ -1,6 +1,7 @@
 /**
- * A list of Rollcall omits the services that the token may not read. If a mirror took that for the end
- * of their instances, a change of the access file would remove running instances from the other side.
+ * Detects services that the token may not read, which Rollcall's lists silently omit. If a mirror
+ * treated their instances as gone, a change of the access file would remove running instances from
+ * the other side.
  *
  * @module
  */
@@ -15,7 +16,10 @@ const READS_AT_ONCE = 8
 /** Resolves with the refusal of Rollcall, or with undefined if the token may read the service. */
 export type RefusalOf = (service: string) => Promise<string | undefined>
 
-/** `native` leads to the native API. Without `env`, the service is in the env of the nodes. */
+/**
+ * Returns Rollcall's refusal if the token may not read the service. `native` is the endpoint for
+ * the native API. `env` defaults to the env of the nodes.
+ */
 export async function refusalToRead(
   native: Endpoint,
   { service, env }: { readonly service: string; readonly env?: string | undefined },

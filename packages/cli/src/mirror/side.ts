@@ -8,7 +8,9 @@
 import { isObject } from '@rollcall/protocol'
 import type { KeyRule } from './metadata-keys.ts'
 
-/** The key in the metadata of a copy. Consul accepts no dot in it. */
+/**
+ * The metadata key that holds a copy's fingerprint. It has no dot, since Consul would reject that.
+ */
 export const FINGERPRINT_KEY = 'rollcall-mirror'
 
 export interface EntryId {
@@ -19,7 +21,7 @@ export interface EntryId {
 }
 
 export interface SideEntry extends EntryId {
-  /** In the words of the protocol. */
+  /** The status, as the side's protocol names it. */
   readonly status: string
   readonly metadata: Readonly<Record<string, string>>
   /** The other fields of a registration, without those that change by themselves. */
@@ -30,21 +32,35 @@ export interface SideReading {
   readonly entries: readonly SideEntry[]
   /** Includes all entries that this mirror can have written. */
   readonly writable: readonly SideEntry[]
-  /** Objects that hold copies, and stay without them. Only `--remove` removes them. */
+  /**
+   * Objects that contain copies, such as Kubernetes Services. They stay when they are empty, and
+   * only `--remove` deletes them.
+   */
   readonly containers?: readonly SideEntry[]
-  /** Instances whose end the side has recorded. */
+  /** Instances that the side has recorded as removed. */
   readonly ended: readonly EntryId[]
-  /** An instance has ended if a reading lacks it, and an earlier one of the same epoch had it. */
+  /**
+   * Changes when the side may have lost data. An instance is certainly gone if a reading lacks it
+   * and an earlier reading of the same epoch had it.
+   */
   readonly epoch?: number
-  /** True if the absence of instances of this service means nothing. */
+  /**
+   * Whether the reading may be incomplete for this service, so that a missing instance must not be
+   * treated as removed.
+   */
   readonly hides: (service: string) => boolean
-  /** True if the reading would list the original of this copy, unless it has ended. */
+  /**
+   * Whether the reading is certain to list the original of this copy if the original still exists.
+   */
   readonly isCertain?: (copy: SideEntry) => boolean
   /** Why the reading hides services, as a sentence. */
   readonly doubt?: string | undefined
   /** Why single services cannot be read, by their names. The reading hides them. */
   readonly unreadable?: ReadonlyMap<string, string>
-  /** The services that wait for a later reading, in lower case. This one hides them. */
+  /**
+   * The lowercase names of the services that are postponed to a later reading. `hides` is true for
+   * them.
+   */
   readonly postponed?: ReadonlySet<string>
 }
 
@@ -71,7 +87,10 @@ export interface SideStep {
   readonly copy: SideEntry
 }
 
-/** Calls throw `unavailable` if the side cannot work now, and `invalid_argument` if it refuses. */
+/**
+ * A registry that the mirror reads. Its methods throw `unavailable` if the side cannot work at the
+ * moment, and `invalid_argument` if it rejects the request.
+ */
 export interface Source {
   read(question: Question): Promise<SideReading>
 }

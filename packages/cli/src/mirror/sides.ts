@@ -32,7 +32,10 @@ export interface SidesOptions extends KubernetesOptions {
 
 type Pair = Readonly<Record<'rollcall' | 'other', NamedSide<Side>>>
 
-/** Returns one pairing; for Nacos one for each namespace, and for Kubernetes for each direction. */
+/**
+ * Returns the pairs of sides to mirror: one for each namespace with Nacos, one for each direction
+ * with Kubernetes, and otherwise a single pair.
+ */
 export async function pairingsOf(system: System, options: SidesOptions): Promise<MirrorPair[]> {
   const { only, wants, other: address, connect } = options
   if (system === 'kubernetes') {

@@ -24,7 +24,7 @@ import type { RollcallSide } from './rollcall-side.ts'
 
 export interface ClusterOptions extends ListOptions {
   readonly name: string
-  /** Absent: all. */
+  /** The namespaces to mirror. Undefined means all. */
   readonly namespaces: readonly string[] | undefined
   readonly rollcall: RollcallSide
 }
@@ -42,21 +42,31 @@ interface Scope {
 interface Survey {
   /** By `fullNameOf`. */
   readonly chosen: Map<string, SelectedService & { readonly isCurrent: boolean }>
-  /** The Services of which the reading has every instance that should be copied. */
+  /**
+   * The Services for which the reading is complete: it has every instance that should be copied.
+   */
   readonly certain: Set<string>
-  /** The names of the Services that an unreadable annotation of their namespace may choose. */
+  /**
+   * The names of the Services that may be selected by a namespace annotation that the mirror cannot
+   * read.
+   */
   readonly undecided: Set<string>
 }
 
 export class ClusterSource implements Source {
   readonly #options: ClusterOptions
   readonly #scopes: readonly Scope[]
-  /** Only node ports need them, and the right to read them. */
+  /**
+   * The Kubernetes Nodes. They are listed only once a Service uses node ports, so that other setups
+   * need no right to read them.
+   */
   #machines: FollowedList<KubeNode> | undefined
   #chosen: Survey['chosen'] = new Map()
   /** For each `nameOf`, the Service that has got that name without an annotation, by `fullNameOf`. */
   readonly #holders = new Map<string, string>()
-  /** The same entries in each reading spare the planner their hashes. */
+  /**
+   * Caches the entries of each Service. Reusing the objects saves hashing them again in each round.
+   */
   readonly #originals = new WeakMap<Service, { version: string; entries: SideEntry[] }>()
 
   constructor(options: ClusterOptions) {
@@ -138,7 +148,10 @@ export class ClusterSource implements Source {
     for (const key of isCurrent ? scope.seen.services : []) certain.add(key)
   }
 
-  /** After a restart of the mirror, only the copies in Rollcall show that choice. */
+  /**
+   * Returns the last valid choice of a Service whose annotations are now invalid. After a restart
+   * of the mirror, it is reconstructed from the copies in Rollcall.
+   */
   #lastValidChoice(
     service: Service,
     inherited: Texts | undefined,
@@ -151,8 +164,9 @@ export class ClusterSource implements Source {
   }
 
   /**
-   * Of Services with equal names, the one that has copies gets the name, or else the oldest. It keeps
-   * the name while it is deleted, so that the callers of production never reach the pods of staging.
+   * If several Services map to the same name, keeps only the Service that already has copies, or
+   * else the oldest. That Service keeps the name even while it is deleted, so that production
+   * callers never reach staging pods.
    */
   #withoutRivals<One extends SelectedService>(
     chosen: readonly One[],
@@ -204,7 +218,10 @@ function nameOf({ env, name }: SelectedService['choice']): string {
   return `${env} ${name}`
 }
 
-/** A mirror that may not read namespaces can still follow the annotations of Services. */
+/**
+ * Returns why a scope cannot be read. Lacking the right to read namespaces is not a failure, since
+ * the mirror can still follow the annotations of Services.
+ */
 function failureOf({ services, slices, namespaces }: Scope): string | undefined {
   const isNeeded = !namespaces.items && !namespaces.failure?.isRefusal
   return (services.failure ?? slices.failure ?? (isNeeded ? namespaces.failure : undefined))?.reason

@@ -1,5 +1,5 @@
 /**
- * Turns instances into the endpoints of slices, and back. Pure.
+ * Converts instances to the endpoints of Kubernetes EndpointSlices, and back. Pure.
  *
  * @module
  */
@@ -31,13 +31,16 @@ type Endpoint = {
   readonly zone: string | undefined
 }
 
-/** `skip` gets a sentence for a service or an instance that Kubernetes cannot hold. */
+/**
+ * Converts the instances of a service to entries for Kubernetes. Calls `skip` with a message for
+ * each service or instance that Kubernetes cannot represent.
+ */
 export function exportsOf(
   name: string,
   instances: readonly Instance[],
   skip: (sentence: string) => void,
 ): SideEntry[] {
-  // Eureka's clients register in capitals.
+  // Eureka clients register their names in uppercase.
   const service = name.toLowerCase()
   if (!SERVICE_NAME.test(service)) {
     skip(
@@ -45,7 +48,7 @@ export function exportsOf(
     )
     return []
   }
-  // Pods cannot prefer a site, so they get only that of the nodes.
+  // Pods cannot prefer one site over another, so export only the instances of the nodes' own site.
   const own = instances.filter(({ homeZone }) => homeZone === undefined)
   const shares = sharesOf(own)
   return own.flatMap(({ id, zone, addresses, metadata }, at) => {
@@ -83,7 +86,10 @@ export function copiesIn({ metadata, endpoints, ports }: Slice): SideEntry[] {
   }))
 }
 
-/** Adds the ports that the Service lacks. It keeps its numbers, since its callers know them. */
+/**
+ * Returns the Service's ports plus any that the copies add. Existing ports keep their numbers,
+ * since callers depend on them.
+ */
 export function servicePortsOf(copies: readonly SideEntry[], before: readonly Port[]): Port[] {
   const all = [...before]
   for (const port of sorted(copies).flatMap((copy) => endpointIn(copy).ports)) {
@@ -112,7 +118,10 @@ function isSameNumber(left: Port, right: Port): boolean {
   return left.port === right.port && left.protocol === right.protocol
 }
 
-/** A slice has one family of addresses and one list of ports. Equal copies give equal slices. */
+/**
+ * Groups the copies into slices, each with one address family and one list of ports. Equal copies
+ * give equal slices.
+ */
 export function slicesOf(copies: readonly SideEntry[], { metadata, spec }: Service): Slice[] {
   const { name, uid, labels } = metadata
   const groups = new Map<string, SideEntry[]>()
@@ -175,7 +184,10 @@ function ipEndpointOf(address: string): { scheme: string; ip: string; port: numb
   return REFUSED_IP.test(ip) || Number(port) === 0 ? [] : [{ scheme, ip, port: Number(port) }]
 }
 
-/** A port has the name of its scheme, and further ports of one scheme also their position. */
+/**
+ * Names each port after its scheme. Further ports with the same scheme get a number, such as
+ * `http-2`.
+ */
 function portsOf(places: readonly { scheme: string; port: number }[]): Port[] {
   const names = places.map(({ scheme }) =>
     scheme

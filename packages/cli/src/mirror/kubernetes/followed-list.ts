@@ -1,5 +1,6 @@
 /**
- * A list of Kubernetes' objects, which a watch keeps current. Only a whole list replaces it.
+ * A list of Kubernetes objects that a watch keeps up to date. It is replaced only by a complete new
+ * list.
  *
  * @module
  */
@@ -21,11 +22,19 @@ import { stringIn } from '../side.ts'
 import { fullNameOf, type KubeObject } from './objects.ts'
 
 const PAGE_SIZE = 500
-/** The server ends each watch after this time. So a longer one means that the connection is dead. */
+/**
+ * The server ends each watch after this time, so a watch that lasts longer has a dead connection.
+ */
 const WATCH_SECONDS = 50
-/** After a restore of the cluster, a watch from a later version is silent. A new list ends that. */
+/**
+ * How often to list again. After the cluster is restored from a backup, a watch from a later
+ * version gets no events until then.
+ */
 const LIST_EVERY_MS = 600_000
-/** A Role can allow `get` for its own namespace, but no watch of it. */
+/**
+ * How often to poll a single Namespace object. A Role can allow `get` for its own namespace, but
+ * not a watch.
+ */
 const GET_EVERY_MS = 10_000
 const RETRY_FIRST_MS = 500
 const RETRY_MAX_MS = 4_000
@@ -44,7 +53,10 @@ export class FollowedList<Item extends KubeObject> {
   items: Map<string, Item> | undefined
   /** Why the last list has failed. */
   failure: { readonly reason: string; readonly isRefusal: boolean } | undefined
-  /** Counts the lists. Only within one is an absence certain to be a deletion. */
+  /**
+   * Counts the full listings. An object that disappears is certainly deleted only if this count has
+   * not changed.
+   */
   lists = 0
   readonly #tried = deferred()
   /** Resolves when the first list has arrived or failed. */

@@ -1,6 +1,7 @@
 /**
- * The two ways between Kubernetes and Rollcall. Each has rounds of its own, so that a slow export
- * does not delay the changes of pods. `docs/adr/0054-mirror-of-kubernetes.md` has the design.
+ * Sets up the two directions between Kubernetes and Rollcall. Each direction has its own rounds, so
+ * that a slow export does not delay pod changes. `docs/adr/0054-mirror-of-kubernetes.md` has the
+ * design.
  *
  * @module
  */
@@ -57,7 +58,8 @@ export function kubernetesPairings(
     })
     const source = exportSource(native, side, options)
     const target = { name: `Kubernetes (${into})`, side }
-    // Copies never lapse there, so those of a service that is no longer exported must be removed.
+    // Copies never expire in Kubernetes. So the route covers all services, to remove the copies of
+    // a service that is no longer exported.
     pairings.push({ ways: [{ source, target, wants: () => true, isToRollcall: false }] })
   }
   return pairings

@@ -1,7 +1,7 @@
 /**
- * A namespace of Kubernetes as the target of copies. A copy is an endpoint in a slice of a Service
- * without a selector. Each write is conditional, so it cannot reach an object of somebody else, and
- * two mirrors need no election.
+ * A Kubernetes namespace as the target of copies. A copy is an endpoint in an EndpointSlice of a
+ * Service without a selector. Each write is conditional, so it cannot change somebody else's
+ * object, and two mirrors need no election.
  *
  * @module
  */
@@ -25,7 +25,7 @@ import {
 const ATTEMPTS_MAX = 5
 /** The id of the entry that stands for a Service. */
 const WHOLE = '(Service)'
-/** Another mirror has been faster. */
+/** Thrown when a conditional write fails, because another mirror changed the object first. */
 const CONFLICT = new RegistryError('unavailable', 'Another program keeps changing the objects.')
 
 export interface NamespaceOptions extends ListOptions {
@@ -72,7 +72,10 @@ export class NamespaceSide implements Side {
     return getOrAdd(this.#writes, ofService, () => this.#write(copy.service, ofService))
   }
 
-  /** Nothing lapses in Kubernetes. */
+  /**
+   * Writes nothing, since copies do not expire in Kubernetes. Only reports whether the copy may
+   * still exist.
+   */
   renew(_copy: SideEntry, { listed }: KnownCopy): Promise<boolean> {
     return Promise.resolve(
       listed !== undefined || (this.#services.failure ?? this.#slices.failure) !== undefined,
@@ -150,7 +153,8 @@ export class NamespaceSide implements Side {
     const body = method === 'DELETE' ? { preconditions: { uid, resourceVersion } } : object
     const answer = await endpoint.send(method, method === 'POST' ? path : `${path}/${name}`, body)
     if (answer.status === 409 || (answer.status === 404 && method !== 'POST')) throw CONFLICT
-    // These say nothing about one copy. A server that is starting answers 403.
+    // These statuses mean that the whole side is unavailable, not that this copy is invalid. A
+    // server that is starting answers 403.
     if (answer.status === 403 || answer.status === 404 || answer.status >= 500)
       throw endpoint.unavailable(answer)
     endpoint.check(answer)

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** On an exported Service and its slices: the name of the mirror. */
+/** The label that holds the mirror's name, on an exported Service and its slices. */
 export const OWNER_LABEL = 'rollcall/owner'
 export const SERVICE_LABEL = 'kubernetes.io/service-name'
 
@@ -56,7 +56,9 @@ export interface KubeNode extends KubeObject {
   readonly status?: { readonly addresses?: readonly { type: string; address: string }[] }
 }
 
-/** Without a namespace, it is the path of all. */
+/**
+ * Returns the API path of a list in one namespace, or in all namespaces if `namespace` is omitted.
+ */
 export function pathOf(kind: 'services' | 'endpointslices', namespace?: string): string {
   const api = kind === 'services' ? '/api/v1' : '/apis/discovery.k8s.io/v1'
   return namespace ? `${api}/namespaces/${namespace}/${kind}` : `${api}/${kind}`

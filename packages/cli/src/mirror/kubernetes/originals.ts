@@ -1,5 +1,5 @@
 /**
- * Turns a Service of Kubernetes into instances. Pure.
+ * Converts a Kubernetes Service to instances. Pure.
  *
  * @module
  */
@@ -56,7 +56,10 @@ interface Target {
   readonly listens: { readonly host: string; readonly ports: readonly Port[] }[]
 }
 
-/** Returns undefined if the Service is not mirrored, and a text for a wrong annotation. */
+/**
+ * Reads the annotations of a Service. Returns undefined if it is not mirrored, or an error message
+ * if an annotation is invalid.
+ */
 export function choiceOf(service: Service, ofNamespace: Texts = {}): Choice | string | undefined {
   const own = service.metadata.annotations ?? {}
   const all = { ...ofNamespace, ...own }
@@ -144,7 +147,7 @@ export function originalsOf(
   if (choice.address === 'pods') return pods.map((pod) => entryOf(pod, chosen, cluster))
   const { ports = [] } = service.spec
   const targets = new Map<string, Target>()
-  // A node or a load balancer is as good as the best pod behind it.
+  // A node or a load balancer gets the best status among the pods behind it.
   const add = ({ name, zone, rank }: Omit<Target, 'listens'>, listens: Target['listens']): void => {
     const target = getOrAdd(targets, name, () => ({ name, zone, rank, listens }))
     target.rank = Math.min(target.rank, rank)
@@ -164,7 +167,10 @@ export function originalsOf(
   return [...targets.values()].map((target) => entryOf(target, chosen, cluster))
 }
 
-/** A pod is in one slice for each family of addresses, and for a moment in two if it moves. */
+/**
+ * Merges the endpoints of each pod. A pod appears in one slice for each address family, and briefly
+ * in two slices while it moves between them.
+ */
 function podsIn(slices: readonly Slice[]): Target[] {
   const pods = new Map<string, Target>()
   const ordered = slices.toSorted((a, b) => a.addressType.localeCompare(b.addressType))
@@ -196,7 +202,8 @@ function addressOf(machine: KubeNode | undefined): string | undefined {
 function entryOf(target: Target, { service, choice }: SelectedService, cluster: string): SideEntry {
   const { name, uid = '', zone, listens } = target
   const { env, tags, firstPort } = choice
-  // Most protocols have one port, which is the first. The order in a slice is random.
+  // Most protocols know only one port and use the first address, so sort the ports. Their order in
+  // a slice is random.
   const names = [firstPort, ...(service.spec.ports ?? []).map((port) => port.name ?? '')]
   const places = listens
     .flatMap(({ host, ports }) => ports.flatMap((port) => (port.port ? { host, ...port } : [])))

@@ -26,9 +26,12 @@ export interface RollcallOptions extends ReaderOptions {
 }
 
 interface Digest {
-  /** Those of this mirror. */
+  /** The copies that belong to this mirror. */
   readonly copies: readonly SideEntry[]
-  /** `placesOf` the instances that have registered themselves, and that take the place of a copy. */
+  /**
+   * The `placesOf` of the self-registered instances, which make a copy at the same address
+   * unnecessary.
+   */
   readonly places: readonly string[]
 }
 
@@ -68,7 +71,10 @@ export class RollcallSide implements Side {
     return { entries: [], writable, ended: [], hides: () => false }
   }
 
-  /** Also reads the services with these names from now on. After a failure, it has the last reading. */
+  /**
+   * Returns what Rollcall has for these services, and includes them in later readings. If Rollcall
+   * is unavailable, the result is based on the last reading.
+   */
   async knownOf(names: ReadonlySet<string>): Promise<KnownInRollcall> {
     const hasMore = [...names].some((name) => !this.#names.has(name))
     this.#names = names
@@ -158,7 +164,8 @@ function digestOf(
       service,
       id,
       place: '',
-      // The override of an operator is no difference that the mirror should correct.
+      // Compare the status that the mirror registered, so that it does not try to correct an
+      // operator's override.
       status: clientValues?.status ?? status,
       metadata,
       fields: { env, zone, addresses },
@@ -168,8 +175,9 @@ function digestOf(
 }
 
 /**
- * A registration that is down may be left over from an earlier pod at the same address, so a ready pod
- * still gets a copy. A drain must keep the pod out of the traffic.
+ * Whether a self-registered instance makes a copy of its pod unnecessary. A registration that is
+ * down may be left over from an earlier pod at the same address, so a ready pod still gets a copy.
+ * A drained registration does replace the copy, since the pod must stay out of traffic.
  */
 function replacesCopy({ metadata, status, statusOverride }: Instance): boolean {
   const hasFailed = status === 'down' && statusOverride === undefined

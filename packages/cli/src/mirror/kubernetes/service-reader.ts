@@ -27,9 +27,12 @@ export interface ReaderOptions {
 }
 
 interface Known<Digest> {
-  /** As the list had it. */
+  /** The service's revision in the list of services. */
   readonly revision: number
-  /** False if the read had another revision than the list. Its node may lag, so the read is repeated once. */
+  /**
+   * False if the service was read at a different revision than the list showed. The node that
+   * answered may lag, so the read is repeated once.
+   */
   readonly isConfirmed: boolean
   readonly digest: Digest
 }
