@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// The command `raftd`, for those who start nodes as the original does.
+// The `raftd` command, for users who start nodes with the command line of the original raftd.
+// `rollcall.js` may restart the process with these arguments.
 import { fileURLToPath } from 'node:url'
 
 // `rollcall.js` may start the process again with these arguments.

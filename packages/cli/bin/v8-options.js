@@ -2,8 +2,9 @@
 /**
  * Sets the options of V8, before the command is loaded.
  *
- * The first line of the command cannot pass them: BusyBox has no `env -S`, and Windows has no
- * `/bin/sh`. A child process would have another id than the one that a service manager signals.
+ * The shebang line cannot pass these options: BusyBox has no `env -S`, and Windows has no
+ * `/bin/sh`. Starting a child process with them is no solution, because a service manager would
+ * send its signals to the parent's pid.
  *
  * @module
  */
@@ -50,9 +51,10 @@ export function setNodeOptions() {
 }
 
 /**
- * The code of the start runs once, so it gains nothing from the optimizing compiler. And most of its
- * objects survive, so V8 would grow the young generation to its maximum of 32 MiB and keep it. Both
- * are allowed again when the node listens: it has loaded its code by then, but not its instances.
+ * Saves memory during startup. Startup code runs once, so it gains nothing from the optimizing
+ * compiler. Most of its objects survive, so V8 would grow the young generation to its maximum of
+ * 32 MiB and keep it. Optimization and growth are enabled again when the node listens: it has
+ * loaded its code by then, but not its instances.
  */
 function startSmall() {
   setFlagsFromString('--semi-space-growth-factor=1 --no-turbofan')

@@ -109,7 +109,10 @@ export async function settingsWithLogin(
   return { ...settings, token: settings.token ?? loginToken(settings, env) }
 }
 
-/** Of two options, or of two variables, the token takes precedence over the file. */
+/**
+ * Options take precedence over environment variables. If both the token and the token file come
+ * from the same kind of source, the token wins.
+ */
 function tokenSettings(
   flags: RegistryFlags,
   env: Environment,
@@ -138,7 +141,8 @@ export async function connect(flags: ClientFlags, { io, env }: Context): Promise
   const log = lineLog(io, { json })
   const timeoutMs = timeoutOf(flags, env)
   const { RollcallClient } = await import('@rollcall/client')
-  // A person who looks at a service does not depend on it. A script can say that it does.
+  // By default, a command does not count as a consumer of the services that it looks up. A script
+  // can opt in with `ROLLCALL_CONSUMER`.
   const consumer = setIn(env, 'ROLLCALL_CONSUMER')
   const options = present({ ...who, timeoutMs, consumer, observer: consumer === undefined })
   const client = new RollcallClient({ servers, log, ...options })
@@ -151,7 +155,7 @@ export function timeoutOf(flags: ClientFlags, env: Environment): number | undefi
   return flags.timeout ?? (text === undefined ? undefined : parseTimeout(text, 'ROLLCALL_TIMEOUT'))
 }
 
-/** For a command without a connection. */
+/** Returns the result printer for a command that does not connect to a registry. */
 export function printerOf(flags: Pick<ClientFlags, 'json'>, { io, env }: Context): Print {
   return printer(flags.json ?? wantsJson(env), io.out)
 }

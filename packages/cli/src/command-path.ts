@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 
-/** `kv put`; empty for the program itself. */
+/** Returns the full name of a command, such as `kv put`. It is empty for the program itself. */
 export function commandPath(command: Command): string {
   const { parent } = command
   return parent === null ? '' : `${commandPath(parent)} ${command.name()}`.trim()

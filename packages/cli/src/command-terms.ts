@@ -9,11 +9,17 @@
 const SET_TOKEN = 'set --token or ROLLCALL_TOKEN, or run "rollcall login"'
 const LIST_MEMBERS = '"rollcall members" lists'
 
-/** No command shows the state of a restore. */
+/**
+ * Advice after a restore with an unknown outcome. It points to the log, since no command shows the
+ * state of a restore.
+ */
 export const AFTER_RESTORE =
   'The node logs "restored the catalog" when the restore is complete; otherwise repeat it.'
 
-/** `scripts/advice/advice.test.ts` fails if no message has one of these phrases any more. */
+/**
+ * Phrases in the messages of the node and the SDK, with their replacements.
+ * `scripts/advice/advice.test.ts` fails if a phrase no longer occurs in any message.
+ */
 export const COMMAND_TERMS: readonly (readonly [phrase: string, forCommand: string])[] = [
   ['send the header "Authorization: Bearer <token>"', SET_TOKEN],
   ['send a valid token in the header "X-Consul-Token"', SET_TOKEN],

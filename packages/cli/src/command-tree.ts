@@ -1,5 +1,5 @@
 /**
- * All commands, by the topics of the help.
+ * Builds the tree of all commands, grouped by the topics of the help.
  *
  * @module
  */

@@ -32,7 +32,10 @@ interface OwnProcess {
   /** Emits the signals. */
   readonly signals: EventEmitter
   readonly hasTerminal: () => boolean
-  /** Keeps a full pipe from blocking this process, and a full disk from ending it. */
+  /**
+   * Switches to background writes, so that a full pipe cannot block this process and a full disk
+   * cannot make it exit.
+   */
   readonly writeInBackground: () => void
   /** The file of the `rollcall` command. */
   readonly entry: string
@@ -65,7 +68,10 @@ export interface CommandContext extends Context {
   readonly program: readonly string[]
   /** Prints a sentence on stderr about an option without effect, or a doubtful result; as JSON with `--json`. */
   readonly warn: (sentence: string) => void
-  /** Returns the message of an error, with the option instead of the field that it has set. */
+  /**
+   * Returns the message of an error, naming the command-line option instead of the request field
+   * that the option sets.
+   */
   readonly messageOf: (error: RegistryError) => string
   /** Sets the exit code of a command that neither succeeds nor throws. */
   readonly exitWith: (code: number) => void

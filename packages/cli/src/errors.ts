@@ -93,7 +93,10 @@ export function keyNotFound(key: string): RegistryError {
   return new RegistryError('key_not_found', `There is no key "${key}".`, { details: { key } })
 }
 
-/** Returns a handler of errors that explains a route which the node lacks, since it is older. */
+/**
+ * Returns an error handler that replaces `route_not_found`, which means that the node runs an older
+ * release, with this code and message.
+ */
 export function ifOlder(code: ErrorCode, message: string): (error: unknown) => never {
   return (cause) => {
     throw hasCode(cause, 'route_not_found') ? new RegistryError(code, message, { cause }) : cause
@@ -114,15 +117,18 @@ export async function unlessInterrupted<Result>(
 }
 
 /**
- * Resolves to undefined if the registry refuses or fails a read. It is for hints and progress, which
- * must not fail their command: an earlier release may lack the route, and the request of the command
- * itself reports every other fault better.
+ * Resolves to undefined if the registry refuses or fails a read. Use it for hints and progress,
+ * which must not make the command fail: an earlier release may lack the route, and the command's
+ * main request reports any other fault more accurately.
  */
 export async function ifAnswered<T>(read: Promise<T>): Promise<T | undefined> {
   return await unlessCode('any', () => read)
 }
 
-/** Calls `ask` each second while it fails in a way that may pass. Undefined: `signal` has aborted. */
+/**
+ * Retries `ask` every second while it fails with a transient error. Resolves to undefined if
+ * `signal` aborts.
+ */
 export async function patiently<Result>(
   ask: () => Promise<Result>,
   signal: AbortSignal,
@@ -141,7 +147,10 @@ export async function patiently<Result>(
   return undefined
 }
 
-/** Repeats `ask` while it fails in a way that may pass, and throws its error at `untilMs` (monotonic). */
+/**
+ * Retries `ask` while it fails with a transient error. Throws the last error at `untilMs`, a time
+ * on the monotonic clock.
+ */
 export async function patientlyUntil<Result>(
   untilMs: number,
   ask: () => Promise<Result>,

@@ -7,7 +7,10 @@
 import { createHash } from 'node:crypto'
 import { LIMITS } from '@rollcall/protocol'
 
-/** The name begins like the group, so that a right for a prefix covers both. */
+/**
+ * Returns the name of the election. It starts with the group's name, so that one access rule for a
+ * prefix covers both.
+ */
 export function electionOf(group: string, command: 'scale' | 'fetch'): string {
   const name = `${group}:${command}`
   if (name.length <= LIMITS.nameMaxLength) return name

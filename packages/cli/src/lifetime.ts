@@ -18,7 +18,7 @@ export interface Lifetime extends Disposable {
   readonly exit: (code: number) => void
 }
 
-/** What a daemon does at signals that end other commands. */
+/** How a daemon handles signals that would make other commands exit. */
 export interface Daemon {
   /** Receives SIGHUP. */
   readonly reloads?: Reloads
@@ -40,12 +40,18 @@ export interface LifetimeOptions extends Daemon {
   readonly exitAtOnce: (code: number) => void
 }
 
-/** A shell that exits sends SIGHUP to its jobs before the terminal closes. */
+/**
+ * Delays after SIGHUP at which to check again whether the terminal has closed. An exiting shell
+ * sends SIGHUP to its jobs before the terminal closes.
+ */
 const TERMINAL_LOOKS_MS = [250, 1_000, 5_000]
 
 const EXIT_CODE_OF_SIGINT = 130
 
-/** The first SIGINT ends the command, the second exits at once. */
+/**
+ * Installs the signal handlers. The first SIGINT stops the command gracefully, and the second exits
+ * at once.
+ */
 export function openLifetime(options: LifetimeOptions): Lifetime {
   const { process, parentPipe, outputGone, exitAtOnce, onRestart } = options
   const ending = new AbortController()

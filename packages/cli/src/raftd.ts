@@ -23,7 +23,7 @@ const OPTIONS: Readonly<Record<string, string | undefined>> = {
   raddr: '--raft',
   join: '--join',
 }
-/** The original numbers its leases with it. Rollcall does not need it. */
+/** The original raftd uses this flag to number its leases. Rollcall does not need it. */
 const IGNORED = 'bind'
 const DEFAULTS = { haddr: '127.0.0.1:7200', raddr: '127.0.0.1:8200' }
 
@@ -88,7 +88,9 @@ function refuseOriginal(folder: string): void {
   )
 }
 
-/** Its first page has this number after a header of 16 bytes. */
+/**
+ * Whether a file is a Bolt database, whose first page has a magic number after a 16-byte header.
+ */
 function isBolt(path: string): boolean {
   const head = Buffer.alloc(20)
   const file = openSync(path, 'r')

@@ -1,5 +1,5 @@
 /**
- * Finds what may stand at the end of an unfinished command line.
+ * Finds the completions for the last word of an unfinished command line.
  *
  * @module
  */
@@ -26,7 +26,10 @@ export interface NameQuery {
 
 export type FindNames = (query: NameQuery) => Promise<readonly string[]>
 
-/** Matches "COMMAND:ARGUMENT" and "COMMAND:--OPTION <VALUE>". */
+/**
+ * What to complete for each argument or option. The patterns match "COMMAND:ARGUMENT" or
+ * "COMMAND:--OPTION <VALUE>".
+ */
 const KINDS: readonly (readonly [RegExp, NameKind | 'files'])[] = [
   [/:(file|command|.* <(FILE|DIR)>)$/, 'files'],
   [/:(service|--service .*)$/, 'service'],
@@ -36,7 +39,9 @@ const KINDS: readonly (readonly [RegExp, NameKind | 'files'])[] = [
   [/^(group .*:name|work:group)$/, 'group'],
 ]
 
-/** `words` follow the name of the program, and the last of them is unfinished. */
+/**
+ * Returns the completions for the last of `words`, which are the words after the program's name.
+ */
 export async function candidatesOf(
   program: Command,
   words: readonly string[],

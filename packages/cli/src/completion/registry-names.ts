@@ -12,7 +12,7 @@ import type { Context } from '../context.ts'
 import { isRegistryError } from '../errors.ts'
 import type { NameKind, NameQuery } from './candidates.ts'
 
-/** The shell accepts no input while it waits. */
+/** The timeout for a lookup. It is short, because the shell accepts no input while it waits. */
 const WITHIN_MS = 1_000
 /** Pages of keys and groups are read until they have this many entries. */
 const ENTRIES_MAX = 10_000

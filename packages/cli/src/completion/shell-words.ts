@@ -4,11 +4,11 @@
  * @module
  */
 
-/** A quote may lack its end, since the user is still typing. */
+/** Matches one part of a word. The closing quote may be missing, since the user is still typing. */
 const PART =
   /(?<space>\s+)|'(?<single>[^']*)'?|"(?<double>(?:\\.|[^"\\])*)"?|\\(?<escaped>.?)|[^\s'"\\]+/gs
 
-/** The last word is empty if the line ends with a space. */
+/** Splits a line into words. The last word is empty if the line ends with a space. */
 export function shellWords(line: string): readonly string[] {
   const words: string[] = []
   let word = ''

@@ -1,5 +1,6 @@
 /**
- * The examples in the help and in the reference, by the path of their command. A test runs each.
+ * The examples in the help and in the command reference, keyed by command path. Tests check that
+ * each example parses.
  *
  * @module
  */

@@ -45,7 +45,10 @@ export async function openBackupInput(
   })
 }
 
-/** The copy loses its name at once, so that not even a killed command leaves it behind. */
+/**
+ * Copies the input to a temporary file. The file is unlinked at once, so that not even a killed
+ * command leaves it behind.
+ */
 async function copyOf(openSource: () => AsyncIterable<Uint8Array>): Promise<FileHandle> {
   const name = `a temporary copy of the backup in ${tmpdir()}, the folder of TMPDIR`
   const path = join(tmpdir(), `rollcall-restore-${randomUUID()}`)
@@ -57,7 +60,8 @@ async function copyOf(openSource: () => AsyncIterable<Uint8Array>): Promise<File
       await orUnwritable(name, () => copy.writeFile(chunk))
       const isStartComplete = bytes < CHUNK_BYTES && bytes + chunk.length >= CHUNK_BYTES
       bytes += chunk.length
-      // Other input may be endless. Its start is enough for the node to explain what is wrong.
+      // Input that is not a backup may be endless. Its start is enough for the node to explain what
+      // is wrong.
       if (isStartComplete && !mayBeBackup(await readAt(copy, 0))) break
     }
     return copy

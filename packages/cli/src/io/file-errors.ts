@@ -22,8 +22,9 @@ export async function orUnreadable<Result>(
 }
 
 /**
- * Turns a system error of `write` into `invalid_argument` if the path is at fault. A full or failing
- * disk and a closed pipe are no wrong usage, so they get other codes, and thereby another exit code.
+ * Turns a system error of `write` into `invalid_argument` if the path is at fault. A full or
+ * failing disk and a closed pipe are not usage errors, so they get other error codes, and therefore
+ * another exit code.
  */
 export async function orUnwritable<Result>(
   name: string,

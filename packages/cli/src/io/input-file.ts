@@ -1,5 +1,5 @@
 /**
- * Reads files that users name, standard input, and lists with pages into memory.
+ * Reads files, standard input and paginated lists into memory.
  *
  * @module
  */
@@ -18,7 +18,7 @@ export function readInputFile(path: string, maxBytes: number): Promise<Uint8Arra
 
 export interface Input {
   readonly bytes: Uint8Array
-  /** Starts a sentence, such as `The file "a.json"`. */
+  /** Names the input at the start of an error message, such as `The file "a.json"`. */
   readonly name: string
 }
 
@@ -43,7 +43,7 @@ async function readAll(stream: Readable, maxBytes: number): Promise<Uint8Array> 
   return await readUpTo(stream, maxBytes, (n) => limitExceeded('bytes of input', maxBytes, n))
 }
 
-/** Reads all items of a list with pages. */
+/** Collects all items of a paginated list. */
 export async function allOf<Item>(every: AsyncIterable<Item>): Promise<Item[]> {
   const items: Item[] = []
   for await (const item of every) items.push(item)

@@ -23,10 +23,14 @@ export function lineLog(io: Pick<Io, 'err'>, { json }: { json: boolean }): Logge
   return { error: print('error'), warn: print('warn'), info: nothing, debug: nothing }
 }
 
-/** Log messages start in lower case and have no full stop; the reason is a full sentence. */
+/**
+ * Formats a log entry as a sentence. Log messages start in lowercase and have no full stop, whereas
+ * `reason` is a full sentence.
+ */
 function sentence({ reason, ...fields }: LogFields, message: string): string {
   const start = capitalized(message)
-  // A summary of repetitions may come when the cause is gone.
+  // A summary of repeated messages may be logged after their cause is gone, so say when they
+  // occurred.
   const { repeated } = fields
   const times = typeof repeated === 'number' ? ` (${repeated} more in the last minute)` : ''
   if (typeof reason === 'string') return `${start}${times}: ${reason}`

@@ -56,8 +56,8 @@ export function timeText(atMs: number): string {
   return new Date(atMs).toISOString().replace(/\.\d+Z$/, 'Z')
 }
 
-// Control characters could control the terminal; the others reorder or hide text. Any client that
-// registers something can send them.
+// Control characters could manipulate the terminal, and the other characters here reorder or hide
+// text. Any client that registers something can send them.
 const UNSAFE = /[\p{Cc}\u061C\u200B-\u200F\u2028-\u202E\u2060-\u206F\uFEFF]/gu
 
 /**

@@ -33,7 +33,7 @@ export interface StandardStreams {
   readonly fail: (error: NodeJS.ErrnoException) => void
 }
 
-/** A reader that closes the pipe is not an error. */
+/** Creates the `Io` for the standard streams. It is not an error if the reader closes the pipe. */
 export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardIo {
   const isTerminal = stdout.isTTY === true
   const outputGone = new AbortController()
@@ -42,7 +42,7 @@ export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardI
     if (error.code === 'EPIPE') outputGone.abort()
     else fail(error)
   })
-  // A closed terminal or a full disk must not keep a command from stopping in order.
+  // A closed terminal or a full disk must not prevent a graceful shutdown.
   stderr.on('error', () => {})
   return {
     out(line) {
@@ -71,7 +71,10 @@ export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardI
   }
 }
 
-/** A write of the main thread would block all timers while the reader of a pipe does not read. */
+/**
+ * Writes lines asynchronously. A write on the main thread would block all timers while a pipe is
+ * full.
+ */
 class BackgroundLines {
   readonly #waiting: { readonly fd: number; readonly text: string }[] = []
 

@@ -1,5 +1,6 @@
 /**
- * Signs in with a browser on this machine, which the issuer sends back to a port on loopback.
+ * Signs in with a browser on this machine. After the sign-in, the issuer redirects the browser to a
+ * loopback port of this process.
  *
  * @module
  */
@@ -54,7 +55,10 @@ export async function byBrowser(provider: Provider, options: BrowserOptions): Pr
   }
 }
 
-/** A failure is no error, since the user can open the printed address. */
+/**
+ * Tries to open a URL in the browser. A failure is ignored, since the user can open the printed
+ * address.
+ */
 export function openBrowser(url: string): void {
   const [program = '', ...args] = OPENERS[process.platform] ?? ['xdg-open']
   spawn(program, [...args, url], { stdio: 'ignore', detached: true })
@@ -62,7 +66,10 @@ export function openBrowser(url: string): void {
     .unref()
 }
 
-/** Waits for the request with the state of an attempt. Others, such as that for an icon, get 404. */
+/**
+ * Waits for the redirect that has the `state` of this sign-in attempt. Other requests, such as for
+ * the favicon, get 404.
+ */
 async function returnOf(
   requests: AsyncIterator<Exchange>,
   { redirectUri, state }: Attempt,

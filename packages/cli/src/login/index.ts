@@ -65,7 +65,8 @@ export async function logOut(flags: ClientFlags, context: CommandContext): Promi
 }
 
 async function issuersOf(flags: LoginFlags, context: CommandContext): Promise<SignInIssuer[]> {
-  // Without a home folder, the request does not depend on an earlier login, which may have ended.
+  // Hide the home folder, so that this request does not use an earlier login, which may have
+  // expired.
   const env = { ...context.env, XDG_CONFIG_HOME: '', APPDATA: '', HOME: '' }
   await using connection = await connect(flags, { ...context, env })
   return await connection.client.signInIssuers().catch((error: unknown) => {

@@ -1,6 +1,6 @@
 /**
- * The logins of this user, each with the servers that it was made for. No other server gets its
- * token.
+ * The file that stores this user's logins. Each login lists the servers that it was made for, and
+ * its token is never sent to another server.
  *
  * @module
  */
@@ -18,7 +18,10 @@ export interface StoredLogin extends Login {
   readonly servers: readonly string[]
 }
 
-/** Longer than the two requests of a renewal. An older lock is that of a killed process. */
+/**
+ * A lock older than this was left by a killed process. It is longer than the two requests of a
+ * renewal take.
+ */
 const LOCK_MAX_MS = 20_000
 const LOCK_POLL_MS = 25
 
@@ -29,7 +32,7 @@ export class LoginFile {
     this.path = path
   }
 
-  /** Undefined for a user without a home folder. */
+  /** Returns the user's login file, or undefined if the user has no home folder. */
   static of({ XDG_CONFIG_HOME, APPDATA, HOME }: Environment): LoginFile | undefined {
     const folder = [XDG_CONFIG_HOME, APPDATA, HOME && join(HOME, '.config')].find(Boolean)
     return folder ? new LoginFile(join(folder, 'rollcall', 'logins.json')) : undefined
@@ -57,7 +60,10 @@ export class LoginFile {
     return replaced
   }
 
-  /** Excludes other commands. An issuer may end a login whose refresh token is used twice. */
+  /**
+   * Runs `work` while holding a lock against other commands. An issuer may revoke a login whose
+   * refresh token is used twice.
+   */
   async locked<T>(work: () => Promise<T>): Promise<T> {
     const lock = `${this.path}.lock`
     await orUnwritable(this.path, async () => {

@@ -1,5 +1,5 @@
 /**
- * The token of `rollcall login`, for all other commands.
+ * Provides the token that `rollcall login` stored to all other commands, and renews it.
  *
  * @module
  */
@@ -17,7 +17,10 @@ interface Settings {
   readonly clientCert?: string | Uint8Array | undefined
 }
 
-/** Undefined if there is no login for the servers, or the command has other credentials. */
+/**
+ * Returns a function that provides the current token. Returns undefined if there is no login for
+ * the servers, or if the command has other credentials.
+ */
 export function loginToken(
   settings: Settings,
   env: Environment,
@@ -33,7 +36,10 @@ export function loginToken(
   return () => login.token()
 }
 
-/** A certificate counts, since a node would prefer the token of the login to it. */
+/**
+ * Whether the command has credentials other than a login. A client certificate counts, because a
+ * node would ignore the certificate if it also got the login's token.
+ */
 export function hasCredentials({ token, tokenFile, clientCert }: Settings): boolean {
   return (token ?? tokenFile ?? clientCert) !== undefined
 }

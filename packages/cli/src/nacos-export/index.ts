@@ -24,9 +24,9 @@ const SKIPPED_SHOWN = 20
 const ADDED_BY_A_SYSTEM = 'an operating system or an editor has added it'
 
 export interface ExportOptions {
-  /** Starts a sentence. */
+  /** Names the archive at the start of an error message. */
   readonly name: string
-  /** The archive names none. */
+  /** The Nacos namespace to import into. The archive does not name one. */
   readonly namespace: string
   /** The default env of the node. */
   readonly env: string
@@ -45,7 +45,7 @@ export async function readNacosExport(
   options: ExportOptions,
 ): Promise<NacosExport> {
   const { name, namespace, env } = options
-  // A wrong namespace is no problem of each file.
+  // Validate the namespace first, so that an invalid namespace is not reported once for each file.
   nacosKey({ namespace, group: 'g', dataId: 'd' }, env)
   const all = await filesIn(bytes, name)
   const added = all.filter(({ path }) => isOfTheSystem(path))
@@ -102,7 +102,9 @@ async function listIn({ path, sizeBytes, read }: ZippedFile): Promise<Configurat
   return configurations
 }
 
-/** Returns the problem of an invalid file, as a sentence. */
+/**
+ * Converts a file to a key. If the file is invalid, returns a sentence that describes the problem.
+ */
 async function keyOf(
   { path, sizeBytes, isLink, read }: ZippedFile,
   configuration: Configuration,
@@ -139,7 +141,10 @@ function skippedLines(skipped: readonly SkippedFile[], added: readonly ZippedFil
   return paths.length === 0 ? lines : [...lines, `Skipped ${some(paths)}: ${ADDED_BY_A_SYSTEM}.`]
 }
 
-/** Nacos' plugin for encryption acts on these names, and the export has their plain text. */
+/**
+ * Warns about configurations named `cipher-…`. Nacos' encryption plugin encrypts those, but the
+ * export contains their plain text.
+ */
 function secretLines(keys: readonly FileKey[]): string[] {
   const secrets = keys.map(({ key }) => key).filter((key) => /\/cipher-[^/]*$/.test(key))
   if (secrets.length === 0) return []

@@ -7,9 +7,11 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 
-/** Lists the configurations of the second form, with their types. */
+/**
+ * In the second of Nacos' two export formats, this file lists the configurations with their types.
+ */
 export const METADATA_FILE = '.metadata.yml'
-/** In the first form, it has only the names of applications, which keys do not store. */
+/** In the first export format, this file has only application names, which keys do not store. */
 const APPLICATIONS_FILE = '.meta.yml'
 const OF_THE_SYSTEM =
   /(?:^|\/)(?:(?:__MACOSX|\.git|\.svn|\.idea|\.vscode)\/|(?:\.DS_Store|\._[^/]*|Thumbs\.db|desktop\.ini)$)/
@@ -48,7 +50,10 @@ export function rootOf(paths: readonly string[], name: string): string {
   )
 }
 
-/** `listed` is undefined for the first form. Like Nacos, this skips what the list and the files do not share. */
+/**
+ * Maps the files to configurations. `listed` is the content of `METADATA_FILE`, or undefined for
+ * the first export format. Like Nacos, this skips unlisted files, and list entries without a file.
+ */
 export function layoutOf(
   paths: readonly string[],
   root: string,
@@ -80,7 +85,10 @@ function isMetadata(file: string): boolean {
   return file === METADATA_FILE || file === APPLICATIONS_FILE
 }
 
-/** A folder around all files is no group if most of its files are in further folders. */
+/**
+ * Returns the folders that merely wrap the export. A folder that contains all files is a wrapper,
+ * not a group, if most of its files are in subfolders.
+ */
 function wrapperOf(paths: readonly string[], name: string): string {
   let root = ''
   for (;;) {

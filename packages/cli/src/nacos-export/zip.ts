@@ -21,13 +21,15 @@ const LINK_TYPE = 0xa
 export interface ZippedFile {
   /** With slashes, and without empty segments. */
   readonly path: string
-  /** `read` never returns more. */
+  /** The unpacked size. `read` never returns more bytes than this. */
   readonly sizeBytes: number
   readonly isLink: boolean
   readonly read: () => Promise<Buffer>
 }
 
-/** Lists the files, and unpacks none. `name` starts a sentence. */
+/**
+ * Lists the files without unpacking them. `name` names the archive at the start of error messages.
+ */
 export async function filesIn(bytes: Uint8Array, name: string): Promise<ZippedFile[]> {
   const whole = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const damaged = ({ message }: Error): never => {
@@ -64,7 +66,10 @@ async function contentOf(zip: ZipFile, entry: Entry): Promise<Buffer> {
   return content
 }
 
-/** macOS writes UTF-8 without its flag, and Windows in China writes GBK. */
+/**
+ * Decodes a file name. macOS writes UTF-8 without setting the UTF-8 flag, and Chinese Windows
+ * writes GBK.
+ */
 function nameOf({ fileNameRaw, extraFields }: Entry): string {
   const isUnicode = isUtf8(fileNameRaw) || extraFields.some(({ id }) => id === UNICODE_PATH_FIELD)
   return isUnicode

@@ -22,7 +22,10 @@ export function durationOption(flag: string, description: string): Option {
   )
 }
 
-/** Call it after the parser, so that the warning about a missing unit is printed first. */
+/**
+ * Throws if a duration is out of range. Call this after parsing, so that the warning about a
+ * missing unit is printed first.
+ */
 export function checkDuration(
   option: string,
   ms: number | undefined,

@@ -12,7 +12,10 @@ import { isRegistryError } from '../errors.ts'
 import { durationText } from './durations.ts'
 import { GLOBAL_OPTIONS, isGlobal, type SplitCommandLine } from './global-options.ts'
 
-/** Options by the fields that they set, where the names differ by more than a final `Ms`. */
+/**
+ * Maps request fields to the options that set them, where the names differ by more than a final
+ * `Ms`.
+ */
 const OPTION_OF: Readonly<Record<string, string>> = {
   addresses: 'address',
   tags: 'tag',
@@ -21,7 +24,7 @@ const OPTION_OF: Readonly<Record<string, string>> = {
   servers: 'server',
 }
 
-/** Fields by the names of their limits, where the name does not start with the field. */
+/** Maps limit names to request fields, where the limit's name does not start with the field. */
 const FIELD_OF: Readonly<Record<string, string>> = {
   'shards in a group': 'count',
   'shards of a member': 'capacity',
@@ -29,7 +32,7 @@ const FIELD_OF: Readonly<Record<string, string>> = {
   'resources with metrics in an answer': 'limit',
 }
 
-/** What a further argument is likely to be, by the option that takes it. */
+/** Hints for an excess argument, keyed by the option that the user probably meant to use. */
 const EXCESS_HINTS: Readonly<Record<string, string>> = {
   '--file': 'To name a file, use --file FILE.',
   '--to <REVISION>': 'To name a revision, use --to REVISION.',
@@ -52,7 +55,10 @@ export function withOptionName(error: RegistryError, command: Command): Registry
     : new RegistryError(code, sentence, { details, cause: error })
 }
 
-/** A command sends only parameters that its own release knows, and repeats only those that it may. */
+/**
+ * Explains an error about an unknown or repeated parameter. A command sends only parameters that
+ * are valid in its own release, so such an error means that the node is older.
+ */
 function releaseSentence({ details }: RegistryError, command: Command): string | undefined {
   const { field, reason, unknown } = details
   const isUnknown = field === 'query' && typeof unknown === 'string'
@@ -137,7 +143,7 @@ function withHint(
   return sentence(`${error.message}. Put "--" before arguments that start with "-".`)
 }
 
-/** For an argument or a command that is missing, unknown or too many. */
+/** Returns a hint for a missing or excess argument, or for an unknown command. */
 function hintOfWords({ code, message }: CommanderError, command: Command): string | undefined {
   if (code === 'commander.excessArguments') {
     const hints = command.options.map(

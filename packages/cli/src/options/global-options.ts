@@ -1,5 +1,5 @@
 /**
- * Lets the options that all client commands share stand before the name of the command.
+ * Allows the options that all client commands share to come before the name of the command.
  *
  * @module
  */

@@ -22,12 +22,12 @@ export function leaseId(text: string): number {
   throw invalidArgument('The id of a lease must be greater than 0.')
 }
 
-/** `flags` is such as `--limit <N>`. */
+/** Creates an option that takes a whole number. `flags` is, for example, `--limit <N>`. */
 export function numberOption(flags: string, description: string): Option {
   return new Option(flags, description).argParser(wholeNumber(flags.replace(/ .*/, '')))
 }
 
-/** `what` completes "only if". */
+/** Creates `--if-revision`. Its description is "only if", followed by `what`. */
 export function ifRevisionOption(what: string): Option {
   return numberOption('--if-revision <REVISION>', `only if ${what}`)
 }

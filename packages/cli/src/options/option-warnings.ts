@@ -20,7 +20,7 @@ interface Given {
   readonly text: string | undefined
 }
 
-/** Switches in the environment that only the command line reads. */
+/** Boolean environment variables that only the command line reads. */
 const SWITCHES = ['ROLLCALL_JSON', 'ROLLCALL_PROGRAM_NAMES', 'ROLLCALL_PUBLISH_ARGUMENTS']
 
 /** Makes each command warn before it runs, and hides the options that it does not use from its help. */
@@ -55,7 +55,10 @@ function warningOf(command: Command, one: Given, later: readonly Given[]): strin
   )
 }
 
-/** Shows no value, since it may be a secret. */
+/**
+ * Warns if a later option overrides an earlier one. The warning shows no value, since it may be a
+ * secret.
+ */
 function overrideWarning(first: Given, later: Given): string | undefined {
   const { option, text = '' } = first
   if (option.attributeName() !== later.option.attributeName()) return undefined
@@ -81,7 +84,10 @@ function isCollected(option: Option, first: string, second: string): boolean {
   return option.variadic || !isDeepStrictEqual(parse(second, parse(first)), parse(second))
 }
 
-/** Variables are set for all commands, so only a doubtful value causes a warning, never a lack of effect. */
+/**
+ * Warns about doubtful values of environment variables. A variable that the command does not use
+ * causes no warning, since users set variables for all commands.
+ */
 function variableWarnings(command: Command, env: Environment): (string | undefined)[] {
   const isRead = (name: string): boolean =>
     command.options.some((option) => {
@@ -98,7 +104,10 @@ function variableWarnings(command: Command, env: Environment): (string | undefin
   ]
 }
 
-/** A token that hides its file would stay in use after a rotation. */
+/**
+ * Warns if a token overrides a token file, because the old token would stay in use after the file
+ * is rotated.
+ */
 function tokenWarning(command: Command, env: Environment): string | undefined {
   if (!command.options.some(({ long }) => long === '--token-file')) return undefined
   const { token, tokenFile } = command.opts<RegistryFlags>()

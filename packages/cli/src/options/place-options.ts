@@ -16,7 +16,7 @@ interface PlaceOption {
 
 const OF_INSTANCES = 'agent register cancel drain undrain weight instances watch explain'.split(' ')
 
-/** They use `--env` only for the service whose instances are the shards of a group. */
+/** These commands use `--env` only for the service whose instances are the shards of a group. */
 const OF_SOURCES = ['work', 'group put', 'group set']
 
 const OF_MIRRORS =

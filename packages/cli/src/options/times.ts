@@ -43,7 +43,7 @@ export function localTime(atMs: number): string {
   return `${date} ${[at.getHours(), at.getMinutes(), at.getSeconds()].map(two).join(':')}`
 }
 
-/** Replaces the times in a sentence of the registry, which are in UTC. */
+/** Converts the UTC times in a message from the registry to local time. */
 export function withLocalTimes(sentence: string): string {
   return sentence.replaceAll(ISO_IN_TEXT, (text) => localTime(Date.parse(text)))
 }

@@ -20,7 +20,10 @@ export interface ClusterPlan extends NodeList {
   readonly folder: string
   readonly clusterSecret: string
   readonly tokens: Readonly<Record<'admin' | 'agents' | 'prometheus', Token>>
-  /** Whether the authority issues certificates only for this cluster, so that they can identify clients. */
+  /**
+   * Whether the CA issues certificates only for this cluster. Only then can its certificates safely
+   * identify clients.
+   */
   readonly hasOwnAuthority: boolean
   /** Returns a file of `deploy/`. */
   readonly shipped: (path: string) => string
@@ -35,7 +38,10 @@ type Settings = Readonly<Record<string, string | undefined>>
 
 export type Files = Readonly<Record<string, string>>
 
-/** Not in the shipped configuration, which also goes to nodes of releases that refuse this setting. */
+/**
+ * This setting is not in the shipped configuration, because that file also goes to nodes of
+ * releases that reject it.
+ */
 const SITES = `
 # With linked zones, clients get the instances of another site only while their own has no usable one.
 sites: own-first
@@ -77,7 +83,10 @@ function machineNodes(plan: ClusterPlan): Files {
   }
 }
 
-/** Each node has a whole configuration, and its data in the folder. */
+/**
+ * Returns the files of a trial cluster. Each node gets a complete configuration file, and keeps its
+ * data in the folder.
+ */
 function trialNodes(plan: ClusterPlan): Files {
   const { folder, nodes, clusterSecret } = plan
   const files = nodes.map((node, at): [string, string] => {
@@ -101,7 +110,10 @@ function addressesOf(node: NodePlace): Settings {
   return { http: addressOf(node), raft: raftAddressOf(node), nacosGrpc: nacosAddressOf(node) }
 }
 
-/** The shipped configuration, with other values for some of its settings. A comment stays one. */
+/**
+ * Returns the shipped configuration with the given settings replaced. A setting that is commented
+ * out stays commented out.
+ */
 function configuration(plan: ClusterPlan, settings: Settings): string {
   const setting = /^(?:# )?(\w+): (.*)$/gm
   const text = plan

@@ -1,5 +1,5 @@
 /**
- * The nodes and names that an operator types. Pure.
+ * Parses the nodes and certificate names that an operator passes to `init` and `cert`. Pure.
  *
  * @module
  */
@@ -21,9 +21,12 @@ export interface NodeList {
 
 const DEFAULT_PORT = 7_070
 const NODES_MAX = 9
-/** Nodes on one machine often have consecutive ports. */
+/**
+ * In a trial, the Raft port is this far above the HTTP port, because nodes on one machine often
+ * have consecutive HTTP ports.
+ */
 const TRIAL_RAFT_STEP = 100
-/** The clients of Nacos add this to the port that they are given. */
+/** Nacos clients find the gRPC port by adding this to the port that they are configured with. */
 const NACOS_GRPC_STEP = 1_000
 const NODE = /^(?:\[(?<ipv6>[^\]]+)\]|(?<name>[^:]+))(?::(?<port>\d{1,5}))?$/
 
@@ -72,7 +75,10 @@ export function raftAddressOf({ host, raftPort }: NodePlace): string {
   return addressOf({ host, port: raftPort })
 }
 
-/** Returns undefined if the port of the node is too high. */
+/**
+ * Returns the node's gRPC address for Nacos clients, or undefined if that port would exceed the
+ * maximum.
+ */
 export function nacosAddressOf({ host, port }: NodePlace): string | undefined {
   const above = port + NACOS_GRPC_STEP
   return above > PORT_MAX ? undefined : addressOf({ host, port: above })
@@ -86,7 +92,10 @@ function parseNode(text: string): Pick<NodePlace, 'host' | 'port'> {
   throw invalidArgument(`--nodes takes HOST or HOST:PORT, as others reach the node, not "${text}".`)
 }
 
-/** A name that ends in a number is a mistyped address. */
+/**
+ * Whether the text is an IP address or a host name. A name whose last label is numeric is rejected
+ * as a mistyped IP address.
+ */
 function isHost(text: string): boolean {
   return isIP(text) !== 0 || (HOST_NAME.test(text) && !/(?:^|\.)\d*$/.test(text))
 }

@@ -6,7 +6,7 @@
 
 import { randomBytes } from 'node:crypto'
 
-/** Lets scanners for secrets find a token, and keeps it from looking like its hash. */
+/** This prefix lets secret scanners find a token, and distinguishes a token from its hash. */
 const TOKEN_START = 'rollcall_'
 const SECRET_BYTES = 32
 

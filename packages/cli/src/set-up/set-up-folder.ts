@@ -16,7 +16,10 @@ import type { Authority } from '../server-module.ts'
 import type { Files } from './cluster-files.ts'
 
 export const AUTHORITY_KEY = 'ca.key'
-/** The certificates of the trusted authorities, with a copy in each folder that goes to other machines. */
+/**
+ * The files with the trusted CA certificates. Each subfolder that is copied to other machines has
+ * its own copy.
+ */
 export const TRUSTED = ['config/ca.crt', 'agent/ca.crt', 'prometheus/ca.crt'] as const
 export const NODE_CERT = 'config/tls.crt'
 export const NODE_KEY = 'config/tls.key'
@@ -60,9 +63,9 @@ export class SetUpFolder {
   }
 
   /**
-   * Replaces each file atomically, and keeps its owner and mode, with which a node may read it in
-   * place. Writes all files before it replaces the first, so that a full disk does not leave a new key
-   * beside an old certificate.
+   * Replaces each file atomically. It keeps the owner and mode, since a node may read the file in
+   * place. All files are written before the first is replaced, so that a full disk does not leave a
+   * new key beside an old certificate.
    */
   async replace(files: Files): Promise<void> {
     const written: OutputFile[] = []
@@ -80,7 +83,7 @@ export class SetUpFolder {
     }
   }
 
-  /** Replaces the copies of the trusted authorities that the folder still has. */
+  /** Writes the trusted CA certificates to those files of `TRUSTED` that still exist. */
   trust(certificates: readonly (X509Certificate | string)[]): Promise<void> {
     const kept = TRUSTED.filter((name) => this.has(name))
     return this.replace(Object.fromEntries(kept.map((name) => [name, certificates.join('')])))
@@ -90,7 +93,10 @@ export class SetUpFolder {
     return certificatesIn(await this.#read(name), this.shown(name))
   }
 
-  /** The authority that signs. Throws if its key is missing, or belongs to no trusted certificate. */
+  /**
+   * Returns the CA that signs new certificates. Throws if its key is missing, or matches no trusted
+   * certificate.
+   */
   async authority(): Promise<Authority> {
     const trusted = await this.certificates(TRUSTED[0])
     const keyName = this.shown(AUTHORITY_KEY)

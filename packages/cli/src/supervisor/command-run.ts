@@ -9,7 +9,10 @@ import { formatDuration } from '../options/durations.ts'
 import type { ProcessRow } from './process-table.ts'
 import { TERMINATE, type Delivery, type ProcessTree } from './process-tree.ts'
 
-/** The end of the margin is left for a late timer and for SIGKILL. */
+/**
+ * SIGKILL is sent this long before the safety margin ends, to allow for a late timer and for the
+ * kill to take effect.
+ */
 const KILL_TAKES_MS = 500
 const NAMES_SHOWN = 5
 
@@ -41,7 +44,7 @@ export class CommandRun implements Disposable {
     options.held?.lost.addEventListener('abort', this.#hurry)
   }
 
-  /** Sends a signal to all processes. The grace begins with the first. */
+  /** Sends a signal to all processes. The grace period starts with the first signal. */
   stop(delivery?: Delivery): Promise<void> {
     const { graceMs } = this.#options
     if (!this.tree.isStopping) {

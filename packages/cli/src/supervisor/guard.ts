@@ -1,9 +1,10 @@
 /**
- * Ends the commands of a process that is killed.
+ * Kills the supervised commands if this process itself is killed.
  *
- * A shell reads a pipe that only this process holds, and remembers the last line, which lists the
- * running commands. When the pipe closes, it suspends them at once, lets `rollcall end-orphans` find
- * and kill their trees, and kills the commands even if that fails.
+ * A guard shell reads a pipe that only this process holds, and remembers the last line, which lists
+ * the running commands. When the pipe closes, the shell suspends these commands at once, and runs
+ * `rollcall end-orphans` to find and kill their process trees. It then kills the commands
+ * themselves, even if that step failed.
  *
  * @module
  */
@@ -26,7 +27,10 @@ for run in $runs; do kill -KILL "\${run#*=}"; done`
 const ROUNDS_MAX = 20
 
 export class Guard implements Disposable {
-  /** By tag: the pid of the command, or minus its session; undefined while it starts. */
+  /**
+   * For each tag, the command's pid, or its negated session id. Undefined while the command is
+   * starting.
+   */
   readonly #targets = new Map<string, number | undefined>()
   readonly #pipe: Socket | undefined
 
@@ -69,7 +73,7 @@ export class Guard implements Disposable {
   }
 }
 
-/** Kills the trees of the commands in the last line of a guard. */
+/** Kills the process trees of the commands that the guard shell passes as `TAG=TARGET`. */
 export async function endOrphans(runs: readonly string[]): Promise<void> {
   const trees = runs.map((run) => {
     const [tag = '', text] = run.split('=')

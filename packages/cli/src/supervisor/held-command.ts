@@ -1,6 +1,6 @@
 /**
- * What the commands share that run another command while they hold a lock, a lead, a lease or a
- * shard: their options, their help, and the action of those that wait in a queue.
+ * Shared parts of the commands that run a program while they hold a lock, a leadership, a lease or
+ * a shard: their options and help, and the action of the commands that wait in a queue.
  *
  * @module
  */
@@ -32,7 +32,7 @@ export function withGrace(command: Command): Command {
   )
 }
 
-/** `ttl` says what lasts for the ttl. */
+/** Adds `--ttl` and `--grace`. `ttl` is the description of `--ttl`. */
 export function withHeldOptions(command: Command, ttl: string): Command {
   command.addOption(durationOption('--ttl', `${ttl}; default: 15s`))
   return withGrace(command)
@@ -47,7 +47,10 @@ export interface HeldJob<Flags> extends Call<Flags> {
   readonly options: { readonly signal: AbortSignal; readonly ttlMs?: number }
 }
 
-/** Exits with the code that `run` returns, or with that of a signal that has made it fail. */
+/**
+ * Sets an action that exits with the code that `run` returns. If `run` fails after a stop signal,
+ * it exits with the code for that signal.
+ */
 export function setHeldAction<Flags extends HeldFlags>(
   command: Command,
   context: CommandContext,

@@ -15,9 +15,12 @@ import { readProc } from '@rollcall/runtime/system'
 export const TAGS_VARIABLE = '_ROLLCALL_RUNS'
 
 const PAUSE_MIN_MS = 20
-/** Listing takes at most a fifth of the time. */
+/**
+ * The pause after a listing is this multiple of its duration, so listing takes at most a fifth of
+ * the time.
+ */
 const PAUSE_PER_LISTING = 4
-/** How often to look for processes that were started during a listing. */
+/** The maximum number of passes over `/proc`, to catch processes that start during a listing. */
 const ROUNDS_MAX = 4
 /** The fields of `/proc/PID/stat`, counted from the one after the name. */
 const STAT = { state: 0, parent: 1, group: 2, session: 3, threads: 17, start: 19, ignored: 30 }
@@ -37,11 +40,14 @@ export interface ProcessRow {
   readonly tags: readonly string[]
 }
 
-/** All callers of `next` share the listings, since a worker may stop a thousand commands at once. */
+/**
+ * Lists processes. Concurrent callers of `next` share one listing, since a worker may stop a
+ * thousand commands at once.
+ */
 export class ProcessTable {
   #next: Promise<readonly ProcessRow[]> | undefined
   #dueMs = 0
-  /** By the key of the process. */
+  /** Cached tags, keyed by `ProcessRow.key`. */
   #tags = new Map<string, readonly string[]>()
 
   /** Returns a listing that begins after this call. It is empty on Windows. */
@@ -84,7 +90,9 @@ export class ProcessTable {
   }
 }
 
-/** The `/proc` of another pid namespace would name other processes. */
+/**
+ * Whether `/proc` belongs to this pid namespace. Otherwise its pids would refer to other processes.
+ */
 function hasProc(): boolean {
   return tryOr(
     false,
@@ -92,7 +100,7 @@ function hasProc(): boolean {
   )
 }
 
-/** Returns undefined for a process that has ended, even if its parent has not noticed yet. */
+/** Parses `/proc/PID/stat`. Returns undefined for a process that has exited, including a zombie. */
 export function rowOfStat(text: string): Omit<ProcessRow, 'tags'> | undefined {
   const [, pid, name = '', rest = ''] = /^(\d+) \((.*)\) (.*)/s.exec(text) ?? []
   const fields = rest.split(' ')
@@ -109,7 +117,10 @@ export function rowOfStat(text: string): Omit<ProcessRow, 'tags'> | undefined {
   }
 }
 
-/** Returns undefined without an environment, as while a process loads another program. */
+/**
+ * Reads a process's tags. Returns undefined if its environment is empty or unreadable, as during an
+ * `exec`.
+ */
 function tagsOf(pid: string): readonly string[] | undefined {
   const text = readProc(`${pid}/environ`)
   if (!text) return undefined
@@ -123,7 +134,10 @@ async function fromPs(): Promise<readonly ProcessRow[]> {
   return rowsOfPs((await listing.catch(() => undefined))?.stdout ?? '')
 }
 
-/** `ps` has no portable column for the session. The group is the part of it that matters most. */
+/**
+ * Parses the output of `ps`. It has no portable column for the session, so the process group stands
+ * in for it.
+ */
 export function rowsOfPs(text: string): readonly ProcessRow[] {
   const lines = text.matchAll(/^ *(\d+) +(\d+) +(\d+) +[^Z ]\S* +(.*)$/gm)
   return Array.from(lines, ([, pid = '', parent, group, name = '']) => ({
@@ -143,6 +157,6 @@ export function sendSignal(target: number, name: NodeJS.Signals): void {
   try {
     process.kill(target, name)
   } catch {
-    // A process that stays is listed again.
+    // If the process is still running, the next listing finds it again.
   }
 }

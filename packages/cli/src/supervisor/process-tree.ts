@@ -158,8 +158,9 @@ export class ProcessTree {
   }
 
   /**
-   * Sends SIGTERM to processes that nobody else would stop: their parent has ended, and they have
-   * missed or ignored the signal. What a member starts in order to clean up may finish.
+   * Sends SIGTERM to processes that nobody else would stop: their parent has exited, and they have
+   * missed or ignored the signal. A process that a running member starts for its cleanup is allowed
+   * to finish.
    */
   #stopOrphans(): void {
     const members = this.#members
@@ -173,7 +174,10 @@ export class ProcessTree {
     }
   }
 
-  /** One signal to the group also reaches the processes that were started since the listing. */
+  /**
+   * Signals the members. A detached command gets one signal for its process group, which also
+   * reaches processes that started after the listing.
+   */
   #send(name: NodeJS.Signals, members: readonly ProcessRow[]): void {
     const root = this.#root
     if (process.platform === 'win32') {

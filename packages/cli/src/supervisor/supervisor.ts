@@ -28,7 +28,10 @@ const LATE_SIGNAL_MS = 1_000
 const STOPS: ReadonlySet<string> = new Set(['SIGTERM', 'SIGINT', 'SIGQUIT'])
 /** These may have another meaning for a command, such as to reload its configuration. */
 const OTHERS = ['SIGHUP', 'SIGUSR1', 'SIGUSR2']
-/** The secrets of nodes allow more than any client needs. The pipe is for this process alone. */
+/**
+ * Variables that commands do not inherit. The secrets of nodes grant more than any client needs,
+ * and the parent pipe is meant only for this process.
+ */
 const NOT_INHERITED = /^ROLLCALL_((OLD_)?CLUSTER_SECRET|ETCD_USER|PARENT_PIPE)$/i
 
 export interface SupervisorOptions {
@@ -66,7 +69,10 @@ export class Supervisor implements Disposable {
   readonly #stopping = new AbortController()
   /** The first signal to stop that this process has received. */
   #told: NodeJS.Signals | undefined
-  /** The last signal that was left to the commands. If it ends one, it counts as a stop. */
+  /**
+   * The last signal that was left to the commands to handle. If a command exits because of it, it
+   * counts as a stop signal.
+   */
   #passed: Delivery | undefined
   /** Signals are handled one after the other. */
   readonly #handling = new Serial()
@@ -131,7 +137,10 @@ export class Supervisor implements Disposable {
     this.#witness[Symbol.dispose]()
   }
 
-  /** Starting a process blocks this one. Hundreds in one turn would delay the renewal of the lease. */
+  /**
+   * Waits for a separate turn of the event loop. Spawning blocks this process, so hundreds of
+   * spawns in one turn would delay the lease renewal.
+   */
   #ownTurn(): Promise<void> {
     return new Promise((resolve) => inLine(systemClock, resolve))
   }
@@ -168,7 +177,10 @@ export class Supervisor implements Disposable {
     })
   }
 
-  /** A signal to many processes may end a command before it reaches this process. */
+  /**
+   * Waits briefly for a signal that the witness has already seen. A signal sent to many processes
+   * may end a command before it reaches this process.
+   */
   #awaitLateSignal(): Promise<void> {
     return this.#handling.run(async () => {
       if ((await this.#witness.reported()).length === 0 || this.#unhandled > 0) return

@@ -1,8 +1,8 @@
 /**
  * Finds the processes that belong to a command.
  *
- * No single sign finds all. A process loses its parent when that ends, leaves the session with
- * `setsid`, and drops its tag with `env -i`.
+ * No single criterion finds all of them. A process loses its parent when the parent exits, leaves
+ * the session with `setsid`, and drops its tag with `env -i`.
  *
  * @module
  */
@@ -10,7 +10,7 @@
 import type { ProcessRow } from './process-table.ts'
 
 export interface TreeSigns {
-  /** In the environment of the command. */
+  /** The tag that marks the environment of the command and its descendants. */
   readonly tag: string
   /** The pid of the command, until it has ended. */
   readonly root?: number | undefined

@@ -11,13 +11,19 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { pause, systemClock, within } from '@rollcall/runtime'
 
-/** A signal interrupts `read`. The answer to a line follows the reports of all earlier signals. */
+/**
+ * The script prints the name of each signal, and answers each input line with an empty line. A
+ * signal interrupts `read`, so the answer comes after the reports of all earlier signals.
+ */
 const WITNESS = `for name in HUP INT QUIT TERM USR1 USR2; do trap "echo SIG$name; hit=1" $name; done
 while hit=; read -r _ && echo || [ "$hit" ]; do :; done`
-/** A sender that signals one process after the other has finished by then. */
+/**
+ * How long to wait before asking the witness. A sender that signals processes one by one has
+ * finished by then.
+ */
 const ASK_AFTER_MS = 30
 const ANSWER_WITHIN_MS = 1_000
-/** An older report is that of a signal which this process has not received. */
+/** A report older than this belongs to a signal that only the witness received, and is ignored. */
 const REPORT_MAX_AGE_MS = 5_000
 
 export class Witness implements Disposable {
@@ -50,7 +56,10 @@ export class Witness implements Disposable {
     this.#shell = shell
   }
 
-  /** Ask once for each signal, and one at a time. */
+  /**
+   * Whether the witness has received this signal too. Call this once for each signal, and never
+   * concurrently.
+   */
   async hasReceived(name: NodeJS.Signals): Promise<boolean> {
     await pause(systemClock, ASK_AFTER_MS)
     const isReported = (await this.reported()).includes(name)
@@ -58,7 +67,7 @@ export class Witness implements Disposable {
     return isReported
   }
 
-  /** Lists the signals that `hasReceived` would confirm. Ask one at a time. */
+  /** Lists the signals that `hasReceived` would confirm. Do not call this concurrently. */
   async reported(): Promise<readonly string[]> {
     if (this.#isRunning) await this.#ask()
     const sinceMs = systemClock.monotonicMs() - REPORT_MAX_AGE_MS
