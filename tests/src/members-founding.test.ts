@@ -42,7 +42,7 @@ test('with --join, they found one cluster, which neither a twin nor an emptied n
   const filter = (path: string) => !/lock(\.sock)?$/.test(path)
   await cp(nodes.dataOf('n2'), nodes.dataOf('clone'), { recursive: true, filter })
   await expect(nodes.start('clone', { join })).rejects.toThrow(
-    'is a copy of that of the running node "n2"',
+    'is a copy of the data folder of the running node "n2"',
   )
   expect(await nodes.put('n2', 'after', 'after')).toBe(200)
   expect((await members())?.map(({ memberId }) => memberId)).toEqual(before)

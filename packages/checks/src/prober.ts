@@ -100,7 +100,7 @@ export class Prober {
       .catch((error: unknown) => ({ addresses: undefined, failure: causeOf(error) }))
     const { addresses, failure } = resolved
     if (failure === undefined || failure === STOPPED) return resolved
-    const outcome = addresses ? 'its last answer holds' : 'the status stays'
+    const outcome = addresses ? 'its last answer is used' : 'the status stays'
     const reason = `The resolver fails for ${host} (${failure}); ${outcome}.`
     this.#onFault?.('resolver')
     this.#log.warn({ reason }, 'cannot resolve the target of a check')

@@ -54,7 +54,7 @@ test('reads the headers for each request, as editors save them', async () => {
 test.each([
   [{ url: 'ftp://h' }, '--url must be a URL'],
   [{ url: 'h' }, '--url must be a URL'],
-  [{ headersFile: file('bare', '\ns3cret') }, /^Line 2 of \S+ is no header\. [^3]+$/],
+  [{ headersFile: file('bare', '\ns3cret') }, /^Line 2 of \S+ is not a header\. [^3]+$/],
   [{ headersFile: file('wide', 'A: 订') }, 'Line 1 of'],
   [{ caFile: file('ca', 'text') }, 'has no certificate'],
   [{ caFile: join(folder, 'missing') }, 'Cannot read'],

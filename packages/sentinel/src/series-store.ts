@@ -84,7 +84,7 @@ export class SeriesStore implements Disposable {
     await headersIn(headersFile)
     const ca = caFile === undefined ? undefined : decodePem(await bytesOf(caFile), caFile)
     if (ca !== undefined && certificateBlocks(ca).length === 0) {
-      throw invalidArgument(`${caFile} has no certificate. Name a file in the format PEM.`)
+      throw invalidArgument(`${caFile} has no certificate. Name a file in PEM format.`)
     }
     const options = { keepAlive: true, ...(ca !== undefined && { ca }) }
     const agent = url.protocol === 'https:' ? new TlsAgent(options) : new Agent(options)
@@ -166,7 +166,7 @@ async function headersIn(file: string | undefined): Promise<Record<string, strin
     const [, name, value = ''] = HEADER.exec(line) ?? []
     if (name === undefined || /[^\t -~]/.test(value)) {
       throw invalidArgument(
-        `Line ${at + 1} of ${file} is no header. Write one in each line, such as "Authorization: Bearer TOKEN".`,
+        `Line ${at + 1} of ${file} is not a header. Write one header per line, such as "Authorization: Bearer TOKEN".`,
       )
     }
     headers[name.toLowerCase()] = value

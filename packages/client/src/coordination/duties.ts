@@ -72,7 +72,7 @@ export class Duties {
 
   /** Aborts the running duties, and waits until each has stopped or its grace period is over. */
   async handOver(): Promise<void> {
-    const message = this.#isClosed ? 'This client was closed.' : 'This process is about to end.'
+    const message = this.#isClosed ? 'This client was closed.' : 'This process is about to exit.'
     const ending = this.#ending
     if (!this.#isClosed) this.#ending = new AbortController()
     ending.abort(new RegistryError('unavailable', message))
@@ -87,7 +87,7 @@ export class Duties {
     // The caller of `run` receives the error.
     await late.race(ended).catch(() => {})
     if (!late.signal.aborted || !this.#running.delete(duty)) return
-    const reason = `It still runs ${graceMs} ms after its signal has aborted. Others take over when its lease expires.`
+    const reason = `The work still runs ${graceMs} ms after its signal has aborted. Other processes take over when its lease expires.`
     log.warn({ reason }, 'the work has not stopped')
   }
 }

@@ -17,7 +17,7 @@ const ADVICE: readonly (readonly [code: RegExp, advice: (url: string) => string]
   [
     /^ERR_TLS_CERT_ALTNAME_INVALID$/,
     (url) =>
-      `The certificate of ${url} is for other names; use one of them, or add this one to it.`,
+      `The certificate of ${url} is for other names; use one of those names in the URL, or add this host to the certificate.`,
   ],
   [
     /^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/,
@@ -32,7 +32,7 @@ const ADVICE: readonly (readonly [code: RegExp, advice: (url: string) => string]
   [
     /^ERR_SSL_.*ALERT_.*(CERTIFICATE|UNKNOWN_CA)/,
     (url) =>
-      `${url} demands a valid client certificate of an authority that it trusts; set ROLLCALL_CLIENT_CERT and ROLLCALL_CLIENT_KEY, or their options.`,
+      `${url} demands a valid client certificate from a CA that it trusts; set ROLLCALL_CLIENT_CERT and ROLLCALL_CLIENT_KEY, or their options.`,
   ],
   [
     /^(CERT_|INVALID_(CA|PURPOSE)$|PATH_LENGTH_EXCEEDED$)/,

@@ -60,7 +60,7 @@ export function cancelAtExit(instances: readonly PendingCancel[], options: ExitO
   }
   try {
     if (!sendCancels(instances, options))
-      warn('No registry server has confirmed it before the exit.')
+      warn('No registry server confirmed the cancellation before the process exited.')
   } catch (error) {
     warn(messageOf(error))
   }

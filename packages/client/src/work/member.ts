@@ -80,7 +80,7 @@ export class Member {
         return await client.groups.join(at, { lease, ...body }, { signal })
       } catch (error) {
         if (!hasCode(error, 'already_exists')) throw error
-        const reason = `Another process is "${at.member}" in "${at.group}". If it has crashed, this one begins when its ttl is over.`
+        const reason = `Another process is "${at.member}" in "${at.group}". If that process has crashed, this process joins when the lease of the crashed process expires.`
         if (attempt === 0) log.warn({ ...at, reason }, 'waiting for the name of the member')
         if (!(await clock.sleep(NAME_TAKEN_RETRY_MS, signal))) throw reasonOf(signal)
       }

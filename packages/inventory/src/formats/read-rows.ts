@@ -79,7 +79,7 @@ function formatOfContent(text: string, options: ReadRowsOptions): Format {
     /^\[(?!(?:true|false|null|\d+)\])[\w.:-]+\]$/.test(line),
   )
   if (hasSections || /\.ini$/i.test(options.fileName ?? '')) {
-    throw otherFormat(options.name, 'an INI file, such as an inventory of Ansible')
+    throw otherFormat(options.name, 'an INI file, such as an Ansible inventory')
   }
   if (first.startsWith('<')) throw otherFormat(options.name, 'XML or HTML')
   if (/^[[{]/.test(first)) return 'json'

@@ -75,7 +75,7 @@ export function readTable(whole: string, options: TableOptions): Rows {
     totals && `Row ${totals.number} has totals, and was skipped.`,
     wasPadded && 'Spaces around cells without quotes were removed.',
     merged &&
-      `A cell in row ${merged.number} has lines that look like rows. Check that its quotes are meant.`,
+      `A cell in row ${merged.number} has lines that look like rows. Check that its quotes are intended.`,
   ]
   return {
     format: delimiter === '\t' ? 'tsv' : 'csv',
@@ -115,7 +115,7 @@ function checkWidths({ header, body, delimiter }: Table, options: TableOptions):
   const advice =
     count > length
       ? `Put values that contain ${shown} in quotes`
-      : `Add a ${shown} for each empty cell, or remove the row if it is no resource`
+      : `Add a ${shown} for each empty cell, or remove the row if it is not a resource`
   const problem = `it has ${countText(count, 'cell')}, but the header in row ${header.number} has ${length}. ${advice}. If the delimiter is not ${shown}, name it with --delimiter`
   throw rowFault(options, odd.number, problem)
 }

@@ -241,7 +241,7 @@ function isOwned({ lease, session }: ListedKey): boolean {
 
 function ownedText({ key, lease, session }: ListedKey): string {
   const owner = lease === undefined ? `session ${session?.id}` : `lease ${lease}`
-  return `The key ${quoted(key)} belongs to the ${owner}. Omit the key, or wait until that has ended.`
+  return `The key ${quoted(key)} belongs to the ${owner}. Omit the key, or wait until its owner has ended.`
 }
 
 function notFound({ name, isPrefix }: Place): RegistryError {

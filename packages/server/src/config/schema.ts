@@ -53,10 +53,10 @@ const ORIGINS_MAX = 64
 export const ConfigSchema = closedObject({
   id: text({
     ...NAME,
-    description: 'Name of this node, different from that of every other node of its zone.',
+    description: 'Name of this node. It must be unique within the zone.',
     placeholder: 'NAME',
     defaultText: 'the name of the machine',
-    changing: 'To the cluster, a node with a new id is a new node.',
+    changing: 'The cluster treats a node with a new id as a new node.',
   }),
   http: text({
     default: '127.0.0.1:7070',
@@ -77,7 +77,7 @@ export const ConfigSchema = closedObject({
   env: text({
     default: 'default',
     ...NAME,
-    description: 'Environment of requests without `env`, such as `prod` or `staging`.',
+    description: 'Default environment for requests that omit `env`, such as `prod` or `staging`.',
     placeholder: 'ENV',
     changing:
       'Clients that omit `env` register and read in the new environment, and no longer see the old one.',
@@ -93,25 +93,25 @@ export const ConfigSchema = closedObject({
   peers: list({
     maxItems: PEERS_MAX,
     description:
-      'Addresses (`http`) of other nodes. The node finds further members through them. A node of another zone links both zones. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
+      'Addresses (`http`) of other nodes. The node discovers the other members through them. Listing a node of another zone links the two zones. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
     placeholder: 'HOST:PORT,…',
     form: `a list, or a text separated by commas, of at most ${PEERS_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
     changing:
-      'Only decides which nodes it contacts when it starts. It keeps the members that it has met until they leave or are removed.',
+      'The list only decides which nodes this node contacts when it starts. The node remembers the members that it has met until they leave or are removed.',
   }),
   ...ZONE_FIELDS,
   advertise: optionalText({
     description:
-      'Address at which other nodes and clients reach this node, if it differs from `http`: behind a forwarded port, or when the node listens on all interfaces. Such a node needs no `advertise` if exactly one entry of `join` has its port, and as the host its `id` (with or without a domain) or an IP address of its machine.',
+      'Address at which other nodes and clients reach this node, if it differs from `http`: behind a forwarded port, or when the node listens on all interfaces. A node that listens on all interfaces needs no `advertise` if exactly one entry of `join` matches it. An entry matches if it has the port of the node, and its host is the `id` of the node (with or without a domain) or an IP address of its machine.',
     placeholder: 'HOST:PORT',
     form: PEER_ADDRESS_FORM,
-    defaultText: 'that entry of `join`, or else the address at which it listens',
+    defaultText: 'the matching entry of `join`, or else the address at which the node listens',
     changing: 'Other nodes use the new address once the node has started.',
   }),
   engine: choice(ENGINES, {
     default: 'lmdb',
     description:
-      'Storage of the catalog (keys, leases, namespaces): `lmdb` writes to the data directory, and acknowledged writes survive a crash of the machine; `memory` loses the catalog when the process ends.',
+      'Storage of the catalog (keys, leases, namespaces): `lmdb` writes to the data directory, and acknowledged writes survive a crash of the machine; `memory` loses the catalog when the process exits.',
     placeholder: 'ENGINE',
     changing: 'The node uses the catalog of the new engine. The old catalog is not copied.',
   }),
@@ -123,28 +123,28 @@ export const ConfigSchema = closedObject({
     maxLength: 64,
     pattern: '^[a-z0-9-]+$',
     description:
-      'Name of the root namespace. Paths of the native API omit it. Clients of lodastack append it to every namespace, and expect `loda`.',
+      'Name of the root namespace. Paths of the native API omit it. lodastack clients append it to every namespace, and expect `loda`.',
     placeholder: 'NAME',
     form: '1 to 64 of a-z 0-9 -',
-    changing: 'Clients of lodastack have to use the new name in every namespace.',
+    changing: 'lodastack clients have to use the new name in every namespace.',
   }),
   clusterSecret: optionalText({
     ...SECRET,
     description:
-      'Secret with which nodes authenticate to each other, the same on all nodes of a cluster. Use a long random text. A node with `token` and `peers` does not start without it, and a node with `token` but without `clusterSecret` rejects all other nodes. Prefer the file or the environment: a command line is visible to every user of the machine.',
+      'Secret with which nodes authenticate to each other. Use the same long random string on all nodes of a cluster. A node with `token` and `peers` does not start without it, and a node with `token` but without `clusterSecret` rejects all other nodes. Prefer the configuration file or an environment variable: a command line is visible to every user of the machine.',
     changing:
       'Nodes with the old secret and nodes with the new one reject each other, unless the old one is in `oldClusterSecret`.',
   }),
   oldClusterSecret: optionalText({
     ...SECRET,
     description:
-      'The previous `clusterSecret`, which the node still accepts while the secret is changed. Restart one node after the other with the new secret in `clusterSecret` and the previous one here, then restart each without this option.',
+      'The previous `clusterSecret`, which the node still accepts while the secret is changed. Restart the nodes one at a time, with the new secret in `clusterSecret` and the previous secret here. Then restart each node without this option.',
     changing: 'Without it, the node rejects nodes that have only the previous secret.',
   }),
   token: optionalText({
     ...SECRET,
     description:
-      'Secret that clients send as `Authorization: Bearer SECRET` on every route except `/healthz` and `/readyz`. Nodes do not use it: a cluster needs `clusterSecret` too. Prefer the file or the environment: a command line is visible to every user of the machine.',
+      'Secret that clients send as `Authorization: Bearer SECRET` on every route except `/healthz` and `/readyz`. Nodes do not use it: a cluster needs `clusterSecret` too. Prefer the configuration file or an environment variable: a command line is visible to every user of the machine.',
     changing: 'Clients that send the old secret are rejected with 401 `unauthenticated`.',
   }),
   ...ACCESS_FIELDS,
@@ -161,7 +161,7 @@ export const ConfigSchema = closedObject({
     description:
       'Allows the node to listen on an address other than loopback without `token` or `access`.',
     changing:
-      'When true and neither `token` nor `access` is set, every client that reaches the address can change the registry. Every node can join, unless `clusterSecret` is set.',
+      'When true and neither `token` nor `access` is set, every client that reaches the address can change the registry. Any node can join the cluster, unless `clusterSecret` is set.',
   }),
   logLevel: choice(LOG_LEVELS, {
     default: 'info',
@@ -173,22 +173,22 @@ export const ConfigSchema = closedObject({
     default: '0s',
     pattern: '^(0|[0-9]{1,5}ms|[0-9]{1,3}s|[0-9]m)$',
     description:
-      'Time for which the node still serves all requests after the signal to stop, while `/readyz` already fails, so that load balancers can choose other nodes. A second signal ends it.',
+      'How long the node keeps serving all requests after it receives the signal to stop. During this delay `/readyz` fails, so that load balancers can choose other nodes. A second signal ends the delay.',
     placeholder: 'DURATION',
     form: 'a whole number with a unit, such as 10s, of at most 99999ms, 999s or 9m',
     changing:
-      'The stop takes up to 10 seconds more than this. The service manager must wait that long before it kills the node.',
+      'Shutdown takes up to 10 seconds longer than this delay. The service manager must wait that long before it kills the node.',
   }),
   ...AUDIT_FIELDS,
   ...BACKUP_FIELDS,
   ...DNS_FIELDS,
   nacosGrpc: optionalText({
     description:
-      'Address at which this node serves the gRPC clients of Nacos. They expect its port 1000 above that of `http`. Any address other than loopback needs `token`, `access` or `insecure`.',
+      'Address at which this node serves Nacos clients over gRPC. The clients expect this port to be the `http` port plus 1000. Any address other than loopback needs `token`, `access` or `insecure`.',
     placeholder: 'HOST:PORT',
     form: LISTEN_ADDRESS_FORM,
     changing:
-      'Clients of Nacos 2 and later cannot connect unless the port is 1000 above the one that they are given.',
+      'Clients of Nacos 2 and later can connect only if this port is the port in their configuration plus 1000.',
   }),
   machines: MachinesSchema,
   sentinel: SentinelSchema,

@@ -176,7 +176,7 @@ function etcdAccess({
   etcdKey,
 }: NodeCatalogOptions['config']): EtcdAccess {
   if ((etcdCert === undefined) !== (etcdKey === undefined)) {
-    throw invalidArgument('etcdCert and etcdKey need each other; set both, or omit both.')
+    throw invalidArgument('etcdCert and etcdKey only work together; set both, or omit both.')
   }
   const [name = '', ...password] = etcdUser?.split(':') ?? []
   return {

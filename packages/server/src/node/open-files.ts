@@ -36,6 +36,6 @@ export function fileRisks(limits: Config['limits'], filesMax: number): string[] 
   if (filesMax >= FILES_LOW) return []
   const { connectionsMax, watchersMax } = fitToFiles(limits, filesMax)
   return [
-    `The process may open only ${filesMax} files, so the node accepts at most ${connectionsMax} connections and ${watchersMax} watchers; raise the limit with "ulimit -n", or with LimitNOFILE in a unit of systemd.`,
+    `The process may open only ${filesMax} files, so the node accepts at most ${connectionsMax} connections and ${watchersMax} watchers; raise the limit with "ulimit -n", or with LimitNOFILE in a systemd unit.`,
   ]
 }

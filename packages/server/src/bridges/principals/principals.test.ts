@@ -83,7 +83,7 @@ test('says what else may be missing', async () => {
   cluster.zones = () => ['west']
   expect((await a.list()).caveats).toEqual([
     expect.stringContaining('b cannot store the uses'),
-    expect.stringContaining('b has another access file'),
+    expect.stringContaining('b has a different access file'),
     expect.stringContaining('other zones'),
   ])
 })
@@ -177,7 +177,7 @@ test('a node without an access file has no principals, and differs from the othe
   expect(await b.list({ limit: 1 })).toMatchObject({
     principals: [],
     nodes: [{ id: 'a' }, { id: 'b' }],
-    caveats: ['The node a has another access file than b, whose tokens these are.'],
+    caveats: ['The node a has a different access file from b; this list shows the tokens of b.'],
   })
 })
 

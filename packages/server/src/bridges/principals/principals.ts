@@ -158,7 +158,9 @@ export class Principals implements Actor {
     const caveats = [...failures.values()].map((text) => `${text} Its uses may be missing.`)
     for (const [id, { digest, isStored }] of answers) {
       if (digest !== answers.get(node)?.digest)
-        caveats.push(`The node ${id} has another access file than ${node}, whose tokens these are.`)
+        caveats.push(
+          `The node ${id} has a different access file from ${node}; this list shows the tokens of ${node}.`,
+        )
       if (!isStored)
         caveats.push(`The node ${id} cannot store the uses, and forgets them when it restarts.`)
     }

@@ -14,13 +14,14 @@ const PROXIES_MAX = 256
 export const ACCESS_FIELDS = {
   access: optionalPath({
     description:
-      'File with principals and their rights, the same on all nodes. The node reads it again when it changes. A cluster needs `clusterSecret` too.',
-    changing: 'Callers that the file does not name are refused, except those with `token`.',
+      'File with principals and their rights. Give all nodes the same file. The node reloads the file when it changes. A cluster needs `clusterSecret` too.',
+    changing:
+      'Callers that the file does not name are refused, unless they send the secret of `token`.',
   }),
   trustedProxies: list({
     maxItems: PROXIES_MAX,
     description:
-      'Proxies whose `X-Forwarded-For` header gives the address of a client, for the networks of `access`, for the audit log and to tell clients of Consul apart.',
+      'Proxies whose `X-Forwarded-For` header is trusted to give the address of the client. The node uses that address to match the networks in the `access` file, in the audit log, and to tell Consul clients apart.',
     placeholder: 'NETWORK,…',
     form: `a list, or a text separated by commas, of at most ${PROXIES_MAX} IP addresses or networks such as 10.1.0.0/16`,
     changing: 'Every process at an added address can claim the rights of any network.',
@@ -28,7 +29,7 @@ export const ACCESS_FIELDS = {
   callNetworks: list({
     maxItems: NETWORKS_MAX,
     description:
-      'Networks in which the node runs the checks of persistent instances and calls the machines of Sentinel, besides the address from which their registration or heartbeat came. Give all nodes the same.',
+      'Networks that the node may connect to when it checks persistent instances or calls Sentinel machines, in addition to the address from which their registration or heartbeat came. Use the same list on all nodes.',
     placeholder: 'NETWORK,…',
     form: `a list, or a text separated by commas, of at most ${NETWORKS_MAX} IP addresses or networks such as 10.1.0.0/16`,
     changing:
@@ -36,18 +37,19 @@ export const ACCESS_FIELDS = {
   }),
   tlsCert: optionalPath({
     description:
-      'File with the certificate that the node shows to clients, and its chain, as PEM. With it, the node serves HTTPS at `http`. It reads the files of TLS again when they change. A cluster needs `clusterSecret` too.',
+      'PEM file with the certificate that the node presents to clients, and its chain. With this option, the node serves HTTPS at `http`. The node reloads the TLS files when they change. A cluster needs `clusterSecret` too.',
     changing: 'Clients have to use `https://`, unless `tlsAllowPlain` is set.',
   }),
   tlsKey: optionalPath({
-    description: 'File with the private key of `tlsCert`, as PEM without a passphrase.',
+    description: 'PEM file with the private key of `tlsCert`, without a passphrase.',
     defaultText: 'the file of `tlsCert`',
     changing: 'The key has to belong to the certificate.',
   }),
   tlsClientCa: optionalPath({
     description:
-      'File with the authorities whose client certificates identify principals of `access`, as PEM. Clients without a certificate can still connect.',
-    changing: 'Each added authority can issue a certificate for every principal that has one.',
+      'PEM file with the CAs that the node trusts for client certificates, which identify principals in the `access` file. Clients without a certificate can still connect.',
+    changing:
+      'Each added CA can issue a certificate for any principal that is identified by a certificate.',
   }),
   tlsAllowPlain: toggle({
     default: false,
@@ -59,7 +61,7 @@ export const ACCESS_FIELDS = {
 export const AUDIT_FIELDS = {
   auditLog: optionalPath({
     description:
-      'File that gets a line for each change and each refusal, or `stdout`, or `off`. `limits.auditMaxBytes` limits the size.',
+      'Destination of the audit log: a file, `stdout` or `off`. The log has a line for each change and each refusal. `limits.auditMaxBytes` limits the size of its files.',
     defaultText: '`audit.log` in the data directory if `access` is set, otherwise `off`',
     changing: 'The old files stay, and no longer count towards the limit.',
   }),

@@ -10,7 +10,7 @@ import { limit, optionalPath, text } from '../field-notes.ts'
 export const BACKUP_FIELDS = {
   backupDir: optionalPath({
     description:
-      'Directory to which the node writes backups of the catalog, best on another disk than `data`. Nodes may share it.',
+      'Directory to which the node writes backups of the catalog, preferably on a different disk from `data`. Several nodes may share the directory.',
     placeholder: 'DIR',
     changing: 'The backups in the old directory stay, and are no longer deleted.',
   }),
@@ -20,15 +20,18 @@ export const BACKUP_FIELDS = {
     description: 'Time between two backups in `backupDir`.',
     placeholder: 'INTERVAL',
     form: 'a whole number with one of the units s, m, h or d, such as 6h',
-    changing: 'A restore loses the changes of up to this time.',
+    changing:
+      'A restore loses the changes since the last backup, which can be as old as this interval.',
   }),
   backupKeep: limit(28, {
     maximum: 10_000,
-    description: 'Backups of this node that stay in `backupDir`. The node deletes older ones.',
+    description:
+      'Number of its own backups that the node keeps in `backupDir`. It deletes older ones.',
     placeholder: 'COUNT',
     unit: 'files',
     raising: 'The backups use more disk space.',
-    lowering: 'A mistake has to be noticed sooner, while a backup from before it exists.',
+    lowering:
+      'A mistake has to be noticed sooner, while a backup from before the mistake still exists.',
   }),
 }
 

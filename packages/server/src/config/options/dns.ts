@@ -20,7 +20,7 @@ const DOMAIN = /^(?=.{1,128}$)[a-z\d-]{1,63}(\.[a-z\d-]{1,63})*$/
 
 const RATE: LimitNotes & { readonly defaultText: string } = {
   description:
-    'DNS queries that one IP address may send in a second, separately over UDP and TCP. A resolver that forwards for many machines is one address.',
+    'Maximum DNS queries per second from one IP address, counted separately for UDP and TCP. A resolver that forwards for many machines counts as one address.',
   placeholder: 'COUNT',
   defaultText: '10000 for other machines, and no limit on loopback',
   unit: 'queries a second',
@@ -40,7 +40,7 @@ export const DNS_FIELDS = {
     default: ['rollcall'],
     minItems: 1,
     maxItems: DOMAINS_MAX,
-    description: 'Domains of the names in DNS, such as `rollcall,consul`.',
+    description: 'Domains under which the node answers DNS queries, such as `rollcall,consul`.',
     placeholder: 'DOMAIN,…',
     form: `a list, or a text separated by commas, of 1 to ${DOMAINS_MAX} domains, each at most 128 of a-z 0-9 - .`,
     defaultText: 'rollcall',
@@ -49,7 +49,7 @@ export const DNS_FIELDS = {
   dnsTtl: limit(0, {
     minimum: 0,
     maximum: 86_400,
-    description: 'Seconds for which resolvers may keep a DNS answer, also a negative one.',
+    description: 'Seconds for which resolvers may cache a DNS answer, including a negative answer.',
     placeholder: 'SECONDS',
     unit: 'seconds',
     raising: 'Clients use an instance for that long after it has failed.',
@@ -59,18 +59,18 @@ export const DNS_FIELDS = {
   dnsAnswers: limit(100, {
     maximum: 4_096,
     description:
-      'Records in one DNS answer. A name with more gets a new random choice for each query.',
+      'Maximum number of records in one DNS answer. If a name has more records, each query gets a new random subset.',
     placeholder: 'COUNT',
     unit: 'records',
     raising:
       'BIND rejects an answer with more than 100 records, unless its `max-records-per-type` is raised too.',
     lowering:
-      'A load balancer sees only some instances of a larger service, and others at each query.',
+      'A load balancer sees only some instances of a larger service, and a different subset with each query.',
   }),
   dnsResolver: list({
     maxItems: RESOLVERS_MAX,
     description:
-      'DNS servers that the node asks for the addresses of instances that have a host name. With `none`, it asks no server, and answers the host name as a CNAME.',
+      'DNS servers that the node asks for the addresses of instances that have a host name. With `none`, it asks no server, and returns the host name as a CNAME.',
     placeholder: 'IP[:PORT],…',
     form: `none, or a list or a text separated by commas of at most ${RESOLVERS_MAX} IP addresses with an optional port, such as 10.0.0.2 or [fd00::2]:5353`,
     defaultText: 'the name servers of the machine',

@@ -16,7 +16,7 @@ export const ETCD_FIELDS = {
   etcd: list({
     maxItems: ENDPOINTS_MAX,
     description:
-      'Endpoints of the etcd cluster that stores the catalog. Replaces `engine`; several nodes can share one etcd. The node uses one endpoint, and the next one when it fails. If etcd has authentication enabled, set `etcdUser`.',
+      'Endpoints of the etcd cluster that stores the catalog. Replaces `engine`; several nodes can share one etcd. The node uses one endpoint at a time, and switches to the next when that endpoint fails. If etcd has authentication enabled, set `etcdUser`.',
     placeholder: 'URL,…',
     form: `a list, or a text separated by commas, of at most ${ENDPOINTS_MAX} addresses, each ${ETCD_URL_FORM}`,
     changing: 'The node uses the catalog that this etcd contains. The old catalog is not copied.',
@@ -36,17 +36,16 @@ export const ETCD_FIELDS = {
     maxLength: 1_024,
     pattern: '^[!-9;-~]+:[!-~]+$',
     description:
-      'User name and password for etcd, separated by a colon. The user needs a role that can read and write the prefix. Prefer the file or the environment: a command line is visible to every user of the machine.',
+      'User name and password for etcd, separated by a colon. The user needs a role that can read and write the prefix. Prefer the configuration file or an environment variable: a command line is visible to every user of the machine.',
     placeholder: 'NAME:PASSWORD',
     form: 'NAME:PASSWORD of at most 1024 visible ASCII characters without spaces, and not the mask ****',
     changing: 'The node uses the new user from its next start on.',
     secret: true,
   }),
   etcdCa: optionalPath({
-    description:
-      'PEM file with the certificate authorities that the node trusts for etcd under `https:`.',
-    defaultText: 'the authorities that Node.js trusts',
-    changing: 'The node refuses to connect to an etcd with a certificate of any other authority.',
+    description: 'PEM file with the CAs that the node trusts for `https:` endpoints of etcd.',
+    defaultText: 'the CAs that Node.js trusts',
+    changing: 'The node refuses to connect to an etcd with a certificate from any other CA.',
   }),
   etcdCert: optionalPath({
     description:

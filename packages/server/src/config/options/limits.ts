@@ -54,30 +54,32 @@ export const LimitsSchema = closedObject({
   }),
   instancesMax: limit(2_000_000, {
     maximum: HALF_MAP_MAX,
-    description: 'Live instances on this node, of all services and zones together.',
+    description:
+      'Maximum number of live instances on this node, of all services and zones together.',
     unit: 'instances',
     raising: 'Memory grows with every instance and its metadata.',
     lowering: 'New registrations beyond it are rejected with 413 `limit_exceeded`.',
   }),
   persistentMax: limit(100_000, {
     maximum: HALF_MAP_MAX,
-    description: 'Persistent instances in the catalog.',
+    description: 'Maximum number of persistent instances in the catalog.',
     unit: 'instances',
     raising: 'Each node holds all definitions in memory, and runs its share of their checks.',
     lowering: 'New persistent instances beyond it are rejected with 413 `limit_exceeded`.',
   }),
   checkSocketsMax: limit(8_192, {
     description:
-      'Checks of this node that wait for an answer. The node lowers it to a quarter of the files that it may open.',
+      'Maximum number of health checks on this node that wait for an answer at the same time. The node caps this value at a quarter of its limit on open files.',
     unit: 'sockets',
     raising: 'Targets that hang use that many file descriptors.',
-    lowering: 'Checks are skipped while many targets hang, those that have failed before first.',
+    lowering:
+      'While many targets hang, checks are skipped, starting with those that have failed before.',
   }),
   consumersMax: limit(100_000, {
     minimum: 0,
     maximum: 500_000,
     description:
-      'Pairs of a caller and a service that a node remembers for `rollcall consumers`; 0: none. A tenth more are for missing services, and a quarter more for watches of keys.',
+      'Maximum number of pairs of a caller and a service that a node remembers for `rollcall consumers`. 0 disables the tracking. The node allows an additional 10 % for look-ups of missing services, and an additional 25 % for watches of keys.',
     unit: 'pairs',
     raising:
       'Each takes about 200 bytes. A node keeps only as many as fit into 3 % of its memory limit.',
@@ -85,7 +87,8 @@ export const LimitsSchema = closedObject({
   }),
   tombstonesMax: limit(1_000_000, {
     maximum: HALF_MAP_MAX,
-    description: 'Tombstones of cancelled and evicted instances that this node keeps.',
+    description:
+      'Maximum number of tombstones (records of cancelled and evicted instances) that this node keeps.',
     unit: 'tombstones',
     raising:
       'Each takes about 1 kB. A node keeps only as many as fit into 7 % of its memory limit.',
@@ -94,7 +97,7 @@ export const LimitsSchema = closedObject({
   }),
   watchersMax: limit(50_000, {
     description:
-      'Watch streams and waiting long polls at one time. While one address has more than half of them, the others get a tenth more. A node that is short of memory serves fewer.',
+      'Maximum number of concurrent watch streams and waiting long polls. While one address holds more than half of them, other addresses may exceed the limit by 10 %. A node that is short of memory serves fewer.',
     unit: 'watchers',
     raising:
       'Each watcher holds a connection and a queue, and the node writes a change to every watcher of the service.',
@@ -102,14 +105,14 @@ export const LimitsSchema = closedObject({
   }),
   watcherQueueMaxChanges: limit(1_000, {
     description:
-      'Changes that are queued for one slow watcher. When the queue is full, the watcher gets `resync` and a snapshot.',
+      'Maximum number of changes that are queued for one slow watcher. When the queue is full, the watcher gets `resync` and a snapshot.',
     unit: 'changes',
     raising: 'Slow watchers can use more of the working memory of the node.',
     lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
   }),
   watcherQueueMaxBytes: limit(1 * MIB, {
     description:
-      'Bytes that are queued for one slow watcher; one change always fits. When the queue is full, the watcher gets `resync` and a snapshot.',
+      'Maximum number of bytes that are queued for one slow watcher; one change always fits. When the queue is full, the watcher gets `resync` and a snapshot.',
     unit: 'bytes',
     raising: 'Slow watchers can use more of the working memory of the node.',
     lowering: 'Slow watchers start over more often, and a snapshot costs more than changes.',
@@ -117,7 +120,7 @@ export const LimitsSchema = closedObject({
   changeRingSize: limit(100_000, {
     maximum: HALF_MAP_MAX,
     description:
-      'Changes that the node keeps for watchers that resume. A watcher with an older resume token gets a snapshot.',
+      'Number of recent changes that the node keeps for watchers that resume. A watcher with an older resume token gets a snapshot.',
     unit: 'changes',
     raising:
       'Each takes at least 72 bytes. A node keeps only as many as fit into 1.5 % of its memory limit.',
@@ -125,10 +128,10 @@ export const LimitsSchema = closedObject({
   }),
   timelineKeepMs: limit(24 * HOUR_MS, {
     description:
-      'How long the node keeps the timeline, from which `rollcall explain --at` answers. The oldest part is dropped earlier at `limits.timelineMaxBytes`.',
+      'How long the node keeps the timeline, from which `rollcall explain --at` answers. The oldest part is dropped earlier if the timeline reaches `limits.timelineMaxBytes`.',
     unit: 'ms',
     raising: 'The timeline uses more space in the data directory.',
-    lowering: 'The node can only explain later times.',
+    lowering: '`rollcall explain --at` cannot look as far back.',
   }),
   timelineMaxBytes: limit(64 * MIB, {
     description:
@@ -140,7 +143,7 @@ export const LimitsSchema = closedObject({
   auditMaxBytes: limit(256 * MIB, {
     minimum: 1 * MIB,
     description:
-      'Largest size of all files of the audit log. Refusals never displace changes. A line needs about 200 bytes.',
+      'Largest size of all files of the audit log. Lines about refusals never push out lines about changes. A line needs about 200 bytes.',
     unit: 'bytes',
     raising: 'The audit log uses more disk space.',
     lowering: 'The node deletes old lines sooner.',
@@ -153,14 +156,14 @@ export const LimitsSchema = closedObject({
     lowering: 'Clients repeat their requests more often.',
   }),
   pageMax: limit(LIMITS.pageMax, {
-    description: 'Most entries on one page of a list.',
+    description: 'Maximum number of entries on one page of a list.',
     unit: 'entries',
     raising: 'One request can block the event loop for longer, and its response is larger.',
     lowering: 'Clients need more requests to read a whole list.',
   }),
   connectionsMax: limit(65_536, {
     description:
-      'Open connections of clients. At this limit, a new connection replaces an idle one, or else one of the address that has the most. A node that is short of memory keeps fewer.',
+      'Maximum number of open client connections. At this limit, a new connection replaces an idle connection, or else a connection from the address that has the most connections. A node that is short of memory keeps fewer.',
     unit: 'connections',
     raising:
       'Each connection uses a file descriptor and some memory. If the process may open fewer files (`ulimit -n`), the node lowers this value and `limits.watchersMax`. Below 4,096 files, it logs a warning.',
@@ -168,18 +171,19 @@ export const LimitsSchema = closedObject({
   }),
   unreadMaxBytes: limit(128 * MIB, {
     description:
-      'Memory for the long answers that clients have not read yet. An answer that many clients share counts once. At this limit, the node disconnects slow readers, or refuses a read with a long answer. It does that earlier if it is short of memory.',
+      'Maximum memory for large responses that clients have not read yet. A response that many clients share counts once. At this limit, the node disconnects slow readers, or refuses reads that have a large response. It does that earlier if it is short of memory.',
     unit: 'bytes',
     raising: 'Clients that stop reading can use more memory.',
-    lowering: 'Fewer clients can read different long answers at the same time.',
+    lowering: 'Fewer clients can read different large responses at the same time.',
   }),
   defaultTtlMs: limit(LIMITS.ttlDefaultMs, {
     minimum: LIMITS.ttlMinMs,
     maximum: LIMITS.ttlMaxMs,
     description:
-      'Time to live of instances that register without one. Clients renew at a third of it.',
+      'Time to live of instances that register without one. Clients renew after a third of this time.',
     unit: 'ms',
     raising: 'An instance that crashed stays visible for longer.',
-    lowering: 'Clients send more heartbeats, and a shorter pause of a client ends its instance.',
+    lowering:
+      'Clients send more heartbeats, and a shorter pause of a client is enough for its instance to expire.',
   }),
 })

@@ -13,19 +13,19 @@ export const MachinesSchema = closedObject({
   presence: toggle({
     default: true,
     description:
-      'Updates the `status` of `machine` resources: `online` while the instance of `infra.machine` with the same name is registered, `dead` after it was absent for `machines.deadAfterMs`. An operator sets `offline`, and the node does not change it.',
+      'Updates the `status` of `machine` resources. A machine is `online` while the instance of `infra.machine` with the same name is registered, and `dead` once that instance has been absent for `machines.deadAfterMs`. The node never changes the status `offline`, which an operator sets.',
     changing: 'When false, only clients change the status of machines.',
   }),
   register: toggle({
     default: true,
     description:
-      'Adds a present machine that is in no namespace to every leaf with a `match` for its hostname, or else to `pool`. A removed machine returns only with a new heartbeat or report of its agent.',
+      'Adds machines to namespaces automatically. If a machine is present but in no namespace, the node adds it to every leaf whose `match` fits its hostname, or else to `pool`. A removed machine returns only with a new heartbeat or report of its agent.',
     changing: 'When false, only clients add machines to namespaces.',
   }),
   deadAfterMs: limit(10 * MINUTE_MS, {
     maximum: CENTURY_MS,
     description:
-      'Absence after which the status of a machine is `dead`. The absence begins when the ttl of the machine has passed; time in which the node could not receive its heartbeats does not count.',
+      'How long a machine must be absent before its status becomes `dead`. The absence begins when the ttl of the machine expires; time in which the node could not receive its heartbeats does not count.',
     unit: 'milliseconds',
     raising: 'A machine that is gone stays `online` for longer.',
     lowering: 'Machines that restart become `dead`, and each change of status is a commit.',

@@ -13,7 +13,7 @@ const GIB = 1_024 ** 3
 export const MEMBER_FIELDS = {
   raft: optionalText({
     description:
-      'Address at which an etcd member of this node talks to those of other nodes. With it, the node runs a member and stores the catalog there, so that several nodes share one catalog. Three or five nodes need it; further nodes only need `join`.',
+      'Address at which the etcd member of this node communicates with the members of other nodes. With this option, the node runs an etcd member and stores the catalog in it, so that several nodes share one catalog. Set it on three or five nodes; further nodes only need `join`.',
     placeholder: 'HOST:PORT',
     form: PEER_ADDRESS_FORM,
     changing:
@@ -22,13 +22,15 @@ export const MEMBER_FIELDS = {
   join: list({
     maxItems: JOIN_MAX,
     description:
-      'Addresses (`http`) of the nodes of the cluster. The node shares their instances and their catalog, and remembers the other nodes for its next start. If the list names the node itself, the nodes found a catalog when all have reported that they have none. Without `raft`, it uses the catalog through them.',
+      'Addresses (`http`) of the nodes of the cluster. The node shares their instances and their catalog, and remembers the other nodes for its next start. If the list includes the node itself, the listed nodes create a new catalog once all of them have reported that they have none. A node without `raft` reaches the catalog through the other nodes.',
     placeholder: 'HOST:PORT,…',
     form: `a list, or a text separated by commas, of at most ${JOIN_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
-    changing: 'Matters until the node has joined, and when all nodes have new addresses.',
+    changing:
+      'The list matters only until the node has joined, and when all nodes have new addresses.',
   }),
   etcdBin: optionalPath({
-    description: 'The program `etcd` that a node with `raft` runs, of version 3.4 or later.',
+    description:
+      'The `etcd` executable that a node with `raft` runs. It must be version 3.4 or later.',
     defaultText: '`etcd` in the `PATH`',
     changing: 'Upgrade one node at a time, and by one minor version.',
   }),
@@ -36,12 +38,12 @@ export const MEMBER_FIELDS = {
     minimum: GIB / 4,
     maximum: 64 * GIB,
     description:
-      'Maximum size of the database of the etcd that a node with `raft` runs, the same on all nodes. When one member exceeds it, the catalog rejects writes, except deletes.',
+      'Maximum size of the etcd database on a node with `raft`. Use the same value on all nodes. When one member exceeds it, the catalog rejects writes, except deletes.',
     placeholder: 'BYTES',
     unit: 'bytes',
     raising:
       'etcd needs more disk and memory, and its start and its defragmentation take longer. More content fits only if the nodes have the memory for it.',
     lowering:
-      'Less content fits, and a burst of writes can fill the rest before the node has compacted it.',
+      'Less content fits, and a burst of writes can fill the remaining space before the node has compacted the database.',
   }),
 }

@@ -19,23 +19,23 @@ export const SentinelSchema = closedObject({
     lowering: 'A machine that pauses for a moment becomes unhealthy.',
   }),
   removeAfterMs: timer(
-    'Time since its last heartbeat after which a machine is removed. 0 disables the removal; a shorter time than 300,000 counts as 300,000.',
+    'Time without a heartbeat after which a machine is removed. 0 disables the removal; any other value below 300,000 counts as 300,000.',
     'Machines that will not come back stay in the lists for longer.',
     'A machine that was off for a short time is missing until its next heartbeat.',
   ),
   hideAppAfterMs: timer(
-    'Time since the last heartbeat of any machine after which `shown` of an application is false, so that the pages omit it. 0 disables this; a shorter time than 60,000 counts as 60,000.',
-    'Applications that are gone stay on the pages for longer.',
-    'An application that was off for a short time is missing on the pages.',
+    'If no machine of an application sends a heartbeat for this long, the field `shown` of the application becomes false, so that pages that read this field omit the application. 0 disables this; any other value below 60,000 counts as 60,000.',
+    'Applications that are gone stay on those pages for longer.',
+    'An application that was off for a short time is missing from those pages.',
   ),
   removeAppAfterMs: timer(
-    'Time since the last heartbeat of any machine after which an application is removed with all machines. 0 disables the removal; a shorter time than 120,000 counts as 120,000.',
+    'If no machine of an application sends a heartbeat for this long, the application is removed with all its machines. 0 disables the removal; any other value below 120,000 counts as 120,000.',
     'Applications that are gone stay in the lists for longer.',
     'An application that was off for a short time is missing until its next heartbeat.',
   ),
   store: optionalPath({
     description:
-      "Directory in which fetchers keep Sentinel's metrics, for charts beyond five minutes. The node only reads it.",
+      "Directory in which fetchers keep Sentinel's metrics, for charts that go back more than five minutes. The node only reads it.",
     flag: 'sentinelStore',
     placeholder: 'DIR',
     changing: 'Charts show only what the new directory has.',
@@ -44,7 +44,7 @@ export const SentinelSchema = closedObject({
     maxLength: 4_096,
     pattern: '^https?://[!-~]+$',
     description:
-      "URL of the Prometheus or its equal to which fetchers send Sentinel's metrics, without `/api/v1/query`. It replaces `sentinel.store`, and may contain `USER:PASSWORD@`.",
+      "URL of the Prometheus-compatible store to which fetchers send Sentinel's metrics, without `/api/v1/query`. It replaces `sentinel.store`, and may contain `USER:PASSWORD@`.",
     flag: 'sentinelQuery',
     placeholder: 'URL',
     form: 'a URL that begins with http:// or https://',
@@ -52,15 +52,16 @@ export const SentinelSchema = closedObject({
     secret: true,
   }),
   queryHeaders: optionalPath({
-    description: 'File with headers for `sentinel.queryUrl`, a `Name: value` in each line.',
+    description:
+      'File with HTTP headers for requests to `sentinel.queryUrl`, one `Name: value` per line.',
     flag: 'sentinelQueryHeaders',
     changing: 'The node reads the file for each query, so a new token needs no restart.',
   }),
   queryCa: optionalPath({
-    description: 'PEM file with the authorities that the node trusts for `sentinel.queryUrl`.',
+    description: 'PEM file with the CAs that the node trusts for `sentinel.queryUrl`.',
     flag: 'sentinelQueryCa',
-    defaultText: 'the authorities that Node.js trusts',
-    changing: 'The node refuses a store with a certificate of any other authority.',
+    defaultText: 'the CAs that Node.js trusts',
+    changing: 'The node refuses a store with a certificate from any other CA.',
   }),
 })
 

@@ -13,14 +13,14 @@ export const ZONE_FIELDS = {
   sites: choice(['all', 'own-first', 'own'], {
     default: 'all',
     description:
-      'Which linked sites the clients of Consul, DNS, Eureka and Nacos get. `own-first`: only the site of this node, and one other while a service has no usable instance here. `own`: never another. Use the same value on all nodes of a zone.',
+      'The sites from which Consul, DNS, Eureka and Nacos clients get instances. `all`: all linked sites. `own-first`: the site of this node, with a fall-back to one other site while a service has no usable instance here. `own`: only the site of this node. Use the same value on all nodes of a zone.',
     placeholder: 'POLICY',
     changing: 'With `all`, these clients also call the instances of other sites.',
   }),
   zoneServices: list({
     maxItems: RULES_MAX,
     description:
-      'The services that this node copies from other zones: `west=orders,west=pay-*` selects some of zone `west`, and `lab=` none of zone `lab`. The zone `*` stands for all zones that the list does not name. Use the same list on all nodes of a zone.',
+      'The services that this node copies from other zones: `west=orders,west=pay-*` copies only the matching services from zone `west`, and `lab=` copies nothing from zone `lab`. The zone `*` stands for all zones that the list does not name. Use the same list on all nodes of a zone.',
     placeholder: 'ZONE=SERVICE,…',
     form: `a list, or a text separated by commas, of at most ${RULES_MAX} rules, each ZONE=SERVICE, ZONE=PREFIX* or ZONE=`,
     defaultText: 'all services of all zones',

@@ -214,7 +214,7 @@ test('logs a handshake that has failed', async () => {
   expect(t.lines[0]).toMatch(/refused a connection.*The TLS handshake failed \(no shared cipher\)/)
   connect(t.at).end(Buffer.from([0x16, 3, 1, 0, 1, 1]))
   await soon('it is logged', () => t.lines.length === 2)
-  expect(t.lines[1]).toMatch(/must trust the authority.*"from":"127.0.0.1"/)
+  expect(t.lines[1]).toMatch(/must trust the CA.*"from":"127.0.0.1"/)
 })
 
 test('logs that a client gave up waiting after a stall, without advice about certificates', async () => {

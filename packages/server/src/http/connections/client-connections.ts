@@ -49,7 +49,7 @@ export interface ClientConnectionsOptions extends AbandonedHandshakesOptions {
 }
 
 const DISTRUST =
-  'a client must trust the authority of --tls-cert and use one of its names, and a node must run release 0.3.0 or later'
+  'a client must trust the CA of --tls-cert and use one of the names in that certificate, and a node must run release 0.3.0 or later'
 
 const TICKET_KEYS_BYTES = 48
 

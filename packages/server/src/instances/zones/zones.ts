@@ -107,7 +107,7 @@ export class Zones {
     }
     const { ageMs = Infinity } = other.note()
     if (ageMs < SOURCE_SILENT_MS && this.contacts.nodesOf(zone).length > 0) {
-      const message = `Zone "${zone}" has running nodes, and would return at once; stop them first.`
+      const message = `Zone "${zone}" has running nodes, so it would be linked again at once; stop them first.`
       throw new RegistryError('not_empty', message, { details })
     }
     if (!other.isRemoved) other.advance(other.epoch + 1)

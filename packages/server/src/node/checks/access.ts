@@ -131,7 +131,7 @@ export function grpcPortRisks({ http, nacosGrpc }: Listening): string[] {
   const port = nacosGrpc === undefined ? undefined : parseListenAddress(nacosGrpc)?.port
   if (port === undefined || port === http.port + GRPC_PORT_OFFSET) return []
   return [
-    `Clients of Nacos look for gRPC ${GRPC_PORT_OFFSET} above the HTTP port, at ${http.port + GRPC_PORT_OFFSET}, and the node has it at ${port}; change --nacos-grpc, unless a proxy maps the ports.`,
+    `Nacos clients expect gRPC on the HTTP port plus ${GRPC_PORT_OFFSET}, at ${http.port + GRPC_PORT_OFFSET}, but the node serves it at ${port}; change --nacos-grpc, unless a proxy maps the ports.`,
   ]
 }
 

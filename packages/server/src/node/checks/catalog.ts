@@ -80,7 +80,10 @@ export function sessionRisks(endless: readonly Session[]): string[] {
   })
   const more = endless.length - risks.length
   if (more === 0) return risks
-  return [...risks, `Nothing ends ${more} more sessions; "rollcall session list" shows all.`]
+  return [
+    ...risks,
+    `The same applies to ${more} more of the sessions; "rollcall session list" shows all.`,
+  ]
 }
 
 /**

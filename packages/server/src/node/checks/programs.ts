@@ -93,7 +93,7 @@ function dnsRisks({ shortfalls }: ProgramParts): string[] {
     .of('cut')
     .map(
       ({ name, records }) =>
-        `DNS answers for ${JSON.stringify(name)} have only some of its ${records} records, and other ones each time; raise --dns-answers if a load balancer reads this name.`,
+        `DNS answers for ${JSON.stringify(name)} have only some of its ${records} records, and a different subset each time; raise --dns-answers if a load balancer reads this name.`,
     )
 }
 

@@ -14,7 +14,7 @@ test('the url of an issuer may end with a slash', async () => {
 })
 
 test.each([
-  [undefined, 'is no discovery document.'],
+  [undefined, 'is not a discovery document.'],
   ['x'.repeat(300), `names the issuer "${'x'.repeat(256)}"; "url" must be equal to that.`],
 ])('refuses a document that does not name its issuer (%#)', async (issuer, problem) => {
   await using idp = await TestIssuer.start()

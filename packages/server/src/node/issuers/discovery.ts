@@ -29,7 +29,7 @@ export async function discover(url: string, asking: FetchOptions): Promise<Disco
   const metadata = (await getJson(address, asking)) as DiscoveryDocument | null | undefined
   const issuer = metadata?.['issuer']
   if (metadata && issuer === url) return metadata
-  if (typeof issuer !== 'string') throw invalidArgument(`${address} is no discovery document.`)
+  if (typeof issuer !== 'string') throw invalidArgument(`${address} is not a discovery document.`)
   throw invalidArgument(
     `${address} names the issuer ${JSON.stringify(issuer.slice(0, 256))}; "url" must be equal to that.`,
   )

@@ -70,7 +70,7 @@ export class Issuers implements Actor {
       const effect =
         current.keys.length > 0
           ? 'The node accepts its tokens with the last keys that it has.'
-          : 'The node has no keys of it, and refuses its tokens.'
+          : 'The node has no keys for this issuer, and refuses its tokens.'
       return problems.map((problem) => `The issuer "${name}" has a problem: ${problem} ${effect}`)
     })
     return [...ofKeys, ...this.#risksOfFile]

@@ -15,9 +15,9 @@ test('takes up to 256 asymmetric keys, and skips other entries', () => {
 })
 
 test.each([
-  [null, 'is no JWKS with a key of the type RSA, EC or OKP.'],
-  [{ keys: key('a') }, 'is no JWKS'],
-  [{ keys: [] }, 'is no JWKS'],
+  [null, 'is not a JWKS with a key of the type RSA, EC or OKP.'],
+  [{ keys: key('a') }, 'is not a JWKS'],
+  [{ keys: [] }, 'is not a JWKS'],
   [many(257), 'has more than 256 keys.'],
   [{ keys: [key('a'), { ...key('b'), d: 'd' }] }, 'has a private key'],
 ])('refuses a document that cannot be used (%#)', (document, problem) => {

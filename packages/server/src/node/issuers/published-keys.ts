@@ -33,7 +33,7 @@ export function keySetOf(document: unknown, source: string): KeySet {
     ASYMMETRIC.has(key?.kty),
   )
   if (keys.length === 0)
-    throw invalidArgument(`${source} is no JWKS with a key of the type RSA, EC or OKP.`)
+    throw invalidArgument(`${source} is not a JWKS with a key of the type RSA, EC or OKP.`)
   if (keys.length > KEYS_MAX) throw invalidArgument(`${source} has more than ${KEYS_MAX} keys.`)
   if (keys.some(({ d }) => d !== undefined))
     throw invalidArgument(`${source} has a private key; publish only the public ones.`)
@@ -87,7 +87,7 @@ export class KeptKeys {
         this.problem = undefined
       } catch (error) {
         if (!isSystemError(error)) throw error
-        this.problem = `Cannot write ${this.#path} (${error.code}); check the disk, or a restart needs the issuer.`
+        this.problem = `Cannot write ${this.#path} (${error.code}); check the disk. Without this file, the node must reach the issuer after a restart to get its keys.`
       }
     })
   }

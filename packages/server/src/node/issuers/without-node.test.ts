@@ -13,7 +13,7 @@ test('identifies a token as a node would, and says why its issuer cannot be aske
   expect(await issuerRisksOf('a.yaml', list)).toEqual([])
 
   idp.state = 'failing'
-  const risk = `The issuer "idp" has a problem: Cannot read ${idp.url}/.well-known/openid-configuration (status 503). The node has no keys of it, and refuses its tokens.`
+  const risk = `The issuer "idp" has a problem: Cannot read ${idp.url}/.well-known/openid-configuration (status 503). The node has no keys for this issuer, and refuses its tokens.`
   expect(await issuerRisksOf('a.yaml', list)).toEqual([risk])
   const refusal = { code: 'unavailable', message: risk }
   await expect(bearerOfToken('a.yaml', list, token)).rejects.toMatchObject(refusal)

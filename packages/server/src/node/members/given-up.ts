@@ -35,6 +35,6 @@ export async function givenUpRisks(folder: string): Promise<string[]> {
       const remedy = name.endsWith('.backup')
         ? `They are in the backup ${path}; restore it into a separate node, and copy what you need. Then move the file out of the data folder, or delete it.`
         : `The backup has failed, as the log explains, so they are only in the etcd data in ${path}. Move that folder out of the data folder, or delete it if you do not need them.`
-      return `This node has given up its catalog for that of other nodes, which may lack some of its acknowledged writes. ${remedy}`
+      return `This node has given up its catalog for the catalog of other nodes, which may lack some writes that this node had acknowledged. ${remedy}`
     })
 }

@@ -112,7 +112,7 @@ export class LocalMember {
     const twin = neighbours.reports.find(({ member }) => memberId && member?.memberId === memberId)
     if (!twin) return
     throw invalidArgument(
-      `The data folder "${folder}" is a copy of that of the running node "${twin.node}", and one member cannot run twice; start this node with an empty folder.`,
+      `The data folder "${folder}" is a copy of the data folder of the running node "${twin.node}", and one member cannot run twice; start this node with an empty folder.`,
     )
   }
 
@@ -124,7 +124,7 @@ export class LocalMember {
     )
     const isStranded = own && !own.peerURLs.includes(view.url) && !members.some(hasStableName)
     if (this.hasLeader || !isStranded) return this.keeper.problem
-    return `The other members know this one as ${own.peerURLs[0] ?? ''}, and members of release 0.2.0 can only change that while most of them are unchanged. Run all nodes once with this release and with their earlier addresses and secret. If that is impossible, stop the others, and run "rollcall members recover".`
+    return `The other members know this member as ${own.peerURLs[0] ?? ''}, and members of release 0.2.0 can only change that address while most of them are unchanged. Run all nodes once with this release and with their earlier addresses and secret. If that is impossible, stop the others, and run "rollcall members recover".`
   }
 
   get hasLeader(): boolean {

@@ -132,7 +132,7 @@ function displaced({ node, address }: NodeReport): string {
 }
 
 function separate({ node, address }: NodeReport): string {
-  return `This node and "${node}" have founded separate clusters, and the younger one, that of this node, accepts no writes. To join the other cluster, ${toJoin(address)} To keep both, start the nodes without --peers, and remove "${node}" with "rollcall members remove".`
+  return `This node and "${node}" have founded separate clusters, and the cluster of this node accepts no writes because it is the younger one. To join the other cluster, ${toJoin(address)} To keep both, start the nodes without --peers, and remove "${node}" with "rollcall members remove".`
 }
 
 function toJoin(address: string): string {

@@ -104,7 +104,7 @@ test.each([
   [
     '2030-06-01',
     'client-ca',
-    'its last authority expired at 2030-06-01 00:00 UTC; add a valid one',
+    'its last CA certificate expired at 2030-06-01 00:00 UTC; add a valid one',
   ],
   ['2031-01-01', 'cert', 'it expired at 2031-01-01 00:00 UTC; renew it'],
 ])('at %s, the file with a fault is %s', (now, name, problem) => {

@@ -100,7 +100,7 @@ export function servingFaultOf(files: TlsFiles, nowMs: number): TlsFault | undef
     return { option, problem: 'it is not for servers; use one with the key usage serverAuth' }
   }
   if (authoritiesExpireMs > nowMs) return undefined
-  const problem = `its last authority expired at ${timeOf(authoritiesExpireMs)}; add a valid one`
+  const problem = `its last CA certificate expired at ${timeOf(authoritiesExpireMs)}; add a valid one`
   return { option: '--tls-client-ca', problem }
 }
 

@@ -10,7 +10,7 @@ export const BRIDGE_METRICS = {
   machinesHeldBack: gauge({
     name: 'rollcall_machines_held_back',
     unit: 'machines',
-    help: 'Machines that are absent for long enough, but not marked dead because too many are absent at once.',
+    help: 'Machines that have been absent long enough to be marked dead, but are not marked because too many are absent at once.',
   }),
   groupMembers: labelledGauge({
     name: 'rollcall_group_members',
@@ -44,40 +44,40 @@ export const BRIDGE_METRICS = {
   persistentRefused: gauge({
     name: 'rollcall_persistent_instances_refused',
     unit: 'instances',
-    help: 'Persistent instances of this node with a check whose address it may not call.',
+    help: 'Persistent instances of this node that have a check at an address that the node is not allowed to call.',
   }),
   checks: splitCounter({
     name: 'rollcall_checks_total',
-    help: 'Checks that this node has run. A skipped one has no result, because the node lacked a socket or the address of a name, or was cut off and got no answer.',
+    help: 'Checks that this node has run. A skipped check has no result, because the node had no free socket, could not resolve a host name, or was cut off and got no answer.',
     label: 'outcome',
     values: ['passed', 'failed', 'skipped'],
   }),
   checkerFaults: splitCounter({
     name: 'rollcall_checker_faults_total',
     unit: 'checks',
-    help: 'Checks for which the resolver of this node failed, or its machine lacked a resource such as a file or a port. Such a fault changes no status.',
+    help: 'Checks for which the resolver of this node failed, or its machine lacked a resource such as a file descriptor or a port. Such a fault changes no status.',
     label: 'cause',
     values: ['resolver', 'resources'],
   }),
   sentinelKept: gauge({
     name: 'rollcall_sentinel_machines_kept',
     unit: 'machines',
-    help: 'Healthy machines of Sentinel to which this node sends stored rules.',
+    help: 'Healthy Sentinel machines to which this node sends stored rules.',
   }),
   sentinelBehind: gauge({
     name: 'rollcall_sentinel_machines_behind',
     unit: 'machines',
-    help: 'Those of them that are not known to have the stored rules.',
+    help: 'Healthy Sentinel machines to which this node sends stored rules, and which are not known to have those rules.',
   }),
   sentinelCalls: splitCounter({
     name: 'rollcall_sentinel_calls_total',
-    help: "Calls of this node to the command ports of Sentinel's machines. A rejected one got a status other than 200.",
+    help: "Calls of this node to the command ports of Sentinel's machines. A rejected call got a status other than 200.",
     label: 'outcome',
     values: ['answered', 'rejected', 'timeout', 'failed', 'not_called'],
   }),
   sentinelRestored: counter({
     name: 'rollcall_sentinel_rules_restored_total',
     unit: 'sets',
-    help: 'Sets of rules that this node sent again, since a machine of Sentinel had restarted or had other rules.',
+    help: 'Sets of rules that this node sent again, because a Sentinel machine had restarted or had different rules.',
   }),
 }

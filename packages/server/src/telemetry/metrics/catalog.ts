@@ -45,11 +45,11 @@ export const CATALOG_METRICS = {
   memberRunning: gauge({
     name: 'rollcall_member_running',
     unit: '0 or 1',
-    help: '1 while the etcd of this node serves requests. 0 on a node without `--raft`, as all metrics of the member.',
+    help: '1 while the etcd of this node serves requests. On a node without `--raft`, this and all other metrics of the etcd member are 0.',
   }),
   memberRestarts: gauge({
     name: 'rollcall_member_restarts',
-    help: 'Restarts of the etcd of this node after it ended, since the start of the node.',
+    help: 'Restarts of the etcd of this node after it exited, counted since the node started.',
   }),
   memberBytes: gauge({
     name: 'rollcall_member_database_bytes',
@@ -61,11 +61,11 @@ export const CATALOG_METRICS = {
   }),
   memberMemoryLimit: gauge({
     name: 'rollcall_member_memory_limit_bytes',
-    help: 'The share of the etcd of this node in the memory of its container or machine.',
+    help: 'The part of the memory of the container or machine that is allotted to the etcd of this node.',
   }),
   memberQuota: gauge({
     name: 'rollcall_member_quota_bytes',
-    help: 'Maximum size of that database. Beyond it, the catalog rejects writes.',
+    help: 'Maximum size of the database of the etcd of this node. Beyond it, the catalog rejects writes.',
   }),
   memberAlarms: gauge({
     name: 'rollcall_member_alarms',
@@ -91,7 +91,7 @@ export const CATALOG_METRICS = {
   }),
   catalogViews: splitCounter({
     name: 'rollcall_catalog_views_total',
-    help: 'Views that were built from the whole catalog.',
+    help: 'Times that this node built its view (its in-memory copy of the catalog) by reading the whole catalog.',
     label: 'why',
     values: ['start', 'restored', 'compacted'],
   }),
@@ -102,7 +102,7 @@ export const CATALOG_METRICS = {
   }),
   catalogWatchBreaks: counter({
     name: 'rollcall_catalog_watch_breaks_total',
-    help: 'Interruptions after which the view followed the engine again.',
+    help: 'Times that the watch on the storage engine, which keeps the view current, was interrupted. The node then starts the watch again.',
   }),
   leasesExpired: counter({
     name: 'rollcall_leases_expired_total',

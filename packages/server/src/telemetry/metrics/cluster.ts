@@ -28,7 +28,7 @@ export const CLUSTER_METRICS = {
   members: gauge({
     name: 'rollcall_members',
     unit: 'nodes',
-    help: 'Members of the cluster, including this node and stopped nodes with a vote in the catalog, without replaced ones.',
+    help: 'Members of the cluster, including this node and stopped nodes with a vote in the catalog. Excludes lost members whose address now belongs to another node.',
   }),
   membersAlive: gauge({
     name: 'rollcall_members_alive',
@@ -94,12 +94,12 @@ export const CLUSTER_METRICS = {
   peerRecordsMerged: counter({
     name: 'rollcall_peer_records_merged_total',
     unit: 'records',
-    help: 'Records of peers that changed the table of this node.',
+    help: 'Records from peers that changed the table of this node.',
   }),
   peerRecordsRefused: splitCounter({
     name: 'rollcall_peer_records_refused_total',
     unit: 'records',
-    help: 'Records of peers that were rejected. future: the timestamp is more than a day ahead of the clock of this node; old: no node has confirmed the record recently.',
+    help: 'Records from peers that were rejected. future: the timestamp is more than a day ahead of the clock of this node; old: no node has confirmed the record recently.',
     label: 'reason',
     values: ['future', 'old', 'limit', 'malformed'],
   }),
@@ -122,7 +122,7 @@ export const CLUSTER_METRICS = {
   peerOutboxOverflows: counter({
     name: 'rollcall_peer_outbox_overflows_total',
     unit: 'outboxes',
-    help: 'Outboxes that were full and were dropped. The node synchronizes with the peer instead.',
+    help: 'Outboxes (queues of records for a peer) that were dropped because they were full. The node synchronizes with the peer instead.',
   }),
   zoneReachable: labelledGauge({
     name: 'rollcall_zone_reachable',
@@ -133,7 +133,7 @@ export const CLUSTER_METRICS = {
   zoneLag: labelledGauge({
     name: 'rollcall_zone_lag_seconds',
     label: 'zone',
-    help: 'This node has all changes of the other zone that are older than this. Up to 3 is normal.',
+    help: 'Replication lag: this node has all changes of the other zone that are older than this. Up to 3 seconds is normal.',
   }),
   zoneInstances: labelledGauge({
     name: 'rollcall_zone_instances',

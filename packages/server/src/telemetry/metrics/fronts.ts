@@ -12,22 +12,22 @@ export const FRONT_METRICS = {
   http: httpObserver,
   queuedRequests: gauge({
     name: 'rollcall_queued_requests',
-    help: 'Requests that wait for their turn, because the node has more work than time.',
+    help: 'Requests that are queued because the node is overloaded.',
   }),
   connections: gauge({
     name: 'rollcall_connections',
-    help: 'Open connections at the ports for HTTP and for Nacos, which count against limits.connectionsMax.',
+    help: 'Open connections on the HTTP and Nacos ports, which count against limits.connectionsMax.',
   }),
   closedConnections: splitCounter({
     name: 'rollcall_connections_closed_total',
     unit: 'connections',
-    help: 'Connections that a limit has closed. displaced: to make room for a new connection or for data; refused: a new connection; slow: the client was slow to read an answer or to send a body.',
+    help: 'Connections that the node closed because of a limit. displaced: to make room for a new connection or for data; refused: a new connection; slow: the client was slow to read an answer or to send a body.',
     label: 'cause',
     values: ['displaced', 'refused', 'slow'],
   }),
   unreadBytes: gauge({
     name: 'rollcall_unread_answers_bytes',
-    help: 'Long answers that clients have not read yet, as they count against limits.unreadMaxBytes.',
+    help: 'Size of the large responses that clients have not read yet, as counted against limits.unreadMaxBytes.',
   }),
   watchers: gauge({
     name: 'rollcall_watchers',
@@ -59,22 +59,22 @@ export const FRONT_METRICS = {
   accessRefusals: counter({
     name: 'rollcall_access_refusals_total',
     unit: 'requests',
-    help: 'Requests that were refused because of their credentials, their rights, or the site of their page.',
+    help: 'Requests that were refused because of their credentials, their rights, or the origin of the browser page that sent them.',
   }),
   principalLimits: byLimit('gauge', {
     name: 'rollcall_principal_limit',
     unit: 'that of the limit',
-    help: 'Each limit of a principal in the access file: instances, keyBytes, writesPerSecond or watchers. Also each share of a limit of the node that it uses, such as sessions.',
+    help: 'Each limit of a principal in the access file: instances, keyBytes, writesPerSecond or watchers. Also the share that the principal may use of each node-wide limit, such as sessions, if it uses any.',
   }),
   principalUse: byLimit('gauge', {
     name: 'rollcall_principal_use',
     unit: 'that of the limit',
-    help: 'How much of a limit is in use. Writes of the last whole second and watchers are those of this node. Absent while the node counts.',
+    help: 'How much of a limit the principal uses. Watchers and writes (in the last whole second) are counted on this node only. Absent while the node is still counting the usage.',
   }),
   principalRefusals: byLimit('counter', {
     name: 'rollcall_principal_refusals_total',
     unit: 'calls',
-    help: 'Calls that a limit or a share of a principal has refused.',
+    help: 'Calls that were refused because the principal had reached one of its limits, or its share of a node-wide limit.',
   }),
   nacosConnections: gauge({
     name: 'rollcall_nacos_connections',
@@ -83,13 +83,13 @@ export const FRONT_METRICS = {
   nacosCloses: splitCounter({
     name: 'rollcall_nacos_closes_total',
     unit: 'connections',
-    help: 'Closed gRPC connections. client: closed or died; fault: broke the protocol or a limit; reset: the node sent it away.',
+    help: 'Closed gRPC connections. client: the client closed the connection or died; fault: the client violated the protocol or a limit; reset: the node closed the connection or told the client to reconnect, through no fault of the client.',
     label: 'cause',
     values: ['client', 'silent', 'fault', 'reset'],
   }),
   nacosPushes: splitCounter({
     name: 'rollcall_nacos_pushes_total',
-    help: 'Pushes to Nacos clients. repeated: the client has not acknowledged the last one in time.',
+    help: 'Pushes to Nacos clients. repeated: the client has not acknowledged the previous push in time.',
     label: 'kind',
     values: ['sent', 'repeated'],
   }),
@@ -111,6 +111,6 @@ export const FRONT_METRICS = {
   dnsTruncated: counter({
     name: 'rollcall_dns_truncated_total',
     unit: 'responses',
-    help: 'DNS responses that were too small for all their records.',
+    help: 'DNS responses that were truncated because not all records fitted.',
   }),
 }

@@ -9,7 +9,7 @@ import { Count, Histogram, type MetricDefinition, type Publish, type Sample } fr
 const REQUESTS = {
   name: 'rollcall_http_requests_total',
   type: 'counter',
-  help: 'Answered requests. route: the pattern, or unmatched.',
+  help: 'Answered requests. route: the pattern of the route, or unmatched if no route matched.',
   labels: ['method', 'route', 'status'],
 } satisfies MetricDefinition
 

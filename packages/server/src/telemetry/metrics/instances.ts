@@ -80,12 +80,12 @@ export const INSTANCE_METRICS = {
   }),
   stallSeconds: counter({
     name: 'rollcall_stall_seconds_total',
-    help: 'Time for which this process was blocked or suspended. Deadlines were extended by it.',
+    help: 'Time for which this process was blocked or suspended. The deadlines of instances were extended by this time.',
   }),
   selfFences: counter({
     name: 'rollcall_self_fences_total',
     unit: 'stalls',
-    help: 'Stalls after which this node took a new incarnation, because they were too long.',
+    help: 'Stalls of the process that were so long that this node began a new incarnation, as it does after a restart.',
   }),
   warmStartWrites: splitCounter({
     name: 'rollcall_warm_start_writes_total',

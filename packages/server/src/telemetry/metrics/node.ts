@@ -30,7 +30,7 @@ export const NODE_METRICS = {
   }),
   memoryLimit: gauge({
     name: 'rollcall_memory_limit_bytes',
-    help: 'The limit of the heap, or the share of the node in the memory of its container or machine, whichever is less.',
+    help: 'Memory limit of the node: the heap limit, or the part of the memory of the container or machine that is allotted to the node, whichever is less.',
   }),
   memoryFull: labelledGauge({
     name: 'rollcall_memory_full',
@@ -52,17 +52,17 @@ export const NODE_METRICS = {
   optionsPending: gauge({
     name: 'rollcall_options_awaiting_restart',
     unit: 'options',
-    help: 'Options that the last reload found changed, and that only a restart applies.',
+    help: 'Options that had changed at the last reload, but take effect only after a restart.',
   }),
   certificateExpiry: labelledGauge({
     name: 'rollcall_tls_certificate_expiry_timestamp_seconds',
     label: 'file',
-    help: 'When the certificates in use expire, in Unix time: the first one of `tls-cert`, and the last one of `tls-client-ca`. Absent without the option.',
+    help: 'When the certificates in use expire, in Unix time: the earliest expiry in `tls-cert`, and the latest expiry in `tls-client-ca`. Absent without the option.',
   }),
   tokenExpiry: labelledGauge({
     name: 'rollcall_token_expiry_timestamp_seconds',
     label: 'principal',
-    help: 'The earliest date among the tokens of a principal in the access file, in Unix time. Only for the 100 principals with the earliest dates.',
+    help: 'The earliest expiry date among the tokens of a principal in the access file, in Unix time. Only for the 100 principals with the earliest dates.',
   }),
   fileProblems: labelledGauge({
     name: 'rollcall_file_problems',
@@ -77,11 +77,11 @@ export const NODE_METRICS = {
   auditDropped: counter({
     name: 'rollcall_audit_dropped_total',
     unit: 'lines',
-    help: 'Lines that are missing in the audit log, because it could not be written, or not fast enough. Starts at the number that the last stop or crash of the node has lost.',
+    help: 'Lines that are missing in the audit log, because it could not be written, or not fast enough. Starts at the number of lines that were lost when the node last stopped or crashed.',
   }),
   backupLastSuccess: gauge({
     name: 'rollcall_backup_last_success_timestamp_seconds',
-    help: 'Time of the newest verified backup of this node in --backup-dir, also from before its start. 0 if there is none.',
+    help: 'Time of the newest verified backup of this node in --backup-dir, including backups from before the node started. 0 if there is none.',
   }),
   backupInterval: gauge({
     name: 'rollcall_backup_interval_seconds',
@@ -90,7 +90,7 @@ export const NODE_METRICS = {
   backupLostRecords: labelledGauge({
     name: 'rollcall_backup_lost_records',
     label: 'file',
-    help: 'Present while the catalog has lost its data: `file` is the last backup with that data, and has so many records.',
+    help: 'Present only while the catalog has lost its data. `file` is the last backup that has the data, and the value is the number of records in that backup.',
   }),
   backupFailures: counter({
     name: 'rollcall_backup_failures_total',

@@ -16,7 +16,7 @@ const WAYS_OUT: readonly (readonly [RegExp, string])[] = [
   [/too many learner members/, `before etcd 3.6, ${REPAIR}`],
   [
     /^not implemented$/,
-    'etcd 3.4 ends like this after a member has run 3.6; run etcd 3.5 on all nodes',
+    'etcd 3.4 exits with this error after a member has run 3.6; run etcd 3.5 on all nodes',
   ],
   [/^invalid downgrade/, 'use the release of etcd that the other members run'],
 ]

@@ -53,7 +53,7 @@ test.each(RELEASES)(
     run(member)
     await put(member.url, 'kept')
     for (const pid of processesOf(options.folder)) process.kill(pid, 'SIGKILL')
-    expect((await member.ended()).message).toContain('ended: SIGKILL')
+    expect((await member.ended()).message).toContain('exited: SIGKILL')
     expect(member.status().state).toBe('failed')
     await member.begin({ kind: 'restart' })
     expect(member.status().restarts).toBe(1)
@@ -131,7 +131,7 @@ test.each(RELEASES)('%s: names the problem of damaged data', async (release) => 
   writeFileSync(file, content.fill(7, 100, 400))
   await expect(open().begin({ kind: 'restart' })).rejects.toMatchObject({
     code: 'unavailable',
-    message: expect.stringMatching(/^The etcd of this node ended: .*crc mismatch/),
+    message: expect.stringMatching(/^The etcd of this node exited: .*crc mismatch/),
   })
 })
 

@@ -340,7 +340,7 @@ export class OwnMember implements Actor, AsyncDisposable {
     }
     if (exit.isDiskFull) return diskFull(folder)
     return unavailable(
-      `The etcd of this node ended: ${reason.replace(/[.?]$/, '')}. If its data is damaged and the other members run, stop the node, delete the folder ${folder}, and start the node.`,
+      `The etcd of this node exited: ${reason.replace(/[.?]$/, '')}. If its data is damaged and the other members run, stop the node, delete the folder ${folder}, and start the node.`,
       'member_failed',
     )
   }
