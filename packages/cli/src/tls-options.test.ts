@@ -35,7 +35,7 @@ test.each(['whoami', 'agent'])('%s shows the certificate of options or variables
 
 test('an agent that waits for a registry says that it does not know the authority', async () => {
   const { stop, code, err } = begin(['agent'], { env: { ROLLCALL_SERVER } })
-  expect(await until('a warning', () => err[0])).toContain('unknown authority')
+  expect(await until('a warning', () => err[0])).toContain('unknown CA')
   stop()
   await code
 })

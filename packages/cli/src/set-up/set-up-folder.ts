@@ -102,7 +102,7 @@ export class SetUpFolder {
     const keyName = this.shown(AUTHORITY_KEY)
     if (!this.has(AUTHORITY_KEY)) {
       throw invalidArgument(
-        `${keyName} is missing; put it back, or ask the authority of your company for the certificate.`,
+        `${keyName} is missing; put it back, or ask your company's CA for the certificate.`,
       )
     }
     const key = parsed(createPrivateKey, await this.#read(AUTHORITY_KEY))
@@ -111,7 +111,7 @@ export class SetUpFolder {
       if (key.asymmetricKeyDetails?.namedCurve === 'prime256v1') return { certificate, key }
     }
     throw invalidArgument(
-      `${keyName} is not the key of an authority of "rollcall init" in ${this.shown(TRUSTED[0])}; use the files of one folder, or ask the authority of your company for the certificate.`,
+      `${keyName} is not the key of a CA that "rollcall init" created in ${this.shown(TRUSTED[0])}; use the files of one folder, or ask your company's CA for the certificate.`,
     )
   }
 

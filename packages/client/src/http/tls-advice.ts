@@ -12,7 +12,7 @@ const ADVICE: readonly (readonly [code: RegExp, advice: (url: string) => string]
   [
     /SELF_SIGNED_CERT|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|^CERT_SIGNATURE_FAILURE/,
     (url) =>
-      `The certificate of ${url} is from an unknown authority; set ROLLCALL_CA or the option "ca" to the certificate of that authority. If the node has no --tls-cert, use http://.`,
+      `The certificate of ${url} is from an unknown CA; set ROLLCALL_CA or the option "ca" to the certificate of that CA. If the node has no --tls-cert, use http://.`,
   ],
   [
     /^ERR_TLS_CERT_ALTNAME_INVALID$/,

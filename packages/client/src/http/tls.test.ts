@@ -149,7 +149,7 @@ test.each([
 test('a failed handshake says what to do, and leaves no doubt about a write', async () => {
   await using plain = await StandIn.open(() => {})
   for (const [server, tls, advice] of [
-    [await serve(), {}, 'unknown authority; set ROLLCALL_CA'],
+    [await serve(), {}, 'unknown CA; set ROLLCALL_CA'],
     [await serve(await authority.server({ names: ['other'] })), { ca }, 'for other names'],
     [await serve(await authority.server(PAST)), { ca }, 'has expired'],
     [plain.url.replace('http', 'https'), {}, 'does not speak TLS'],

@@ -150,7 +150,7 @@ async function addAuthority({ folder, context }: Job): Promise<Done> {
   const [served] = await folder.certificates(NODE_CERT)
   if (signing && trusted.length > 1 && !served.verify(signing.certificate.publicKey)) {
     throw invalidArgument(
-      'A new authority exists already. Give all clients the new ca.crt, and continue with "rollcall cert renew".',
+      'A new CA exists already. Give all clients the new ca.crt, and continue with "rollcall cert renew".',
     )
   }
   const server = await context.loadServer()
@@ -164,7 +164,7 @@ async function addAuthority({ folder, context }: Job): Promise<Done> {
   await folder.replace({ [AUTHORITY_KEY]: key })
   const dir = shellWord(folder.shown(''))
   const lines = [
-    `${shellWord(folder.shown(TRUSTED[0]))} now has the new and the old authority. Next:`,
+    `${shellWord(folder.shown(TRUSTED[0]))} now has the new and the old CA. Next:`,
     '1. Install it on each node, and give it to the agents, to Prometheus and to all other clients.',
     `2. Only then run "rollcall cert renew ${dir}", and "rollcall cert issue" for each client with a certificate. Install these files.`,
     `3. Run "rollcall cert authority retire ${dir}", and install ca.crt everywhere again.`,
@@ -177,11 +177,11 @@ async function retireAuthorities({ folder }: Job): Promise<Done> {
   const [served] = await folder.certificates(NODE_CERT)
   if (!served.verify(certificate.publicKey)) {
     throw invalidArgument(
-      'The certificate of the nodes is still from the old authority; first run "rollcall cert renew", and install its files.',
+      'The certificate of the nodes is still from the old CA; first run "rollcall cert renew", and install its files.',
     )
   }
   await folder.trust([certificate])
-  const line = `${shellWord(folder.shown(TRUSTED[0]))} has only the newest authority. Install it on each node, and give it to all clients.`
+  const line = `${shellWord(folder.shown(TRUSTED[0]))} has only the newest CA. Install it on each node, and give it to all clients.`
   return { lines: [line], authorities: 1 }
 }
 
@@ -195,7 +195,7 @@ async function signed(
   const nowMs = systemClock.wallMs()
   const leftMs = Date.parse(authority.certificate.validTo) - nowMs
   const replace = 'replace it with "rollcall cert authority add"'
-  if (leftMs <= 0) throw invalidArgument(`The authority has expired; ${replace}.`)
+  if (leftMs <= 0) throw invalidArgument(`The CA has expired; ${replace}.`)
   if (leftMs < forMs)
     context.warn(`The certificate expires early, together with its CA; ${replace}.`)
   const issued = await (

@@ -44,7 +44,7 @@ test('creates, shows, changes and deletes a group', async () => {
   ])
 
   const refused = await s.run(['group', 'delete', 'g'])
-  expect([refused.code, refused.err]).toEqual([1, [expect.stringContaining('has 1 members')]])
+  expect([refused.code, refused.err]).toEqual([1, [expect.stringContaining('has 1 member;')]])
   expect(await lines('delete', 'g', '--force')).toEqual(['Deleted group g.'])
   const unknown = await s.run(['group', 'get', 'g'])
   expect([unknown.code, unknown.err]).toEqual([3, [expect.stringContaining('rollcall group put')]])

@@ -129,7 +129,8 @@ export class Groups {
     const attempt = async (receipt: readonly Operation[]) => {
       const { members, checkpoints, specRevision } = this.get(name)
       if (members.size > 0 && !force) {
-        const message = `The worker group "${name}" has ${members.size} members; stop them first, or delete it with force.`
+        const noun = members.size === 1 ? 'member; stop it' : 'members; stop them'
+        const message = `The worker group "${name}" has ${members.size} ${noun} first, or delete it with force.`
         throw new RegistryError('not_empty', message, { details: { name, members: members.size } })
       }
       await this.#deleteCheckpoints(name, [...checkpoints.keys()])

@@ -51,7 +51,7 @@ export function refuseOtherRoutes(api: FastifyInstance): void {
     const [, feature, wayOut] = FEATURES.find(([start]) => start.test(path.slice(4))) ?? []
     throw unsupported(
       feature ?? `${method} ${path}`,
-      wayOut ?? 'docs/reference/consul.md lists the routes',
+      wayOut ?? 'the page /ui/manual/docs/reference/consul.html lists the routes',
     )
   })
 }

@@ -190,7 +190,9 @@ test('the next start counts the lines that a crash has lost, and reports them fo
   const { audit, boot, dropped, clock } = await setUp({ sink: fullAfter(160) })
   for (const name of 'abcd') audit.write(event(name))
   await audit.flush()
-  expect(auditRisks(audit)).toEqual([expect.stringContaining('(ENOSPC). 3 lines wait')])
+  expect(auditRisks(audit)).toEqual([
+    expect.stringContaining('(ENOSPC). It has 3 lines in its buffer'),
+  ])
   const next = await boot()
   expect(await recent(next, { limit: 9 })).toMatchObject([{ operation: 'audit.lost', repeated: 3 }])
   expect([dropped.count, auditRisks(next)]).toEqual([3, [expect.stringContaining('lacks 3 lines')]])

@@ -6,7 +6,7 @@
 
 import { join, resolve } from 'node:path'
 import { write } from 'node:fs'
-import { RegistryError } from '@rollcall/protocol'
+import { countText, RegistryError } from '@rollcall/protocol'
 import { holderOf, type ClockAndLog } from '@rollcall/runtime'
 import type { WorkingMemory } from '../../bridges/index.ts'
 import type { Config } from '../../config/index.ts'
@@ -69,8 +69,8 @@ export function eventOf({ from, key, record, principal = 'unknown' }: ZoneWrite)
 export function auditRisks(audit: AuditLog): string[] {
   const { unwritten, lostLately } = audit
   const problem = audit.isHanging ? 'a write does not return' : audit.problem
-  const failing = `The node cannot write its audit log (${problem}). ${unwritten} lines wait, and it drops lines once its buffer is full. Free space on the disk, correct the permissions, or restart the reader of its output.`
-  const lost = `The audit log lacks ${lostLately} lines that the node could not write; see its log for the reason. This risk ends an hour after the last loss.`
+  const failing = `The node cannot write its audit log (${problem}). It has ${countText(unwritten, 'line')} in its buffer, and drops lines once the buffer is full. Free space on the disk, correct the permissions, or restart the reader of its output.`
+  const lost = `The audit log lacks ${countText(lostLately, 'line')} that the node could not write; see its log for the reason. This risk ends an hour after the last loss.`
   return [...(problem === undefined ? [] : [failing]), ...(lostLately > 0 ? [lost] : [])]
 }
 
