@@ -383,7 +383,7 @@ test('starts while the store is away', async () => {
   await store.check(NEVER)
   expect(warnings).toEqual([
     expect.stringMatching(/answered 429 \(slow down\)\.$/),
-    'the store is unreachable, starting anyway: refused',
+    'the store is away, starting all the same: refused',
   ])
 })
 

@@ -96,7 +96,7 @@ export class RemoteStore implements Store {
       reason = error.message
     }
     if (signal.aborted) return
-    this.#parts.log.warn({ reason }, 'the store is unreachable, starting anyway')
+    this.#parts.log.warn({ reason }, 'the store is away, starting all the same')
   }
 
   open({ shard, app, id }: FetchedMachine, saved: Checkpoint | undefined): MachineWriter {
