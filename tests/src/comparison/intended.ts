@@ -106,6 +106,18 @@ const EXPLAIN_FINDS_THE_CANCEL = because(
   [{ place: 'body.sentence', old: /no details are known/, new: /was cancelled at <ISO time> \(b/ }],
 )
 
+const EXPLAIN_NAMES_ITS_CALLERS = because(
+  'The sentence of `explain` is reworded. Programs find the callers in `askedBy`.',
+  /explain/,
+  [
+    {
+      place: 'body.sentence',
+      old: /It is asked for by/,
+      new: (old) => old.replace('It is asked for by', 'This service is looked up by'),
+    },
+  ],
+)
+
 const WEIGHT_IN_METADATA = because(
   "Eureka and Consul clients get the weight in the metadata, where Spring's balancer reads it.",
   /Eureka|Consul|\/eureka\/|\/v1\/(?:health|catalog|agent)\//i,
@@ -124,5 +136,6 @@ export const INTENDED: readonly IntendedDifference[] = [
   ...DRAIN_OUTLASTS_EUREKA,
   ...EUREKA_ENDS_ITS_OVERRIDE,
   ...EXPLAIN_FINDS_THE_CANCEL,
+  ...EXPLAIN_NAMES_ITS_CALLERS,
   ...WEIGHT_IN_METADATA,
 ]

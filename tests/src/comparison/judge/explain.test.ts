@@ -22,6 +22,13 @@ test.each<Partial<IntendedDifference>>([
   expect(explain([FOUND], [entry])).toEqual({ unexplained: [FOUND], unused: [entry] })
 })
 
+test('a rewording covers no further change of the text', () => {
+  const entry = { ...ENTRY, old: /asked/, new: (old: string) => old.replace('asked', 'read') }
+  const reworded = { ...FOUND, old: 'up, asked', new: 'up, read' }
+  const changed = { ...reworded, new: 'down, read' }
+  expect(explain([reworded, changed], [entry]).unexplained).toEqual([changed])
+})
+
 test('does not match a missing value with a pattern', () => {
   const { unexplained } = explain([{ ...FOUND, new: undefined }], [{ ...ENTRY, new: /./ }])
   expect(unexplained).toHaveLength(1)

@@ -17,7 +17,8 @@ export interface IntendedDifference {
   readonly call: string | RegExp
   readonly place: string | RegExp
   readonly old: Expected
-  readonly new: Expected
+  /** For a reworded text, a function that turns the old text into exactly the new one. */
+  readonly new: Expected | ((old: string) => string)
 }
 
 export interface Verdict {
@@ -42,7 +43,9 @@ function covers(entry: IntendedDifference, found: Difference): boolean {
     matchesText(entry.call, found.call) &&
     matchesText(entry.place, found.place) &&
     matchesValue(entry.old, found.old) &&
-    matchesValue(entry.new, found.new)
+    (typeof entry.new === 'function'
+      ? typeof found.old === 'string' && entry.new(found.old) === found.new
+      : matchesValue(entry.new, found.new))
   )
 }
 
