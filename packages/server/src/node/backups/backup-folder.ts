@@ -94,6 +94,7 @@ export class BackupFolder {
         selfRegistrationOf,
       )
       await rename(this.#partial, path)
+      // The new name must be on the disk before older backups are deleted.
       await syncFolder(this.path)
       this.#checked.set(path, { version: await versionOf(path), content: Promise.resolve(content) })
       return { ...content, path }
