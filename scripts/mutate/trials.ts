@@ -58,7 +58,8 @@ export class Trials implements AsyncDisposable {
       return text === undefined ? undefined : outsideOfTests(text)
     }
     const mutate: Plugin = { name: 'mutate', enforce: 'pre', load }
-    const [worker, loads] = [new KeptWorker(), new Listeners()]
+    const worker = new KeptWorker()
+    const loads = new Listeners()
     const { test, plugins, ...vite } = UNIT_TESTS
     const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() })
     const vitest = await createVitest(
@@ -72,7 +73,8 @@ export class Trials implements AsyncDisposable {
         reporters: [{ onTestModuleCollected: () => loads.notify() }],
         pool: worker,
         maxWorkers: 1,
-        setupFiles: [...test.setupFiles, 'scripts/mutate/in-worker.ts'],
+        // The switches of the mutants must exist before another setup file imports a mutated module.
+        setupFiles: ['scripts/mutate/in-worker.ts', ...test.setupFiles],
       },
       { ...vite, plugins: [...plugins, mutate] },
       { stdout: nowhere, stderr: nowhere },
