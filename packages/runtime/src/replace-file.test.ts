@@ -1,7 +1,17 @@
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { fstatSync, readdirSync, readFileSync } from 'node:fs'
+import {
+  mkdtemp,
+  open,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  writeFile,
+  type FileHandle,
+} from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { replaceFile, syncFolder } from './replace-file.ts'
 
 async function setUp() {
@@ -9,6 +19,20 @@ async function setUp() {
   const path = join(folder, 'file')
   await writeFile(path, 'old', { mode: 0o644 })
   return { folder, path, [Symbol.asyncDispose]: () => rm(folder, { recursive: true }) }
+}
+
+/** Calls `flush` in place of each `fsync`, with the file descriptor. */
+async function interceptFlushes(flush: (descriptor: number) => void) {
+  await using handle = await open(tmpdir())
+  return vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockImplementation(async function (
+    this: FileHandle,
+  ) {
+    flush(this.fd)
+  })
+}
+
+const failWith = (code: string) => () => {
+  throw Object.assign(new Error(code), { code, syscall: 'fsync' })
 }
 
 test('replaces a file with one that only its owner may read', async () => {
@@ -39,4 +63,33 @@ test('keeps the old file if the write is aborted', async () => {
 test('reports a folder that does not exist', async () => {
   await using t = await setUp()
   await expect(syncFolder(join(t.folder, 'missing'))).rejects.toThrow('ENOENT')
+})
+
+test('flushes the new file before the rename, and the folder after it', async () => {
+  await using t = await setUp()
+  const flushes: unknown[] = []
+  using _spy = await interceptFlushes((descriptor) => {
+    const flushed = fstatSync(descriptor).isDirectory() ? 'folder' : 'file'
+    flushes.push([flushed, readdirSync(t.folder), readFileSync(t.path, 'utf8')])
+  })
+  await replaceFile(t.path, 'new')
+  expect(flushes).toEqual([
+    ['file', ['file', 'file.new'], 'old'],
+    ['folder', ['file'], 'new'],
+  ])
+})
+
+test.each(['EACCES', 'EINVAL', 'EISDIR', 'ENOTSUP', 'EPERM'])(
+  'accepts a file system that refuses to flush a folder with %s',
+  async (code) => {
+    await using t = await setUp()
+    using _spy = await interceptFlushes(failWith(code))
+    await expect(syncFolder(t.folder)).resolves.toBeUndefined()
+  },
+)
+
+test('reports a disk error while it flushes a folder', async () => {
+  await using t = await setUp()
+  using _spy = await interceptFlushes(failWith('EIO'))
+  await expect(syncFolder(t.folder)).rejects.toThrow('EIO')
 })
