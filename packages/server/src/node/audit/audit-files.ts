@@ -13,7 +13,8 @@
 import { mkdir, open, rename, rm, stat, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { fileAdvice, invalidArgument, isDiskFull, RegistryError } from '@rollcall/protocol'
-import { isSystemError, Serial, unlessMissing } from '@rollcall/runtime'
+import { isSystemError, Serial, unlessMissing, unlessRefused } from '@rollcall/runtime'
+import { syncFolder } from '@rollcall/runtime/replace-file'
 import type { AuditSearch, FoundLine } from '../../security/index.ts'
 import type { AuditSink } from './audit-log.ts'
 import { isLineOfChange } from './line.ts'
@@ -145,6 +146,9 @@ export class AuditFiles implements AuditSink {
       return
     }
     await rename(merged, this.#oldChanges)
+    // The merged file must be on the disk before its source is deleted. If the flush fails, the
+    // source is deleted anyway, since a second merge would repeat its lines.
+    await unlessRefused(syncFolder(dirname(merged)))
     await rm(this.#changes, { force: true })
   }
 }
