@@ -1,7 +1,8 @@
-# Three nodes, in any namespace. Enter your image below. docs/operate/containers.md has the commands
-# that create the ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
+# Three nodes, in any namespace. Enter your image below. The manual has the commands that create the
+# ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls". Every node serves that
+# page at /ui/manual/docs/operate/containers.html.
 #
-# "npm run chart" generates this file from helm/rollcall. Hash of both: ccfee7509d847bfe
+# "npm run chart" generates this file from helm/rollcall. Hash of both: 8fdea97153585c8a
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

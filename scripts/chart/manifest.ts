@@ -17,8 +17,9 @@ import { promisify } from 'node:util'
 const DEPLOY = fileURLToPath(new URL('../../deploy/', import.meta.url))
 export const CHART = join(DEPLOY, 'helm/rollcall')
 export const MANIFEST = join(DEPLOY, 'kubernetes/rollcall.yaml')
-const HEADER = `# Three nodes, in any namespace. Enter your image below. docs/operate/containers.md has the commands
-# that create the ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
+const HEADER = `# Three nodes, in any namespace. Enter your image below. The manual has the commands that create the
+# ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls". Every node serves that
+# page at /ui/manual/docs/operate/containers.html.
 #
 # "npm run chart" generates this file from helm/rollcall.`
 

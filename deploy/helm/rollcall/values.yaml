@@ -1,4 +1,5 @@
-# docs/operate/containers.md has the steps, and docs/reference/deploy.md describes each value.
+# Every node serves the manual: /ui/manual/docs/operate/containers.html has the steps, and
+# /ui/manual/docs/reference/deploy.html describes each value.
 
 image:
   # Required: no public registry has the image.
