@@ -42,6 +42,7 @@ export {
   LOST_SECONDS,
   OTHER_RESOURCES,
   RESTART_GAP_MS,
+  stepStartOf,
   type Count,
   type Resolution,
 } from './series.ts'

@@ -41,6 +41,11 @@ export const FINE: Resolution = { stepMs: 10_000, idleMs: 60_000, names: namesWi
  */
 export const COARSE: Resolution = { stepMs: 300_000, idleMs: 300_000, names: namesWith('_5m') }
 
+/** Returns the start of the step that contains `atMs`. */
+export function stepStartOf(atMs: number, stepMs: number): number {
+  return Math.floor(atMs / stepMs) * stepMs
+}
+
 /** A counter like those of `FINE`, without the label `resource`. */
 export const LOST_SECONDS = 'sentinel_lost_seconds_total'
 

@@ -18,6 +18,15 @@ export interface Plug {
   readonly unplug: () => Promise<void>
 }
 
+/** Starts a command in the network namespace of a plug. Its standard input stays open. */
+export function startAt(
+  { net }: Plug,
+  command: readonly string[],
+  env: Readonly<Record<string, string>>,
+): Child {
+  return new Child({ program: 'nsenter', args: [net, ...command], env, hasInput: true })
+}
+
 export class Switch implements AsyncDisposable {
   readonly #holders: Child[] = []
   #bridge = 0

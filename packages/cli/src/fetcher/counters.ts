@@ -19,6 +19,7 @@ import {
   LOST_SECONDS,
   OTHER_RESOURCES,
   RESTART_GAP_MS,
+  stepStartOf,
   WaitingResources,
   type Count,
   type MetricLine,
@@ -151,7 +152,10 @@ export class Counters {
       for (const [at, count] of COUNTS.entries()) {
         if (numbers[at]) counters[at] = new Counter(count, name, numbers[at])
       }
-      this.#stepEndMs = Math.max(this.#stepEndMs, stepStartOf(calledMs) + COARSE.stepMs)
+      this.#stepEndMs = Math.max(
+        this.#stepEndMs,
+        stepStartOf(calledMs, COARSE.stepMs) + COARSE.stepMs,
+      )
     }
   }
 
@@ -177,7 +181,7 @@ export class Counters {
     const out: Sample[] = []
     this.#leftOut = undefined
     for (const line of lines) this.#addLine(line, out)
-    const stepStartMs = stepStartOf(completeMs)
+    const stepStartMs = stepStartOf(completeMs, COARSE.stepMs)
     this.#forEach((counter) => {
       counter.flush(FINE, Infinity, out)
       counter.flush(COARSE, stepStartMs, out)
@@ -206,7 +210,7 @@ export class Counters {
 
   #addLine(line: MetricLine, out: Sample[]): void {
     const { atMs } = line
-    if (atMs >= this.#stepEndMs) this.#beginStep(stepStartOf(atMs), out)
+    if (atMs >= this.#stepEndMs) this.#beginStep(stepStartOf(atMs, COARSE.stepMs), out)
     const resource = this.#resources.get(line.resource) ?? this.#admit(line)
     resource.calledMs = Math.max(resource.calledMs, atMs)
     const { counters, name } = resource
@@ -266,10 +270,6 @@ export class Counters {
       for (const counter of counters) if (counter) visit(counter)
     }
   }
-}
-
-function stepStartOf(atMs: number): number {
-  return Math.floor(atMs / COARSE.stepMs) * COARSE.stepMs
 }
 
 function bytesOf(name: string): number {

@@ -8,13 +8,13 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Cluster } from '@rollcall/protocol'
-import { Child, FROM_SOURCE, until } from '@rollcall/runtime/testing'
+import { FROM_SOURCE, until, type Child } from '@rollcall/runtime/testing'
 import { findProgram } from '../../../../bench/src/tools/conda.ts'
 import { descendantsOf, sendSignal } from '../../support/processes.ts'
 import { COMMAND } from '../../support/run-cli.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { run } from '../programs.ts'
-import { Switch, type Plug } from '../switch.ts'
+import { startAt, Switch, type Plug } from '../switch.ts'
 import { classPathOf, type Release } from './jars.ts'
 import { counterSums, folderSums, loggedSums, printedSums, type Series, type Sums } from './sums.ts'
 
@@ -271,13 +271,8 @@ export class FetchSite implements AsyncDisposable {
     return run(['nsenter', this.#center.net, 'curl', '-sSf', '-m', '20', '--noproxy', '*', ...args])
   }
 
-  #start({ net }: Plug, command: readonly string[]): Child {
-    const child = new Child({
-      program: 'nsenter',
-      args: [net, ...command],
-      env: ENV,
-      hasInput: true,
-    })
+  #start(plug: Plug, command: readonly string[]): Child {
+    const child = startAt(plug, command, ENV)
     this.#children.push(child)
     return child
   }

@@ -8,14 +8,14 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Cluster, SentinelRule, SentinelRuleKind } from '@rollcall/protocol'
-import { Child, until } from '@rollcall/runtime/testing'
+import { until, type Child } from '@rollcall/runtime/testing'
 import type { Browser } from 'playwright-core'
 import { buildJava } from '../../../../bench/src/tools/maven.ts'
 import { chromiumPath, launchChromium } from '../../../../scripts/debian/launch-chromium.ts'
 import { COMMAND } from '../../support/run-cli.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { run } from '../programs.ts'
-import { Switch, type Plug } from '../switch.ts'
+import { startAt, Switch, type Plug } from '../switch.ts'
 import { classPathOf, type Release } from './jars.ts'
 
 export const NODES = ['n1', 'n2', 'n3'] as const
@@ -207,13 +207,8 @@ export class Site implements AsyncDisposable {
     return this.#start(machine, ['java', '-Xmx128m', ...properties, '-cp', classPath, main])
   }
 
-  #start({ net }: Plug, command: readonly string[]): Child {
-    const child = new Child({
-      program: 'nsenter',
-      args: [net, ...command],
-      env: SECRETS,
-      hasInput: true,
-    })
+  #start(plug: Plug, command: readonly string[]): Child {
+    const child = startAt(plug, command, SECRETS)
     this.#children.push(child)
     return child
   }

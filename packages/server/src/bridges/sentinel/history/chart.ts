@@ -6,7 +6,7 @@
 
 import { RegistryError, type SentinelHistory, type SentinelPoint } from '@rollcall/protocol'
 import type { MemoryHolder } from '@rollcall/runtime'
-import { COUNTS, RESTART_GAP_MS } from '@rollcall/sentinel'
+import { COUNTS, RESTART_GAP_MS, stepStartOf } from '@rollcall/sentinel'
 import type { MetricQuery } from '../traffic/sentinel-metrics.ts'
 import { busiestFirst } from '../traffic/share.ts'
 
@@ -43,11 +43,11 @@ const STEPS_MAX = 400
 /** Returns the range of whole steps that covers the last `sinceMs` milliseconds. */
 export function rangeOf(sinceMs: number, nowMs: number): Range {
   const stepMs = STEPS_MS.find((ms) => sinceMs <= ms * STEPS_MAX) ?? LONGEST_STEP_MS
-  return { from: floorTo(nowMs - sinceMs, stepMs), to: floorTo(nowMs, stepMs) + stepMs, stepMs }
-}
-
-export function floorTo(ms: number, stepMs: number): number {
-  return Math.floor(ms / stepMs) * stepMs
+  return {
+    from: stepStartOf(nowMs - sinceMs, stepMs),
+    to: stepStartOf(nowMs, stepMs) + stepMs,
+    stepMs,
+  }
 }
 
 export function emptyChart(range: Range): Chart {

@@ -6,8 +6,8 @@
 
 import { originalName } from '@rollcall/protocol'
 import { batchesOf } from '@rollcall/runtime'
-import { COARSE, FINE, type Resolution } from '@rollcall/sentinel'
-import { floorTo, type ChartQuery, type Range } from './chart.ts'
+import { COARSE, FINE, stepStartOf, type Resolution } from '@rollcall/sentinel'
+import type { ChartQuery, Range } from './chart.ts'
 
 /** Steps that are read from the same series. */
 export interface Segment extends Range {
@@ -22,7 +22,7 @@ const NAMES = { itemsMax: Infinity, maxBytes: 10_000 }
 
 export function segmentsOf(range: Range, nowMs: number): Segment[] {
   if (range.stepMs < COARSE.stepMs) return [{ ...range, series: FINE }]
-  const cut = floorTo(nowMs - COARSE_LAG_MS, range.stepMs)
+  const cut = stepStartOf(nowMs - COARSE_LAG_MS, range.stepMs)
   return [
     { ...range, to: cut, series: COARSE },
     { ...range, from: cut, series: FINE },
