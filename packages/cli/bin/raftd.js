@@ -1,6 +1,5 @@
 #!/usr/bin/env node
 // The `raftd` command, for users who start nodes with the command line of the original raftd.
-// `rollcall.js` may restart the process with these arguments.
 import { fileURLToPath } from 'node:url'
 
 // `rollcall.js` may start the process again with these arguments.

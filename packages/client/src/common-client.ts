@@ -167,8 +167,8 @@ export class CommonClient implements AsyncDisposable {
   }
 
   /**
-   * Reads one page of services. On nodes of 0.5.0 or later, the filters select which instances are
-   * counted.
+   * Reads one page of services. On nodes of 0.5.0 or later, filters limit the list to services with
+   * a matching instance, and only matching instances are counted.
    */
   async services(
     query: Filters & { env?: string; prefix?: string; limit?: number; cursor?: string } = {},

@@ -112,8 +112,8 @@ function pathOf(text: string): string {
 }
 
 /**
- * Returns the innermost service unit. A scope does not count, because it holds programs that
- * something else has started, such as the programs of a login session.
+ * Returns the innermost unit if it is a service. Returns undefined if it is a scope, which holds
+ * programs that something else has started, such as the programs of a login session.
  */
 function unitOf(folders: readonly string[]): string | undefined {
   const unit = folders.findLast((folder) => /\.(service|scope)$/.test(folder))

@@ -29,8 +29,8 @@ import { pairingsOf, type SidesOptions } from './sides.ts'
 
 /**
  * The maximum time between renewals. Eureka expects a renewal every 30 s, and counts renewals for
- * its self-preservation. Some Nacos-compatible servers ignore an instance's ttl, and wait only 15
- * s.
+ * its self-preservation. Some Nacos-compatible servers ignore an instance's ttl, and wait only
+ * 15 s.
  */
 const RENEW_MAX_MS: Readonly<Record<System, number>> = {
   eureka: 30_000,

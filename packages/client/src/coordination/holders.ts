@@ -82,8 +82,8 @@ export class Holders {
 
   /**
    * Ends all of an owner's leases and sessions that the caller may end, and returns how many it
-   * ended. If a response was lost, the count omits the holders that this request ended. Needs nodes
-   * of 0.5.0.
+   * ended. If the response to one of its requests is lost, the count omits the holders which that
+   * request ended. Needs nodes of 0.5.0.
    */
   async endAll(
     { owner, kind }: { readonly owner: string; readonly kind?: HolderKind },

@@ -40,8 +40,8 @@ export interface RegisterOptions extends UpdateOptions, PersistentOptions, Where
    */
   readonly address?: string | readonly string[]
   /**
-   * The instance id. Default: the hostname and the port. For a persistent instance with `address`,
-   * the default is the host and port of that address.
+   * The instance id. Default: the hostname and the port. For a persistent instance without `port`,
+   * the default is the host and port of the first address.
    */
   readonly id?: string
 }

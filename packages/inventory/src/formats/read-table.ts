@@ -98,7 +98,8 @@ function isTotals({ cells }: Line): boolean {
 
 /**
  * Throws if a row has a different number of cells than the header. Such a row may have its values
- * in the wrong columns, even if its last cells are empty.
+ * in the wrong columns, even if its last cells are empty. The exception is a table whose rows all
+ * have the same width, and differ from the header only by trailing delimiters.
  */
 function checkWidths({ header, body, delimiter }: Table, options: TableOptions): void {
   const widthOf = ({ cells }: Line): number => cells.findLastIndex((cell) => cell !== '') + 1

@@ -63,7 +63,7 @@ export const SENTINEL_ROUTES = {
       search: Optional.String({
         maxLength: 512,
         description:
-          'Search words, in any letter case. Every word must occur in the name of the application, or in the `IP:PORT` or host name of one of its machines.',
+          'Search words, in any letter case. Every word must occur in the name of the application, or in the `IP:PORT` or host name of one and the same machine.',
       }),
       ...PAGING,
     },

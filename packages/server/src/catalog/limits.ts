@@ -128,7 +128,7 @@ export const GROUP_LIMITS = {
   weight: 1_000,
   labels: 16,
   checkpointBytes: 64 * 1_024,
-  /** The longest wait, which is also the longest grace period and cooldown. */
+  /** The longest grace period and the longest cooldown. */
   waitMs: 86_400_000,
   debounceMs: 60_000,
   /** Publications that are kept for display. */

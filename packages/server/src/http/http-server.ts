@@ -215,8 +215,7 @@ function upgrade(
 
 /**
  * Whether a request has exactly one `Host` header, or none if it is not HTTP/1.1. With two, a proxy
- * and the node could each check a different host (RFC 9112
- * 3.2).
+ * and the node could each check a different host (RFC 9112, section 3.2).
  */
 function hasOneHost({ rawHeaders, httpVersion }: IncomingMessage): boolean {
   const { length } = rawHeaders.filter((text, at) => at % 2 === 0 && HOST.test(text))

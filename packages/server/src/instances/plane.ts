@@ -14,6 +14,7 @@ import {
   type ZoneView,
 } from '@rollcall/protocol'
 import { cancelAnywhere, remotesOf, shipped } from './writes/anywhere.ts'
+import { beat, type BeatOutcome } from './writes/beat.ts'
 import { cancel } from './writes/cancel.ts'
 import { Cancels } from './reads/cancels.ts'
 import { gapOf, type Gap } from './reads/completeness.ts'
@@ -21,7 +22,7 @@ import type { AnyChangeListener, ChangeListener } from './changes/change-feed.ts
 import { SLICE_MS, TICK_MS } from './constants.ts'
 import type { Entry, ShownInstance } from './table/entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
-import type { Facts, FactsRequest } from './record/facts.ts'
+import type { FactsRequest } from './record/facts.ts'
 import { findShown, instanceNotFound, resolve } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
 import { evictOrHide, lastRenewedWallMs, onStall, sweep } from './liveness/lapse.ts'
@@ -39,7 +40,6 @@ import {
   checkLimits,
   register,
   registerSelf,
-  revive,
   type RegisteredInstance,
   type RegisterRequest,
 } from './writes/register.ts'
@@ -64,11 +64,6 @@ import {
   type ListQuery,
   type PlaneStats,
 } from './reads/views.ts'
-
-export interface BeatOutcome {
-  readonly isRevived: boolean
-  readonly metadata: Facts['metadata']
-}
 
 export class InstancePlane implements Actor {
   /** The timeline of status changes. It records nothing until its `begin` is called. */
@@ -169,7 +164,10 @@ export class InstancePlane implements Actor {
     return resolve(this.core, ref)
   }
 
-  /** Returns the home after a renewal, or undefined if not live. Throws `ambiguous_zone`. */
+  /**
+   * Renews a live instance and returns its home node. Returns undefined if the instance is not
+   * live. Throws `ambiguous_zone`.
+   */
   renewLive(ref: InstanceRef): string | undefined {
     return renewLive(this.core, ref)?.record.life?.home.node
   }
@@ -184,14 +182,12 @@ export class InstancePlane implements Actor {
   }
 
   /**
-   * Renews an instance, and sets it to `up`, since clients of this protocol report no health.
-   * Without `protocol`, only renews. Returns undefined if it is unknown. Throws `ambiguous_zone`.
+   * Renews an instance. Pass `protocol` if its clients report no health: an instance that was
+   * registered as `down` through that protocol then becomes `up`. Returns undefined for an unknown
+   * instance. Throws `ambiguous_zone`.
    */
   beat(ref: InstanceRef, protocol?: Protocol): BeatOutcome | undefined {
-    const renewal = renew(this.core, ref, {})
-    if (renewal.outcome !== 'renewed') return undefined
-    const isRevived = protocol !== undefined && revive(this.core, renewal.entry, protocol)
-    return { isRevived, metadata: renewal.entry.record.content?.metadata ?? {} }
+    return beat(this.core, ref, protocol)
   }
 
   /** Renews many instances at once. Throws for an invalid request before any deadline moves. */

@@ -53,8 +53,8 @@ export const SEARCH: Cost = { writes: 0, isUnrated: true, adds: { searches: 1 } 
 const NEW_INSTANCE: Cost = { writes: 1, instances: 1 }
 
 /**
- * A lock value up to this size is not growth. The value names the holder, and the next holder may
- * have a longer name.
+ * Acquiring an existing key with a value up to this size does not count as growth. The value names
+ * the holder, and the next holder may have a longer name.
  */
 const LOCK_VALUE_BYTES = 1_024
 

@@ -33,8 +33,9 @@ interface BrowserRequest {
 
 /**
  * Checks a request. If it comes from a configured origin, returns that origin, which may read the
- * response. Returns undefined for the node's own pages and for clients that are not browsers.
- * Throws `forbidden` for any other page.
+ * response. Returns undefined for the node's own pages, for top-level navigations, and for clients
+ * that are not browsers. Throws `forbidden` for other requests of a browser, and for a browser's
+ * request with a host name that is not the node's.
  */
 export type AdmitBrowser = (request: BrowserRequest) => string | undefined
 

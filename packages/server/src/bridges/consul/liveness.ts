@@ -38,7 +38,7 @@ export interface DesertedNode {
  * this time.
  */
 export const GONE_AFTER_MS = 10_000
-/** How long a failed node is kept before it is removed. Consul uses the same time. */
+/** The longest time for which a failed node is kept. Consul removes a node after the same time. */
 export const REMOVED_AFTER_MS = 72 * 3_600_000
 
 export class Liveness {

@@ -19,7 +19,7 @@ export interface CallerListOptions {
   readonly among: (key: ServiceKey) => boolean
   readonly nowMs: number
   readonly limit: number
-  /** For the watchers of a key: the revision of the key's last change. */
+  /** For the watchers of a key: a revision since which the key has not changed. */
   readonly changedAt?: number | undefined
   /**
    * Whether the callers are the watchers of a key. If so, each listed caller has the field

@@ -1,6 +1,6 @@
 /**
  * Decides what happens to a machine that has an instance but is in no namespace. The machine may be
- * new. Or an operator may have removed it, because the instance outlives the removal by its ttl. So
+ * new, or an operator may have removed it: an instance outlives the removal by up to its ttl. So
  * the machine is added only after a sign of life from the time in which it had no resources: a new
  * registration, or a heartbeat.
  *

@@ -161,8 +161,8 @@ export class SentinelDirectory implements Actor {
   }
 
   /**
-   * Stores a heartbeat, and returns whether the machine is new. `from` is the result of
-   * `directAddress`. Throws as `InstancePlane.register` does.
+   * Stores a heartbeat. Returns true if the machine had no instance, because it is new or was
+   * unhealthy. `from` is the result of `directAddress`. Throws as `InstancePlane.register` does.
    */
   beat(heartbeat: Heartbeat, from?: string, caller: RegistrantFields = {}): boolean {
     const { instances, origins } = this.#options

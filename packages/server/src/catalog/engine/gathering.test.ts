@@ -1,11 +1,11 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { CommitGatherer } from './gathering.ts'
+import { RequestGatherer } from './gathering.ts'
 
 function setUp() {
   const clock = new FakeClock()
   let waiting = 0
-  const gathering = new CommitGatherer(clock, () => waiting)
+  const gathering = new RequestGatherer(clock, () => waiting)
   return {
     clock,
     gathering,

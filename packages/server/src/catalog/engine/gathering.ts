@@ -29,7 +29,7 @@ const SKIPPED = 16
  *
  * If those clients do not come back, waiting is suspended for a while. A single client never waits.
  */
-export class CommitGatherer {
+export class RequestGatherer {
   readonly #clock: Pick<Clock, 'after'>
   readonly #waiting: () => number
   readonly #share: number

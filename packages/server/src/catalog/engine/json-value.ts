@@ -11,7 +11,7 @@ export function decodeJson(value: Uint8Array): unknown {
   return JSON.parse(Buffer.from(value.buffer, value.byteOffset, value.length).toString())
 }
 
-/** Duplicates `isObject` from the `protocol` package, which the catalog does not import. */
+/** Duplicates `isObject` of the `protocol` package, from which this folder may import only errors. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

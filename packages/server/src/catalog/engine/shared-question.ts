@@ -6,7 +6,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import { CommitGatherer } from './gathering.ts'
+import { RequestGatherer } from './gathering.ts'
 
 interface Waiting<Answer> {
   readonly resolve: (answer: Answer) => void
@@ -23,7 +23,7 @@ export class SharedQuestion<Answer> {
   readonly #ask: () => Promise<Answer>
   readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly #waiting: Waiting<Answer>[] = []
-  readonly #gathering: CommitGatherer
+  readonly #gathering: RequestGatherer
   #isAsking = false
 
   constructor(ask: () => Promise<Answer>, clock: Pick<Clock, 'after' | 'monotonicMs'>) {
@@ -31,7 +31,7 @@ export class SharedQuestion<Answer> {
     this.#clock = clock
     // Wait for all previous callers to return, since an extra caller does not make the request more
     // expensive.
-    this.#gathering = new CommitGatherer(clock, () => this.#waiting.length, 1)
+    this.#gathering = new RequestGatherer(clock, () => this.#waiting.length, 1)
   }
 
   /**

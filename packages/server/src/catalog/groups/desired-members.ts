@@ -11,8 +11,9 @@ import type { ElasticSpec } from './group-records.ts'
  */
 const HEADROOM_PERCENT = 110
 /**
- * How long a new coordinator waits before lowering the desired size. A node that has restored its
- * instances lacks the newest instances until their next heartbeat.
+ * The longest time that a new coordinator waits for missing shards before lowering the desired
+ * size. A node that has restored its instances lacks the newest instances until their next
+ * heartbeat.
  */
 const SETTLE_MS = 90_000
 

@@ -9,7 +9,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { deferred, inSlices, messageOf, pause, type Clock } from '@rollcall/runtime'
 import type { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
-import { CommitGatherer } from '../../catalog/engine/gathering.ts'
+import { RequestGatherer } from '../../catalog/engine/gathering.ts'
 import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
@@ -57,7 +57,7 @@ export class Committer {
   #state: StoredState
   #content: StoredContent
   readonly #queue = new JobQueue()
-  readonly #gathering: CommitGatherer
+  readonly #gathering: RequestGatherer
   readonly #tasks: (() => Promise<void>)[] = []
   readonly #quiet: (() => void)[] = []
   #group: WriteGroup | undefined
@@ -68,7 +68,7 @@ export class Committer {
   constructor(options: CommitterOptions) {
     this.#options = options
     this.#state = options.state
-    this.#gathering = new CommitGatherer(options.io, () => this.#queue.length)
+    this.#gathering = new RequestGatherer(options.io, () => this.#queue.length)
     this.#content = new StoredContent(options.store, options.state)
   }
 

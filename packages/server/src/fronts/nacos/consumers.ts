@@ -1,6 +1,5 @@
 /**
- * Returns the object that records a client as a consumer, under its application name and in the env
- * of its namespace.
+ * Records a Nacos client as a consumer, under its application name and in the env of its namespace.
  *
  * @module
  */

@@ -82,7 +82,8 @@ class NameMatcher {
 
   /**
    * Returns 0 for equal names, and 1 if one letter is missing, added or replaced, or two adjacent
-   * letters are swapped. Returns undefined otherwise.
+   * letters are swapped. Returns undefined otherwise, and for unequal names if either is shorter
+   * than `MISTYPED_LENGTH_MIN`.
    */
   distanceTo(name: string): 0 | 1 | undefined {
     const { length } = this.#asked

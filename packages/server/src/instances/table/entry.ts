@@ -69,7 +69,10 @@ export class Entry implements WheelItem<Entry> {
   /** Links of its bucket in the digest. Only `digest.ts` writes them. */
   bucketNext: Entry | null = null
   inDigest = false
-  /** Plane time at which this node hides the entry. `UNKNOWN` unless its home is lost. */
+  /**
+   * Plane time at which this node hides the entry, or `UNKNOWN`. It is set when the home is lost.
+   * It may also come from a peer or from loading the disk while the home is only doubted.
+   */
   hideAtMs = UNKNOWN
   /** Set when `hideAtMs` has passed; cleared by a renewal or by a trusted home. */
   hidden = false

@@ -88,7 +88,7 @@ export class Zones {
 
   /**
    * Returns the zones that are not removed, sorted by name. With `service`, returns only the zones
-   * that have that service if this node does not copy it.
+   * that have that service and from which this node does not copy it.
    */
   views(service?: ServiceKey): ZoneView[] {
     const found = this.#linked().filter(({ replica }) => !service || replica.has(service))

@@ -178,8 +178,8 @@ async function sizeOf(path: string): Promise<number> {
 const PRINCIPAL = /,"principal":"([^"]*)"/
 
 /**
- * Shortens an archive at the expense of the principals with the most lines, so that one principal's
- * writes cannot push the lines of the others out of the audit log.
+ * Shortens an archive at the expense of the principals whose lines take the most bytes, so that one
+ * principal's writes cannot push the lines of the others out of the audit log.
  *
  * Yields at most `maxBytes` of the lines, in their order. Each principal keeps its newest lines.
  */

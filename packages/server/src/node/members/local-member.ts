@@ -88,8 +88,8 @@ export class LocalMember {
   }
 
   /**
-   * Reads the data folder. Throws `invalid_argument` if the folder belongs to a different member
-   * than this node's id.
+   * Reads the data folder. Throws `invalid_argument` if the folder belongs to another node, and
+   * this node's id is the name of a different member of that cluster.
    */
   async open(): Promise<void> {
     const { config, folder, memory } = this.#options

@@ -28,7 +28,6 @@ import {
   type OwnMemberStatus,
 } from '../../engines/etcd/index.ts'
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
-import { isListening } from '../../http/members/rejection.ts'
 import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'
 import type { Absence } from '../../operations/catalog-members.ts'
@@ -43,6 +42,7 @@ import { OtherNodes } from './other-nodes.ts'
 import { NOT_JOINED, obstacleOf, Attendance } from './attendance.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { assertMayRecover } from './recovery.ts'
+import { rejectingVoters } from './rejecting-voters.ts'
 import { RivalWatch } from './rival-watch.ts'
 import { SocketFolder } from './socket-folder.ts'
 import { startProblemOf } from './start-check.ts'
@@ -248,7 +248,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const voters = (this.local?.members ?? []).flatMap(({ ID, name, isLearner }) => {
       return isLearner ? [] : formatMemberId(ID) === own?.memberId ? id : name
     })
-    const rejecting = await this.#rejectingVoters()
+    const others = this.#members.filter(({ name }) => name !== id)
+    const rejecting = await rejectingVoters(this.#rejecting, others)
     assertMayRecover({ id, scheme, own, hasMajority, voters, reports, rejecting })
     await this.local?.keeper.recover()
   }
@@ -259,7 +260,10 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     this.#followed.resolve(cluster)
   }
 
-  /** Call it when the node begins to stop. Others that stop with it then do not count as lost. */
+  /**
+   * Call it when the node begins to stop. The other nodes may stop at the same time, so a missing
+   * majority then no longer counts as a lasting loss.
+   */
   leave(): void {
     this.#isLeaving = true
   }
@@ -313,20 +317,6 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     if (problem !== undefined) throw invalidArgument(problem)
   }
 
-  /** Lists voters with another secret. A new node at a lost voter's address runs no member. */
-  async #rejectingVoters(): Promise<readonly Stranger[]> {
-    const others = this.#members.filter(({ name }) => name !== this.#options.config.id)
-    const found = await Promise.all(
-      this.#rejecting.map(async (stranger) => {
-        const { id } = stranger
-        const voters = others.filter(({ name, isLearner }) => !isLearner && name === (id ?? name))
-        const open = await Promise.all(voters.map(({ peerURLs: [url = ''] }) => isListening(url)))
-        return open.includes(true) ? [stranger] : []
-      }),
-    )
-    return found.flat()
-  }
-
   get #rejecting(): readonly Stranger[] {
     return this.neighbours.strangers.filter(({ cause }) => cause === 'secret')
   }
@@ -375,7 +365,10 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     })
   }
 
-  /** Also asks the nodes, which answer before the members know a moved member's new address. */
+  /**
+   * Whether a member is running. It also asks the other nodes, because the node of a member that
+   * has moved answers before the other members know the new address.
+   */
   async #isRunning(member: EtcdMember): Promise<boolean> {
     const { certificate: tls } = this.#options
     const { reports } = await this.neighbours.ask()

@@ -153,7 +153,7 @@ export type RevokeResponse = {
 }
 
 export type LeaseRenewed = {
-  /** It is older than the renewal. */
+  /** The header shows the state of the member before the renewal. */
   readonly header: Header | null
   readonly ID: string
   readonly TTL: string
@@ -175,7 +175,7 @@ export type EtcdMember = {
   readonly ID: string
   /** Empty if the member has never been started. */
   readonly name: string
-  /** At which the other members reach it. */
+  /** The URLs at which the other members reach this member. */
   readonly peerURLs: readonly string[]
   readonly clientURLs: readonly string[]
   readonly isLearner: boolean

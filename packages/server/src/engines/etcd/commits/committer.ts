@@ -7,7 +7,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import { Backoff } from '@rollcall/runtime'
-import { CommitGatherer } from '../../../catalog/engine/gathering.ts'
+import { RequestGatherer } from '../../../catalog/engine/gathering.ts'
 import { leaseNotFound } from '../../../catalog/engine/lease-terms.ts'
 import type { Commit, CommitResult } from '../../../catalog/engine.ts'
 import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
@@ -49,12 +49,12 @@ export class Committer {
   readonly #closing = new AbortController()
   #queue: Job[] = []
   #bytes = 0
-  readonly #gathering: CommitGatherer
+  readonly #gathering: RequestGatherer
   #running: Promise<void> | undefined
 
   constructor(options: CommitterOptions) {
     this.#options = options
-    this.#gathering = new CommitGatherer(options.clock, () => this.#queue.length)
+    this.#gathering = new RequestGatherer(options.clock, () => this.#queue.length)
   }
 
   /** Sends a commit that has passed `checkCommit`, which returned `bytes`. */

@@ -54,7 +54,7 @@ export function usersIn(fields: FormFields, field: string): string {
 
 /**
  * Returns the initial groups of a new namespace. If the request has no `ops`, a creator with a
- * token becomes the manager of the operators' group.
+ * token other than the root token becomes the manager of the operators' group.
  */
 export function firstGroups(
   ns: string,

@@ -99,8 +99,9 @@ export async function searchResources(
       if (slices.isOver(page.hits.length)) await slices.pause()
     } while (after !== undefined)
   }
-  // `fuzzy` is first tried as a pattern, as in the original server's code, and then as plain text,
-  // as in its documentation. A value that is not a valid pattern is also searched as text.
+  // With `mod=fuzzy`, the value is first tried as a pattern, as in the original server's code. If
+  // the pattern is invalid or finds nothing, the value is searched as plain text, as in the
+  // original's documentation.
   const isFuzzy = fields.text('mod') === 'fuzzy'
   if (isFuzzy && PATTERN.test(value)) await unlessCode('invalid_argument', () => collect('regex'))
   if (byNs.size === 0) await collect(isFuzzy ? 'contains' : 'exact')

@@ -54,6 +54,7 @@ const ARRIVE_WITHIN_TICKS = 30
 const TURN_MS = 2
 /** The approximate memory that a stream uses inside Node.js, without its headers. */
 const STREAM_BYTES = 2_048
+/** The approximate time that a stream costs inside Node.js. */
 const STREAM_MS = 0.05
 /**
  * The most small frames per tick, not counting frames that begin a message. Each takes about 2 µs.

@@ -43,7 +43,8 @@ export function openSession(socket: Socket, receiver: Receiver): ServerHttp2Sess
   })
   let isLeaving = false
   session.on('goaway', () => (isLeaving = true))
-  // The node itself closes a socket when its certificate expires, and to make room for others.
+  // The node itself closes a socket when the client's certificate expires, and to make room for
+  // other connections.
   session.on('close', () => (isLeaving ? receiver.lost() : receiver.cutOff()))
   session.on('error', ({ code, errno, message }: NodeJS.ErrnoException) => {
     if (errno === NGHTTP2_BAD_CLIENT_MAGIC) receiver.ended(NOT_HTTP2)
