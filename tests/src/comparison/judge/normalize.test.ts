@@ -6,6 +6,7 @@ const NOW_MS = 1_800_000_000_000
 const NAMES = new Map([
   ['20123', 'http port'],
   ['0.5.0', 'version'],
+  ['vm', 'host name'],
 ])
 
 function normalized(body: Json, call = 'native: GET /a'): Json {
@@ -18,6 +19,13 @@ test('keeps the type and the unit of a time', () => {
     '<number: time in s>',
     '<time in ms>',
     '<number: time in ns>',
+  ])
+})
+
+test('replaces the host name only as a whole word', () => {
+  expect(normalized(['http://vm:80', '109rx5hvmdc.b.n1'])).toEqual([
+    'http://<host name>:80',
+    '<resume token>',
   ])
 })
 

@@ -72,7 +72,10 @@ function normalizeNumber(value: number, facts: RunFacts): Json {
 function normalizeText(text: string, facts: RunFacts): string {
   let result = text
   for (const [known, name] of facts.names) {
-    if (!/^\d+$/.test(known)) result = result.replaceAll(known, `<${name}>`)
+    if (/^\d+$/.test(known)) continue
+    // A short host name may occur by chance inside a random token.
+    const pattern = /^\w+$/.test(known) ? new RegExp(`\\b${known}\\b`, 'g') : known
+    result = result.replaceAll(pattern, `<${name}>`)
   }
   for (const { pattern, what } of VOLATILE_TEXTS) result = result.replaceAll(pattern, `<${what}>`)
   return result.replaceAll(/\d{5,}/g, (digits) => {

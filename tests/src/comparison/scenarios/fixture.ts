@@ -5,7 +5,7 @@
  * @module
  */
 
-import { API_BASE } from '@rollcall/protocol'
+import { API_BASE, MACHINE_SERVICE } from '@rollcall/protocol'
 import { lineOf } from '../../../../packages/server/src/testing/sound-calls.ts'
 import { isObject, valueAt, type Answer, type Json } from '../judge/answer.ts'
 import { isSuccess, type Subject } from '../recording.ts'
@@ -14,7 +14,8 @@ import type { Example } from './variants.ts'
 
 const DAY_MS = 86_400_000
 /** The group and the member in the examples. */
-const [GROUP, MEMBER] = ['fetchers', 'worker-1']
+const GROUP = 'fetchers'
+const MEMBER = 'worker-1'
 
 export class Fixture {
   readonly #node: Subject
@@ -61,6 +62,8 @@ export class Fixture {
   /** Keeps the parts of an answer that later calls need, and waits for the work that the call starts. */
   async finish(call: Example, answer: Answer): Promise<void> {
     const { name } = call
+    // The variants of a call register machines even if the call itself is then refused.
+    if (call.path?.['service'] === MACHINE_SERVICE) await this.#untilMachinesPlaced()
     if (!isSuccess(answer)) return
     if (/^PUT .*\/groups\/\{name\}$/.test(name)) await this.#untilCoordinated(call)
     if (/\/(?:acquire|campaign)$/.test(name))
@@ -105,6 +108,18 @@ export class Fixture {
       line,
       ({ body }) => typeof valueAt(body, 'coordinator') === 'string',
     )
+  }
+
+  /** A node adds a registered machine to a namespace in the background, after a second or two. */
+  async #untilMachinesPlaced(): Promise<void> {
+    const { body } = await this.#node.send({ line: `GET ${API_BASE}/services/${MACHINE_SERVICE}` })
+    for (const { id } of valueAt(body, 'instances') as readonly { id: string }[]) {
+      await this.#node.until(
+        `the machine ${id} is in a namespace`,
+        `GET ${API_BASE}/resources/machine?ns=pool`,
+        (answer) => JSON.stringify(answer.body).includes(`"hostname":"${id}"`),
+      )
+    }
   }
 
   async #grantLease(): Promise<string> {
