@@ -94,7 +94,7 @@ test('finds two programs by a rule, and takes the one that hangs out of the traf
   expect(dry.stdout).toMatch(
     new RegExp(`:${first.port} +${first.pid} .*agent.yaml:2 +store +http:/health`),
   )
-  expect(dry.stdout).toContain(`Rules that take no listener: ${config}:3\n`)
-  expect(dry.stdout).toContain('The rules of the namespaces are not included')
+  expect(dry.stdout).toContain(`Rules that match no listener: ${config}:3\n`)
+  expect(dry.stdout).toContain('The namespace rules are not included')
   expect(dry.code).toBe(0)
 })

@@ -83,9 +83,9 @@ export function dryRunLines({ survey, naming, remote, table }: DryRun): string[]
     ...table(DRY_RUN_HEADINGS, rows),
     ...leftOut(survey.scan),
     '',
-    ...(idle.length > 0 ? [`Rules that take no listener: ${idle.join(', ')}`] : []),
+    ...(idle.length > 0 ? [`Rules that match no listener: ${idle.join(', ')}`] : []),
     remote.problem
-      ? `The rules of the namespaces are not included: ${unreadReason(remote.problem)}`
+      ? `The namespace rules are not included: ${unreadReason(remote.problem)}`
       : `Namespaces of this machine: ${oneLine(remote.namespaces.join(', '))}`,
     'Nothing was registered, and no check has run.',
   ]

@@ -156,7 +156,7 @@ describe('HTTP', () => {
     expect(await reason(`http://${at}/old`)).toContain('302, and redirects are not followed')
     expect(await follow('/old')).toBeUndefined()
     expect(await follow('/loop')).toContain('redirects without end')
-    expect(await follow('/ftp')).toContain('no HTTP URL')
+    expect(await follow('/ftp')).toContain('not an HTTP URL')
   })
 
   test('verifies the certificate unless told otherwise, and sends the name', async () => {

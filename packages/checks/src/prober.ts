@@ -167,7 +167,7 @@ export class Prober {
     const follows = subject.http?.followsRedirects ?? run.followsRedirects
     if (follows !== true) return problem(`${answers}, and redirects are not followed`)
     const next = redirected(subject, location)
-    if (!next) return problem(`${answers}, with a location that is no HTTP URL`)
+    if (!next) return problem(`${answers}, with a location that is not an HTTP URL`)
     if (run.redirects === REDIRECTS_MAX) return problem(`${run.shown} redirects without end`)
     const http = subject.http && httpAfter(status, subject, next)
     return await this.#call({ ...next, http }, { ...run, redirects: run.redirects + 1 })

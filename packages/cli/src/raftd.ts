@@ -42,7 +42,7 @@ export function serverArguments(
     if (value === undefined) throw wrong(`${folder} needs a value.`)
     if (name === IGNORED) warn(`-${name} has no effect: Rollcall numbers its leases without it.`)
     else if ((values.get(name) ?? value) !== value)
-      warn(`-${name} is given more than once; only the last value counts.`)
+      warn(`-${name} is given more than once; only the last value is used.`)
     values.set(name, value)
   }
   if (folder === undefined) throw wrong('The data folder is missing.')

@@ -208,6 +208,6 @@ function warnAboutPlain(servers: readonly string[], tls: TlsOptions, log: Logger
   const plain = servers.filter((url) => new URL(url).protocol === 'http:')
   const hasTls = TLS_OPTIONS.some((field) => tls[field] !== undefined)
   if (plain.length === 0 || (plain.length === servers.length && !hasTls)) return
-  const reason = `Calls to ${plain.join(', ')} are not encrypted, and show no client certificate; use https://.`
+  const reason = `Calls to ${plain.join(', ')} are not encrypted, and present no client certificate; use https://.`
   log.warn({ reason }, 'a registry server is used without TLS')
 }

@@ -47,7 +47,7 @@ export async function readSettled<Item>(
     before = versions
     if (pass < PASSES_MAX) continue
     warn(
-      'The list kept changing while it was read, so the export does not show one moment. "rollcall backup" does.',
+      'The list kept changing while it was read, so the export is not a consistent snapshot. Use "rollcall backup" for that.',
     )
     return items
   }

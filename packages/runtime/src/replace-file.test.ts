@@ -24,11 +24,11 @@ async function setUp() {
 /** Calls `flush` in place of each `fsync`, with the file descriptor. */
 async function interceptFlushes(flush: (descriptor: number) => void) {
   await using handle = await open(tmpdir())
-  return vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockImplementation(async function (
-    this: FileHandle,
-  ) {
-    flush(this.fd)
-  })
+  return vi
+    .spyOn(Object.getPrototypeOf(handle) as FileHandle, 'sync')
+    .mockImplementation(async function (this: FileHandle) {
+      flush(this.fd)
+    })
 }
 
 const failWith = (code: string) => () => {

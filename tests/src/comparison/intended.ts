@@ -106,16 +106,34 @@ const EXPLAIN_FINDS_THE_CANCEL = because(
   [{ place: 'body.sentence', old: /no details are known/, new: /was cancelled at <ISO time> \(b/ }],
 )
 
-const EXPLAIN_NAMES_ITS_CALLERS = because(
-  'The sentence of `explain` is reworded. Programs find the callers in `askedBy`.',
+/** The old and the new wording of a part of a message. */
+type Rewording = readonly [old: string, new: string]
+
+/** Returns one entry for each rewording. It accepts a text only if nothing else has changed in it. */
+function reworded(place: RegExp, rewordings: readonly Rewording[]): Change[] {
+  const reword = (old: string): string =>
+    rewordings.reduce((text, [from, to]) => text.replace(from, to), old)
+  return rewordings.map(([from]) => ({ place, old: new RegExp(from), new: reword }))
+}
+
+const EXPLAIN_IS_REWORDED = because(
+  'The sentence of `explain` is reworded. Programs find the same facts in the other fields.',
   /explain/,
-  [
-    {
-      place: 'body.sentence',
-      old: /It is asked for by/,
-      new: (old) => old.replace('It is asked for by', 'This service is looked up by'),
-    },
-  ],
+  reworded(/^body\.sentence$/, [
+    ['It is asked for by', 'This service is looked up by'],
+    ['It lives with a connection of its client to', "It is tied to its client's connection to"],
+  ]),
+)
+
+const ERRORS_ARE_REWORDED = because(
+  'The text of an error is reworded. Its status and code are the same.',
+  ANYTHING,
+  reworded(/^body\.(?:detail|data)$/, [
+    ['has no services of Consul', 'contains no Consul services'],
+    ['is not one of the audit log', 'does not belong to the audit log'],
+    ['and with it the candidacies under it', 'together with its candidacies'],
+    ["the API of Nacos' console and administration", 'the Nacos console and administration APIs'],
+  ]),
 )
 
 const WEIGHT_IN_METADATA = because(
@@ -136,6 +154,7 @@ export const INTENDED: readonly IntendedDifference[] = [
   ...DRAIN_OUTLASTS_EUREKA,
   ...EUREKA_ENDS_ITS_OVERRIDE,
   ...EXPLAIN_FINDS_THE_CANCEL,
-  ...EXPLAIN_NAMES_ITS_CALLERS,
+  ...EXPLAIN_IS_REWORDED,
+  ...ERRORS_ARE_REWORDED,
   ...WEIGHT_IN_METADATA,
 ]

@@ -81,7 +81,7 @@ test('an ended login says what to do, and logout removes it although the issuer 
   await file.locked(() => file.replace(['http://127.0.0.1:2'], login))
   await file.locked(() => file.replace([url], ended))
   expect((await run(['services'], { env })).err).toEqual([
-    'Your login has ended. Run "rollcall login", or "rollcall logout" to go on without one.',
+    'Your login has ended. Run "rollcall login", or "rollcall logout" to continue without a login.',
   ])
 
   await file.locked(() => file.replace([url], { ...ended, refreshToken: 'r' }))

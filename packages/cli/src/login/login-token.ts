@@ -58,6 +58,6 @@ async function renew(file: LoginFile, servers: readonly string[]): Promise<Login
 }
 
 function ended(reason: string): RegistryError {
-  const message = `Your login has ended.${reason} Run "rollcall login", or "rollcall logout" to go on without one.`
+  const message = `Your login has ended.${reason} Run "rollcall login", or "rollcall logout" to continue without a login.`
   return new RegistryError('unauthenticated', message)
 }

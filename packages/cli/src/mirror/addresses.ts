@@ -120,7 +120,7 @@ export async function otherAddress(
   const ofConsul = (name: string) => setIn(variables, name)
   const parsed = itemsOf(system, urls, env).map((text) => urlOf(text, 'The URL'))
   if (system === 'consul' && parsed.length > 1) {
-    throw invalidArgument('Give the URL of one agent of Consul: copies belong to that agent.')
+    throw invalidArgument('Give the URL of a single Consul agent: copies belong to that agent.')
   }
   const file = flags.credentials ?? ofConsul('CONSUL_HTTP_TOKEN_FILE')
   const given = file === undefined ? ofConsul('CONSUL_HTTP_TOKEN') : await credentialsIn(file)
@@ -173,7 +173,7 @@ function accountOf(logins: readonly (string | undefined)[]): Account | undefined
   const at = login.indexOf(':')
   const account = { username: login.slice(0, at), password: login.slice(at + 1) }
   if (other === undefined && account.password !== '') return account
-  throw invalidArgument('Give one USER:PASSWORD for all servers of Nacos.')
+  throw invalidArgument('Give one USER:PASSWORD for all Nacos servers.')
 }
 
 /**

@@ -116,7 +116,9 @@ export class ConsulCatalog {
 
   async #itemsOf(name: string): Promise<readonly unknown[]> {
     if (NOT_IN_PATH.test(name)) {
-      throw invalidArgument('No URL can express its name. Rename it, or omit it with --except.')
+      throw invalidArgument(
+        'Its name cannot be used in a URL. Rename it, or omit it with --except.',
+      )
     }
     const answer = await this.#endpoint.get(`/v1/health/service/${segmentOf(name)}`)
     if (!Array.isArray(answer.json)) throw notUnderstood(answer)

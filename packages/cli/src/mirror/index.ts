@@ -77,7 +77,7 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
       ? clusterAddress(command, env, log)
       : await otherAddress({ system, urls: command.urls ?? '' }, flags, env)
   if (other.servers.some(({ url }) => own.servers.some((server) => server.url === url))) {
-    throw invalidArgument('The URL is that of Rollcall. Give the URL of the other registry.')
+    throw invalidArgument('The URL points to Rollcall. Give the URL of the other registry.')
   }
   const senders: Sender[] = []
   const connect = (address: Address) => {

@@ -26,7 +26,7 @@ const READS_AT_ONCE = 8
  * has its own timing.
  */
 const TIMES: ReadonlySet<string> = new Set(Object.values(NACOS_BEAT_KEYS))
-const WITHOUT_LIST = "With --group, the mirror needs only the API of Nacos' clients."
+const WITHOUT_LIST = 'With --group, the mirror needs only the Nacos client API.'
 
 type Fields = Readonly<Record<string, unknown>>
 

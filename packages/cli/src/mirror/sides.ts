@@ -78,7 +78,7 @@ async function nacosSides(options: SidesOptions): Promise<Pair[]> {
     const { env } = await readNodes(native)
     if (env !== NACOS_PUBLIC && namespaces.includes(env)) {
       throw invalidArgument(
-        `The nodes have the env "${env}", so that namespace and "${NACOS_PUBLIC}" are one in Rollcall. Mirror only one of them, or give the nodes another --env.`,
+        `The nodes have the env "${env}", so that namespace and "${NACOS_PUBLIC}" are the same in Rollcall. Mirror only one of them, or give the nodes another --env.`,
       )
     }
   }

@@ -66,7 +66,7 @@ export async function readNacosExport(
   demandNoProblems(name, problems)
   const lines = skippedLines(layout.skipped, added)
   if (keys.length === 0) {
-    throw invalidArgument([`${name} contains no configuration of Nacos.`, ...lines].join('\n'))
+    throw invalidArgument([`${name} contains no Nacos configuration.`, ...lines].join('\n'))
   }
   return {
     keys,
@@ -111,7 +111,7 @@ async function keyOf(
   { namespace, env }: ExportOptions,
 ): Promise<FileKey | string> {
   if (path.includes('\uFFFD')) return 'Its name is neither UTF-8 nor GBK. Rename it.'
-  if (isLink) return 'It is a symbolic link. Pack the file to which it leads.'
+  if (isLink) return 'It is a symbolic link. Pack the file that it points to.'
   const tooLarge = (length: number): string =>
     `It has ${length} bytes, and the limit is ${LIMITS.kvValueMaxBytes}.`
   if (sizeBytes > LIMITS.kvValueMaxBytes) return tooLarge(sizeBytes)

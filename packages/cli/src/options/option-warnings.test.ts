@@ -24,17 +24,17 @@ test('kv put warns about --env and writes the key, but is silent about ROLLCALL_
 test.each([
   [
     'instances a --version x --version y',
-    '--version is given more than once; only the last value counts.',
+    '--version is given more than once; only the last value is used.',
   ],
   [
     '--token s3cret services --token other',
-    '--token is given more than once; only the last value counts.',
+    '--token is given more than once; only the last value is used.',
   ],
   ['services --server http://a --server http://b', expect.stringMatching(/ with commas\.$/)],
   ['doctor --ignore answer --ignore disk', expect.stringMatching(/^--ignore is given more/)],
   [
     'register a --meta k=1 --meta j=1 --meta k=2',
-    '--meta sets "k" more than once; only the last value counts.',
+    '--meta sets "k" more than once; only the last value is used.',
   ],
   ['work g --label k=1 --label k=2 -- x', expect.stringMatching(/^--label sets "k"/)],
   ['ns set a --match x --no-match', '--match has no effect, since --no-match follows it.'],

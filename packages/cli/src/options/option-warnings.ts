@@ -70,12 +70,12 @@ function overrideWarning(first: Given, later: Given): string | undefined {
     const [key = ''] = text.split('=')
     const isSameKey = later.text.startsWith(`${key}=`)
     return isSameKey
-      ? `${flag} sets "${key}" more than once; only the last value counts.`
+      ? `${flag} sets "${key}" more than once; only the last value is used.`
       : undefined
   }
   if (isCollected(option, text, later.text)) return undefined
   const list = option.flags.includes(',…') ? ' Separate several values with commas.' : ''
-  return `${flag} is given more than once; only the last value counts.${list}`
+  return `${flag} is given more than once; only the last value is used.${list}`
 }
 
 /** True if the parser of the option keeps the first of two values. */

@@ -154,7 +154,7 @@ export function certificatesIn(
   )
   if (first && others.length + 1 === blocks.length) return [first, ...others]
   throw invalidArgument(
-    `${name} contains no usable certificate as PEM; check that it is the right file.`,
+    `${name} contains no usable certificate in PEM format; check that it is the right file.`,
   )
 }
 

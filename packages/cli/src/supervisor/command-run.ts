@@ -48,7 +48,7 @@ export class CommandRun implements Disposable {
   stop(delivery?: Delivery): Promise<void> {
     const { graceMs } = this.#options
     if (!this.tree.isStopping) {
-      const reason = `It has not ended within ${formatDuration(graceMs)}. --grace sets this time.`
+      const reason = `It has not exited within ${formatDuration(graceMs)}. --grace sets this time.`
       this.#killIn(graceMs, reason)
     }
     return this.tree.stop(delivery)

@@ -121,11 +121,12 @@ export function endOf(line: string): End {
 }
 
 export function truncatedBackup(): RegistryError {
-  const message = 'The backup is incomplete, its last line is missing. Take it again.'
+  const message = 'The backup is incomplete: its last line is missing. Take it again.'
   return new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
 }
 
 export function damagedBackup(): RegistryError {
-  const message = 'The backup was damaged during the download, its checksum differs. Take it again.'
+  const message =
+    'The backup was damaged during the download: its checksum does not match. Take it again.'
   return new RegistryError('invalid_backup', message, { details: { reason: 'checksum' } })
 }

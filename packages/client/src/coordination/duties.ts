@@ -83,7 +83,7 @@ export class Duties {
     const { clock, log } = this.#parts
     const { ended, graceMs } = duty
     using late = new LinkedSignal()
-    if (Number.isFinite(graceMs)) late.limit(clock, graceMs, new Error('The grace is over.'))
+    if (Number.isFinite(graceMs)) late.limit(clock, graceMs, new Error('The grace period is over.'))
     // The caller of `run` receives the error.
     await late.race(ended).catch(() => {})
     if (!late.signal.aborted || !this.#running.delete(duty)) return

@@ -227,7 +227,7 @@ export class LeaseKeeper implements Actor {
 
   async #revoke(): Promise<void> {
     using timeout = new LinkedSignal()
-    timeout.limit(this.#clock, REVOKE_MAX_MS, new Error('The revoke took too long.'))
+    timeout.limit(this.#clock, REVOKE_MAX_MS, new Error('Revoking the lease took too long.'))
     try {
       await this.#options.client.leases.revoke(this.id, { signal: timeout.signal })
     } catch (error) {

@@ -245,7 +245,7 @@ export class Service {
     const hidden = ups.find(({ addresses }) => among(addresses) !== undefined)
     if (hidden) {
       const why = `"${hidden.id}" listens at ${among(hidden.addresses)}, which only its own machine "${statedMachine(hidden)}" can reach`
-      const message = `No instance of "${name}" that is up can be reached from this machine; ${why}. Let the program listen on all addresses, and register an address of its network card.`
+      const message = `No instance of "${name}" that is up can be reached from this machine; ${why}. Let the program listen on all addresses, and register the address of a network interface.`
       return new RegistryError('service_not_found', message, { details })
     }
     const [up] = ups

@@ -157,7 +157,7 @@ export class Member {
     if (!joined) return
     const returns = isNamed || !stop.aborted
     using timeout = new LinkedSignal()
-    timeout.limit(clock, LEAVE_MAX_MS, new Error('The leave took too long.'))
+    timeout.limit(clock, LEAVE_MAX_MS, new Error('Leaving the group took too long.'))
     const { signal } = timeout
     try {
       await client.groups.leave(joined, { returns, signal }).catch(async (error: unknown) => {

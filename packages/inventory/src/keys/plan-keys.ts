@@ -148,7 +148,9 @@ async function sidesOf(request: KeyRequest, read: Read): Promise<Sides> {
   const stored = [...(await read(target)).values()]
   if (stored.length === 0) throw notFound(target)
   const notes = stored.some(isOwned)
-    ? ['Some keys have a lease or a session. A delete frees a lock before its client has stopped.']
+    ? [
+        'Some keys have a lease or a session. Deleting a locked key releases the lock before its holder has stopped.',
+      ]
     : []
   return { target, pairs: stored.map(extra), notes }
 }
@@ -230,7 +232,7 @@ function problemOf(pair: KeyPair, request: KeyRequest, sides: Sides): string | u
   const { name, isPrefix } = sides.source
   const isInside = isPrefix && !sides.target.name.startsWith(name) && key.startsWith(name)
   const fault = isInside
-    ? `${quoted(key)} is inside the source; go by way of another folder`
+    ? `${quoted(key)} is inside the source; move the keys through another folder`
     : keyFault(key)
   return fault && `${quoted(source.key)} cannot get its new name: ${fault}.`
 }

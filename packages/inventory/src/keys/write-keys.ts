@@ -179,14 +179,14 @@ function firstChanged(
 }
 
 function conflict(key: string, others = ''): RegistryError {
-  const message = `Another client has changed ${JSON.stringify(key)} ${others}meanwhile. Look at the change before you repeat this.`
+  const message = `Another client has changed ${JSON.stringify(key)} ${others}meanwhile. Review that change before you try again.`
   return new RegistryError('revision_conflict', message, { details: { key } })
 }
 
 function stopped(error: RegistryError, writes: Batch, done: number): RegistryError {
   const next = writes[done]?.key
   const where = next === undefined ? '' : `, and it stopped at ${JSON.stringify(next)}`
-  const message = `${error.message}\n${done} of ${writes.length} keys are done${where}. A repetition does the rest.`
+  const message = `${error.message}\n${done} of ${writes.length} keys are done${where}. Repeat the operation to finish the rest.`
   const details = { ...error.details, done, total: writes.length, ...present({ stoppedAt: next }) }
   return new RegistryError(error.code, message, { details, cause: error })
 }

@@ -31,7 +31,7 @@ export function parseRuleFile(path: string, text: string): readonly AgentRule[] 
     yaml.report({ offset }, problem)
   }
   // The parser misreads the text after a syntax error, which would add false problems.
-  yaml.demandNoProblems('The file of rules')
+  yaml.demandNoProblems('The rules file')
   const values = new Values(yaml)
   const { rules } = yaml.fields(yaml.root, 'the file', ['rules'])
   // An empty file is more likely an interrupted copy than the wish to have no rules.
@@ -41,7 +41,7 @@ export function parseRuleFile(path: string, text: string): readonly AgentRule[] 
     const origin = { place: yaml.placeOf(item), isRemote: false }
     return readRule(values, yaml.fields(item, 'a rule', RULE_KEYS), origin)
   })
-  yaml.demandNoProblems('The file of rules')
+  yaml.demandNoProblems('The rules file')
   return read ?? []
 }
 

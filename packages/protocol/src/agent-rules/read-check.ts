@@ -91,7 +91,7 @@ function readCommand(
   if (isRemote) {
     yaml.report(
       command,
-      'a resource cannot run a command; put this rule into the file of the agent',
+      'a resource cannot run a command; put this rule into the rules file of the agent',
     )
     return undefined
   }

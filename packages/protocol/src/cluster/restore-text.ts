@@ -46,7 +46,7 @@ export const STALE_BACKUP: string =
   'The backup is possibly stale: it was taken while the catalog had no majority, and may lack the last writes.'
 
 const EMPTY_BACKUP =
-  'The backup is empty, and replaces data. Nodes that have lost their disks write such backups; an older one may have the data.'
+  'The backup is empty, and replaces data. Nodes that have lost their disks write such backups; an older backup may have the data.'
 
 /** Returns the reasons to doubt that the backup is the right one. */
 export function restoreWarnings(

@@ -48,7 +48,7 @@ export function syntaxFaultOf(
   const found =
     offset < 0
       ? parse(format, text)
-      : { offset, reason: 'the bytes are no text in UTF-8, so save the file in that encoding' }
+      : { offset, reason: 'the bytes are not UTF-8 text, so save the file in that encoding' }
   if (!found) return undefined
   const { line, column } = 'offset' in found ? lineAndColumnAt(text, found.offset) : found
   const reason = found.reason.replace(/^[A-Z](?![A-Z])/, (first) => first.toLowerCase())

@@ -15,7 +15,7 @@ const op = Optional.Enum(['=', '<', '>'], {
 /** An empty prefix means every key. */
 const Prefix = Type.String()
 const Base64 = Field.String('The exact value, up to 1 MiB.')
-const exists = Field.Boolean('Whether the key must exist, or must not.')
+const exists = Field.Boolean('Whether the key must exist (true) or must not exist (false).')
 const empty = Type.Literal(true, {
   description: 'Always `true`. The compare succeeds if no key has the prefix.',
 })

@@ -31,7 +31,7 @@ const BITS = new Map([
   ['java.lang.Long', 64],
 ])
 const NO_PATTERN =
-  'is no regular expression of Java; write .* for any text, and \\ before a literal { ( or ['
+  'is not a Java regular expression; write .* for any text, and \\ before a literal { ( or ['
 const FRACTION = /^(?:double|float|java\.lang\.(?:Double|Float))$/
 
 /** Returns why clients would ignore a rule, or undefined if they would use it. */
@@ -165,7 +165,7 @@ function ofItems({ paramFlowItemList = [] }: SentinelRule): Fault | undefined {
   const items = paramFlowItemList as readonly { object: string; classType?: string }[]
   const at = items.findIndex(({ object, classType = '' }) => !isValueOf(classType, object))
   if (at < 0) return undefined
-  const reason = `is no value of the type ${items[at]?.classType}`
+  const reason = `is not a value of the type ${items[at]?.classType}`
   return { field: `paramFlowItemList[${at}].object`, reason }
 }
 

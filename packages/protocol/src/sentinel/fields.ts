@@ -77,7 +77,7 @@ const COMMON: SentinelFields = {
   regex: {
     type: 'boolean',
     label: 'The resource is a regular expression',
-    meaning: 'In the syntax of Java. Needs Sentinel 1.8.7.',
+    meaning: 'In Java syntax. Needs Sentinel 1.8.7.',
     default: false,
     isRare: true,
   },
@@ -157,7 +157,7 @@ const flow: SentinelFields = {
     resourceTimeoutStrategy: { type: 'int', label: 'After that time', default: 0, min: 0 },
     acquireRefuseStrategy: { type: 'int', label: 'After a refusal', default: 0, min: 0 },
     clientOfflineTime: {
-      ...positive('Tokens of a lost client end after (ms)', 2_000),
+      ...positive('Tokens of a lost client expire after (ms)', 2_000),
       type: 'long',
     },
   }),

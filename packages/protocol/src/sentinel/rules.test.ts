@@ -108,8 +108,8 @@ test.each<[Kind, unknown, string]>([
   ['param', { count: 6, rule: PARAM }, '"count" has another value inside "rule"'],
   ['param', { ...PARAM, paramFlowItemList: {} }, 'must be a list, not an object'],
   ['param', { ...PARAM, paramFlowItemList: [{ object: 'a' }] }, '[0].count" is missing'],
-  ['param', item('128', 'byte'), '"paramFlowItemList[0].object" is no value of the type byte'],
-  ['param', item('x', 'java.lang.Double'), 'is no value'],
+  ['param', item('128', 'byte'), '"paramFlowItemList[0].object" is not a value of the type byte'],
+  ['param', item('x', 'java.lang.Double'), 'is not a value'],
   ['gateway', { ...FLOW, grade: 0, intervalSec: 0 }, '"intervalSec" must'],
   ['gateway', { ...FLOW, interval: 1, intervalUnit: 4 }, '"intervalUnit" must be 0 (seconds)'],
   ['gateway', { ...FLOW, interval: 0 }, '"interval" must be a whole number of at least 1'],
@@ -117,12 +117,12 @@ test.each<[Kind, unknown, string]>([
   ['gateway', { ...FLOW, paramItem: 'ip' }, '"paramItem" must be an object'],
   ['gateway', by({ parseStrategy: 2 }), '"paramItem.fieldName" is missing'],
   ['gateway', by({ pattern: '10.', matchStrategy: 1 }), '"paramItem.matchStrategy" must'],
-  ['gateway', by({ pattern: '*', matchStrategy: 2 }), '"paramItem.pattern" is no regular'],
+  ['gateway', by({ pattern: '*', matchStrategy: 2 }), '"paramItem.pattern" is not a Java regular'],
   ['api', FLOW, 'store the list as the right kind'],
   ['api', group(), 'Rule 1 has no paths'],
   ['api', group({}), '"predicateItems[0].pattern" is missing'],
   ['api', group({ pattern: '/a', matchStrategy: 1 }), 'matches no path; end it with /**'],
-  ['api', group({ pattern: '/a/**', matchStrategy: 2 }), 'is no regular expression'],
+  ['api', group({ pattern: '/a/**', matchStrategy: 2 }), 'is not a Java regular expression'],
 ])('refuses the %s rule %j', (kind, rule, message) => {
   expect(refusalOf(kind, [rule]).message).toContain(message)
 })
@@ -139,7 +139,7 @@ test('accepts the regular expressions of Java, and refuses wildcards and templat
   ]
   for (const pattern of valid) expect(readSentinelRules('flow', ruleOf(pattern))).toHaveLength(1)
   for (const pattern of ['/a/**', '*.html', '/user/{id}', 'get(', '[a', '\\y', '(?i)+', 'a\\']) {
-    expect(refusalOf('flow', ruleOf(pattern)).message).toContain('no regular expression')
+    expect(refusalOf('flow', ruleOf(pattern)).message).toContain('not a Java regular expression')
   }
 })
 

@@ -193,7 +193,9 @@ function placesIn(cursor: string): Places {
   const entries = tryJson(Buffer.from(cursor, 'base64url').toString())
   if (Array.isArray(entries) && entries.length > 0 && entries.every(isEntry))
     return new Map(entries)
-  throw invalidArgument('The cursor is not one of the audit log; start again at the newest lines.')
+  throw invalidArgument(
+    'The cursor does not belong to the audit log; start again at the newest lines.',
+  )
 }
 
 function isEntry(entry: unknown): entry is [string, AuditPlace] {

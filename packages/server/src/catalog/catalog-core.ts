@@ -45,7 +45,7 @@ export interface ReadPoint {
 /** Lets the catalog check the memory budget of the nodes. */
 export interface CatalogMemory {
   refuses(growth: 'data'): boolean
-  /** Rejects with `engine_full` if `neededBytes` do not fit beside the present content. */
+  /** Rejects with `engine_full` if `neededBytes` do not fit in addition to the current content. */
   checkRestore(neededBytes: number): Promise<void>
 }
 

@@ -110,7 +110,7 @@ test('rejects an invalid address in a list of peers, and names it', () => {
   ]) {
     const [problem, ...more] = problemsOf({ env: { ROLLCALL_PEERS: given } })
     expect(more).toEqual([])
-    expect(problem).toMatch(/^ROLLCALL_PEERS must be a list, or a text separated by commas/)
+    expect(problem).toMatch(/^ROLLCALL_PEERS must be a list or a comma-separated string/)
     expect(problem?.endsWith(`, not ${shown}`)).toBe(true)
   }
   const many = (count: number) => Array.from({ length: count }, (_, at) => `a:${at + 1}`).join(',')

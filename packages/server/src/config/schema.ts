@@ -95,7 +95,7 @@ export const ConfigSchema = closedObject({
     description:
       'Addresses (`http`) of other nodes. The node discovers the other members through them. Listing a node of another zone links the two zones. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
     placeholder: 'HOST:PORT,…',
-    form: `a list, or a text separated by commas, of at most ${PEERS_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
+    form: `a list or a comma-separated string of at most ${PEERS_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
     changing:
       'The list only decides which nodes this node contacts when it starts. The node remembers the members that it has met until they leave or are removed.',
   }),
@@ -153,7 +153,7 @@ export const ConfigSchema = closedObject({
     description:
       'Other origins from which browsers may use this node: the address of a reverse proxy, or of a site with pages that call the API. The node rejects browser requests from all other sites. Other clients do not need this option.',
     placeholder: 'URL,…',
-    form: `a list, or a text separated by commas, of at most ${ORIGINS_MAX} origins, each ${ORIGIN_FORM}`,
+    form: `a list or a comma-separated string of at most ${ORIGINS_MAX} origins, each ${ORIGIN_FORM}`,
     changing: 'Pages of an added site have all rights of the user who opens them.',
   }),
   insecure: toggle({

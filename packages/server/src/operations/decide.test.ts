@@ -42,7 +42,7 @@ test.for<readonly [Right, readonly Right[], string]>([
   [
     'write services WEB',
     ['write services', 'read services web'],
-    'the rule for "web" also holds for this spelling, so give the service another name',
+    'the rule for "web" also applies to this spelling, so give the service another name',
   ],
 ])('the refusal of "%s" with %j gives advice that helps', ([need, rights, advice]) => {
   expect(refusalOf(callerWith(...rights), needOf(need))).toMatchObject({

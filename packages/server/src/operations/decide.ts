@@ -130,7 +130,7 @@ function refusalOf({ principal, by, rights }: Caller, need: Need): RegistryError
   // would then not help, because rules are matched by the folded name.
   const isOtherSpelling = area === 'services' && below === undefined && !name.startsWith(prefix)
   const advice = isOtherSpelling
-    ? `the rule for "${prefix}" also holds for this spelling, so give the service another name`
+    ? `the rule for "${prefix}" also applies to this spelling, so give the service another name`
     : `ask an operator for a rule with "area: ${area}" and "may: ${may}" in the access file`
   return new RegistryError('forbidden', `${refused}; ${advice}.`, { details })
 }

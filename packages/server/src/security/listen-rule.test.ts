@@ -78,7 +78,7 @@ test('refuses a member of etcd on a reachable address without a cluster secret',
     const http = { host: '127.0.0.1', port: 7070 }
     assertSafeToListen({ http, raft: '[2001:db8::1]:7071', insecure: false, ...given })
   }
-  expect(listen({})).toThrow(/member of etcd on \[2001:db8::1\]:7071.*--cluster-secret/)
+  expect(listen({})).toThrow(/etcd member on \[2001:db8::1\]:7071.*--cluster-secret/)
   expect(listen({ insecure: true })).not.toThrow()
   expect(listen({ clusterSecret: SECRET })).not.toThrow()
   expect(listen({ raft: '[::1]:7071' })).not.toThrow()

@@ -66,7 +66,7 @@ export function assertSafeToListen(choice: ListenChoice): void {
   assertWholeTls(choice)
   if (usesTls(choice)) assertLongSecret(clusterSecret)
   else if (raft !== undefined && !isLoopback(hostOfAddress(raft)) && !insecure) {
-    const message = `Refusing to run a member of etcd on ${raft}, which other machines can reach: set a secret with --cluster-secret, or allow everyone with --insecure.`
+    const message = `Refusing to run an etcd member on ${raft}, which other machines can reach: set a secret with --cluster-secret, or allow everyone with --insecure.`
     throw invalidArgument(message, details)
   }
 }

@@ -76,7 +76,7 @@ test('before all nodes have started, a write says which nodes are missing', asyn
   await startNode('node2')
   await untilFails(
     'rollcall kv put early 1',
-    /^A new catalog is founded when all nodes.* node1:7070 is not available/,
+    /^A new catalog is created when all nodes.* node1:7070 is not available/,
   )
 })
 
@@ -124,7 +124,10 @@ test('commands work while the first server of the list is down, and doctor names
 
 test('without a majority, a write fails with the reason of the remaining node, and reads work', async () => {
   await crash('node3')
-  await untilFails('rollcall kv put size large', /^This node reaches no majority.*members recover/)
+  await untilFails(
+    'rollcall kv put size large',
+    /^This node cannot reach a majority.*members recover/,
+  )
   expect(await admin('rollcall kv get color')).toBe('green')
   expect(await admin('rollcall instances infra.machine')).toContain('web1')
   const backup = await attempt('rollcall backup /var/tmp/last.ndjson')

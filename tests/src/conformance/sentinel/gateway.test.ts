@@ -158,7 +158,7 @@ test('a gateway gets a group and its limit from the dashboard, beside a machine 
   expect(await gateway.passed('/shop/orders/1')).toBe(2)
   expect(machines.find(({ id }) => id === `${shop.machine.address}:8719`)).toMatchObject({
     delivery: 'current',
-    reason: expect.stringContaining('no gateway'),
+    reason: expect.stringContaining('not a gateway'),
   })
   const words = ['adopt', app, '--machine', `${shop.machine.address}:8719`]
   expect(await site.sentinel(words)).toMatchObject({ adopted: [], skipped: { length: 5 } })

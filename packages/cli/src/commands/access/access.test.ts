@@ -181,7 +181,7 @@ ${TEAM.replace('networks: [10.1.0.0/16]', 'claims: [{ issuer: idp, groups: pay }
     out: [expect.stringContaining('matches no principal')],
   })
   const unverified = '{"issuer": "idp", "email": "a@example.org", "email_verified": false}'
-  expect((await explain(unverified)).out[0]).toContain('"email" does not count')
+  expect((await explain(unverified)).out[0]).toContain('"email" is ignored')
   expect((await explain('{issuer}')).code).toBe(2)
   writeFileSync(tokenFile, await idp.sign({ sub: 'u-1', aud: 'shop' }))
   expect(await explain(`@${tokenFile}`)).toMatchObject({
@@ -189,7 +189,7 @@ ${TEAM.replace('networks: [10.1.0.0/16]', 'claims: [{ issuer: idp, groups: pay }
     out: [expect.stringContaining('has the audience "shop"')],
   })
   writeFileSync(file, text.replace(', groups: pay', ''))
-  expect((await access('check', file)).out[0]).toContain('Everybody who gets a token')
+  expect((await access('check', file)).out[0]).toContain('Everyone who gets a token')
 
   await using registry = await openRegistry({ access: text })
   expect((await registry.run(['whoami', '--token', token])).text).toMatch(

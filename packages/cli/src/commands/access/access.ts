@@ -185,7 +185,7 @@ function hintsFor({ name, tokens, certificates, networks, claims, rights }: Prin
     ...claims.map(
       (rule) =>
         rule.claims.length === 0 &&
-        `Everybody who gets a token from the issuer "${rule.issuer}" is "${name}"; add a claim, such as "groups" or "sub".`,
+        `Everyone who gets a token from the issuer "${rule.issuer}" is "${name}"; add a claim, such as "groups" or "sub".`,
     ),
   ].filter((hint) => hint !== false)
 }

@@ -175,7 +175,7 @@ function addRecover(list: Command, context: CommandContext): void {
     await using call = await openCall(flags, context)
     await call.client.recoverCatalog()
     await untilWritable(call.client)
-    const done = 'The catalog accepts writes again. Other nodes join it when they run.'
+    const done = 'The catalog accepts writes again. Other nodes join it when they start.'
     call.print({ recovering: true }, done)
   })
 }
@@ -187,7 +187,7 @@ async function untilWritable(client: Pick<RollcallClient, 'cluster'>): Promise<v
     if (state === 'ok' && (member?.state ?? 'running') === 'running') return
     if (systemClock.monotonicMs() > untilMs) {
       const reason = member?.reason ?? 'See the log of the node.'
-      throw new RegistryError('unavailable', `The recovery has not ended yet. ${reason}`)
+      throw new RegistryError('unavailable', `The recovery has not finished yet. ${reason}`)
     }
     await pause(systemClock, ASK_EVERY_MS)
   }

@@ -52,7 +52,7 @@ export function addPut(group: Command, context: CommandContext): void {
     .argument('<name>')
   withClientOptions(withSettings(command)).action(async (name: string, flags: Flags) => {
     const { source, ...others } = givenIn(flags, context)
-    if (!source) throw invalidArgument('Say what the shards are, for example with --count 6.')
+    if (!source) throw invalidArgument('Specify the shards, for example with --count 6.')
     const settings = { source, ...others, ...present({ elastic: elasticOf(flags) }) }
     await using call = await openCall(flags, context)
     const { groups } = call.client
@@ -86,7 +86,7 @@ export function addSet(group: Command, context: CommandContext): void {
     }
     const removes = flags.affinity === false || flags.elastic === false
     if (Object.keys(given).length === 0 && !removes && !hasElastic(flags)) {
-      throw invalidArgument('Say what to change, for example with --count 6 or --grace 30s.')
+      throw invalidArgument('Specify what to change, for example with --count 6 or --grace 30s.')
     }
     await using call = await openCall(flags, context)
     const { groups } = call.client

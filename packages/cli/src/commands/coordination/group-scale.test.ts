@@ -73,7 +73,7 @@ inLongRun(test.concurrent)(
     await until('it has tried twice', () => run.err[1])
     run.signal('SIGTERM')
     expect(await run.code).toBe(143)
-    expect(run.err[1]).toContain('retrying: The command has not ended within 200 ms.')
+    expect(run.err[1]).toContain('retrying: The command has not exited within 200 ms.')
   },
 )
 

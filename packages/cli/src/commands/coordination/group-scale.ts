@@ -161,7 +161,7 @@ class Scaler {
   async #apply(desired: number, { signal, lost, marginMs, token }: OwnLead) {
     const { command, flags, supervisor } = this.#job
     const { runTimeout = RUN_TIMEOUT_MS } = flags
-    const late = `The command has not ended within ${formatDuration(runTimeout)}. --run-timeout sets this time.`
+    const late = `The command has not exited within ${formatDuration(runTimeout)}. --run-timeout sets this time.`
     using limited = new LinkedSignal(signal)
     limited.limit(systemClock, runTimeout, new Error(late))
     const { code, startError, isMissing } = await supervisor.run(

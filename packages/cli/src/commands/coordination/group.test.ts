@@ -74,7 +74,7 @@ test('deletes the checkpoint of a shard', async () => {
 test('needs exactly one source of shards', async () => {
   await using s = await openRegistry()
   for (const [options, message] of [
-    [[], 'Say what the shards are'],
+    [[], 'Specify the shards'],
     [['--count', '3', '--service', 'web'], 'Use only one of'],
   ] as const) {
     const { code, err } = await s.run(['group', 'put', 'g', ...options])

@@ -45,7 +45,7 @@ export function addLock(program: Command, context: CommandContext): void {
       ),
     )
     .addHelpText('after', HELP)
-  const ttl = 'how long the lock stays taken if this machine fails'
+  const ttl = 'how long the lock stays held if this machine fails'
   setHeldAction(withHeldOptions(command, ttl), context, runWithLock)
 }
 
@@ -103,7 +103,7 @@ export function addLocks(program: Command, context: CommandContext): void {
 function withoutKeys(error: unknown, { warn }: CommandContext): HeldKey[] {
   if (hasCode(error, 'forbidden') || hasCode(error, 'unauthenticated')) return []
   if (!hasCode(error, 'route_not_found')) throw error
-  warn("This node runs a release before 0.4.0, and omits the locks of Consul's clients.")
+  warn('This node runs a release before 0.4.0, and omits the locks of Consul clients.')
   return []
 }
 

@@ -17,8 +17,9 @@ export interface KeyWrite {
 }
 
 const WARNINGS_MAX = 10
-const PUT = 'It keeps its lock, but its client may rely on the value.'
-const DELETE = 'A delete frees the lock at once, possibly before its client has stopped.'
+const PUT = 'The key stays locked, but the lock holder may rely on its value.'
+const DELETE =
+  'Deleting the key releases the lock immediately, possibly before the lock holder has stopped.'
 
 /** `session 6f1c… "patroni" on db-1` */
 export function sessionText({ id, name, node }: KeySession): string {

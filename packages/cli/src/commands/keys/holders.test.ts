@@ -65,11 +65,11 @@ const importOf = (key: string): object => [
 ]
 
 test.each<[string, string, ((key: string) => object)?]>([
-  ['kv put KEY x', 'keeps its lock'],
-  ['kv delete KEY', 'frees the lock'],
-  ['kv import', 'keeps its lock', importOf],
-  ['txn', 'keeps its lock', (key) => ({ then: [ELSE, { put: { key, value: 'x' } }] })],
-  ['txn', 'frees the lock', (key) => ({ then: [{ delete: { key } }] })],
+  ['kv put KEY x', 'stays locked'],
+  ['kv delete KEY', 'releases the lock'],
+  ['kv import', 'stays locked', importOf],
+  ['txn', 'stays locked', (key) => ({ then: [ELSE, { put: { key, value: 'x' } }] })],
+  ['txn', 'releases the lock', (key) => ({ then: [{ delete: { key } }] })],
 ])('%s warns only of a held key: %s', async (line, warning, inputOf) => {
   await using r = await setUp()
   const write = (key: string) =>

@@ -106,7 +106,7 @@ export function addSession(program: Command, context: CommandContext): void {
 function addListing(command: Command, listing: Listing, context: CommandContext): void {
   const { kind, headings, rowOf } = listing
   command
-    .option('--name <PREFIX>', 'only those whose name starts with PREFIX')
+    .option('--name <PREFIX>', 'only leases and sessions whose name starts with PREFIX')
     .option('--owner <NAME>', 'only those owned by this principal, or by this subject of an issuer')
     .option('--count', 'print only the number that each owner has')
   setRead(command, context, async ({ client, flags, freshness, print }: Read<ListFlags>) => {

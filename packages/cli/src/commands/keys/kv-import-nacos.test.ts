@@ -149,8 +149,8 @@ test.each<[ZipEntry[] | Buffer, RegExp]>([
   [[ORDERS, ORDERS], /is repeated/],
   [named('dev/.meta.yml', 'dev/G/a', 'test/.metadata.yml'), /several exports/],
   [named('x/README', 'x/G/a'), /whether "x\/" is a group/],
-  [named('orders.yaml'), /no configuration of Nacos.\nSkipped "orders.yaml"/],
-  [[], /no configuration/],
+  [named('orders.yaml'), /no Nacos configuration.\nSkipped "orders.yaml"/],
+  [[], /no Nacos configuration/],
   [[ORDERS, { name: '.metadata.yml', content: 'metadata:\n- group: G' }], /:2: "dataId" must/],
   [[ORDERS, { name: '.metadata.yml' }], /"metadata" is missing/],
 ])('refuses the archive %#', async (entries, sentence) => {

@@ -95,10 +95,10 @@ async function readArchive(
   client: Call['client'],
 ): Promise<NacosExport> {
   if (prefix !== undefined) {
-    throw invalidArgument("Nacos' clients would not find keys below --prefix. Use --namespace.")
+    throw invalidArgument('Nacos clients would not find keys below --prefix. Use --namespace.')
   }
   if (stripPrefix !== undefined) {
-    throw invalidArgument('An export of Nacos has no prefix to strip. Use --namespace.')
+    throw invalidArgument('A Nacos export has no prefix to strip. Use --namespace.')
   }
   const { env = '' } = namespace === '' ? {} : await client.whoami()
   const { readNacosExport } = await import('../../nacos-export/index.ts')

@@ -179,7 +179,9 @@ function open(
 
 function outlookOf({ code, details }: RegistryError): string {
   if (code !== 'superseded') return ' The program keeps running, and the registration is retried.'
-  return details['cancelled'] === true ? '' : ' This one takes over when the newer one has ended.'
+  return details['cancelled'] === true
+    ? ''
+    : ' This process takes over when the newer process has exited.'
 }
 
 function sentence({ service, id, env, zone, home, ttlMs }: Instance): string {

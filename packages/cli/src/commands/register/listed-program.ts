@@ -76,7 +76,7 @@ async function untilPortIsOurs(program: ListedProgram, signal: AbortSignal): Pro
   if (!occupied) return
   const { port, address } = occupied
   warn(
-    `Port ${port.number} is already in use. ${service} is registered when the other process has left, or if the command still runs in ${PORT_WAIT_MS / 1_000} s.`,
+    `Port ${port.number} is already in use. ${service} is registered when the other process has released the port, or if the command is still running after ${PORT_WAIT_MS / 1_000} s.`,
   )
   const untilMs = clock.monotonicMs() + PORT_WAIT_MS
   let hadPredecessor = false

@@ -166,7 +166,7 @@ function checksOfNodes(
   if (ttl !== undefined) throw invalidArgument('A persistent instance has no ttl. Omit --ttl.')
   return checks.map((check) => {
     if (check.target !== undefined) return check
-    throw invalidArgument('Nodes run no commands. Omit --persistent, or use a rule of the agent.')
+    throw invalidArgument('Nodes run no commands. Omit --persistent, or use an agent rule.')
   })
 }
 

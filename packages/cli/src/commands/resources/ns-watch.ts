@@ -1,5 +1,5 @@
 /**
- * `rollcall ns watch`: prints a namespace and all below it, then each change, until interrupted.
+ * `rollcall ns watch`: prints a namespace and all its descendants, then each change, until interrupted.
  *
  * @module
  */
@@ -20,7 +20,7 @@ interface Flags {
 export function addNsWatch(ns: Command, context: CommandContext): void {
   const command = ns
     .command('watch')
-    .description('print a namespace and all below it, then each change, until interrupted')
+    .description('print a namespace and all its descendants, then each change, until interrupted')
     .argument('[path]', 'such as shop/db; default: the root', '/')
     .addOption(numberOption('--from <REVISION>', 'only changes after this revision'))
   setAction(command, context, async ({ client, flags, print }: Call<Flags>, path: string) => {

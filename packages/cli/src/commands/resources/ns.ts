@@ -44,7 +44,7 @@ type Listed = Omit<NamespaceTree, 'children'>
 
 const LISTINGS = {
   list: 'list the namespaces below a namespace, by their paths',
-  tree: 'print a namespace and all below it as a tree',
+  tree: 'print a namespace and its descendants as a tree',
 } as const
 
 const KINDS = { leaf: 'leaf', branch: 'inner', inner: 'inner' } as const
@@ -166,7 +166,7 @@ function addSet(ns: Command, context: CommandContext): void {
 function addMove(ns: Command, context: CommandContext): void {
   const command = ns
     .command('move')
-    .description('rename a namespace or move it to another parent, with all below it')
+    .description('rename a namespace or move it to another parent, with its descendants')
     .argument('<path>', 'the current path')
     .argument('<newPath>', 'the new path, including the name')
   withClientOptions(command).action(async (path: string, newPath: string, flags: ClientFlags) => {

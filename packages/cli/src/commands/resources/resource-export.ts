@@ -35,9 +35,9 @@ export function addResourceExport(resource: Command, context: CommandContext): v
   )
   const command = resource
     .command('export')
-    .description('write the resources of a type as CSV, JSON, YAML or an inventory for Ansible')
+    .description('write the resources of a type as CSV, JSON, YAML or an Ansible inventory')
     .argument('<type>', 'such as machine')
-    .option('--ns <PATH>', 'only this namespace and all below it', '/')
+    .option('--ns <PATH>', 'only this namespace and its descendants', '/')
     .addOption(format.choices(FORMATS))
     .option(
       '--file <FILE>',

@@ -65,7 +65,7 @@ export function addResource(program: Command, context: CommandContext): void {
 function addList(resource: Command, context: CommandContext): void {
   const command = resource
     .command('list')
-    .description('list the resources of a type in a namespace and all below it')
+    .description('list the resources of a type in a namespace and its descendants')
     .argument('<type>', 'such as machine')
     .option('--ns <PATH>', 'the path of a namespace; default: the root', '/')
     .option(

@@ -141,7 +141,7 @@ function nextSteps(
   const certify = `Ask your CA for a certificate for ${names.join(', ')}, and save it as ${file(NODE_CERT)} and ${file(NODE_KEY)}.`
   const start = isTrial
     ? [
-        'Start each node in a terminal of its own:',
+        'Start each node in a separate terminal:',
         ...nodes.map((_, at) => `rollcall server --config ${file(`node${at + 1}.yaml`)}`),
       ]
     : [

@@ -4,7 +4,7 @@ import { openRegistry } from '../../testing/registry.ts'
 import { run } from '../../testing/run.ts'
 
 test.each([
-  ['', 'Say where to keep the metrics'],
+  ['', 'Specify where to store the metrics'],
   ['--store d --remote-write http://h', 'Omit --store, --keep and --max-size'],
   ['--remote-write http://h --keep 2d', 'Omit --store, --keep and --max-size'],
   ['--remote-write http://h --max-size 1GiB', 'Omit --store, --keep and --max-size'],

@@ -115,7 +115,7 @@ function storeOf(flags: Flags): FetchSettings['store'] {
   }
   if (store === undefined || store === '') {
     throw invalidArgument(
-      'Say where to keep the metrics: --store DIR for files, or --remote-write URL for Prometheus.',
+      'Specify where to store the metrics: --store DIR for files, or --remote-write URL for Prometheus.',
     )
   }
   if ((remoteHeaders ?? remoteCa) !== undefined) {

@@ -42,7 +42,7 @@ test('shows stored calls by resource and by step, with the changes of rules', as
   ])
   expect(JSON.parse((await metrics('7d --search CA --json')).text)).toMatchObject({ total: 1 })
   expect((await metrics('32d')).err).toEqual([
-    '--since: The time of a history must be from 1m to 31d.',
+    '--since: The time range of a history must be from 1m to 31d.',
   ])
 })
 
@@ -75,7 +75,7 @@ test('asks until the sums are whole, and reports lost seconds', async () => {
   const { code, text, err } = await run([...METRICS, '1h', '--server', node.url])
   expect([code, answers]).toEqual([0, []])
   expect(text).toContain('flow rules of a, b, c, d, e and 1 more, revision 3 by ann')
-  expect(err.join('\n')).toMatch(/Slow\. Waiting.*\n.*\n.*lack 36 seconds/)
+  expect(err.join('\n')).toMatch(/Slow\. Waiting.*\n.*\n.*omit 36 seconds/)
 })
 
 test.each([

@@ -116,7 +116,7 @@ async function showHistory(call: Call<Flags>, app: string): Promise<void> {
   }
   if (answer.lostSeconds > 0) {
     const lost = countText(answer.lostSeconds, 'second')
-    warn(`The sums lack ${lost} of machines; the log of the fetchers has the reasons.`)
+    warn(`The sums omit ${lost} of machine data; the fetchers' log has the reasons.`)
   }
 }
 

@@ -193,8 +193,8 @@ describe('into Kubernetes', () => {
 })
 
 test.each([
-  [['http://127.0.0.1:2'], /^Give each cluster a --name/],
-  [['http://127.0.0.1:2', '--name', 'east-'], /^Give each cluster a --name/],
+  [['http://127.0.0.1:2'], /^Give each cluster its own --name/],
+  [['http://127.0.0.1:2', '--name', 'east-'], /^Give each cluster its own --name/],
   [['--name', 'east'], /^Outside of a pod, give the URL/],
   [['--name', 'east', '--namespace', 'a/b'], /^A namespace of Kubernetes has/],
   [['--name', 'east', '--export', 'a'], /give both --export and --into/],

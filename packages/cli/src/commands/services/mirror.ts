@@ -121,7 +121,7 @@ function checkKubernetes({ name = '', namespace = [], into, only, remove, ...fla
   // The name becomes the value of a label, which needs a letter or digit at both ends.
   if (!/^[a-z\d](?:.*[a-z\d])?$/i.test(name)) {
     throw invalidArgument(
-      'Give each cluster a --name of its own, with a letter or digit at both ends. Mirrors with one name share their copies.',
+      'Give each cluster its own --name, with a letter or digit at both ends. Mirrors with the same name share their copies.',
     )
   }
   if (![...namespace, into ?? 'default'].every((one) => NAMESPACE.test(one))) {

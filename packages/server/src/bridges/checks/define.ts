@@ -124,7 +124,8 @@ function checkFields(body: PersistentBody): void {
     throw limitExceeded('characters of other fields and checks', UNCOUNTED_MAX_LENGTH, size)
   }
   if (checks.length === 0 && removeAfterDownMs !== undefined) {
-    const message = 'Only checks can find an instance down. Add one, or omit "removeAfterDownMs".'
+    const message =
+      'Only a check can mark an instance as down. Add one, or omit "removeAfterDownMs".'
     throw invalidArgument(message, { field: 'removeAfterDownMs' })
   }
   if (checks.length > 0 && (status === 'down' || status === 'out_of_service')) {

@@ -105,7 +105,7 @@ describe('a registration', () => {
 
   test.for([
     [{ ...CHECKED, persistent: false }, 'invalid_argument', 'Set "persistent"'],
-    [{ ...DB, removeAfterDownMs: 5_000 }, 'invalid_argument', 'Only checks'],
+    [{ ...DB, removeAfterDownMs: 5_000 }, 'invalid_argument', 'Only a check'],
     [{ ...CHECKED, status: 'down' }, 'invalid_argument', 'drain'],
     [{ ...DB, checks: [{ target: 'ping' }] }, 'invalid_argument', 'is not known'],
     [{ ...DB, checks: Array.from({ length: 9 }, () => TCP) }, 'limit_exceeded', 'checks'],

@@ -277,6 +277,6 @@ export class PersistentInstances implements Actor {
 
 function catalogNotShared(): RegistryError {
   const message =
-    'Each node of this cluster has its own catalog, so a persistent instance would end with one node. Start the nodes with --raft and --join to share one catalog.'
+    'Each node of this cluster has its own catalog, so a persistent instance would be lost with a single node. Start the nodes with --raft and --join to share one catalog.'
   return new RegistryError('catalog_not_shared', message)
 }

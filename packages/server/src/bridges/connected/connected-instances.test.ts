@@ -33,7 +33,7 @@ test('an instance lives without heartbeats, and ends when its connection closes'
   it.run(3 * HOUR_MS)
   expect(it.lists).toEqual([['a']])
   expect(it.explain()).toContain(
-    'It lives with a connection of its client to node "n1", and is cancelled when that connection closes.',
+    `It is tied to its client's connection to node "n1", and is cancelled when that connection closes.`,
   )
   connection.close()
   expect(it.ids()).toEqual([])

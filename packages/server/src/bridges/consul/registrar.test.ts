@@ -125,7 +125,7 @@ test('a node that has an instance before its definition refuses a change, and ta
   })
   expect(await t.a.put('agent/check/deregister/c')).toEqual({
     status: 500,
-    text: 'This node lacks the definition; retry.',
+    text: 'This node lacks the registration; retry.',
   })
   expect((await t.a.put('agent/check/pass/c')).status).toBe(500)
 })

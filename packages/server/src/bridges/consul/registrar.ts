@@ -204,7 +204,7 @@ export class Registrar {
   ): Promise<void> {
     const { added = [], removed, tags, edit, from, isDryRun = false } = change
     const body = this.#persistent.bodyOf(key)
-    if (!body) throw new RegistryError('not_ready', 'This node lacks the definition; retry.')
+    if (!body) throw new RegistryError('not_ready', 'This node lacks the registration; retry.')
     const before = checksIn(body, old).filter(({ kept }) => kept.id !== removed)
     const registration = edit?.(old) ?? old
     const checks = merged(before, added)

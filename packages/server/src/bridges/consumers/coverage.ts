@@ -17,9 +17,9 @@ export const CAVEATS = {
   proxy:
     'A proxy that is not in "trustedProxies" hides its clients, and a client that keeps an address without asking again is not seen.',
   readAll:
-    "Callers that fetch all services at once, as Eureka's clients do, do not show which ones they use.",
+    'Callers that fetch all services at once, as Eureka clients do, do not show which ones they use.',
   plainReads: 'Clients that read the key without a watch are not listed.',
-  zones: 'Callers of the nodes of other zones are not listed; ask those nodes too.',
+  zones: 'Callers that use nodes in other zones are not listed; ask those nodes too.',
 } as const
 
 /** `general` has the caveats that do not depend on the nodes. */

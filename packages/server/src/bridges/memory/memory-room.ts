@@ -159,7 +159,7 @@ export class MemoryRoom implements Actor {
       neededBytes <= freeBytes + keyBytes + resourceBytes
         ? 'delete keys or resources first, or give the nodes more memory'
         : 'give the nodes more memory'
-    const message = `The node ${node} has ${mebibytes(freeBytes)} of memory for a restore, and the backup needs more beside the present content; ${advice}.`
+    const message = `The node ${node} has ${mebibytes(freeBytes)} of memory for a restore, and the backup needs more in addition to the current content; ${advice}.`
     const details = { reason: 'memory', node, limitBytes, neededBytes, freeBytes }
     throw new RegistryError('engine_full', message, { details })
   }

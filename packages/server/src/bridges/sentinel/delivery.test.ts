@@ -262,7 +262,7 @@ test('only gateways get their kinds, and only a gateway fails without the adapte
   expect(Object.fromEntries(gateway.rules)).toEqual({ api, gateway: limit(5) })
   expect(await Promise.all([gateway, plain, broken].map((one) => t.stateOf(one)))).toEqual([
     'current',
-    expect.stringContaining('current: it is no gateway'),
+    expect.stringContaining('current: it is not a gateway'),
     expect.stringMatching(/^failed: .* add Sentinel's adapter/),
   ])
   expect([sets(gateway).length, sets(plain).length]).toEqual([2, 2])

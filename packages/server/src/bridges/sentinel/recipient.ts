@@ -71,7 +71,7 @@ export const SENDING: DeliveryState = { delivery: 'pending', reason: 'the rules 
 const CURRENT: DeliveryState = { delivery: 'current' }
 const NO_GATEWAY: DeliveryState = {
   delivery: 'current',
-  reason: 'it is no gateway, so gateway and api rules do not apply',
+  reason: 'it is not a gateway, so gateway and api rules do not apply',
 }
 const UNCERTAIN: DeliveryState = {
   delivery: 'pending',

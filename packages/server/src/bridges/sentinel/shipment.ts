@@ -32,7 +32,7 @@ export type Comparison =
 
 export const NO_RULES: CallFailure = {
   outcome: 'rejected',
-  reason: 'the answer is no list of rules',
+  reason: 'the answer is not a list of rules',
 }
 
 const SAME: Comparison = { outcome: 'same' }
@@ -117,7 +117,7 @@ export function failureText(kind: SentinelRuleKind, failure: CallFailure): strin
 
 function lackOf(kind: SentinelRuleKind): string {
   if (isGatewayKind(kind)) {
-    return "it has no rules of gateways; add Sentinel's adapter for its gateway to the application"
+    return "it does not support gateway rules; add Sentinel's adapter for its gateway to the application"
   }
   return kind === 'param'
     ? 'it has no parameter rules; add sentinel-parameter-flow-control to the application'

@@ -87,7 +87,7 @@ export class Holds {
       const revision = await commitOrLose(this.#core, { compares, then })
       if (revision instanceof Lost) return revision
       if (!(await this.#core.waitForView(revision))) {
-        throw unavailable('This node does not receive changes at present; ask another node.')
+        throw unavailable('This node is not receiving changes at the moment; ask another node.')
       }
       return {
         type,

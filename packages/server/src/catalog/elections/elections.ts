@@ -217,6 +217,6 @@ function alreadyCandidate(candidate: string): RegistryError {
 }
 
 function leaseLost(lease: number): RegistryError {
-  const message = `Lease ${lease} has ended, and with it the candidacies under it; start again with a new lease.`
+  const message = `Lease ${lease} has ended, together with its candidacies; start again with a new lease.`
   return new RegistryError('lease_lost', message, { details: { lease } })
 }

@@ -31,7 +31,7 @@ export class RestoreCheck {
 
   constructor(source: Restorable) {
     if (!Number.isSafeInteger(source.revision) || source.revision < 0) {
-      throw invalidArgument('The revision of the source must be an integer from 0.')
+      throw invalidArgument('The revision of the source must be a non-negative integer.')
     }
     for (const { id } of source.leases) checkLeaseId(id)
     this.#source = source

@@ -211,7 +211,7 @@ export class IdempotentWrites {
     if (record.request !== request) throw idempotencyConflict(key)
     if (record.answer === undefined) {
       if (recover) return { answer: await recover(createRevision, record.foreseen) }
-      const message = `The request was done at revision ${createRevision}; its answer was not stored. Read the data instead.`
+      const message = `The request was applied at revision ${createRevision}; its answer was not stored. Read the data instead.`
       const details = { revision: createRevision }
       throw new RegistryError('outcome_unknown', message, { details })
     }

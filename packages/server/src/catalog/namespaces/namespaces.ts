@@ -68,8 +68,7 @@ export class Namespaces {
    * 10,000 namespaces.
    */
   tree(path: string, depth: number, among?: AmongPaths): NamespaceTree {
-    if (!(depth >= 0))
-      throw invalidArgument('The depth must be a number from 0.', { field: 'depth' })
+    if (!(depth >= 0)) throw invalidArgument('The depth must be 0 or greater.', { field: 'depth' })
     return this.#reads.tree(this.#reads.get(path), depth, among)
   }
 

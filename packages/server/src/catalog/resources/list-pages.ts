@@ -91,6 +91,6 @@ function parseCursor(text: string | undefined): Cursor | undefined {
 
 function notOfThisList() {
   const message =
-    'The cursor is not valid for this list; start without a cursor, or use that of the last page.'
+    'The cursor is not valid for this list; start without a cursor, or use the cursor of the previous page.'
   return invalidArgument(message, { field: 'after' })
 }

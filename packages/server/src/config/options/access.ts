@@ -23,7 +23,7 @@ export const ACCESS_FIELDS = {
     description:
       'Proxies whose `X-Forwarded-For` header is trusted to give the address of the client. The node uses that address to match the networks in the `access` file, in the audit log, and to tell Consul clients apart.',
     placeholder: 'NETWORK,…',
-    form: `a list, or a text separated by commas, of at most ${PROXIES_MAX} IP addresses or networks such as 10.1.0.0/16`,
+    form: `a list or a comma-separated string of at most ${PROXIES_MAX} IP addresses or networks such as 10.1.0.0/16`,
     changing: 'Every process at an added address can claim the rights of any network.',
   }),
   callNetworks: list({
@@ -31,7 +31,7 @@ export const ACCESS_FIELDS = {
     description:
       'Networks that the node may connect to when it checks persistent instances or calls Sentinel machines, in addition to the address from which their registration or heartbeat came. Use the same list on all nodes.',
     placeholder: 'NETWORK,…',
-    form: `a list, or a text separated by commas, of at most ${NETWORKS_MAX} IP addresses or networks such as 10.1.0.0/16`,
+    form: `a list or a comma-separated string of at most ${NETWORKS_MAX} IP addresses or networks such as 10.1.0.0/16`,
     changing:
       'Whoever may register an instance can make the node connect to every port in an added network. Checks in a removed network fail.',
   }),

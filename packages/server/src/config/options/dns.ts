@@ -42,7 +42,7 @@ export const DNS_FIELDS = {
     maxItems: DOMAINS_MAX,
     description: 'Domains under which the node answers DNS queries, such as `rollcall,consul`.',
     placeholder: 'DOMAIN,…',
-    form: `a list, or a text separated by commas, of 1 to ${DOMAINS_MAX} domains, each at most 128 of a-z 0-9 - .`,
+    form: `a list or a comma-separated string of 1 to ${DOMAINS_MAX} domains, each at most 128 of a-z 0-9 - .`,
     defaultText: 'rollcall',
     changing: 'Queries for a removed domain are refused.',
   }),
@@ -72,7 +72,7 @@ export const DNS_FIELDS = {
     description:
       'DNS servers that the node asks for the addresses of instances that have a host name. With `none`, it asks no server, and returns the host name as a CNAME.',
     placeholder: 'IP[:PORT],…',
-    form: `none, or a list or a text separated by commas of at most ${RESOLVERS_MAX} IP addresses with an optional port, such as 10.0.0.2 or [fd00::2]:5353`,
+    form: `none, or a list or a comma-separated string of at most ${RESOLVERS_MAX} IP addresses with an optional port, such as 10.0.0.2 or [fd00::2]:5353`,
     defaultText: 'the name servers of the machine',
     changing: 'Clients get the addresses that the new servers know.',
   }),

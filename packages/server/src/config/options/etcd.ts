@@ -18,7 +18,7 @@ export const ETCD_FIELDS = {
     description:
       'Endpoints of the etcd cluster that stores the catalog. Replaces `engine`; several nodes can share one etcd. The node uses one endpoint at a time, and switches to the next when that endpoint fails. If etcd has authentication enabled, set `etcdUser`.',
     placeholder: 'URL,…',
-    form: `a list, or a text separated by commas, of at most ${ENDPOINTS_MAX} addresses, each ${ETCD_URL_FORM}`,
+    form: `a list or a comma-separated string of at most ${ENDPOINTS_MAX} addresses, each ${ETCD_URL_FORM}`,
     changing: 'The node uses the catalog that this etcd contains. The old catalog is not copied.',
   }),
   etcdPrefix: text({

@@ -24,7 +24,7 @@ export const MEMBER_FIELDS = {
     description:
       'Addresses (`http`) of the nodes of the cluster. The node shares their instances and their catalog, and remembers the other nodes for its next start. If the list includes the node itself, the listed nodes create a new catalog once all of them have reported that they have none. A node without `raft` reaches the catalog through the other nodes.',
     placeholder: 'HOST:PORT,…',
-    form: `a list, or a text separated by commas, of at most ${JOIN_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
+    form: `a list or a comma-separated string of at most ${JOIN_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
     changing:
       'The list matters only until the node has joined, and when all nodes have new addresses.',
   }),

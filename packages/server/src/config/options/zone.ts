@@ -22,7 +22,7 @@ export const ZONE_FIELDS = {
     description:
       'The services that this node copies from other zones: `west=orders,west=pay-*` copies only the matching services from zone `west`, and `lab=` copies nothing from zone `lab`. The zone `*` stands for all zones that the list does not name. Use the same list on all nodes of a zone.',
     placeholder: 'ZONE=SERVICE,…',
-    form: `a list, or a text separated by commas, of at most ${RULES_MAX} rules, each ZONE=SERVICE, ZONE=PREFIX* or ZONE=`,
+    form: `a list or a comma-separated string of at most ${RULES_MAX} rules, each ZONE=SERVICE, ZONE=PREFIX* or ZONE=`,
     defaultText: 'all services of all zones',
     changing:
       'Clients of this zone no longer find the instances of an omitted service in the other zone.',
@@ -32,7 +32,7 @@ export const ZONE_FIELDS = {
     description: 'Time for which the instances of an unreachable zone stay listed.',
     placeholder: 'MS',
     unit: 'milliseconds',
-    raising: 'Instances that have ended stay listed for longer.',
+    raising: 'Instances that have stopped stay listed for longer.',
     lowering: 'Clients lose instances that they may still reach.',
   }),
 }

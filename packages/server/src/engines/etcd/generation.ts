@@ -38,7 +38,7 @@ export function decodeGeneration({ value, mod_revision }: EtcdKeyValue): Generat
   }
   throw new RegistryError(
     'unavailable',
-    'Another version of Rollcall wrote the content of etcd; use that version.',
+    'Another version of Rollcall wrote the data in etcd; use that version.',
   )
 }
 

@@ -259,7 +259,7 @@ export class LocalState {
         }
       }
       throw unavailable(
-        'Other nodes change the state of the catalog in etcd all the time; try again.',
+        'Other nodes keep changing the state of the catalog in etcd; try again.',
         'contended',
       )
     } catch (error) {

@@ -181,7 +181,7 @@ class Restore {
     }
     if (there.sum() === this.#digest.sum()) return
     throw unavailable(
-      'etcd returned other content than was written, so the restore was cancelled; nothing was changed. Check the disks of etcd.',
+      'etcd returned different data from what was written, so the restore was cancelled; nothing was changed. Check the disks of etcd.',
       'damaged',
     )
   }

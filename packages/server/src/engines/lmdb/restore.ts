@@ -145,6 +145,6 @@ function noSpace(
   folder: string,
   { neededBytes, freeBytes }: { readonly neededBytes: number; readonly freeBytes: number },
 ): RegistryError {
-  const message = `The new content needs ${neededBytes} bytes beside the current content, but the disk of "${folder}" has ${freeBytes}; free some space.`
+  const message = `The new content needs ${neededBytes} bytes in addition to the current content, but the disk of "${folder}" has ${freeBytes}; free some space.`
   return new RegistryError('engine_full', message, { details: { neededBytes, freeBytes } })
 }

@@ -60,6 +60,6 @@ test('has the alias after the next registration with the right for it', async ()
 test('advises another name if only the spelling keeps a service from a rule', async () => {
   await using t = await setUpApp({ access: accessText({ shop: [rule(''), rule('hr-', 'none')] }) })
   const refusalOf = async (app: string) => (await register(t, { app }, headers)).text
-  expect(await refusalOf('HR_LEAVE')).toContain('the rule for "hr-" also holds for this spelling')
+  expect(await refusalOf('HR_LEAVE')).toContain('the rule for "hr-" also applies to this spelling')
   expect(await refusalOf('HR-LEAVE')).toContain('ask an operator for a rule')
 })

@@ -9,7 +9,7 @@ import { refusal } from '../../http/problem.ts'
 
 const SENTENCES = {
   console:
-    "Rollcall does not have the API of Nacos' console and administration. Use the dashboard at /ui/, or the rollcall command.",
+    'Rollcall does not have the Nacos console and administration APIs. Use the dashboard at /ui/, or the rollcall command.',
   threshold:
     'Rollcall has no protectThreshold, and never lists an unhealthy instance as healthy. Set it to 0.',
   selector:
@@ -17,7 +17,7 @@ const SENTENCES = {
   gray: 'Rollcall has no gray releases of configurations. Publish for all clients, or use another namespace.',
   fuzzy: 'Rollcall has no fuzzy watches. Subscribe to each service or configuration by its name.',
   locks:
-    'Rollcall does not have the locks of Nacos. Use its own, for example with "rollcall lock".',
+    'Rollcall does not support Nacos locks. Use the native locks, for example with "rollcall lock".',
   ai: 'Rollcall has no AI registry. Register an MCP server or an agent as an ordinary service.',
 } as const
 

@@ -30,7 +30,7 @@ const PLAIN = refusal(
 )
 const NOT_A_NODE = refusal(
   'forbidden',
-  'Only nodes can open this connection, and the certificate of a client does not identify a node.',
+  'Only nodes can open this connection, and a client certificate does not identify a node.',
 )
 
 /** How a node with `--tls-cert` serves its clients. */

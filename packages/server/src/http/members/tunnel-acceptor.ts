@@ -57,7 +57,7 @@ const NOT_NODE = refusal(
 )
 const OTHER_CLUSTER = refusal(
   'precondition_failed',
-  'This node is in another cluster, with a catalog of its own; use a node of yours.',
+  'This node is in another cluster, with a catalog of its own; use a node of your own cluster.',
 )
 const OTHER_PROTOCOL = refusal(
   'invalid_argument',
@@ -124,7 +124,7 @@ export class TunnelAcceptor implements PeerAcceptor {
     const { [CLUSTER_HEADER]: cluster = own.cluster, [ZONE_HEADER]: zone = own.zone } =
       request.headers
     if (origin !== undefined || site !== undefined) {
-      throw new RegistryError('forbidden', 'The catalog does not accept connections of browsers.')
+      throw new RegistryError('forbidden', 'The catalog does not accept connections from browsers.')
     }
     if (isCertificateRequired && !isNode(request)) throw NOT_NODE
     if (upgrade.toLowerCase() !== TUNNEL_PROTOCOL) throw OTHER_PROTOCOL
@@ -187,6 +187,6 @@ export class TunnelAcceptor implements PeerAcceptor {
 }
 
 function otherZone(zone: string): RegistryError {
-  const message = `This node is in zone "${zone}", and a cluster has nodes of one zone; start the other node with --zone ${zone}, or found another cluster there.`
+  const message = `This node is in zone "${zone}", and a cluster has nodes of one zone; start the other node with --zone ${zone}, or create another cluster there.`
   return new RegistryError('precondition_failed', message)
 }

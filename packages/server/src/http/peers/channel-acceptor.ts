@@ -36,7 +36,7 @@ const CLOSE_TEXT_MAX = 41
 
 const FROM_BROWSER = refusal(
   'forbidden',
-  'The channel between nodes does not accept requests of browsers.',
+  'The channel between nodes does not accept requests from browsers.',
 )
 
 export class ChannelAcceptor implements PeerAcceptor {

@@ -164,7 +164,7 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
   const state = stateOf(entry)
   if (homeZone && state === 'unreachable') {
     const since = new Date(homeZone.unreachableSinceMs).toISOString()
-    const because = `is visible, but may have ended: zone "${homeZone.zone}" has been unreachable since ${since}. Prefer other instances.`
+    const because = `is visible, but may have stopped: zone "${homeZone.zone}" has been unreachable since ${since}. Prefer other instances.`
     return { verdict: 'protected', because }
   }
   if (state === 'held' && entry.service.isolated?.has(entry) === true) {
@@ -260,8 +260,8 @@ function connectionText({ record: { life, content }, home }: ShownInstance & Ent
   if (content.connection === 0) return ''
   const node = `node "${life.home.node}"`
   return home?.standing === 'lost'
-    ? ` It lived with a connection to ${node}, which is lost or has restarted. It stays for its ttl, so that its client can connect again.`
-    : ` It lives with a connection of its client to ${node}, and is cancelled when that connection closes.`
+    ? ` It was tied to a connection to ${node}, which is lost or has restarted. It stays for its ttl, so that its client can connect again.`
+    : ` It is tied to its client's connection to ${node}, and is cancelled when that connection closes.`
 }
 
 /** The verdict of a service is that of its best instance, so also mention those that are not up. */

@@ -133,11 +133,11 @@ test.each([
   [peerRisks({ members: [SELF], peers }), ['No other node has answered at n2:7070; check']],
   [
     peerRisks({ members: with2({ state: 'lost', lastHeardMs: 61_000 }), peers }),
-    ['no heartbeat of n2 for 61 s; start n2 again, or remove it'],
+    ['no heartbeat from n2 for 61 s; start n2 again, or remove it'],
   ],
   [
     peerRisks({ members: with2({ state: 'lost', lastHeardMs: undefined }), peers }),
-    ['no heartbeat of n2; start n2 again'],
+    ['no heartbeat from n2; start n2 again'],
   ],
   [
     peerRisks({ members: with2({ state: 'lost' }), peers, lacksMajority: true }),
@@ -170,7 +170,7 @@ test.each([
   ],
   [
     memberRisks({ members: MEMBERS, own: { database: undefined, state: 'failed' } }),
-    ['The etcd of this node does not run'],
+    ['The etcd of this node is not running'],
   ],
   [
     memberRisks({ members: MEMBERS, own: ownMember({ sizeBytes: 7 * GIB }) }),

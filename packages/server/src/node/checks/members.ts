@@ -32,7 +32,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
   const risks: string[] = []
   if (members.filter(({ hasVote }) => hasVote).length === 2) {
     risks.push(
-      'The catalog has two members with a vote, and stops when either of them fails; start a third node with --raft and --join.',
+      'The catalog has two voting members, and stops when either of them fails; start a third node with --raft and --join.',
     )
   }
   if (own?.state === 'removed') {
@@ -41,7 +41,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
     )
   }
   if (own?.state === 'failed') {
-    risks.push(own.problem ?? 'The etcd of this node does not run; the node starts it again.')
+    risks.push(own.problem ?? 'The etcd of this node is not running; the node will restart it.')
   }
   return [...risks, ...databaseRisks(own?.database), ...memoryRisks(own?.memory)]
 }

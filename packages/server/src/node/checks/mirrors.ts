@@ -25,7 +25,7 @@ export function mirrorRisks(mirrors: readonly ShownInstance[], nowMs: number): s
     const since = Number.isNaN(successMs) ? 'its start' : new Date(successMs).toISOString()
     const failure = `The mirror ${command} has had no successful round since ${since}, so its copies may be outdated.`
     if (!isSilent) return `${failure} It reports: ${statusReason.replaceAll(/\s/g, ' ')}`
-    return `${failure} It no longer reports; start it, or read its log. If you have ended it on purpose, run "rollcall cancel ${MIRROR_SERVICE} ${mirror.id}".`
+    return `${failure} It no longer reports; start it, or read its log. If you have stopped it on purpose, run "rollcall cancel ${MIRROR_SERVICE} ${mirror.id}".`
   })
 }
 

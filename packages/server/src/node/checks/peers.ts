@@ -54,7 +54,7 @@ function replicationRisks(facts: PeerFacts): string[] {
   return others.flatMap(({ id, state, lastHeardMs, lag }) => {
     if (state === 'lost') {
       const silence = lastHeardMs === undefined ? '' : ` for ${spanText(lastHeardMs)}`
-      return `This node has received no heartbeat of ${id}${silence}; ${remedyFor(id, facts)}.`
+      return `This node has received no heartbeat from ${id}${silence}; ${remedyFor(id, facts)}.`
     }
     if (lag <= LAG_MAX_MS) return []
     return `Changes have been waiting for ${spanText(lag)} to be sent to ${id}; check the network to ${id}, and its load.`

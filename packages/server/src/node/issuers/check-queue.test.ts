@@ -34,6 +34,6 @@ test('with 10,000 tasks, it takes only one task of each further client', async (
   const run = (client: string) => queue.run(client, () => Promise.resolve())
   const crowd = Array.from({ length: 10_000 }, (_, at) => run(`c${at % 10}`))
   const [first, second] = [run('late'), run('late')]
-  await expect(second).rejects.toThrow('Too many new tokens from this address wait')
+  await expect(second).rejects.toThrow('Too many new tokens from this address are waiting')
   await expect(Promise.all([...crowd, first])).resolves.toHaveLength(10_001)
 })

@@ -25,7 +25,7 @@ export class CheckQueue {
     // Even a full queue accepts the first task of a client. The connection limit bounds the number
     // of such tasks.
     if (line.length >= (this.#count < WAITING_MAX ? WAITING_OF_CLIENT_MAX : 1)) {
-      const message = 'Too many new tokens from this address wait for their check; retry.'
+      const message = 'Too many new tokens from this address are waiting for verification; retry.'
       throw new RegistryError('unavailable', message)
     }
     this.#count += 1

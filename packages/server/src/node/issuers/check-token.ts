@@ -63,7 +63,7 @@ export function issuersOf<T extends { readonly issuer: Issuer }>(
   const found = among.filter(({ issuer }) => issuer.url === iss)
   if (found.length > 0) return found
   throw refusal(
-    `has the issuer ${shown(iss)}, which is no "url" under "issuers" in the access file`,
+    `has the issuer ${shown(iss)}, which is not a "url" under "issuers" in the access file`,
   )
 }
 
@@ -89,7 +89,7 @@ export async function checkToken(
   }
   if (accepted.length > 1) {
     const names = accepted.map(({ issuer }) => `"${issuer}"`).join(' and ')
-    throw refusal(`fits the issuers ${names}; ask an operator to give each only its own keys`)
+    throw refusal(`matches the issuers ${names}; ask an operator to give each only its own keys`)
   }
   // Prefer the refusal from the issuer that signed the token. Only that refusal names a subject.
   const reason = refusals.find(({ details }) => 'subject' in details) ?? refusals[0]

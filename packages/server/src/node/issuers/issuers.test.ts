@@ -135,7 +135,7 @@ test.each(['first', 'other', undefined])(
     expect(await t.check(unknown)).toMatch(/"idp" or "west" does not publish/)
 
     t.access.write(twinWith('copy.json'))
-    expect(await t.check(await idp.sign(alice))).toContain('fits the issuers "idp" and "west"')
+    expect(await t.check(await idp.sign(alice))).toContain('matches the issuers "idp" and "west"')
   },
 )
 
@@ -438,7 +438,7 @@ test('an issuer with a file of keys is asked only for the endpoints of its clien
   await t.issuers.settled()
   expect(await t.check(await idp.sign(alice))).toBe('valid')
   expect(await t.check(await idp.sign(alice, await newKey('new')))).toBe(
-    'unauthenticated: The token is signed with a key that the issuer "idp" does not publish; if the key is new, ask an operator to add it to the file of keys.',
+    'unauthenticated: The token is signed with a key that the issuer "idp" does not publish; if the key is new, ask an operator to add it to the JWKS file.',
   )
   expect(idp.requests).toEqual([DISCOVERY, DISCOVERY])
 })

@@ -178,7 +178,10 @@ export class Issuers implements Actor {
 
   async #lookAgain(sources: readonly IssuerKeys[]): Promise<boolean> {
     if (this.#looking >= LOOKING_MAX)
-      throw new RegistryError('unavailable', 'Too many tokens wait for new keys; retry.')
+      throw new RegistryError(
+        'unavailable',
+        'Too many tokens are waiting for new signing keys; retry.',
+      )
     this.#looking += 1
     try {
       return (await Promise.all(sources.map((source) => source.lookAgain()))).includes(true)
@@ -209,7 +212,7 @@ function unknownKey(sources: readonly IssuerKeys[]): RegistryError {
   const names = sources.map(({ issuer }) => `"${issuer.name}"`).join(' or ')
   const remedy = sources.some(({ issuer }) => issuer.keys === undefined)
     ? 'if the key is new, retry in a minute'
-    : 'if the key is new, ask an operator to add it to the file of keys'
+    : 'if the key is new, ask an operator to add it to the JWKS file'
   const message = `The token is signed with a key that the issuer ${names} does not publish; ${remedy}.`
   return new RegistryError('unauthenticated', message)
 }

@@ -91,11 +91,11 @@ export class Attendance implements Actor {
 
 export const NOT_JOINED =
   'The member of this node has not joined the other members yet. If this lasts, check that the raft ports are open, and run "rollcall doctor".'
-const FOUNDING = 'The nodes are founding their catalog; try again in a few seconds.'
+const FOUNDING = 'The nodes are creating their catalog; try again in a few seconds.'
 const NO_ANSWER =
   'No majority of the members of the catalog has answered yet; try again in a few seconds. If this lasts, check that the raft ports are open, and run "rollcall doctor".'
 const NO_MAJORITY =
-  'This node reaches no majority of the members of the catalog. Start the others; if they are lost for good, run "rollcall members recover" against a remaining one.'
+  'This node cannot reach a majority of the members of the catalog. Start the others; if they are lost for good, run "rollcall members recover" against a remaining one.'
 
 export interface ObstacleFacts {
   /** The member of this node; undefined without `--raft`. */

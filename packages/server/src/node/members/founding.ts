@@ -67,7 +67,7 @@ function obstacle(facts: FoundingFacts): string | undefined {
     return `No node in --join has a catalog yet. Start one with --raft, correct --join, or list all nodes in it, including this one. ${silent.join(' ')}`.trim()
   }
   if (silent.length > 0) {
-    return `A new catalog is founded when all nodes in ${join.length > 0 ? '--join' : '--peers'} have reported that they have none. Start them, or remove them from the list. ${silent.join(' ')}`
+    return `A new catalog is created when all nodes in ${join.length > 0 ? '--join' : '--peers'} have reported that they have none. Start them, or remove them from the list. ${silent.join(' ')}`
   }
   // A file without members has only the addresses of the other nodes.
   const unheard = record && !record.members ? record.nodes.filter((at) => round.silent.has(at)) : []

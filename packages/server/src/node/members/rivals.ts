@@ -128,7 +128,7 @@ function mayFollow(own: OwnCluster, { other, reports }: Meeting): boolean {
 }
 
 function displaced({ node, address }: NodeReport): string {
-  return `This node has another catalog than "${node}", whose cluster it belongs to, so it answers no reads or writes. Start the other members of that cluster; if this node is the only member of its own, it then joins them by itself. Otherwise ${toJoin(address)} If the catalog of "${node}" is the obsolete one, stop that node, and restart this one.`
+  return `This node has a different catalog from "${node}", whose cluster it belongs to, so it answers no reads or writes. Start the other members of that cluster; if this node is the only member of its own, it then joins them by itself. Otherwise ${toJoin(address)} If the catalog of "${node}" is the obsolete one, stop that node, and restart this one.`
 }
 
 function separate({ node, address }: NodeReport): string {

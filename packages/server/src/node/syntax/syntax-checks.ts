@@ -68,7 +68,7 @@ export class SyntaxChecks {
 
   #enqueue(values: readonly CheckedValue[], bytes: number): Promise<Refusal | undefined> {
     if (this.#waiting.reduce((sum, job) => sum + job.bytes, bytes) > WAITING_MAX_BYTES) {
-      const message = 'Too many values wait for the check of their syntax; try again in a moment.'
+      const message = 'Too many values are waiting for a syntax check; try again in a moment.'
       throw new RegistryError('unavailable', message)
     }
     return new Promise((settle) => {
@@ -106,7 +106,7 @@ export class SyntaxChecks {
     }
     throw new RegistryError(
       'limit_exceeded',
-      `The check of the syntax needs more than ${PARSE_MAX_MS / 1_000} s or ${HEAP_MAX_MIB} MiB; split the value into smaller ones.`,
+      `The syntax check needs more than ${PARSE_MAX_MS / 1_000} s or ${HEAP_MAX_MIB} MiB; split the value into smaller ones.`,
       { details: { what: 'time and memory of a check of syntax' } },
     )
   }

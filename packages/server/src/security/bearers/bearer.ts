@@ -28,7 +28,7 @@ export type Bearer = Pick<Caller, 'principal' | 'rights'> & {
 const PRINTABLE = /^[^\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]{1,255}$/u
 const GROUPS_SHOWN = 20
 const UNVERIFIED =
-  'The claim "email" does not count, since "email_verified" is false; verify the address at the issuer.'
+  'The claim "email" is ignored, since "email_verified" is false; verify the address at the issuer.'
 const GROUPS_OMITTED =
   'The token has "_claim_names" or "hasgroups" in place of its groups, as it does if they are too many, and a node does not fetch them; ask an operator to let the issuer send only the groups of this application, or to match roles.'
 

@@ -64,7 +64,7 @@ test.each([
 
 test.each([
   [{}, /has no groups; ask an operator .* file\.$/],
-  [{ email: 'ceo@example.org', email_verified: false }, /"email" does not count/],
+  [{ email: 'ceo@example.org', email_verified: false }, /"email" is ignored/],
   [{ _claim_names: { groups: 'src1' } }, /"_claim_names" .* in place of its groups.* too many/],
   [{ hasgroups: true }, /in place of its groups.* too many/],
 ])('the refusal of a token with %j says why', (claims, reason) => {

@@ -67,10 +67,10 @@ test.each<[string, ...Parameters<typeof parse>]>([
     derKey,
   ],
   ['--tls-cert c.pem: it is DER or PKCS #12, not PEM; convert it with "openssl x509', der, ec.key],
-  ['--tls-key k.pem: it contains no private key as PEM', ec.cert, 'a text with 0\n'],
-  ['--tls-key k.pem: it contains no private key as PEM', ec.cert, '0123456789abcdef'],
+  ['--tls-key k.pem: it contains no private key in PEM format', ec.cert, 'a text with 0\n'],
+  ['--tls-key k.pem: it contains no private key in PEM format', ec.cert, '0123456789abcdef'],
   ['--tls-cert c.pem: it contains no certificate', ec.key, ec.cert],
-  ['--tls-cert c.pem: it contains no private key; name the file of the key', ec.cert],
+  ['--tls-cert c.pem: it contains no private key; name the key file', ec.cert],
   ['--tls-cert c.pem: its certificate number 2 is damaged', ec.cert.slice(0, -80), ec.key],
   ['--tls-client-ca ca.pem: it contains no certificate', ec.cert, ec.key, ''],
 ])('refuses %s', (message, ...files) => {

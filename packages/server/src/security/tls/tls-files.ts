@@ -143,7 +143,7 @@ function privateKeyIn(file: PemFile): KeyObject {
     return attempt(file, 'its key is damaged or incomplete', () => createPrivateKey(block))
   }
   if (file.option === '--tls-key') throw missing(file, 'private key', 'pkey')
-  throw unusable(file, 'it contains no private key; name the file of the key with --tls-key')
+  throw unusable(file, 'it contains no private key; name the key file with --tls-key')
 }
 
 function blocksOf({ text }: PemFile, begin: RegExp): string[] {
@@ -182,7 +182,7 @@ function attempt<T>(file: PemFile, problem: string, read: () => T): T {
 function missing(file: PemFile, what: string, command: string): RegistryError {
   const problem = DER.test(file.text)
     ? `it is DER or PKCS #12, not PEM; convert it with "openssl ${command} -inform der" or "openssl pkcs12 -nodes"`
-    : `it contains no ${what} as PEM; check that it is the right file`
+    : `it contains no ${what} in PEM format; check that it is the right file`
   return unusable(file, problem)
 }
 

@@ -72,7 +72,7 @@ export const CLUSTER_METRICS = {
   peerRefusals: splitCounter({
     name: 'rollcall_peer_refusals_total',
     unit: 'channels',
-    help: 'Connections of other nodes that this node rejected.',
+    help: 'Connections from other nodes that this node rejected.',
     label: 'reason',
     values: [
       'other_version',

@@ -65,7 +65,9 @@ export class SentinelHistories implements Disposable {
     const { catalog, clock } = this.#parts
     const { sinceMs, limit } = query
     if (sinceMs < SINCE_MIN_MS || sinceMs > SINCE_MAX_MS) {
-      throw invalidArgument('The time of a history must be from 1m to 31d.', { field: 'since' })
+      throw invalidArgument('The time range of a history must be from 1m to 31d.', {
+        field: 'since',
+      })
     }
     if (!this.#source) {
       return { app, source: 'none', ...emptyChart(rangeOf(sinceMs, clock.wallMs())), changes: [] }

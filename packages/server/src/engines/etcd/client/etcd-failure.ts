@@ -143,7 +143,7 @@ export function noSpace(
     etcd === 'own'
       ? 'restart the nodes with a greater --etcd-quota-bytes'
       : 'compact etcd, or raise its --quota-backend-bytes'
-  const message = `The new content needs more than ${space.neededBytes} bytes beside the current content, but the quota of etcd leaves ${space.freeBytes}; ${remedy}.`
+  const message = `The new content needs more than ${space.neededBytes} bytes in addition to the current content, but the quota of etcd leaves ${space.freeBytes}; ${remedy}.`
   return new RegistryError('engine_full', message, { details: { ...space } })
 }
 

@@ -243,19 +243,19 @@ function admissionOf(
 }
 
 function stillRuns({ name }: EtcdMember): RegistryError {
-  const message = `The member "${name}" of the catalog runs, and has the id or the raft address of the new one; choose another --id and --raft.`
+  const message = `The member "${name}" of the catalog is running, and has the same id or raft address as the new member; choose another --id and --raft.`
   return new RegistryError('already_exists', message, { details: { id: name } })
 }
 
 function tooMany(): RegistryError {
-  const message = `The catalog already has ${MEMBERS_MAX} members, the maximum; start this node without --raft, and it uses those.`
+  const message = `The catalog already has ${MEMBERS_MAX} members, the maximum; start this node without --raft, so that it uses the existing members.`
   return new RegistryError('limit_exceeded', message, {
     details: { what: 'members', limit: MEMBERS_MAX, actual: MEMBERS_MAX + 1 },
   })
 }
 
 function lastVoter(id: string): RegistryError {
-  const message = `The node "${id}" has the only vote of the catalog; let another node join first.`
+  const message = `The node "${id}" is the only voting member of the catalog; let another node join first.`
   return new RegistryError('last_voter', message, { details: { id } })
 }
 
@@ -279,7 +279,7 @@ const REFUSALS: readonly (readonly [string, () => RegistryError])[] = [
     () =>
       new RegistryError(
         'not_in_sync',
-        'The new member still copies the catalog; try again in a second.',
+        'The new member is still copying the catalog; try again in a second.',
       ),
   ],
   [
@@ -292,6 +292,10 @@ const REFUSALS: readonly (readonly [string, () => RegistryError])[] = [
   ],
   [
     'not leader',
-    () => unavailable('Another node leads the catalog now; ask that one.', 'not_leader'),
+    () =>
+      unavailable(
+        'Another node is now the leader of the catalog; send the request there.',
+        'not_leader',
+      ),
   ],
 ]

@@ -38,7 +38,7 @@ const FIXED_32 = 5
 const FIELDS_MAX = 128
 const VARINT_MAX_BYTES = 10
 const NO_BYTES = Buffer.alloc(0)
-const DAMAGED = 'The message is not a payload of Nacos; use a client of Nacos 2 or later.'
+const DAMAGED = 'The message is not a Nacos payload; use a Nacos client of version 2 or later.'
 
 /** Reads a message without its prefix. Throws a `RegistryError`. */
 export function decodePayload(bytes: Buffer): Payload {

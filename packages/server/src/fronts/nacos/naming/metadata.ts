@@ -33,7 +33,7 @@ export function metadataIn(value: unknown): Metadata {
   const texts: Record<string, string> = {}
   for (const [key, one] of Object.entries(pairs)) {
     if (one === null) continue
-    if (typeof one === 'object') throw fault('metadata', 'must have texts as values')
+    if (typeof one === 'object') throw fault('metadata', 'must have strings as values')
     texts[key] = typeof one === 'string' ? one : JSON.stringify(one)
   }
   return texts

@@ -41,7 +41,7 @@ export interface Update {
 
 const NO_HEALTH = {
   unknown:
-    'Only a persistent instance of Nacos takes its health from this call. Update any other with enabled=false.',
+    'This call sets the health only of persistent Nacos instances. Update other instances with enabled=false.',
   drained: 'The instance was registered as disabled. Register it again.',
 }
 

@@ -29,7 +29,7 @@ export const backupRoutes: Routes = async (app, options) => {
       const withSelfRegistered = consulServices === '1'
       if (withSelfRegistered && ns !== undefined) {
         const message =
-          'A subtree has no services of Consul. Omit them, or restore the whole catalog.'
+          'A subtree contains no Consul services. Omit them, or restore the whole catalog.'
         throw invalidArgument(message, { field: 'consulServices' })
       }
       const answer = await restoreFrom(options, reply, { isDryRun, withSelfRegistered, ns })

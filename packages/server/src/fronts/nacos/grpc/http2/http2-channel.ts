@@ -69,12 +69,12 @@ const HAS_FIXED_RESET_LIMIT = hasFixedResetLimit(versions.node)
 
 const UNKNOWN = new GrpcStatus(
   CODES.unimplemented,
-  'This port has the calls of Nacos, and one stream for each connection.',
+  'This port serves only Nacos calls, with one stream per connection.',
 )
 const NOT_ONE = new GrpcStatus(CODES.internal, 'A call must have exactly one message.')
 const TOO_MUCH = new GrpcStatus(
   CODES.exhausted,
-  'Too many bytes wait on this node; make fewer large calls at once, and try again.',
+  'Too much data is queued on this node; make fewer large calls at once, and try again.',
 )
 const TOO_MANY = new GrpcStatus(CODES.exhausted, `Make at most ${STREAMS_MAX} calls at once.`)
 const TOO_MANY_CRUMBS = `the client has sent more than ${CRUMBS_MAX} small frames in a second`
