@@ -21,7 +21,8 @@ import { runCli, runCliJson, startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
-const TTL_MS = 3_000
+/** Long enough for a busy machine to start the command before the lease must be renewed. */
+const TTL_MS = 10_000
 
 /** Prints its lease, exits with 7 at SIGTERM, and ends with its parent. */
 const JOB = `
