@@ -29,3 +29,22 @@ test('the delta keeps the newest removals that fit into its share of the memory'
   await directory.update()
   expect([changes(), workingMemory.heldBytes]).toEqual([undefined, 0])
 })
+
+test('an update keeps the rows of the instances that have not changed', async () => {
+  await using t = await setUpApp()
+  const all = t.operationsOf(CALLERS.node)
+  using directory = new Directory({ scope: 'chosen', all, clock: t.clock })
+  const rowOf = (id: string) => directory.apps.get('WEB')?.rows.get(id)
+  for (const id of ['stays', 'changes']) t.register({ id })
+  await directory.update()
+  const staying = rowOf('stays')
+  const changing = rowOf('changes')
+
+  t.register({ id: 'changes' }, { metadata: { version: '2' } })
+  t.register({ id: 'new' })
+  await directory.update()
+  expect(staying).toMatchObject({ id: 'stays' })
+  expect(rowOf('stays')).toBe(staying)
+  expect(rowOf('changes')?.serial).toBeGreaterThan(changing?.serial ?? Infinity)
+  expect(rowOf('new')).toMatchObject({ action: 'ADDED' })
+})

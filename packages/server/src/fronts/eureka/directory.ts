@@ -111,7 +111,6 @@ export class Directory implements Disposable {
   readonly #unsubscribe: () => void
   /** The services that have changed since the last update, with the monotonic time of that change. */
   #changed = new Map<string, number>()
-  readonly #byContent = new WeakMap<object, Row>()
   /** The rows of removed instances in `recent`. */
   readonly #removals = new SizedQueue<Row>()
   #expiresAtMs = Infinity
@@ -204,13 +203,15 @@ export class Directory implements Disposable {
     const { all, scope, clock } = this.#options
     const { instances } = all
     const before = this.apps.get(app)?.rows
+    const known = yield* byContent(before?.values() ?? [])
     const rows = new Map<string, Row>()
     const shares: RowCounts[] = []
     const changed = new Map<string, Row>()
     for (const key of instances.names.inAnyCase({ env: instances.place.env, service })) {
       // Sort by zone, so that all nodes assign a duplicate id to the same instance.
       for (const shown of yield* byZone(instances.snapshot(key, scope).instances)) {
-        const row = this.#rowOf(app, shown, rows)
+        const found = this.#rowOf(app, shown, known.get(shown.record.content))
+        const row = found && this.#withUniqueId(found, rows)
         yield 1
         if (!row) continue
         rows.set(row.id, row)
@@ -234,18 +235,21 @@ export class Directory implements Disposable {
     else this.apps.set(app, { state: this.state, rows, shares })
   }
 
-  /** Returns the row of an instance; undefined if it has no address that a client could call. */
-  #rowOf(app: string, shown: ShownInstance, taken: ReadonlyMap<string, Row>): Row | undefined {
-    const { record, service, zone } = shown
-    const known = this.#byContent.get(record.content)
-    const isSame = known && statusOverride(known.record) === statusOverride(record)
-    const row = isSame ? known : this.#describe(app, shown, known ? 'MODIFIED' : 'ADDED')
-    if (!row) return undefined
-    const id = taken.has(row.ownId) ? `${row.ownId}@${service.name}@${zone}` : row.ownId
-    if (row === known && id === row.id) return row
-    const made = id === row.id ? row : { ...row, id, serial: this.#newSerial() }
-    this.#byContent.set(record.content, made)
-    return made
+  /**
+   * Returns the row of an instance; undefined if it has no address that a client could call. `known`
+   * is the previous row with the same content, which is reused if nothing else has changed.
+   */
+  #rowOf(app: string, shown: ShownInstance, known: Row | undefined): Row | undefined {
+    if (!known) return this.#describe(app, shown, 'ADDED')
+    const isSame = statusOverride(known.record) === statusOverride(shown.record)
+    return isSame ? known : this.#describe(app, shown, 'MODIFIED')
+  }
+
+  /** Adds the service and the zone to the id of a row if another row has taken its own id. */
+  #withUniqueId(row: Row, taken: ReadonlyMap<string, Row>): Row {
+    const { ownId, service, zone } = row
+    const id = taken.has(ownId) ? `${ownId}@${service}@${zone}` : ownId
+    return id === row.id ? row : { ...row, id, serial: this.#newSerial() }
   }
 
   #describe(app: string, shown: ShownInstance, action: Row['action']): Row | undefined {
@@ -342,6 +346,19 @@ function count({ service, audiences, status }: Row, shares: RowCounts[]): void {
   if (!share) shares.push((share = { service, audiences, counts: STATUSES.map(() => 0) }))
   const at = STATUSES.indexOf(status)
   share.counts[at] = (share.counts[at] ?? 0) + 1
+}
+
+/**
+ * Indexes the rows of one application by the content of their records. A lasting `WeakMap` of all
+ * rows would save this work, but with a million entries it slows down every garbage collection.
+ */
+function* byContent(rows: Iterable<Row>): Steps<ReadonlyMap<object, Row>> {
+  const index = new Map<object, Row>()
+  for (const row of rows) {
+    index.set(row.record.content, row)
+    yield 1
+  }
+  return index
 }
 
 function* byZone(instances: Iterable<ShownInstance>): Steps<ShownInstance[]> {
