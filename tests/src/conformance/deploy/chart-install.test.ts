@@ -228,7 +228,9 @@ test('Helm refuses a rollout that would cost the majority, and the steps of its 
   await shell(hold)
   expect(await upgrade()).toContain(resume)
   expect(await stoppingPods(namespace)).toEqual([])
-  await withKubelet(namespace, shell(replace))
+  // Our kubelet ends a pod at once. If its successor appears before kubectl has begun to watch,
+  // kubectl waits for the deletion of the successor.
+  await shell(`${replace} --wait=false`)
   await runPods(namespace, 3)
   const tags = async () =>
     (
