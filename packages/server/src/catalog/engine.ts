@@ -159,8 +159,9 @@ export interface Leases {
    */
   keepAlive(ids: readonly number[]): Promise<readonly (Lease | undefined)[]>
   /**
-   * Ends a lease and deletes its keys. Rejects with `lease_not_found`, or with `outcome_unknown` as
-   * a commit does.
+   * Ends a lease and deletes its keys in one revision. Returns that revision, or a later one if the
+   * store's first answer was lost. Rejects with `lease_not_found`, or with `outcome_unknown` as a
+   * commit does.
    */
   revoke(id: number): Promise<{ readonly revision: number }>
   timeToLive(id: number): Promise<LeaseState | undefined>
