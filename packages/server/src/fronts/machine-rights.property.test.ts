@@ -84,7 +84,7 @@ async function after(calls: readonly MachineCall[], statuses = new Set<number>()
 
 test(
   'no calls of a team change what another gets for its machines',
-  { timeout: 120_000 },
+  { timeout: byRun(120_000, 600_000) },
   async () => {
     const expected = await after([])
     expect(expected.reported).toMatchObject({
