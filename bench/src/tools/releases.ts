@@ -18,6 +18,7 @@ const COMMITS = {
   '0.3.0': '9cfc1b6',
   '0.4.0': 'b25e749b',
   '0.5.0': '80a88800',
+  '0.6.0': '81d4b925',
 } as const
 const run = promisify(execFile)
 
