@@ -95,3 +95,20 @@ export function inBrackets(host: string): string {
 export function withoutBrackets(host: string): string {
   return host.replace(/^\[|\]$/g, '')
 }
+
+const ADDRESS = /^([^:]+):\/\/(?:\[(.*?)\]|([^:]+)):(\d+)/
+
+export interface HostAndPort {
+  /** The scheme as it was written in the address. */
+  readonly scheme: string
+  /** An IPv6 address has no brackets. */
+  readonly host: string
+  readonly port: number
+}
+
+/** Returns undefined for an address without a valid port. */
+export function splitAddress(address: string): HostAndPort | undefined {
+  const [, scheme, ipv6, name, port] = ADDRESS.exec(address) ?? []
+  if (scheme === undefined || Number(port) > PORT_MAX) return undefined
+  return { scheme, host: ipv6 ?? name ?? '', port: Number(port) }
+}

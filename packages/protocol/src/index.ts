@@ -327,8 +327,10 @@ export {
   MACHINE_METADATA_KEY,
   reachableAddresses,
   serverUrl,
+  splitAddress,
   statedMachine,
   withoutBrackets,
+  type HostAndPort,
   type Whereabouts,
 } from './addresses.ts'
 export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'

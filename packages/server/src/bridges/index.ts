@@ -33,12 +33,7 @@ export { Origins } from './sentinel/origin.ts'
 export { AppMachines } from './sentinel/app-machines.ts'
 export { RuleDelivery, type DeliveryOptions } from './sentinel/delivery.ts'
 export type { Resolve, HostAddressLookup } from './locations/host-addresses.ts'
-export {
-  hostAndPortOf,
-  placesOf,
-  type HostAndPort,
-  type ListenPlace,
-} from './locations/host-and-port.ts'
+export { hostAndPortOf, placesOf, type ListenPlace } from './locations/host-and-port.ts'
 export { hostsOfMachine, Locations, machineNameOf } from './locations/locations.ts'
 export type { Account, Growth } from './limits/account.ts'
 export { Limits, type LimitsOptions, type OwnLimits } from './limits/limits.ts'

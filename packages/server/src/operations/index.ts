@@ -46,7 +46,6 @@ export {
   type OverdueService,
   type ReadingProtocol,
   type WatchTargets,
-  type HostAndPort,
   type ListenPlace,
   type AgentReport,
 } from '../bridges/index.ts'

@@ -8,7 +8,7 @@
 
 import { unescape } from 'node:querystring'
 import { foldName, isName, storedName } from '@rollcall/protocol'
-import { normalIp } from '../../catalog/index.ts'
+import { normalIp } from '@rollcall/runtime/normal-ip'
 import {
   registrantOf,
   type InstancePlane,

@@ -7,7 +7,7 @@
 
 import { crc32 } from 'node:zlib'
 import type { Steps } from '@rollcall/runtime'
-import { normalIp } from '../../catalog/index.ts'
+import { normalIp } from '@rollcall/runtime/normal-ip'
 import { serviceKeyText, type ServiceKey, type ShownInstance } from '../../instances/index.ts'
 import type { CallerMemory } from './look-ups.ts'
 import {

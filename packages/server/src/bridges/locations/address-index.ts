@@ -7,7 +7,7 @@
 
 import { isReserved } from '@rollcall/protocol'
 import { Slices, SharedRun, type Clock } from '@rollcall/runtime'
-import { normalIp } from '../../catalog/index.ts'
+import { normalIp } from '@rollcall/runtime/normal-ip'
 import {
   serviceKeyText,
   type InstancePlane,

@@ -6,17 +6,13 @@
  */
 
 import { isIP } from 'node:net'
-import { isLoopback, PORT_MAX, HOST_NAME, type Whereabouts } from '@rollcall/protocol'
-
-const ADDRESS = /^([^:]+):\/\/(?:\[(.*?)\]|([^:]+)):(\d+)/
-
-export interface HostAndPort {
-  /** The scheme as it was written in the address. */
-  readonly scheme: string
-  /** An IPv6 address has no brackets. */
-  readonly host: string
-  readonly port: number
-}
+import {
+  isLoopback,
+  HOST_NAME,
+  splitAddress,
+  type HostAndPort,
+  type Whereabouts,
+} from '@rollcall/protocol'
 
 export type ListenPlace =
   | HostAndPort
@@ -43,11 +39,4 @@ export function hostAndPortOf(addresses: readonly string[]): HostAndPort | undef
     if (parts) return parts
   }
   return undefined
-}
-
-/** Returns undefined for an address without a valid port. */
-function splitAddress(address: string): HostAndPort | undefined {
-  const [, scheme, ipv6, name, port] = ADDRESS.exec(address) ?? []
-  if (scheme === undefined || Number(port) > PORT_MAX) return undefined
-  return { scheme, host: ipv6 ?? name ?? '', port: Number(port) }
 }

@@ -13,6 +13,7 @@ import {
   reachableAddresses,
   statedMachine,
   unlessCode,
+  type HostAndPort,
   type Whereabouts,
 } from '@rollcall/protocol'
 import {
@@ -26,7 +27,7 @@ import {
 import { networkAddresses } from '@rollcall/runtime/system'
 import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
 import { AddressIndex, ipsOf, type IndexedInstances, type SecondFamilyOf } from './address-index.ts'
-import { placesOf, type HostAndPort, type ListenPlace } from './host-and-port.ts'
+import { placesOf, type ListenPlace } from './host-and-port.ts'
 import { HostAddresses, type Resolve } from './host-addresses.ts'
 
 export interface MachineAddresses {

@@ -1,4 +1,4 @@
-import { isIP, SocketAddress } from 'node:net'
+import { normalIp } from '@rollcall/runtime/normal-ip'
 import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-record.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
@@ -31,19 +31,6 @@ export class IpIndex implements ResourceIndex {
     const found = this.#rows.get(normalIp(ip) ?? '') ?? new Set()
     return found instanceof Set ? found : new Set([found])
   }
-}
-
-/**
- * Returns the canonical notation of an IP address, or undefined if the text is not an IP address.
- */
-export function normalIp(text: string): string | undefined {
-  const version = isIP(text)
-  if (version === 4) return text
-  if (version === 0 || text.includes('%')) return undefined
-  return new SocketAddress({ address: text, family: 'ipv6' }).address.replace(
-    /^::ffff:(?=.*\.)/,
-    '',
-  )
 }
 
 function ipsOf({ type, properties }: ResourceRow): string[] {

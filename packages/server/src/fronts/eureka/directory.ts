@@ -14,7 +14,7 @@
  * @module
  */
 
-import { originalName } from '@rollcall/protocol'
+import { originalName, type HostAndPort } from '@rollcall/protocol'
 import {
   appendTo,
   compareText,
@@ -31,7 +31,6 @@ import {
   hostAndPortOf,
   inCapitals,
   statusOverride,
-  type HostAndPort,
   type Operations,
   type ShownInstance,
 } from '../../operations/index.ts'

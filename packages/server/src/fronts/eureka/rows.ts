@@ -4,13 +4,12 @@
  * @module
  */
 
-import { inBrackets, originalName } from '@rollcall/protocol'
+import { inBrackets, originalName, type HostAndPort } from '@rollcall/protocol'
 import {
   metadataWithAnyWeight,
   metadataWithWeight,
   statusOverride,
   wallMsOf,
-  type HostAndPort,
   type ShownInstance,
 } from '../../operations/index.ts'
 import { isSecureScheme } from '../shared/answers/present-instance.ts'
