@@ -23,3 +23,25 @@ test('the table omits what the registry has rejected', async () => {
   await settled
   expect(lines.filter((line) => line.startsWith('row'))).toEqual(['row box:81'])
 })
+
+test('says once that a program has its own registration, and when it is listed after all', () => {
+  const lines: string[] = []
+  const announcer = new Announcer({
+    print: (line) => lines.push(line),
+    table: () => [],
+    log: silentLog,
+    lookAt: '',
+  })
+  const details = { displacement: 'provisional' }
+  const refusal = new RegistryError('already_exists', 'No.', { details })
+  for (const one of registrationsOf(surveyOf([socketOn(80)])).slice(1)) {
+    announcer.lost(one, refusal)
+    announcer.lost(one, refusal)
+    announcer.registered(one)
+    announcer.registered(one)
+  }
+  expect(lines).toEqual([
+    '= api box:80 tcp://192.0.2.5:80 is not listed, since the program has its own registration',
+    '+ api box:80 tcp://192.0.2.5:80',
+  ])
+})

@@ -8,7 +8,7 @@ import type { Registrar, Registration } from '@rollcall/client'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { oneLine } from './plain-text.ts'
-import type { Survey } from './registrations.ts'
+import { keyOf, type Survey } from './registrations.ts'
 import { lookAtLines, reportLines, type FormatTable } from './report.ts'
 import type { Changes } from './self-registration.ts'
 
@@ -24,7 +24,9 @@ export class Announcer {
   readonly #options: AnnouncerOptions
   readonly #refusals = new Set<string>()
   /** The rejected registrations to omit from the table. Cleared when the table is printed. */
-  readonly #omitted = new Set<Registration>()
+  readonly #omitted = new Set<string>()
+  /** The listeners that are not listed for now, and that the agent keeps asking for. */
+  readonly #waiting = new Set<string>()
   /** The rows of the table, starting with the machine. Undefined once the table is printed. */
   #listed: Map<string, Registration> | undefined = new Map()
 
@@ -40,6 +42,7 @@ export class Announcer {
     const { print, log } = this.#options
     const { survey, appeared, changed, gone, turned } = changes
     const listed = this.#listed
+    for (const one of gone) this.#waiting.delete(keyOf(one))
     if (!listed) {
       for (const one of appeared) print(`+ ${briefly(one)}${failure(one)}`)
       for (const one of turned) print(`~ ${briefly(one)}${failure(one) || ' is up'}`)
@@ -47,8 +50,8 @@ export class Announcer {
       return
     }
     const isFirst = listed.size === 0
-    for (const one of [...appeared, ...changed]) listed.set(`${one.service} ${one.id}`, one)
-    for (const one of gone) listed.delete(`${one.service} ${one.id}`)
+    for (const one of [...appeared, ...changed]) listed.set(keyOf(one), one)
+    for (const one of gone) listed.delete(keyOf(one))
     if (!isFirst) return
     registrar.settled().then(
       () => {
@@ -62,7 +65,7 @@ export class Announcer {
 
   #printTable(survey: Survey, all: readonly Registration[]): void {
     const { print, table, lookAt } = this.#options
-    const listed = all.filter((one, at) => at === 0 || !this.#omitted.has(one))
+    const listed = all.filter((one, at) => at === 0 || !this.#omitted.has(keyOf(one)))
     this.#listed = undefined
     this.#omitted.clear()
     for (const line of [...reportLines(survey, listed, table), '', ...lookAtLines(lookAt)])
@@ -70,9 +73,28 @@ export class Announcer {
     for (const one of listed) if (failure(one) !== '') print(`~ ${briefly(one)}${failure(one)}`)
   }
 
-  /** Prints the first rejected registration for each error code. The log has all rejections. */
-  lost(registration: Registration, { code, message }: RegistryError): void {
-    if (this.#listed) this.#omitted.add(registration)
+  /** Prints a listener that is listed after it had to wait. */
+  registered(registration: Registration): void {
+    if (this.#waiting.delete(keyOf(registration)))
+      this.#options.print(`+ ${briefly(registration)}${failure(registration)}`)
+  }
+
+  /**
+   * Prints each listener whose program has its own registration. Of the other rejections, prints the
+   * first for each error code; the log has all of them.
+   */
+  lost(registration: Registration, { code, message, details }: RegistryError): void {
+    const key = keyOf(registration)
+    const { displacement } = details
+    if (this.#listed) this.#omitted.add(key)
+    if (displacement !== undefined) {
+      if (!this.#waiting.delete(key))
+        this.#options.print(
+          `= ${briefly(registration)} is not listed, since the program has its own registration`,
+        )
+      if (displacement === 'provisional') this.#waiting.add(key)
+      return
+    }
     if (this.#refusals.has(code)) return
     this.#refusals.add(code)
     this.#options.print(`The registry rejected ${briefly(registration)}: ${message}`)

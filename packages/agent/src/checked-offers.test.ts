@@ -30,6 +30,7 @@ function setUp(rules: readonly AgentRule[]) {
         remove: ({ service }) => calls.push(`${service} cancelled`),
       },
       survey: () => Promise.resolve(surveyOf([socketOn(80)])),
+      uptimeMs: () => 0,
       naming: () => ({ rules: world.rules }),
       prober: {
         probe: async ({ subject }, options) => {

@@ -28,6 +28,7 @@ function setUp(naming: NamingOptions) {
     cancelInherited: note('cancel'),
     survey: () =>
       state.error ? Promise.reject(state.error) : Promise.resolve(surveyOf([socketOn(80)])),
+    uptimeMs: () => 0,
     naming: () => state.naming,
     prober: { probe: () => Promise.resolve(state.problem) },
     clock,

@@ -6,7 +6,7 @@
  */
 
 import type { Registration, RollcallClient } from '@rollcall/client'
-import { MACHINE_SERVICE, RegistryError, type Instance } from '@rollcall/protocol'
+import { isAgentListener, MACHINE_SERVICE, RegistryError, type Instance } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { machineId, take, type NamingOptions, type Offer, type Survey } from './registrations.ts'
 
@@ -53,8 +53,7 @@ export class Predecessor {
       one.zone === zone &&
       one.id.startsWith(`${id}:`) &&
       one.persistent !== true &&
-      one.tags.includes('agent') &&
-      one.metadata['bind'] !== undefined
+      isAgentListener(one)
     // A proxy may respond with its own page instead of the list.
     const instances = Array.isArray(found?.instances) ? found.instances : []
     return instances.filter(isItsOwn).map(registrationOf)

@@ -66,6 +66,8 @@ export interface Offer {
   readonly checks: readonly (Check | CommandCheck)[]
   /** True if the checks come from a rule in the registry. */
   readonly isRemote: boolean
+  /** The process behind a listener that this agent has found. */
+  readonly process?: ListeningSocket['process']
 }
 
 /** A listener with the rule that matches it, and the resulting service name. */
@@ -105,6 +107,11 @@ export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offe
     { registration: ofMachine(machine), checks: [], isRemote: false },
     ...[...groups.values()].map(({ service, group }) => ofSockets(machine, service, group)),
   ]
+}
+
+/** Identifies a registration among those of one agent. */
+export function keyOf({ service, id }: Registration): string {
+  return `${service} ${id}`
 }
 
 /** Returns the instance id of a machine, which is also the machine's name in the namespaces. */
@@ -175,6 +182,7 @@ function ofSockets(machine: MachineFacts, service: string, group: Readonly<Group
     registration: { service, id, body },
     checks: checks.map((check) => (check.target === undefined ? { ...check, variables } : check)),
     isRemote: rule?.isRemote ?? false,
+    process: socket.process,
   }
 }
 

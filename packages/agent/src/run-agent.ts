@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hostname as systemHostname } from 'node:os'
+import { hostname as systemHostname, uptime } from 'node:os'
 import { Prober } from '@rollcall/checks'
 import { Registrar, RollcallClient, type TlsOptions } from '@rollcall/client'
 import { present } from '@rollcall/protocol'
@@ -141,6 +141,7 @@ function registering(
     random,
     onRegistered: (registration) => {
       self.registered(registration)
+      announcer.registered(registration)
     },
     onLost: (registration, error) => {
       self.lost(registration, error)
@@ -150,6 +151,7 @@ function registering(
   const self: SelfRegistration = new SelfRegistration({
     registrar,
     survey,
+    uptimeMs: () => uptime() * 1_000,
     naming,
     prober: new Prober(clock, { log }),
     clock,

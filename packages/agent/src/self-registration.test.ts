@@ -1,6 +1,6 @@
 import { Prober } from '@rollcall/checks'
 import type { InstanceAt, Registration } from '@rollcall/client'
-import { RegistryError } from '@rollcall/protocol'
+import { RegistryError, type ErrorCode } from '@rollcall/protocol'
 import { silentLog, start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
@@ -8,9 +8,11 @@ import { SelfRegistration, type Changes } from './self-registration.ts'
 import { socketOn, surveyOf } from './testing/surveys.ts'
 
 const LOOK_EVERY_MS = 2_000
+const BOOTED_MS = 60_000
 
 function setUp() {
   const clock = new FakeClock()
+  const startMs = clock.monotonicMs()
   const told: string[] = []
   const warnings: string[] = []
   const puts: Registration[] = []
@@ -30,6 +32,7 @@ function setUp() {
       await machine.pending
       return machine.survey
     },
+    uptimeMs: () => BOOTED_MS + clock.monotonicMs() - startMs,
     naming: () => ({ rules: [] }),
     prober: new Prober(clock),
     clock,
@@ -37,12 +40,13 @@ function setUp() {
     log: { ...silentLog, warn: (_facts, message) => warnings.push(message) },
     onChanges: (change) => changes.push(change),
   })
-  const lose = (service: string, code: 'superseded' | 'forbidden') => {
-    const registration = puts.find((put) => put.service === service)
-    if (registration) self.lost(registration, new RegistryError(code, 'Gone.'))
+  const last = (service: string) => puts.findLast((put) => put.service === service)
+  const lose = (service: string, code: ErrorCode, details = {}) => {
+    const registration = last(service)
+    if (registration) self.lost(registration, new RegistryError(code, 'Gone.', { details }))
     return registration
   }
-  return { clock, told, warnings, changes, machine, self, lose }
+  return { clock, told, warnings, changes, machine, self, lose, last }
 }
 
 test('registers the machine and its services at once, and nothing again without changes', async () => {
@@ -80,16 +84,57 @@ test('registers new and changed sockets, and removes closed ones', async () => {
   expect(changes.at(-1)?.gone[0]?.service).toBe('web')
 })
 
-test('does not register a service again that a newer process owns', async () => {
-  const { clock, told, machine, self, lose } = setUp()
+test.each([
+  ['superseded', {}],
+  ['already_exists', { displacement: 'final' }],
+] as const)(
+  'after %s, a listener stays unlisted until its process exits',
+  async (code, details) => {
+    const { clock, told, machine, self, lose } = setUp()
+    await using _ = start(self)
+    await clock.advance(0)
+    told.length = 0
+
+    lose('api', code, details)
+    machine.survey = surveyOf([socketOn(80, { user: 'other' }), socketOn(81)])
+    await clock.advance(10 * LOOK_EVERY_MS)
+    expect(told.splice(0)).toEqual(['put api box:81'])
+
+    machine.survey = surveyOf([socketOn(80, { pid: 200 }), socketOn(81)])
+    await clock.advance(LOOK_EVERY_MS)
+    expect(told).toEqual(['put api box:80'])
+  },
+)
+
+test('the loss of an id concerns the process for which it was confirmed, and not the next one', async () => {
+  const { clock, told, machine, self, lose, last } = setUp()
+  await using _ = start(self)
+  await clock.advance(0)
+  const first = last('api')
+  if (first) self.registered(first)
+  machine.survey = surveyOf([socketOn(80, { pid: 200 })])
+  await clock.advance(LOOK_EVERY_MS)
+  told.length = 0
+
+  for (const repeated of [['put api box:80'], []]) {
+    lose('api', 'superseded')
+    await clock.advance(LOOK_EVERY_MS)
+    expect(told.splice(0)).toEqual(repeated)
+  }
+})
+
+test('asks again after a provisional displacement, with the present ages and without a warning', async () => {
+  const { clock, told, warnings, machine, self, lose, last } = setUp()
+  machine.survey = surveyOf([socketOn(80, { startUptimeMs: BOOTED_MS - 3_000 })])
   await using _ = start(self)
   await clock.advance(0)
   told.length = 0
 
-  lose('api', 'superseded')
-  machine.survey = surveyOf([socketOn(80, { pid: 200 }), socketOn(81)])
-  await clock.advance(LOOK_EVERY_MS)
-  expect(told).toEqual(['put api box:81'])
+  lose('api', 'already_exists', { displacement: 'provisional' })
+  await clock.advance(5 * LOOK_EVERY_MS)
+  expect([told, warnings]).toEqual([['put api box:80'], []])
+  expect(last('api')?.discovery?.()).toEqual({ processAgeMs: 13_000, listenerAgeMs: 10_000 })
+  expect(last('infra.machine')?.discovery).toBeUndefined()
 })
 
 test('registers a rejected service again only with new content', async () => {

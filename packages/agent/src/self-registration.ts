@@ -19,8 +19,9 @@ import {
   type Surroundings,
 } from '@rollcall/runtime'
 import { CheckedOffers } from './checked-offers.ts'
+import { ListenerProcesses } from './listener-processes.ts'
 import { withInherited } from './predecessor.ts'
-import { offersOf, type NamingOptions, type Survey } from './registrations.ts'
+import { keyOf, offersOf, type NamingOptions, type Survey } from './registrations.ts'
 
 /** A survey costs a few milliseconds. */
 const LOOK_EVERY_MS = 2_000
@@ -33,7 +34,7 @@ const GATHER_MS = 20
 
 /**
  * The delay before a refused registration is retried. An operator may fix the access file
- * meanwhile.
+ * meanwhile, or the registration of an earlier process at the same port may expire.
  */
 const RETRY_REFUSED_MS = 10_000
 
@@ -50,6 +51,8 @@ export interface Changes {
 export interface SelfRegistrationOptions extends Surroundings {
   readonly registrar: Pick<Registrar, 'put' | 'remove'>
   readonly survey: () => Promise<Survey>
+  /** Returns the time since the machine booted. */
+  readonly uptimeMs: () => number
   /** Returns the rules that apply now. */
   readonly naming: () => NamingOptions
   readonly prober: Pick<Prober, 'probe'>
@@ -67,10 +70,8 @@ interface Known {
 
 export class SelfRegistration implements Actor {
   readonly #options: SelfRegistrationOptions
-  readonly #superseded = new Set<string>()
-  /**
-   * When to retry each registration that the registry refused for lack of credentials or rights.
-   */
+  readonly #processes: ListenerProcesses
+  /** When to retry each registration that the registry has refused for now. */
   readonly #refused = new Map<string, number>()
   readonly #offers: CheckedOffers
   readonly #hurry = new Reloads()
@@ -81,18 +82,14 @@ export class SelfRegistration implements Actor {
   #naming: NamingOptions | undefined
   #cancelGathering: (() => void) | undefined
   #known = new Map<string, Known>()
-  #isReplaced = false
+  #isStopped = false
 
   constructor(options: SelfRegistrationOptions) {
     this.#options = options
     const { prober, clock, random, log } = options
+    this.#processes = new ListenerProcesses(options.uptimeMs)
     this.#failureLog = withoutRepeats(log, clock)
-    const onChange = (): void => {
-      this.#cancelGathering ??= clock.after(GATHER_MS, () => {
-        this.#update()
-      })
-    }
-    this.#offers = new CheckedOffers({ prober, clock, random, onChange })
+    this.#offers = new CheckedOffers({ prober, clock, random, onChange: () => this.#updateSoon() })
   }
 
   /** True while any listener is waiting for the first verdict of its checks. */
@@ -106,10 +103,10 @@ export class SelfRegistration implements Actor {
     const pauses = new Pauses(clock, this.#hurry)
     try {
       do {
-        if (!this.#isReplaced) await this.#look(signal)
+        if (!this.#isStopped) await this.#look(signal)
       } while (await pauses.sleep(LOOK_EVERY_MS * (1 + JITTER_RATIO * (2 * random() - 1)), signal))
     } finally {
-      this.#stopChecks()
+      this.#stop()
     }
   }
 
@@ -126,24 +123,34 @@ export class SelfRegistration implements Actor {
   }
 
   /**
-   * Handles a registration that the registrar has lost. If a newer process owns the registration,
-   * this agent does not register it again. If that registration is the machine's, a newer agent is
-   * running on this machine. This agent then cancels its other registrations and stays idle,
-   * because the two agents would overwrite each other.
+   * Handles a registration that the registrar has lost. If the program has its own registration, or
+   * somebody else has taken the id, the agent leaves the listener unlisted until its process exits.
    */
   lost(registration: Registration, error: RegistryError): void {
-    const { log, registrar, clock } = this.#options
+    const { log, clock } = this.#options
     const { service, id } = registration
-    const isKnown = this.#refused.delete(keyOf(registration))
-    const isRefused = hasCode(error, 'forbidden') || hasCode(error, 'unauthenticated')
-    if (isRefused) this.#refused.set(keyOf(registration), clock.monotonicMs() + RETRY_REFUSED_MS)
-    if (!(isRefused && isKnown)) log.warn({ service, id, code: error.code }, 'lost a registration')
-    if (!hasCode(error, 'superseded')) return
-    this.#superseded.add(keyOf(registration))
-    this.#known.delete(keyOf(registration))
-    if (service !== MACHINE_SERVICE) return
-    this.#isReplaced = true
-    this.#stopChecks()
+    const key = keyOf(registration)
+    const { displacement } = error.details
+    const isKnown = this.#refused.delete(key)
+    const isRefused =
+      hasCode(error, 'forbidden') ||
+      hasCode(error, 'unauthenticated') ||
+      displacement === 'provisional'
+    if (isRefused) this.#refused.set(key, clock.monotonicMs() + RETRY_REFUSED_MS)
+    if (displacement === undefined && !(isRefused && isKnown))
+      log.warn({ service, id, code: error.code }, 'lost a registration')
+    if (displacement === 'final') this.#processes.withdraw(registration)
+    else if (hasCode(error, 'superseded')) this.#processes.withdrawConfirmed(registration)
+    else return
+    this.#known.delete(key)
+    if (service === MACHINE_SERVICE) this.#yieldToNewerAgent(id)
+    else this.#updateSoon()
+  }
+
+  /** Cancels all registrations and stays idle, because two agents would overwrite each other. */
+  #yieldToNewerAgent(id: string): void {
+    const { log, registrar } = this.#options
+    this.#stop()
     for (const known of this.#known.values()) registrar.remove(known.registration)
     this.#known.clear()
     log.warn({ id }, 'a newer agent runs on this machine; cancelled all registrations')
@@ -152,6 +159,7 @@ export class SelfRegistration implements Actor {
   /** Handles a registration that the registry has confirmed. */
   registered(registration: Registration): void {
     this.#refused.delete(keyOf(registration))
+    this.#processes.confirm(registration)
   }
 
   #repeatRefused(): void {
@@ -159,11 +167,13 @@ export class SelfRegistration implements Actor {
     for (const [key, atMs] of this.#refused) {
       const known = this.#known.get(key)
       if (!known) this.#refused.delete(key)
-      else if (clock.monotonicMs() >= atMs) registrar.put(known.registration)
+      else if (clock.monotonicMs() >= atMs)
+        registrar.put(this.#processes.prepare(known.registration))
     }
   }
 
-  #stopChecks(): void {
+  #stop(): void {
+    this.#isStopped = true
     this.#cancelGathering?.()
     this.#offers.close()
   }
@@ -184,7 +194,7 @@ export class SelfRegistration implements Actor {
 
   #take(survey: Survey, signal: AbortSignal): void {
     // The agent may have been stopped or replaced during the survey.
-    if (signal.aborted || this.#isReplaced) return
+    if (signal.aborted || this.#isStopped) return
     const naming = this.#options.naming()
     // This comparison is cheap, because unchanged processes and rules are the same objects.
     if (isDeepStrictEqual([survey, naming], [this.#survey, this.#naming])) {
@@ -195,6 +205,7 @@ export class SelfRegistration implements Actor {
     this.#naming = naming
     const inherited = [...this.#inherited.values()]
     const offers = withInherited(offersOf(survey, naming), inherited, { survey, naming })
+    this.#processes.set(offers)
     this.#offers.set(offers, survey.machine.addresses)
     this.#dropInherited(new Set(offers.map(({ registration }) => keyOf(registration))))
     this.#update()
@@ -206,6 +217,11 @@ export class SelfRegistration implements Actor {
       this.#inherited.delete(key)
       if (!this.#known.has(key)) this.#options.cancelInherited?.(registration)
     }
+  }
+
+  #updateSoon(): void {
+    if (this.#isStopped) return
+    this.#cancelGathering ??= this.#options.clock.after(GATHER_MS, () => this.#update())
   }
 
   #update(): void {
@@ -221,7 +237,7 @@ export class SelfRegistration implements Actor {
     for (const [key, { registration, text }] of wanted) {
       const before = this.#known.get(key)
       if (before?.text === text) continue
-      registrar.put(registration)
+      registrar.put(this.#processes.prepare(registration))
       ;(before ? changed : appeared).push(registration)
       if (before && before.registration.body.status !== registration.body.status) {
         turned.push(registration)
@@ -248,7 +264,7 @@ export class SelfRegistration implements Actor {
     const wanted = new Map<string, Known>()
     for (const { registration, isDecided } of this.#offers.judged()) {
       const key = keyOf(registration)
-      if (this.#superseded.has(key)) continue
+      if (this.#processes.isWithdrawn(registration)) continue
       const kept = isDecided
         ? registration
         : (this.#known.get(key)?.registration ?? this.#inherited.get(key))
@@ -256,8 +272,4 @@ export class SelfRegistration implements Actor {
     }
     return wanted
   }
-}
-
-function keyOf({ service, id }: Registration): string {
-  return `${service} ${id}`
 }

@@ -21,6 +21,8 @@ import type { ProcReader } from './proc-reader.ts'
 /** The facts of a process. Facts that cannot be read are omitted. */
 export interface ProcessFacts {
   readonly pid: number
+  /** The uptime of the machine at which the process started. */
+  readonly startUptimeMs?: number
   /** The complete name, even if the kernel has shortened it. */
   readonly name: string
   /** The application that an interpreter runs, such as `orders`; for other programs, `name`. */
@@ -89,9 +91,14 @@ interface Identity {
    * it executes in its place.
    */
   readonly key: string
+  /** In clock ticks since the boot; 0 if it cannot be read. */
+  readonly startTime: number
   readonly application: string | undefined
   readonly container: Container | undefined
 }
+
+/** The unit of times in `/proc`, which is the same on all architectures that Node.js supports. */
+const CLOCK_TICK_MS = 10
 
 /** The process that listens on the host for a port that a Docker container publishes. */
 const DOCKER_PROXY = 'docker-proxy'
@@ -119,11 +126,12 @@ export class ProcessReader {
     const name = processName(kernelName, { title: args[0], program: executable })
     const identity = this.#identify(pid, { name, executable, args, unit }, containerId)
     if (identity === undefined) return undefined
-    const { application = name, container } = identity
+    const { application = name, container, startTime } = identity
     return {
       pid,
       name,
       application,
+      ...(startTime > 0 && { startUptimeMs: startTime * CLOCK_TICK_MS }),
       ...(executable !== undefined && { executable }),
       ...(args.length > 0 && { commandLine: args.join(' ') }),
       ...(command.length > 0 && { command: commandText(command) }),
@@ -145,7 +153,8 @@ export class ProcessReader {
     containerId: string | undefined,
   ): Identity | undefined {
     const { proc, state } = this.#options
-    const key = `${readOrigin(proc, pid).startTime} ${started.executable}`
+    const { startTime } = readOrigin(proc, pid)
+    const key = `${startTime} ${started.executable}`
     const known = this.#identities.get(pid)
     if (known?.key === key) return known
     let identity: Identity
@@ -157,12 +166,12 @@ export class ProcessReader {
         this.#postponed.add(pid)
         return undefined
       }
-      identity = { key, container, application: nameOfContainer(container?.name) }
+      identity = { key, startTime, container, application: nameOfContainer(container?.name) }
     } else {
       const container = containerId === undefined ? undefined : containerOf(state, containerId)
       const files = new ProcessFiles(proc, pid)
       const application = applicationName({ ...started, files, containerName: container?.name })
-      identity = { key, container, application }
+      identity = { key, startTime, container, application }
     }
     this.#identities.set(pid, identity)
     return identity

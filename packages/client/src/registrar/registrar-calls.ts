@@ -21,21 +21,32 @@ import type { TrackedRegistration, Renewable } from './registrar-state.ts'
 
 type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }
 
+/** The fields that older nodes reject, the newest first. */
+const NEWER_FIELDS = ['discovery', 'statusReason'] as const
+
+export function bodyOf({
+  registration: { body, discovery },
+  session,
+}: TrackedRegistration): RegisterBody {
+  return { ...body, session, ...(discovery && { discovery: discovery() }) }
+}
+
 /**
- * Registers an instance. If the node rejects `statusReason`, as older nodes do, repeats the call
- * without that field, so that the node still receives the status.
+ * Registers an instance. If the node rejects the request, repeats it without the fields that older
+ * nodes do not know, one field at a time.
  */
 export async function registerAtAnyRelease(
   client: RollcallClient,
   at: InstanceAt,
   body: RegisterBody,
 ): Promise<{ readonly instance: Instance }> {
-  const { statusReason, ...known } = body
   try {
     return await client.register(at, body)
   } catch (error) {
-    if (statusReason === undefined || !hasCode(error, 'invalid_argument')) throw error
-    return await client.register(at, known)
+    const newest = NEWER_FIELDS.find((field) => body[field] !== undefined)
+    if (newest === undefined || !hasCode(error, 'invalid_argument')) throw error
+    const { [newest]: _omitted, ...older } = body
+    return await registerAtAnyRelease(client, at, older)
   }
 }
 

@@ -12,6 +12,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import type {
+  DiscoveryAges,
   HeartbeatItem,
   Instance,
   InstanceRef,
@@ -29,7 +30,9 @@ export const SESSION_SPREAD_MS = 250
 
 /** A desired registration. The registrar adds the session. */
 export interface Registration extends InstanceAt {
-  readonly body: Omit<RegisterBody, 'session'>
+  readonly body: Omit<RegisterBody, 'session' | 'discovery'>
+  /** For agents. Called for each request, since a registration may be repeated much later. */
+  readonly discovery?: () => DiscoveryAges
 }
 
 /** The content of an instance. */
@@ -154,12 +157,15 @@ export class RegistrarState {
   }
 
   /**
-   * Raises the session once if the first register was superseded. Returns whether it did. `spread`
+   * Raises the session once if the first register was superseded, or if a node has cancelled this
+   * session as a duplicate and would now accept the instance again. Returns whether it did. `spread`
    * is a random number from 0 to 1.
    */
   raiseSession(entry: TrackedRegistration, { details }: RegistryError, spread = 0): boolean {
     const { session } = details
-    if (entry.confirmed || entry.sessionRaised || typeof session !== 'number') return false
+    const isFirst = !entry.confirmed && !entry.sessionRaised
+    const wasDisplaced = details['displaced'] === true && session === entry.session
+    if (!(isFirst || wasDisplaced) || typeof session !== 'number') return false
     entry.sessionRaised = true
     entry.session = session + 1 + Math.floor(spread * SESSION_SPREAD_MS)
     return true

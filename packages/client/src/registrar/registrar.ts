@@ -42,6 +42,7 @@ import {
   SINGLY_MS,
 } from './pacing.ts'
 import {
+  bodyOf,
   cancelledByOther,
   factsOf,
   OF_REGISTRATIONS,
@@ -252,7 +253,7 @@ export class Registrar implements Actor {
     const batch = entries.map((entry) => ({ entry, sent: entry.registration }))
     const items = entries.map((entry): RegistrationItem => {
       this.#state.registering(entry)
-      return { ...entry.registration.body, ...this.#state.at(entry), session: entry.session }
+      return { ...bodyOf(entry), ...this.#state.at(entry) }
     })
     const outcome = await outcomeOf(this.#client.registerMany(items))
     const results = 'value' in outcome ? resultsIn(outcome.value) : []
@@ -281,7 +282,7 @@ export class Registrar implements Actor {
     if (!this.#isToRegister(entry)) return true
     const sent = entry.registration
     const startedMs = this.#clock.monotonicMs()
-    const body = { ...sent.body, session: entry.session }
+    const body = bodyOf(entry)
     this.#state.registering(entry)
     const outcome = await outcomeOf(registerAtAnyRelease(this.#client, this.#state.at(entry), body))
     if ('error' in outcome) {

@@ -27,7 +27,10 @@ import { checkNames, checkOptions } from './check-options.ts'
 const ADDRESS = new RegExp(ADDRESS_PATTERN)
 
 /** The content of an instance that may change while it is registered. */
-export type UpdateOptions = Omit<RegisterBody, 'addresses' | 'session' | keyof PersistentOptions>
+export type UpdateOptions = Omit<
+  RegisterBody,
+  'addresses' | 'session' | 'discovery' | keyof PersistentOptions
+>
 
 type PersistentOptions = Pick<RegisterBody, 'persistent' | 'checks' | 'removeAfterDownMs'>
 

@@ -10,7 +10,7 @@
  * @module
  */
 
-import type { Instance, RegistryError } from '@rollcall/protocol'
+import { isDiscovered, type Instance, type RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, type ClockAndLog } from '@rollcall/runtime'
 import { unlessAbsent } from '../catalog/catalog-calls.ts'
 import type { RollcallClient } from '../client.ts'
@@ -269,14 +269,18 @@ export class IdClaim {
     return holder !== undefined && this.isAt(holder.addresses)
   }
 
-  /** Returns the instance that has each id; undefined for a free one. */
+  /**
+   * Returns the instance that has each id; undefined for a free one. An id that an agent has given
+   * to a listener counts as free, so that a program's id does not depend on who registered first.
+   */
   async #holders(
     ids: readonly string[],
   ): Promise<readonly (Instance | undefined)[] | { readonly error: RegistryError }> {
     const { env, zone } = this.#confirmed ?? {}
     const read = async (id: string) => {
       const at = { ...this.#at(), ...(env && zone && { env, zone }), id }
-      return await unlessAbsent('instance_not_found', this.#parts.client.instance(at))
+      const holder = await unlessAbsent('instance_not_found', this.#parts.client.instance(at))
+      return holder && isDiscovered(holder) ? undefined : holder
     }
     const outcome = await outcomeOf(Promise.all(ids.map(read)))
     return 'error' in outcome ? outcome : outcome.value

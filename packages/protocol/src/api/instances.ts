@@ -29,7 +29,7 @@ export const INSTANCE_ROUTES = {
     id: 'registerInstance',
     summary: 'Register an instance, or update its registration',
     description: `Repeating the request renews the instance. 201 means that the instance is new.
-If the instance exists as a persistent instance, a registration without \`persistent\` returns \`already_exists\`. Only a persistent registration returns \`catalog_not_shared\` and \`unavailable\`.`,
+If the instance exists as a persistent instance, a registration without \`persistent\` returns \`already_exists\`. So does an agent's registration of a program that has its own registration. Only a persistent registration returns \`catalog_not_shared\` and \`unavailable\`.`,
     needs: 'write services',
     params,
     query: PLACE,
@@ -42,7 +42,7 @@ If the instance exists as a persistent instance, a registration without \`persis
     id: 'registerInstances',
     summary: 'Register up to 1,000 instances at once',
     description: `The body has up to 1 MiB.
-A refused item does not affect the others. Its \`problem\` is the error that a single registration would return: \`superseded\`, \`ambiguous_zone\`, \`limit_exceeded\`, \`forbidden\`, or \`invalid_argument\` for a \`session\` that is too far ahead of the node's clock. If the body does not match the schema, or if the caller may not write one of the services, the node rejects the request and registers nothing.`,
+A refused item does not affect the others. Its \`problem\` is the error that a single registration would return: \`superseded\`, \`already_exists\`, \`ambiguous_zone\`, \`limit_exceeded\`, \`forbidden\`, or \`invalid_argument\` for a \`session\` that is too far ahead of the node's clock. If the body does not match the schema, or if the caller may not write one of the services, the node rejects the request and registers nothing.`,
     needs: 'write services',
     query: { full: switchFor('each result also has the `instance`') },
     body: RegistrationsBody,

@@ -7,7 +7,7 @@
 import { Type, type Static } from 'typebox'
 import { Field, Optional } from '../schemas.ts'
 import { ConsumerSummary } from './consumers.ts'
-import { Instance } from './instance.ts'
+import { Instance, InstanceStatus } from './instance.ts'
 import { OverdueInstance } from './service.ts'
 import { TRAFFIC_STATES } from './traffic.ts'
 
@@ -100,6 +100,15 @@ export const Explanation = Type.Object({
   ),
   elsewhere: Type.Array(
     Type.Object({ env: Type.String(), zone: Type.String(), id: Type.String() }),
+  ),
+  duplicates: Optional.Array(
+    Type.Object({
+      service: Type.String(),
+      zone: Type.String(),
+      id: Type.String(),
+      status: InstanceStatus,
+    }),
+    'For a query with an id: up to 20 other instances that list the same program, since they have the same address and port. Their service may be another spelling of the name. A drain by id does not change them.',
   ),
   similar: Optional.Array(SimilarName, {
     description:

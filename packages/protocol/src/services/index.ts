@@ -52,6 +52,7 @@ export {
   PatchBody,
   PROTOCOLS,
   RegisterBody,
+  type DiscoveryAges,
   type CheckStatus,
   type Protocol,
 } from './instance.ts'

@@ -81,8 +81,16 @@ export const RegisterBody = closedObject({
     description:
       'Cancels the instance when its checks have been failing for this many milliseconds, at least 1,000. Needs `checks`.',
   }),
+  discovery: Optional.Object(
+    {
+      processAgeMs: Type.Integer({ minimum: 0 }),
+      listenerAgeMs: Type.Integer({ minimum: 0 }),
+    },
+    'Sent only by agents: how many milliseconds ago the listening process started, and the agent first saw it listen. The node uses both to tell whether a registration at the same port belongs to this process.',
+  ),
 })
 export type RegisterBody = Static<typeof RegisterBody>
+export type DiscoveryAges = NonNullable<RegisterBody['discovery']>
 
 const MetadataPatch = Type.Record(Type.String(), nullable(Type.String()))
 

@@ -14,7 +14,8 @@ import type { ChangeNote } from './change-note.ts'
 import type { PlaneOptions } from './plane-options.ts'
 import { ChangeFeed } from './changes/change-feed.ts'
 import { Completeness } from './reads/completeness.ts'
-import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
+import { HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
+import { DuplicateTracker } from './duplicates/duplicate-tracker.ts'
 import { Digest } from './table/digest.ts'
 import {
   shownStatus,
@@ -47,8 +48,9 @@ import { NO_PEERS, type Neighbours } from './neighbours.ts'
 import type { WriteContext, ZoneWrite } from './writes/write-context.ts'
 import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
-import { wallMsOf, type Origin } from './record/stamp.ts'
+import type { Origin } from './record/stamp.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
+import { isNearHorizon } from './retention/horizon.ts'
 
 /** The arguments of a status change. `before` is undefined if the instance has just appeared. */
 type StatusEvent = [entry: Entry, before: InstanceStatus | undefined, note: ChangeNote | undefined]
@@ -64,6 +66,7 @@ export class PlaneCore {
   readonly protection: Protection
   readonly homes: Homes
   readonly digest = new Digest()
+  readonly duplicates: DuplicateTracker
   readonly completeness: Completeness
   readonly memory = new Memory()
   readonly lapseLog: LapseLog
@@ -101,6 +104,7 @@ export class PlaneCore {
     const { node, clock, random, limits } = options
     this.options = options
     this.table = new Table(options.aliases)
+    this.duplicates = new DuplicateTracker(this.table, options)
     this.time = new PlaneTime(clock, onStall)
     this.completeness = new Completeness(this.time.nowMs())
     this.stamps = new HybridClock(node, clock)
@@ -110,7 +114,10 @@ export class PlaneCore {
     const maxBytes = shareBytes(options, 'changes')
     this.feed = new ChangeFeed({ clock, ringSize: limits.changeRingSize, maxBytes })
     this.histories = new Histories(shareBytes(options, 'histories'))
-    this.tombstones = ownTombstones(options, (entry) => this.drop(entry))
+    this.tombstones = ownTombstones(options, {
+      drop: (entry) => this.drop(entry),
+      beforeContentDrop: (entry) => this.duplicates.forget(entry),
+    })
     this.remoteTombstones = remoteTombstones(options)
     this.homes = new Homes((origin) => this.#standingOf(origin))
     this.protection = new Protection({
@@ -265,6 +272,7 @@ export class PlaneCore {
     this.memory.aged.delete(entry)
     this.wheel.cancel(entry)
     this.tombstones.delete(entry)
+    this.duplicates.forget(entry)
     retire(this, entry)
     this.table.drop(entry)
     this.writes += 1
@@ -329,26 +337,12 @@ export class PlaneCore {
       this.homes.place(entry, isLive(record) ? record.life.home : undefined)
       const nowMs = this.time.lastMs
       if (entry.inDigest) this.digest.replace(entry, before, nowMs)
-      if (this.isNearHorizon(entry)) this.digest.remove(entry, nowMs)
+      if (isNearHorizon(this, entry)) this.digest.remove(entry, nowMs)
       else this.digest.add(entry, nowMs)
     }
     if (!entry.isShown()) entry.heldSinceMs = 0
     if (entry.heldSinceMs === 0) entry.service.isolated?.delete(entry)
     this.updateProtection(entry)
-  }
-
-  /** Time until a record expires, if no node refreshes it. */
-  ageLeftMs(entry: Entry): number {
-    const { life } = entry.record
-    if (!life) return Number.POSITIVE_INFINITY
-    const sinceMs = life.tombAtMs > 0 ? life.tombAtMs : wallMsOf(life.lifeVersion)
-    const isMember = !this.canLapse(entry) && isLive(entry.record)
-    return sinceMs + (isMember ? MEMBER_HORIZON_MS : HORIZON_MS) - this.options.clock.wallMs()
-  }
-
-  /** True when a record will soon expire. The digest excludes it; see `QUIET_MS`. */
-  isNearHorizon(entry: Entry): boolean {
-    return this.ageLeftMs(entry) <= QUIET_MS
   }
 
   /** Changes an entry, and updates the counts. */
@@ -376,6 +370,7 @@ export class PlaneCore {
     else if (wasLive) entry.lastRenewalMs = UNKNOWN
     const hasEnded = !live && entry.record.life !== before.record.life
     if (shown !== before.shown || hasEnded || !hasSameFacts(before.record, entry.record)) {
+      this.duplicates.changed(entry, before.record.content)
       this.changes.notify(entry)
       if (entry.record.content?.persistence ?? before.record.content?.persistence)
         this.persistentChanges.notify(entry)

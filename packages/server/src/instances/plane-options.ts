@@ -6,6 +6,7 @@
 
 import type { Clock, Logger, Random } from '@rollcall/runtime'
 import type { Metrics } from '../telemetry/index.ts'
+import type { ForeignIpOf } from './duplicates/endpoints.ts'
 import type { Aliases } from './names/name-index.ts'
 import type { InstanceKey } from './record/instance-key.ts'
 
@@ -49,6 +50,7 @@ export interface PlaneOptions {
   /** The memory limit of the node. Without it, only `limits` bound tombstones and changes. */
   readonly memoryLimitBytes?: number | undefined
   readonly aliases: Aliases
+  readonly foreignIpOf?: ForeignIpOf
   /** Undefined for a plane without a catalog. */
   readonly definitions?: DefinitionStore | undefined
 }

@@ -19,13 +19,13 @@ import { cancel } from './writes/cancel.ts'
 import { Cancels } from './reads/cancels.ts'
 import { gapOf, type Gap } from './reads/completeness.ts'
 import type { AnyChangeListener, ChangeListener } from './changes/change-feed.ts'
-import { SLICE_MS, TICK_MS } from './constants.ts'
+import { Sweeper } from './sweeper.ts'
 import type { Entry, ShownInstance } from './table/entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
 import type { FactsRequest } from './record/facts.ts'
 import { findShown, instanceNotFound, resolve } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
-import { evictOrHide, lastRenewedWallMs, onStall, sweep } from './liveness/lapse.ts'
+import { evictOrHide, lastRenewedWallMs, onStall } from './liveness/lapse.ts'
 import { heardOf, type Heard } from './liveness/overdue.ts'
 import type { OmittedAlias } from './names/name-index.ts'
 import { ServiceNames } from './names/service-names.ts'
@@ -73,9 +73,7 @@ export class InstancePlane implements Actor {
   readonly cancels: Cancels
   /** The state, for the other parts of the plane. */
   readonly core: PlaneCore
-  /** The sweep in progress, if it needs more than one turn of the event loop. */
-  #sweep: Generator<void> | undefined
-  #tickedAtMs = 0
+  readonly #sweeper: Sweeper
 
   /** Starts empty. Deadlines only pass while `run` is active. */
   constructor(options: PlaneOptions) {
@@ -84,6 +82,7 @@ export class InstancePlane implements Actor {
       evictOrHide: (entry) => evictOrHide(core, entry),
     })
     this.core = core
+    this.#sweeper = new Sweeper(core)
     this.persistent = new PersistentRecords(core)
     this.names = new ServiceNames(core)
     this.cancels = new Cancels(core)
@@ -95,29 +94,14 @@ export class InstancePlane implements Actor {
     return this.core.options
   }
 
-  /** Handles lapses, protection and stalls until `signal` aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { options, time, lapseLog } = this.core
-    let waitMs = TICK_MS
-    while (await options.clock.sleep(waitMs, signal)) {
-      this.tick()
-      waitMs = this.#sweep ? 0 : Math.max(0, this.#tickedAtMs + TICK_MS - time.lastMs)
-    }
-    lapseLog.flush()
+  /** Handles lapses, protection, stalls and duplicates until `signal` aborts. */
+  run(signal: AbortSignal): Promise<void> {
+    return this.#sweeper.run(signal)
   }
 
-  /** One step of `run`: begins or continues a sweep, for about `SLICE_MS`. */
+  /** One step of `run`. */
   tick(): void {
-    const { options, time, neighbours } = this.core
-    const nowMs = time.nowMs()
-    if (!this.#sweep || nowMs - this.#tickedAtMs >= TICK_MS) {
-      this.#tickedAtMs = nowMs
-      neighbours.tick(nowMs)
-    }
-    const untilMs = options.clock.monotonicMs() + SLICE_MS
-    this.#sweep ??= sweep(this.core)
-    while (this.#sweep.next().done !== true) if (options.clock.monotonicMs() >= untilMs) return
-    this.#sweep = undefined
+    this.#sweeper.tick()
   }
 
   /** Milliseconds since the end of the last stall of this process; infinite if there was none. */
@@ -135,7 +119,10 @@ export class InstancePlane implements Actor {
     return load(this.core, instances, downMs)
   }
 
-  /** Throws `superseded`, `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden`. */
+  /**
+   * Throws `superseded`, `already_exists`, `invalid_argument`, `limit_exceeded`, `ambiguous_zone`,
+   * `forbidden`.
+   */
   register(request: RegisterRequest): RegisteredInstance {
     const { outcome, entry } = register(this.core, request)
     const instance = shown(entry, request.ref)
@@ -177,7 +164,7 @@ export class InstancePlane implements Actor {
     const renewal = renew(this.core, ref, expected)
     if (renewal.outcome === 'missing') throw instanceNotFound(ref)
     const { life } = renewal.entry.record
-    if (renewal.outcome === 'superseded' && life) throw superseded(ref, life.lifetime)
+    if (renewal.outcome === 'superseded' && life) throw superseded(ref, life)
     return { home: life?.home.node ?? '' }
   }
 

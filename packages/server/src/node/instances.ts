@@ -7,6 +7,7 @@
 import { holderOf } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { ALIASES } from '../bridges/aliases.ts'
+import { foreignIpOf } from '../bridges/locations/foreign-ip.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { InstancePlane, WarmStart } from '../instances/index.ts'
 import { gaugeInstances } from './gauges.ts'
@@ -28,6 +29,7 @@ export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): I
     limits: config.limits,
     memoryLimitBytes: workingMemory.limitBytes,
     aliases: ALIASES,
+    foreignIpOf,
     definitions: catalog.definitions,
   })
   const { feed, histories, remoteTombstones, tombstones } = instances.core

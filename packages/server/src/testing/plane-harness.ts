@@ -7,6 +7,7 @@
 import { seededRandom, silentLog, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { ALIASES } from '../bridges/aliases.ts'
+import { foreignIpOf } from '../bridges/locations/foreign-ip.ts'
 import type { DefinitionStore } from '../instances/plane-options.ts'
 import { TICK_MS } from '../instances/constants.ts'
 import type { Entry, ShownInstance } from '../instances/table/entry.ts'
@@ -79,6 +80,7 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
   const clock = new FakeClock(wallStartMs)
   const plane = new InstancePlane({
     aliases: ALIASES,
+    foreignIpOf,
     node,
     env: 'default',
     zone: setUp.zone ?? 'z1',

@@ -143,6 +143,7 @@ function asStored(body: PersistentBody): Definition {
   const bounded = {
     session: undefined,
     persistent: undefined,
+    discovery: undefined,
     removeAfterDownMs: clamp(removeAfterDownMs, LIMITS.checkIntervalMinMs),
     checks: checks.length > 0 ? checks.map(clampCheck) : undefined,
     reported: reported.length > 0 ? reported.map(clampReported) : undefined,

@@ -8,7 +8,12 @@ import { Check as NativeCheck, isName, PatchBody, RegisterBody } from '@rollcall
 import { Type, type Static } from 'typebox'
 import type { DefinedPlace } from '../key-schema.ts'
 
-const { session: _session, persistent: _persistent, ...REGISTERED } = RegisterBody.properties
+const {
+  session: _session,
+  persistent: _persistent,
+  discovery: _discovery,
+  ...REGISTERED
+} = RegisterBody.properties
 
 const Key = Type.String({ minLength: 1, maxLength: 320 })
 /**

@@ -12,6 +12,7 @@ import { GRACE_TTLS, QUIET_MS, ROAMING_RENEWALS, UNKNOWN } from '../constants.ts
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { forbidsProtection, policyOf } from '../protection/protection.ts'
+import { ageLeftMs, isNearHorizon } from '../retention/horizon.ts'
 
 /**
  * Keeps an entry visible past its expiry at `dueAtMs`, if its renewals may have gone to an
@@ -42,8 +43,8 @@ export function postponeLapse(
  */
 function ageOutOfDigest(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (!entry.inDigest) return
-  if (core.isNearHorizon(entry)) core.removeFromDigest(entry)
-  else core.wheel.schedule(entry, nowMs + core.ageLeftMs(entry) - QUIET_MS)
+  if (isNearHorizon(core, entry)) core.removeFromDigest(entry)
+  else core.wheel.schedule(entry, nowMs + ageLeftMs(core, entry) - QUIET_MS)
 }
 
 /** Call this for each renewal that a client sends to this node, before `lastRenewalMs` changes. */

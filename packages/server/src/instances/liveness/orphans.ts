@@ -14,6 +14,7 @@ import type { Entry } from '../table/entry.ts'
 import { postponeLapse } from './grace.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
+import { ageLeftMs, isNearHorizon } from '../retention/horizon.ts'
 
 /** Updates an entry after its home, the standing of its home, or the view of the members has changed. */
 export function applyStanding(core: PlaneCore, entry: Entry, nowMs: number): void {
@@ -58,10 +59,10 @@ export function orphanDue(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (isHideDue && core.decidesLapse(entry) && !entry.record.content?.persistence) {
     core.updateProtection(entry)
     core.protection.lapse(entry, nowMs)
-  } else if (core.ageLeftMs(entry) <= 0) {
+  } else if (ageLeftMs(core, entry) <= 0) {
     // While this node is isolated, no other node can refresh the record.
     if (hidden || !core.neighbours.isolation.isHolding) core.drop(entry)
-  } else if (entry.inDigest && core.isNearHorizon(entry)) {
+  } else if (entry.inDigest && isNearHorizon(core, entry)) {
     core.removeFromDigest(entry)
     scheduleOrphan(core, entry, nowMs)
   } else if (isHideDue) hide(core, entry)
@@ -86,5 +87,5 @@ export function whyHidden({ record }: Entry): string {
 
 /** Time until an entry leaves the digest, or, if it has left it, until it is dropped. */
 function untilAgedMs(core: PlaneCore, entry: Entry): number {
-  return core.ageLeftMs(entry) - (entry.inDigest ? QUIET_MS : 0)
+  return ageLeftMs(core, entry) - (entry.inDigest ? QUIET_MS : 0)
 }

@@ -10,11 +10,12 @@ import type { Entry } from '../table/entry.ts'
 import { scheduleOrphan } from '../liveness/orphans.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive, withVersion } from '../record/record.ts'
+import { isNearHorizon } from '../retention/horizon.ts'
 
 /** Drops, keeps or redates an old record. Call it after a sync, for each entry in `memory.aged`. */
 export function reviewAged(core: PlaneCore, entry: Entry): void {
   const { memory } = core
-  if (!core.isNearHorizon(entry)) {
+  if (!isNearHorizon(core, entry)) {
     // A peer has sent a newer version of the life, so the record is current again. The peer may
     // lack the content or the override from this disk, so send it the whole record.
     memory.aged.delete(entry)

@@ -22,6 +22,7 @@ import {
   type StoredInstance,
 } from '../record/record.ts'
 import { compareStamps, stampAt, wallMsOf } from '../record/stamp.ts'
+import { ageLeftMs, isNearHorizon } from '../retention/horizon.ts'
 
 export interface LoadTally {
   /** The number of records that the table lacked, or had in an earlier version. */
@@ -126,14 +127,14 @@ function loadRecord(
   }
   const reason = record.life?.cancelled === true ? 'cancelled' : 'evicted'
   core.setRecord(entry, record, { event: 'loaded', reason })
-  if (core.isNearHorizon(entry)) core.memory.aged.add(entry)
+  if (isNearHorizon(core, entry)) core.memory.aged.add(entry)
   else core.neighbours.wrote(entry, false)
   if (isLive(record)) applyStanding(core, entry, nowMs)
   else if (record.life && isNewLife) {
     entry.hidden = false
     entry.hideAtMs = UNKNOWN
     core.neighbours.forget(entry)
-    core.scheduleTombstone(entry, nowMs, Math.min(HORIZON_MS, core.ageLeftMs(entry)))
+    core.scheduleTombstone(entry, nowMs, Math.min(HORIZON_MS, ageLeftMs(core, entry)))
   }
 }
 

@@ -15,6 +15,13 @@ import {
   type Verdict,
 } from '@rollcall/protocol'
 import { verdictOfAbsent, type Finding, type OtherPlace } from './absence.ts'
+import {
+  displacedFinding,
+  duplicatesOf,
+  duplicatesText,
+  type Duplicate,
+} from '../duplicates/explain-duplicates.ts'
+import { displacementOf } from '../record/displacement.ts'
 import { gapOf } from './completeness.ts'
 import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.ts'
 import { byPrincipal, cancelText, principalText, reasonText, type History } from './history.ts'
@@ -69,6 +76,8 @@ export interface Explanation {
   readonly overdue: OverdueInstance | undefined
   /** Other places with a visible instance of that name. */
   readonly elsewhere: readonly OtherPlace[]
+  /** The other instances of the same program. Only for a query with an id. */
+  readonly duplicates: readonly Duplicate[]
   /** What the caller may have meant by an unknown name. */
   readonly similar: readonly SimilarName[]
   readonly history: History
@@ -87,12 +96,15 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const entry = bestEntry(entriesOf(core, query), heartbeats)
   const overdue = entry && heartbeats.of(entry)
   const traffic = entry?.isShown() === true ? trafficOf(core, entry) : undefined
+  const duplicates =
+    query.id !== undefined && entry?.isShown() === true ? duplicatesOf(core, entry, query) : []
   const more =
     traffic && entry?.isShown() === true
       ? heartbeats.sentences(entry) +
         trafficText(entry, traffic, query.id !== undefined) +
         (query.id === undefined ? '' : editsText(entry)) +
         originText(query, entry) +
+        duplicatesText(duplicates, query) +
         podText(entry) +
         omissionText(core, entry) +
         persistenceText(entry.record) +
@@ -107,9 +119,11 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   )
   const aliasFor = isAlias ? core.options.aliases.foundBy : undefined
   const zones = core.neighbours.zones?.views(query) ?? []
-  const { verdict, because } = entry
-    ? verdictOf(core, entry, overdue)
-    : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), aliasFor })
+  const { verdict, because } =
+    displacedFinding(core, query, entry) ??
+    (entry
+      ? verdictOf(core, entry, overdue)
+      : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), aliasFor }))
   return {
     verdict,
     sentence: `${subject(query)} ${because}${more}${siteText(core, core.table.service(query))}`,
@@ -121,6 +135,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
         : undefined,
     overdue,
     elsewhere,
+    duplicates,
     similar,
     history: entry?.history ?? [],
   }
@@ -298,7 +313,8 @@ function entriesOf(core: PlaneCore, query: ExplainQuery): Entry[] {
 function rank(entry: Entry): number {
   if (entry.isShown()) return Math.max(4, 20 - trafficRankOf(trafficFactsOf(entry)))
   if (entry.hidden && isLive(entry.record)) return 3
-  return entry.record.life ? 2 : 1
+  // The end of a registration says more about a service than the end of its duplicate.
+  return entry.record.life && !displacementOf(entry.record.life) ? 2 : 1
 }
 
 function placesElsewhere(core: PlaneCore, query: ExplainQuery): OtherPlace[] {

@@ -6,6 +6,7 @@
 
 import { signerOf, type HistoryEventName } from '@rollcall/protocol'
 import { HISTORY_MAX } from '../constants.ts'
+import { displacementOf } from '../record/displacement.ts'
 import { isReleased, type InstanceRecord, type Life, type Override } from '../record/record.ts'
 
 export interface HistoryEvent {
@@ -38,8 +39,9 @@ export function byPrincipal(signature: string): string {
   return `by ${principalText(signature)}`
 }
 
-/** Describes a cancel that another node has accepted at `place`, or that of a connection. */
+/** Describes a cancel that another node has accepted at `place`, or that a node has made itself. */
 export function cancelText(life: Life, place: string): string {
+  if (displacementOf(life)) return 'because its program has its own registration'
   if (!isReleased(life)) return withPrincipal(place, life)
   const connection = `its connection to node "${life.home.node}"`
   return life.principal === undefined

@@ -12,6 +12,7 @@ import {
   type RollState,
   type ServiceRoll,
 } from '@rollcall/protocol'
+import { displacementOf } from '../record/displacement.ts'
 import { HORIZON_MS } from '../constants.ts'
 import {
   trafficFactsOf,
@@ -116,7 +117,7 @@ function goneSince(absent: readonly Entry[], sinceMs: number): GoneInstance[] {
   for (const { service, zone, id, record, history } of absent) {
     const { life } = record
     const at = life?.tombAtMs || (history.at(-1)?.atMs ?? 0)
-    if (!life || at <= sinceMs) continue
+    if (!life || at <= sinceMs || displacementOf(life)) continue
     if (
       service.remotes &&
       [...service.shown(service.withRemotes(id))].some((other) => other.zone === zone)

@@ -7,6 +7,7 @@
 import { RegistryError, invalidArgument } from '@rollcall/protocol/errors'
 import { LIMITS } from '@rollcall/protocol'
 import type { InstanceRef } from './instance-key.ts'
+import { displacementOf } from './displacement.ts'
 import type { Facts } from './facts.ts'
 import { isReleased, type Life, type LiveRecord } from './record.ts'
 import { CLIENT, compareStamps, lifetimeOf, processStartOf, type Stamp } from './stamp.ts'
@@ -94,12 +95,15 @@ export function checkNewProcessStart(processStartMs: number, wallMs: number): vo
 }
 
 /**
- * Returns the error for a request from an outdated process of an instance. `lifetime` is the
- * lifetime that is registered.
+ * Returns the error for a request from an outdated process of an instance. `life` is the
+ * life that is registered. The detail `displaced` tells an agent that it may take a new session.
  */
-export function superseded({ service, id }: InstanceRef, lifetime: Stamp): RegistryError {
+export function superseded({ service, id }: InstanceRef, life: Life): RegistryError {
   const message = `A newer process has registered instance "${id}" of "${service}", or this session was cancelled; stop this process, or register with a greater session.`
   return new RegistryError('superseded', message, {
-    details: { session: processStartOf(lifetime) },
+    details: {
+      session: processStartOf(life.lifetime),
+      ...(displacementOf(life) && { displaced: true }),
+    },
   })
 }

@@ -22,6 +22,7 @@ export interface TombstonesOptions<Ended extends Entry> {
   readonly contentsMaxBytes: number
   /** Removes an entry before its tombstone expires. The function must call `delete`. */
   readonly drop: (entry: Ended) => void
+  readonly beforeContentDrop?: (entry: Ended) => void
 }
 
 /** A content above this size counts as large. The contents of ordinary instances are smaller. */
@@ -134,18 +135,22 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
       const stepBytes = Math.min(this.#contentsBytes - keptBytes, largest.bytes / 8)
       for (const entry of largest.oldest(stepBytes)) {
         largest.delete(entry)
+        this.#options.beforeContentDrop?.(entry)
         dropContent(entry)
       }
     }
   }
 }
 
-export function ownTombstones(options: PlaneOptions, drop: (entry: Entry) => void): Tombstones {
+export function ownTombstones(
+  options: PlaneOptions,
+  reactions: Pick<TombstonesOptions<Entry>, 'drop' | 'beforeContentDrop'>,
+): Tombstones {
   return new Tombstones({
     countMax: options.limits.tombstonesMax,
     maxBytes: shareBytes(options, 'tombstones'),
     contentsMaxBytes: shareBytes(options, 'tombstoneContents'),
-    drop,
+    ...reactions,
   })
 }
 

@@ -7,15 +7,15 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { InstanceRef } from '../record/instance-key.ts'
 import type { Entry } from '../table/entry.ts'
-import { UNKNOWN } from '../constants.ts'
 import { instanceNotFound, resolve } from '../table/find.ts'
 import { byPrincipal, principalText } from '../reads/history.ts'
 import { checkNewProcessStart, checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import type { CancelContext, WriteContext } from './write-context.ts'
-import { isLive, signed, type Life } from '../record/record.ts'
+import type { CancelContext } from './write-context.ts'
+import { isLive, signed } from '../record/record.ts'
 import { checkName } from './register.ts'
+import { tombstoneOf, writeTombstone } from './tombstone.ts'
 import { lifetimeOf, type Stamp } from '../record/stamp.ts'
 
 export type CancelRequest = CancelContext & { readonly processStartMs: number | undefined }
@@ -66,35 +66,4 @@ function detailOf(processStartMs: number | undefined, principal: string | undefi
   return processStartMs === undefined
     ? byPrincipal(principal)
     : `${BY_CLIENT}, ${principalText(principal)}`
-}
-
-interface Cancelling extends Pick<WriteContext, 'local'> {
-  readonly tomb: Life
-  readonly nowMs: number
-  readonly detail: string
-}
-
-export function writeTombstone(
-  core: PlaneCore,
-  entry: Entry,
-  { tomb, nowMs, local, detail }: Cancelling,
-): void {
-  core.write(entry, { life: tomb, local }, { event: 'cancelled', detail, reason: 'cancelled' })
-  core.neighbours.forget(entry)
-  entry.hidden = false
-  entry.hideAtMs = UNKNOWN
-  core.scheduleTombstone(entry, nowMs)
-  core.options.metrics.cancels.inc()
-}
-
-/** Returns the life that cancels a lifetime. */
-export function tombstoneOf(core: PlaneCore, life: Life | null, lifetime: Stamp): Life {
-  return {
-    lifetime,
-    cancelled: true,
-    lifeVersion: core.stamps.next(life?.lifeVersion),
-    evicted: false,
-    home: life?.home ?? core.stamps.origin,
-    tombAtMs: core.options.clock.wallMs(),
-  }
 }

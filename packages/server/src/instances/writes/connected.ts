@@ -22,7 +22,7 @@ import { compareStamps, type Origin, type Stamp } from '../record/stamp.ts'
 import type { Entry } from '../table/entry.ts'
 import { find, completeKey } from '../table/find.ts'
 import { checkCount } from '../table/table.ts'
-import { tombstoneOf, writeTombstone } from './cancel.ts'
+import { tombstoneOf, writeTombstone } from './tombstone.ts'
 import {
   applyRegistration,
   checkNewName,

@@ -9,13 +9,17 @@ import type { InstanceRef } from '../record/instance-key.ts'
 import {
   checkPorts,
   DISCOVERY_SERVICE,
+  isDiscovered,
   isForApplications,
   isOpenToChanges,
   isRegisteredByCommands,
   isReserved,
   reservedName,
+  type DiscoveryAges,
   type Protocol,
 } from '@rollcall/protocol'
+import { displaceDuplicates } from '../duplicates/displace.ts'
+import { checkUnregistered } from '../duplicates/precedence.ts'
 import { watchDeadline } from '../liveness/deadline.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
@@ -53,6 +57,7 @@ export interface RegisterRequest extends WriteContext, RegistrantFields {
   readonly facts: FactsRequest
   /** Epoch milliseconds at which the client process started. */
   readonly session?: number | undefined
+  readonly discovery?: DiscoveryAges | undefined
 }
 
 export interface RegisteredInstance {
@@ -68,8 +73,8 @@ export type RegisterOutcome = 'created' | 'changed' | 'renewed'
 
 /**
  * Registers an instance. Throws `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden`
- * for a reserved name, `already_exists` for a persistent instance, and `superseded` when a newer
- * process owns the instance.
+ * for a reserved name, `already_exists` for a persistent instance or for an agent's duplicate of a
+ * registered program, and `superseded` when a newer process owns the instance.
  */
 export function register(core: PlaneCore, request: RegisterRequest) {
   const { ref, session: processStartMs, local } = request
@@ -81,27 +86,40 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   const facts = { ...given, registrant: registrantText(request) }
   const found = find(core, ref)
   checkPorts(facts.addresses, found && isLive(found.record) ? found.record.content.addresses : [])
+  if (isDiscovered(facts)) checkUnregistered(core, { ref, facts, ages: request.discovery })
   const known = found?.record.life ?? null
   const order = compareProcess(processStartMs, known)
   if (found?.record.content?.persistence && isLive(found.record)) throw persistentExists(ref)
   if (known && (order === 'older' || (order === 'same' && known.cancelled))) {
     metrics.registrations.superseded.inc()
-    throw superseded(ref, known.lifetime)
+    throw superseded(ref, known)
   }
   if (processStartMs !== undefined && order === 'newer')
     checkNewProcessStart(processStartMs, clock.wallMs())
   const entry = core.takeForLife(completeKey(core, ref, found), found)
-  const lifetime = processStartMs !== undefined ? lifetimeOf(processStartMs) : undefined
+  const lifetime =
+    processStartMs !== undefined
+      ? lifetimeOf(processStartMs)
+      : lifetimeAfterAgent(core, entry, facts)
   const outcome = applyRegistration(core, {
     entry,
     facts,
     lifetime,
-    newer: order === 'newer',
+    newer: lifetime !== undefined && order !== 'same',
     nowMs,
     local,
   })
   metrics.registrations[outcome].inc()
   return { outcome, entry }
+}
+
+/**
+ * If a client without a process start takes the id of a discovered instance, returns a new lifetime
+ * for it. In the agent's lifetime, the agent could still cancel the client's registration.
+ */
+function lifetimeAfterAgent(core: PlaneCore, { record }: Entry, facts: Facts): Stamp | undefined {
+  const isTakeOver = isLive(record) && isDiscovered(record.content) && !isDiscovered(facts)
+  return isTakeOver ? core.stamps.next(record.life.lifetime) : undefined
 }
 
 /** Throws `limit_exceeded` if `register` would, and changes nothing. */
@@ -157,7 +175,12 @@ interface Registration extends WriteContext {
 }
 
 export function applyRegistration(core: PlaneCore, given: Registration): RegisterOutcome {
-  const registration = withEdits(core, given)
+  const outcome = writeRegistration(core, withEdits(core, given))
+  if (!isDiscovered(given.facts)) displaceDuplicates(core, given.entry)
+  return outcome
+}
+
+function writeRegistration(core: PlaneCore, registration: Registration): RegisterOutcome {
   const { entry, facts, newer, nowMs } = registration
   const { record } = entry
   if (!isLive(record)) {

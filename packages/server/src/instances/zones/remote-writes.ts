@@ -7,7 +7,7 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import { pause } from '@rollcall/runtime'
-import { tombstoneOf } from '../writes/cancel.ts'
+import { tombstoneOf } from '../writes/tombstone.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import { merge } from '../record/merge.ts'

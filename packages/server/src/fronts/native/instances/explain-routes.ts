@@ -38,6 +38,7 @@ export const explainRoutes: Routes = async (app, options) => {
       ...(explained.traffic && { traffic: explained.traffic }),
       ...(overdue && { overdue }),
       elsewhere: [...elsewhere],
+      ...(explained.duplicates.length > 0 && { duplicates: [...explained.duplicates] }),
       ...(similar.length > 0 && { similar: [...similar] }),
       history: history.map(({ atMs, event, detail }) => ({
         at: atMs,

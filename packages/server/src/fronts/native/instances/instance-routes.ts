@@ -40,9 +40,11 @@ export const instanceRoutes: Routes = async (app, options) => {
     handle: (request) => {
       if (isDefinition(request.body)) return undefined
       const facts = request.body
-      const { session } = facts
+      const { session, discovery } = facts
       const { instances } = request.operations
-      return answerOf(instances.register({ ref: at(request), facts, session, protocol: 'native' }))
+      return answerOf(
+        instances.register({ ref: at(request), facts, session, discovery, protocol: 'native' }),
+      )
     },
     otherwise: async (request, reply) => {
       const { operations, body, socket, headers } = request

@@ -64,9 +64,12 @@ export const registrationRoutes: Routes = async (app, { clock, log }) => {
 
 function register(request: Request, item: RegistrationItem): RegistrationResult {
   const { instances } = request.operations
-  const { service, id, env = instances.place.env, zone, session } = item
+  const { service, id, env = instances.place.env, zone, session, discovery } = item
   const ref = { env, service, zone, id }
-  return resultOf(request, instances.register({ ref, facts: item, session, protocol: 'native' }))
+  return resultOf(
+    request,
+    instances.register({ ref, facts: item, session, discovery, protocol: 'native' }),
+  )
 }
 
 async function define(request: Request, item: RegistrationItem): Promise<RegistrationResult> {

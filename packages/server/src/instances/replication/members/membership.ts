@@ -6,7 +6,7 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { tombstoneOf } from '../../writes/cancel.ts'
+import { tombstoneOf } from '../../writes/tombstone.ts'
 import type { Entry } from '../../table/entry.ts'
 import type { PlaneCore } from '../../plane-core.ts'
 import { isLive } from '../../record/record.ts'

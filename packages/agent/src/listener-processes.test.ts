@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest'
+import { ListenerProcesses } from './listener-processes.ts'
+import type { Offer } from './registrations.ts'
+import { socketOn } from './testing/surveys.ts'
+
+function offerOf(startUptimeMs: number, ...tags: string[]): Offer {
+  const body = { addresses: [], tags: ['agent', ...tags], metadata: { bind: '::' } }
+  const { process } = socketOn(80, { startUptimeMs })
+  return {
+    registration: { service: 'api', id: 'box:80', body },
+    checks: [],
+    isRemote: false,
+    process,
+  }
+}
+
+function setUp(offer = offerOf(1_000)) {
+  const processes = new ListenerProcesses(() => 5_000)
+  processes.set([offer])
+  return { processes, sent: processes.prepare(offer.registration) }
+}
+
+test.each([
+  ['the same process', offerOf(1_000, 'blue'), true],
+  ['a later process with the same pid', offerOf(2_000), false],
+  ['a process that has got the tag keep-listed', offerOf(1_000, 'keep-listed'), false],
+])('a late refusal, and %s', (_, next, isWithdrawn) => {
+  const { processes, sent } = setUp()
+  processes.set([next])
+  processes.withdraw(sent)
+  expect(processes.isWithdrawn(next.registration)).toBe(isWithdrawn)
+})
+
+test('a confirmation is forgotten with its listener', () => {
+  const { processes, sent } = setUp()
+  processes.confirm(sent)
+  processes.set([])
+  processes.set([offerOf(2_000)])
+  processes.withdrawConfirmed(processes.prepare(sent))
+  expect(processes.isWithdrawn(sent)).toBe(true)
+})
+
+test('a start time after the uptime gives no negative age', () => {
+  expect(setUp(offerOf(9_000)).sent.discovery?.()).toEqual({ processAgeMs: 0, listenerAgeMs: 0 })
+})

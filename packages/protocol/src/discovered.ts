@@ -1,0 +1,23 @@
+/**
+ * Recognizes the instances that an agent has discovered by their listening sockets.
+ *
+ * @module
+ */
+
+/** A rule of the agent gives a listener this tag to list it beside the program's own registration. */
+export const KEEP_LISTED_TAG = 'keep-listed'
+
+interface Labels {
+  readonly tags?: readonly string[] | undefined
+  readonly metadata?: Readonly<Record<string, string>> | undefined
+}
+
+/** Whether an agent of any release has registered this instance for a listening socket. */
+export function isAgentListener({ tags, metadata }: Labels): boolean {
+  return tags?.includes('agent') === true && metadata?.['bind'] !== undefined
+}
+
+/** Whether an instance is only discovered, and so gives way to a registration of its program. */
+export function isDiscovered(labels: Labels): boolean {
+  return isAgentListener(labels) && labels.tags?.includes(KEEP_LISTED_TAG) !== true
+}

@@ -1,0 +1,98 @@
+import { expect, test } from 'vitest'
+import { agentsAt, BRIDGE, type Sent } from '../../testing/agent-harness.ts'
+import { setUpPlane } from '../../testing/plane-harness.ts'
+
+function setUp() {
+  const it = setUpPlane()
+  const agents = agentsAt(it.plane)
+  agents.addMachines()
+  return { ...it, ...agents }
+}
+
+const LISTENER = { id: 'web-1:80' }
+const at = (host: string, more: Sent = {}): Sent => ({ addresses: [`http://${host}:80`], ...more })
+const on = (machine: string): Sent => at('127.0.0.1', { metadata: { 'rollcall.machine': machine } })
+
+test('two registrations of one address both stay, and each explanation names the other', () => {
+  const { plane, ref, program } = setUp()
+  for (const id of ['a', 'b']) program({ id })
+  plane.set(ref(), { statusOverride: 'out_of_service' })
+  expect(plane.explain(ref()).duplicates).toEqual([
+    { service: 'web', zone: 'z1', id: 'b', status: 'up' },
+  ])
+  expect(plane.explain(ref({ id: 'b' })).sentence).toContain(
+    'also registered as "a" (out_of_service). The',
+  )
+  expect(plane.explain({ ...ref(), id: undefined }).sentence).not.toContain('also registered')
+})
+
+test.each<[Sent, Sent, number]>([
+  [{}, at('web-1.example.org'), 1],
+  [at('web-1'), {}, 1],
+  [at('web-1'), at('WEB-1.example.org'), 1],
+  [{ from: '192.0.2.8' }, { service: 'WEB', addresses: ['a://b:1', 'tcp://192.0.2.1:80'] }, 1],
+  [on('web-1'), { ...on('web-1'), from: '::1' }, 1],
+  [on('web-1'), at('localhost'), 1],
+  [at(BRIDGE), at(BRIDGE), 1],
+  [{}, at('web-2'), 0],
+  [{}, at('192.0.2.2'), 0],
+  [{}, { addresses: ['http://192.0.2.1:81'] }, 0],
+  [{}, { env: 'test' }, 0],
+  [at('web-1'), at('web-2'), 0],
+  [at('web-1'), at(BRIDGE), 0],
+  [on('web-1'), on('web-2'), 0],
+  [on('web-1'), at('127.0.0.2'), 0],
+  [at(BRIDGE, { from: '192.0.2.1' }), at(BRIDGE, { from: '192.0.2.2' }), 0],
+])('%j and %j have %i duplicates', (first, second, count) => {
+  const { plane, ref, program } = setUp()
+  program(first)
+  program({ ...second, id: 'b' })
+  expect(plane.explain(ref()).duplicates).toHaveLength(count)
+})
+
+test('limits the duplicates, and omits the services that the caller may not read', () => {
+  const { plane, ref, program } = setUp()
+  program()
+  for (let count = 0; count < 30; count += 1) program({ service: 'WEB', id: `i${count}` })
+  const { duplicates, sentence } = plane.explain(ref())
+  expect(duplicates).toHaveLength(20)
+  expect(sentence).toContain('(up), "i2" of "WEB" (up) and others.')
+  const among = ({ service }: { service: string }) => service === 'web'
+  expect(plane.explain({ ...ref(), among }).duplicates).toEqual([])
+  plane.cancel(ref())
+  expect(plane.explain({ ...ref(LISTENER), among }).sentence).not.toContain('WEB')
+})
+
+test.each([
+  ['cancelled', true],
+  ['never_registered', false],
+])("names the registration because of which the agent's instance is %s", (verdict, wasListed) => {
+  const { plane, ref, program, discover } = setUp()
+  if (wasListed) discover()
+  program(on('web-1'))
+  expect(plane.explain(ref(LISTENER))).toMatchObject({
+    verdict,
+    sentence: expect.stringContaining('port is registered as "a" of "web"'),
+  })
+  plane.cancel(ref())
+  expect(plane.explain(ref(LISTENER)).sentence).toMatch(/was registered as "a".*"keep-listed"/)
+  for (const id of [undefined, 'web-2:80', 'web-1:81', 'web-3:80'])
+    expect(plane.explain({ ...ref(), id }).sentence).not.toContain('agent')
+})
+
+test('does not blame a registration for an instance that ended by itself', () => {
+  const { plane, ref, run, program, discover } = setUp()
+  const sentence = () => plane.explain(ref(LISTENER)).sentence
+  program()
+  plane.cancel(ref())
+  run(1_000)
+  discover()
+  expect(sentence()).toContain('is registered and up')
+  plane.cancel(ref(LISTENER))
+  expect(sentence()).toContain('was cancelled at')
+  program()
+  expect(sentence()).toContain('is registered as "a"')
+  program(LISTENER)
+  plane.cancel(ref(LISTENER))
+  expect(sentence()).toContain('was cancelled at')
+})

@@ -1,0 +1,148 @@
+/**
+ * The parts of an explanation that concern a program with more than one instance.
+ *
+ * @module
+ */
+
+import {
+  inBrackets,
+  isDiscovered,
+  KEEP_LISTED_TAG,
+  statedMachine,
+  type InstanceStatus,
+} from '@rollcall/protocol'
+import type { PlaneCore } from '../plane-core.ts'
+import type { Finding } from '../reads/absence.ts'
+import { displacementOf } from '../record/displacement.ts'
+import type { Facts } from '../record/facts.ts'
+import type { ServiceKey } from '../record/instance-key.ts'
+import { effectiveStatus } from '../record/record.ts'
+import type { Entry, ShownInstance } from '../table/entry.ts'
+import { endpointsOf, isSameHostName, isSameLocalHost, type Endpoint } from './endpoints.ts'
+import { sourceOf } from './same-program.ts'
+
+export interface Duplicate {
+  readonly service: string
+  readonly zone: string
+  readonly id: string
+  readonly status: InstanceStatus
+}
+
+interface DuplicatesQuery extends ServiceKey {
+  readonly id?: string | undefined
+  readonly among?: ((key: ServiceKey) => boolean) | undefined
+}
+
+const DUPLICATES_MAX = 20
+const NAMED_MAX = 3
+
+/** Returns the other visible instances at the same site, address and port, in any spelling of the service. */
+export function duplicatesOf(
+  core: PlaneCore,
+  instance: ShownInstance,
+  { env, among }: DuplicatesQuery,
+): Duplicate[] {
+  const isSameProgram = programTestOf(core, instance.record.content)
+  const duplicates: Duplicate[] = []
+  for (const service of core.table.names.byName.of(instance.service.name)) {
+    if (service.env !== env || among?.({ env, service: service.name }) === false) continue
+    for (const other of service.shown()) {
+      const { zone, id, record, homeZone } = other
+      if (other === instance || homeZone?.zone !== instance.homeZone?.zone) continue
+      if (!isSameProgram(record.content)) continue
+      duplicates.push({ service: service.name, zone, id, status: effectiveStatus(record) })
+      if (duplicates.length === DUPLICATES_MAX) return duplicates
+    }
+  }
+  return duplicates
+}
+
+/** Returns a test of whether other facts have an endpoint in common with `facts`. */
+function programTestOf(core: PlaneCore, facts: Facts): (other: Facts) => boolean {
+  const { foreignIpOf } = core.options
+  const { index } = core.duplicates
+  const own = endpointsOf(facts, foreignIpOf)
+  const resolvesTo = (name: Endpoint, ip: Endpoint): boolean =>
+    name.kind === 'name' &&
+    ip.kind === 'ip' &&
+    index.addressesOf(name.host).includes(ip.host) &&
+    !index.isShared(ip.host)
+  const isSameHost = (left: Endpoint, right: Endpoint, other: Facts): boolean => {
+    if (left.kind !== right.kind) return resolvesTo(left, right) || resolvesTo(right, left)
+    if (left.kind === 'name') return isSameHostName(left.host, right.host)
+    if (left.kind === 'local')
+      return isSameLocalHost(left.host, right.host) && isSameMachine(facts, other)
+    return left.host === right.host && (!index.isShared(left.host) || isSameMachine(facts, other))
+  }
+  return (other) =>
+    endpointsOf(other, foreignIpOf).some((right) =>
+      own.some((left) => left.port === right.port && isSameHost(left, right, other)),
+    )
+}
+
+function isSameMachine(left: Facts, right: Facts): boolean {
+  const leftName = statedMachine(left)
+  const rightName = statedMachine(right)
+  if (leftName !== undefined && rightName !== undefined) return isSameHostName(leftName, rightName)
+  return sourceOf(left) === sourceOf(right)
+}
+
+export function duplicatesText(duplicates: readonly Duplicate[], { service }: ServiceKey): string {
+  if (duplicates.length === 0) return ''
+  const names = duplicates
+    .slice(0, NAMED_MAX)
+    .map(
+      (one) =>
+        `"${one.id}"${one.service === service ? '' : ` of "${one.service}"`} (${one.status})`,
+    )
+  const more = duplicates.length > NAMED_MAX ? ' and others' : ''
+  return ` The same address is also registered as ${names.join(', ')}${more}. The program gets traffic while any of its instances is up.`
+}
+
+/**
+ * Explains why the agent's instance `HOSTNAME:PORT` is missing, if a registration of its program is
+ * the cause. `entry` is the record of that id, if the node has one.
+ */
+export function displacedFinding(
+  core: PlaneCore,
+  query: DuplicatesQuery,
+  entry: Entry | undefined,
+): Finding | undefined {
+  const { life = null, content } = entry?.record ?? {}
+  const isOfAgent = !content || isDiscovered(content)
+  if (entry && !(life?.cancelled === true && isOfAgent)) return undefined
+  const registrations = registrationsAt(core, query)
+  const shown = registrations.find((one) => one.isShown())
+  const wasDisplaced = displacementOf(life) !== undefined
+  // If the id has a record, an ended registration may be older than that record, and unrelated.
+  const registration = entry && !wasDisplaced ? shown : (shown ?? registrations[0])
+  if (!registration && !wasDisplaced) return undefined
+  const named = registration ? ` as "${registration.id}" of "${registration.service.name}"` : ''
+  const cause = shown
+    ? `is registered${named}, and that registration decides whether it gets traffic.`
+    : `was registered${named}. The agent lists the port again when a new process listens there without registering.`
+  return {
+    verdict: entry ? 'cancelled' : 'never_registered',
+    because: `is not listed by the agent, because the program at this port ${cause} To list the program anyway, give it the tag "${KEEP_LISTED_TAG}" in a rule of the agent.`,
+  }
+}
+
+/** Returns the registrations at the port of the machine that an id of the form `HOSTNAME:PORT` names. */
+function registrationsAt(
+  core: PlaneCore,
+  { env, service, id = '', among }: DuplicatesQuery,
+): Entry[] {
+  const { index } = core.duplicates
+  const [, hostname = '', port] = /^(.+):(\d+)$/.exec(id) ?? []
+  const machine = index.machineNamed(hostname)
+  if (!machine) return []
+  const addresses = index.addressesOf(hostname).map((ip) => `tcp://${inBrackets(ip)}:${port}`)
+  const facts = { ...machine, addresses, metadata: { bind: '::' } }
+  return index
+    .registrationsOf({
+      service: { env, name: service },
+      facts,
+      node: machine.clientVersion.by.node,
+    })
+    .filter((one) => among?.({ env, service: one.service.name }) !== false)
+}

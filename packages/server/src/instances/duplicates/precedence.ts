@@ -1,0 +1,118 @@
+/**
+ * Decides whether a registration takes precedence over the listener that an agent has discovered at
+ * its address. `docs/adr/0056-a-registration-displaces-a-discovery.md` has the reasons.
+ *
+ * @module
+ */
+
+import {
+  isAgentListener,
+  KEEP_LISTED_TAG,
+  RegistryError,
+  type DiscoveryAges,
+} from '@rollcall/protocol'
+import { lastRenewedWallMs } from '../liveness/lapse.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { displacementOf, type Displacement } from '../record/displacement.ts'
+import { asRegistered } from '../record/edits.ts'
+import type { Facts } from '../record/facts.ts'
+import type { InstanceRef } from '../record/instance-key.ts'
+import { statusOverride } from '../record/record.ts'
+import { wallMsOf } from '../record/stamp.ts'
+import { shownStatus, type Entry } from '../table/entry.ts'
+
+/** How long a new process at the port of a drained instance has to register, before the agent lists it. */
+export const DRAINED_PORT_WAIT_MS = 60_000
+
+export interface DiscoveredListener {
+  readonly ref: InstanceRef
+  readonly facts: Facts
+  /** Undefined if the agent does not report them. */
+  readonly ages: DiscoveryAges | undefined
+}
+
+/** Throws `already_exists` if the program of a discovered listener has, or had, its own registration. */
+export function checkUnregistered(core: PlaneCore, listener: DiscoveredListener): void {
+  const { ref, facts, ages } = listener
+  const { duplicates, options, table } = core
+  duplicates.activate()
+  const service = { env: ref.env, name: ref.service }
+  const withSameId = table.service(ref)?.withId(ref.id) ?? []
+  const registrations = [
+    ...duplicates.index.registrationsOf({ service, facts, node: options.node }),
+    ...withSameId,
+  ]
+  const earlier = withSameId.find(isOfAgent)
+  const startedAtMs = ages ? options.clock.wallMs() - ages.processAgeMs : Infinity
+  const isNew = (ages?.listenerAgeMs ?? 0) < DRAINED_PORT_WAIT_MS
+  const verdicts = registrations.map((entry) => {
+    const displacement = displacementBy(entry, ref.service, earlier)
+    if (lastActiveAtMs(core, entry) >= startedAtMs) return displacement
+    // The registration may be left over from an earlier process, and may expire.
+    const isInForce = entry.isShown() || (isNew && isDrained(entry))
+    return isInForce && displacement ? 'provisional' : undefined
+  })
+  // The registration that has displaced this process may have moved to another address since.
+  const wasDisplaced = withSameId.some(
+    ({ record: { life } }) =>
+      displacementOf(life) === 'final' && (life?.tombAtMs ?? 0) >= startedAtMs,
+  )
+  if (wasDisplaced || verdicts.includes('final')) throw hasRegistration(ref, 'final')
+  if (verdicts.includes('provisional')) throw hasRegistration(ref, 'provisional')
+}
+
+/**
+ * Returns the effect of a program's registration on its discovered instance in `service`. `listener`
+ * is the record of that instance, if the agent has registered it before.
+ */
+export function displacementBy(
+  registration: Entry,
+  service: string,
+  listener: Entry | undefined,
+): Displacement | undefined {
+  if (!registration.record.content || isOfAgent(registration)) return undefined
+  // A node has already accepted the listener despite this registration.
+  if (listener && hasEndedBefore(registration, listener)) return undefined
+  // Native clients do not find a registration under another spelling or an alias, and rely on the
+  // discovered instance. Such a registration therefore displaces it only while it is not up.
+  if (registration.service.name !== service)
+    return shownStatus(registration) === 'up' ? undefined : 'provisional'
+  return registration.record.content?.status === 'starting' ? 'provisional' : 'final'
+}
+
+/**
+ * Returns the latest time at which this node knows that a registration was written, renewed or
+ * cancelled. An eviction does not count, since it follows the end of a process by a whole ttl.
+ */
+function lastActiveAtMs(core: PlaneCore, entry: Entry): number {
+  const { life } = entry.record
+  if (!life) return 0
+  if (life.cancelled) return life.tombAtMs
+  return Math.max(wallMsOf(life.lifeVersion), lastRenewedWallMs(core, entry) ?? 0)
+}
+
+/** Ignores what an operator has changed in the metadata. */
+function isOfAgent({ record: { content } }: Entry): boolean {
+  return content !== null && isAgentListener({ tags: content.tags, ...asRegistered(content) })
+}
+
+function hasEndedBefore(registration: Entry, { record: { content } }: Entry): boolean {
+  const { life } = registration.record
+  if (registration.isShown() || !life || !content) return false
+  return Math.max(life.tombAtMs, wallMsOf(life.lifeVersion)) <= wallMsOf(content.clientVersion)
+}
+
+function isDrained({ record }: Entry): boolean {
+  return (statusOverride(record) ?? 'up') !== 'up'
+}
+
+/** The message does not name the registration, since the agent may lack the right to read it. */
+function hasRegistration(
+  { service, env, id }: InstanceRef,
+  displacement: Displacement,
+): RegistryError {
+  const message = `The program at "${id}" has its own registration in "${service}", which decides whether it gets traffic. To list the program a second time, give it the tag "${KEEP_LISTED_TAG}" in a rule of the agent.`
+  return new RegistryError('already_exists', message, {
+    details: { service, env, id, displacement },
+  })
+}
