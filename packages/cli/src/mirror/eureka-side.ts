@@ -71,11 +71,13 @@ export class EurekaSide implements Side {
     const instance = this.#isRollcall ? whole : withXmlTexts(whole)
     const endpoint = this.#endpoint
     endpoint.check(await endpoint.send('POST', `/apps/${segmentOf(service)}`, { instance }))
+    // Rollcall takes the status from the registration. An override there is an operator's drain.
+    if (this.#isRollcall) return
     // In Eureka, only an override changes between UP and OUT_OF_SERVICE. A copy that was registered
     // as OUT_OF_SERVICE has no override to remove, so UP must be set as one first.
     const path = `${pathOf(copy)}/status?value=${segmentOf(status)}`
     const isOut = status === 'OUT_OF_SERVICE'
-    if (isOut || (status === 'UP' && !this.#isRollcall)) await this.#call('PUT', path)
+    if (isOut || status === 'UP') await this.#call('PUT', path)
     if (!isOut) await this.#call('DELETE', path)
   }
 

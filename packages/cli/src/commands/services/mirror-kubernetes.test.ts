@@ -151,6 +151,18 @@ describe('into Rollcall', () => {
     await becomes(() => states('search')).toEqual(['own up'])
   })
 
+  test("the copy of a pod displaces an agent's instance of it", async () => {
+    const { client, start, states } = await setUp()
+    const body = {
+      addresses: ['tcp://198.51.100.6:8080'],
+      tags: ['agent'],
+      metadata: { bind: '::' },
+    }
+    await client.register({ service: 'search', id: 'worker:8080' }, body)
+    start()
+    await becomes(() => states('search')).toEqual(['search-1 up'])
+  })
+
   test('a registration that is down or in another env hides no pod, but a drained one does', async () => {
     const { client, start, states } = await setUp()
     const addresses = ['http://198.51.100.6:8080']

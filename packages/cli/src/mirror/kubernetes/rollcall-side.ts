@@ -4,7 +4,14 @@
  * @module
  */
 
-import { API_BASE, KUBERNETES_KEYS, LIMITS, unlessCode, type Instance } from '@rollcall/protocol'
+import {
+  API_BASE,
+  isDiscovered,
+  KUBERNETES_KEYS,
+  LIMITS,
+  unlessCode,
+  type Instance,
+} from '@rollcall/protocol'
 import { chunksOf, fieldOf, getOrAdd, itemsOf, Serial, tryJson } from '@rollcall/runtime'
 import { segmentOf } from '../endpoint.ts'
 import type { KeyRule } from '../metadata-keys.ts'
@@ -177,11 +184,12 @@ function digestOf(
 /**
  * Whether a self-registered instance makes a copy of its pod unnecessary. A registration that is
  * down may be left over from an earlier pod at the same address, so a ready pod still gets a copy.
- * A drained registration does replace the copy, since the pod must stay out of traffic.
+ * A drained registration does replace the copy, since the pod must stay out of traffic. An
+ * agent's instance counts only while it is drained, since the agent ignores the pod's readiness.
  */
-function replacesCopy({ metadata, status, statusOverride }: Instance): boolean {
-  const hasFailed = status === 'down' && statusOverride === undefined
-  return metadata[FINGERPRINT_KEY] === undefined && !hasFailed
+function replacesCopy({ tags, metadata, status, statusOverride }: Instance): boolean {
+  if (metadata[FINGERPRINT_KEY] !== undefined) return false
+  return statusOverride !== undefined || (status !== 'down' && !isDiscovered({ tags, metadata }))
 }
 
 /** Returns the env and the service with the host and port of each address. */
