@@ -158,3 +158,19 @@ test('every registration is within the limits of the registry, for any processes
     }),
   )
 })
+
+test('names the ports of a process that has several in one service', () => {
+  const many = Array.from({ length: 20 }, (_, at) => socketOn(at + 1, { pid: 300 }))
+  const sockets = [
+    socketOn(80),
+    socketOn(81),
+    socketOn(82, { pid: 200 }),
+    socketOn(83, { name: 'admin' }),
+    ...many,
+  ]
+  const [, ...ports] = registrationsOf(surveyOf(sockets)).map(
+    ({ body }) => body.metadata?.['rollcall.ports'],
+  )
+  expect(ports.slice(0, 4)).toEqual(['80,81', '80,81', undefined, undefined])
+  expect(ports.at(-1)?.split(',')).toHaveLength(16)
+})

@@ -13,9 +13,11 @@ import {
   isLoopback,
   LIMITS,
   MACHINE_SERVICE,
+  PORTS_METADATA_KEY,
   type Check,
 } from '@rollcall/protocol'
 import type { AgentRule } from '@rollcall/protocol/agent-rules'
+import { getOrAdd } from '@rollcall/runtime'
 import { ruleFor } from './matching.ts'
 import { cutToBytes } from './plain-text.ts'
 import { serviceName, toName } from './service-name.ts'
@@ -78,7 +80,13 @@ export interface MatchedListener {
   readonly service: string | undefined
 }
 
-type Group = [MatchedListener, ...MatchedListener[]]
+/** The sockets of one service on one port. */
+interface Group {
+  readonly service: string
+  readonly group: [MatchedListener, ...MatchedListener[]]
+  /** The ports that the process of the first socket has in this service, up to `LIST_MAX`. */
+  readonly ports: ReadonlySet<number>
+}
 
 export function take(
   socket: ListeningSocket,
@@ -93,19 +101,26 @@ export function take(
 
 /** Returns the offer for the machine, followed by the offers for its services in port order. */
 export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offer[] {
-  const groups = new Map<string, { readonly service: string; readonly group: Group }>()
+  const groups = new Map<string, Group>()
+  const portsByProcess = new Map<string, Set<number>>()
   for (const socket of scan.sockets) {
     const taken = take(socket, naming)
     const { service } = taken
     if (service === undefined) continue
+    const ports = getOrAdd(
+      portsByProcess,
+      `${service} ${socket.process.pid}`,
+      () => new Set<number>(),
+    )
+    if (ports.size < LIST_MAX) ports.add(socket.port)
     const key = `${service} ${socket.port}`
     const known = groups.get(key)
     if (known) known.group.push(taken)
-    else groups.set(key, { service, group: [taken] })
+    else groups.set(key, { service, group: [taken], ports })
   }
   return [
     { registration: ofMachine(machine), checks: [], isRemote: false },
-    ...[...groups.values()].map(({ service, group }) => ofSockets(machine, service, group)),
+    ...[...groups.values()].map((group) => ofSockets(machine, group)),
   ]
 }
 
@@ -148,7 +163,7 @@ function ofMachine(machine: MachineFacts): Registration {
  * Creates one instance for all sockets of a service on a port: IPv4 and IPv6, several addresses, or
  * several processes that share the port. Uses the facts and the rule of the lowest pid.
  */
-function ofSockets(machine: MachineFacts, service: string, group: Readonly<Group>): Offer {
+function ofSockets(machine: MachineFacts, { service, group, ports }: Group): Offer {
   const byPid = group.toSorted((a, b) => a.socket.process.pid - b.socket.process.pid)
   const { socket, rule } = byPid[0] ?? group[0]
   const { port } = socket
@@ -170,6 +185,7 @@ function ofSockets(machine: MachineFacts, service: string, group: Readonly<Group
       ...(command !== undefined && { command }),
       ...(user !== undefined && { user: cutToBytes(user, TEXT_MAX_BYTES) }),
       bind: listed(bound),
+      ...(ports.size > 1 && { [PORTS_METADATA_KEY]: [...ports].join(',') }),
       ...(checks.length > 0 && { [CHECKS_METADATA_KEY]: checksText(checks) }),
     },
   }

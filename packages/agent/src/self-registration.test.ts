@@ -96,11 +96,11 @@ test.each([
     told.length = 0
 
     lose('api', code, details)
-    machine.survey = surveyOf([socketOn(80, { user: 'other' }), socketOn(81)])
+    machine.survey = surveyOf([socketOn(80, { user: 'other' }), socketOn(81, { pid: 300 })])
     await clock.advance(10 * LOOK_EVERY_MS)
     expect(told.splice(0)).toEqual(['put api box:81'])
 
-    machine.survey = surveyOf([socketOn(80, { pid: 200 }), socketOn(81)])
+    machine.survey = surveyOf([socketOn(80, { pid: 200 }), socketOn(81, { pid: 300 })])
     await clock.advance(LOOK_EVERY_MS)
     expect(told).toEqual(['put api box:80'])
   },

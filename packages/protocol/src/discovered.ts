@@ -7,6 +7,9 @@
 /** A rule of the agent gives a listener this tag to list it beside the program's own registration. */
 export const KEEP_LISTED_TAG = 'keep-listed'
 
+/** If a process has several ports in one service, this metadata key of each instance lists them. */
+export const PORTS_METADATA_KEY = 'rollcall.ports'
+
 interface Labels {
   readonly tags?: readonly string[] | undefined
   readonly metadata?: Readonly<Record<string, string>> | undefined

@@ -123,6 +123,26 @@ test('does not raise the session if a later register is superseded', () => {
   expect(table.raiseSession(first(), supersededAt(SESSION + 500))).toBe(false)
 })
 
+test('raises the session each time that a node has cancelled it as a duplicate', () => {
+  const { table, first } = setUp('a')
+  const displacedAt = (session: number) =>
+    new RegistryError('superseded', '', { details: { session, displaced: true } })
+  const entry = first()
+  confirm(table, entry)
+  const answers = [
+    displacedAt(SESSION),
+    displacedAt(SESSION + 1),
+    displacedAt(SESSION + 900),
+    supersededAt(SESSION + 2),
+  ]
+  expect(answers.map((answer) => table.raiseSession(entry, answer))).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ])
+})
+
 test('uses the env and zone that the server confirmed', () => {
   const { table, first } = setUp('a')
   const entry = first()

@@ -10,7 +10,7 @@ import { STEP_ENTRIES, SWEEP_VISITS_MAX } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { cancelText } from '../reads/history.ts'
 import { withDisplacement } from '../record/displacement.ts'
-import type { Entry } from '../table/entry.ts'
+import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { tombstoneOf, writeTombstone } from '../writes/tombstone.ts'
 import { candidateOf } from './endpoint-index.ts'
 import { displacementBy } from './precedence.ts'
@@ -45,9 +45,14 @@ export function displaceDuplicates(core: PlaneCore, entry: Entry): void {
 }
 
 function displace(core: PlaneCore, listener: Entry, registration: Entry): void {
-  const displacement = displacementBy(registration, listener.service.name, listener)
-  if (!displacement || !listener.isShown()) return
-  const { life } = listener.record
+  if (!listener.isShown()) return
+  const { life, content: facts } = listener.record
+  const displacement = displacementBy(
+    registration,
+    { ref: instanceKeyOf(listener), facts },
+    listener,
+  )
+  if (!displacement) return
   // Whether an ended registration belonged to this process depends on the age that the agent reports.
   const kind = registration.isShown() ? displacement : 'provisional'
   const tomb = withDisplacement(tombstoneOf(core, life, life.lifetime), kind)

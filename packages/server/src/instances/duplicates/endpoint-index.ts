@@ -6,7 +6,7 @@
  */
 
 import { crc32 } from 'node:zlib'
-import { foldName, isDiscovered, MACHINE_SERVICE } from '@rollcall/protocol'
+import { foldName, isDiscovered, LIMITS, MACHINE_SERVICE } from '@rollcall/protocol'
 import type { PlaneOptions } from '../plane-options.ts'
 import type { Facts } from '../record/facts.ts'
 import type { Content } from '../record/record.ts'
@@ -179,7 +179,7 @@ export function candidateOf({ service }: Entry, content: Content): Candidate {
 }
 
 function addressesIn({ metadata }: Facts): string[] {
-  return metadata['addresses']?.split(',') ?? []
+  return metadata['addresses']?.split(',', LIMITS.addressesMax) ?? []
 }
 
 /** Returns a hash that is small enough for V8 to store it unboxed. */

@@ -111,7 +111,7 @@ export function displacedFinding(
   const { life = null, content } = entry?.record ?? {}
   const isOfAgent = !content || isDiscovered(content)
   if (entry && !(life?.cancelled === true && isOfAgent)) return undefined
-  const registrations = registrationsAt(core, query)
+  const registrations = registrationsAt(core, query, content?.metadata)
   const shown = registrations.find((one) => one.isShown())
   const wasDisplaced = displacementOf(life) !== undefined
   // If the id has a record, an ended registration may be older than that record, and unrelated.
@@ -131,13 +131,14 @@ export function displacedFinding(
 function registrationsAt(
   core: PlaneCore,
   { env, service, id = '', among }: DuplicatesQuery,
+  lastMetadata: Facts['metadata'] | undefined,
 ): Entry[] {
   const { index } = core.duplicates
   const [, hostname = '', port] = /^(.+):(\d+)$/.exec(id) ?? []
   const machine = index.machineNamed(hostname)
   if (!machine) return []
   const addresses = index.addressesOf(hostname).map((ip) => `tcp://${inBrackets(ip)}:${port}`)
-  const facts = { ...machine, addresses, metadata: { bind: '::' } }
+  const facts = { ...machine, addresses, metadata: { ...lastMetadata, bind: '::' } }
   return index
     .registrationsOf({
       service: { env, name: service },

@@ -146,3 +146,20 @@ test.each([
   run(250)
   expect([ids(), discover(old)]).toEqual([[], 'provisional'])
 })
+
+test.each([
+  ['0.0.0.0', '192.0.2.1'],
+  ['127.0.0.1', '192.0.2.1'],
+  ['192.0.2.1', '127.0.0.1'],
+])('a second port on %s is listed only while the registration at %s is up', (bind, host) => {
+  const { plane, ref, run, program, discover, ids } = setUp()
+  const second = { ...runningFor(60_000), bind, metadata: { bind, 'rollcall.ports': '80,8080' } }
+  program({ addresses: [`http://${host}:8080`], hostname: 'web-1' })
+  expect(discover(second)).toBe('listed')
+  plane.set(ref(), DRAIN)
+  run(250)
+  expect([ids(), discover(second)]).toEqual([['a'], 'provisional'])
+  expect(plane.explain(ref(ID)).sentence).toContain('is registered as "a"')
+  plane.set(ref(), { statusOverride: null })
+  expect(discover(second)).toBe('listed')
+})

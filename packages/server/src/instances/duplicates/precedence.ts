@@ -20,6 +20,7 @@ import type { InstanceRef } from '../record/instance-key.ts'
 import { statusOverride } from '../record/record.ts'
 import { wallMsOf } from '../record/stamp.ts'
 import { shownStatus, type Entry } from '../table/entry.ts'
+import { hasPortOf } from './same-program.ts'
 
 /** How long a new process at the port of a drained instance has to register, before the agent lists it. */
 export const DRAINED_PORT_WAIT_MS = 60_000
@@ -46,7 +47,7 @@ export function checkUnregistered(core: PlaneCore, listener: DiscoveredListener)
   const startedAtMs = ages ? options.clock.wallMs() - ages.processAgeMs : Infinity
   const isNew = (ages?.listenerAgeMs ?? 0) < DRAINED_PORT_WAIT_MS
   const verdicts = registrations.map((entry) => {
-    const displacement = displacementBy(entry, ref.service, earlier)
+    const displacement = displacementBy(entry, listener, earlier)
     if (lastActiveAtMs(core, entry) >= startedAtMs) return displacement
     // The registration may be left over from an earlier process, and may expire.
     const isInForce = entry.isShown() || (isNew && isDrained(entry))
@@ -62,22 +63,27 @@ export function checkUnregistered(core: PlaneCore, listener: DiscoveredListener)
 }
 
 /**
- * Returns the effect of a program's registration on its discovered instance in `service`. `listener`
+ * Returns the effect of a program's registration on a discovered instance of that program. `earlier`
  * is the record of that instance, if the agent has registered it before.
  */
 export function displacementBy(
   registration: Entry,
-  service: string,
-  listener: Entry | undefined,
+  { ref, facts }: Omit<DiscoveredListener, 'ages'>,
+  earlier: Entry | undefined,
 ): Displacement | undefined {
-  if (!registration.record.content || isOfAgent(registration)) return undefined
+  const {
+    service,
+    id,
+    record: { content },
+  } = registration
+  if (!content || isOfAgent(registration)) return undefined
   // A node has already accepted the listener despite this registration.
-  if (listener && hasEndedBefore(registration, listener)) return undefined
-  // Native clients do not find a registration under another spelling or an alias, and rely on the
-  // discovered instance. Such a registration therefore displaces it only while it is not up.
-  if (registration.service.name !== service)
-    return shownStatus(registration) === 'up' ? undefined : 'provisional'
-  return registration.record.content?.status === 'starting' ? 'provisional' : 'final'
+  if (earlier && hasEndedBefore(registration, earlier)) return undefined
+  // Some clients rely on the discovered instance if the registration has another port, or a name
+  // that only some protocols take for the same. It then stays listed while the registration is up.
+  const isSubstitute = service.name === ref.service && (id === ref.id || hasPortOf(content, facts))
+  if (!isSubstitute) return shownStatus(registration) === 'up' ? undefined : 'provisional'
+  return content.status === 'starting' ? 'provisional' : 'final'
 }
 
 /**

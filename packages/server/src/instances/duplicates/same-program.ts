@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isLoopback, statedMachine } from '@rollcall/protocol'
+import { isLoopback, PORTS_METADATA_KEY, statedMachine } from '@rollcall/protocol'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import type { Facts } from '../record/facts.ts'
 import { registrantOf } from '../record/registrant.ts'
@@ -38,8 +38,10 @@ export interface ComparisonContext {
 
 /** Stands for the source of all requests from the machine of a node. */
 const LOOPBACK_SOURCE = 'localhost'
+/** Agents list at most this many ports. The limit bounds the keys of one instance. */
+const PORTS_MAX = 16
 
-/** Whether an address of `registration` leads to the socket of `listener`. Ignores their services. */
+/** Whether an address of `registration` leads to the process of `listener`. Ignores their services. */
 export function isRegistrationOf(
   registration: ReceivedFacts,
   listener: ReceivedFacts,
@@ -50,12 +52,30 @@ export function isRegistrationOf(
   const bound = metadata['bind']?.split(',') ?? []
   const isOnMachine = (): boolean => runsBeside(registration, listener, machines)
   return claimedEndpoints(registration.facts, foreignIpOf).some(({ kind, host, port }) => {
-    if (port !== listening[0]?.port) return false
+    const isOtherPort = port !== listening[0]?.port
+    if (isOtherPort && !portsOfProcess(listener.facts).includes(port)) return false
     if (kind === 'name') return isSameHostName(host, hostname)
+    // The listener does not say to which addresses the other ports of its process are bound.
     if (kind === 'local')
-      return bound.some((one) => isSameLocalHost(normalIp(one) ?? one, host)) && isOnMachine()
-    return listening.some((one) => one.host === host) && (!machines.isShared(host) || isOnMachine())
+      return (
+        (isOtherPort || bound.some((one) => isSameLocalHost(normalIp(one) ?? one, host))) &&
+        isOnMachine()
+      )
+    const isBound =
+      listening.some((one) => one.host === host) ||
+      (isOtherPort && machines.addressesOf(hostname).includes(host))
+    return isBound && (!machines.isShared(host) || isOnMachine())
   })
+}
+
+function portsOfProcess({ metadata }: Facts): number[] {
+  return metadata[PORTS_METADATA_KEY]?.split(',', PORTS_MAX).map(Number) ?? []
+}
+
+/** Whether a registration has the port of the listener itself, and not only another port of its process. */
+export function hasPortOf(registration: Facts, listener: Facts): boolean {
+  const [own] = endpointsOf(listener, undefined)
+  return endpointsOf(registration, undefined).some(({ port }) => port === own?.port)
 }
 
 /** Whether a registration comes from the listener's machine. Used where its address does not tell. */
@@ -91,7 +111,7 @@ export function sourceOf(facts: Facts): string {
   return isLoopback(address) ? LOOPBACK_SOURCE : (normalIp(address) ?? '')
 }
 
-/** Returns index keys. If `isRegistrationOf` is true, one of them is among the `keysOfListener`. */
+/** Returns index keys. A registration is compared with the listeners that share one of them. */
 export function keysOfRegistration(facts: Facts, foreignIpOf: ForeignIpOf | undefined): string[] {
   const keys: string[] = []
   for (const { kind, host, port } of claimedEndpoints(facts, foreignIpOf)) {
@@ -108,7 +128,8 @@ export function keysOfListener(facts: Facts): string[] {
     sourceOf(facts),
     ...endpoints.map(({ host }) => host),
   ]
-  return [...new Set(hosts)].map((host) => `${host} ${endpoints[0]?.port}`)
+  const ports = [...new Set([endpoints[0]?.port, ...portsOfProcess(facts)])]
+  return [...new Set(hosts)].flatMap((host) => ports.map((port) => `${host} ${port}`))
 }
 
 /** Returns what `runsBeside` compares of a registration. */
