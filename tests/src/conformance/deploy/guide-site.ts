@@ -16,7 +16,7 @@ import { Switch } from '../switch.ts'
 import { ETCD } from './image.ts'
 
 export const NODES = ['node1', 'node2', 'node3'] as const
-const HOSTS = [...NODES, 'web1', 'workstation'] as const
+const HOSTS = [...NODES, 'web1', 'web2', 'workstation'] as const
 export type Host = (typeof HOSTS)[number]
 
 const ENV = { PATH: '/var/bin:/usr/sbin:/usr/bin:/sbin:/bin', TMPDIR: '/var/tmp', DEPLOY }
@@ -53,7 +53,7 @@ export class GuideSite extends Lan<Host> {
 
   /** Runs commands as root, in a folder that belongs to the machine. */
   async shell(host: Host, commands: string): Promise<CliResult> {
-    const child = this.#start(host, `cd '${this.path(host)}'\n${commands}`)
+    const child = this.start(host, `cd '${this.path(host)}'\n${commands}`)
     const { code } = await child.ended
     return { code, stdout: child.stdout.join('\n'), stderr: child.stderr.join('\n') }
   }
@@ -65,20 +65,26 @@ export class GuideSite extends Lan<Host> {
     return stdout
   }
 
-  /** Plays systemd: starts the command of a unit with its user, its variables and its folder. */
+  /** Plays systemd: starts the command of a unit with its user, capabilities, variables and folder. */
   startUnit(host: Host, name: 'rollcall' | 'rollcall-agent'): Child {
     const setting = (key: string) => unitSetting(`${name}.service`, key).join(' ')
     const [user, state] = [setting('User'), setting('StateDirectory')]
+    const granted = setting('AmbientCapabilities')
+      .toLowerCase()
+      .replaceAll('cap_', '+')
+      .replaceAll(' ', ',')
+    const capabilities = granted && `--inh-caps ${granted} --ambient-caps ${granted}`
     const script = [
       state &&
         `install -d -m ${setting('StateDirectoryMode')} -o ${user} -g ${user} /var/lib/${state}`,
       `set -a; . ${setting('EnvironmentFile')}; umask ${setting('UMask')}; cd /`,
-      `exec setpriv --reuid ${user} --regid ${user} --init-groups --no-new-privs ${setting('ExecStart')}`,
+      `exec setpriv --reuid ${user} --regid ${user} --init-groups --no-new-privs ${capabilities} ${setting('ExecStart')}`,
     ]
-    return this.#start(host, script.join('\n'))
+    return this.start(host, script.join('\n'))
   }
 
-  #start(host: Host, script: string): Child {
+  /** Starts commands as root, and does not wait for them. */
+  start(host: Host, script: string): Child {
     return this.on(host).start(['sh', '-ec', script], ENV)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * An operator follows the production guide on five machines, and then loses nodes. All commands use
+ * An operator follows the production guide on separate machines, and then loses nodes. All commands use
  * the files of `rollcall init`, and the list of servers in `admin.env`. The tests share the cluster,
  * and run in order.
  *
