@@ -17,9 +17,7 @@ test('a node explains a loss of instances that happened before it was killed', a
   await using folder = await temporaryFolder()
   const data = folder.path
   await using killed = await startServer({ data })
-  for (const id of ['a', 'b', 'c']) {
-    await callJson(instanceUrl(killed.url, 'shop', id), { method: 'PUT', body: registration() })
-  }
+  for (const id of ['a', 'b', 'c']) await register(killed, id)
   const session = `session=${systemClock.wallMs()}`
   await call(`${instanceUrl(killed.url, 'shop', 'a')}?${session}`, { method: 'DELETE' })
   await call(instanceUrl(killed.url, 'shop', 'b'), {
@@ -35,7 +33,7 @@ test('a node explains a loss of instances that happened before it was killed', a
 
   await using server = await startServer({ data })
   expect(await eventsOn(server)).toEqual(before)
-  await callJson(instanceUrl(server.url, 'shop', 'd'), { method: 'PUT', body: registration() })
+  await register(server, 'd')
 
   const { code, stdout } = await runCli([
     'explain',
@@ -55,4 +53,28 @@ test('a node explains a loss of instances that happened before it was killed', a
 
 async function eventsOn({ url }: Server): Promise<ServiceTimeline['events']> {
   return (await callJson<ServiceTimeline>(`${serviceUrl(url, 'shop')}/timeline`)).events
+}
+
+test('a restarted node names the drain of an instance that registers again at a peer', async () => {
+  await using folder = await temporaryFolder()
+  const options = { data: folder.path, args: ['--id', 'n1'] }
+  await using stopped = await startServer(options)
+  await register(stopped, 'a')
+  await register(stopped, 'b')
+  await runCli(['drain', 'shop', 'a', '--server', stopped.url])
+  await call(instanceUrl(stopped.url, 'shop', 'a'), { method: 'DELETE' })
+  await stopped.stop()
+
+  await using server = await startServer(options)
+  await using peer = await startServer({ args: ['--id', 'n2', '--peers', server.http] })
+  await register(peer, 'a')
+  await until('the registration has arrived', () => callJson(instanceUrl(server.url, 'shop', 'a')))
+  await call(instanceUrl(server.url, 'shop', 'b'), { method: 'DELETE' })
+
+  const { stdout } = await runCli(['explain', 'shop', '--since', '5m', '--server', server.url])
+  expect(stdout).toContain('"out_of_service", which an operator had set: a.')
+})
+
+async function register({ url }: Server, id: string): Promise<void> {
+  await callJson(instanceUrl(url, 'shop', id), { method: 'PUT', body: registration() })
 }

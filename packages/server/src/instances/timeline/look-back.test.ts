@@ -109,3 +109,53 @@ test('answers from the current state without events, also for an unknown service
   const both = it.plane.lookBack({ ...WEB, at: 1, since: 1 })
   await expect(both).rejects.toMatchObject({ code: 'invalid_argument' })
 })
+
+test.each([
+  [{}, {}, 'an operator'],
+  [{}, { principal: 'ann' }, 'principal "ann"'],
+  [{ protocol: 'nacos' }, {}, 'a caller with the protocol "nacos"'],
+  [{ protocol: 'eureka' }, { principal: 'ann' }, 'principal "ann" with the protocol "eureka"'],
+] as const)(
+  'names who drained an instance, also after its restart (%j, %j)',
+  async (through, context, who) => {
+    const it = setUpPlane()
+    const sentence = `1 of them was visible with the status "out_of_service", which ${who} had set: i0.`
+    it.registerMany(2)
+    it.plane.set(it.ref({ id: 'i0' }), { statusOverride: 'out_of_service', ...through }, context)
+    expect((await it.plane.lookBack(WEB)).sentences).toContain(sentence)
+
+    it.plane.cancel(it.ref({ id: 'i0' }), undefined)
+    it.run(1_000)
+    it.register({ id: 'i0' })
+    it.plane.cancel(it.ref({ id: 'i1' }), undefined)
+    expect((await it.plane.lookBack(WEB)).sentences).toContain(sentence)
+  },
+)
+
+test('names the client for the status that remains after an undrain', async () => {
+  const it = setUpPlane()
+  it.registerMany(2)
+  it.plane.set(it.ref({ id: 'i0' }), { statusOverride: 'out_of_service' })
+  it.register({ id: 'i0' }, { status: 'down' })
+  it.plane.set(it.ref({ id: 'i0' }), { statusOverride: null })
+  it.plane.cancel(it.ref({ id: 'i1' }), undefined)
+  expect((await it.plane.lookBack(WEB)).sentences).toContain(
+    '1 of them was visible with the status "down", which the client had set: i0.',
+  )
+})
+
+test('does not call an instance unregistered whose status was set before the period', async () => {
+  const it = setUpPlane()
+  const ids = it.registerMany(2)
+  it.plane.set(it.ref({ id: 'i0' }), { statusOverride: 'out_of_service' })
+  it.register({ id: 'i1' }, { status: 'down' })
+  it.keepAlive(ids, 31 * MINUTE_MS)
+  const at = it.clock.wallMs()
+  it.run(1_000)
+  it.plane.set(it.ref({ id: 'i0' }), { statusOverride: null })
+  it.register({ id: 'i1' })
+  expect((await it.plane.lookBack({ ...WEB, at })).sentences.slice(2)).toEqual([
+    '1 of them was visible with the status "out_of_service", because of an earlier override: i0.',
+    '1 of them was visible with the status "down": i1.',
+  ])
+})

@@ -12,7 +12,7 @@ import { countText } from '@rollcall/protocol'
 import { appendTo } from '@rollcall/runtime'
 import type { Counts, Span, StatusChange } from './status-change.ts'
 import type { RecordedChanges } from './timeline.ts'
-import { principalIn } from '../reads/history.ts'
+import { impliedSetter } from './status-setter.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 
 interface Moment extends Counts {
@@ -117,7 +117,7 @@ function differences(
     const before = first.before === 'up'
     const after = last.after === 'up'
     if (before === after) continue
-    // An instance without an earlier change appeared only after the moment.
+    // An instance without an earlier change came up only after the moment.
     if (before === isPeakEarlier) missing.push(earlier.get(name)?.last ?? first)
     else others += 1
   }
@@ -156,11 +156,16 @@ export function sentencesOf(
   return sentences
 }
 
-function reasonOf({ atMs, event, detail, after }: StatusChange, momentMs: number): string {
-  if (atMs > momentMs) return 'not registered yet'
+function reasonOf(change: StatusChange, momentMs: number): string {
+  const { atMs, event, detail, before, after, setter } = change
+  if (atMs > momentMs) {
+    if (before === undefined) return 'not registered yet'
+    // The status was set before the period, so only the change that ended it is known.
+    const cause = event === 'override_lifted' ? ', because of an earlier override' : ''
+    return `visible with the status "${before}"${cause}`
+  }
   if (after !== undefined) {
-    const by = event.startsWith('override') ? (principalIn(detail) ?? 'an operator') : 'the client'
-    return `visible with the status "${after}", which ${by} had set`
+    return `visible with the status "${after}", which ${setter ?? impliedSetter(change)} had set`
   }
   if (event === 'evicted') return 'evicted, because no renewal arrived within the ttl'
   if (event === 'cancelled') return `cancelled ${detail}`.trimEnd()

@@ -13,6 +13,7 @@ import {
 import { tryJson } from '@rollcall/runtime'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { PartReader } from '../record/part-reader.ts'
+import { impliedSetter } from './status-setter.ts'
 
 /** The period that a query covers, in epoch milliseconds. */
 export interface Span {
@@ -40,6 +41,8 @@ export interface StatusChange extends Counts {
   /** Undefined while clients do not see the instance. */
   readonly before: InstanceStatus | undefined
   readonly after: InstanceStatus | undefined
+  /** Who has set a status `after` other than `up`. Without this field, `impliedSetter` applies. */
+  readonly setter?: string | undefined
 }
 
 /**
@@ -53,13 +56,16 @@ export function lineStart({ env, service }: ServiceKey): string {
 export function encodeEvent(key: ServiceKey, change: StatusChange): string {
   const { atMs, zone, id, event, detail, before, after, instanceCount, upCount } = change
   const rest = [atMs, zone, id, event, detail, before ?? '', after ?? '', instanceCount, upCount]
+  // Releases before 0.7.0 skip a line with this field, so it is written only where it is needed.
+  if (change.setter !== undefined && change.setter !== impliedSetter(change))
+    rest.push(change.setter)
   return lineStart(key) + JSON.stringify(rest).slice(1)
 }
 
 /** Returns undefined for a line that is not complete, or from a later release. */
 export function decodeEvent(line: string): StatusChange | undefined {
   const reader = new PartReader()
-  const parts = reader.fields(tryJson(line), 11)
+  const parts = reader.fields(tryJson(line), 11, 12)
   const change = {
     atMs: reader.count(parts[2]),
     zone: reader.name(parts[3]),
@@ -70,6 +76,7 @@ export function decodeEvent(line: string): StatusChange | undefined {
     after: statusOf(parts[8], reader),
     instanceCount: reader.count(parts[9]),
     upCount: reader.count(parts[10]),
+    setter: typeof parts[11] === 'string' ? parts[11] : undefined,
   }
   const { event, detail } = change
   if (!reader.isValid || event === undefined || typeof detail !== 'string') return undefined

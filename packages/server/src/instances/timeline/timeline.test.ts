@@ -110,3 +110,24 @@ test('a disk that fails costs events and one warning, but nothing else', async (
   expect(it.lines.filter((line) => line.startsWith('warn'))).toHaveLength(1)
   expect(it.timeline.completeSinceMs).toBe(it.clock.wallMs())
 })
+
+test('a line has the released 11 fields, unless its event hides who set the status', async () => {
+  const it = await setUp()
+  it.register({ id: 'a' }, { status: 'down' })
+  it.plane.set(it.ref({ id: 'a' }), { statusOverride: 'out_of_service' }, { principal: 'ann' })
+  it.plane.cancel(it.ref({ id: 'a' }), undefined)
+  it.run(1_000)
+  it.register({ id: 'a' })
+  await it.timeline.write()
+  const text = readFileSync(join(it.folder, it.files()[0] ?? ''), 'utf8')
+  const lines = text.match(/^\["default","web".*$/gm) ?? []
+  expect(lines.map((line) => (JSON.parse(line) as unknown[]).length)).toEqual([11, 11, 11, 12])
+
+  const { changes } = await (await it.open()).read(WEB, ALWAYS, { instanceCount: 0, upCount: 0 })
+  expect(changes.map(({ setter }) => setter)).toEqual([
+    undefined,
+    undefined,
+    undefined,
+    'principal "ann"',
+  ])
+})

@@ -31,6 +31,7 @@ import {
   type Span,
   type StatusChange,
 } from './status-change.ts'
+import { setterOf } from './status-setter.ts'
 
 export interface TimelineOptions {
   readonly clock: Clock
@@ -207,6 +208,7 @@ function startOf({ options, table }: PlaneCore, atMs: number): Pending {
 
 function changeOf(entry: Entry, { before, note, atMs }: Cause): Pending {
   const { service, zone, id } = entry
+  const after = shownStatus(entry)
   return {
     key: { env: service.env, service: service.name },
     change: {
@@ -216,7 +218,8 @@ function changeOf(entry: Entry, { before, note, atMs }: Cause): Pending {
       event: note?.event ?? 'content_set',
       detail: note?.detail ?? '',
       before,
-      after: shownStatus(entry),
+      after,
+      setter: after === undefined || after === 'up' ? undefined : setterOf(entry.record),
       instanceCount: service.shownCount,
       upCount: service.statusUpCount,
     },
