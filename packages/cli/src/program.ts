@@ -14,7 +14,7 @@ import { EXIT, errorText, exitCodeOf } from './errors.ts'
 import { jsonLine } from './io/output.ts'
 import { explained, withOptionName } from './options/explained-error.ts'
 import { locate, withGlobalsMoved } from './options/global-options.ts'
-import { inRaftdTerms, serverArguments } from './raftd.ts'
+import { asksForHelp, inRaftdTerms, RAFTD_HELP, serverArguments } from './raftd.ts'
 
 const DEFAULT_COMMAND = 'start'
 
@@ -32,6 +32,10 @@ export async function runProgram(words: readonly string[], context: Context): Pr
   }
   try {
     const [first = DEFAULT_COMMAND, ...rest] = words
+    if (first === 'raftd' && asksForHelp(rest)) {
+      for (const text of RAFTD_HELP.split('\n')) context.io.out(text)
+      return EXIT.done
+    }
     const argv = first === 'raftd' ? serverArguments(rest, warn) : [first, ...rest]
     const server = mayNameServer(argv) ? await context.loadServer() : undefined
     if (first === 'raftd' && server)

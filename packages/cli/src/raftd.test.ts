@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { inRaftdTerms, serverArguments as translate } from './raftd.ts'
+import { asksForHelp, inRaftdTerms, serverArguments as translate } from './raftd.ts'
+import { run } from './testing/run.ts'
 
 const words = (line: string) => line.split(' ')
 const serverArguments = (args: readonly string[]) => translate(args, () => {})
@@ -59,4 +60,18 @@ test('a switch of a node becomes a variable with a value, and other options stay
   expect(inRaftdTerms('Use --insecure, --data or --server.', options)).toBe(
     'Use ROLLCALL_INSECURE=1, DATA_DIR or --server.',
   )
+})
+
+test.each(['-h', '--h', '-help', '--help', '-id a --help'])(
+  '"%s" prints the help',
+  async (line) => {
+    const { code, out, err } = await run(['raftd', ...words(line)])
+    expect([code, err]).toEqual([0, []])
+    expect(out[0]).toMatch(/^Usage: raftd /)
+    expect(out).toContainEqual(expect.stringMatching(/-haddr .*default: 127\.0\.0\.1:7200/))
+  },
+)
+
+test('other words with -h do not ask for help', () => {
+  expect(asksForHelp(words('-haddr :1 -id node-h help'))).toBe(false)
 })

@@ -12,8 +12,22 @@ import { invalidArgument } from '@rollcall/protocol'
 import { tryOr } from '@rollcall/runtime'
 import type { ServerOption } from './server-module.ts'
 
+const DEFAULTS = { haddr: '127.0.0.1:7200', raddr: '127.0.0.1:8200' }
 const USAGE =
   'Usage: raftd -id ID -haddr HOST:PORT -raddr HOST:PORT [-join HOST:PORT] DATA_DIR. -haddr is the address for clients, -raddr that for other nodes, and -join the -haddr of a running node. Set other options of a node as variables, such as ROLLCALL_TOKEN.'
+
+export const RAFTD_HELP = `Usage: raftd -id ID -haddr HOST:PORT -raddr HOST:PORT [-join HOST:PORT] DATA_DIR
+
+Runs a Rollcall node with the command line of raftd. The node needs the program etcd.
+
+  -id ID            the name of this node
+  -haddr HOST:PORT  the address for clients (default: ${DEFAULTS.haddr})
+  -raddr HOST:PORT  the address for other nodes (default: ${DEFAULTS.raddr})
+  -join HOST:PORT   the -haddr of a running node; omit it for the first node
+  -bind VALUE       has no effect
+  -h, -help         print this help
+
+Set other options of a node as variables, such as ROLLCALL_TOKEN. "rollcall help server" lists them.`
 
 /** Each flag has a value, and is written as in Go: `-id x`, `--id x`, `-id=x` or `--id=x`. */
 const FLAG = /^--?(?<name>[a-z]+)(?:=(?<value>.*))?$/s
@@ -25,7 +39,11 @@ const OPTIONS: Readonly<Record<string, string | undefined>> = {
 }
 /** The original raftd uses this flag to number its leases. Rollcall does not need it. */
 const IGNORED = 'bind'
-const DEFAULTS = { haddr: '127.0.0.1:7200', raddr: '127.0.0.1:8200' }
+
+/** Whether the arguments contain a flag for help, in one of Go's spellings. */
+export function asksForHelp(args: readonly string[]): boolean {
+  return args.some((word) => /^--?h(?:elp)?$/.test(word))
+}
 
 /** Translates the arguments. Throws `invalid_argument`, also if the folder belongs to the original. */
 export function serverArguments(
