@@ -188,12 +188,12 @@ test('moves a catalog from LMDB into memory and back with the command line', asy
     expect(result.code === 0 || result.stderr).toBe(true)
     return result.stdout
   }
-  expect(await cli('backup', from, '--server', first.url)).toMatch(/^Saved 3000 keys/)
+  expect(await cli('backup', from, '--server', first.url)).toMatch(/^Saved 3000 records/)
   await using memory = await startServer({ args: ['--engine', 'memory'] })
   await cli('restore', from, '--server', memory.url)
   await cli('backup', to, '--server', memory.url)
   await using last = await startServer()
-  expect(await cli('restore', to, '--server', last.url)).toMatch(/^Restored 3000 keys/)
+  expect(await cli('restore', to, '--server', last.url)).toMatch(/^Restored 3000 records/)
   await using client = new CatalogClient(last.url)
   expect(await held(client)).toBe('old')
   expect((await stat(from)).mode & 0o777).toBe(0o600)

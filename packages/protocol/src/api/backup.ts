@@ -20,9 +20,9 @@ export const BACKUP_ROUTES = {
 | line | content |
 | --- | --- |
 | first | \`{format: "rollcall-backup", version: 1, generation, revision, createdAt}\` |
-| keys | \`{k, v, lease?}\`, in the order of the keys; \`v\` is base64 |
+| records | \`{k, v, lease?}\`, in the order of \`k\`; \`v\` is base64 |
 | leases | \`{lease: {id, name, ttlMs, kind}}\` |
-| last | \`{end: true, count, sha256, revision}\`: the number of keys, and a checksum of all bytes before this line |
+| last | \`{end: true, count, sha256, revision}\`: the number of records, and a checksum of all bytes before this line |
 
 A file without the last line is incomplete, even if the HTTP status was 200. At most eight backups can be read at the same time.`,
     needs: 'read operator',

@@ -69,7 +69,9 @@ export const RestoreAnswer = Type.Object({
   revision: Field.Integer(
     'The revision after the restore. It is greater than every earlier revision, of this registry and of the backup.',
   ),
-  count: Field.Integer('Number of keys in the backup.'),
+  count: Field.Integer(
+    'Number of records in the backup: keys, their versions, namespaces, resources and all other content.',
+  ),
   replacedWrites: Field.Integer(
     'Number of writes that arrived during the restore and were discarded.',
   ),

@@ -114,7 +114,7 @@ test('commands work while the first server of the list is down, and doctor names
   await crash('node1')
   await untilWorks('rollcall kv put color green')
   expect(await admin('rollcall kv get color')).toBe('green')
-  expect(await admin('rollcall backup /var/tmp/first.ndjson')).toMatch(/^Saved \d+ keys/)
+  expect(await admin('rollcall backup /var/tmp/first.ndjson')).toMatch(/^Saved \d+ records/)
   const { code, stdout } = await attempt('rollcall doctor')
   expect({ code, stdout }).toEqual({
     code: 1,

@@ -54,25 +54,25 @@ test.each(['plain', 'packed'])('saves the catalog to a file and restores it (%s)
   await using s = await setUp()
   const saved = await s.registry.run(['backup', s.file])
   expect(saved).toMatchObject({ code: 0, err: [] })
-  expect(saved.text).toMatch(/^Saved 2 keys as of revision 2 to .*, \d+\.\d KiB\.$/)
+  expect(saved.text).toMatch(/^Saved 2 records as of revision 2 to .*, \d+\.\d KiB\.$/)
   expect(await readdir(s.folder)).toEqual(['catalog.ndjson'])
   if (how === 'packed') await writeFile(s.file, gzipSync(await readFile(s.file)))
   await s.put('later', '3')
   const done = await restore(s.registry, s.file)
   expect([done.code, done.text]).toEqual([
     0,
-    expect.stringMatching(/^Restored 2 keys at revision /),
+    expect.stringMatching(/^Restored 2 records at revision /),
   ])
   const { kv } = s.registry.t.catalog.catalog
   expect(kv.list({ prefix: '', limit: 9 }).entries.map(({ key }) => key)).toEqual(['a', 'b'])
 })
 
-test('counts a single key in the singular', async () => {
+test('counts a single record in the singular', async () => {
   await using s = await setUp()
   await s.registry.t.catalog.catalog.kv.delete('b')
-  expect((await s.registry.run(['backup', s.file])).text).toMatch(/^Saved 1 key as of /)
-  expect((await restore(s.registry, s.file, '--dry-run')).text).toContain('with 1 key, ')
-  expect((await restore(s.registry, s.file)).text).toMatch(/^Restored 1 key at /)
+  expect((await s.registry.run(['backup', s.file])).text).toMatch(/^Saved 1 record as of /)
+  expect((await restore(s.registry, s.file, '--dry-run')).text).toContain('with 1 record, ')
+  expect((await restore(s.registry, s.file)).text).toMatch(/^Restored 1 record at /)
 })
 
 test('prints a backup to a pipe, and to a terminal only with "-"', async () => {
@@ -120,9 +120,9 @@ test('restores from a pipe, also after a preview, and from standard input', asyn
   const atTerminal = { confirm: () => expect.unreachable() }
   const restoring = restoreWith(s.registry, [s.file], atTerminal)
   await writeFile(s.file, bytes)
-  expect((await restoring).text).toMatch(/^Restored 2 keys/)
+  expect((await restoring).text).toMatch(/^Restored 2 records/)
   const restoreInput = (input: Buffer) => restoreWith(s.registry, ['-'], { input })
-  expect((await restoreInput(gzipSync(bytes))).text).toMatch(/^Restored 2 keys/)
+  expect((await restoreInput(gzipSync(bytes))).text).toMatch(/^Restored 2 records/)
   for (const broken of [bytes.subarray(0, -200), Buffer.alloc(0), Buffer.alloc(100_000, 'y\n')]) {
     expect((await restoreInput(broken)).code).toBe(1)
   }
@@ -143,7 +143,7 @@ test('a dry run checks the backup and changes nothing', async () => {
   await s.registry.run(['backup', s.file])
   await s.put('later', '3')
   const done = await restore(s.registry, s.file, '--dry-run')
-  expect(done.text).toContain('is complete, with 2 keys')
+  expect(done.text).toContain('is complete, with 2 records')
   expect(done.out.at(-1)).toBe('The restore would delete 1 key.')
   expect(s.registry.t.catalog.catalog.kv.get('later')).toBeDefined()
 })

@@ -77,6 +77,6 @@ async function save(call: Call, download: BackupDownload, file: OutputFile): Pro
   const stale = download.isStale ? { isStale: true } : {}
   call.print(
     { file: path, revision, count, bytes, ...stale },
-    `Saved ${countText(count, 'key')} as of revision ${revision} to ${path}, ${byteText(bytes)}.`,
+    `Saved ${countText(count, 'record')} as of revision ${revision} to ${path}, ${byteText(bytes)}.`,
   )
 }

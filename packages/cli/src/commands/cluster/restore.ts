@@ -148,7 +148,7 @@ function changeRow({
 }
 
 function checkedText(count: number): string {
-  return `The backup is complete, with ${countText(count, 'key')}, and there is room for it. Nothing was changed.`
+  return `The backup is complete, with ${countText(count, 'record')}, and there is room for it. Nothing was changed.`
 }
 
 function doneText({ count, revision, replacedWrites, tookMs }: Answer): string {
@@ -156,7 +156,7 @@ function doneText({ count, revision, replacedWrites, tookMs }: Answer): string {
     replacedWrites === 0
       ? ''
       : ` ${countText(replacedWrites, 'write')} arrived during the restore and ${replacedWrites === 1 ? 'was' : 'were'} discarded.`
-  return `Restored ${countText(count, 'key')} at revision ${revision} in ${formatDuration(tookMs)}.${lost}`
+  return `Restored ${countText(count, 'record')} at revision ${revision} in ${formatDuration(tookMs)}.${lost}`
 }
 
 function interrupted(dryRun: boolean, ns: string | undefined): RegistryError {

@@ -207,7 +207,7 @@ export class BackupReader {
       throw invalidBackup(
         line,
         'count',
-        `the last line states ${end.count} keys, but the backup has ${count}.`,
+        `the last line states ${end.count} records, but the backup has ${count}.`,
       )
     }
     if (end.revision !== revision) {
