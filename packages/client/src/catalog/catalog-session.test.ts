@@ -1,4 +1,4 @@
-import { setUpApp } from '@rollcall/server/testing'
+import { recordingLog, setUpApp } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { start } from '@rollcall/runtime'
 import { TcpProxy, until } from '@rollcall/runtime/testing'
@@ -203,4 +203,17 @@ test('a keeper renews its lease and detects that the registry has ended it', asy
   await ended
   expect(keeper.lost.reason).toMatchObject({ code: 'lease_lost', details: { id: keeper.id } })
   expect(keeper.isUsable).toBe(false)
+})
+
+test('without a shared catalog, only a transaction that writes causes a warning', async () => {
+  // The node of this set-up has two peers.
+  await using t = await setUpApp()
+  const { port } = await t.listen()
+  const { log, lines } = recordingLog()
+  await using client = new RollcallClient({ servers: [`http://127.0.0.1:${port}`], log })
+  const [get, put] = [{ get: { key: 'a' } }, { put: { key: 'a', value: 'x' } }]
+  await client.txn({ compares: [{ key: 'a', value: 'y' }], then: [put], otherwise: [get] })
+  expect(lines).toEqual([])
+  await client.txn({ then: [get, put] })
+  expect(JSON.stringify(lines)).toContain('Only n1 has this write')
 })

@@ -25,6 +25,7 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
+import { PREPARATORY } from '../http/calls.ts'
 import { isRegistryError } from '../http/problems.ts'
 import { only, warnAboutUnknown, type KnownOf } from '../options/unknown-options.ts'
 
@@ -106,7 +107,8 @@ export class LeaseKeeper implements Actor {
   ): Promise<LeaseKeeper> {
     const { signal, ...rest } = options
     const sentAtMs = (options.clock ?? systemClock).monotonicMs()
-    const lease = await options.client.leases.grant(request, signal && { signal })
+    const write = { ...(signal && { signal }), [PREPARATORY]: true }
+    const lease = await options.client.leases.grant(request, write)
     return new LeaseKeeper({ ...rest, lease, sentAtMs })
   }
 

@@ -16,6 +16,14 @@ import { callTo, type AnswerTo, type RequestTo } from './routes.ts'
 
 type KeyedLine = LineWith<{ isKeyed: true }>
 
+/**
+ * Marks the options of a write that only prepares another call, such as the lease for a lock. The
+ * registry may refuse that call, so the client does not warn that only one node has the write.
+ *
+ * @internal
+ */
+export const PREPARATORY: unique symbol = Symbol('preparatory')
+
 export interface CallsOptions {
   readonly transport: HttpTransport
   readonly clock: Pick<Clock, 'wallMs'>
@@ -79,7 +87,7 @@ export class Calls {
     const headers = { [HEADERS.idempotencyKey]: idempotencyKey }
     try {
       const answer = await transport.callOnce({ headers, signal, ...callTo(line, request) })
-      this.#warnIfLocal(answer)
+      if (!(PREPARATORY in options)) this.#warnIfLocal(line, answer)
       return answer as AnswerTo<L>
     } catch (error) {
       if (!hasCode(error, 'outcome_unknown')) throw error
@@ -92,11 +100,17 @@ export class Calls {
   /**
    * Warns once if only the node that answered has the write, because the nodes share no catalog.
    */
-  #warnIfLocal(answer: Answer): void {
+  #warnIfLocal(line: KeyedLine, answer: Answer): void {
     if (this.#hasWarned || answer.header(HEADERS.catalog) !== 'local') return
+    if (line === 'POST /txn' && !hasWritten(answer as AnswerTo<'POST /txn'>)) return
     this.#hasWarned = true
     const node = answer.header(HEADERS.node) ?? 'the server'
     const reason = `Only ${node} has this write. Start the nodes with --raft and --join to share one catalog.`
     this.#options.log.warn({ reason }, 'the nodes of this cluster do not share a catalog')
   }
+}
+
+/** Whether a transaction has run a write. Its status is 200 even if its compares have failed. */
+function hasWritten({ body }: AnswerTo<'POST /txn'>): boolean {
+  return body.results.some((result) => !('get' in result))
 }

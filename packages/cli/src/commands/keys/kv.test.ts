@@ -31,6 +31,17 @@ test('ends the last line of a value only in a terminal', async () => {
   }
 })
 
+test.each(['lock job -- true', 'leader job -- true', 'work job --count 1 -- true'])(
+  '"%s" is refused without a shared catalog, and reports no write',
+  async (line) => {
+    await using r = await openRegistry({ nodes: 3 })
+    const { code, err } = await r.run(line.split(' '))
+    expect(code).not.toBe(0)
+    expect(err).toEqual([expect.stringContaining('--raft')])
+    expect(err[0]).not.toContain('has this write')
+  },
+)
+
 test('reports that other nodes of the cluster do not have a written key', async () => {
   await using r = await openRegistry({ nodes: 3 })
   const message =
