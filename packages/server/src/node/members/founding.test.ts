@@ -42,6 +42,21 @@ test('advises no recovery of a catalog that has a leader', () => {
   expect(judge('a', [holder])).toEqual(waits('has not connected yet'))
 })
 
+test.each([
+  [[], 'empty', 'elected a leader'],
+  [['b'], 'empty', 'elected a leader'],
+  [['a', 'b', 'c'], 'running', 'elected a leader'],
+  [['a', 'b', 'c'], 'empty', 'members recover'],
+  [['a', 'b', 'c'], 'failed', 'members recover'],
+  [['a', 'b'], 'running', 'members recover'],
+] as const)(
+  'advises a recovery only if the majority of %j is missing (c is %s)',
+  (members, state, advice) => {
+    const holder = report('b', { identity: IDENTITY, member: member('running'), members })
+    expect(judge('a', [holder, report('c', { member: member(state) })])).toEqual(waits(advice))
+  },
+)
+
 test('a node without --raft, or one that cannot found, has no vote', () => {
   expect(judge('c', [report('a'), empty('b', { founding: 'never' })])).toEqual(FOUND)
 })

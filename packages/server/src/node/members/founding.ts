@@ -58,6 +58,9 @@ function obstacle(facts: FoundingFacts): string | undefined {
   const holder = round.reports.find(mayHaveData)
   const led = round.reports.find(({ hasLeader, identity }) => hasLeader && identity)
   if (led) return `The node "${led.node}" has a catalog, to which this node has not connected yet.`
+  if (holder && !lacksMajority(holder, round)) {
+    return `The node "${holder.node}" has a catalog, which this node joins as soon as the members have elected a leader. If this lasts, run "rollcall doctor".`
+  }
   if (holder) {
     return `The node "${holder.node}" has a catalog, which this node joins when most of its members run. Start them; if they are lost for good, run "rollcall members recover" against a remaining one.`
   }
@@ -74,6 +77,17 @@ function obstacle(facts: FoundingFacts): string | undefined {
   const missing = [...missingMembers(facts), ...unheard]
   if (missing.length === 0) return undefined
   return `The catalog may still exist on ${missing.join(', ')}. Start these nodes. To begin with an empty catalog instead, stop all nodes, and delete ${file} on each.`
+}
+
+/**
+ * Whether at least half of the members that a node knows are missing. The lack of a leader is no
+ * evidence of that, since a new catalog has none for a moment.
+ */
+function lacksMajority({ members }: NodeReport, { reports }: Round): boolean {
+  const present = reports.filter(
+    (one) => members.includes(one.node) && mayHaveData(one) && one.member?.state !== 'failed',
+  )
+  return members.length > 0 && present.length <= members.length / 2
 }
 
 /** The members that any node remembers, and whose nodes have not answered. */

@@ -286,7 +286,7 @@ const REFUSALS: readonly (readonly [string, () => RegistryError])[] = [
     'unhealthy cluster',
     () =>
       unavailable(
-        'etcd changes its members only while all of them run, and some seconds after each start; start or remove the failed one, or try again.',
+        'etcd changes its members only while all of them run, and some seconds after each start; try again. If a member has failed, start or remove it.',
         'unhealthy',
       ),
   ],
