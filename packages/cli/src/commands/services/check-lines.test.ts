@@ -45,10 +45,22 @@ test('instances adds the protocol and the checks after its other columns', async
     'b e z down - - 1 - - eureka shop tcp://h:80 (refused)',
   ])
   const inTerminal = await linesOf('instances web', view, true)
-  expect(inTerminal.slice(3)).toEqual(['', ...CHECKS, 'b tcp://h:80 - - refused'])
+  expect(inTerminal.slice(3)).toEqual(['', ...CHECKS, 'b tcp://h:80 critical - refused'])
 })
 
 test('explain lists the checks of the instance', async () => {
   const answer = { verdict: 'visible', sentence: '', elsewhere: [], history: [], instance: WARNING }
   expect((await linesOf('explain web a', answer)).slice(2)).toEqual(['', ...CHECKS])
+})
+
+test.each([
+  [{ status: 'up' }, 'passing'],
+  [{ status: 'starting' }, 'starting'],
+  [{ status: 'out_of_service' }, '-'],
+  [{ status: 'out_of_service', clientValues: { status: 'up' } }, 'passing'],
+  [{ status: 'up', clientValues: { status: 'down' } }, 'critical'],
+])('the check of an instance with %j has the state "%s"', async (fields, state) => {
+  const instances = [{ ...FAILING, statusReason: undefined, ...fields }]
+  const lines = await linesOf('instances web', { instances, protected: null }, true)
+  expect(lines.at(-1)).toBe(`b tcp://h:80 ${state}`)
 })
