@@ -67,6 +67,10 @@ export class Child {
     this.ended = this.#end()
   }
 
+  get pid() {
+    return this.#pid
+  }
+
   /** The output of the child if `stdout` is a pipe. */
   get stdout() {
     return this.#process.stdout
