@@ -61,3 +61,19 @@ test('a comment in a block of code is no heading', () => {
     '2-next',
   ])
 })
+
+test('different trial nodes share no port and no data folder, since readers keep them running', () => {
+  // The reference of the commands has unrelated examples of each option.
+  const followed = pages.filter((file) => !/^CHANGELOG|reference\/commands/.test(file))
+  const nodes = new Set(
+    followed.flatMap((file) => read(file).match(/\b(?:rollcall server|raftd) -[^`\n]*/g) ?? []),
+  )
+  const owned = /(?<=-(?:http|raft|haddr|raddr) )127\.0\.0\.1:[1-9]\d*|(?<= )\.\/\S+/g
+  const used = [...nodes].flatMap((command) => command.match(owned) ?? [])
+  expect(used).toEqual(expect.arrayContaining(['./n1', '127.0.0.1:8101']))
+  expect(used.filter((one, at) => used.indexOf(one) !== at)).toEqual([])
+})
+
+test('no page names a job by its number, which depends on the earlier jobs of the terminal', () => {
+  expect(pages.filter((file) => /\b(?:kill|wait|fg) (?:-\w+ )?%\d/.test(read(file)))).toEqual([])
+})
