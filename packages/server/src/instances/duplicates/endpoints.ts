@@ -39,7 +39,7 @@ function endpointAt(text: string, port: number): Endpoint {
   return { kind: ip === undefined ? 'name' : 'ip', host, port }
 }
 
-export function isWildcard(host: string): boolean {
+function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::'
 }
 
