@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Actor } from '@rollcall/runtime'
+import { stepwise, type Actor, type Later } from '@rollcall/runtime'
 import type { InstanceKey, InstanceRef, ServiceKey } from './record/instance-key.ts'
 import {
   DISCOVERY_SERVICE,
@@ -19,6 +19,11 @@ import { cancel } from './writes/cancel.ts'
 import { Cancels } from './reads/cancels.ts'
 import { gapOf, type Gap } from './reads/completeness.ts'
 import type { AnyChangeListener, ChangeListener } from './changes/change-feed.ts'
+import {
+  duplicatesOf,
+  type Duplicate,
+  type DuplicatesQuery,
+} from './duplicates/explain-duplicates.ts'
 import { Sweeper } from './sweeper.ts'
 import type { Entry, ShownInstance } from './table/entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
@@ -331,6 +336,11 @@ export class InstancePlane implements Actor {
   /** Whether the heartbeat of an instance is overdue, at the time of the last snapshot. */
   heard(instance: ShownInstance): Heard {
     return heardOf(this.core, instance)
+  }
+
+  /** Finds the other instances of the same program, in slices. */
+  duplicatesOf(query: DuplicatesQuery): Later<Duplicate[]> {
+    return stepwise(this.core.options.clock, duplicatesOf(this.core, query))
   }
 
   explain(query: ExplainQuery): Explanation {

@@ -39,7 +39,7 @@ test('requests from loopback at two nodes come from two machines', () => {
 })
 
 test('a duplicate from the disk of an earlier release is displaced', () => {
-  const [withListener, withProgram, { plane, run, ids }] = [setUp(), setUp(), setUpPlane()]
+  const [withListener, withProgram, { plane, run, ids }] = [setUp(), setUp(), setUp()]
   withListener.discover()
   withProgram.program()
   for (const entry of [withProgram.entry(), withListener.entry({ id: 'web-1:80' })]) {

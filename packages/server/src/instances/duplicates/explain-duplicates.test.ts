@@ -1,34 +1,40 @@
 import { expect, test } from 'vitest'
 import { agentsAt, BRIDGE, type Sent } from '../../testing/agent-harness.ts'
 import { setUpPlane } from '../../testing/plane-harness.ts'
+import type { ExplainQuery } from '../reads/explain.ts'
 
 function setUp() {
   const it = setUpPlane()
   const agents = agentsAt(it.plane)
   agents.addMachines()
-  return { ...it, ...agents }
+  const sentenceOf = async (query: ExplainQuery) =>
+    it.plane.explain({ ...query, duplicates: await it.plane.duplicatesOf(query) }).sentence
+  return { ...it, ...agents, sentenceOf }
 }
 
 const LISTENER = { id: 'web-1:80' }
 const at = (host: string, more: Sent = {}): Sent => ({ addresses: [`http://${host}:80`], ...more })
 const on = (machine: string): Sent => at('127.0.0.1', { metadata: { 'rollcall.machine': machine } })
 
-test('two registrations of one address both stay, and each explanation names the other', () => {
-  const { plane, ref, program } = setUp()
+test('two registrations of one address both stay, and each explanation names the other', async () => {
+  const { plane, ref, program, sentenceOf } = setUp()
   for (const id of ['a', 'b']) program({ id })
   plane.set(ref(), { statusOverride: 'out_of_service' })
-  expect(plane.explain(ref()).duplicates).toEqual([
+  expect(await plane.duplicatesOf(ref())).toEqual([
     { service: 'web', zone: 'z1', id: 'b', status: 'up' },
   ])
-  expect(plane.explain(ref({ id: 'b' })).sentence).toContain(
+  expect(await sentenceOf(ref({ id: 'b' }))).toContain(
     'also registered as "a" (out_of_service). The',
   )
-  expect(plane.explain({ ...ref(), id: undefined }).sentence).not.toContain('also registered')
+  for (const other of [{ id: undefined }, { id: 'c' }, { zone: 'z2' }, { service: 'api' }])
+    expect(await sentenceOf({ ...ref(), ...other })).not.toContain('also registered')
 })
 
 test.each<[Sent, Sent, number]>([
   [{}, at('web-1.example.org'), 1],
   [at('web-1'), {}, 1],
+  [{ addresses: ['tcp://db:1', 'http://192.0.2.1:80'] }, {}, 1],
+  [at('localhost'), on('web-1'), 1],
   [at('web-1'), at('WEB-1.example.org'), 1],
   [{ from: '192.0.2.8' }, { service: 'WEB', addresses: ['a://b:1', 'tcp://192.0.2.1:80'] }, 1],
   [on('web-1'), { ...on('web-1'), from: '::1' }, 1],
@@ -43,22 +49,21 @@ test.each<[Sent, Sent, number]>([
   [on('web-1'), on('web-2'), 0],
   [on('web-1'), at('127.0.0.2'), 0],
   [at(BRIDGE, { from: '192.0.2.1' }), at(BRIDGE, { from: '192.0.2.2' }), 0],
-])('%j and %j have %i duplicates', (first, second, count) => {
+])('%j and %j have %i duplicates', async (first, second, count) => {
   const { plane, ref, program } = setUp()
   program(first)
   program({ ...second, id: 'b' })
-  expect(plane.explain(ref()).duplicates).toHaveLength(count)
+  expect(await plane.duplicatesOf(ref())).toHaveLength(count)
 })
 
-test('limits the duplicates, and omits the services that the caller may not read', () => {
-  const { plane, ref, program } = setUp()
+test('limits the duplicates, and omits the services that the caller may not read', async () => {
+  const { plane, ref, program, sentenceOf } = setUp()
   program()
   for (let count = 0; count < 30; count += 1) program({ service: 'WEB', id: `i${count}` })
-  const { duplicates, sentence } = plane.explain(ref())
-  expect(duplicates).toHaveLength(20)
-  expect(sentence).toContain('(up), "i2" of "WEB" (up) and others.')
+  expect(await plane.duplicatesOf(ref())).toHaveLength(20)
+  expect(await sentenceOf(ref())).toContain('(up), "i2" of "WEB" (up) and others.')
   const among = ({ service }: { service: string }) => service === 'web'
-  expect(plane.explain({ ...ref(), among }).duplicates).toEqual([])
+  expect(await plane.duplicatesOf({ ...ref(), among })).toEqual([])
   plane.cancel(ref())
   expect(plane.explain({ ...ref(LISTENER), among }).sentence).not.toContain('WEB')
 })

@@ -11,13 +11,14 @@ import {
   statedMachine,
   type InstanceStatus,
 } from '@rollcall/protocol'
+import type { Steps } from '@rollcall/runtime'
 import type { PlaneCore } from '../plane-core.ts'
 import type { Finding } from '../reads/absence.ts'
 import { displacementOf } from '../record/displacement.ts'
 import type { Facts } from '../record/facts.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { effectiveStatus } from '../record/record.ts'
-import type { Entry, ShownInstance } from '../table/entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { endpointsOf, isSameHostName, isSameLocalHost, type Endpoint } from './endpoints.ts'
 import { sourceOf } from './same-program.ts'
 
@@ -28,7 +29,8 @@ export interface Duplicate {
   readonly status: InstanceStatus
 }
 
-interface DuplicatesQuery extends ServiceKey {
+export interface DuplicatesQuery extends ServiceKey {
+  readonly zone?: string | undefined
   readonly id?: string | undefined
   readonly among?: ((key: ServiceKey) => boolean) | undefined
 }
@@ -36,18 +38,23 @@ interface DuplicatesQuery extends ServiceKey {
 const DUPLICATES_MAX = 20
 const NAMED_MAX = 3
 
-/** Returns the other visible instances at the same site, address and port, in any spelling of the service. */
-export function duplicatesOf(
-  core: PlaneCore,
-  instance: ShownInstance,
-  { env, among }: DuplicatesQuery,
-): Duplicate[] {
+/**
+ * Returns the other visible instances at the site, address and port of an instance, in any spelling
+ * of its service. Empty for a query without an id.
+ */
+export function* duplicatesOf(core: PlaneCore, query: DuplicatesQuery): Steps<Duplicate[]> {
+  const { env, among } = query
+  const withId =
+    query.id === undefined ? [] : (core.table.service(query)?.withRemotes(query.id) ?? [])
+  const instance = [...withId].find((one) => one.isShown() && (query.zone ?? one.zone) === one.zone)
+  if (instance?.isShown() !== true) return []
   const isSameProgram = programTestOf(core, instance.record.content)
   const duplicates: Duplicate[] = []
-  for (const service of core.table.names.byName.of(instance.service.name)) {
+  for (const service of Array.from(core.table.names.byName.of(query.service))) {
     if (service.env !== env || among?.({ env, service: service.name }) === false) continue
     for (const other of service.shown()) {
       const { zone, id, record, homeZone } = other
+      yield 1
       if (other === instance || homeZone?.zone !== instance.homeZone?.zone) continue
       if (!isSameProgram(record.content)) continue
       duplicates.push({ service: service.name, zone, id, status: effectiveStatus(record) })

@@ -98,7 +98,7 @@ test('a process stays unlisted when its id moves to a process at another port', 
 
 test('a newer agent does not take the id of a registration, whatever its address', () => {
   const { clock, program, discover, shown } = setUp()
-  program({ ...ID, addresses: ['http://shop.example:80'], session: clock.wallMs() })
+  program({ ...ID, addresses: ['http://shop.example:443'], session: clock.wallMs() })
   expect(discover({ session: clock.wallMs() + 1 })).toBe('final')
   expect(shown(ID)?.record.content.tags).toEqual([])
 })
@@ -162,4 +162,14 @@ test.each([
   expect(plane.explain(ref(ID)).sentence).toContain('is registered as "a"')
   plane.set(ref(), { statusOverride: null })
   expect(discover(second)).toBe('listed')
+})
+
+test('a second port leaves when the registration of its frozen program expires', () => {
+  const { run, program, discover, ids } = setUp()
+  const second = { ...runningFor(60_000), metadata: { bind: '::', 'rollcall.ports': '80,8080' } }
+  program({ addresses: ['http://192.0.2.1:8080'], ttlMs: 9_000 })
+  run(1_000)
+  expect(discover(second)).toBe('listed')
+  run(11_000)
+  expect([ids(), discover(second)]).toEqual([[], 'provisional'])
 })

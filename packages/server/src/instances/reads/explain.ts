@@ -17,7 +17,6 @@ import {
 import { verdictOfAbsent, type Finding, type OtherPlace } from './absence.ts'
 import {
   displacedFinding,
-  duplicatesOf,
   duplicatesText,
   type Duplicate,
 } from '../duplicates/explain-duplicates.ts'
@@ -62,6 +61,8 @@ export interface ExplainQuery extends ServiceKey {
   readonly among?: ((key: ServiceKey) => boolean) | undefined
   /** What the homes of the instances know about their heartbeats. */
   readonly overdue?: OverdueList | undefined
+  /** The result of `duplicatesOf` for the same query. */
+  readonly duplicates?: readonly Duplicate[]
 }
 
 export interface Explanation {
@@ -76,8 +77,6 @@ export interface Explanation {
   readonly overdue: OverdueInstance | undefined
   /** Other places with a visible instance of that name. */
   readonly elsewhere: readonly OtherPlace[]
-  /** The other instances of the same program. Only for a query with an id. */
-  readonly duplicates: readonly Duplicate[]
   /** What the caller may have meant by an unknown name. */
   readonly similar: readonly SimilarName[]
   readonly history: History
@@ -96,15 +95,13 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const entry = bestEntry(entriesOf(core, query), heartbeats)
   const overdue = entry && heartbeats.of(entry)
   const traffic = entry?.isShown() === true ? trafficOf(core, entry) : undefined
-  const duplicates =
-    query.id !== undefined && entry?.isShown() === true ? duplicatesOf(core, entry, query) : []
   const more =
     traffic && entry?.isShown() === true
       ? heartbeats.sentences(entry) +
         trafficText(entry, traffic, query.id !== undefined) +
         (query.id === undefined ? '' : editsText(entry)) +
         originText(query, entry) +
-        duplicatesText(duplicates, query) +
+        duplicatesText(query.duplicates ?? [], query) +
         podText(entry) +
         omissionText(core, entry) +
         persistenceText(entry.record) +
@@ -135,7 +132,6 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
         : undefined,
     overdue,
     elsewhere,
-    duplicates,
     similar,
     history: entry?.history ?? [],
   }

@@ -173,6 +173,7 @@ function instanceReads(t: TestNode): Cases {
       as: ['read services web in empty', 'read services web in test'],
       returns: { verdict: 'other_env', elsewhere: [{ env: 'test' }] },
     },
+    'instances.duplicatesOf': { args: [A], needs: READ },
     'instances.lookBack': {
       args: [key('web', 'empty')],
       needs: 'read services web in empty',

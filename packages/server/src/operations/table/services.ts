@@ -157,6 +157,9 @@ export const instances = {
   explain: reads(service, (scope, query) =>
     scope.planes.instances.explain({ ...query, among: readableBy(scope) }),
   ),
+  duplicatesOf: reads(service, (scope, query) =>
+    scope.planes.instances.duplicatesOf({ ...query, among: readableBy(scope) }),
+  ),
   lookBack: reads(service, (scope, query) =>
     scope.planes.instances.lookBack({ ...query, among: readableBy(scope) }),
   ),

@@ -23,7 +23,8 @@ export const explainRoutes: Routes = async (app, options) => {
       consumers.askingFor({ env, service }),
       operations.overdue.of({ ...query, env }),
     ])
-    const explained = instances.explain({ ...query, env, overdue: heartbeats })
+    const duplicates = await instances.duplicatesOf({ ...query, env })
+    const explained = instances.explain({ ...query, env, overdue: heartbeats, duplicates })
     const { verdict, sentence, instance, overdue, elsewhere, similar, history } = explained
     const asking = askedBy ? ` This service is looked up by ${consumersText(askedBy)}.` : ''
     const weightWarning =
@@ -38,7 +39,7 @@ export const explainRoutes: Routes = async (app, options) => {
       ...(explained.traffic && { traffic: explained.traffic }),
       ...(overdue && { overdue }),
       elsewhere: [...elsewhere],
-      ...(explained.duplicates.length > 0 && { duplicates: [...explained.duplicates] }),
+      ...(duplicates.length > 0 && { duplicates }),
       ...(similar.length > 0 && { similar: [...similar] }),
       history: history.map(({ atMs, event, detail }) => ({
         at: atMs,
