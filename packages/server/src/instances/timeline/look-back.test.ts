@@ -34,6 +34,19 @@ test('explains which instances were missing at a time, and why', async () => {
   expect(answer.events.map(({ at }) => at)).toEqual(answer.events.map(({ at }) => at).toSorted())
 })
 
+test('uses the singular for a service that had one instance', async () => {
+  const it = setUpPlane()
+  it.registerMany(1)
+  const since = it.clock.wallMs()
+  it.run(1_000)
+  it.plane.cancel(it.ref({ id: 'i0' }), undefined)
+  it.run(1_000)
+
+  const { sentences } = await it.plane.lookBack({ ...WEB, since })
+
+  expect(sentences[1]).toMatch(/, 1 was up\.$/)
+})
+
 test('finds the worst moment since a time', async () => {
   const it = setUpPlane()
   it.registerMany(3)

@@ -145,15 +145,19 @@ export function sentencesOf(
     `At ${timeText(moment.atMs)}, service "${service}" had ${countText(instanceCount, 'visible instance')} in env "${env}", ${upCount} of them up.`,
   ]
   if (peak.upCount <= upCount) return [...sentences, 'It never had more around that time.']
-  sentences.push(`At ${timeText(peak.atMs)}, ${peak.upCount} were up.`)
+  sentences.push(`At ${timeText(peak.atMs)}, ${peak.upCount} ${wasOrWere(peak.upCount)} up.`)
   const byReason = new Map<string, StatusChange[]>()
   for (const change of missing) appendTo(byReason, reasonOf(change, moment.atMs), change)
   for (const [reason, changes] of byReason) {
-    const verb = changes.length === 1 ? 'was' : 'were'
+    const verb = wasOrWere(changes.length)
     sentences.push(`${changes.length} of them ${verb} ${reason}: ${namesOf(changes)}.`)
   }
   if (others > 0) sentences.push(`${countText(others, 'other instance')} replaced some of them.`)
   return sentences
+}
+
+function wasOrWere(count: number): string {
+  return count === 1 ? 'was' : 'were'
 }
 
 function reasonOf(change: StatusChange, momentMs: number): string {
