@@ -41,7 +41,7 @@ test('says once that a program has its own registration, and when it is listed a
     announcer.registered(one)
   }
   expect(lines).toEqual([
-    '= api box:80 tcp://192.0.2.5:80 is not listed, since the program has its own registration',
+    '= api box:80 tcp://192.0.2.5:80 is left to another registration of the program',
     '+ api box:80 tcp://192.0.2.5:80',
   ])
 })

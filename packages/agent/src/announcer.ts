@@ -7,6 +7,7 @@
 import type { Registrar, Registration } from '@rollcall/client'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
+import { isDisplacedBy } from './listener-processes.ts'
 import { oneLine } from './plain-text.ts'
 import { keyOf, type Survey } from './registrations.ts'
 import { lookAtLines, reportLines, type FormatTable } from './report.ts'
@@ -83,16 +84,16 @@ export class Announcer {
    * Prints each listener whose program has its own registration. Of the other rejections, prints the
    * first for each error code; the log has all of them.
    */
-  lost(registration: Registration, { code, message, details }: RegistryError): void {
+  lost(registration: Registration, error: RegistryError): void {
     const key = keyOf(registration)
-    const { displacement } = details
+    const { code, message, details } = error
     if (this.#listed) this.#omitted.add(key)
-    if (displacement !== undefined) {
+    if (isDisplacedBy(error, registration)) {
       if (!this.#waiting.delete(key))
         this.#options.print(
-          `= ${briefly(registration)} is not listed, since the program has its own registration`,
+          `= ${briefly(registration)} is left to another registration of the program`,
         )
-      if (displacement === 'provisional') this.#waiting.add(key)
+      if (details['displacement'] === 'provisional') this.#waiting.add(key)
       return
     }
     if (this.#refusals.has(code)) return

@@ -1,5 +1,6 @@
+import { RegistryError } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { ListenerProcesses } from './listener-processes.ts'
+import { isDisplacedBy, ListenerProcesses } from './listener-processes.ts'
 import type { Offer } from './registrations.ts'
 import { socketOn } from './testing/surveys.ts'
 
@@ -42,4 +43,15 @@ test('a confirmation is forgotten with its listener', () => {
 
 test('a start time after the uptime gives no negative age', () => {
   expect(setUp(offerOf(9_000)).sent.discovery?.()).toEqual({ processAgeMs: 0, listenerAgeMs: 0 })
+})
+
+test('the loss of an id is expected, but not that of the machine, a cancel or another refusal', () => {
+  const { registration } = offerOf(0)
+  const taken = new RegistryError('superseded', '')
+  const cancelled = new RegistryError('superseded', '', { details: { cancelled: true } })
+  const errors = [taken, cancelled, new RegistryError('forbidden', '')]
+  expect(errors.map((error) => isDisplacedBy(error, registration))).toEqual([true, false, false])
+  expect(isDisplacedBy(taken, { ...registration, body: { addresses: [], tags: ['agent'] } })).toBe(
+    false,
+  )
 })

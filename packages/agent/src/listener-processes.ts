@@ -6,7 +6,12 @@
  */
 
 import type { Registration } from '@rollcall/client'
-import { isDiscovered, type DiscoveryAges } from '@rollcall/protocol'
+import {
+  isAgentListener,
+  isDiscovered,
+  type DiscoveryAges,
+  type RegistryError,
+} from '@rollcall/protocol'
 import { keyOf, type Offer } from './registrations.ts'
 
 interface ListenerProcess {
@@ -94,4 +99,10 @@ export class ListenerProcesses {
       }
     }
   }
+}
+
+/** Whether the agent has lost a listener to another registration, which is expected and no fault. */
+export function isDisplacedBy({ code, details }: RegistryError, { body }: Registration): boolean {
+  if (code === 'superseded') return isAgentListener(body) && details['cancelled'] !== true
+  return details['displacement'] !== undefined
 }

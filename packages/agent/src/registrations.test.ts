@@ -174,3 +174,11 @@ test('names the ports of a process that has several in one service', () => {
   expect(ports.slice(0, 4)).toEqual(['80,81', '80,81', undefined, undefined])
   expect(ports.at(-1)?.split(',')).toHaveLength(16)
 })
+
+test('omits a program that "rollcall register" is about to register in the same service', () => {
+  const sockets = [
+    socketOn(80, { startingAs: 'api' }),
+    socketOn(81, { pid: 200, startingAs: 'web' }),
+  ]
+  expect(registrationsOf(surveyOf(sockets)).map(({ id }) => id)).toEqual(['box', 'box:81'])
+})

@@ -11,6 +11,7 @@ import {
   checksText,
   inBrackets,
   isLoopback,
+  KEEP_LISTED_TAG,
   LIMITS,
   MACHINE_SERVICE,
   PORTS_METADATA_KEY,
@@ -106,7 +107,7 @@ export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offe
   for (const socket of scan.sockets) {
     const taken = take(socket, naming)
     const { service } = taken
-    if (service === undefined) continue
+    if (service === undefined || awaitsRegistration(taken)) continue
     const ports = getOrAdd(
       portsByProcess,
       `${service} ${socket.process.pid}`,
@@ -122,6 +123,10 @@ export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offe
     { registration: ofMachine(machine), checks: [], isRemote: false },
     ...[...groups.values()].map((group) => ofSockets(machine, group)),
   ]
+}
+
+function awaitsRegistration({ socket, rule, service }: MatchedListener): boolean {
+  return socket.process.startingAs === service && rule?.tags?.includes(KEEP_LISTED_TAG) !== true
 }
 
 /** Identifies a registration among those of one agent. */

@@ -19,7 +19,7 @@ import {
   type Surroundings,
 } from '@rollcall/runtime'
 import { CheckedOffers } from './checked-offers.ts'
-import { ListenerProcesses } from './listener-processes.ts'
+import { isDisplacedBy, ListenerProcesses } from './listener-processes.ts'
 import { withInherited } from './predecessor.ts'
 import { keyOf, offersOf, type NamingOptions, type Survey } from './registrations.ts'
 
@@ -137,7 +137,7 @@ export class SelfRegistration implements Actor {
       hasCode(error, 'unauthenticated') ||
       displacement === 'provisional'
     if (isRefused) this.#refused.set(key, clock.monotonicMs() + RETRY_REFUSED_MS)
-    if (displacement === undefined && !(isRefused && isKnown))
+    if (!isDisplacedBy(error, registration) && !(isRefused && isKnown))
       log.warn({ service, id, code: error.code }, 'lost a registration')
     if (displacement === 'final') this.#processes.withdraw(registration)
     else if (hasCode(error, 'superseded')) this.#processes.withdrawConfirmed(registration)

@@ -10,6 +10,12 @@ export const KEEP_LISTED_TAG = 'keep-listed'
 /** If a process has several ports in one service, this metadata key of each instance lists them. */
 export const PORTS_METADATA_KEY = 'rollcall.ports'
 
+/**
+ * Until `rollcall register` has registered the program that it runs, its process title is this text
+ * followed by the service. An agent must not list the program meanwhile, since its check may fail.
+ */
+export const STARTING_TITLE = 'rollcall starting '
+
 interface Labels {
   readonly tags?: readonly string[] | undefined
   readonly metadata?: Readonly<Record<string, string>> | undefined

@@ -333,7 +333,13 @@ export {
   type HostAndPort,
   type Whereabouts,
 } from './addresses.ts'
-export { isAgentListener, isDiscovered, KEEP_LISTED_TAG, PORTS_METADATA_KEY } from './discovered.ts'
+export {
+  isAgentListener,
+  isDiscovered,
+  KEEP_LISTED_TAG,
+  PORTS_METADATA_KEY,
+  STARTING_TITLE,
+} from './discovered.ts'
 export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './text/forms.ts'
 export { parseJsonText, withFlagsAsText } from './text/json-text.ts'

@@ -5,6 +5,7 @@
  */
 
 import { basename } from 'node:path'
+import { STARTING_TITLE } from '@rollcall/protocol'
 import {
   applicationName,
   nameOfContainer,
@@ -41,6 +42,8 @@ export interface ProcessFacts {
   /** The systemd service of the process, with its suffix: `orders.service`. */
   readonly unit?: string
   readonly container?: Container
+  /** The service in which a `rollcall register` among its ancestors has yet to register it. */
+  readonly startingAs?: string
 }
 
 /** Splits the text of `/proc/<pid>/cmdline`, in which a zero byte ends each argument. */
@@ -127,6 +130,7 @@ export class ProcessReader {
     const identity = this.#identify(pid, { name, executable, args, unit }, containerId)
     if (identity === undefined) return undefined
     const { application = name, container, startTime } = identity
+    const startingAs = readStartingAs(proc, pid)
     return {
       pid,
       name,
@@ -138,6 +142,7 @@ export class ProcessReader {
       ...(uid !== undefined && { user: oneLine(userName(uid, users)) }),
       ...(unit !== undefined && { unit }),
       ...(container !== undefined && { container }),
+      ...(startingAs !== undefined && { startingAs }),
     }
   }
 
@@ -176,6 +181,20 @@ export class ProcessReader {
     this.#identities.set(pid, identity)
     return identity
   }
+}
+
+/** Leaves room for scripts and package managers between `rollcall register` and the program. */
+const ANCESTORS_MAX = 16
+
+/** Reads the fact `startingAs` of a process. */
+export function readStartingAs(proc: ProcReader, pid: number): string | undefined {
+  let { parent } = readOrigin(proc, pid)
+  for (let depth = 0; depth < ANCESTORS_MAX && parent > 0; depth += 1) {
+    const [title = ''] = parseCmdline(proc.text(`${parent}/cmdline`) ?? '')
+    if (title.startsWith(STARTING_TITLE)) return title.slice(STARTING_TITLE.length)
+    parent = readOrigin(proc, parent).parent
+  }
+  return undefined
 }
 
 /** Reads the parent and the start time of a process from `/proc/<pid>/stat`. */

@@ -232,3 +232,21 @@ test('finds a real listening socket of this process', async () => {
   expect(found?.process.user).toBe(String(process.geteuid?.()))
   expect(await find()).toBeUndefined()
 })
+
+test('reads the start of a process, and notices when an ancestor has registered it', async () => {
+  using tree = new ProcTree()
+  tree.listen('tcp', [[ANY_8081, '11']])
+  tree.run(100, { comm: 'rollcall', cmdline: ['rollcall starting orders'] })
+  tree.run(101, { comm: 'sh' })
+  tree.run(102, { comm: 'api', sockets: ['11'] })
+  for (const pid of [101, 102])
+    tree.write(`${pid}/stat`, `${pid} (x) S ${pid - 1} ${'0 '.repeat(17)}250`)
+  const { scanner } = setUp(tree.root)
+  const facts = async () => (await scanner.scan()).sockets[0]?.process
+
+  const first = await facts()
+  expect(first).toMatchObject({ startingAs: 'orders', startUptimeMs: 2_500 })
+  expect(await facts()).toBe(first)
+  tree.run(100, { comm: 'rollcall', cmdline: ['rollcall'] })
+  expect(await facts()).toEqual({ ...first, startingAs: undefined })
+})

@@ -17,6 +17,7 @@ import {
   ProcessReader,
   readKernelName,
   readOrigin,
+  readStartingAs,
   type ProcessFacts,
   type ProcessReaderOptions,
 } from './process-facts.ts'
@@ -127,8 +128,9 @@ export class SocketScanner {
       if (!namesNow.has(pid)) namesNow.set(pid, readKernelName(proc, pid))
       const isSame =
         namesNow.get(pid) === kernelName && proc.link(`${pid}/fd/${fd}`) === socketLink(inode)
+      const hasStarted = facts.startingAs !== undefined && readStartingAs(proc, pid) === undefined
       this.#owners.delete(inode)
-      if (isSame) this.#owners.set(inode, owner)
+      if (isSame && !hasStarted) this.#owners.set(inode, owner)
     }
   }
 

@@ -10,7 +10,7 @@
  * @module
  */
 
-import { isDiscovered, type Instance, type RegistryError } from '@rollcall/protocol'
+import { isAgentListener, type Instance, type RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, type ClockAndLog } from '@rollcall/runtime'
 import { unlessAbsent } from '../catalog/catalog-calls.ts'
 import type { RollcallClient } from '../client.ts'
@@ -280,7 +280,7 @@ export class IdClaim {
     const read = async (id: string) => {
       const at = { ...this.#at(), ...(env && zone && { env, zone }), id }
       const holder = await unlessAbsent('instance_not_found', this.#parts.client.instance(at))
-      return holder && isDiscovered(holder) ? undefined : holder
+      return holder && isAgentListener(holder) ? undefined : holder
     }
     const outcome = await outcomeOf(Promise.all(ids.map(read)))
     return 'error' in outcome ? outcome : outcome.value

@@ -65,9 +65,9 @@ function asTeam(command: string): string {
 async function start(
   host: Web,
   way: string,
-  { port = 9_000 + WAYS.indexOf(way), idHost = host } = {},
+  { port = 9_000 + WAYS.indexOf(way), idHost = host, check = 'http:/' } = {},
 ): Promise<void> {
-  const register = `rollcall register orders ${way}-${idHost} --port ${port} --check http:/`
+  const register = `rollcall register orders ${way}-${idHost} --port ${port} --check ${check}`
   const program = `${node('orders.ts')} ${way} ${site.on(host).address} ${port}`
   const child = site.start(
     host,
@@ -236,6 +236,13 @@ test('a drained machine gets no order through a reboot', async () => {
   })
   await admin('rollcall undrain --machine web2')
   await untilServedBy(running())
+})
+
+test('a deployment that fails its check gets no order, and its predecessor keeps serving', async () => {
+  await expectOnly(running(), () =>
+    start('web2', 'command', { port: 9_200, idHost: 'web1', check: 'http:/broken' }),
+  )
+  await stop(programs.at(-1)?.child ?? expect.fail(), 'SIGTERM')
 })
 
 test('after a move to another machine, the old programs get no order while they still listen', async () => {

@@ -42,6 +42,7 @@ import { formatDuration } from '../../options/durations.ts'
 import type { AnyCheck } from './check-options.ts'
 import { HealthCheck } from './health-check.ts'
 import { followProgram, type ListedProgram } from './listed-program.ts'
+import { showStarting } from './starting-title.ts'
 
 export interface OwnInstance {
   readonly service: string
@@ -108,10 +109,13 @@ export async function prepareProgram(
 ): Promise<(signal: AbortSignal) => Promise<void>> {
   const { service, body } = wanted
   const { io, host } = around
+  const endStarting = showStarting(service)
   const opened = open(wanted, around, {
     // Several copies of a program without an address differ only in their pid.
     spareId: `${host.hostname}:pid-${process.pid}`,
+    onRegistered: endStarting,
     onLost: (error) => {
+      endStarting()
       io.err(
         `${shownName(service)} is not registered: ${around.messageOf(error)}${outlookOf(error)}`,
       )
@@ -150,10 +154,16 @@ interface Opened {
   readonly port: OwnPort | undefined
 }
 
+interface OpenOptions {
+  readonly onLost: IdClaimOptions['onLost']
+  readonly onRegistered?: () => void
+  readonly spareId?: string
+}
+
 function open(
   { service, id, body, port: number }: OwnInstance,
   around: KeeperParts,
-  { onLost, spareId }: { readonly onLost: IdClaimOptions['onLost']; readonly spareId?: string },
+  { onLost, onRegistered, spareId }: OpenOptions,
 ): Opened {
   const { io, host, json } = around
   checkNames(service, id)
@@ -169,6 +179,7 @@ function open(
     machine,
     onLost,
     onRegistered: (instance, { status, statusReason }) => {
+      onRegistered?.()
       // Scripts treat the first line of output as the sign that the program is ready.
       if (statusReason !== undefined && (status === 'starting' || !json)) return
       io.out(json ? jsonLine(instance) : withShownNames(sentence(instance)))

@@ -103,3 +103,15 @@ test('the index forgets old addresses, dropped contents and dropped tombstones',
   run(2 * HORIZON_MS)
   expect([duplicates.index.size, duplicates.unexamined.size]).toEqual([0, 0])
 })
+
+test('the same address at another site is another program', async () => {
+  const { start, run } = testNodes()
+  const [east, west] = [start('e', ['w'], { zone: 'east' }), start('w', [], { zone: 'west' })]
+  run(100_000)
+  agentsAt(west.plane).program()
+  run(2_000)
+  agentsAt(east.plane).discover()
+  run(2_000)
+  expect(east.ids()).toEqual(['a', 'web-1:80'])
+  expect(await east.plane.duplicatesOf({ ...WEB, id: 'a' })).toEqual([])
+})

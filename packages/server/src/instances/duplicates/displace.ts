@@ -1,19 +1,39 @@
 /**
- * Cancels the discovered instance of a program that has registered. Every node does so for the
- * records that it has, since the two instances may have registered at different nodes at once.
+ * Cancels and refuses the discovered instance of a program that has registered. Every node examines
+ * all records that it has, since the two instances may have registered at different nodes at once.
  *
  * @module
  */
 
-import { isDiscovered } from '@rollcall/protocol'
+import { isDiscovered, KEEP_LISTED_TAG, RegistryError } from '@rollcall/protocol'
 import { STEP_ENTRIES, SWEEP_VISITS_MAX } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { cancelText } from '../reads/history.ts'
-import { withDisplacement } from '../record/displacement.ts'
-import { instanceKeyOf, type Entry } from '../table/entry.ts'
+import { withDisplacement, type Displacement } from '../record/displacement.ts'
+import type { InstanceRef } from '../record/instance-key.ts'
+import { instanceKeyOf, type Entry, type ShownInstance } from '../table/entry.ts'
 import { tombstoneOf, writeTombstone } from '../writes/tombstone.ts'
 import { candidateOf } from './endpoint-index.ts'
-import { displacementBy } from './precedence.ts'
+import {
+  displacementBy,
+  displacementFor,
+  isOfAgent,
+  type DiscoveredListener,
+} from './precedence.ts'
+
+/**
+ * Throws `already_exists` if the program of a listener has, or had, its own registration. The agent
+ * then stops renewing, so an instance that it has registered before is cancelled too.
+ */
+export function refuseDuplicate(core: PlaneCore, listener: DiscoveredListener): void {
+  const { ref } = listener
+  const displacement = displacementFor(core, listener)
+  if (!displacement) return
+  for (const earlier of core.table.service(ref)?.withId(ref.id) ?? []) {
+    if (earlier.isShown() && isOfAgent(earlier)) cancelListener(core, earlier, displacement)
+  }
+  throw hasRegistration(ref, displacement)
+}
 
 /** Continues to build the index, and examines the changed entries. Yields after each step. */
 export function* sweepDuplicates(core: PlaneCore): Generator<void> {
@@ -46,7 +66,7 @@ export function displaceDuplicates(core: PlaneCore, entry: Entry): void {
 
 function displace(core: PlaneCore, listener: Entry, registration: Entry): void {
   if (!listener.isShown()) return
-  const { life, content: facts } = listener.record
+  const { content: facts } = listener.record
   const displacement = displacementBy(
     registration,
     { ref: instanceKeyOf(listener), facts },
@@ -54,7 +74,26 @@ function displace(core: PlaneCore, listener: Entry, registration: Entry): void {
   )
   if (!displacement) return
   // Whether an ended registration belonged to this process depends on the age that the agent reports.
-  const kind = registration.isShown() ? displacement : 'provisional'
+  cancelListener(core, listener, registration.isShown() ? displacement : 'provisional')
+}
+
+function cancelListener(
+  core: PlaneCore,
+  listener: Entry & ShownInstance,
+  kind: Displacement,
+): void {
+  const { life } = listener.record
   const tomb = withDisplacement(tombstoneOf(core, life, life.lifetime), kind)
   writeTombstone(core, listener, { tomb, nowMs: core.time.lastMs, detail: cancelText(tomb, '') })
+}
+
+/** The message does not name the registration, since the agent may lack the right to read it. */
+function hasRegistration(
+  { service, env, id }: InstanceRef,
+  displacement: Displacement,
+): RegistryError {
+  const message = `The program at "${id}" has its own registration in "${service}", which decides whether it gets traffic. To list the program a second time, give it the tag "${KEEP_LISTED_TAG}" in a rule of the agent.`
+  return new RegistryError('already_exists', message, {
+    details: { service, env, id, displacement },
+  })
 }

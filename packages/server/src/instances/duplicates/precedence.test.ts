@@ -111,12 +111,22 @@ test('an agent cannot cancel a client without a session that has taken its id', 
   expect(shown(ID)?.record.content.tags).toEqual([])
 })
 
-test('the tag keep-listed lists a program twice', () => {
+test('the tag keep-listed lists a program twice, until it is removed', () => {
   const { run, program, discover, ids } = setUp()
   program()
   discover({ tags: ['agent', 'keep-listed'] })
   run(1_000)
   expect(ids()).toEqual(['a', ID.id])
+  expect([discover(runningFor(1_000)), ids()]).toEqual(['final', ['a']])
+})
+
+test('a listener with the tag keep-listed waits while a registration has its id', () => {
+  const { plane, ref, program, discover } = setUp()
+  const kept = { tags: ['agent', 'keep-listed'] }
+  program(ID)
+  expect(discover(kept)).toBe('provisional')
+  plane.cancel(ref(ID))
+  expect([discover(kept), discover(kept)]).toEqual(['listed', 'listed'])
 })
 
 test("an agent's own instance is no registration, with the tag keep-listed or after a patch", () => {

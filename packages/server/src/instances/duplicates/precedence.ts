@@ -5,12 +5,7 @@
  * @module
  */
 
-import {
-  isAgentListener,
-  KEEP_LISTED_TAG,
-  RegistryError,
-  type DiscoveryAges,
-} from '@rollcall/protocol'
+import { isAgentListener, isDiscovered, type DiscoveryAges } from '@rollcall/protocol'
 import { lastRenewedWallMs } from '../liveness/lapse.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { displacementOf, type Displacement } from '../record/displacement.ts'
@@ -32,13 +27,19 @@ export interface DiscoveredListener {
   readonly ages: DiscoveryAges | undefined
 }
 
-/** Throws `already_exists` if the program of a discovered listener has, or had, its own registration. */
-export function checkUnregistered(core: PlaneCore, listener: DiscoveredListener): void {
+/** Judges an agent's registration. Returns undefined if no registration of its program stands against it. */
+export function displacementFor(
+  core: PlaneCore,
+  listener: DiscoveredListener,
+): Displacement | undefined {
   const { ref, facts, ages } = listener
   const { duplicates, options, table } = core
   duplicates.activate()
   const service = { env: ref.env, name: ref.service }
   const withSameId = table.service(ref)?.withId(ref.id) ?? []
+  // A listener with the tag `keep-listed` only waits for its id to be free.
+  if (!isDiscovered(facts))
+    return withSameId.some((one) => one.isShown() && !isOfAgent(one)) ? 'provisional' : undefined
   const registrations = [
     ...duplicates.index.registrationsOf({ service, facts, node: options.node }),
     ...withSameId,
@@ -58,8 +59,8 @@ export function checkUnregistered(core: PlaneCore, listener: DiscoveredListener)
     ({ record: { life } }) =>
       displacementOf(life) === 'final' && (life?.tombAtMs ?? 0) >= startedAtMs,
   )
-  if (wasDisplaced || verdicts.includes('final')) throw hasRegistration(ref, 'final')
-  if (verdicts.includes('provisional')) throw hasRegistration(ref, 'provisional')
+  if (wasDisplaced || verdicts.includes('final')) return 'final'
+  return verdicts.includes('provisional') ? 'provisional' : undefined
 }
 
 /**
@@ -97,8 +98,8 @@ function lastActiveAtMs(core: PlaneCore, entry: Entry): number {
   return Math.max(wallMsOf(life.lifeVersion), lastRenewedWallMs(core, entry) ?? 0)
 }
 
-/** Ignores what an operator has changed in the metadata. */
-function isOfAgent({ record: { content } }: Entry): boolean {
+/** Whether an agent has registered an entry, whatever an operator has changed in its metadata. */
+export function isOfAgent({ record: { content } }: Entry): boolean {
   return content !== null && isAgentListener({ tags: content.tags, ...asRegistered(content) })
 }
 
@@ -110,15 +111,4 @@ function hasEndedBefore(registration: Entry, { record: { content } }: Entry): bo
 
 function isDrained({ record }: Entry): boolean {
   return (statusOverride(record) ?? 'up') !== 'up'
-}
-
-/** The message does not name the registration, since the agent may lack the right to read it. */
-function hasRegistration(
-  { service, env, id }: InstanceRef,
-  displacement: Displacement,
-): RegistryError {
-  const message = `The program at "${id}" has its own registration in "${service}", which decides whether it gets traffic. To list the program a second time, give it the tag "${KEEP_LISTED_TAG}" in a rule of the agent.`
-  return new RegistryError('already_exists', message, {
-    details: { service, env, id, displacement },
-  })
 }

@@ -9,7 +9,7 @@ import type { InstanceRef } from '../record/instance-key.ts'
 import {
   checkPorts,
   DISCOVERY_SERVICE,
-  isDiscovered,
+  isAgentListener,
   isForApplications,
   isOpenToChanges,
   isRegisteredByCommands,
@@ -18,8 +18,7 @@ import {
   type DiscoveryAges,
   type Protocol,
 } from '@rollcall/protocol'
-import { displaceDuplicates } from '../duplicates/displace.ts'
-import { checkUnregistered } from '../duplicates/precedence.ts'
+import { displaceDuplicates, refuseDuplicate } from '../duplicates/displace.ts'
 import { watchDeadline } from '../liveness/deadline.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
@@ -86,7 +85,7 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   const facts = { ...given, registrant: registrantText(request) }
   const found = find(core, ref)
   checkPorts(facts.addresses, found && isLive(found.record) ? found.record.content.addresses : [])
-  if (isDiscovered(facts)) checkUnregistered(core, { ref, facts, ages: request.discovery })
+  if (isAgentListener(facts)) refuseDuplicate(core, { ref, facts, ages: request.discovery })
   const known = found?.record.life ?? null
   const order = compareProcess(processStartMs, known)
   if (found?.record.content?.persistence && isLive(found.record)) throw persistentExists(ref)
@@ -118,7 +117,7 @@ export function register(core: PlaneCore, request: RegisterRequest) {
  * for it. In the agent's lifetime, the agent could still cancel the client's registration.
  */
 function lifetimeAfterAgent(core: PlaneCore, { record }: Entry, facts: Facts): Stamp | undefined {
-  const isTakeOver = isLive(record) && isDiscovered(record.content) && !isDiscovered(facts)
+  const isTakeOver = isLive(record) && isAgentListener(record.content) && !isAgentListener(facts)
   return isTakeOver ? core.stamps.next(record.life.lifetime) : undefined
 }
 
@@ -176,7 +175,7 @@ interface Registration extends WriteContext {
 
 export function applyRegistration(core: PlaneCore, given: Registration): RegisterOutcome {
   const outcome = writeRegistration(core, withEdits(core, given))
-  if (!isDiscovered(given.facts)) displaceDuplicates(core, given.entry)
+  if (!isAgentListener(given.facts)) displaceDuplicates(core, given.entry)
   return outcome
 }
 

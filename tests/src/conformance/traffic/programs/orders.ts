@@ -28,7 +28,7 @@ process.on('SIGTERM', () => void leave().then(() => process.exit()))
 for (const offset of way === 'sdk' ? [0, 1_000] : [0]) {
   const server = createServer(({ url = '' }, response) => {
     if (url.startsWith('/order?')) process.stdout.write(`${url}\n`)
-    response.end()
+    response.writeHead(url === '/broken' ? 503 : 200).end()
   })
   await once(server.listen(Number(port) + offset), 'listening')
 }
