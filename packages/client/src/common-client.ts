@@ -48,9 +48,11 @@ import { follow, type WatchOptions } from './http/reconnecting.ts'
 import { pathTo } from './http/routes.ts'
 import { Kv } from './kv/kv.ts'
 import { sendTxn, type Txn, type TxnAnswer } from './kv/txn.ts'
+import { readPrincipals } from './read-principals.ts'
 import { Namespaces } from './resources/namespaces.ts'
 import { ResourceTypes } from './resources/resource-types.ts'
 import { Resources, search, type SearchQuery } from './resources/resources.ts'
+import { Machines } from './services/machines.ts'
 import { OVERVIEW, type OverviewEvent } from './services/overview.ts'
 import { ServiceViews } from './services/service-views.ts'
 import { ServiceFeed, type WatchEvent, type WatchQuery } from './services/watch.ts'
@@ -82,6 +84,8 @@ export class CommonClient implements AsyncDisposable {
   /** Worker groups. */
   readonly groups: Groups
   readonly locks: Locks
+  /** The instances of a machine, and their drain. */
+  readonly machines: Machines
   readonly namespaces: Namespaces
   readonly resources: Resources
   /** The requirements of resource types. */
@@ -106,6 +110,7 @@ export class CommonClient implements AsyncDisposable {
     this.elections = new Elections(this.#calls, this.#watchOptions)
     this.groups = new Groups(this.#calls)
     this.locks = new Locks(this.#calls)
+    this.machines = new Machines(this.#calls)
     this.namespaces = new Namespaces(this.#calls, this.#watchOptions)
     this.resources = new Resources(this.#calls)
     this.types = new ResourceTypes(this.#calls)
@@ -389,12 +394,4 @@ export class CommonClient implements AsyncDisposable {
   #where(at: { readonly env?: string | undefined; readonly zone?: string | undefined }) {
     return { env: at.env ?? this.#env, zone: at.zone ?? this.#zone }
   }
-}
-
-/** Joins the pages from `cursor` on. The list is incomplete if a node failed for any page. */
-async function readPrincipals(calls: Calls, cursor?: string): Promise<PrincipalList> {
-  const { next, ...page } = (await calls.send('GET /principals', { query: { cursor } })).body
-  if (next === null) return page
-  const rest = await readPrincipals(calls, next)
-  return { ...(page.complete ? rest : page), principals: page.principals.concat(rest.principals) }
 }

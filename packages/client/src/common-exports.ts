@@ -26,6 +26,8 @@ export {
   type NewResource,
   type RegisterBody,
   type RegistrationItem,
+  type MachineDrain,
+  type MachineView,
   type RegistrationResult,
   type RegistrationsAnswer,
   type Resource,
@@ -52,6 +54,7 @@ export type {
   Elections,
   Leader,
 } from './coordination/elections.ts'
+export type { Machines } from './services/machines.ts'
 export type { HeldKeyQuery, HolderQuery, Holders } from './coordination/holders.ts'
 export type { KeepAliveOptions, LeaseListQuery, Leases } from './coordination/leases.ts'
 export type { LockListQuery, LockRequest, Locks } from './coordination/locks.ts'

@@ -348,3 +348,13 @@ export { certificateBlocks, decodePem, decodeText } from './text/text-file.ts'
 export { byteCountOf, durationMsOf, tokenDateMsOf, tokenDateText } from './text/times.ts'
 export * from './services/index.ts'
 export { closedObject } from './schemas.ts'
+export type {
+  DrainedInstance,
+  DrainResult,
+  MachineDoubt,
+  MachineDrain,
+  MachineGap,
+  MachineView,
+  UncertainInstance,
+} from './services/machine.ts'
+export { MACHINE_DOUBT_TEXTS, MACHINE_GAP_TEXTS } from './services/machine-texts.ts'

@@ -10,6 +10,7 @@ import {
   RegistrationsBody,
 } from '../services/batches.ts'
 import { Instance, Name, PatchBody, RegisterBody, Session } from '../services/instance.ts'
+import { MachineDrain, MachineName, MachineView } from '../services/machine.ts'
 import { switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
@@ -23,6 +24,14 @@ const PLACE = {
 const session = Type.Optional(Session)
 const sought = (maxLength: number, description: string) =>
   Optional.String({ minLength: 1, maxLength, description })
+const MACHINE = {
+  name: Type.String({
+    minLength: 1,
+    maxLength: LIMITS.hostnameMaxLength,
+    description: 'The hostname of the machine in any spelling, or one of its IP addresses.',
+  }),
+}
+const ON_MACHINE = { path: { name: '10.0.0.5' } }
 
 export const INSTANCE_ROUTES = {
   'PUT /services/{service}/instances/{id}': {
@@ -98,6 +107,48 @@ After \`instance_not_found\`, register again; the node returns this code even if
     },
     answers: { 200: FoundInstances },
     example: { query: 'q=10.0.0' },
+  },
+  'GET /services/{service}/instances/{id}/machine': {
+    id: 'getMachineOfInstance',
+    summary: 'The machine on which an instance runs',
+    needs: 'read services',
+    params,
+    query: PLACE,
+    answers: { 200: MachineName },
+    errors: ['instance_not_found', 'ambiguous_zone'],
+    example: { path },
+  },
+  'GET /machines/{name}': {
+    id: 'getMachine',
+    summary: 'The instances that run on a machine, of any service and env',
+    description:
+      'An instance runs on a machine if it has the hostname of the machine, or an IP address that only this machine has. An unknown machine has no instances.',
+    needs: 'read services',
+    params: MACHINE,
+    answers: { 200: MachineView },
+    example: ON_MACHINE,
+  },
+  'POST /machines/{name}/drain': {
+    id: 'drainMachine',
+    summary: 'Drain all instances that run on a machine',
+    description:
+      'The request is safe to repeat. An instance that cannot be drained does not affect the others, so check `gaps`, `counts.failed` and `counts.uncertain` before you stop the machine. An unknown machine returns `instance_not_found`.',
+    needs: 'write services',
+    params: MACHINE,
+    answers: { 200: MachineDrain },
+    errors: ['instance_not_found'],
+    example: ON_MACHINE,
+  },
+  'POST /machines/{name}/undrain': {
+    id: 'undrainMachine',
+    summary: 'Undo the drain of a machine',
+    description:
+      'It also covers instances that have stopped and have not registered again yet. An instance that was drained separately stays drained.',
+    needs: 'write services',
+    params: MACHINE,
+    answers: { 200: MachineDrain },
+    errors: ['instance_not_found'],
+    example: ON_MACHINE,
   },
   'PATCH /services/{service}/instances/{id}': {
     id: 'overrideInstance',

@@ -188,3 +188,12 @@ export {
   SiteChoice,
 } from '../services/service.ts'
 export { ServiceTimeline, TimelineEvent } from '../services/timeline.ts'
+export {
+  DrainCounts,
+  DrainedInstance,
+  DrainResult,
+  MachineDrain,
+  MachineName,
+  MachineView,
+  UncertainInstance,
+} from '../services/machine.ts'

@@ -10,6 +10,9 @@ export type { Silence } from './liveness/overdue.ts'
 export { instanceKeyOf, trafficFactsOf, type ShownInstance } from './table/entry.ts'
 export { cancelledRevision } from './writes/persistent.ts'
 export { ConnectedRecords, type Tenancy } from './writes/connected.ts'
+export { MachineDrains, type DrainOutcome, type RecordedInstance } from './writes/machine-drains.ts'
+export { machineMarkOf } from './record/machine-mark.ts'
+export { fixedInstance } from './table/fixed-instance.ts'
 export { inCapitals } from './names/service-names.ts'
 export {
   foreignFact,

@@ -17,6 +17,7 @@ import {
   hasEarlierRelease,
   Limits,
   Locations,
+  MachineInstances,
   MachinePresence,
   MachineReports,
   NodeShares,
@@ -64,6 +65,7 @@ export interface Bridges extends CatalogNodes {
   readonly memory: MemoryRoom
   readonly consul: ConsulBridge
   readonly locations: Locations
+  readonly machineInstances: MachineInstances
   readonly consumers: Consumers
   readonly overdue: OverdueHeartbeats
   readonly shortfalls: Shortfalls
@@ -128,6 +130,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     persistent,
     connected,
     locations: new Locations({ ...parts, secondFamilyOf, resolve: resolver.resolve }),
+    machineInstances: new MachineInstances({ ...parts, secondFamilyOf }),
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
     shortfalls: new Shortfalls(parts.clock),

@@ -11,6 +11,7 @@ import type {
   ConnectedInstances,
   Consumers,
   GroupCoordinator,
+  MachineInstances,
   MachineReports,
   Limits,
   Locations,
@@ -42,6 +43,7 @@ export interface Planes {
   readonly limits: Limits
   readonly memory: Pick<MemoryRoom, 'refuses' | 'check'>
   readonly locations: Locations
+  readonly machineInstances: MachineInstances
   readonly consumers: Omit<Consumers, 'run'>
   readonly overdue: Pick<OverdueHeartbeats, 'of' | 'all'>
   readonly shortfalls: Pick<Shortfalls, 'note'>

@@ -20,7 +20,7 @@ import {
 } from './rows.ts'
 import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
-import { machineReports } from './table/machines.ts'
+import { machineInstances, machineReports } from './table/machines.ts'
 import { tree } from './table/namespaces.ts'
 import {
   sentinel,
@@ -81,6 +81,7 @@ export const TABLE = {
   sentinelHistory,
   sentinelMachines,
   machineReports,
+  machineInstances,
   catalog: {
     ...catalogState,
     ...keysAndLeases,

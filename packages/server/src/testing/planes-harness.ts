@@ -15,6 +15,7 @@ import {
   hasEarlierRelease,
   Limits,
   Locations,
+  MachineInstances,
   MachineReports,
   OverdueHeartbeats,
   Principals,
@@ -164,6 +165,12 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
     }).machines,
     persistent,
     connected: new ConnectedInstances({ instances: plane, clock }),
+    machineInstances: new MachineInstances({
+      instances: plane,
+      catalog: served,
+      clock,
+      secondFamilyOf,
+    }),
     locations: new Locations({
       secondFamilyOf,
       instances: plane,

@@ -89,6 +89,17 @@ export class MachineReads {
     return primary.filter((row) => hostnameOf(row) === hostname).map((row) => this.#present(row))
   }
 
+  /** Returns the primary rows of a hostname in all its spellings. */
+  spelled(name: string, viewer?: PathRights): readonly Resource[] {
+    const rows = this.#seen(this.#core.tables.hosts.spelled(name), viewer)
+    return this.#primaryRows(rows, viewer).map((row) => this.#present(row))
+  }
+
+  /** Whether so many rows have an address that `namesAt` returns none of them. */
+  isWidelyShared(ip: string): boolean {
+    return this.#core.tables.ips.rows(ip).size > SHARING_MAX
+  }
+
   /** Returns the sorted hostnames of the rows that have an address in their `ip`. */
   namesAt(ip: string, viewer?: PathRights): readonly string[] {
     const rows = this.#core.tables.ips.rows(ip)

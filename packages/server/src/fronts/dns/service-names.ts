@@ -7,6 +7,7 @@
 import { isLoopbackAddress } from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import {
+  fixedInstance,
   aliasesOf,
   hasAlias,
   type Operations,
@@ -14,7 +15,6 @@ import {
   type ShownInstance,
   type SiteScope,
 } from '../../operations/index.ts'
-import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { knowsSites } from '../shared/servers.ts'
 import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'

@@ -26,6 +26,7 @@ import {
   type Steps,
 } from '@rollcall/runtime'
 import {
+  fixedInstance,
   contentBytes,
   effectiveStatus,
   hostAndPortOf,
@@ -34,7 +35,6 @@ import {
   type Operations,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { fixedInstance } from '../shared/answers/present-instance.ts'
 import { idOf, storedFields } from './fields.ts'
 import { isReserved, SHOWN, STATUSES } from './names.ts'
 import type { Row } from './rows.ts'

@@ -7,12 +7,12 @@
 import { MACHINE_SERVICE, invalidArgument, isName, LIMITS } from '@rollcall/protocol'
 import { inSlices, type Clock } from '@rollcall/runtime'
 import {
+  fixedInstance,
   reportedIps,
   type Operations,
   type ShownInstance,
   type AgentReport,
 } from '../../operations/index.ts'
-import { fixedInstance } from '../shared/answers/present-instance.ts'
 import type { Body } from '../shared/requests/json-body.ts'
 import { nsOf } from './ns.ts'
 

@@ -16,6 +16,7 @@ import { principalRoutes, signInRoutes } from './cluster/access-routes.ts'
 import { explainRoutes } from './instances/explain-routes.ts'
 import { heartbeatRoutes } from './instances/heartbeat-routes.ts'
 import { instanceRoutes } from './instances/instance-routes.ts'
+import { machineInstanceRoutes } from './instances/machine-instance-routes.ts'
 import { mustCheck } from './preconditions.ts'
 import { prometheusRoutes } from './prometheus/index.ts'
 import { registrationRoutes } from './instances/registration-routes.ts'
@@ -50,6 +51,7 @@ export const nativeRoutes = below(API_BASE, async (api, options) => {
   await api.register(async (ready) => {
     mustBeReady(ready, options.readiness)
     await ready.register(instanceRoutes, options)
+    await ready.register(machineInstanceRoutes, options)
     await ready.register(heartbeatRoutes, options)
     await ready.register(serviceRoutes, options)
     await ready.register(registrationRoutes, options)

@@ -18,7 +18,13 @@ import {
   createBrowserRule,
   issueCertificate,
 } from '../../security/index.ts'
-import { ConnectedInstances, Consumers, Limits, Locations } from '../../bridges/index.ts'
+import {
+  ConnectedInstances,
+  Consumers,
+  Limits,
+  Locations,
+  MachineInstances,
+} from '../../bridges/index.ts'
 import { createOperations } from '../../operations/index.ts'
 import { createApp } from '../../fronts/app.ts'
 import { AnswerCache } from '../../fronts/shared/answers/answer-cache.ts'
@@ -118,6 +124,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         ofNode: NODE_LIMITS,
       }),
       locations: new Locations({ instances: plane, clock }),
+      machineInstances: new MachineInstances({ instances: plane, catalog: catalog.catalog, clock }),
       consumers: new Consumers({
         instances: plane,
         shares: new LinkedShares().add(node),

@@ -21,7 +21,7 @@ const OPERATOR = 'operator'
  * The label of an operator's override. Release 0.5.0 reads it as `operator`. The plain label
  * `operator` is ambiguous, because that release also wrote it for one protocol.
  */
-const CERTAIN_OPERATOR = `${OPERATOR}:certain`
+export const CERTAIN_OPERATOR = `${OPERATOR}:certain`
 const LABELLED = /^set-by:([^:]+):/
 
 /**

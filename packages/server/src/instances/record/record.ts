@@ -215,6 +215,8 @@ export interface Patch {
    * operator's patch has no protocol.
    */
   readonly protocol?: Protocol | undefined
+  /** Marks `statusOverride` as part of the drain of a machine. See `MachineMark`. */
+  readonly machine?: string | undefined
 }
 
 /**

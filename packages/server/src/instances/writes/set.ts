@@ -15,6 +15,7 @@ import { checkMetadata, isSameFacts, type Facts } from '../record/facts.ts'
 import { find, instanceNotFound } from '../table/find.ts'
 import type { ChangeNote } from '../change-note.ts'
 import type { PlaneCore } from '../plane-core.ts'
+import { machineLabel, machineMarkOf } from '../record/machine-mark.ts'
 import { withOverlay } from '../record/overlay.ts'
 import {
   disablingProtocol,
@@ -61,14 +62,14 @@ export function patchedParts(
   record: LiveRecord,
   patch: Patch & WriteContext,
 ): Omit<InstanceRecord, 'life'> {
-  const { statusOverride: value, protocol } = patch
+  const { statusOverride: value, protocol, machine } = patch
   const disabling = value === null ? disablingProtocol(record) : undefined
   // An instance that registered as disabled can only be enabled through the same protocol. Any
   // other undrain restores the drain that represents the registered status.
   const override =
     disabling !== undefined && disabling !== protocol
       ? registeredDrain(core, record, disabling)
-      : patchedOverride(core, record, { value, protocol })
+      : patchedOverride(core, record, { value, protocol, machine })
   return {
     content: patchedContent(core, record, patch) ?? null,
     override: override ? signed(override, patch.principal) : null,
@@ -117,19 +118,32 @@ const VALUES = {
 /**
  * Returns the new override, or undefined if the same override is already set. `protection_ended`
  * applies to the current moment, so it is always new. If an operator and a protocol set the same
- * value, the override becomes the operator's, never the reverse.
+ * value, the override becomes the operator's, never the reverse. An operator's drain of one instance
+ * also takes over from the drain of its machine.
  */
 function patchedOverride(
   core: PlaneCore,
   record: InstanceRecord,
-  { value, protocol }: { readonly value: Override['value'] | undefined } & Pick<Patch, 'protocol'>,
+  {
+    value,
+    protocol,
+    machine,
+  }: { readonly value: Override['value'] | undefined } & Pick<Patch, 'protocol' | 'machine'>,
 ): Override | undefined {
   if (value === undefined) return undefined
   const { override } = record
+  if (machine !== undefined)
+    return {
+      over: stampThrough(core.stamps.next(override?.over), machineLabel(record, machine)),
+      value,
+    }
   const before = overrideProtocol(record)
   const isSame = (override?.value ?? null) === value && value !== 'protection_ended'
   const setBy = isSame && protocol !== undefined ? before : protocol
-  const isTakenOver = setBy !== before || (protocol === undefined && isOfUncertainOrigin(record))
+  const isOfMachine = machineMarkOf(record) !== undefined
+  if (isSame && isOfMachine && protocol !== undefined) return undefined
+  const isTakenOver =
+    setBy !== before || isOfMachine || (protocol === undefined && isOfUncertainOrigin(record))
   if (isSame && !isTakenOver && isLatest(core, override?.over)) return undefined
   const over = core.stamps.next(override?.over)
   return { over: value === null ? over : stampThrough(over, setBy), value }

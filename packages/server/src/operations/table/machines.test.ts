@@ -23,7 +23,32 @@ async function scene(t: TestNode): Promise<Cases> {
   t.register({ service: 'infra.machine', env: 'test' })
   const inPay = [{ ns: 'pay' }]
   const signed = { ...OF_AGENT, isSigned: true }
+  const key = { env: 'default', service: 'pay', zone: 'z1', id: 'a' }
+  const drained = { ...key, id: 'b' }
+  for (const ref of [key, drained, { ...key, service: 'db' }])
+    t.plane.register({ ref, facts: { addresses: ['http://10.0.0.2:80'] } })
+  await t.planes.machineInstances.drains.drain(drained, 'abc')
+  const ofWriter = { needs: 'write services pay in default', isSigned: true } as const
+  const line = { operation: 'instances.set', name: 'pay', env: 'default' }
   return {
+    'machineInstances.survey': {
+      args: ['both.x'],
+      needs: 'read services any',
+      as: ['read services pay', PAY],
+      returns: { instances: [{ id: 'a' }, { id: 'b' }], gaps: ['rights'] },
+    },
+    'machineInstances.machineOf': [
+      { args: [key], needs: 'read services pay in default', returns: '10.0.0.2' },
+      { args: [key], as: ['read services pay', PAY], returns: 'both.x' },
+    ],
+    'machineInstances.drains.drain': [
+      { ...ofWriter, args: [drained, 'abc'], returns: 'unchanged' },
+      { ...ofWriter, args: [key, 'abc'], audit: [{ ...line, id: 'a', action: 'out_of_service' }] },
+    ],
+    'machineInstances.drains.undrain': [
+      { ...ofWriter, args: [key], returns: 'kept' },
+      { ...ofWriter, args: [drained], audit: [{ ...line, id: 'b', action: 'lift' }] },
+    ],
     'catalog.machines.register': [
       { ...ELSEWHERE, args: ['pay-2', {}] },
       { ...OF_AGENT, args: ['pay-1', {}] },

@@ -5,12 +5,25 @@
  */
 
 import { MACHINE_SERVICE } from '@rollcall/protocol'
-import type { MachineReports } from '../../bridges/index.ts'
+import type { MachineInstances, MachineReports, MachineViewer } from '../../bridges/index.ts'
 import type { HostClaimOptions, Machines, PathRights } from '../../catalog/index.ts'
+import type { DrainOutcome, InstanceKey } from '../../instances/index.ts'
 import { costOfMachine, costOfReport } from '../costs.ts'
-import { area, checkedLater, someName, type RowNeed, type Rows, type Scope } from '../rows.ts'
+import {
+  allNames,
+  area,
+  checkedLater,
+  someName,
+  type AuditLines,
+  type FirstArg,
+  type RowNeed,
+  type Rows,
+  type Scope,
+} from '../rows.ts'
+import { lineOf, readableBy, service } from './services.ts'
 
 const { reads, writes, writesRoutinely } = area('namespaces')
+const services = area('services')
 
 /**
  * The right that reports need. It is the right to write the machine service, because an instance of
@@ -88,6 +101,40 @@ export const machineReports = {
   }),
 } satisfies Rows<MachineReports>
 
+export const machineInstances = {
+  survey: services.reads(someName, (scope, name) =>
+    scope.planes.machineInstances.survey(name, machineViewerOf(scope)),
+  ),
+  machineOf: services.reads(service, (scope, ref) =>
+    scope.planes.machineInstances.machineOf(ref, machineViewerOf(scope)),
+  ),
+  // As for the drain of a single instance, no limit refuses these writes.
+  drains: {
+    drain: services.writesRoutinely(service, {
+      audit: patchLines('out_of_service'),
+      signedArgIndex: 2,
+    }),
+    undrain: services.writesRoutinely(service, { audit: patchLines('lift'), signedArgIndex: 1 }),
+  },
+} satisfies Rows<MachineInstances>
+
+/** Logs a change or a failure as the equivalent patch of the instance. */
+function patchLines(action: string): AuditLines<FirstArg<InstanceKey>, DrainOutcome> {
+  return ([key], outcome = 'changed') =>
+    outcome === 'changed' ? [{ ...lineOf(key), operation: 'instances.set', action }] : []
+}
+
+function machineViewerOf(scope: Scope): MachineViewer {
+  const { may } = scope
+  const seesMachines =
+    may({ area: 'namespaces', name: '', below: 'all' }) || may(rightToReport(scope))
+  return {
+    paths: viewerOf(scope),
+    mayRead: readableBy(scope),
+    seesAll: seesMachines && may(allNames()),
+  }
+}
+
 /**
  * Adds to the options the rights that decide whether a write may give a namespace a hostname or a
  * `match` rule.
@@ -116,7 +163,7 @@ export function withHostRights<Options extends object>(
 function viewerOf(scope: Scope): PathRights {
   const { may } = scope
   return {
-    mayRead: (name) => may(name) || may(rightToReport(scope)),
-    mayWrite: (name) => may({ name, may: 'write' }),
+    mayRead: (name) => may({ area: 'namespaces', name }) || may(rightToReport(scope)),
+    mayWrite: (name) => may({ area: 'namespaces', name, may: 'write' }),
   }
 }

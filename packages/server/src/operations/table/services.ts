@@ -41,10 +41,10 @@ import {
 
 const { reads, readsAsWriter, removes, writes, writesRoutinely } = area('services')
 
-const service = ({ service: name, env }: ServiceKey): RowNeed => ({ name, env })
+export const service = ({ service: name, env }: ServiceKey): RowNeed => ({ name, env })
 const namesOf = ({ planes }: Scope): InstancePlane['names'] => planes.instances.names
 
-const lineOf = ({ service: name, env, id }: InstanceRef): AuditSubject => ({ name, env, id })
+export const lineOf = ({ service: name, env, id }: InstanceRef): AuditSubject => ({ name, env, id })
 const instanceLine = ([ref]: FirstArg<InstanceRef>): AuditSubject[] => [lineOf(ref)]
 
 /**
@@ -292,7 +292,7 @@ function serviceOrNodes(key: ServiceKey): RowNeed {
   return key.service === DISCOVERY_SERVICE ? someName() : service(key)
 }
 
-function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
+export function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
   return ({ service: name, env }) => may({ area: 'services', may: 'read', name, env })
 }
 

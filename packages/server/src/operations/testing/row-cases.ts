@@ -73,7 +73,7 @@ const TOPICS = {
   sessions: /^catalog\.(marked|sessions)\./,
   coordination: /^catalog\.(leaders|locks|groups)\./,
   namespaces: /^catalog\.(namespaces|resources|search|subtrees|types)/,
-  machines: /^(catalog\.machines|machineReports)\./,
+  machines: /^(catalog\.machines|machineReports|machineInstances)\./,
 }
 
 /** Returns the rows of the table as `[path, row]`. An open row is a text. */

@@ -17,7 +17,7 @@ import {
   type IndexedRegistration,
 } from '../../../bridges/consul/index.ts'
 import { digestOf } from '../../../security/index.ts'
-import { fixedInstance } from '../../shared/answers/present-instance.ts'
+import { fixedInstance } from '../../../operations/index.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
 import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { jsonListPieces } from '../../shared/answers/long-text.ts'

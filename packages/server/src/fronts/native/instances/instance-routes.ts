@@ -27,7 +27,7 @@ import type { Routes } from '../../shared/front.ts'
 type AboutInstance = Omit<PlainRequestTo<'GET /services/{service}/instances/{id}'>, 'body'>
 
 /** Returns the instance that a request refers to. The env defaults to the node's env. */
-function at({ operations, params: { service, id }, query }: AboutInstance): InstanceRef {
+export function at({ operations, params: { service, id }, query }: AboutInstance): InstanceRef {
   return { env: query.env ?? operations.instances.place.env, service, zone: query.zone, id }
 }
 

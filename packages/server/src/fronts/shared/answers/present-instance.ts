@@ -89,16 +89,6 @@ export function presentProtection(state: ProtectionState | null): Protected {
   return { reason, since: sinceMs, held, endsAt: endsAtMs }
 }
 
-/**
- * Returns a copy of an instance's current state, for work that runs in time slices. The instance
- * itself may be removed while that work is paused.
- */
-export function fixedInstance(shown: ShownInstance): ShownInstance {
-  const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
-  const fixed = { service, zone, id, record, revision, heldSinceMs }
-  return homeZone ? { ...fixed, homeZone } : fixed
-}
-
 /** Whether a client has to use TLS for an address with this scheme. */
 export function isSecureScheme(scheme: string): boolean {
   return SECURE.test(scheme)

@@ -1,0 +1,42 @@
+import type { Instance, MachineDrain, MachineView } from '@rollcall/protocol'
+import type { Calls } from '../http/calls.ts'
+
+/**
+ * The instances of a machine, in all services and envs. `name` is the hostname of the machine, or
+ * one of its IP addresses. Nodes before 0.7.0 answer `route_not_found`.
+ */
+export class Machines {
+  readonly #calls: Calls
+
+  constructor(calls: Calls) {
+    this.#calls = calls
+  }
+
+  /** Reads the instances that run on a machine, and those that may run on it. */
+  async get(name: string): Promise<MachineView> {
+    return (await this.#calls.send('GET /machines/{name}', { params: { name } })).body
+  }
+
+  /** Returns the name of the machine on which an instance runs, if the registry can tell. */
+  async of(
+    instance: Pick<Instance, 'service' | 'id' | 'env' | 'zone'>,
+  ): Promise<string | undefined> {
+    const { service, id, env, zone } = instance
+    const request = { params: { service, id }, query: { env, zone } }
+    return (await this.#calls.send('GET /services/{service}/instances/{id}/machine', request)).body
+      .name
+  }
+
+  /**
+   * Drains the instances of a machine. Check `gaps`, `counts.failed` and `counts.uncertain` before
+   * you stop the machine. Throws `instance_not_found` for an unknown machine.
+   */
+  async drain(name: string): Promise<MachineDrain> {
+    return (await this.#calls.send('POST /machines/{name}/drain', { params: { name } })).body
+  }
+
+  /** Undoes `drain`, also for instances that have not registered again yet. Other drains stay. */
+  async undrain(name: string): Promise<MachineDrain> {
+    return (await this.#calls.send('POST /machines/{name}/undrain', { params: { name } })).body
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * The instances that run on a machine, and the result of draining them.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { Instance, Name } from './instance.ts'
+
+const MachineGap = Type.Enum(['rights', 'catalog', 'node', 'site'], {
+  description:
+    "`rights`: the caller may not read all services and machines. `catalog`: the node's inventory is unavailable or stale. `node`: the node is starting or cut off. `site`: the machine belongs to another site.",
+})
+export type MachineGap = Static<typeof MachineGap>
+
+const MachineDoubt = Type.Enum(['shared_address', 'similar_name', 'other_machine', 'other_site'], {
+  description: 'Why the node cannot tell whether the instance runs on the machine.',
+})
+export type MachineDoubt = Static<typeof MachineDoubt>
+
+const KEY = { env: Name, service: Name, zone: Name, id: Name }
+const MACHINE = {
+  name: Type.String({
+    description: 'The hostname in the inventory or of the agent; otherwise the requested name.',
+  }),
+  addresses: Type.Array(Type.String(), {
+    description: 'The IP addresses that only this machine has.',
+  }),
+  gaps: Type.Array(MachineGap, {
+    description: 'Why instances may be missing. Empty if the answer is complete.',
+  }),
+}
+
+export const UncertainInstance = Type.Object({ instance: Instance, doubt: MachineDoubt })
+export type UncertainInstance = Static<typeof UncertainInstance>
+
+export const DrainedInstance = Type.Object(KEY)
+export type DrainedInstance = Static<typeof DrainedInstance>
+
+export const MachineView = Type.Object({
+  ...MACHINE,
+  agent: Type.Optional(Instance),
+  instances: Type.Array(Instance, { description: 'The instances that run on the machine.' }),
+  uncertain: Type.Array(UncertainInstance, { description: 'The instances that may run on it.' }),
+  drained: Type.Array(DrainedInstance, {
+    description: 'The instances that an undrain would change, including those that have stopped.',
+  }),
+  more: Type.Boolean({ description: 'Whether a list was cut after 1,000 items.' }),
+})
+export type MachineView = Static<typeof MachineView>
+
+export const MachineName = Type.Object({
+  name: Type.Optional(Type.String({ description: 'Absent if the machine is unknown.' })),
+})
+
+export const DrainResult = Type.Object({
+  ...KEY,
+  outcome: Type.Enum(['failed', 'uncertain', 'kept', 'changed', 'unchanged'], {
+    description:
+      '`uncertain`: not drained, since it may run elsewhere. `kept`: it has a drain of its own, which stays. `unchanged`: an earlier drain of the machine covers it.',
+  }),
+  detail: Type.Optional(Type.String({ description: 'The reason for `failed` or `uncertain`.' })),
+})
+export type DrainResult = Static<typeof DrainResult>
+
+export const DrainCounts = Type.Object({
+  failed: Type.Integer(),
+  uncertain: Type.Integer(),
+  kept: Type.Integer(),
+  changed: Type.Integer(),
+  unchanged: Type.Integer(),
+})
+
+export const MachineDrain = Type.Object({
+  ...MACHINE,
+  counts: DrainCounts,
+  instances: Type.Array(DrainResult, { description: 'Up to 1,000 instances of each outcome.' }),
+})
+export type MachineDrain = Static<typeof MachineDrain>

@@ -1,0 +1,171 @@
+import { MACHINE_SERVICE, type MachineDrain, type MachineView } from '@rollcall/protocol'
+import { expect, test } from 'vitest'
+import { effectiveStatus, overrideProtocol } from '../../instances/index.ts'
+import { setUpApp, type AppSetUp } from '../../testing/app-harness.ts'
+import { soon } from '../../testing/soon.ts'
+import { settled } from '../../testing/ways-to-write.ts'
+
+const IP = '192.0.2.7'
+const OUT = 'out_of_service'
+const ref = (id: string, service = 'pay') => ({ env: 'default', service, id })
+const AGENT = ref('pay-7', MACHINE_SERVICE)
+
+async function setUp(options: AppSetUp = {}) {
+  const t = await setUpApp(options)
+  t.cluster.hidesOthers = true
+  t.plane.register({ ref: AGENT, facts: { addresses: [], metadata: { addresses: IP } } })
+  const send = (line: string, body?: object) => settled(t, t.ask(line, { body }))
+  const change =
+    (kind: string) =>
+    async (name = 'pay-7') =>
+      (await send(`POST /registry/v1/machines/${name}/${kind}`)).body as MachineDrain
+  return {
+    ...t,
+    send,
+    drain: change('drain'),
+    undrain: change('undrain'),
+    register: (id: string, hostname = IP) =>
+      t.plane.register({ ref: ref(id), facts: { addresses: [], hostname } }),
+    statuses: () =>
+      Array.from(t.plane.snapshot(ref('')).instances, ({ record }) => effectiveStatus(record)),
+  }
+}
+
+test('drains the instances of every protocol, and persistent instances', async () => {
+  await using s = await setUp()
+  const instance = { app: 'pay', hostName: 'box', ipAddr: IP, dataCenterInfo: { name: 'MyOwn' } }
+  s.register('elsewhere', 'pay-8')
+  await s.send('POST /eureka/apps/pay', { instance })
+  await s.send(`POST /nacos/v1/ns/instance?serviceName=pay&ip=${IP}&port=81`)
+  await s.send('PUT /v1/agent/service/register', { Name: 'pay', Address: IP, Port: 82 })
+  await s.send(
+    `POST /discovery/register?env=default&zone=z1&appid=pay&hostname=b&status=1&addrs=http://${IP}:83`,
+  )
+  await s.send('PUT /registry/v1/services/pay/instances/p', {
+    persistent: true,
+    addresses: [`http://${IP}:84`],
+  })
+  await s.send(`POST /registry/machine?app=pay&ip=${IP}&port=8719`)
+
+  expect((await s.drain()).counts).toEqual({
+    changed: 5,
+    unchanged: 0,
+    kept: 0,
+    failed: 0,
+    uncertain: 0,
+  })
+  expect(s.statuses()).toEqual(['up', OUT, OUT, OUT, OUT, OUT])
+  await s.undrain()
+  expect(new Set(s.statuses())).toEqual(new Set(['up']))
+})
+
+test.each(['pay-7', IP])(
+  'the undo for %s works before the agent and the programs are back',
+  async (name) => {
+    await using s = await setUp()
+    s.register('early')
+    s.register('late', 'pay-7')
+    await s.drain(name)
+    for (const one of [AGENT, ref('early'), ref('late')]) s.plane.cancel(one)
+    // Drops the content of a tombstone, as a node does that is short of memory.
+    s.plane.core.tombstones.release(1)
+    s.register('early')
+    expect(s.statuses()).toEqual([OUT])
+
+    expect((await s.undrain(name)).counts.changed).toBe(2)
+    s.register('late')
+    expect(s.statuses()).toEqual(['up', 'up'])
+  },
+)
+
+test('the undo keeps other drains, from before and after the drain of the machine', async () => {
+  await using s = await setUp()
+  for (const id of ['before', 'disabled', 'after', 'plain']) s.register(id)
+  s.register('other', 'pay-8')
+  s.plane.set(ref('before'), { statusOverride: OUT })
+  s.plane.set(ref('disabled'), { statusOverride: OUT, protocol: 'nacos' })
+  await s.drain('pay-8')
+  await s.drain()
+  s.plane.set(ref('after'), { statusOverride: OUT })
+  // A program that disables itself while it shuts down does not take the drain over.
+  s.plane.set(ref('plain'), { statusOverride: OUT, protocol: 'nacos' })
+
+  expect((await s.undrain()).counts).toMatchObject({ changed: 1, kept: 3 })
+  expect((await s.undrain()).counts).toMatchObject({ changed: 0, kept: 3 })
+  expect(s.statuses()).toEqual([OUT, OUT, OUT, 'up', OUT])
+})
+
+test("the undo restores a replaced override, but a protocol's only for the same registration", async () => {
+  await using s = await setUp()
+  for (const id of ['operator', 'running', 'restarted', 'stopped']) {
+    s.register(id)
+    s.plane.set(ref(id), {
+      statusOverride: 'down',
+      protocol: id === 'operator' ? undefined : 'eureka',
+    })
+  }
+  await s.drain(IP)
+  await s.drain()
+  for (const id of ['operator', 'restarted', 'stopped']) s.plane.cancel(ref(id))
+  s.register('restarted')
+  await s.undrain()
+  for (const id of ['operator', 'stopped']) s.register(id)
+
+  expect(s.statuses()).toEqual(['down', 'down', 'up', 'up'])
+  expect(overrideProtocol(s.plane.instance(ref('running')).instance.record)).toBe('eureka')
+})
+
+test('an instance that has moved belongs to the drain of its new machine', async () => {
+  await using s = await setUp()
+  s.register('a')
+  await s.drain()
+  s.register('a', 'pay-8')
+  await s.drain('pay-8')
+  await s.undrain()
+  expect(s.statuses()).toEqual([OUT])
+  s.register('a')
+  await s.undrain()
+  expect(s.statuses()).toEqual(['up'])
+})
+
+test('drains more instances than an answer lists', async () => {
+  await using s = await setUp()
+  for (let n = 0; n < 1_201; n += 1) s.register(`i${n}`)
+
+  const { counts, instances } = await s.drain()
+  expect([counts.changed, counts.unchanged, instances.length]).toEqual([1_201, 0, 1_000])
+  expect(s.statuses()).not.toContain('up')
+  const view = (await s.send('GET /registry/v1/machines/pay-7')).body as MachineView
+  expect([view.instances.length, view.drained.length, view.more]).toEqual([1_000, 1_000, true])
+  await s.undrain()
+  expect(s.statuses()).not.toContain(OUT)
+})
+
+test('refuses an unknown machine and a shared address', async () => {
+  await using s = await setUp()
+  s.register('a', 'localhost')
+  const unknown = { code: 'instance_not_found', details: { machine: 'pay-8' } }
+  expect([await s.drain('pay-8'), await s.undrain('pay-8')]).toMatchObject([unknown, unknown])
+  expect(await s.drain('localhost')).toMatchObject({ code: 'invalid_argument' })
+  expect(await s.drain()).toMatchObject({ addresses: [IP], counts: { changed: 0, uncertain: 1 } })
+})
+
+test('without the catalog, drains by the addresses of the agent and reports the gap', async () => {
+  await using s = await setUp({
+    catalogOf: async ({ engine, another }) => {
+      engine.cutOff()
+      return (await another('n2')).catalog
+    },
+  })
+  s.register('a')
+  expect(await s.drain()).toMatchObject({ gaps: ['catalog'], counts: { changed: 1 } })
+  expect(await s.drain('pay-8')).toMatchObject({ gaps: ['catalog'], counts: { changed: 0 } })
+})
+
+test('reports a stale inventory, and a node that is starting', async () => {
+  await using s = await setUp()
+  s.catalog.engine.cutOff()
+  await soon('the view is stale', () => s.catalog.catalog.readNow()?.staleMs !== undefined)
+  s.plane.core.completeness.startOver(s.plane.core.time.nowMs())
+  expect((await s.drain()).gaps).toEqual(['catalog', 'node'])
+})

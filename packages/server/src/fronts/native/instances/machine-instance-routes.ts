@@ -1,0 +1,47 @@
+/**
+ * The instances of a machine: listing them, draining them, and undoing that drain.
+ *
+ * @module
+ */
+
+import { present } from '@rollcall/protocol'
+import { drainMachine, MACHINE_LIST_MAX, undrainMachine } from '../../../operations/index.ts'
+import { presentInstance } from '../../shared/answers/present-instance.ts'
+import { route } from '../../shared/declared-routes.ts'
+import type { Routes } from '../../shared/front.ts'
+import { at } from './instance-routes.ts'
+
+const WRITE_SOME = { area: 'services', may: 'write', name: '', below: 'some' } as const
+
+export const machineInstanceRoutes: Routes = async (app, { clock }) => {
+  route(app, 'GET /machines/{name}', async ({ operations, params }) => {
+    const { machine, gaps, instances, uncertain, drained } =
+      await operations.machineInstances.survey(params.name)
+    return {
+      name: machine.name,
+      addresses: [...machine.addresses],
+      gaps: [...gaps],
+      ...(machine.agent && { agent: presentInstance(machine.agent) }),
+      instances: instances.slice(0, MACHINE_LIST_MAX).map(presentInstance),
+      uncertain: uncertain
+        .slice(0, MACHINE_LIST_MAX)
+        .map(({ instance, doubt }) => ({ instance: presentInstance(instance), doubt })),
+      drained: drained.slice(0, MACHINE_LIST_MAX),
+      more: [instances, uncertain, drained].some(({ length }) => length > MACHINE_LIST_MAX),
+    }
+  })
+
+  route(app, 'POST /machines/{name}/drain', ({ operations, params }) => {
+    operations.demand('instances.set', [WRITE_SOME])
+    return drainMachine(operations.machineInstances, params.name, clock)
+  })
+
+  route(app, 'POST /machines/{name}/undrain', ({ operations, params }) => {
+    operations.demand('instances.set', [WRITE_SOME])
+    return undrainMachine(operations.machineInstances, params.name, clock)
+  })
+
+  route(app, 'GET /services/{service}/instances/{id}/machine', async (request) =>
+    present({ name: await request.operations.machineInstances.machineOf(at(request)) }),
+  )
+}
