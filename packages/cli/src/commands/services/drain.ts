@@ -7,23 +7,45 @@
 import type { Command } from 'commander'
 import {
   consumersText,
+  invalidArgument,
   shownName,
   storedName,
   withShownNames,
   type Instance,
+  type MachineDrain,
 } from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { isRegistryError } from '../../errors.ts'
+import {
+  changeMachine,
+  checkWholeMachine,
+  withMachineOptions,
+  type DrainKind,
+  type MachineFlags,
+} from './drain-machine.ts'
 import { withSuggestion } from './similar-names.ts'
 
 const DRAIN_HELP = `
 The instance stays listed with the status out_of_service, so clients send it no new requests. It
 stays drained when it registers again or restarts with the same id, until "rollcall undrain".
-For a member of a worker group, use "rollcall group drain".`
+For a member of a worker group, use "rollcall group drain".
+
+With --machine, the command drains the instances of all services and envs on a machine. It exits
+with 1 if an instance on the machine may still get traffic, and with 3 if the machine is unknown.`
+
+const UNDRAIN_HELP = `
+With --machine, the command undoes "rollcall drain --machine", also for programs that have not
+registered again yet. An instance that was drained separately stays drained.`
+
+/** After the drain of a machine, at most this many services are checked for a last instance. */
+const CHECKED_SERVICES_MAX = 100
 
 const KINDS = {
-  drain: { description: 'take an instance out of traffic', statusOverride: 'out_of_service' },
+  drain: {
+    description: 'take an instance or a machine out of traffic',
+    statusOverride: 'out_of_service',
+  },
   undrain: {
     description: 'end a drain, so that the instance has its own status again',
     statusOverride: null,
@@ -32,23 +54,41 @@ const KINDS = {
 
 export function addDrain(program: Command, context: CommandContext): void {
   addKind(program, 'drain', context).addHelpText('after', DRAIN_HELP)
-  addKind(program, 'undrain', context)
+  addKind(program, 'undrain', context).addHelpText('after', UNDRAIN_HELP)
 }
 
-function addKind(program: Command, kind: keyof typeof KINDS, context: CommandContext): Command {
+function addKind(program: Command, kind: DrainKind, context: CommandContext): Command {
   const { description, statusOverride } = KINDS[kind]
   const command = program
     .command(kind)
     .description(description)
-    .argument('<service>', '', storedName)
-    .argument('<id>', '', storedName)
-  return setAction(command, context, async (call: Call, service: string, id: string) => {
-    const instance = await call.client
-      .patch({ service, id }, { statusOverride })
-      .catch(withSuggestion(call, { service, id }))
-    call.print(instance, withShownNames(sentence(instance)))
-    if (kind === 'drain') await warnIfLast(call, service)
-  })
+    .argument('[service]', '', storedName)
+    .argument('[id]', '', storedName)
+  withMachineOptions(command, kind)
+  return setAction(
+    command,
+    context,
+    async (call: Call<MachineFlags>, service?: string, id?: string) => {
+      const { machine, allowHidden, allowUncertain } = call.flags
+      if (machine !== undefined && service === undefined) {
+        const answer = await changeMachine(call, kind, machine)
+        if (kind === 'drain') await warnOfEmptied(call, answer)
+        checkWholeMachine(answer, kind, call.flags)
+        return
+      }
+      if (machine !== undefined || service === undefined || id === undefined)
+        throw invalidArgument('Give either a service and an id, or --machine NAME.')
+      if (allowHidden ?? allowUncertain)
+        call.warn(
+          `${allowHidden ? '--allow-hidden' : '--allow-uncertain'} has no effect without --machine.`,
+        )
+      const instance = await call.client
+        .patch({ service, id }, { statusOverride })
+        .catch(withSuggestion(call, { service, id }))
+      call.print(instance, withShownNames(sentence(instance)))
+      if (kind === 'drain') await warnIfLast(call, service)
+    },
+  )
 }
 
 function sentence({ service, id, env, zone, status, statusOverride }: Instance): string {
@@ -56,15 +96,26 @@ function sentence({ service, id, env, zone, status, statusOverride }: Instance):
   return `${service} ${id} in ${env}/${zone} is ${state}; its status is ${status}.`
 }
 
+async function warnOfEmptied(call: Call, { instances }: MachineDrain): Promise<void> {
+  const changed = instances.filter(({ outcome }) => outcome === 'changed')
+  const services = new Map(changed.map((one) => [`${one.env} ${one.service}`, one]))
+  for (const { service, env } of [...services.values()].slice(0, CHECKED_SERVICES_MAX))
+    await warnIfLast(call, service, { env })
+}
+
 /**
  * Warns if the service has consumers but no instance is up any more. Errors from the node are
  * ignored, because the command itself has already succeeded.
  */
-export async function warnIfLast({ client, warn }: Call, service: string): Promise<void> {
+export async function warnIfLast(
+  { client, warn }: Call,
+  service: string,
+  where: { readonly env?: string } = {},
+): Promise<void> {
   try {
-    const [first] = (await client.services({ prefix: service, limit: 1 })).services
+    const [first] = (await client.services({ ...where, prefix: service, limit: 1 })).services
     if (first?.service === service && first.upCount > 0) return
-    const answer = await client.consumers(service, { limit: 1 })
+    const answer = await client.consumers(service, { ...where, limit: 1 })
     const { total, readAllTotal } = answer
     if (total + readAllTotal === 0) return
     const sentences = [

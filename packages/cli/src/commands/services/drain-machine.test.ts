@@ -1,0 +1,114 @@
+import { accessText } from '@rollcall/server/testing'
+import { expect, test } from 'vitest'
+import { openRegistry } from '../../testing/registry.ts'
+import { run } from '../../testing/run.ts'
+import { refusal, standIn } from '../../testing/stand-in.ts'
+
+async function setUp(options: { access?: string } = {}) {
+  const registry = await openRegistry(options)
+  const register = (service: string, id: string, hostname: string) =>
+    registry.t.plane.register({
+      ref: { env: 'default', service, id },
+      facts: { hostname, addresses: [] },
+    })
+  await registry.t.catalog.catalog.machines.register('pay-7', { ip: '192.0.2.7' })
+  register('pay', 'a', 'pay-7')
+  register('web', 'b', '192.0.2.7')
+  const cli = (line: string, env = {}) => registry.run(line.split(' '), { env })
+  return { ...registry, register, cli }
+}
+
+test('drains a machine, and the undo leaves an earlier drain in place', async () => {
+  await using s = await setUp()
+  await s.cli('drain web b')
+
+  expect(await s.cli('drain --machine pay-7')).toMatchObject({
+    code: 0,
+    err: [],
+    out: [
+      'Drained 1 instance on pay-7 (192.0.2.7); 1 already drained.',
+      '',
+      'SERVICE  ID  ENV      RESULT',
+      'web      b   default  keeps its own drain',
+      'pay      a   default  drained',
+    ],
+  })
+  const repeated = await s.cli('drain --machine pay-7 --json')
+  expect(JSON.parse(repeated.out.join())).toMatchObject({ counts: { unchanged: 1, kept: 1 } })
+  const { code, out } = await s.cli('undrain --machine 192.0.2.7')
+  expect([code, out[0]]).toEqual([0, 'Undrained 1 instance on pay-7 (192.0.2.7); 1 still drained.'])
+})
+
+test('fails while an instance that may run on the machine gets traffic', async () => {
+  await using s = await setUp()
+  s.register('web', 'c', 'pay-7.example.org')
+
+  const { code, out, err } = await s.cli('drain --machine pay-7')
+  expect([code, out[0]]).toEqual([1, 'Drained 2 instances on pay-7 (192.0.2.7).'])
+  expect(out[3]).toMatch(/^web +c +default +not drained +Its host name/)
+  expect(err.join()).toContain('1 other instance may run on the machine')
+  expect((await s.cli('drain --machine pay-7 --allow-uncertain')).code).toBe(0)
+  await s.cli('drain web c')
+  expect((await s.cli('drain --machine pay-7')).code).toBe(0)
+})
+
+test('fails if the token may not see or change every instance', async () => {
+  const pay = { area: 'services', prefix: 'pay', may: 'write' } as const
+  await using s = await setUp({
+    access: accessText({
+      pay: [pay],
+      reader: [pay, { area: 'services', prefix: '', may: 'read' }],
+    }),
+  })
+  s.register('web', 'c', 'pay-7')
+  const drain = (who: string, flag = '') =>
+    s.cli(`drain --machine pay-7${flag}`, { ROLLCALL_TOKEN: who })
+
+  const hidden = await drain('pay')
+  expect(hidden.code).toBe(1)
+  expect(hidden.err.join()).toMatch(/matched only by hostname.*add --allow-hidden/)
+  expect((await drain('pay', ' --allow-hidden')).code).toBe(0)
+  const refused = await drain('reader', ' --allow-hidden')
+  expect(refused.code).toBe(1)
+  expect(refused.err.join()).toContain('failed for 1 instance')
+})
+
+test('fails while the node may lack instances, whatever is allowed', async () => {
+  await using s = await setUp()
+  s.t.plane.core.completeness.startOver(s.t.plane.core.time.nowMs())
+  const { code, err } = await s.cli('drain --machine pay-7 --allow-hidden --allow-uncertain')
+  expect([code, err.join()]).toEqual([1, expect.stringContaining('starting or cut off')])
+})
+
+test('warns if the drain leaves the consumers of a service without an instance', async () => {
+  await using s = await setUp()
+  await s.t.api('GET /services/pay')
+  expect((await s.cli('drain --machine pay-7')).err.join()).toContain('pay has no instance up now')
+})
+
+test.each([
+  ['drain --machine pay-8', 3, 'check the name'],
+  ['undrain --machine pay-8', 3, 'check the name'],
+  ['drain --machine 127.0.0.1', 2, 'give the hostname'],
+  ['drain --machine=', 2, 'is empty'],
+  ['drain --machine pay-7 --env lab', 2, 'all envs'],
+  ['drain --machine pay-7 --zone z1', 2, 'all envs'],
+  ['drain pay a --machine pay-7', 2, 'either'],
+  ['drain pay', 2, 'either'],
+  ['undrain', 2, 'either'],
+])('"%s" exits with %i and changes nothing', async (line, exitCode, text) => {
+  await using s = await setUp()
+  const { revision } = s.t.plane
+  const { code, err } = await s.cli(line)
+  expect([code, err.join(), s.t.plane.revision]).toEqual([
+    exitCode,
+    expect.stringContaining(text),
+    revision,
+  ])
+})
+
+test('says that a node of an earlier release has changed nothing', async () => {
+  await using old = await standIn(() => refusal(404, 'route_not_found'))
+  const { code, err } = await run(['drain', '--machine', 'pay-7', '--server', old.url])
+  expect([code, err]).toEqual([1, [expect.stringMatching(/before 0\.7\.0.*nothing was changed/)]])
+})
