@@ -2,7 +2,7 @@ import type { Instance, MachineDrain, MachineView } from '@rollcall/protocol'
 import type { Calls } from '../http/calls.ts'
 
 /**
- * The instances of a machine, in all services and envs. `name` is the hostname of the machine, or
+ * The instances of a machine, in all services and envs. `host` is the hostname of the machine, or
  * one of its IP addresses. Nodes before 0.7.0 answer `route_not_found`.
  */
 export class Machines {
@@ -13,8 +13,8 @@ export class Machines {
   }
 
   /** Reads the instances that run on a machine, and those that may run on it. */
-  async get(name: string): Promise<MachineView> {
-    return (await this.#calls.send('GET /machines/{name}', { params: { name } })).body
+  async get(host: string): Promise<MachineView> {
+    return (await this.#calls.send('GET /machines/{host}', { params: { host } })).body
   }
 
   /** Returns the name of the machine on which an instance runs, if the registry can tell. */
@@ -31,12 +31,12 @@ export class Machines {
    * Drains the instances of a machine. Check `gaps`, `counts.failed` and `counts.uncertain` before
    * you stop the machine. Throws `instance_not_found` for an unknown machine.
    */
-  async drain(name: string): Promise<MachineDrain> {
-    return (await this.#calls.send('POST /machines/{name}/drain', { params: { name } })).body
+  async drain(host: string): Promise<MachineDrain> {
+    return (await this.#calls.send('POST /machines/{host}/drain', { params: { host } })).body
   }
 
   /** Undoes `drain`, also for instances that have not registered again yet. Other drains stay. */
-  async undrain(name: string): Promise<MachineDrain> {
-    return (await this.#calls.send('POST /machines/{name}/undrain', { params: { name } })).body
+  async undrain(host: string): Promise<MachineDrain> {
+    return (await this.#calls.send('POST /machines/{host}/undrain', { params: { host } })).body
   }
 }

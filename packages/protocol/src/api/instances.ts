@@ -25,13 +25,13 @@ const session = Type.Optional(Session)
 const sought = (maxLength: number, description: string) =>
   Optional.String({ minLength: 1, maxLength, description })
 const MACHINE = {
-  name: Type.String({
+  host: Type.String({
     minLength: 1,
     maxLength: LIMITS.hostnameMaxLength,
     description: 'The hostname of the machine in any spelling, or one of its IP addresses.',
   }),
 }
-const ON_MACHINE = { path: { name: '10.0.0.5' } }
+const ON_MACHINE = { path: { host: '10.0.0.5' } }
 
 export const INSTANCE_ROUTES = {
   'PUT /services/{service}/instances/{id}': {
@@ -118,7 +118,7 @@ After \`instance_not_found\`, register again; the node returns this code even if
     errors: ['instance_not_found', 'ambiguous_zone'],
     example: { path },
   },
-  'GET /machines/{name}': {
+  'GET /machines/{host}': {
     id: 'getMachine',
     summary: 'The instances that run on a machine, of any service and env',
     description:
@@ -128,7 +128,7 @@ After \`instance_not_found\`, register again; the node returns this code even if
     answers: { 200: MachineView },
     example: ON_MACHINE,
   },
-  'POST /machines/{name}/drain': {
+  'POST /machines/{host}/drain': {
     id: 'drainMachine',
     summary: 'Drain all instances that run on a machine',
     description:
@@ -139,7 +139,7 @@ After \`instance_not_found\`, register again; the node returns this code even if
     errors: ['instance_not_found'],
     example: ON_MACHINE,
   },
-  'POST /machines/{name}/undrain': {
+  'POST /machines/{host}/undrain': {
     id: 'undrainMachine',
     summary: 'Undo the drain of a machine',
     description:

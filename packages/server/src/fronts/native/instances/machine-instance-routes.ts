@@ -14,9 +14,9 @@ import { at } from './instance-routes.ts'
 const WRITE_SOME = { area: 'services', may: 'write', name: '', below: 'some' } as const
 
 export const machineInstanceRoutes: Routes = async (app, { clock }) => {
-  route(app, 'GET /machines/{name}', async ({ operations, params }) => {
+  route(app, 'GET /machines/{host}', async ({ operations, params }) => {
     const { machine, gaps, instances, uncertain, drained } =
-      await operations.machineInstances.survey(params.name)
+      await operations.machineInstances.survey(params.host)
     return {
       name: machine.name,
       addresses: [...machine.addresses],
@@ -31,14 +31,14 @@ export const machineInstanceRoutes: Routes = async (app, { clock }) => {
     }
   })
 
-  route(app, 'POST /machines/{name}/drain', ({ operations, params }) => {
+  route(app, 'POST /machines/{host}/drain', ({ operations, params }) => {
     operations.demand('instances.set', [WRITE_SOME])
-    return drainMachine(operations.machineInstances, params.name, clock)
+    return drainMachine(operations.machineInstances, params.host, clock)
   })
 
-  route(app, 'POST /machines/{name}/undrain', ({ operations, params }) => {
+  route(app, 'POST /machines/{host}/undrain', ({ operations, params }) => {
     operations.demand('instances.set', [WRITE_SOME])
-    return undrainMachine(operations.machineInstances, params.name, clock)
+    return undrainMachine(operations.machineInstances, params.host, clock)
   })
 
   route(app, 'GET /services/{service}/instances/{id}/machine', async (request) =>
