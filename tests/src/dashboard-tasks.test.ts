@@ -152,13 +152,52 @@ test('an undo right after a drain puts all instances back, although the page lag
   const tab = await open('machine?name=host-2')
   await press(tab, 'Drain all')
   await tab.getByRole('dialog').waitFor()
-  const { instances } = await client.instancesOn('host-2')
-  await tab.route(/instances\?.*hostname=/, (call) => call.fulfill({ json: { instances } }))
+  const json = await client.machines.get('host-2')
+  await tab.route(/machines\/host-2$/, (call) => call.fulfill({ json }))
   await press(tab, 'Drain all')
   await sees(tab, 'Drained 40')
 
   expect(await act(tab, 'Undo the drain')).toContain('Put back 40')
   expect(await drainedIn('many')).toEqual([])
+})
+
+test('the instances at the address of a machine are on its page, and are drained with it', async () => {
+  const ip = '192.0.2.7'
+  const properties = { hostname: 'pay-7', ip }
+  await client.resources.add({ type: 'machine', ns: 'pool' }, { properties })
+  await register('pay', 'named', 'pay-7')
+  await client.register({ service: 'pay', id: 'local' }, { addresses: ['http://127.0.0.1:1'] })
+  const instance = { app: 'pay', hostName: 'box', ipAddr: ip, dataCenterInfo: { name: 'MyOwn' } }
+  for (const [method, path, body] of [
+    ['POST', `nacos/v1/ns/instance?serviceName=pay&ip=${ip}&port=81`, {}],
+    ['PUT', 'v1/agent/service/register', { Name: 'pay', Address: ip, Port: 82 }],
+    ['POST', 'eureka/apps/pay', { instance }],
+  ] as const) {
+    const headers = { 'content-type': 'application/json' }
+    await fetch(`${server.url}/${path}`, { method, headers, body: JSON.stringify(body) })
+  }
+
+  const tab = await open('instance?service=pay&id=box')
+  await tab.getByRole('link', { name: 'pay-7' }).click()
+  await sees(tab, '4 up of 4 instances')
+  await tab.goto(`${server.url}/ui/#machine?name=${ip}`)
+  await tab.getByRole('heading', { name: 'pay-7' }).waitFor()
+  await sees(tab, 'Several machines have its address.')
+  expect(await act(tab, 'Drain all')).toContain('Drained 4 instances')
+  await tab.reload()
+  await sees(tab, '0 up of 4 instances')
+  expect(await act(tab, 'Undo the drain')).toContain('Put back 4 instances')
+  expect(await drainedIn('pay')).toEqual([])
+})
+
+test('the dialog of a drain names another registration of the same address', async () => {
+  for (const id of ['old', 'new']) await register('moving', id)
+  const tab = await open('service?env=default&service=moving')
+  await press(tab, 'Drain old')
+  await sees(tab, 'also registered as new,')
+  await press(tab, 'Drain')
+  await sees(tab, 'Drained 1 instance.')
+  expect(await drainedIn('moving')).toEqual(['old'])
 })
 
 test('a phone shows the first service without scrolling, and explanations have relative times', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { applyAll, drainOf, emptiedBy, returnOf, undoOf, type Override } from './drain.ts'
+import { applyAll, drainOf, emptiedBy, returnOf, type Override } from './drain.ts'
 import { group, instance, service } from './testing/rows.ts'
 
 const OUT = { status: 'out_of_service', statusOverride: 'out_of_service' } as const
@@ -16,10 +16,7 @@ test('a drain omits the instances of the registry, and those that are drained', 
   expect(brief(drainOf(BEFORE))).toEqual(['plain out_of_service', 'forced out_of_service'])
 })
 
-test('an undo restores only what the drain has changed', () => {
-  expect(brief(undoOf(AFTER, drainOf(BEFORE)))).toEqual(['plain null', 'forced up'])
-  expect(brief(undoOf(BEFORE, drainOf(BEFORE)))).toEqual(['plain null', 'forced up'])
-  expect(undoOf([instance('plain', { statusOverride: 'down' })], drainOf(BEFORE))).toEqual([])
+test('a return covers all drained instances, except those of the registry', () => {
   expect(brief(returnOf(AFTER))).toEqual(['plain null', 'forced null', 'earlier null'])
 })
 

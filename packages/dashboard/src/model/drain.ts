@@ -49,20 +49,6 @@ export function drainOf(instances: readonly Instance[]): Override[] {
     .map((instance) => ({ instance, to: 'out_of_service' }))
 }
 
-/**
- * Returns the changes that restore the overrides from before a drain. Includes instances that do
- * not look drained, because the list may come from a node that has not received the drain yet.
- * Skips instances that have been given a different override since the drain.
- */
-export function undoOf(instances: readonly Instance[], drain: readonly Override[]): Override[] {
-  const before = new Map(drain.map(({ instance }) => [keyOfInstance(instance), instance]))
-  return instances.flatMap((instance) => {
-    const earlier = before.get(keyOfInstance(instance))
-    const isOurs = isDrained(instance) || instance.statusOverride === earlier?.statusOverride
-    return earlier && isOurs ? [{ instance, to: earlier.statusOverride ?? null }] : []
-  })
-}
-
 export function returnOf(instances: readonly Instance[]): Override[] {
   return instances
     .filter((instance) => isService(instance) && isDrained(instance))

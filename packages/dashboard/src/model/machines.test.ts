@@ -43,3 +43,13 @@ test.each([
 ])('the filter "%s" finds the machine %s', (typed, hostname) => {
   expect(MACHINES.filter(matcher(typed, textsOfMachine))).toMatchObject([{ hostname }])
 })
+
+test('a failure at an address counts for the only machine that has the address', () => {
+  const machines = machinesOf([
+    machine('a', 'pool', { ip: '10.0.0.1,10.0.0.9' }),
+    machine('b', 'pool', { ip: '10.0.0.9,127.0.0.1' }),
+  ])
+  const hostnames = ['10.0.0.1', '10.0.0.9', '127.0.0.1']
+  const listed = withFailures(machines, [service('orders', [group('down', 3, { hostnames })])])
+  expect(listed.map(({ failing }) => failing)).toEqual([['orders'], []])
+})

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { originalName, type Resource, type ServiceRoll } from '@rollcall/protocol'
+import { isLoopback, originalName, type Resource, type ServiceRoll } from '@rollcall/protocol'
 import type { Texts } from './filter.ts'
 
 export interface InventoryMachine {
@@ -53,10 +53,20 @@ export function withFailures(
       failing.set(key, (failing.get(key) ?? new Set<string>()).add(originalName(service)))
     }
   }
-  return machines.map((machine) => ({
-    ...machine,
-    failing: [...(failing.get(machine.hostname.toLowerCase()) ?? [])].sort(),
-  }))
+  // Nacos and Consul clients register an IP address as their hostname.
+  const owners = new Map<string, number>()
+  for (const ip of machines.flatMap(ipsOf)) owners.set(ip, (owners.get(ip) ?? 0) + 1)
+  return machines.map((machine) => {
+    const hosts = [machine.hostname, ...ipsOf(machine).filter((ip) => owners.get(ip) === 1)]
+    const names = hosts.flatMap((host) => [...(failing.get(host.toLowerCase()) ?? [])])
+    return { ...machine, failing: [...new Set(names)].sort() }
+  })
+}
+
+function ipsOf({ addresses }: InventoryMachine): string[] {
+  return [...new Set(addresses.flatMap((list) => list.split(/[\s,]+/)))].filter(
+    (ip) => ip !== '' && !isLoopback(ip),
+  )
 }
 
 export function rankOfMachine({ failing, status }: ListedMachine): number {

@@ -1,5 +1,6 @@
 /**
- * The actions that drain all services of a machine, and put them back in service.
+ * The actions that drain all services of a machine, and put them back in service. The node selects
+ * and changes the instances, as it does for `rollcall drain --machine`.
  *
  * The page's list of instances may be seconds out of date, for example right after a drain. Each
  * dialog therefore reads the instances again when it opens.
@@ -7,103 +8,125 @@
  * @module
  */
 
-import { originalName, type Instance } from '@rollcall/protocol'
-import type { ReactNode } from 'react'
+import {
+  MACHINE_GAP_TEXTS,
+  originalName,
+  type DrainedInstance,
+  type MachineDrain,
+  type MachineView,
+} from '@rollcall/protocol'
+import { useState, type ReactNode } from 'react'
 import { useMay } from '../../live/identity.ts'
 import { roll } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
-import { Store } from '../../live/store.ts'
-import { drainOf, emptiedBy, returnOf, undoOf, type Override } from '../../model/drain.ts'
+import { drainOf, emptiedBy, isDrained, returnOf } from '../../model/drain.ts'
 import { askAfter, type Plan } from '../../parts/action.tsx'
-import { count, some } from '../../parts/text.tsx'
+import { count, number, some } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
 import { NAMES_MAX, override, report } from '../services/drain.tsx'
 import { needOf } from '../services/weight.tsx'
 
-/** The changes of an action, split by whether the principal may make them. */
-interface Changes {
-  readonly hostname: string
-  readonly own: readonly Override[]
-  /** A sentence about the changes that the principal may not make. Empty if there are none. */
-  readonly denied: string
+interface Context {
+  readonly label: string
+  readonly mayChange: (instance: DrainedInstance) => boolean
+  readonly setHasDrained: (hasDrained: boolean) => void
 }
 
-/** What this tab has drained on each machine. */
-const drains = new Store<ReadonlyMap<string, readonly Override[]>>(new Map())
-
-export function DrainActions({
-  hostname,
-  instances,
-}: {
-  readonly hostname: string
-  readonly instances: readonly Instance[]
-}): ReactNode {
+export function DrainActions({ machine }: { readonly machine: MachineView }): ReactNode {
   const may = useMay()
-  const mayChange = ({ instance }: Override): boolean => may(needOf(instance))
-  const earlier = drains.use().get(hostname) ?? []
-  const isUndo = undoOf(instances, earlier).length > 0
-  const backOf = (all: readonly Instance[]): Override[] =>
-    isUndo ? undoOf(all, earlier) : returnOf(all)
-  const button = (
-    label: string,
-    changesOf: typeof drainOf,
-    planOf: typeof drainPlan,
-  ): ReactNode => {
-    const plan = async (): Promise<Plan> => {
-      const all = changesOf((await api().instancesOn(hostname)).instances)
-      const others = all.filter((one) => !mayChange(one))
-      const denied =
-        others.length === 0 ? '' : ` Unchanged, since you may not write them: ${namesOf(others)}.`
-      return planOf(label, { hostname, own: all.filter(mayChange), denied })
-    }
-    const isOffered = changesOf(instances).some(mayChange)
-    return isOffered && <button onClick={() => askAfter(label, plan)}>{label}</button>
+  // Offers the undo at once, before the page has read the drained instances.
+  const [hasDrained, setHasDrained] = useState(false)
+  const mayChange = (instance: DrainedInstance): boolean => may(needOf(instance))
+  const own = machine.instances.filter(mayChange)
+  const button = (label: string, planOf: typeof drainPlan): ReactNode => {
+    const plan = async (): Promise<Plan> =>
+      planOf(await api().machines.get(machine.name), { label, mayChange, setHasDrained })
+    return <button onClick={() => askAfter(label, plan)}>{label}</button>
   }
   return (
     <>
-      {button('Drain all', drainOf, drainPlan)}
-      {button(isUndo ? 'Undo the drain' : 'Put all back in service', backOf, returnPlan)}
+      {own.some((one) => machine.more || !isDrained(one)) && button('Drain all', drainPlan)}
+      {hasDrained || machine.drained.some(mayChange)
+        ? button('Undo the drain', undoPlan)
+        : own.some(isDrained) && button('Put all back in service', returnPlan)}
     </>
   )
 }
 
-function drainPlan(label: string, { hostname, own, denied }: Changes): Plan {
-  const emptied = emptiedBy(own, roll.value?.values() ?? [])
-  const names = emptied.map(({ service }) => originalName(service))
-  const warning = names.length > 0 ? ` No instance is then up in ${some(names, NAMES_MAX)}.` : ''
+function drainPlan(machine: MachineView, context: Context): Plan {
+  const { name, instances, uncertain, gaps, more } = machine
+  const active = instances.filter((one) => !isDrained(one))
+  const own = active.filter(context.mayChange)
+  const emptied = emptiedBy(drainOf(own), roll.value?.values() ?? [])
+  const loss = emptied.length > 0 ? ` No instance is then up in ${namesOf(emptied)}.` : ''
+  const left = uncertain.map(({ instance }) => instance).filter((one) => !isDrained(one))
+  const warnings = gaps.map((gap) => MACHINE_GAP_TEXTS[gap])
+  if (left.length > 0)
+    warnings.push(`Not drained, although they may run on this machine: ${namesOf(left)}.`)
   return {
-    label,
-    effect: `Clients stop sending requests to ${count(own.length, 'instance')} on ${hostname}: ${namesOf(own)}.${warning}${denied}`,
-    children: emptied
-      .slice(0, NAMES_MAX)
-      .map(({ env, service }) => (
-        <Affected key={`${env} ${service}`} env={env} service={service} />
-      )),
+    label: context.label,
+    effect: `Clients stop sending requests to ${more ? 'at least ' : ''}${count(own.length, 'instance')} on ${name}: ${namesOf(own)}.${loss}${deniedText(active, context)}`,
+    children: (
+      <>
+        {warnings.length > 0 && <p className="caution">{warnings.join(' ')}</p>}
+        {emptied.slice(0, NAMES_MAX).map(({ env, service }) => (
+          <Affected key={`${env} ${service}`} env={env} service={service} />
+        ))}
+      </>
+    ),
     async run() {
-      const applied = await override(own)
-      remember(hostname, [...(drains.value.get(hostname) ?? []), ...applied.done])
-      return report('Drained', applied, namesOf) + denied
+      const answer = await api().machines.drain(name)
+      context.setHasDrained(true)
+      return resultText('Drained', answer, context)
     },
   }
 }
 
-function returnPlan(label: string, { hostname, own, denied }: Changes): Plan {
+function undoPlan({ name, drained }: MachineView, context: Context): Plan {
+  const own = drained.filter(context.mayChange)
+  const names = own.length > 0 ? `: ${namesOf(own)}` : ''
   return {
-    label,
-    effect: `This puts ${count(own.length, 'instance')} on ${hostname} back in service: ${namesOf(own)}. Instances that are up receive requests again.${denied}`,
+    label: context.label,
+    effect: `This puts the instances that were drained with ${name} back in service${names}. Instances that were drained separately stay drained.${deniedText(drained, context)}`,
     async run() {
-      const text = report('Put back', await override(own), namesOf)
-      remember(hostname, [])
-      return text + denied
+      const answer = await api().machines.undrain(name)
+      context.setHasDrained(false)
+      return resultText('Put back', answer, context)
     },
   }
 }
 
-function remember(hostname: string, done: readonly Override[]): void {
-  drains.set(new Map(drains.value).set(hostname, done))
+/** Ends the drains that were set for single instances, which the undo leaves in place. */
+function returnPlan({ name, instances }: MachineView, context: Context): Plan {
+  const drained = instances.filter(isDrained)
+  const own = drained.filter(context.mayChange)
+  const denied = deniedText(drained, context)
+  return {
+    label: context.label,
+    effect: `This puts ${count(own.length, 'instance')} on ${name} back in service: ${namesOf(own)}. Instances that are up receive requests again.${denied}`,
+    async run() {
+      const results = await override(returnOf(own))
+      return report('Put back', results, (all) => namesOf(all.map((one) => one.instance))) + denied
+    },
+  }
 }
 
-function namesOf(overrides: readonly Override[]): string {
-  const names = new Set(overrides.map(({ instance }) => originalName(instance.service)))
-  return some([...names], NAMES_MAX)
+/** Throws if a permitted change has failed, so that the dialog stays open for a retry. */
+function resultText(verb: string, { counts, instances }: MachineDrain, context: Context): string {
+  const failed = instances.filter(({ outcome }) => outcome === 'failed')
+  const own = failed.filter(context.mayChange)
+  if (!own[0]) return `${verb} ${count(counts.changed, 'instance')}.${deniedText(failed, context)}`
+  const all = count(counts.changed + counts.failed, 'instance')
+  throw new Error(
+    `${verb} only ${number(counts.changed)} of ${all}. It failed for ${namesOf(own)}: ${own[0].detail}`,
+  )
+}
+
+function deniedText(instances: readonly DrainedInstance[], { mayChange }: Context): string {
+  const others = instances.filter((one) => !mayChange(one))
+  return others.length === 0 ? '' : ` Unchanged, since you may not write them: ${namesOf(others)}.`
+}
+
+function namesOf(instances: readonly { readonly service: string }[]): string {
+  return some([...new Set(instances.map(({ service }) => originalName(service)))], NAMES_MAX)
 }

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { useRef, type ReactNode } from 'react'
+import { useEffect, useRef, type ReactNode } from 'react'
 import {
   originalName,
-  MACHINE_SERVICE,
+  MACHINE_GAP_TEXTS,
   trafficStateOf,
-  type FoundInstances,
   type Instance,
+  type MachineView,
   type Resource,
 } from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
@@ -18,8 +18,8 @@ import { serviceKey } from '../../live/hub.ts'
 import { readingSome, useMay } from '../../live/identity.ts'
 import { roll, useVersion } from '../../live/roll.ts'
 import { useEvery, useList, useRead, type Read } from '../../live/use-read.ts'
-import { isDrained, isService, keyOfInstance } from '../../model/drain.ts'
-import { matcher } from '../../model/filter.ts'
+import { isDrained, keyOfInstance } from '../../model/drain.ts'
+import { matcher, type Texts } from '../../model/filter.ts'
 import {
   checksOf,
   FAILING,
@@ -32,13 +32,14 @@ import { machinesOf, type InventoryMachine } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
-import { to, toInstance, type Params } from '../../parts/route.ts'
+import { refine, to, toInstance, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number } from '../../parts/text.tsx'
 import { EditResource } from '../resources/resource-form.tsx'
 import { toResource } from '../resources/resources.tsx'
 import { DrainActions } from './drain.tsx'
 import { MachineState } from './machines.tsx'
+import { Uncertain } from './uncertain.tsx'
 
 /**
  * The polling interval for new services. The stream does not say on which machine a service starts.
@@ -75,22 +76,16 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
   const { value: found, error } = useInstancesOn(name)
   const catalog = useList<Resource>(
     () => (seesCatalog ? api().everyHit({ type: 'machine', key: 'hostname', value: name }) : []),
-    [useVersion('namespaces')],
+    [name, useVersion('namespaces')],
   )
   const services = roll.use()
   const [machine] = machinesOf(catalog.value ?? [])
   const instances = found?.instances
-    .filter(isService)
     .map((instance) => withOverdue(instance, services?.get(serviceKey(instance))))
     .sort((left, right) =>
       left.service < right.service ? -1 : Number(left.service > right.service),
     )
-  const matches = matcher<ShownInstance>(q, (one) => [
-    one.service,
-    one.env,
-    checksText(one),
-    ...textsOfInstance(one),
-  ])
+  const matches = matcher(q, textsOf)
   return (
     <Page
       title={name}
@@ -98,11 +93,10 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
       lead={instances && <Lead instances={instances} isAll={!found?.more} />}
       error={catalog.error}
       actions={
-        instances &&
-        instances.length > 0 && (
+        found && (
           <>
-            <Filter label="Filter services" />
-            <DrainActions hostname={name} instances={instances} />
+            {found.instances.length > 0 && <Filter label="Filter services" />}
+            <DrainActions machine={found} />
           </>
         )
       }
@@ -110,10 +104,7 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
         seesCatalog &&
         catalog.value && (
           <>
-            <About
-              machine={machine}
-              agent={found?.instances.find(({ service }) => service === MACHINE_SERVICE)}
-            />
+            <About machine={machine} agent={found?.agent} />
             {machine?.resources.map((resource) => (
               <Properties key={resource.ns} resource={resource} />
             ))}
@@ -121,30 +112,52 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
         )
       }
     >
+      {found?.gaps.map((gap) => (
+        <p key={gap} className="notice">
+          {MACHINE_GAP_TEXTS[gap]}
+        </p>
+      ))}
       {seesServices ? (
         <Table
           label="Services"
           rows={{ value: instances && byRank(instances.filter(matches), rankOfInstance), error }}
           columns={COLUMNS}
           keyOf={keyOfInstance}
-          empty={q ? 'No service matches.' : 'No instance is registered with this hostname.'}
+          empty={
+            q
+              ? 'No service matches.'
+              : 'No instance has the hostname or an address of this machine.'
+          }
         />
       ) : (
         <p className="empty">You may not read services.</p>
       )}
+      {found && <Uncertain rows={found.uncertain} />}
     </Page>
   )
 }
 
-/** Reads again at once when one of the services on the machine changes. */
-function useInstancesOn(hostname: string): Read<FoundInstances> {
+/**
+ * Reads again at once when one of the services on the machine changes. If `name` is an address or
+ * another spelling, the page changes to the machine's hostname.
+ */
+function useInstancesOn(name: string): Read<MachineView> {
   const keys = useRef<readonly string[]>([])
   const revisions = roll.useOnly((all) => keys.current.map((key) => all?.get(key)?.revision).join())
-  return useRead(async () => {
-    const found = await api().instancesOn(hostname)
+  const read = useRead(async () => {
+    const found = await api().machines.get(name)
     keys.current = [...new Set(found.instances.map(serviceKey))]
     return found
   }, [revisions, useEvery(NEW_SERVICES_MS)])
+  const hostname = read.value?.name ?? name
+  useEffect(() => {
+    if (hostname !== name) refine({ name: hostname })
+  }, [hostname, name])
+  return read
+}
+
+function textsOf(instance: ShownInstance): Texts {
+  return [instance.service, instance.env, checksText(instance), ...textsOfInstance(instance)]
 }
 
 function checksText(instance: Instance): string {

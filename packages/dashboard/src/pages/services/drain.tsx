@@ -23,6 +23,7 @@ import { ask } from '../../parts/action.tsx'
 import { SelectionBar, type Selection } from '../../parts/selection.tsx'
 import { count, number, some } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
+import { Duplicates } from './duplicates.tsx'
 import { needOf } from './weight.tsx'
 
 export const NAMES_MAX = 8
@@ -70,7 +71,12 @@ function askToDrain(instances: readonly Instance[], onDone?: () => void): void {
     label: 'Drain',
     effect: `Clients stop sending requests to ${count(drain.length, 'instance')}: ${idsOf(drain)}.`,
     warning: emptied && `No instance of ${originalName(emptied.service)} is then up.`,
-    children: emptied && <Affected env={emptied.env} service={emptied.service} />,
+    children: (
+      <>
+        <Duplicates drained={instances} />
+        {emptied && <Affected env={emptied.env} service={emptied.service} />}
+      </>
+    ),
     run: () => carryOut('Drained', drain, onDone),
   })
 }

@@ -26,6 +26,7 @@ import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, Sentence, span, words } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
+import { Duplicates } from './duplicates.tsx'
 import { needOf, Weight, weightPlans, type InstanceWithShare } from './weight.tsx'
 
 /** The polling interval for the time of the last heartbeat. Heartbeats cause no events. */
@@ -117,6 +118,7 @@ function Details({ instance, share }: InstanceWithShare): ReactNode {
   const { checkStates = [], aliases, registeredBy: by } = instance
   const checks = checksOf(instance)
   const stored = [instance.service, instance.id].filter((name) => originalName(name) !== name)
+  const { value: machine } = useRead(() => api().machines.of(instance), [instance.contentVersion])
   const tracker = homeZone ? `zone ${homeZone}` : `node ${home}`
   return (
     <>
@@ -139,9 +141,8 @@ function Details({ instance, share }: InstanceWithShare): ReactNode {
               {isOnLoopback(instance) && <small>{ON_LOOPBACK}</small>}
             </>
           ),
-          Machine: hostname ? (
-            <a href={to('machine', { name: hostname })}>{hostname}</a>
-          ) : undefined,
+          Machine: machine && <a href={to('machine', { name: machine })}>{machine}</a>,
+          Hostname: hostname === '' || hostname === machine ? undefined : hostname,
           Version: version || undefined,
           'Stored as': stored.length > 0 ? <code>{stored.join(' ')}</code> : undefined,
           Zone: zone,
@@ -235,6 +236,7 @@ function Actions({
           effect={`Clients stop sending requests to ${id} until you put it back. ${left}`}
           run={() => override('out_of_service')}
         >
+          <Duplicates drained={[instance]} />
           {affected}
         </Action>
       )}

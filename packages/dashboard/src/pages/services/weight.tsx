@@ -64,7 +64,7 @@ export function WeightCell({ instance, share }: InstanceWithShare): ReactNode {
   )
 }
 
-export function needOf({ service, env }: Instance): Need {
+export function needOf({ service, env }: Pick<Instance, 'service' | 'env'>): Need {
   return writing('services', service, { env })
 }
 
