@@ -20,3 +20,16 @@ test('an instance stays drained through a restart, until undrain', async () => {
   expect(restarted.json()).toMatchObject({ status: 'out_of_service' })
   expect(undrained.out).toEqual(['orders a in lab/z is not drained; its status is starting.'])
 })
+
+test('a drain names another registration of the address, while that one gets traffic', async () => {
+  await using registry = await openRegistry()
+  const body = { addresses: ['http://192.0.2.7:80'] }
+  for (const id of ['a', 'b'])
+    await registry.t.api(`PUT /services/orders/instances/${id}`, { body })
+
+  expect(await registry.run(['drain', 'orders', 'a'])).toMatchObject({
+    code: 0,
+    err: [expect.stringContaining('still gets traffic as orders b in default/z1')],
+  })
+  expect((await registry.run(['drain', 'orders', 'b'])).err).toEqual([])
+})

@@ -16,7 +16,7 @@ import {
 } from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
-import { isRegistryError } from '../../errors.ts'
+import { ifAnswered, isRegistryError } from '../../errors.ts'
 import {
   changeMachine,
   checkWholeMachine,
@@ -86,7 +86,9 @@ function addKind(program: Command, kind: DrainKind, context: CommandContext): Co
         .patch({ service, id }, { statusOverride })
         .catch(withSuggestion(call, { service, id }))
       call.print(instance, withShownNames(sentence(instance)))
-      if (kind === 'drain') await warnIfLast(call, service)
+      if (kind === 'undrain') return
+      await warnOfDuplicates(call, instance)
+      await warnIfLast(call, service)
     },
   )
 }
@@ -94,6 +96,19 @@ function addKind(program: Command, kind: DrainKind, context: CommandContext): Co
 function sentence({ service, id, env, zone, status, statusOverride }: Instance): string {
   const state = statusOverride === undefined ? 'not drained' : 'drained'
   return `${service} ${id} in ${env}/${zone} is ${state}; its status is ${status}.`
+}
+
+/** Warns of each other registration through which the drained program still gets traffic. */
+async function warnOfDuplicates(
+  { client, warn }: Call,
+  { env, zone, service, id }: Instance,
+): Promise<void> {
+  const explanation = await ifAnswered(client.explain({ env, zone, service, id }))
+  for (const other of explanation?.duplicates ?? []) {
+    if (other.status !== 'up') continue
+    const text = `The program still gets traffic as ${other.service} ${other.id} in ${env}/${other.zone}, which has the same address; drain that instance too.`
+    warn(withShownNames(text))
+  }
 }
 
 async function warnOfEmptied(call: Call, { instances }: MachineDrain): Promise<void> {
