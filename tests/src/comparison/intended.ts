@@ -11,4 +11,14 @@ import type { IntendedDifference } from './judge/explain.ts'
 /** The release whose answers the entries call `old`. They apply to no other comparison. */
 export const BASELINE: Release = '0.6.0'
 
-export const INTENDED: readonly IntendedDifference[] = []
+const MACHINE_ROUTES: readonly IntendedDifference[] = [
+  { place: 'status', old: 404, new: /^(?:200|4\d\d)$/ },
+  { place: /^body\.(?:code|type|title)$/, old: /route.not.found/i, new: /instance.not.found/i },
+  { place: 'body.detail', old: /There is no route/, new: /No machine or instance|has no instance/ },
+].map((difference) => ({
+  reason: 'The routes for the instances of a machine are new.',
+  call: /\/registry\/v1\/(?:machine\b|services\/\{service\}\/instances\/\{id\}\/machine)/,
+  ...difference,
+}))
+
+export const INTENDED: readonly IntendedDifference[] = [...MACHINE_ROUTES]

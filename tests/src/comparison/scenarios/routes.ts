@@ -52,7 +52,7 @@ function scenarioOf({ name }: Example, patterns: Record<string, RegExp>): string
 
 /** The examples of one part do not depend on those of another. */
 const NATIVE_PATTERNS = {
-  'native services': /\/v1\/(?:services|instances|heartbeats|explain|prometheus)/,
+  'native services': /\/v1\/(?:services|instances|machine|heartbeats|explain|prometheus)/,
   'native keys': /\/v1\/(?:kv|txn|leases|holders|held-keys|sessions)/,
   'native coordination': /\/v1\/(?:locks|elections|groups)/,
   'native resources': /\/v1\/(?:namespaces|types|resources|placements|search|agent-rules)/,
