@@ -153,7 +153,7 @@ test('an undo right after a drain puts all instances back, although the page lag
   await press(tab, 'Drain all')
   await tab.getByRole('dialog').waitFor()
   const json = await client.machines.get('host-2')
-  await tab.route(/machines\/host-2$/, (call) => call.fulfill({ json }))
+  await tab.route(/machine\?host=host-2$/, (call) => call.fulfill({ json }))
   await press(tab, 'Drain all')
   await sees(tab, 'Drained 40')
 

@@ -14,7 +14,7 @@ export class Machines {
 
   /** Reads the instances that run on a machine, and those that may run on it. */
   async get(host: string): Promise<MachineView> {
-    return (await this.#calls.send('GET /machines/{host}', { params: { host } })).body
+    return (await this.#calls.send('GET /machine', { query: { host } })).body
   }
 
   /** Returns the name of the machine on which an instance runs, if the registry can tell. */
@@ -32,11 +32,11 @@ export class Machines {
    * you stop the machine. Throws `instance_not_found` for an unknown machine.
    */
   async drain(host: string): Promise<MachineDrain> {
-    return (await this.#calls.send('POST /machines/{host}/drain', { params: { host } })).body
+    return (await this.#calls.send('POST /machine/drain', { query: { host } })).body
   }
 
   /** Undoes `drain`, also for instances that have not registered again yet. Other drains stay. */
   async undrain(host: string): Promise<MachineDrain> {
-    return (await this.#calls.send('POST /machines/{host}/undrain', { params: { host } })).body
+    return (await this.#calls.send('POST /machine/undrain', { query: { host } })).body
   }
 }

@@ -31,7 +31,7 @@ const MACHINE = {
     description: 'The hostname of the machine in any spelling, or one of its IP addresses.',
   }),
 }
-const ON_MACHINE = { path: { host: '10.0.0.5' } }
+const ON_MACHINE = { query: 'host=10.0.0.7' }
 
 export const INSTANCE_ROUTES = {
   'PUT /services/{service}/instances/{id}': {
@@ -118,34 +118,34 @@ After \`instance_not_found\`, register again; the node returns this code even if
     errors: ['instance_not_found', 'ambiguous_zone'],
     example: { path },
   },
-  'GET /machines/{host}': {
+  'GET /machine': {
     id: 'getMachine',
     summary: 'The instances that run on a machine, of any service and env',
     description:
       'An instance runs on a machine if it has the hostname of the machine, or an IP address that only this machine has. An unknown machine has no instances.',
     needs: 'read services',
-    params: MACHINE,
+    query: MACHINE,
     answers: { 200: MachineView },
     example: ON_MACHINE,
   },
-  'POST /machines/{host}/drain': {
+  'POST /machine/drain': {
     id: 'drainMachine',
     summary: 'Drain all instances that run on a machine',
     description:
       'The request is safe to repeat. An instance that cannot be drained does not affect the others, so check `gaps`, `counts.failed` and `counts.uncertain` before you stop the machine. An unknown machine returns `instance_not_found`.',
     needs: 'write services',
-    params: MACHINE,
+    query: MACHINE,
     answers: { 200: MachineDrain },
     errors: ['instance_not_found'],
     example: ON_MACHINE,
   },
-  'POST /machines/{host}/undrain': {
+  'POST /machine/undrain': {
     id: 'undrainMachine',
     summary: 'Undo the drain of a machine',
     description:
       'It also covers instances that have stopped and have not registered again yet. An instance that was drained separately stays drained.',
     needs: 'write services',
-    params: MACHINE,
+    query: MACHINE,
     answers: { 200: MachineDrain },
     errors: ['instance_not_found'],
     example: ON_MACHINE,

@@ -41,7 +41,7 @@ const LONGEST: readonly Read[] = [
   `${V1}/watch?${Array.from({ length: 256 }, (_, at) => `service=s${at}`).join('&')}`,
   `${V1}/instances?q=none`,
   `${V1}/instances?hostname=none`,
-  `${V1}/machines/none`,
+  `${V1}/machine?host=none`,
   `${V1}/explain?service=none`,
   `${V1}/explain?service=web&id=none`,
   `${V1}/prometheus/targets`,

@@ -373,9 +373,9 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     // The search, and requests in bulk without an item.
     '/registry/v1/heartbeats',
     '/registry/v1/instances',
-    '/registry/v1/machines/10.0.0.5',
-    '/registry/v1/machines/10.0.0.5/drain',
-    '/registry/v1/machines/10.0.0.5/undrain',
+    '/registry/v1/machine',
+    '/registry/v1/machine/drain',
+    '/registry/v1/machine/undrain',
     // The list of all envs, which shows only its own.
     '/registry/v1/services',
     '/v1/agent/members',

@@ -317,14 +317,14 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`PUT ${INSTANCE}`]: PUT_ROWS,
   [`GET ${INSTANCE}`]: strayPlaces('GET'),
   [`GET ${INSTANCE}/machine`]: strayPlaces('GET', '/machine'),
-  [`GET ${BASE}/machines/{host}`]: [bad('a long host', `GET ${BASE}/machines/${'x'.repeat(256)}`)],
-  [`POST ${BASE}/machines/{host}/drain`]: [
-    bad('an empty host', `POST ${BASE}/machines//drain`),
-    bad('a shared address', `POST ${BASE}/machines/127.0.0.1/drain`),
-    bad('a star', `POST ${BASE}/machines/*/drain`, 'instance_not_found'),
+  [`GET ${BASE}/machine`]: [bad('a long host', `GET ${BASE}/machine?host=${'x'.repeat(256)}`)],
+  [`POST ${BASE}/machine/drain`]: [
+    bad('an empty host', `POST ${BASE}/machine/drain?host=`),
+    bad('a shared address', `POST ${BASE}/machine/drain?host=127.0.0.1`),
+    bad('a star', `POST ${BASE}/machine/drain?host=*`, 'instance_not_found'),
   ],
-  [`POST ${BASE}/machines/{host}/undrain`]: [
-    bad('a star', `POST ${BASE}/machines/*/undrain`, 'instance_not_found'),
+  [`POST ${BASE}/machine/undrain`]: [
+    bad('a star', `POST ${BASE}/machine/undrain?host=*`, 'instance_not_found'),
   ],
   [`PATCH ${INSTANCE}`]: PATCH_ROWS,
   [`DELETE ${INSTANCE}`]: [

@@ -18,7 +18,7 @@ async function setUp(options: AppSetUp = {}) {
   const change =
     (kind: string) =>
     async (name = 'pay-7') =>
-      (await send(`POST /registry/v1/machines/${name}/${kind}`)).body as MachineDrain
+      (await send(`POST /registry/v1/machine/${kind}?host=${name}`)).body as MachineDrain
   return {
     ...t,
     send,
@@ -135,7 +135,7 @@ test('drains more instances than an answer lists', async () => {
   const { counts, instances } = await s.drain()
   expect([counts.changed, counts.unchanged, instances.length]).toEqual([1_201, 0, 1_000])
   expect(s.statuses()).not.toContain('up')
-  const view = (await s.send('GET /registry/v1/machines/pay-7')).body as MachineView
+  const view = (await s.send('GET /registry/v1/machine?host=pay-7')).body as MachineView
   expect([view.instances.length, view.drained.length, view.more]).toEqual([1_000, 1_000, true])
   await s.undrain()
   expect(s.statuses()).not.toContain(OUT)

@@ -26,7 +26,7 @@ async function setUp(options: { access?: string } = {}) {
   })
   register(MACHINE_SERVICE, 'pay-9', { metadata: { addresses: `192.0.2.9,${BRIDGE}` } })
   const get = async (name: string, call = {}) =>
-    (await t.api(`GET /machines/${name}`, call)).body as MachineView
+    (await t.api(`GET /machine?host=${name}`, call)).body as MachineView
   return { ...t, register, machines, get }
 }
 

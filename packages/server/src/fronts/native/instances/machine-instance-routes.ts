@@ -14,9 +14,9 @@ import { at } from './instance-routes.ts'
 const WRITE_SOME = { area: 'services', may: 'write', name: '', below: 'some' } as const
 
 export const machineInstanceRoutes: Routes = async (app, { clock }) => {
-  route(app, 'GET /machines/{host}', async ({ operations, params }) => {
+  route(app, 'GET /machine', async ({ operations, query }) => {
     const { machine, gaps, instances, uncertain, drained } =
-      await operations.machineInstances.survey(params.host)
+      await operations.machineInstances.survey(query.host)
     return {
       name: machine.name,
       addresses: [...machine.addresses],
@@ -31,14 +31,14 @@ export const machineInstanceRoutes: Routes = async (app, { clock }) => {
     }
   })
 
-  route(app, 'POST /machines/{host}/drain', ({ operations, params }) => {
+  route(app, 'POST /machine/drain', ({ operations, query }) => {
     operations.demand('instances.set', [WRITE_SOME])
-    return drainMachine(operations.machineInstances, params.host, clock)
+    return drainMachine(operations.machineInstances, query.host, clock)
   })
 
-  route(app, 'POST /machines/{host}/undrain', ({ operations, params }) => {
+  route(app, 'POST /machine/undrain', ({ operations, query }) => {
     operations.demand('instances.set', [WRITE_SOME])
-    return undrainMachine(operations.machineInstances, params.host, clock)
+    return undrainMachine(operations.machineInstances, query.host, clock)
   })
 
   route(app, 'GET /services/{service}/instances/{id}/machine', async (request) =>
