@@ -2,8 +2,10 @@ import { MACHINE_SERVICE, type MachineDrain, type MachineView } from '@rollcall/
 import { expect, test } from 'vitest'
 import { effectiveStatus, overrideProtocol } from '../../instances/index.ts'
 import { setUpApp, type AppSetUp } from '../../testing/app-harness.ts'
+import { accessText, as } from '../../testing/index.ts'
 import { soon } from '../../testing/soon.ts'
 import { settled } from '../../testing/ways-to-write.ts'
+import { drainMachine } from './drain-machine.ts'
 
 const IP = '192.0.2.7'
 const OUT = 'out_of_service'
@@ -67,9 +69,10 @@ test.each(['pay-7', IP])(
     s.register('late', 'pay-7')
     await s.drain(name)
     for (const one of [AGENT, ref('early'), ref('late')]) s.plane.cancel(one)
-    // Drops the content of a tombstone, as a node does that is short of memory.
-    s.plane.core.tombstones.release(1)
     s.register('early')
+    // A node that is short of memory drops the contents of tombstones.
+    while (s.plane.core.table.find({ ...ref('late'), zone: 'z1' })?.record.content)
+      s.plane.core.tombstones.release(1)
     expect(s.statuses()).toEqual([OUT])
 
     expect((await s.undrain(name)).counts.changed).toBe(2)
@@ -148,6 +151,8 @@ test('refuses an unknown machine and a shared address', async () => {
   expect([await s.drain('pay-8'), await s.undrain('pay-8')]).toMatchObject([unknown, unknown])
   expect(await s.drain('localhost')).toMatchObject({ code: 'invalid_argument' })
   expect(await s.drain()).toMatchObject({ addresses: [IP], counts: { changed: 0, uncertain: 1 } })
+  s.plane.set(ref('a'), { statusOverride: OUT })
+  expect((await s.drain()).instances).toEqual([])
 })
 
 test('without the catalog, drains by the addresses of the agent and reports the gap', async () => {
@@ -168,4 +173,35 @@ test('reports a stale inventory, and a node that is starting', async () => {
   await soon('the view is stale', () => s.catalog.catalog.readNow()?.staleMs !== undefined)
   s.plane.core.completeness.startOver(s.plane.core.time.nowMs())
   expect((await s.drain()).gaps).toEqual(['catalog', 'node'])
+})
+
+test('a team drains its own instances, and is told which others it could not drain', async () => {
+  const rules = [
+    { area: 'services', prefix: 'pay', may: 'write' },
+    { area: 'services', prefix: 'hr', may: 'read' },
+  ] as const
+  await using s = await setUp({ access: accessText({ pay: [...rules] }) })
+  for (const service of ['hr', 'hidden', 'pay'])
+    s.plane.register({ ref: ref('a', service), facts: { addresses: [], hostname: IP } })
+  const drain = async (host: string) =>
+    (await s.api(`POST /machine/drain?host=${host}`, as('pay'))).body
+
+  expect(await drain(IP)).toMatchObject({
+    gaps: ['rights'],
+    instances: [
+      { service: 'hr', outcome: 'failed', detail: expect.stringContaining('may not') },
+      { service: 'pay', outcome: 'changed' },
+    ],
+  })
+  expect(await drain('pay-7')).toMatchObject({
+    detail: expect.stringContaining('No machine or instance that you may read'),
+  })
+})
+
+test('an instance that ends during the drain is no failure', async () => {
+  await using s = await setUp()
+  s.register('a')
+  const draining = drainMachine(s.planes.machineInstances, IP, s.clock)
+  s.plane.cancel(ref('a'))
+  expect((await draining).instances).toEqual([])
 })

@@ -90,7 +90,9 @@ export class MachineDirectory {
 
   #named(host: string): Machine {
     const key = hostKey(host)
-    const rows = this.#inventory?.spelled(key, this.#viewer?.paths) ?? []
+    const rows = [key, `${key}.`].flatMap(
+      (name) => this.#inventory?.spelled(name, this.#viewer?.paths) ?? [],
+    )
     const agents = this.#agents.get(key) ?? []
     const agent = agents[0]?.agent
     const listedName = rows[0]?.properties['hostname'] ?? agent?.id

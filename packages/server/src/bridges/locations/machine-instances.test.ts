@@ -75,6 +75,8 @@ test('finds a machine by any spelling, and by any address of its own', async () 
     })
   }
   expect(await s.get('192.0.2.8')).toMatchObject({ name: 'db.example.org' })
+  await s.machines.register('dotted.', { ip: '192.0.2.10' })
+  expect(await s.get('dotted')).toMatchObject({ addresses: ['192.0.2.10'] })
   expect(await s.get(BRIDGE)).toMatchObject({ name: BRIDGE, addresses: [] })
   s.register('web', 'a', { hostname: 'db' })
   expect(verdictsOf(await s.get('db.example.org'))).toBe('similar_name')
