@@ -6,7 +6,8 @@
 
 import { isIP } from 'node:net'
 import { statedMachine, type MachineDoubt } from '@rollcall/protocol'
-import { isForeignOf, TextFields, type Facts } from '../../instances/index.ts'
+import type { Facts } from '../../instances/index.ts'
+import { foreignIpOf } from './foreign-ip.ts'
 import { placesOf } from './host-and-port.ts'
 import {
   hostKey,
@@ -23,14 +24,16 @@ export interface Clues {
   readonly hosts: readonly string[]
 }
 
-/** The address of a Eureka instance has its host name, so only this field has its IP address. */
-const EUREKA_IP = new TextFields(['ipAddr'])
-
 /** `secondIp` is the address of the instance in the other IP family. */
 export function cluesOf(facts: Facts, secondIp = ''): Clues {
   const name = statedMachine(facts) ?? facts.hostname
-  const hosts = [name, facts.hostname, ...placesOf(facts).map(({ host }) => host), secondIp]
-  if (isForeignOf('eureka', facts.foreign)) hosts.push(...EUREKA_IP.read(facts.foreign))
+  const hosts = [
+    name,
+    facts.hostname,
+    ...placesOf(facts).map(({ host }) => host),
+    secondIp,
+    foreignIpOf(facts.foreign) ?? '',
+  ]
   return { name, hosts: hosts.filter((host, at) => host !== '' && hosts.indexOf(host) === at) }
 }
 
