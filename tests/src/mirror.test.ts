@@ -2,7 +2,7 @@ import type { Instance } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson, serviceUrl } from './support/http.ts'
-import { runCliJson, startCli } from './support/run-cli.ts'
+import { runCli, startCli } from './support/run-cli.ts'
 import { moveThereAndBack, registryAt } from './support/mirror.ts'
 import { startServer } from './support/spawn-server.ts'
 
@@ -46,7 +46,14 @@ test.each(['eureka', 'consul', 'nacos'] as const)(
       '--interval',
       '200ms',
     ])
-    await runCliJson(['drain', 'orders', (await copyOf('1')).id, '--server', own.url])
+    const { stderr } = await runCli([
+      'drain',
+      'orders',
+      (await copyOf('1')).id,
+      '--server',
+      own.url,
+    ])
+    expect(stderr).toContain('drain the original there too')
 
     for (const release of ['2', '3']) {
       await register(release)

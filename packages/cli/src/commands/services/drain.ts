@@ -17,6 +17,7 @@ import {
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered, isRegistryError } from '../../errors.ts'
+import { isCopyId } from '../../mirror/copy-id.ts'
 import {
   changeMachine,
   checkWholeMachine,
@@ -72,7 +73,10 @@ function addKind(program: Command, kind: DrainKind, context: CommandContext): Co
       const { machine, allowHidden, allowUncertain } = call.flags
       if (machine !== undefined && service === undefined) {
         const answer = await changeMachine(call, kind, machine)
-        if (kind === 'drain') await warnOfEmptied(call, answer)
+        if (kind === 'drain') {
+          warnOfCopies(call, answer.instances)
+          await warnOfEmptied(call, answer)
+        }
         checkWholeMachine(answer, kind, call.flags)
         return
       }
@@ -87,6 +91,7 @@ function addKind(program: Command, kind: DrainKind, context: CommandContext): Co
         .catch(withSuggestion(call, { service, id }))
       call.print(instance, withShownNames(sentence(instance)))
       if (kind === 'undrain') return
+      warnOfCopies(call, [instance])
       await warnOfDuplicates(call, instance)
       await warnIfLast(call, service)
     },
@@ -96,6 +101,17 @@ function addKind(program: Command, kind: DrainKind, context: CommandContext): Co
 function sentence({ service, id, env, zone, status, statusOverride }: Instance): string {
   const state = statusOverride === undefined ? 'not drained' : 'drained'
   return `${service} ${id} in ${env}/${zone} is ${state}; its status is ${status}.`
+}
+
+function warnOfCopies(
+  { warn }: Call,
+  instances: readonly Pick<Instance, 'service' | 'id'>[],
+): void {
+  for (const { service, id } of instances) {
+    if (!isCopyId(id)) continue
+    const text = `${service} ${id} is a mirror's copy, so clients of the other registry may still use the program; drain the original there too.`
+    warn(withShownNames(text))
+  }
 }
 
 /** Warns of each other registration through which the drained program still gets traffic. */
