@@ -132,6 +132,7 @@ test('a drain stays at its site, although another site has the same names and ad
   west.register(request('web', 'by-ip', { hostname: IP }))
   west.register(request('web', 'by-name', { hostname: 'pay-7' }))
   west.register(request('web', 'far', { hostname: 'far', ...at(IP) }))
+  west.register(request('web', 'unlisted', { hostname: '10.0.0.1' }))
   sites.run(1_000)
   const machines = new MachineInstances({
     instances: east,
@@ -147,6 +148,7 @@ test('a drain stays at its site, although another site has the same names and ad
     { id: 'own' },
   ])
   expect(await machines.survey('far')).toMatchObject({ instances: [{ id: 'far' }], gaps: ['site'] })
+  expect((await machines.survey('10.0.0.1')).instances).toEqual([])
   const machineOf = (id: string) => machines.machineOf({ env: 'default', service: 'web', id })
   expect([await machineOf('far'), await machineOf('by-ip')]).toEqual(['far', undefined])
 })
