@@ -1,6 +1,6 @@
 import { RegistryError } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { isDisplacedBy, ListenerProcesses } from './listener-processes.ts'
+import { DISPLACED_KEY, isDisplacedBy, ListenerProcesses } from './listener-processes.ts'
 import type { Offer } from './registrations.ts'
 import { socketOn } from './testing/surveys.ts'
 
@@ -28,7 +28,7 @@ test.each([
 ])('a late refusal, and %s', (_, next, isWithdrawn) => {
   const { processes, sent } = setUp()
   processes.set([next])
-  processes.withdraw(sent)
+  processes.withdraw(sent, 'displaced')
   expect(processes.isWithdrawn(next.registration)).toBe(isWithdrawn)
 })
 
@@ -37,7 +37,7 @@ test('a confirmation is forgotten with its listener', () => {
   processes.confirm(sent)
   processes.set([])
   processes.set([offerOf(2_000)])
-  processes.withdrawConfirmed(processes.prepare(sent))
+  processes.withdrawConfirmed(processes.prepare(sent), 'cancelled')
   expect(processes.isWithdrawn(sent)).toBe(true)
 })
 
@@ -55,3 +55,23 @@ test('the loss of an id is expected, but not that of the machine, a cancel or an
     false,
   )
 })
+
+test.each([
+  ['displaced', 1_000, true],
+  ['displaced', 2_000, false],
+  ['cancelled', 1_000, false],
+] as const)(
+  'after a process was %s, the next agent omits one that started at %i: %s',
+  (withdrawal, startMs, isOmitted) => {
+    const { processes, sent } = setUp()
+    processes.withdraw(sent, withdrawal)
+    const { body } = processes.withDisplaced({
+      service: 'infra.machine',
+      id: 'box',
+      body: { addresses: [] },
+    })
+    const next = new ListenerProcesses(() => 9_000, body.metadata?.[DISPLACED_KEY])
+    next.set([offerOf(startMs)])
+    expect(next.isWithdrawn(sent)).toBe(isOmitted)
+  },
+)

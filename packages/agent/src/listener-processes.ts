@@ -1,10 +1,12 @@
 /**
  * Remembers the process behind each listener, and whether the agent must leave that process
  * unlisted. Only the agent knows when a process exits, so it keeps this state, and not the nodes.
+ * It hands the state to the next agent in the metadata of its machine.
  *
  * @module
  */
 
+import { crc32 } from 'node:zlib'
 import type { Registration } from '@rollcall/client'
 import {
   isAgentListener,
@@ -14,23 +16,36 @@ import {
 } from '@rollcall/protocol'
 import { keyOf, type Offer } from './registrations.ts'
 
+/** The metadata key of a machine that lists the identities of its displaced listeners. */
+export const DISPLACED_KEY = 'rollcall.displaced'
+/** Keeps the metadata within the limit of all releases. */
+const DISPLACED_MAX = 256
+
+/** Why a process stays unlisted. A new agent lists it again after an operator's cancel. */
+type Withdrawal = 'displaced' | 'cancelled'
+
 interface ListenerProcess {
-  /** Changes with the process, and when a rule adds or removes the tag `keep-listed`. */
+  /** A hash that changes with the process, and when a rule adds or removes the tag `keep-listed`. */
   readonly identity: string
   readonly ages: () => DiscoveryAges
-  isWithdrawn: boolean
+  withdrawal: Withdrawal | undefined
 }
 
 export class ListenerProcesses {
   readonly #uptimeMs: () => number
+  readonly #inherited: ReadonlySet<string>
   #current = new Map<string, ListenerProcess>()
   /** The process for which each registration was sent. An answer may arrive after that process has exited. */
   readonly #sent = new WeakMap<Registration, ListenerProcess>()
   /** The last registration of each listener that the registry has confirmed. */
   readonly #confirmed = new Map<string, Registration>()
 
-  /** `uptimeMs` returns the time since the machine booted. */
-  constructor(uptimeMs: () => number) {
+  /**
+   * `uptimeMs` returns the time since the machine booted. `inherited` is the value of
+   * `DISPLACED_KEY` that the previous agent has left.
+   */
+  constructor(uptimeMs: () => number, inherited = '') {
+    this.#inherited = new Set(inherited.split(','))
     this.#uptimeMs = uptimeMs
   }
 
@@ -40,14 +55,12 @@ export class ListenerProcesses {
     this.#current = new Map(
       offers.map(({ registration, process }) => {
         const key = keyOf(registration)
-        const identity = [
-          process?.pid,
-          process?.startUptimeMs,
-          isDiscovered(registration.body),
-        ].join()
+        const parts = [key, process?.pid, process?.startUptimeMs, isDiscovered(registration.body)]
+        const identity = crc32(parts.join()).toString(36)
         const known = before.get(key)
         if (known?.identity === identity) return [key, known]
-        return [key, { identity, ages: this.#agesOf(process?.startUptimeMs), isWithdrawn: false }]
+        const withdrawal = this.#inherited.has(identity) ? 'displaced' : undefined
+        return [key, { identity, ages: this.#agesOf(process?.startUptimeMs), withdrawal }]
       }),
     )
     for (const key of this.#confirmed.keys())
@@ -69,9 +82,9 @@ export class ListenerProcesses {
   }
 
   /** Stops listing the process for which this registration was prepared. */
-  withdraw(registration: Registration): void {
+  withdraw(registration: Registration, withdrawal: Withdrawal): void {
     const process = this.#sent.get(registration)
-    if (process) process.isWithdrawn = true
+    if (process) process.withdrawal = withdrawal
     this.#confirmed.delete(keyOf(registration))
   }
 
@@ -79,12 +92,21 @@ export class ListenerProcesses {
    * Stops listing the process whose instance somebody else has taken or cancelled. The agent may
    * learn of that only when it registers the next process, which is not affected.
    */
-  withdrawConfirmed(registration: Registration): void {
-    this.withdraw(this.#confirmed.get(keyOf(registration)) ?? registration)
+  withdrawConfirmed(registration: Registration, withdrawal: Withdrawal): void {
+    this.withdraw(this.#confirmed.get(keyOf(registration)) ?? registration, withdrawal)
   }
 
   isWithdrawn(registration: Registration): boolean {
-    return this.#current.get(keyOf(registration))?.isWithdrawn === true
+    return this.#current.get(keyOf(registration))?.withdrawal !== undefined
+  }
+
+  /** Adds the displaced listeners, if there are any, to the registration of the machine. */
+  withDisplaced(machine: Registration): Registration {
+    const displaced = [...this.#current.values()].filter((one) => one.withdrawal === 'displaced')
+    if (displaced.length === 0) return machine
+    const identities = displaced.slice(0, DISPLACED_MAX).map(({ identity }) => identity)
+    const metadata = { ...machine.body.metadata, [DISPLACED_KEY]: identities.join(',') }
+    return { ...machine, body: { ...machine.body, metadata } }
   }
 
   #agesOf(startUptimeMs = Infinity): () => DiscoveryAges {

@@ -8,6 +8,7 @@
 import type { Registration, RollcallClient } from '@rollcall/client'
 import { isAgentListener, MACHINE_SERVICE, RegistryError, type Instance } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
+import { DISPLACED_KEY } from './listener-processes.ts'
 import { machineId, take, type NamingOptions, type Offer, type Survey } from './registrations.ts'
 
 export interface PredecessorOptions {
@@ -39,6 +40,11 @@ export class Predecessor {
   private constructor(options: PredecessorOptions, machine: Instance) {
     this.#options = options
     this.#machine = machine
+  }
+
+  /** Identifies the processes that the previous agent has left to their own registrations. */
+  get displaced(): string | undefined {
+    return this.#machine.metadata[DISPLACED_KEY]
   }
 
   /**

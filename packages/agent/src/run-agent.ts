@@ -152,6 +152,7 @@ function registering(
     registrar,
     survey,
     uptimeMs: () => uptime() * 1_000,
+    displacedBefore: predecessor?.displaced,
     naming,
     prober: new Prober(clock, { log }),
     clock,

@@ -98,11 +98,11 @@ test.each([
     lose('api', code, details)
     machine.survey = surveyOf([socketOn(80, { user: 'other' }), socketOn(81, { pid: 300 })])
     await clock.advance(10 * LOOK_EVERY_MS)
-    expect(told.splice(0)).toEqual(['put api box:81'])
+    expect(told.splice(0)).toEqual(['put infra.machine box', 'put api box:81'])
 
     machine.survey = surveyOf([socketOn(80, { pid: 200 }), socketOn(81, { pid: 300 })])
     await clock.advance(LOOK_EVERY_MS)
-    expect(told).toEqual(['put api box:80'])
+    expect(told).toEqual(['put infra.machine box', 'put api box:80'])
   },
 )
 
@@ -116,7 +116,7 @@ test('the loss of an id concerns the process for which it was confirmed, and not
   await clock.advance(LOOK_EVERY_MS)
   told.length = 0
 
-  for (const repeated of [['put api box:80'], []]) {
+  for (const repeated of [['put api box:80'], ['put infra.machine box']]) {
     lose('api', 'superseded')
     await clock.advance(LOOK_EVERY_MS)
     expect(told.splice(0)).toEqual(repeated)

@@ -53,6 +53,8 @@ export interface SelfRegistrationOptions extends Surroundings {
   readonly survey: () => Promise<Survey>
   /** Returns the time since the machine booted. */
   readonly uptimeMs: () => number
+  /** The listeners that the previous agent has left unlisted. See `Predecessor.displaced`. */
+  readonly displacedBefore?: string | undefined
   /** Returns the rules that apply now. */
   readonly naming: () => NamingOptions
   readonly prober: Pick<Prober, 'probe'>
@@ -87,7 +89,7 @@ export class SelfRegistration implements Actor {
   constructor(options: SelfRegistrationOptions) {
     this.#options = options
     const { prober, clock, random, log } = options
-    this.#processes = new ListenerProcesses(options.uptimeMs)
+    this.#processes = new ListenerProcesses(options.uptimeMs, options.displacedBefore)
     this.#failureLog = withoutRepeats(log, clock)
     this.#offers = new CheckedOffers({ prober, clock, random, onChange: () => this.#updateSoon() })
   }
@@ -137,10 +139,12 @@ export class SelfRegistration implements Actor {
       hasCode(error, 'unauthenticated') ||
       displacement === 'provisional'
     if (isRefused) this.#refused.set(key, clock.monotonicMs() + RETRY_REFUSED_MS)
-    if (!isDisplacedBy(error, registration) && !(isRefused && isKnown))
+    const isDisplaced = isDisplacedBy(error, registration)
+    if (!isDisplaced && !(isRefused && isKnown))
       log.warn({ service, id, code: error.code }, 'lost a registration')
-    if (displacement === 'final') this.#processes.withdraw(registration)
-    else if (hasCode(error, 'superseded')) this.#processes.withdrawConfirmed(registration)
+    if (displacement === 'final') this.#processes.withdraw(registration, 'displaced')
+    else if (hasCode(error, 'superseded'))
+      this.#processes.withdrawConfirmed(registration, isDisplaced ? 'displaced' : 'cancelled')
     else return
     this.#known.delete(key)
     if (service === MACHINE_SERVICE) this.#yieldToNewerAgent(id)
@@ -268,7 +272,8 @@ export class SelfRegistration implements Actor {
       const kept = isDecided
         ? registration
         : (this.#known.get(key)?.registration ?? this.#inherited.get(key))
-      if (kept) wanted.set(key, { registration: kept, text: JSON.stringify(kept) })
+      const whole = kept?.service === MACHINE_SERVICE ? this.#processes.withDisplaced(kept) : kept
+      if (whole) wanted.set(key, { registration: whole, text: JSON.stringify(whole) })
     }
     return wanted
   }
