@@ -21,4 +21,24 @@ const MACHINE_ROUTES: readonly IntendedDifference[] = [
   ...difference,
 }))
 
-export const INTENDED: readonly IntendedDifference[] = [...MACHINE_ROUTES]
+const DISCOVERY_FIELD: IntendedDifference = {
+  reason: 'The list of the valid fields of a registration has the new field `discovery`.',
+  call: /PUT \/registry\/v1\/services\/\{service\}\/instances\/\{id\}/,
+  place: /^body\.(?:detail|details\.reason)$/,
+  old: /the valid fields are/,
+  new: (old) => old.replace('removeAfterDownMs', '$&, discovery'),
+}
+
+const SINGULAR_IN_TIMELINE: IntendedDifference = {
+  reason: 'A sentence of the timeline uses the singular for one instance.',
+  call: /\/timeline/,
+  place: /^body\.sentences\[\d+\]$/,
+  old: / 1 were up/,
+  new: (old) => old.replace(' 1 were up', ' 1 was up'),
+}
+
+export const INTENDED: readonly IntendedDifference[] = [
+  ...MACHINE_ROUTES,
+  DISCOVERY_FIELD,
+  SINGULAR_IN_TIMELINE,
+]
