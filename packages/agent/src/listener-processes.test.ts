@@ -1,6 +1,6 @@
-import { RegistryError } from '@rollcall/protocol'
+import { DISPLACED_METADATA_KEY, RegistryError } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { DISPLACED_KEY, isDisplacedBy, ListenerProcesses } from './listener-processes.ts'
+import { isDisplacedBy, ListenerProcesses } from './listener-processes.ts'
 import type { Offer } from './registrations.ts'
 import { socketOn } from './testing/surveys.ts'
 
@@ -70,7 +70,7 @@ test.each([
       id: 'box',
       body: { addresses: [] },
     })
-    const next = new ListenerProcesses(() => 9_000, body.metadata?.[DISPLACED_KEY])
+    const next = new ListenerProcesses(() => 9_000, body.metadata?.[DISPLACED_METADATA_KEY])
     next.set([offerOf(startMs)])
     expect(next.isWithdrawn(sent)).toBe(isOmitted)
   },

@@ -9,6 +9,7 @@
 import { crc32 } from 'node:zlib'
 import type { Registration } from '@rollcall/client'
 import {
+  DISPLACED_METADATA_KEY,
   isAgentListener,
   isDiscovered,
   type DiscoveryAges,
@@ -16,8 +17,6 @@ import {
 } from '@rollcall/protocol'
 import { keyOf, type Offer } from './registrations.ts'
 
-/** The metadata key of a machine that lists the identities of its displaced listeners. */
-export const DISPLACED_KEY = 'rollcall.displaced'
 /** Keeps the metadata within the limit of all releases. */
 const DISPLACED_MAX = 256
 
@@ -42,7 +41,7 @@ export class ListenerProcesses {
 
   /**
    * `uptimeMs` returns the time since the machine booted. `inherited` is the value of
-   * `DISPLACED_KEY` that the previous agent has left.
+   * `DISPLACED_METADATA_KEY` that the previous agent has left.
    */
   constructor(uptimeMs: () => number, inherited = '') {
     this.#inherited = new Set(inherited.split(','))
@@ -105,7 +104,7 @@ export class ListenerProcesses {
     const displaced = [...this.#current.values()].filter((one) => one.withdrawal === 'displaced')
     if (displaced.length === 0) return machine
     const identities = displaced.slice(0, DISPLACED_MAX).map(({ identity }) => identity)
-    const metadata = { ...machine.body.metadata, [DISPLACED_KEY]: identities.join(',') }
+    const metadata = { ...machine.body.metadata, [DISPLACED_METADATA_KEY]: identities.join(',') }
     return { ...machine, body: { ...machine.body, metadata } }
   }
 

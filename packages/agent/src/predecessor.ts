@@ -6,9 +6,14 @@
  */
 
 import type { Registration, RollcallClient } from '@rollcall/client'
-import { isAgentListener, MACHINE_SERVICE, RegistryError, type Instance } from '@rollcall/protocol'
+import {
+  DISPLACED_METADATA_KEY,
+  isAgentListener,
+  MACHINE_SERVICE,
+  RegistryError,
+  type Instance,
+} from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
-import { DISPLACED_KEY } from './listener-processes.ts'
 import { machineId, take, type NamingOptions, type Offer, type Survey } from './registrations.ts'
 
 export interface PredecessorOptions {
@@ -44,7 +49,7 @@ export class Predecessor {
 
   /** Identifies the processes that the previous agent has left to their own registrations. */
   get displaced(): string | undefined {
-    return this.#machine.metadata[DISPLACED_KEY]
+    return this.#machine.metadata[DISPLACED_METADATA_KEY]
   }
 
   /**

@@ -10,6 +10,9 @@ export const KEEP_LISTED_TAG = 'keep-listed'
 /** If a process has several ports in one service, this metadata key of each instance lists them. */
 export const PORTS_METADATA_KEY = 'rollcall.ports'
 
+/** The metadata key of a machine in which an agent leaves its displaced listeners for the next agent. */
+export const DISPLACED_METADATA_KEY = 'rollcall.displaced'
+
 /**
  * Until `rollcall register` has registered the program that it runs, its process title is this text
  * followed by the service. An agent must not list the program meanwhile, since its check may fail.

@@ -334,6 +334,7 @@ export {
   type Whereabouts,
 } from './addresses.ts'
 export {
+  DISPLACED_METADATA_KEY,
   isAgentListener,
   isDiscovered,
   KEEP_LISTED_TAG,

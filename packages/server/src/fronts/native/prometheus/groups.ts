@@ -4,7 +4,12 @@
  * @module
  */
 
-import { inBrackets, type InstanceStatus, type Whereabouts } from '@rollcall/protocol'
+import {
+  DISPLACED_METADATA_KEY,
+  inBrackets,
+  type InstanceStatus,
+  type Whereabouts,
+} from '@rollcall/protocol'
 import type { AnswerOf } from '@rollcall/protocol/api'
 import type { ListenPlace } from '../../../operations/index.ts'
 
@@ -74,6 +79,8 @@ function joined(items: readonly string[]): string {
  */
 function addPairs(labels: Record<string, string>, prefix: string, pairs: Pairs): void {
   for (const key of Object.keys(pairs).sort()) {
+    // It changes with each deployment, which would start new series for a machine.
+    if (key === DISPLACED_METADATA_KEY) continue
     const name = key.replaceAll(/\W/g, '_')
     if (name === key || !(prefix + name in labels)) labels[prefix + name] = pairs[key] ?? ''
   }

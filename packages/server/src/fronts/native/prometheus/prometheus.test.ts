@@ -27,7 +27,14 @@ async function setUp(options: AppSetUp = {}) {
     hostname: 'm1',
     version: '2',
     tags: ['x', 'y'],
-    metadata: { 'a-b': '1', a_b: '2', 'c.d': '3', 'c-d': '4', __address__: 'other:1' },
+    metadata: {
+      'a-b': '1',
+      a_b: '2',
+      'c.d': '3',
+      'c-d': '4',
+      __address__: 'other:1',
+      'rollcall.displaced': 'x',
+    },
   })
   await put('web', 'none', { addresses: [] })
   await put('db', 'c?zone=z2', { addresses: ['tcp://db.test:5432'] })
