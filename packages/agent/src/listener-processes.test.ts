@@ -75,3 +75,22 @@ test.each([
     expect(next.isWithdrawn(sent)).toBe(isOmitted)
   },
 )
+
+test('hands up to 256 listeners on through several agents, and adds no metadata without any', () => {
+  const machine = { service: 'infra.machine', id: 'box', body: { addresses: [] } }
+  const offers = Array.from({ length: 300 }, (_, port) => {
+    const offer = offerOf(1_000)
+    return { ...offer, registration: { ...offer.registration, id: `box:${port}` } }
+  })
+  const after = (earlier?: ListenerProcesses) => {
+    const left = earlier?.withDisplaced(machine).body.metadata?.[DISPLACED_METADATA_KEY]
+    const processes = new ListenerProcesses(() => 5_000, left)
+    processes.set(offers)
+    return processes
+  }
+  const first = after()
+  expect(first.withDisplaced(machine)).toBe(machine)
+  for (const { registration } of offers) first.withdraw(first.prepare(registration), 'displaced')
+  const third = after(after(first))
+  expect(offers.filter(({ registration }) => third.isWithdrawn(registration))).toHaveLength(256)
+})
