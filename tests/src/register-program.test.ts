@@ -4,8 +4,10 @@
  * @module
  */
 
+import { readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { hostname } from 'node:os'
+import { join } from 'node:path'
 import { connect } from '@rollcall/client'
 import type { ServiceView } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
@@ -14,6 +16,7 @@ import { expect, test } from 'vitest'
 import { callJson, serviceUrl } from './support/http.ts'
 import { runCli, startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
+import { temporaryFolder } from './support/temporary-folder.ts'
 
 /** A web server whose health is 503 until a request sets it. */
 const WEB_SERVER = `
@@ -120,4 +123,40 @@ test('refuses wrong options before it starts the program', async () => {
   for (const [words, message] of Object.entries(refusals)) {
     expect(await s.run(words.split(' '))).toEqual({ code: 2, stdout: '', stderr: message })
   }
+})
+
+test('an agent lists the program neither while it fails its first checks, nor when it is registered', async () => {
+  await using s = await setUp()
+  await using folder = await temporaryFolder()
+  const service = serviceUrl(s.url, 'web')
+  const listed = async () =>
+    (await callJson<ServiceView>(service)).instances.flatMap(({ addresses }) => addresses)
+  const predecessor = { addresses: ['http://127.0.0.1:1'], ttlMs: 3_600_000 }
+  await callJson(`${service}/instances/w-1`, { method: 'PUT', body: predecessor })
+  const port = await freePort()
+  const program = ['--', process.execPath, '-e', WEB_SERVER, String(port)]
+  await using running = s.start([
+    'w-1',
+    '--port',
+    String(port),
+    '--check',
+    'http:/health',
+    ...program,
+  ])
+  await until('the program listens', () => fetch(`http://127.0.0.1:${port}/`))
+  expect(await readFile(`/proc/${running.pid}/comm`, 'utf8')).toBe('rollcall\n')
+
+  const config = join(folder.path, 'agent.yaml')
+  const rules = [
+    { match: { port }, name: 'web' },
+    { match: {}, ignore: true },
+  ]
+  await writeFile(config, JSON.stringify({ rules }))
+  await using agent = startCli(['agent', '--config', config, '--server', s.url])
+  await agent.line('its table', (line) => line === 'Look at:' || undefined)
+  expect(await listed()).toEqual(predecessor.addresses)
+
+  await fetch(`http://127.0.0.1:${port}/set/200`)
+  await agent.line('that it omits the program', (line) => line.startsWith('= web ') || undefined)
+  expect(await listed()).toEqual([`http://127.0.0.1:${port}`])
 })

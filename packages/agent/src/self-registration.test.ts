@@ -210,3 +210,15 @@ test('repeats a forbidden registration until it is confirmed, and reports it onc
   await clock.advance(10 * LOOK_EVERY_MS)
   expect([told.length, warnings]).toEqual([4, ['lost a registration']])
 })
+
+test('registers nothing more after an invalid registration, or after a refusal during its stop', async () => {
+  const { clock, told, self, lose } = setUp()
+  const running = start(self)
+  await clock.advance(0)
+  lose('api', 'invalid_argument')
+  await clock.advance(10 * LOOK_EVERY_MS)
+  await running[Symbol.asyncDispose]()
+  lose('api', 'already_exists', { displacement: 'final' })
+  await clock.advance(LOOK_EVERY_MS)
+  expect(told).toEqual(['put infra.machine box', 'put api box:80'])
+})

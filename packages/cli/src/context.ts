@@ -54,6 +54,8 @@ export interface Context {
   readonly openInput: () => Readable
   /** Asks a question, and returns whether the answer is yes. Absent unless a person is at a terminal. */
   readonly confirm?: ((question: string, signal: AbortSignal) => Promise<boolean>) | undefined
+  /** Sets the title of this process, or resets it. Absent if the command has no process of its own. */
+  readonly setTitle?: (title?: string) => void
   /** For commands that run other programs. */
   readonly own: OwnProcess
   /** Loads the server, which most commands do not need. */

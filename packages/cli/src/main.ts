@@ -13,6 +13,7 @@ import { systemClock } from '@rollcall/runtime'
 import { EXIT } from './errors.ts'
 import { confirm, hasTerminal, standardIo } from './io/standard-io.ts'
 import { endWithNpx, openLifetime } from './lifetime.ts'
+import { setTitle } from './process-title.ts'
 import { runProgram } from './program.ts'
 import { loadServer } from './server-module.ts'
 import { END_ORPHANS, endOrphans } from './supervisor/guard.ts'
@@ -20,7 +21,7 @@ import { END_ORPHANS, endOrphans } from './supervisor/guard.ts'
 // The agent registers this process under its title. Setting the title also hides secrets that
 // were given as options from the process list.
 const argv = process.argv.slice(2)
-process.title = 'rollcall'
+setTitle()
 endWithNpx(process, process.env, systemClock)
 if (argv[0] === END_ORPHANS) {
   await endOrphans(argv.slice(1))
@@ -45,6 +46,7 @@ process.exitCode = await runProgram(argv, {
   hostname: hostname(),
   version: ownVersion(),
   loadServer,
+  setTitle,
   openInput: () => process.stdin,
   confirm: [0, 1, 2].every(isatty)
     ? (question, signal) => confirm(process, question, signal)

@@ -17,7 +17,7 @@ export const DISPLACED_METADATA_KEY = 'rollcall.displaced'
  * Until `rollcall register` has registered the program that it runs, its process title is this text
  * followed by the service. An agent must not list the program meanwhile, since its check may fail.
  */
-export const STARTING_TITLE = 'rollcall starting '
+export const STARTING_TITLE = 'rollcall: starting '
 
 interface Labels {
   readonly tags?: readonly string[] | undefined

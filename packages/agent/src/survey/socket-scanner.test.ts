@@ -236,7 +236,7 @@ test('finds a real listening socket of this process', async () => {
 test('reads the start of a process, and notices when an ancestor has registered it', async () => {
   using tree = new ProcTree()
   tree.listen('tcp', [[ANY_8081, '11']])
-  tree.run(100, { comm: 'rollcall', cmdline: ['rollcall starting orders'] })
+  tree.run(100, { comm: 'rollcall', cmdline: ['rollcall: starting orders'] })
   tree.run(101, { comm: 'sh' })
   tree.run(102, { comm: 'api', sockets: ['11'] })
   for (const pid of [101, 102])

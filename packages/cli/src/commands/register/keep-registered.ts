@@ -23,6 +23,7 @@ import {
   CHECKS_METADATA_KEY,
   checksText,
   shownName,
+  STARTING_TITLE,
   withShownNames,
   type Instance,
   type RegistryError,
@@ -42,7 +43,6 @@ import { formatDuration } from '../../options/durations.ts'
 import type { AnyCheck } from './check-options.ts'
 import { HealthCheck } from './health-check.ts'
 import { followProgram, type ListedProgram } from './listed-program.ts'
-import { showStarting } from './starting-title.ts'
 
 export interface OwnInstance {
   readonly service: string
@@ -57,6 +57,7 @@ export interface OwnInstance {
 export interface KeeperParts extends Pick<Connection, 'client' | 'log' | 'json'> {
   readonly io: Pick<Io, 'out' | 'err'>
   readonly messageOf: CommandContext['messageOf']
+  readonly setTitle?: CommandContext['setTitle']
   readonly host: Host
   readonly clock: Clock
   readonly random: Random
@@ -108,14 +109,14 @@ export async function prepareProgram(
   around: KeeperParts,
 ): Promise<(signal: AbortSignal) => Promise<void>> {
   const { service, body } = wanted
-  const { io, host } = around
-  const endStarting = showStarting(service)
+  const { io, host, setTitle } = around
+  setTitle?.(STARTING_TITLE + service)
   const opened = open(wanted, around, {
     // Several copies of a program without an address differ only in their pid.
     spareId: `${host.hostname}:pid-${process.pid}`,
-    onRegistered: endStarting,
+    onRegistered: () => setTitle?.(),
     onLost: (error) => {
-      endStarting()
+      setTitle?.()
       io.err(
         `${shownName(service)} is not registered: ${around.messageOf(error)}${outlookOf(error)}`,
       )

@@ -138,7 +138,7 @@ async function register(
   }
   const { keepRegistered, prepareProgram } = await import('./keep-registered.ts')
   if (program.length > 0) {
-    const keepListed = await prepareProgram(wanted, around)
+    const keepListed = await prepareProgram(wanted, { ...around, setTitle: context.setTitle })
     const options = { log: connection.log, graceMs: flags.grace }
     context.exitWith(await runRegistered(keepListed, context, options))
     return

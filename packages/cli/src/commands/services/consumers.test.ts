@@ -4,9 +4,9 @@ import { openRegistry } from '../../testing/registry.ts'
 async function setUp() {
   const registry = await openRegistry()
   const { t } = registry
-  for (const id of ['a', 'b'])
+  for (const [id, port] of Object.entries({ a: 80, b: 81 }))
     await t.api(`PUT /services/orders/instances/${id}`, {
-      body: { addresses: ['http://10.0.0.7:80'] },
+      body: { addresses: [`http://10.0.0.7:${port}`] },
     })
   const asBilling = { headers: { 'x-rollcall-consumer': 'billing' } }
   await t.api('GET /services/orders', asBilling)
