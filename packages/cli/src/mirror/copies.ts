@@ -14,7 +14,6 @@
 import { createHash } from 'node:crypto'
 import { RESERVED_PREFIX } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
-import { isCopyId } from './copy-id.ts'
 import { renamedKeys, type KeyRule } from './metadata-keys.ts'
 import {
   FINGERPRINT_KEY,
@@ -81,7 +80,7 @@ export function listedOf({ writable }: SideReading, route: CopyRoute): ReadonlyM
     if (!route.wants(one.service) || labelIn(one) !== labelOf(route)) return false
     if (route.hasOnlyAddresses) return withState({ ...one, id: copyIdOf(one, route) })
     // The id counts too, since a real client may have taken over the metadata of a copy.
-    return isCopyId(one.id) && withState(one)
+    return /-mirror-[0-9a-f]{12}$/.test(one.id) && withState(one)
   }
   return copiesFrom(
     writable,

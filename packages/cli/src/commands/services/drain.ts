@@ -17,7 +17,6 @@ import {
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered, isRegistryError } from '../../errors.ts'
-import { isCopyId } from '../../mirror/copy-id.ts'
 import {
   changeMachine,
   checkWholeMachine,
@@ -41,6 +40,9 @@ registered again yet. An instance that was drained separately stays drained.`
 
 /** After the drain of a machine, at most this many services are checked for a last instance. */
 const CHECKED_SERVICES_MAX = 100
+
+/** Matches the id of a mirror's copy. To an id from Consul's API, the node appends an address. */
+const COPY_ID = /-mirror-[0-9a-f]{12}(?::|$)/
 
 const KINDS = {
   drain: {
@@ -108,7 +110,7 @@ function warnOfCopies(
   instances: readonly Pick<Instance, 'service' | 'id'>[],
 ): void {
   for (const { service, id } of instances) {
-    if (!isCopyId(id)) continue
+    if (!COPY_ID.test(id)) continue
     const text = `${service} ${id} is a mirror's copy, so clients of the other registry may still use the program; drain the original there too.`
     warn(withShownNames(text))
   }
