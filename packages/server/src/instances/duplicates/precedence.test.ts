@@ -183,3 +183,10 @@ test('a second port leaves when the registration of its frozen program expires',
   run(11_000)
   expect([ids(), discover(second)]).toEqual([[], 'provisional'])
 })
+
+test('a persistent registration describes a later process too, without a renewal at this node', () => {
+  const { run, program, discover } = setUp()
+  program({ persistence: { revision: 1, checker: 'none' } })
+  run(2_000)
+  expect(discover(runningFor(1_000))).toBe('final')
+})

@@ -95,6 +95,8 @@ function lastActiveAtMs(core: PlaneCore, entry: Entry): number {
   const { life } = entry.record
   if (!life) return 0
   if (life.cancelled) return life.tombAtMs
+  // It outlives processes by design, and only its home sees the renewals of its keeper.
+  if (entry.isShown() && entry.record.content.persistence) return core.options.clock.wallMs()
   return Math.max(wallMsOf(life.lifeVersion), lastRenewedWallMs(core, entry) ?? 0)
 }
 
