@@ -90,7 +90,8 @@ export class Hunt {
       this.reached.add(mutant.id)
       if (await this.#trials.kills({ file, mutant }, testFile, tests)) return testFile
       spentMs += tests.reduce((sum, test) => sum + test.durationMs, startMs)
-      if (spentMs > TESTS_PER_MUTANT_MS && !isNear(testFile, file)) break
+      // Every test of the folder reaches a mutant that acts at load, whatever the test is about.
+      if (spentMs > TESTS_PER_MUTANT_MS && (actsAtLoad || !isNear(testFile, file))) break
     }
     return undefined
   }

@@ -6,6 +6,7 @@
  *     npm run mutate                           the files that differ from the last release
  *     npm run mutate -- PATH --near            with only the tests in the folder of each file
  *     npm run mutate -- PATH --tests FOLDER    with those and the tests in FOLDER
+ *     npm run mutate -- PATH --since REF       only the lines that differ from a commit
  *     npm run mutate -- PATH --fresh           without the results of earlier runs
  *
  * A killed mutant is not tried again while its file and the test file that killed it are unchanged.
@@ -18,8 +19,10 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { crc32 } from 'node:zlib'
 import { LAST_RELEASE_COMMIT } from '../../bench/src/tools/releases.ts'
 import { ROOT } from '../run-step.mjs'
+import { changedLinesIn } from './changed-lines.ts'
 import { Hunt, isNear, type Killers } from './hunt.ts'
 import { mutateFiles, type MutatedFile } from './mutants.ts'
 import { Trials } from './trials.ts'
@@ -31,6 +34,7 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     near: { type: 'boolean' },
+    since: { type: 'string' },
     fresh: { type: 'boolean' },
     tests: { type: 'string', multiple: true },
   },
@@ -46,13 +50,21 @@ function sourceFiles(): string[] {
   const paths =
     positionals.length > 0
       ? git('ls-files', '-co', '--exclude-standard', '--', ...positionals.map(fromRoot))
-      : git('diff', '--name-only', LAST_RELEASE_COMMIT, '--', 'packages/*/src/*')
+      : git('diff', '--name-only', options.since ?? LAST_RELEASE_COMMIT, '--', 'packages/*/src/*')
   return paths.filter(
     (path) =>
       /\.tsx?$/.test(path) &&
       !/\.test\.|\.d\.ts$|\/testing\//.test(path) &&
       existsSync(join(ROOT, path)),
   )
+}
+
+/** Applies `--since`. A file that git does not track yet has only new lines. */
+function withSelectedMutants(file: MutatedFile): MutatedFile {
+  if (options.since === undefined || !git('ls-files', '--', file.path).includes(file.path))
+    return file
+  const isChanged = changedLinesIn(git('diff', '-U0', options.since, '--', file.path).join('\n'))
+  return { ...file, mutants: file.mutants.filter(({ line }) => isChanged(line)) }
 }
 
 const digests = new Map<string, string>()
@@ -68,18 +80,24 @@ function digestOf(path: string): string {
 
 type SavedKiller = [index: string, testFile: string, digest: string]
 
-function savedKillers({ path }: MutatedFile): Killers {
-  const file = join(RESULTS, `${digestOf(path)}.killers.json`)
+/** Killers are stored by the index of their mutant, so each selection of lines has its own file. */
+function resultsFileOf({ path, mutants }: MutatedFile): string {
+  const selection = crc32(mutants.map(({ line }) => line).join())
+  return join(RESULTS, `${digestOf(path)}-${selection}.killers.json`)
+}
+
+function savedKillers(mutated: MutatedFile): Killers {
+  const file = resultsFileOf(mutated)
   if (!existsSync(file) || options.fresh === true) return {}
   const saved = JSON.parse(readFileSync(file, 'utf8')) as SavedKiller[]
   const valid = saved.filter(([, testFile, digest]) => digestOf(testFile) === digest)
   return Object.fromEntries(valid.map(([index, testFile]) => [index, testFile]))
 }
 
-function saveKillers({ path }: MutatedFile, killers: Killers): void {
+function saveKillers(mutated: MutatedFile, killers: Killers): void {
   const saved = Object.entries(killers).map(([index, test]) => [index, test, digestOf(test)])
   mkdirSync(RESULTS, { recursive: true })
-  writeFileSync(join(RESULTS, `${digestOf(path)}.killers.json`), JSON.stringify(saved))
+  writeFileSync(resultsFileOf(mutated), JSON.stringify(saved))
 }
 
 /** Returns the test files in the folder of a source file, and the others that it may get. */
@@ -100,7 +118,9 @@ const score = (killed: number, all: number): string =>
   `${killed} of ${all} killed (${(Math.floor((1000 * killed) / all) / 10).toFixed(1)} %)`
 
 async function main(): Promise<number> {
-  const files = (await mutateFiles(sourceFiles())).filter(({ mutants }) => mutants.length > 0)
+  const files = (await mutateFiles(sourceFiles()))
+    .map(withSelectedMutants)
+    .filter(({ mutants }) => mutants.length > 0)
   const count = files.reduce((sum, { mutants }) => sum + mutants.length, 0)
   if (count === 0) {
     note('Found nothing to mutate. Name TypeScript files of this repository, or their folders.')
