@@ -14,6 +14,7 @@
 import { createHash } from 'node:crypto'
 import { RESERVED_PREFIX } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
+import { copyId, isCopyId } from './copy-id.ts'
 import { renamedKeys, type KeyRule } from './metadata-keys.ts'
 import {
   FINGERPRINT_KEY,
@@ -23,7 +24,6 @@ import {
   type SideReading,
 } from './side.ts'
 
-const ID_START_MAX_LENGTH = 64
 const HASH_LENGTH = 12
 
 /**
@@ -80,7 +80,7 @@ export function listedOf({ writable }: SideReading, route: CopyRoute): ReadonlyM
     if (!route.wants(one.service) || labelIn(one) !== labelOf(route)) return false
     if (route.hasOnlyAddresses) return withState({ ...one, id: copyIdOf(one, route) })
     // The id counts too, since a real client may have taken over the metadata of a copy.
-    return /-mirror-[0-9a-f]{12}$/.test(one.id) && withState(one)
+    return isCopyId(one.id) && withState(one)
   }
   return copiesFrom(
     writable,
@@ -159,8 +159,7 @@ function copyOf(original: SideEntry, route: CopyRoute): Copy {
  * services and nodes.
  */
 function copyIdOf({ service, place, id }: EntryId, route: CopyRoute): string {
-  const start = id.slice(0, ID_START_MAX_LENGTH).replace(/[^\w.:-]|\.\.+|:_:|^\./g, '_')
-  return `${start}-mirror-${hashOf([labelOf(route), service.toLowerCase(), place, id])}`
+  return copyId(id, hashOf([labelOf(route), service.toLowerCase(), place, id]))
 }
 
 function labelOf({ name, isToRollcall }: CopyRoute): string {

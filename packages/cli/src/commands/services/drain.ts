@@ -17,6 +17,7 @@ import {
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered, isRegistryError } from '../../errors.ts'
+import { isNativeCopyId } from '../../mirror/copy-id.ts'
 import {
   changeMachine,
   checkWholeMachine,
@@ -40,9 +41,6 @@ registered again yet. An instance that was drained separately stays drained.`
 
 /** After the drain of a machine, at most this many services are checked for a last instance. */
 const CHECKED_SERVICES_MAX = 100
-
-/** Matches the id of a mirror's copy. To an id from Consul's API, the node appends an address. */
-const COPY_ID = /-mirror-[0-9a-f]{12}(?::|$)/
 
 const KINDS = {
   drain: {
@@ -110,7 +108,7 @@ function warnOfCopies(
   instances: readonly Pick<Instance, 'service' | 'id'>[],
 ): void {
   for (const { service, id } of instances) {
-    if (!COPY_ID.test(id)) continue
+    if (!isNativeCopyId(id)) continue
     const text = `${service} ${id} is a mirror's copy, so clients of the other registry may still use the program; drain the original there too.`
     warn(withShownNames(text))
   }
