@@ -1,0 +1,100 @@
+import { expect, test } from 'vitest'
+import { setUpPlane } from '../../testing/plane-harness.ts'
+import { machineMarkOf } from '../record/machine-mark.ts'
+import { overrideProtocol } from '../record/override-origin.ts'
+import { statusOverride } from '../record/record.ts'
+import { MachineDrains } from './machine-drains.ts'
+
+const KEY = { env: 'default', zone: 'z1', service: 'web', id: 'a' }
+const DRAINED = { status: 'out_of_service', machine: 'aa' }
+
+function setUp() {
+  const harness = setUpPlane()
+  harness.register()
+  const override = () => {
+    const record = harness.record()
+    if (!record) throw new Error('The instance has no record.')
+    return {
+      status: statusOverride(record),
+      protocol: overrideProtocol(record),
+      machine: machineMarkOf(record)?.machine,
+    }
+  }
+  return { ...harness, override, drains: new MachineDrains(harness.plane) }
+}
+
+test('a repeated drain changes nothing, but another machine takes the drain over', async () => {
+  const { drains, override } = setUp()
+
+  expect(await drains.drain(KEY, 'aa')).toBe('changed')
+  expect(await drains.drain(KEY, 'aa')).toBe('unchanged')
+  expect(override()).toEqual(DRAINED)
+  expect(await drains.drain(KEY, 'bb')).toBe('changed')
+  expect(override()).toEqual({ ...DRAINED, machine: 'bb' })
+  expect(await drains.undrain(KEY)).toBe('changed')
+  expect(override()).toEqual({})
+})
+
+test.each(['before', 'after'])(
+  'an operator’s drain of the instance %s that of the machine stays',
+  async (when) => {
+    const { drains, plane, override } = setUp()
+    if (when === 'after') await drains.drain(KEY, 'aa')
+    await plane.setAnywhere(KEY, { statusOverride: 'out_of_service' })
+
+    expect(await drains.drain(KEY, 'aa')).toBe('kept')
+    expect(await drains.undrain(KEY)).toBe('kept')
+    expect(override()).toEqual({ status: 'out_of_service' })
+  },
+)
+
+test('a protocol that repeats the drain does not take it over, but can set another status', async () => {
+  const { drains, plane, override } = setUp()
+  await drains.drain(KEY, 'aa')
+
+  await plane.setAnywhere(KEY, { statusOverride: 'out_of_service', protocol: 'eureka' })
+  expect(override()).toEqual(DRAINED)
+
+  await plane.setAnywhere(KEY, { statusOverride: 'down', protocol: 'eureka' })
+  expect(override()).toEqual({ status: 'down', protocol: 'eureka' })
+})
+
+test.each([
+  { protocol: undefined, program: 'runs', restored: { status: 'down' } },
+  { protocol: undefined, program: 'has stopped', restored: { status: 'down' } },
+  { protocol: undefined, program: 'has restarted', restored: { status: 'down' } },
+  { protocol: 'eureka', program: 'runs', restored: { status: 'down', protocol: 'eureka' } },
+  { protocol: 'eureka', program: 'has stopped', restored: {} },
+  { protocol: 'eureka', program: 'has restarted', restored: {} },
+] as const)(
+  'an override with the protocol $protocol becomes $restored if the program $program',
+  async ({ protocol, program, restored }) => {
+    const { drains, plane, override, register, run } = setUp()
+    await plane.setAnywhere(KEY, { statusOverride: 'down', protocol })
+    await drains.drain(KEY, 'aa')
+    run(1_000)
+    if (program !== 'runs') plane.cancel(KEY)
+    if (program === 'has restarted') register()
+    expect(override()).toEqual(DRAINED)
+
+    expect(await drains.undrain(KEY)).toBe('changed')
+
+    expect(override()).toEqual(restored)
+  },
+)
+
+test('an unknown instance cannot be drained, and has no drain to undo', async () => {
+  const { drains } = setUp()
+  const unknown = { ...KEY, id: 'b' }
+
+  await expect(drains.drain(unknown, 'aa')).rejects.toMatchObject({ code: 'instance_not_found' })
+  expect(await drains.undrain(unknown)).toBe('kept')
+})
+
+test('the records of a service include those of ended instances', () => {
+  const { drains, plane } = setUp()
+  plane.cancel(KEY)
+
+  expect([...drains.recordsOf(KEY)].map(({ id }) => id)).toEqual(['a'])
+  expect([...drains.recordsOf({ ...KEY, service: 'other' })]).toEqual([])
+})
