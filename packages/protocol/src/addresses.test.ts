@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { checkPorts, isLoopback, isLoopbackAddress, serverUrl } from './addresses.ts'
+import { checkPorts, isLoopback, isLoopbackAddress, isWildcard, serverUrl } from './addresses.ts'
 
 test.each([
   '127.0.0.1',
@@ -74,4 +74,10 @@ test.each(['a.example:7070', '10.0.0.1:80', '[::1]:7070'])('%s gets a scheme', (
 
 test.each(['http://a:1', 'a', 'a:99999', 'user:1@a:1', '::1:7070', ''])('"%s" stays', (text) => {
   expect(serverUrl(text, { ca: 'ca.pem' })).toBe(text)
+})
+
+test('only the unspecified address of each IP family is a wildcard', () => {
+  const hosts = ['0.0.0.0', '::', '::1', '10.0.0.0', '', undefined]
+
+  expect(hosts.filter(isWildcard)).toEqual(['0.0.0.0', '::'])
 })

@@ -25,6 +25,11 @@ export function isLoopback(host: string): boolean {
   return ip !== undefined && URL.canParse(url) && LOOPBACK_IPV6.test(new URL(url).hostname)
 }
 
+/** Whether a host is `0.0.0.0` or `::`, at which a server listens on all interfaces. */
+export function isWildcard(host: string | undefined): boolean {
+  return host === '0.0.0.0' || host === '::'
+}
+
 /** Whether the host of `scheme://host:port` is loopback. */
 export function isLoopbackAddress(address: string): boolean {
   return isLoopback(HOST.exec(address)?.[1] ?? '')

@@ -324,6 +324,7 @@ export {
   inBrackets,
   isLoopback,
   isLoopbackAddress,
+  isWildcard,
   MACHINE_METADATA_KEY,
   reachableAddresses,
   serverUrl,

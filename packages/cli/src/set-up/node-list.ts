@@ -5,7 +5,7 @@
  */
 
 import { isIP } from 'node:net'
-import { invalidArgument, isLoopback, PORT_MAX, HOST_NAME } from '@rollcall/protocol'
+import { invalidArgument, isLoopback, isWildcard, PORT_MAX, HOST_NAME } from '@rollcall/protocol'
 
 export interface NodePlace {
   readonly host: string
@@ -87,8 +87,7 @@ export function nacosAddressOf({ host, port }: NodePlace): string | undefined {
 function parseNode(text: string): Pick<NodePlace, 'host' | 'port'> {
   const { ipv6, name, port = DEFAULT_PORT } = NODE.exec(text)?.groups ?? {}
   const host = ipv6 ?? name ?? ''
-  if (isHost(host) && !['0.0.0.0', '::'].includes(host) && Number(port) > 0)
-    return { host, port: Number(port) }
+  if (isHost(host) && !isWildcard(host) && Number(port) > 0) return { host, port: Number(port) }
   throw invalidArgument(`--nodes takes HOST or HOST:PORT, as others reach the node, not "${text}".`)
 }
 

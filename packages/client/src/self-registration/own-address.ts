@@ -7,10 +7,9 @@
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { inBrackets, isLoopback, withoutBrackets } from '@rollcall/protocol'
+import { inBrackets, isLoopback, isWildcard, withoutBrackets } from '@rollcall/protocol'
 
 const LOOPBACK = '127.0.0.1'
-const UNSPECIFIED: ReadonlySet<string | undefined> = new Set(['0.0.0.0', '::'])
 const CONNECT_WITHIN_MS = 1_000
 
 /**
@@ -30,7 +29,7 @@ async function addressTowards({ protocol, hostname, port }: URL): Promise<string
   const host = withoutBrackets(hostname)
   const address = await addressOfRoute(host)
   // Deno does not connect a UDP socket, which therefore gets no address.
-  if (!UNSPECIFIED.has(address)) return address
+  if (!isWildcard(address)) return address
   return await addressOfConnection(host, Number(port || (protocol === 'https:' ? 443 : 80)))
 }
 

@@ -6,6 +6,7 @@
  */
 
 import { isIP } from 'node:net'
+import { isWildcard } from '@rollcall/protocol'
 import { parseListenAddress, type ListenAddress } from './listen-address.ts'
 
 export interface OwnAddressFacts {
@@ -15,8 +16,6 @@ export interface OwnAddressFacts {
   /** Returns the IP addresses of the machine, without those of loopback. */
   readonly machineAddresses: () => readonly string[]
 }
-
-const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
 /**
  * Returns the entry of `join` that names this node, if the node listens on all interfaces and
@@ -29,7 +28,7 @@ export function ownAddress({
   join,
   machineAddresses,
 }: OwnAddressFacts): string | undefined {
-  if (!ALL_INTERFACES.has(http.host)) return undefined
+  if (!isWildcard(http.host)) return undefined
   const own = join.filter((entry) => {
     const address = parseListenAddress(entry)
     if (address?.port !== http.port) return false

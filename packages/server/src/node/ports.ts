@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isWildcard } from '@rollcall/protocol'
 import type { Random } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { formatListenAddress, parseListenAddress, type Config } from '../config/index.ts'
@@ -21,8 +22,6 @@ export interface DnsParts extends Pick<
   readonly access: AccessFile | undefined
 }
 
-const EVERY_ADDRESS: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
-
 /** Returns undefined without `--dns`. Rejects with `unavailable` if the address cannot be used. */
 export async function openDns(parts: DnsParts): Promise<AsyncDisposable | undefined> {
   const { config, access, log } = parts
@@ -38,7 +37,7 @@ export async function openDns(parts: DnsParts): Promise<AsyncDisposable | undefi
     ttl: config.dnsTtl,
     answersMax: config.dnsAnswers,
     rate: config.dnsRate,
-    ownHost: EVERY_ADDRESS.has(listenAt.host) ? advertised : listenAt.host,
+    ownHost: isWildcard(listenAt.host) ? advertised : listenAt.host,
     // A DNS query has no token and no proxy header.
     authorize: createAuthorize(undefined, { file: access }),
   })

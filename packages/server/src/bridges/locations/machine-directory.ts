@@ -4,7 +4,7 @@
  * @module
  */
 
-import { foldName, isLoopback, MACHINE_SERVICE } from '@rollcall/protocol'
+import { foldName, isLoopback, isWildcard, MACHINE_SERVICE } from '@rollcall/protocol'
 import { getOrAdd, type Steps } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import type { Machines, PathRights } from '../../catalog/index.ts'
@@ -46,7 +46,7 @@ export function hostKey(host: string): string {
 
 /** Whether a host means "this machine" on every machine. */
 export function isOnEveryMachine(key: string): boolean {
-  return isLoopback(key) || key === '0.0.0.0' || key === '::'
+  return isLoopback(key) || isWildcard(key)
 }
 
 /** Serves one request, since it caches what it reads. Call `readAgents` first. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { foldName, isLoopback, splitAddress } from '@rollcall/protocol'
+import { foldName, isLoopback, isWildcard, splitAddress } from '@rollcall/protocol'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import type { Facts } from '../record/facts.ts'
 
@@ -37,10 +37,6 @@ function endpointAt(text: string, port: number): Endpoint {
   const host = ip ?? text.toLowerCase()
   if (isLoopback(host) || isWildcard(host)) return { kind: 'local', host, port }
   return { kind: ip === undefined ? 'name' : 'ip', host, port }
-}
-
-function isWildcard(host: string): boolean {
-  return host === '0.0.0.0' || host === '::'
 }
 
 /** Whether two hosts on one machine, at least one of them `local`, can lead to the same socket. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isLoopback, RegistryError } from '@rollcall/protocol'
+import { isLoopback, isWildcard, RegistryError } from '@rollcall/protocol'
 import { appendTo, getOrAdd } from '@rollcall/runtime'
 import { parseListenAddress, type Config } from '../../config/index.ts'
 import {
@@ -18,8 +18,6 @@ import {
 } from '../../security/index.ts'
 import { readAccessFile, type AccessFile, type PublishedAccess } from '../access/access.ts'
 import { issuerRisksOf } from '../issuers/without-node.ts'
-
-const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
 /** Nacos clients add this offset to the configured port to find the gRPC port. */
 const GRPC_PORT_OFFSET = 1_000
@@ -121,7 +119,7 @@ export function plainTextRisks(
 }
 
 export function addressRisks({ http, advertise }: Pick<Config, 'http' | 'advertise'>): string[] {
-  if (advertise !== undefined || !ALL_INTERFACES.has(http.host)) return []
+  if (advertise !== undefined || !isWildcard(http.host)) return []
   return [
     `The node listens on all interfaces, and other nodes cannot reach it at ${http.host}; set its address with --advertise.`,
   ]
