@@ -1,9 +1,4 @@
-import { posix } from 'node:path'
-import { normalizePath } from 'vite'
 import { defineConfig, type Plugin } from 'vitest/config'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { ROOT } from './scripts/run-step.mjs'
-import { omittedFrom, sourceInLongRun } from './scripts/test-runs.ts'
 
 /** Runs at the end of a module. V8 gives fast properties to an object that is used as a prototype. */
 const SETTLE_EXPORTS = `
@@ -25,44 +20,13 @@ const fromSource = {
   ssr: { resolve: { conditions: ['rollcall-source', 'node', 'default'] } },
 }
 
-/**
- * These run one by one. The pressure tests use up what a machine has, and measure the effect on others.
- * The comparison keeps many nodes busy, which would starve other tests.
- */
-const ALONE = ['tests/src/*pressure.test.ts', 'tests/src/comparison/last-release.test.ts']
-
-/** Short files whose tests take long. */
-const LONG =
-  /(tests\/src\/(catalog-crash|cluster-(acceptance|failover|home-loss|join)|dashboard(-access)?|etcd-restore|foreign|groups|members(-\w+)?|one-owner|package|robustness|secret-rotation)|test\/cluster\/cluster|(engine|member-in-cluster|own-member)\.etcd)\.test\.ts$/
-
-/** Starts the long files first, so that the last ones are short and all workers end together. */
-class LongFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files)
-    const isLong = ({ moduleId }: TestSpecification) => LONG.test(moduleId)
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))]
-  }
-}
-
-/** `scripts/test.mjs` names the run. Without one, every file can be run, in its short form. */
-const RUN = process.env['TEST_RUN']
+/** `scripts/test.mjs` names the run. Without a name, every file can be run, with few rounds. */
 const OMITTED = [
   '**/node_modules/**',
-  ...(RUN === 'short' || RUN === 'long' ? omittedFrom(RUN) : []),
-  // `npm run release` runs some files as steps of their own, and `.ci/run` omits the slowest.
+  ...(process.env['TEST_RUN'] === 'short' ? ['**/*.long.test.ts'] : []),
+  // `npm run release` runs some files as steps of their own.
   ...(process.env['TEST_OMITTED']?.split(',') ?? []),
 ]
-
-/** Removes the tests that `npm test` has run in the same form. They are not declared, so not skipped. */
-const omitRepeatedTests: Plugin = {
-  name: 'omit-repeated-tests',
-  enforce: 'pre',
-  transform(source, id) {
-    if (RUN !== 'long') return null
-    const code = sourceInLongRun(posix.relative(normalizePath(ROOT), id), source)
-    return code === source ? null : { code, map: null }
-  },
-}
 
 const COMMON = {
   exclude: OMITTED,
@@ -79,7 +43,7 @@ const COMMON = {
 /** `npm run mutate` runs them too. */
 export const UNIT_TESTS = {
   ...fromSource,
-  plugins: [omitRepeatedTests, plainExports],
+  plugins: [plainExports],
   test: {
     ...COMMON,
     name: 'unit',
@@ -93,7 +57,7 @@ export const UNIT_TESTS = {
       'bench/src/**/*.test.ts',
       'tests/src/{comparison/judge,robustness/validation,robustness/operator,soak}/**/*.test.ts',
     ],
-    exclude: [...OMITTED, '**/*.etcd.test.ts'],
+    exclude: [...OMITTED, '**/*.etcd{,.long}.test.ts'],
   },
 }
 
@@ -101,7 +65,6 @@ export default defineConfig({
   test: {
     // By default a machine of two cores gets one.
     maxWorkers: '100%',
-    sequence: { sequencer: LongFirst },
     coverage: {
       include: ['packages/*/src/**/*.{ts,tsx}'],
       exclude: ['**/testing/**'],
@@ -111,7 +74,7 @@ export default defineConfig({
       UNIT_TESTS,
       {
         ...fromSource,
-        plugins: [omitRepeatedTests, plainExports],
+        plugins: [plainExports],
         test: {
           ...COMMON,
           name: 'simulator',
@@ -120,17 +83,15 @@ export default defineConfig({
       },
       {
         ...fromSource,
-        plugins: [omitRepeatedTests],
         test: {
           ...COMMON,
           // What needs an etcd that runs: real time, and one process of it a file.
           name: 'etcd',
-          include: ['packages/server/src/engines/etcd/**/*.etcd.test.ts'],
+          include: ['packages/server/src/engines/etcd/**/*.etcd{,.long}.test.ts'],
         },
       },
       {
         ...fromSource,
-        plugins: [omitRepeatedTests],
         test: {
           ...COMMON,
           name: 'process',
@@ -138,7 +99,7 @@ export default defineConfig({
           include: ['tests/src/**/*.test.ts'],
           exclude: [
             ...OMITTED,
-            ...ALONE,
+            '**/*.alone.test.ts',
             'tests/src/{comparison/judge,conformance,robustness/validation,robustness/operator,soak}/**',
           ],
         },
@@ -149,7 +110,7 @@ export default defineConfig({
           ...COMMON,
           name: 'alone',
           globalSetup: 'scripts/setup.mjs',
-          include: ALONE,
+          include: ['tests/src/**/*.alone.test.ts'],
           fileParallelism: false,
         },
       },

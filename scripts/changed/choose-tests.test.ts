@@ -137,7 +137,7 @@ test('runs a file of the long run only if it or its subject has changed', () => 
 })
 
 test('never runs conformance tests, or tests that need the whole machine', () => {
-  const files = ['tests/src/conformance/dns/bind.test.ts', 'tests/src/pressure.test.ts']
+  const files = ['tests/src/conformance/dns/bind.test.ts', 'tests/src/pressure.alone.test.ts']
 
   const { chosen, omitted } = choose(files, files)
 

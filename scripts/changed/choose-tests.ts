@@ -8,7 +8,6 @@
  */
 
 import { posix } from 'node:path'
-import { isOnlyLong } from '../test-runs.ts'
 
 /** The text of each test file and each test helper, by path. */
 export type TestSources = ReadonlyMap<string, string>
@@ -31,7 +30,7 @@ interface Candidate {
 const NEAR_BUDGET = 8
 /** The cost of a file that starts processes, or simulates a cluster. */
 const SLOW_COST = 4
-const SLOW = /^tests\/|^packages\/server\/test\/|\.etcd\.test\.ts$/
+const SLOW = /^tests\/|^packages\/server\/test\/|\.etcd\./
 const MANUAL_TESTS = /^scripts\/(?:manual|advice)\//
 const BROWSER_TEST = 'tests/src/dashboard.test.ts'
 
@@ -78,9 +77,8 @@ function costOf(test: string): number {
 /** Returns why a test does not run, although it is related to the change. */
 function obstacleOf(test: string, rank: Candidate['rank']): string | undefined {
   if (test.startsWith('tests/src/conformance/')) return 'left to "npm run conformance"'
-  const needsWholeMachine =
-    /^tests\/src\/(?:[^/]*pressure|comparison\/last-release)\.test\.ts$/.test(test)
-  const isTooSlow = needsWholeMachine || (rank !== 'own' && isOnlyLong(test))
+  const isTooSlow =
+    test.endsWith('.alone.test.ts') || (rank !== 'own' && test.endsWith('.long.test.ts'))
   return isTooSlow ? 'left to "npm run test:long"' : undefined
 }
 

@@ -59,5 +59,5 @@ function checkOf(name: string, files: readonly string[]): Theme {
 
 function programsFor(tests: readonly string[]): NonNullable<Theme['needs']> {
   if (tests.some((test) => test.startsWith('tests/'))) return ['etcd', 'chromium']
-  return tests.some((test) => test.endsWith('.etcd.test.ts')) ? ['etcd'] : []
+  return tests.some((test) => test.includes('.etcd.')) ? ['etcd'] : []
 }

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest'
 import { RELEASES } from '../../bench/src/tools/releases.ts'
-import { testFiles } from '../test-runs.ts'
+import { allFiles } from '../changed/changed-files.ts'
+import { ROOT } from '../run-step.mjs'
 import { themesOf } from '../themes.mjs'
 import { isSelectedBy, releaseSteps } from './steps.ts'
 
-const STEPS = releaseSteps(testFiles())
+const TEST_FILES = allFiles(ROOT).filter((file) => file.endsWith('.test.ts'))
+const STEPS = releaseSteps(TEST_FILES)
 const namesIn = (selector: string) =>
   STEPS.filter((step) => isSelectedBy(step, selector)).map(({ name }) => name)
 
@@ -19,8 +21,8 @@ test('the steps cover each theme of the long run, each release and each conforma
   expect(namesIn('upgrade')).toEqual(RELEASES.map((release) => `upgrade/${release}`))
   const files = jobs.flatMap((job) => (job.kind === 'test-file' ? job.file : []))
   const isConformance = (file: string) => file.includes('/conformance/')
-  expect(files.filter(isConformance)).toEqual(testFiles().filter(isConformance))
-  expect(files.filter((file) => !testFiles().includes(file))).toEqual([])
+  expect(files.filter(isConformance)).toEqual(TEST_FILES.filter(isConformance))
+  expect(files.filter((file) => !TEST_FILES.includes(file))).toEqual([])
 })
 
 test('the long run omits exactly the files that have steps of their own', () => {

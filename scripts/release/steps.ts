@@ -37,7 +37,7 @@ export type Job =
 
 export const CONFORMANCE = 'tests/src/conformance/'
 const INSTALLATION = 'tests/src/package.test.ts'
-const COMPARISON = 'tests/src/comparison/last-release.test.ts'
+const COMPARISON = 'tests/src/comparison/last-release.alone.test.ts'
 
 /** Returns all steps. `files` are the files of the checkout, among which it finds the conformance tests. */
 export function releaseSteps(files: readonly string[]): Step[] {

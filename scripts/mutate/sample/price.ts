@@ -1,5 +1,5 @@
 /**
- * The subject of `mutate.test.ts`. Its own tests miss one boundary and one function on purpose.
+ * The subject of `mutate.long.test.ts`. Its own tests miss one boundary and one function on purpose.
  *
  * @module
  */

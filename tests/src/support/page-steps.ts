@@ -26,7 +26,7 @@ export function stepsOf(page: string, inline?: RegExp): readonly Step[] {
 function stepsOfBlock(language: string, text: string): readonly Step[] {
   const file = /^\/\/ (\S+)\n/.exec(text)?.[1]
   if (language === 'js' && file !== undefined) return [{ file, content: text }]
-  // `sdk-examples.test.ts` runs these blocks.
+  // `sdk-examples.long.test.ts` runs these blocks.
   if (language === 'ts') return []
   if (language === 'sh')
     return text

@@ -236,7 +236,7 @@ describe('openapi.json', () => {
         requestBody !== undefined,
       ],
     ])
-    // `bad-input.test.ts` checks that all other routes are declared.
+    // `bad-input.long.test.ts` checks that all other routes are declared.
     expect(Object.fromEntries(described)).toMatchObject(CONTRACT)
   })
 

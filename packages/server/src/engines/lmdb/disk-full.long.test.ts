@@ -21,7 +21,7 @@ function smallDisk(takenMiB: number) {
   } catch (error) {
     rmSync(disk, { recursive: true })
     const message =
-      'This test needs a small disk; run it as root on a machine that can mount tmpfs (sudo npx vitest run packages/server/src/engines/lmdb/disk-full.test.ts).'
+      'This test needs a small disk; run it as root on a machine that can mount tmpfs (sudo npx vitest run packages/server/src/engines/lmdb/disk-full.long.test.ts).'
     throw new Error(message, { cause: error })
   }
   onTestFinished(() => {

@@ -13,7 +13,7 @@ import { serviceIn } from '../names.ts'
 import { NacosLists } from './lists.ts'
 import { Subscriptions } from './subscriptions.ts'
 
-/** As in `bounded-work.test.ts`. */
+/** As in `bounded-work.long.test.ts`. */
 const TURN_MAX_STEPS = 15_000
 const FILL_MAX_MS = 120_000
 

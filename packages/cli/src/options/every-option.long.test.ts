@@ -18,7 +18,7 @@ import { refusal, standIn, type Answer } from '../testing/stand-in.ts'
 
 /** Options whose effect does not show in the first requests. Each needs a test of its own. */
 const LATER: readonly RegExp[] = [
-  // `examples.test.ts` checks the output of each command.
+  // `examples.long.test.ts` checks the output of each command.
   / --json$/,
   // All commands pass these to the same client: `client-options.test.ts`.
   / --(server|timeout|token-file|ca|client-cert|client-key)$/,
@@ -30,7 +30,7 @@ const LATER: readonly RegExp[] = [
   /^kv (copy|move) --(overwrite|skip-existing|dry-run)$/,
   /^kv diff --brief$/,
   /^group get --shards$/,
-  // It reads the group first: `group-scale.test.ts`.
+  // It reads the group first: `group-scale.long.test.ts`.
   /^group scale --(ttl|grace|run-timeout)$/,
   /^search --limit$/,
   // It counts the answer: `holders.test.ts`.
@@ -39,7 +39,7 @@ const LATER: readonly RegExp[] = [
   /^kv watchers --all$/,
   // It filters the answer: `access.test.ts`.
   /^access tokens --principal$/,
-  // It reads the type before the file: `resource-import.test.ts`.
+  // It reads the type before the file: `resource-import.long.test.ts`.
   /^resource import --(ns|file|format|encoding|delimiter|map|update|key|place|prune|prune-max|replace|dry-run)$/,
   /^lock --wait$/,
   /^kv rollback --(to|if-revision)$/,
@@ -50,7 +50,7 @@ const LATER: readonly RegExp[] = [
   // It needs a terminal: `backup.test.ts`.
   /^restore --yes$/,
   /^doctor --(ignore|data|config)$/,
-  // `tests/src/sign-in.test.ts`.
+  // `tests/src/sign-in.long.test.ts`.
   /^login --(issuer|device|port)$/,
   // `mirror.test.ts` and `planner.test.ts`.
   /^mirror --(interval|keep)$/,

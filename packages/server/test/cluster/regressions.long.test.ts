@@ -1,6 +1,6 @@
 /**
  * Faults that were fixed. Each has a scripted scenario, which must fail when the fix is reverted.
- * `directed.test.ts` runs the same scenarios with the fixes.
+ * `directed.long.test.ts` runs the same scenarios with the fixes.
  *
  * @module
  */
