@@ -111,11 +111,11 @@ test.each(['docs/reference/errors.md', `${SERVER}/http/DESIGN.md`, 'deploy/alert
 )
 
 test('chooses the browser test for a page of the dashboard', () => {
-  const files = ['tests/src/dashboard.test.ts', 'tests/src/journey.test.ts']
+  const files = ['tests/src/dashboard/dashboard.test.ts', 'tests/src/instances/journey.test.ts']
 
   const { chosen } = choose(['packages/dashboard/src/pages/keys.tsx'], files)
 
-  expect(Object.keys(chosen)).toEqual(['tests/src/dashboard.test.ts'])
+  expect(Object.keys(chosen)).toEqual(['tests/src/dashboard/dashboard.test.ts'])
 })
 
 test('chooses the tests of the scripts for a file in the root', () => {
@@ -137,7 +137,10 @@ test('runs a file of the long run only if it or its subject has changed', () => 
 })
 
 test('never runs conformance tests, or tests that need the whole machine', () => {
-  const files = ['tests/src/conformance/dns/bind.test.ts', 'tests/src/pressure.alone.test.ts']
+  const files = [
+    'tests/src/conformance/dns/bind.test.ts',
+    'tests/src/pressure/pressure.alone.test.ts',
+  ]
 
   const { chosen, omitted } = choose(files, files)
 

@@ -32,7 +32,7 @@ const NEAR_BUDGET = 8
 const SLOW_COST = 4
 const SLOW = /^tests\/|^packages\/server\/test\/|\.etcd\./
 const MANUAL_TESTS = /^scripts\/(?:manual|advice)\//
-const BROWSER_TEST = 'tests/src/dashboard.test.ts'
+const BROWSER_TEST = 'tests/src/dashboard/dashboard.test.ts'
 
 export function isTest(file: string): boolean {
   return file.endsWith('.test.ts')

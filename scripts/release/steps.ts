@@ -36,7 +36,7 @@ export type Job =
   | { readonly kind: 'script'; readonly file: string; readonly args: readonly string[] }
 
 export const CONFORMANCE = 'tests/src/conformance/'
-const INSTALLATION = 'tests/src/package.test.ts'
+const INSTALLATION = 'tests/src/package/package.test.ts'
 const COMPARISON = 'tests/src/comparison/last-release.alone.test.ts'
 
 /** Returns all steps. `files` are the files of the checkout, among which it finds the conformance tests. */

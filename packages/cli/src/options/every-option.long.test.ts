@@ -50,7 +50,7 @@ const LATER: readonly RegExp[] = [
   // It needs a terminal: `backup.test.ts`.
   /^restore --yes$/,
   /^doctor --(ignore|data|config)$/,
-  // `tests/src/sign-in.long.test.ts`.
+  // `tests/src/security/sign-in.long.test.ts`.
   /^login --(issuer|device|port)$/,
   // `mirror.test.ts` and `planner.test.ts`.
   /^mirror --(interval|keep)$/,

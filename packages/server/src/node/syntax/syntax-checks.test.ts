@@ -10,7 +10,7 @@ const json = (key: string, bytes: number, text = '1') => [
   { key: `${key}.json`, flags: undefined, value: Buffer.from(text.padEnd(bytes)) },
 ]
 
-/** Answers when the test says so. `tests/src/settings.long.test.ts` has the real thread. */
+/** Answers when the test says so. `tests/src/node/settings.long.test.ts` has the real thread. */
 class Thread extends EventEmitter {
   readonly asked: (readonly CheckedValue[])[] = []
   isEnded = false
