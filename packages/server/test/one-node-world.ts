@@ -8,7 +8,7 @@ import { hasCode, type ErrorCode } from '@rollcall/protocol/errors'
 import { seededRandom, type Random } from '@rollcall/runtime'
 import type { Entry } from '../src/instances/table/entry.ts'
 import type { ShownInstance } from '../src/instances/index.ts'
-import { recount, setUpPlane, type PlaneHarness } from '../src/testing/plane-harness.ts'
+import { recount, setUpPlane, type PlaneHarness } from '../src/testing/instances/plane-harness.ts'
 import { must, NodeModel, TTL_MS } from './one-node-model.ts'
 import { Watcher } from './one-node-watcher.ts'
 

@@ -4,7 +4,7 @@ import {
   DECLARED_CALLS,
   OPEN_ROUTES,
   OTHER_CALLS,
-} from '../../../packages/server/src/testing/every-route.ts'
+} from '../../../packages/server/src/testing/routes/every-route.ts'
 import { CHECKOUT, compare } from './compare.ts'
 import { BASELINE } from './intended.ts'
 import { describeVerdict } from './judge/report.ts'

@@ -7,8 +7,8 @@
 import { start } from '@rollcall/runtime'
 import { accessText, as, memoryAudit } from '@rollcall/server/testing'
 import { setUpDns } from '../../../packages/server/src/fronts/dns/testing/set-up.ts'
-import type { NacosClient } from '../../../packages/server/src/testing/nacos-client.ts'
-import { setUpNacosGrpc } from '../../../packages/server/src/testing/nacos-harness.ts'
+import type { NacosClient } from '../../../packages/server/src/testing/protocols/nacos-client.ts'
+import { setUpNacosGrpc } from '../../../packages/server/src/testing/protocols/nacos-harness.ts'
 
 export interface Reply {
   readonly status: number

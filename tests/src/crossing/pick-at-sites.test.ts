@@ -5,7 +5,10 @@
 import { connect } from '../../../packages/client/src/index.ts'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { linkSites, type Site } from '../../../packages/server/src/testing/linked-sites.ts'
+import {
+  linkSites,
+  type Site,
+} from '../../../packages/server/src/testing/instances/linked-sites.ts'
 
 const BOTH = ['east', 'west'] as const
 const [E1, W1] = ['198.51.100.11', '198.51.100.21']

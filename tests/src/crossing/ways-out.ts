@@ -6,7 +6,7 @@
 
 import { storedName } from '@rollcall/protocol'
 import { soon } from '@rollcall/server/testing'
-import { openEvents } from '../../../packages/server/src/testing/watch-reader.ts'
+import { openEvents } from '../../../packages/server/src/testing/connections/watch-reader.ts'
 import type { Client, CrossingNode, Reply } from './node.ts'
 
 interface Asking {

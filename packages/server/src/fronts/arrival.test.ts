@@ -5,7 +5,7 @@ import type { KeyWatchers } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { setUpApp, setUpNacosGrpc } from '../testing/index.ts'
-import { openEvents } from '../testing/watch-reader.ts'
+import { openEvents } from '../testing/connections/watch-reader.ts'
 
 const KEY = 'nacos/public/G/a'
 const MD5 = createHash('md5').update('1').digest('hex')

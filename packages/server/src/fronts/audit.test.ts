@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { CALLERS } from '../security/index.ts'
 import { accessText, as, memoryAudit, setUpApp } from '../testing/index.ts'
-import { setUpConsulAgent } from '../testing/consul-agent-harness.ts'
-import { recordingLog } from '../testing/recording-log.ts'
+import { setUpConsulAgent } from '../testing/protocols/consul-agent-harness.ts'
+import { recordingLog } from '../testing/observers/recording-log.ts'
 
 const ACCESS = accessText({
   pay: [

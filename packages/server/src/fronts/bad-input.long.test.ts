@@ -1,10 +1,10 @@
 import type { ErrorCode, Problem } from '@rollcall/protocol'
 import { afterAll, describe, expect, test } from 'vitest'
 import { memoryAudit, operationsOf, setUpApp, type Call, type Operation } from '../testing/index.ts'
-import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
-import { BAD_NAMES, ROWS } from '../testing/bad-input-rows.ts'
-import type { SoundCall } from '../testing/bad-common-rows.ts'
-import { fill, lineOf, Sequence, SOUND } from '../testing/sound-calls.ts'
+import { NOT_A_CLUSTER } from '../testing/bad-input/bad-catalog-rows.ts'
+import { BAD_NAMES, ROWS } from '../testing/bad-input/bad-input-rows.ts'
+import type { SoundCall } from '../testing/bad-input/bad-common-rows.ts'
+import { fill, lineOf, Sequence, SOUND } from '../testing/routes/sound-calls.ts'
 import { STATUS_OF } from '../http/problem.ts'
 
 const STREAM = /\/(watch|overview)$/

@@ -1,10 +1,10 @@
 import { request, type IncomingMessage } from 'node:http'
 import { systemClock } from '@rollcall/runtime'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { DECLARED_CALLS, OPEN_ROUTES, OTHER_CALLS } from '../testing/every-route.ts'
-import { changeLarge, fillLarge, LARGE } from '../testing/large-registry.ts'
-import { lineOf } from '../testing/sound-calls.ts'
-import { WorkMeter } from '../testing/work-meter.ts'
+import { DECLARED_CALLS, OPEN_ROUTES, OTHER_CALLS } from '../testing/routes/every-route.ts'
+import { changeLarge, fillLarge, LARGE } from '../testing/routes/large-registry.ts'
+import { lineOf } from '../testing/routes/sound-calls.ts'
+import { WorkMeter } from '../testing/observers/work-meter.ts'
 import { reverseOf, setUpDns, type DnsHarness } from './dns/testing/set-up.ts'
 
 /** A slice has 2,000 steps, and a page of 1,000 items several times that. One walk over the instances has 80,000. */

@@ -3,7 +3,7 @@ import type { KeyWatchers, ServiceConsumers } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { accessText, as, memoryAudit, setUpApp } from '../testing/index.ts'
-import { openEvents } from '../testing/watch-reader.ts'
+import { openEvents } from '../testing/connections/watch-reader.ts'
 
 const named = (service: string, principal = 'root') => ({
   headers: { ...as(principal).headers, 'x-rollcall-consumer': service },

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest'
 import { until } from '@rollcall/runtime/testing'
-import { SOUND } from '../testing/sound-calls.ts'
+import { SOUND } from '../testing/routes/sound-calls.ts'
 import { dial, operationsOf, setUpApp } from '../testing/index.ts'
 
 const t = await setUpApp()

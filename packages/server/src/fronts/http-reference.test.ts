@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { RESYNC_REASONS, REMOVAL_REASONS, VERDICTS } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
+import { NOT_A_CLUSTER } from '../testing/bad-input/bad-catalog-rows.ts'
 import { memoryAudit, grantShards, openWatch, operationsOf, setUpApp } from '../testing/index.ts'
-import { newSession } from '../testing/sound-calls.ts'
-import { openEvents } from '../testing/watch-reader.ts'
+import { newSession } from '../testing/routes/sound-calls.ts'
+import { openEvents } from '../testing/connections/watch-reader.ts'
 
 const text = readFileSync(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8')
 

@@ -1,7 +1,7 @@
 import type { AccessRule } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
 import { describe, expect, test } from 'vitest'
-import { gathered } from '../testing/backup-files.ts'
+import { gathered } from '../testing/catalog/backup-files.ts'
 import { accessText, as, setUpApp, type AppHarness, type AppSetUp } from '../testing/index.ts'
 
 type Rule = Omit<AccessRule, 'policy'>

@@ -6,7 +6,7 @@ import {
   rowCalls,
   sendMachineCall,
   teamRules,
-} from '../testing/machine-calls.ts'
+} from '../testing/routes/machine-calls.ts'
 
 const write = (area: 'services' | 'namespaces', prefix: string) =>
   ({ area, prefix, may: 'write' }) as const

@@ -11,7 +11,7 @@ import {
   sendMachineCall,
   teamRules,
   type MachineCall,
-} from '../testing/machine-calls.ts'
+} from '../testing/routes/machine-calls.ts'
 import { setUpDns, type DnsHarness } from './dns/testing/set-up.ts'
 
 const { present, future, shared } = FOREIGN_MACHINES

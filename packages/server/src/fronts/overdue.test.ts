@@ -1,8 +1,8 @@
 import type { OverdueList, RollEvent } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { setUpConsulAgent } from '../testing/consul-agent-harness.ts'
+import { setUpConsulAgent } from '../testing/protocols/consul-agent-harness.ts'
 import { accessText, as, setUpApp, type AppHarness } from '../testing/index.ts'
-import { openEvents } from '../testing/watch-reader.ts'
+import { openEvents } from '../testing/connections/watch-reader.ts'
 
 async function late(t: AppHarness, service: string): Promise<string[]> {
   const { body } = await t.api(`GET /services/${service}/overdue`)

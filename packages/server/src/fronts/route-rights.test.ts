@@ -13,8 +13,13 @@ import {
   parseTlsFiles,
   type AccessList,
 } from '../security/index.ts'
-import { ACCEPTING_MEMBERS } from '../testing/accepting-members.ts'
-import { DECLARED_CALLS, OTHER_CALLS, OPEN_ROUTES, type RouteCall } from '../testing/every-route.ts'
+import { ACCEPTING_MEMBERS } from '../testing/routes/accepting-members.ts'
+import {
+  DECLARED_CALLS,
+  OTHER_CALLS,
+  OPEN_ROUTES,
+  type RouteCall,
+} from '../testing/routes/every-route.ts'
 import {
   as,
   memoryAudit,
@@ -23,7 +28,7 @@ import {
   soon,
   type AppHarness,
 } from '../testing/index.ts'
-import { fill, Sequence } from '../testing/sound-calls.ts'
+import { fill, Sequence } from '../testing/routes/sound-calls.ts'
 import { MachineNames } from './dns/machine-names.ts'
 import { ServiceRecords } from './dns/service-names.ts'
 

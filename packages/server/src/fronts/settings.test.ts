@@ -5,8 +5,8 @@ import type { KeyWatchers, KvList } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { accessText, as, setUpApp, setUpNacosGrpc } from '../testing/index.ts'
-import { settled } from '../testing/ways-to-write.ts'
-import { openEvents } from '../testing/watch-reader.ts'
+import { settled } from '../testing/routes/ways-to-write.ts'
+import { openEvents } from '../testing/connections/watch-reader.ts'
 
 type App = Awaited<ReturnType<typeof setUpApp>>
 

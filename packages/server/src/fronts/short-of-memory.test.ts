@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { WorkingMemory } from '../bridges/index.ts'
 import { dial, setUpApp, soon } from '../testing/index.ts'
-import type { Wire } from '../testing/wire.ts'
+import type { Wire } from '../testing/connections/wire.ts'
 import { TOPIC_BYTES } from './native/watch/topic-memory.ts'
 
 /** So small that no part has a guaranteed share for even one waiter. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { linkSites, type Site } from '../testing/linked-sites.ts'
-import { setUpNacosGrpc } from '../testing/nacos-harness.ts'
+import { linkSites, type Site } from '../testing/instances/linked-sites.ts'
+import { setUpNacosGrpc } from '../testing/protocols/nacos-harness.ts'
 
 const BOTH = ['east', 'west'] as const
 const OWN_FIRST = { sites: 'own-first' } as const

@@ -1,7 +1,7 @@
 import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { soon, type AppHarness } from '../testing/index.ts'
-import { openWatch } from '../testing/watch-reader.ts'
+import { openWatch } from '../testing/connections/watch-reader.ts'
 import { setUpDns } from './dns/testing/set-up.ts'
 
 const COUNT = 1_100

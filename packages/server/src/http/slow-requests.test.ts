@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib'
 import { API_BASE } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { fileOf } from '../testing/backup-files.ts'
+import { fileOf } from '../testing/catalog/backup-files.ts'
 import { dial, setUpApp, soon } from '../testing/index.ts'
 
 const FILE = fileOf([{ k: 'k/a', v: 'MQ==' }])

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { testNodes, WALL_MS } from '../testing/replication-harness.ts'
+import { testNodes, WALL_MS } from '../testing/instances/replication-harness.ts'
 import { LeadingClock } from './leading-clock.ts'
 import { encodeMessage, MessageDecoder } from './replication/wire/message-codec.ts'
 import { LEADING_PEER_VERSION } from './replication/wire/peer-version.ts'

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { gaugeCluster, gaugeDisk } from './gauges.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import { createMetrics } from '../telemetry/index.ts'
-import { threeMembers } from '../testing/three-members.ts'
+import { threeMembers } from '../testing/routes/three-members.ts'
 
 async function scrape(cluster: ClusterView) {
   const metrics = createMetrics({ ofProcess: false })

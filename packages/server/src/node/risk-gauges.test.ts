@@ -2,7 +2,7 @@ import { CHECKS } from '@rollcall/protocol'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { createMetrics } from '../telemetry/index.ts'
-import { recordingLog } from '../testing/recording-log.ts'
+import { recordingLog } from '../testing/observers/recording-log.ts'
 import type { Probe } from './checks/findings.ts'
 import { gaugeRisks, SCRAPE_WAIT_MS } from './risk-gauges.ts'
 

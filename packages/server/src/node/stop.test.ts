@@ -7,7 +7,7 @@ import { seededRandom, systemClock } from '@rollcall/runtime'
 import { until, FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { loadConfig, type Flags } from '../config/index.ts'
-import { recordingLog } from '../testing/recording-log.ts'
+import { recordingLog } from '../testing/observers/recording-log.ts'
 import { RegistryNode } from './node.ts'
 import { endsInTime } from './stop.ts'
 

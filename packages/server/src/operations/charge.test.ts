@@ -2,7 +2,7 @@ import type { RegistryError } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { RECORD_BYTES, sizeOfKey } from '../catalog/index.ts'
 import { Rights } from '../security/rights.ts'
-import { accessText, withLimits } from '../testing/access.ts'
+import { accessText, withLimits } from '../testing/security/access.ts'
 import { bytesOf, callerWith, setUpNode, type TestNode } from './testing/set-up.ts'
 
 const VALUE = bytesOf('v')

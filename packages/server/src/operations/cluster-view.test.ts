@@ -1,6 +1,6 @@
 import type { ZoneView } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { threeMembers } from '../testing/three-members.ts'
+import { threeMembers } from '../testing/routes/three-members.ts'
 import { healthOf } from './cluster-view.ts'
 
 test('the health of a cluster names the members and zones that the node does not reach', () => {

@@ -11,7 +11,7 @@ import {
   type Answer,
   type AppSetUp,
 } from '../testing/index.ts'
-import { TestIssuer } from '../testing/issuer.ts'
+import { TestIssuer } from '../testing/security/issuer.ts'
 import {
   ADDRESS,
   base64,
@@ -20,7 +20,7 @@ import {
   settled,
   WAYS,
   type Line,
-} from '../testing/ways-to-write.ts'
+} from '../testing/routes/ways-to-write.ts'
 
 const RULES = [
   { area: 'services', prefix: 'pay', may: 'write' },

@@ -7,7 +7,7 @@ import { createMemoryRoom } from '../node/memory.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { FakeHeap } from '../testing/fake-heap.ts'
 import { accessText, as, setUpApp, type Answer, type AppSetUp } from '../testing/index.ts'
-import { base64, PUTS, settled, WAYS, type Line } from '../testing/ways-to-write.ts'
+import { base64, PUTS, settled, WAYS, type Line } from '../testing/routes/ways-to-write.ts'
 
 const LIMIT_BYTES = 10_000_000
 

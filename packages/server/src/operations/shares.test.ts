@@ -17,7 +17,7 @@ import {
   type Answer,
   type AppSetUp,
 } from '../testing/index.ts'
-import { TestIssuer } from '../testing/issuer.ts'
+import { TestIssuer } from '../testing/security/issuer.ts'
 
 // The long run fills limits of 100,000 records.
 vi.setConfig({ testTimeout: 120_000 })

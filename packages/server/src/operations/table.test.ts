@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { ACCEPTING_MEMBERS } from '../testing/accepting-members.ts'
-import { backupOf, inPieces } from '../testing/backup-files.ts'
+import { ACCEPTING_MEMBERS } from '../testing/routes/accepting-members.ts'
+import { backupOf, inPieces } from '../testing/catalog/backup-files.ts'
 import { areaOfOperation } from './table.ts'
 import { allRows, rowsAbout, runCases, type Cases } from './testing/row-cases.ts'
 import { bytesOf, setUpNode, type Right, type TestNode } from './testing/set-up.ts'

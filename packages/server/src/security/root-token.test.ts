@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { accessText } from '../testing/access.ts'
+import { accessText } from '../testing/security/access.ts'
 import { createAuthorize } from './authorize.ts'
 import { parseAccessFile } from './file/access-file.ts'
 import { RootToken } from './root-token.ts'

@@ -1,6 +1,6 @@
 import processConsole from 'node:console'
 import { expect, test } from 'vitest'
-import { recordingLog } from '../testing/recording-log.ts'
+import { recordingLog } from '../testing/observers/recording-log.ts'
 import { logLibraryOutput } from './library-output.ts'
 
 test('logs the console until it is disposed, and then restores it', () => {

@@ -31,18 +31,18 @@ import {
   type HistorySettings,
 } from '../bridges/index.ts'
 import type { Catalog, CatalogNodes } from '../catalog/index.ts'
-import { NODE_LIMITS, ChangingAccess } from './access.ts'
+import { NODE_LIMITS, ChangingAccess } from './security/access.ts'
 import { gaugeLimits } from '../node/gauges.ts'
 import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
 import type { PlaneLimits } from '../instances/index.ts'
 import { Audit, TokenUses, type AuditWriter, type Caller } from '../security/index.ts'
 import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
-import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
-import { setUpPlane, type PlaneHarness, type PlaneSetUp } from './plane-harness.ts'
-import { LinkedShares } from './linked-shares.ts'
-import { createPersistent } from './persistent-harness.ts'
-import { createDelivery, createDirectory, createTraffic } from './sentinel-harness.ts'
-import { threeMembers, type ThreeMembers } from './three-members.ts'
+import { setUpCatalog, type CatalogHarness } from './catalog/catalog-harness.ts'
+import { setUpPlane, type PlaneHarness, type PlaneSetUp } from './instances/plane-harness.ts'
+import { LinkedShares } from './instances/linked-shares.ts'
+import { createPersistent } from './instances/persistent-harness.ts'
+import { createDelivery, createDirectory, createTraffic } from './protocols/sentinel-harness.ts'
+import { threeMembers, type ThreeMembers } from './routes/three-members.ts'
 
 export interface PlanesSetUp extends Pick<PlaneSetUp, 'node' | 'zone' | 'sites'> {
   /** The text of an access file. `accessText` writes one. */

@@ -10,7 +10,7 @@ import { SimNetwork } from '../../src/testing/simulation/sim-network.ts'
 import { SimProcess } from '../../src/testing/simulation/sim-process.ts'
 import { ClientProcess, type Answer, type Request } from './world/client.ts'
 import type { ClientEvent } from './world/history.ts'
-import { setUpPlane } from '../../src/testing/plane-harness.ts'
+import { setUpPlane } from '../../src/testing/instances/plane-harness.ts'
 import { ClusterWatcher } from './world/watcher.ts'
 import { Timeline } from './world/timeline.ts'
 

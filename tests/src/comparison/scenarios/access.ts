@@ -8,8 +8,11 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { AREAS } from '@rollcall/protocol'
-import { accessText, as } from '../../../../packages/server/src/testing/access.ts'
-import { DECLARED_CALLS, OTHER_CALLS } from '../../../../packages/server/src/testing/every-route.ts'
+import { accessText, as } from '../../../../packages/server/src/testing/security/access.ts'
+import {
+  DECLARED_CALLS,
+  OTHER_CALLS,
+} from '../../../../packages/server/src/testing/routes/every-route.ts'
 import type { Scenario } from '../recording.ts'
 import { GRPC_CALLS } from './more-examples.ts'
 import { labelOf, requestOf } from './routes.ts'

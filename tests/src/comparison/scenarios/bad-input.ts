@@ -5,8 +5,8 @@
  */
 
 import { API_BASE } from '@rollcall/protocol'
-import { ROWS } from '../../../../packages/server/src/testing/bad-input-rows.ts'
-import { lineOf, SOUND } from '../../../../packages/server/src/testing/sound-calls.ts'
+import { ROWS } from '../../../../packages/server/src/testing/bad-input/bad-input-rows.ts'
+import { lineOf, SOUND } from '../../../../packages/server/src/testing/routes/sound-calls.ts'
 import type { Scenario } from '../recording.ts'
 import { Fixture } from './fixture.ts'
 

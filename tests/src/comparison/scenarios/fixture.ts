@@ -6,7 +6,7 @@
  */
 
 import { API_BASE, MACHINE_SERVICE } from '@rollcall/protocol'
-import { lineOf } from '../../../../packages/server/src/testing/sound-calls.ts'
+import { lineOf } from '../../../../packages/server/src/testing/routes/sound-calls.ts'
 import { isObject, valueAt, type Answer, type Json } from '../judge/answer.ts'
 import { isSuccess, type Subject } from '../recording.ts'
 import { untilAssigned } from './worker-groups.ts'

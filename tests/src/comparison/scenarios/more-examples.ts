@@ -5,7 +5,10 @@
  * @module
  */
 
-import { DECLARED_CALLS, OPEN_ROUTES } from '../../../../packages/server/src/testing/every-route.ts'
+import {
+  DECLARED_CALLS,
+  OPEN_ROUTES,
+} from '../../../../packages/server/src/testing/routes/every-route.ts'
 import type { Example } from './variants.ts'
 
 const SERVICE = { namespace: 'public', groupName: 'DEFAULT_GROUP', serviceName: 'web' }

@@ -7,9 +7,12 @@
 import { join } from 'node:path'
 import { API_BASE } from '@rollcall/protocol'
 import { ROUTES } from '@rollcall/protocol/api'
-import { NOT_A_CLUSTER } from '../../../../packages/server/src/testing/bad-catalog-rows.ts'
-import { DECLARED_CALLS, OTHER_CALLS } from '../../../../packages/server/src/testing/every-route.ts'
-import { lineOf } from '../../../../packages/server/src/testing/sound-calls.ts'
+import { NOT_A_CLUSTER } from '../../../../packages/server/src/testing/bad-input/bad-catalog-rows.ts'
+import {
+  DECLARED_CALLS,
+  OTHER_CALLS,
+} from '../../../../packages/server/src/testing/routes/every-route.ts'
+import { lineOf } from '../../../../packages/server/src/testing/routes/sound-calls.ts'
 import type { Request } from '../nodes/connections.ts'
 import type { Scenario, Subject } from '../recording.ts'
 import { Fixture } from './fixture.ts'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { RouteCall } from '../../../../packages/server/src/testing/every-route.ts'
+import type { RouteCall } from '../../../../packages/server/src/testing/routes/every-route.ts'
 import { isList, isObject, type Json } from '../judge/answer.ts'
 
 export type Example = Pick<RouteCall, 'name'> & Partial<RouteCall>

@@ -11,7 +11,7 @@ import {
   type Answer,
   type AppSetUp,
 } from '../../testing/index.ts'
-import { CALL_SETTINGS, scriptedTargets } from '../../testing/persistent-harness.ts'
+import { CALL_SETTINGS, scriptedTargets } from '../../testing/instances/persistent-harness.ts'
 import { checksOf } from '../../instances/index.ts'
 import type { PersistentBody } from '../index.ts'
 

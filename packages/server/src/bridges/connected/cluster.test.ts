@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { InstancePlane } from '../../instances/index.ts'
 import { instanceKeyOf } from '../../instances/table/entry.ts'
-import { testNodes, type Machine } from '../../testing/replication-harness.ts'
+import { testNodes, type Machine } from '../../testing/instances/replication-harness.ts'
 import { ConnectedInstances } from './connected-instances.ts'
 import { TestConnection, WEB } from './testing/connection.ts'
 

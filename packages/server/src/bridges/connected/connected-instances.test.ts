@@ -1,6 +1,6 @@
 import { start } from '@rollcall/runtime'
 import { expect, test, vi } from 'vitest'
-import { setUpPlane, type PlaneSetUp } from '../../testing/plane-harness.ts'
+import { setUpPlane, type PlaneSetUp } from '../../testing/instances/plane-harness.ts'
 import { ConnectedInstances } from './connected-instances.ts'
 import { TestConnection, WEB } from './testing/connection.ts'
 

@@ -1,9 +1,9 @@
 import { start, stepwise } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
-import { accessText, ChangingAccess, withLimits } from '../../testing/access.ts'
-import { LinkedShares } from '../../testing/linked-shares.ts'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import { accessText, ChangingAccess, withLimits } from '../../testing/security/access.ts'
+import { LinkedShares } from '../../testing/instances/linked-shares.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { Consumers } from './consumers.ts'
 import type { ReadingProtocol } from './look-ups.ts'
 

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import { encodeJson } from '../../catalog/engine/json-value.ts'
 import type { ShardSource } from '../../catalog/index.ts'
 import { groupPartKey } from '../../catalog/key-schema.ts'
-import { backupOf, inPieces } from '../../testing/backup-files.ts'
-import { setUpGroup } from '../../testing/group-harness.ts'
+import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
+import { setUpGroup } from '../../testing/catalog/group-harness.ts'
 
 const WEEK_MS = 7 * 86_400_000
 const MINUTE_MS = 60_000

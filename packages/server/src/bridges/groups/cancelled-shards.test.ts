@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { GroupSpec } from '../../catalog/index.ts'
 import { ConnectedRecords, type FactsRequest } from '../../instances/index.ts'
-import { setUpGroup } from '../../testing/group-harness.ts'
+import { setUpGroup } from '../../testing/catalog/group-harness.ts'
 
 const ID = 'db-1'
 const FIRST = { addresses: ['http://10.0.0.1:80'] }

@@ -5,8 +5,8 @@ import { encodeJson } from '../../catalog/engine/json-value.ts'
 import { failingOf, type GroupSpec } from '../../catalog/index.ts'
 import { publicationOf } from '../../catalog/groups/publication.ts'
 import { groupPublicationKey, groupSpecKey } from '../../catalog/key-schema.ts'
-import { backupOf, inPieces } from '../../testing/backup-files.ts'
-import { setUpGroup } from '../../testing/group-harness.ts'
+import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
+import { setUpGroup } from '../../testing/catalog/group-harness.ts'
 
 test('six shards on two members are three and three; a third member takes one from each', async () => {
   const t = await setUpGroup()

@@ -2,9 +2,14 @@ import type { AccessRule } from '@rollcall/protocol'
 import { seededRandom, type Clock } from '@rollcall/runtime'
 import { testSeed } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { accessText, ChangingAccess, NODE_LIMITS, withLimits } from '../../testing/access.ts'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import {
+  accessText,
+  ChangingAccess,
+  NODE_LIMITS,
+  withLimits,
+} from '../../testing/security/access.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { Limits } from './limits.ts'
 
 const TEAMS = ['p', 'q', 'r']

@@ -1,9 +1,14 @@
 import { AREAS } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { CALLERS, type Caller, type PrincipalLimits } from '../../security/index.ts'
-import { accessText, ChangingAccess, NODE_LIMITS, withLimits } from '../../testing/access.ts'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import {
+  accessText,
+  ChangingAccess,
+  NODE_LIMITS,
+  withLimits,
+} from '../../testing/security/access.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { thrownBy } from '../../testing/thrown.ts'
 import type { UseName } from './account.ts'
 import { Limits } from './limits.ts'

@@ -1,6 +1,6 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { accessText, ChangingAccess } from '../../testing/access.ts'
+import { accessText, ChangingAccess } from '../../testing/security/access.ts'
 import { Stock } from './stock.ts'
 
 function writerOf(prefix: string) {

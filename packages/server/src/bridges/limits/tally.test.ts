@@ -1,6 +1,6 @@
 import type { AccessRule, Area } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { accessText, ChangingAccess } from '../../testing/access.ts'
+import { accessText, ChangingAccess } from '../../testing/security/access.ts'
 import { Tally } from './tally.ts'
 
 type Rules = Record<string, Omit<AccessRule, 'policy'>[]>

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { AddressIndex, ipsOf } from './address-index.ts'
 
 function setUp() {

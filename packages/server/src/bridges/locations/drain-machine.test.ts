@@ -4,7 +4,7 @@ import { effectiveStatus, overrideProtocol } from '../../instances/index.ts'
 import { setUpApp, type AppSetUp } from '../../testing/app-harness.ts'
 import { accessText, as } from '../../testing/index.ts'
 import { soon } from '../../testing/soon.ts'
-import { settled } from '../../testing/ways-to-write.ts'
+import { settled } from '../../testing/routes/ways-to-write.ts'
 import { drainMachine } from './drain-machine.ts'
 
 const IP = '192.0.2.7'

@@ -1,6 +1,6 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { recordingLog } from '../../testing/recording-log.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
 import {
   HostAddresses,
   KEEP_MAX_MS,

@@ -2,7 +2,7 @@ import { MACHINE_SERVICE, type MachineView } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import type { FactsRequest } from '../../instances/index.ts'
 import { accessText, as, setUpApp } from '../../testing/index.ts'
-import { testNodes } from '../../testing/replication-harness.ts'
+import { testNodes } from '../../testing/instances/replication-harness.ts'
 import { drainMachine, undrainMachine } from './drain-machine.ts'
 import { MachineInstances } from './machine-instances.ts'
 

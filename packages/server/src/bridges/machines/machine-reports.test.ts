@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
 import { setUpApp } from '../../testing/index.ts'
-import { memoryAudit } from '../../testing/memory-audit.ts'
+import { memoryAudit } from '../../testing/security/memory-audit.ts'
 import { MachineReports } from './machine-reports.ts'
 
 const FIRST = { newhostname: 'web-1', sn: 'A', oldiplist: ['10.0.0.1'], newiplist: ['10.0.0.1'] }

@@ -1,7 +1,11 @@
 import { silentLog, start } from '@rollcall/runtime'
 import { inLongRun } from '@rollcall/runtime/testing'
 import { afterEach, describe, expect, test } from 'vitest'
-import { resourceByKey, setUpCatalog, type CatalogSetUp } from '../../testing/catalog-harness.ts'
+import {
+  resourceByKey,
+  setUpCatalog,
+  type CatalogSetUp,
+} from '../../testing/catalog/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { MachinePresence, type MachinePresenceSettings } from './presence.ts'
 import { PLACED_AT, REPORT_TAG } from './unplaced.ts'

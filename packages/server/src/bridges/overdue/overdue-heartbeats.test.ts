@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { LinkedShares } from '../../testing/linked-shares.ts'
-import { testNodes, type Machine } from '../../testing/replication-harness.ts'
+import { LinkedShares } from '../../testing/instances/linked-shares.ts'
+import { testNodes, type Machine } from '../../testing/instances/replication-harness.ts'
 import { OverdueHeartbeats } from './overdue-heartbeats.ts'
 
 const WEB = { env: 'default', service: 'web' }

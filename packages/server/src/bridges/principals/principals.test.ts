@@ -2,8 +2,8 @@ import { start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { hashToken, TokenUses } from '../../security/index.ts'
-import { accessText, ChangingAccess } from '../../testing/access.ts'
-import { LinkedShares } from '../../testing/linked-shares.ts'
+import { accessText, ChangingAccess } from '../../testing/security/access.ts'
+import { LinkedShares } from '../../testing/instances/linked-shares.ts'
 import { Principals, type PrincipalsOptions } from './principals.ts'
 
 const PAY = hashToken('pay')

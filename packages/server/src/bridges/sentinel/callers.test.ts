@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { CallRule } from '../../security/index.ts'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
-import { createDirectory } from '../../testing/sentinel-harness.ts'
+import { createDirectory } from '../../testing/protocols/sentinel-harness.ts'
 import { callRefusal, SentinelCallers } from './callers.ts'
 import { Origins } from './origin.ts'
 

@@ -2,16 +2,16 @@ import { RegistryError, type SentinelRuleKind } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
 import type { SentinelStandIn } from '@rollcall/runtime/testing'
 import { afterEach, expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { recordingLog, setUpPlane, soon } from '../../testing/index.ts'
-import { LinkedShares } from '../../testing/linked-shares.ts'
+import { LinkedShares } from '../../testing/instances/linked-shares.ts'
 import {
   beat,
   createCommandPort,
   createDelivery,
   createDirectory,
   openMachine,
-} from '../../testing/sentinel-harness.ts'
+} from '../../testing/protocols/sentinel-harness.ts'
 import type { DeliveryOptions } from './delivery.ts'
 
 const limit = (count: number) => [{ resource: '订单 a+b%', count }]

@@ -1,8 +1,8 @@
 import { start } from '@rollcall/runtime'
 import { afterEach, describe, expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
-import { createDirectory, SENTINEL_SETTINGS } from '../../testing/sentinel-harness.ts'
+import { createDirectory, SENTINEL_SETTINGS } from '../../testing/protocols/sentinel-harness.ts'
 import type { SentinelSettings } from './directory.ts'
 
 const MINUTE_MS = 60_000

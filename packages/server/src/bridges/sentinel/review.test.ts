@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { SENTINEL_SETTINGS } from '../../testing/sentinel-harness.ts'
+import { SENTINEL_SETTINGS } from '../../testing/protocols/sentinel-harness.ts'
 import { review } from './review.ts'
 
 const ID = '10.0.0.1:8719'

@@ -1,7 +1,7 @@
 import { hasCode } from '@rollcall/protocol/errors'
 import { seededRandom } from '@rollcall/runtime'
 import { describe, expect, test } from 'vitest'
-import { fileOf } from '../../testing/backup-files.ts'
+import { fileOf } from '../../testing/catalog/backup-files.ts'
 import { BackupReader } from './backup-reader.ts'
 import { LINE_MAX_BYTES } from './format.ts'
 

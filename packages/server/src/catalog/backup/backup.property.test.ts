@@ -7,7 +7,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import { openLmdbEngine } from '../../engines/lmdb/index.ts'
-import { backupOf, contentLines, restoreFile } from '../../testing/backup-files.ts'
+import { backupOf, contentLines, restoreFile } from '../../testing/catalog/backup-files.ts'
 import { contentOf, doAll } from '../../testing/engine-contract/storage.ts'
 import type { Engine, Operation } from '../engine.ts'
 

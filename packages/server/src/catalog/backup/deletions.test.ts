@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { backupOf, inPieces } from '../../testing/backup-files.ts'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import type { Catalog } from '../catalog.ts'
 
 const value = Buffer.from('v')

@@ -7,7 +7,7 @@ import { RegistryError } from '@rollcall/protocol'
 import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
-import { backupOf, fileOf, inPieces } from '../../testing/backup-files.ts'
+import { backupOf, fileOf, inPieces } from '../../testing/catalog/backup-files.ts'
 import { contentOf, doAll, put } from '../../testing/engine-contract/storage.ts'
 import { runRestore, type RestoreProgress } from './restore-run.ts'
 

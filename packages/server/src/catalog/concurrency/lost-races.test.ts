@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import { endings } from '../../testing/tree-content.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { endings } from '../../testing/catalog/tree-content.ts'
 import { holdKey } from '../key-schema.ts'
 import { HOLD_MS, LOST_RACES_MAX } from '../limits.ts'
 

@@ -1,6 +1,6 @@
 import { QUEUE_LIMIT } from '@rollcall/protocol/errors'
 import { expect, test, vi } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text))
 

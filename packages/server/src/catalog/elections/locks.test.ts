@@ -1,7 +1,7 @@
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { gathered, inPieces } from '../../testing/backup-files.ts'
-import { setUpCatalog, type CatalogHarness } from '../../testing/catalog-harness.ts'
+import { gathered, inPieces } from '../../testing/catalog/backup-files.ts'
+import { setUpCatalog, type CatalogHarness } from '../../testing/catalog/catalog-harness.ts'
 
 async function acquire({ catalog }: Pick<CatalogHarness, 'catalog'>, owner: string) {
   const { id: lease } = await catalog.leases.grant({ ttlMs: 60_000 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog, type CatalogHarness } from '../../testing/catalog-harness.ts'
+import { setUpCatalog, type CatalogHarness } from '../../testing/catalog/catalog-harness.ts'
 import type { Catalog } from '../catalog.ts'
 import { kvKey, versionKey } from '../key-schema.ts'
 import { writeFlags } from '../sessions/records.ts'

@@ -1,6 +1,6 @@
 import { until } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import type { Catalog, HolderPlace } from '../index.ts'
 
 const content = { value: new Uint8Array(), flags: '0' }

@@ -2,7 +2,7 @@ import { seededRandom, silentLog } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { requestKey } from '../key-schema.ts'
 import { RequestLeases } from './request-leases.ts'
 

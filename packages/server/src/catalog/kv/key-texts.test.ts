@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import type { EngineCluster } from '../engine.ts'
 
 const KEY = 'nacos/public/g/a'

@@ -7,7 +7,7 @@ import { hasCode } from '@rollcall/protocol/errors'
 import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { setUpCatalog, type CatalogHarness } from '../../testing/catalog-harness.ts'
+import { setUpCatalog, type CatalogHarness } from '../../testing/catalog/catalog-harness.ts'
 import type { KvChanges } from './kv-feed.ts'
 import { compareKeys } from '../engine/key-order.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import type { Txn, TxnCompare } from './txn.ts'
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text))

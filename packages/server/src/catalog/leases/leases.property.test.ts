@@ -6,7 +6,7 @@
 import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { setUpCatalog, type CatalogHarness } from '../../testing/catalog-harness.ts'
+import { setUpCatalog, type CatalogHarness } from '../../testing/catalog/catalog-harness.ts'
 import type { Catalog } from '../catalog.ts'
 
 /** How late the engine may end a lease, and the steps of the clock. */

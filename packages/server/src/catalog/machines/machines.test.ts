@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import { aLittleLater, endings } from '../../testing/tree-content.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { aLittleLater, endings } from '../../testing/catalog/tree-content.ts'
 
 async function setUp() {
   const harness = await setUpCatalog()

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { setUpCatalog, type CatalogSetUp } from '../../testing/catalog-harness.ts'
+import { setUpCatalog, type CatalogSetUp } from '../../testing/catalog/catalog-harness.ts'
 import { CatalogCore } from '../catalog-core.ts'
 
 const BRANCHING = { mayBranch: () => true }

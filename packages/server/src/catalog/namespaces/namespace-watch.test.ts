@@ -1,6 +1,6 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import type { NamespaceChanges } from './namespace-feed.ts'
 
 async function setUp() {

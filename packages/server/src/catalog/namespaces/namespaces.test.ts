@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { NAMESPACE_LIMITS } from '../limits.ts'
 import { putNode } from './namespace-write.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { resourceByKey, setUpCatalog } from '../../testing/catalog-harness.ts'
-import { aLittleLater } from '../../testing/tree-content.ts'
+import { resourceByKey, setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { aLittleLater } from '../../testing/catalog/tree-content.ts'
 
 const named = (name: string) => ({ properties: { name } })
 

@@ -1,8 +1,8 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { resourceByKey, setUpCatalog } from '../../testing/catalog-harness.ts'
-import { aLittleLater, endings } from '../../testing/tree-content.ts'
+import { resourceByKey, setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { aLittleLater, endings } from '../../testing/catalog/tree-content.ts'
 import { RESOURCE_LIMITS, SCHEMA_LIMITS } from '../limits.ts'
 
 async function setUp() {

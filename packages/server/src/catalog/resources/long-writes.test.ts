@@ -2,8 +2,8 @@
 
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import { endings } from '../../testing/tree-content.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { endings } from '../../testing/catalog/tree-content.ts'
 import type { Operation } from '../engine.ts'
 import { FAMILY, rowKey } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'

@@ -3,8 +3,8 @@
 import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import { checkTreeKeys, endings, expectSameTree } from '../../testing/tree-content.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { checkTreeKeys, endings, expectSameTree } from '../../testing/catalog/tree-content.ts'
 import type { Catalog } from '../catalog.ts'
 
 const TYPES = ['deploy', 'note']

@@ -1,6 +1,6 @@
 import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { resourceByKey, setUpCatalog } from '../../testing/catalog-harness.ts'
+import { resourceByKey, setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 
 const PLACE = { type: 'deploy', ns: 'web' }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { lastingContent } from '../backup/lasting-content.ts'
 import type { Catalog } from '../catalog.ts'
 import { SENTINEL_RULE_LIMITS } from '../limits.ts'

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
-import { gathered, inPieces } from '../../testing/backup-files.ts'
-import { setUpCatalog, type CatalogHarness } from '../../testing/catalog-harness.ts'
+import { gathered, inPieces } from '../../testing/catalog/backup-files.ts'
+import { setUpCatalog, type CatalogHarness } from '../../testing/catalog/catalog-harness.ts'
 import { until } from '@rollcall/runtime/testing'
 import { DeletedKeys } from '../kv/kv-feed.ts'
 import type { Catalog, NewSession } from '../index.ts'

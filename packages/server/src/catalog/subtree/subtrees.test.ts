@@ -1,6 +1,6 @@
 import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { gathered, inPieces } from '../../testing/backup-files.ts'
+import { gathered, inPieces } from '../../testing/catalog/backup-files.ts'
 import { accessText, as, setUpApp } from '../../testing/index.ts'
 
 const TYPES = ['machine', 'rack', 'alarm']

@@ -1,7 +1,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import { recordingLog } from '../../testing/recording-log.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
 import type { KvChanges } from '../kv/kv-feed.ts'
 import type { Commit } from '../engine.ts'
 

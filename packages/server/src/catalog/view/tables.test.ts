@@ -1,6 +1,6 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { rowKey } from '../key-schema.ts'
 import { encodeResource } from '../resources/resource-record.ts'
 import { ViewTables } from './tables.ts'

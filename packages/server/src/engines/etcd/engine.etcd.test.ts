@@ -1,7 +1,7 @@
 import { silentLog, systemClock, systemRandom } from '@rollcall/runtime'
 import { afterAll, beforeAll } from 'vitest'
-import { runEngineContract } from '../../testing/engine-contract.ts'
-import { ETCD_VERSIONS, EtcdMembers, UNDER_TEST } from '../../testing/etcd-members.ts'
+import { runEngineContract } from '../../testing/engine-contract/engine-contract.ts'
+import { ETCD_VERSIONS, EtcdMembers, UNDER_TEST } from '../../testing/etcd/etcd-members.ts'
 import { openEtcdEngine } from './index.ts'
 
 const never = new AbortController().signal

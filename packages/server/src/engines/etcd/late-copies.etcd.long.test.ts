@@ -17,9 +17,9 @@ import {
   read,
   remove,
 } from '../../testing/engine-contract/storage.ts'
-import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
-import { EtcdProxy, type ProxiedCall, type Passage } from '../../testing/etcd-proxy.ts'
-import { askEtcd } from '../../testing/etcd-members.ts'
+import { etcdOfFile, runEtcdEngine } from '../../testing/etcd/etcd-engines.ts'
+import { EtcdProxy, type ProxiedCall, type Passage } from '../../testing/etcd/etcd-proxy.ts'
+import { askEtcd } from '../../testing/etcd/etcd-members.ts'
 import type { EtcdEngine } from './index.ts'
 import { METHODS } from './client/methods.ts'
 

@@ -3,7 +3,7 @@ import { TcpProxy } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Commit } from '../../catalog/engine.ts'
 import { contentOf, doAll, put, read, remove } from '../../testing/engine-contract/storage.ts'
-import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
+import { etcdOfFile, runEtcdEngine } from '../../testing/etcd/etcd-engines.ts'
 import type { EtcdEngine } from './index.ts'
 
 const never = new AbortController().signal

@@ -1,6 +1,6 @@
 import { start, systemClock } from '@rollcall/runtime'
 import { onTestFinished, test } from 'vitest'
-import { ScriptedEtcd } from '../../testing/scripted-etcd.ts'
+import { ScriptedEtcd } from '../../testing/etcd/scripted-etcd.ts'
 import { soon } from '../../testing/soon.ts'
 import { MemberProbes } from './member-probes.ts'
 import type { EtcdMember } from './client/messages.ts'

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { hasCode } from '@rollcall/protocol/errors'
 import type { Batch, Commit } from '../../catalog/engine.ts'
 import { contentOf, doAll, put, remove } from '../../testing/engine-contract/storage.ts'
-import { askEtcd, EtcdMembers, type EtcdMembersOptions } from '../../testing/etcd-members.ts'
+import { askEtcd, EtcdMembers, type EtcdMembersOptions } from '../../testing/etcd/etcd-members.ts'
 import { openEtcdEngine, type EtcdEngine } from './index.ts'
 
 const never = new AbortController().signal

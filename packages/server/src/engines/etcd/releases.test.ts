@@ -9,8 +9,8 @@ import {
   put,
   watched,
 } from '../../testing/engine-contract/storage.ts'
-import { recordingLog } from '../../testing/recording-log.ts'
-import { ScriptedEtcd, type ScriptedCall } from '../../testing/scripted-etcd.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
+import { ScriptedEtcd, type ScriptedCall } from '../../testing/etcd/scripted-etcd.ts'
 import { soon } from '../../testing/soon.ts'
 import { openEtcdEngine, type EtcdEngine } from './index.ts'
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Lease, Restorable } from '../../catalog/engine.ts'
 import { bytes, contentOf, doAll, put } from '../../testing/engine-contract/storage.ts'
-import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
-import { askEtcd } from '../../testing/etcd-members.ts'
+import { etcdOfFile, runEtcdEngine } from '../../testing/etcd/etcd-engines.ts'
+import { askEtcd } from '../../testing/etcd/etcd-members.ts'
 import type { EtcdEngine } from './index.ts'
 import { etcdLease } from './keyspace.ts'
 

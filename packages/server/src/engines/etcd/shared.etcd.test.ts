@@ -6,8 +6,12 @@ import {
   put,
   watched,
 } from '../../testing/engine-contract/storage.ts'
-import { etcdOfFile, runEtcdEngine, type RunningEngineOptions } from '../../testing/etcd-engines.ts'
-import { askEtcd } from '../../testing/etcd-members.ts'
+import {
+  etcdOfFile,
+  runEtcdEngine,
+  type RunningEngineOptions,
+} from '../../testing/etcd/etcd-engines.ts'
+import { askEtcd } from '../../testing/etcd/etcd-members.ts'
 import type { EtcdEngine } from './index.ts'
 
 const never = new AbortController().signal

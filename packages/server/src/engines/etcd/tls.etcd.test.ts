@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { silentLog, systemClock, systemRandom } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import { contentOf, doAll, nextChange, put } from '../../testing/engine-contract/storage.ts'
-import { EtcdMembers, type EtcdTlsFiles } from '../../testing/etcd-members.ts'
+import { EtcdMembers, type EtcdTlsFiles } from '../../testing/etcd/etcd-members.ts'
 import { openEtcdEngine, type EtcdAccess } from './index.ts'
 
 /** A certificate authority, and a certificate for localhost that both sides use. */

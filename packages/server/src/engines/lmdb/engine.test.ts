@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
-import { runEngineContract } from '../../testing/engine-contract.ts'
+import { runEngineContract } from '../../testing/engine-contract/engine-contract.ts'
 import { openLmdbEngine } from './index.ts'
 
 runEngineContract({

@@ -1,6 +1,6 @@
 import { seededRandom, silentLog } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { runEngineContract } from '../../testing/engine-contract.ts'
+import { runEngineContract } from '../../testing/engine-contract/engine-contract.ts'
 import { createMemoryEngine } from './index.ts'
 
 runEngineContract({

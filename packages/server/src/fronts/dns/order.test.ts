@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { linkSites, type Site } from '../../testing/linked-sites.ts'
+import { linkSites, type Site } from '../../testing/instances/linked-sites.ts'
 import { dataOf } from './testing/set-up.ts'
 
 const BOTH = ['east', 'west'] as const

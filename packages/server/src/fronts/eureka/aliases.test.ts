@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { accessText, as, setUpApp } from '../../testing/index.ts'
-import { memoryAudit } from '../../testing/memory-audit.ts'
+import { memoryAudit } from '../../testing/security/memory-audit.ts'
 import { AS_JSON, listAt, register } from './testing/calls.ts'
 
 const rule = (prefix: string, may: 'read' | 'write' | 'none' = 'write') =>

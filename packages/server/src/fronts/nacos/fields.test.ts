@@ -5,7 +5,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { accessText } from '../../testing/index.ts'
-import { setUpNacosGrpc } from '../../testing/nacos-harness.ts'
+import { setUpNacosGrpc } from '../../testing/protocols/nacos-harness.ts'
 import { setUpOnce } from '../../testing/set-up-once.ts'
 import { ORDERS, setUpNacos } from './testing/calls.ts'
 

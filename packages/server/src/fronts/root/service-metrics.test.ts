@@ -1,7 +1,7 @@
 import { storedName } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { HORIZON_MS } from '../../instances/constants.ts'
-import { accessText, as } from '../../testing/access.ts'
+import { accessText, as } from '../../testing/security/access.ts'
 import { setUpApp, type AppHarness } from '../../testing/index.ts'
 
 const up = (service: string, count: number, env = 'default') =>

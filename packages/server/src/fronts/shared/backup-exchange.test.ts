@@ -1,7 +1,7 @@
 import { silentLog, type LogFields } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { fileOf } from '../../testing/backup-files.ts'
+import { fileOf } from '../../testing/catalog/backup-files.ts'
 import { setUpApp } from '../../testing/index.ts'
 
 const TOKEN = 'hunter2'

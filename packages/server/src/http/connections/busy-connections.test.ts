@@ -1,7 +1,7 @@
 import { Socket } from 'node:net'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { recordingLog } from '../../testing/recording-log.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
 import { ConnectionRoom, type ConnectionRoomOptions } from './connection-room.ts'
 
 /** Returns a room in which every connection is busy. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { WorkingMemory } from '../../bridges/index.ts'
 import { setUpApp, soon } from '../../testing/index.ts'
-import { dial, type Wire } from '../../testing/wire.ts'
-import { recordingLog } from '../../testing/recording-log.ts'
+import { dial, type Wire } from '../../testing/connections/wire.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
 import { CONNECTION_BYTES } from './connection-room.ts'
 
 const [LEAKING, OTHER] = ['127.0.0.2', '127.0.0.3']

@@ -5,7 +5,7 @@ import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { WorkingMemory } from '../../bridges/index.ts'
 import { dial, setUpApp, soon } from '../../testing/index.ts'
-import { recordingLog } from '../../testing/recording-log.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
 import { RequestBodies } from './request-bodies.ts'
 
 const LIMIT_BYTES = 1_000_000

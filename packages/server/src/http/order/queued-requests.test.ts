@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { NACOS_PROBES } from '../../security/index.ts'
 import { dial, setUpApp, soon } from '../../testing/index.ts'
-import { setUpNacosGrpc } from '../../testing/nacos-harness.ts'
+import { setUpNacosGrpc } from '../../testing/protocols/nacos-harness.ts'
 
 const request = (line: string) => `${line} HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n`
 const PUT = request('PUT /registry/v1/kv/a')

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { agentsAt } from '../../testing/agent-harness.ts'
-import { setUpPlane } from '../../testing/plane-harness.ts'
-import { testNodes } from '../../testing/replication-harness.ts'
+import { agentsAt } from '../../testing/instances/agent-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
+import { testNodes } from '../../testing/instances/replication-harness.ts'
 import { HORIZON_MS, STEP_ENTRIES } from '../constants.ts'
 import { sweepDuplicates } from './displace.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { agentsAt, BRIDGE, type Sent } from '../../testing/agent-harness.ts'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import { agentsAt, BRIDGE, type Sent } from '../../testing/instances/agent-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import type { ExplainQuery } from '../reads/explain.ts'
 
 function setUp() {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { agentsAt } from '../../testing/agent-harness.ts'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import { agentsAt } from '../../testing/instances/agent-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { DRAINED_PORT_WAIT_MS } from './precedence.ts'
 
 function setUp() {

@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest'
-import { agentsAt, BRIDGE, type Listening, type Sent } from '../../testing/agent-harness.ts'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import {
+  agentsAt,
+  BRIDGE,
+  type Listening,
+  type Sent,
+} from '../../testing/instances/agent-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 
 function setUp() {
   const it = setUpPlane()

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { DEFAULT_FACTS } from '../../testing/default-facts.ts'
+import { DEFAULT_FACTS } from '../../testing/instances/default-facts.ts'
 import { setUpPlane, type PlaneSetUp } from '../../testing/index.ts'
 import { REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { POLICY_ID, type StoredInstance } from '../record/record.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { neighboursOf } from '../../testing/replication-harness.ts'
+import { neighboursOf } from '../../testing/instances/replication-harness.ts'
 
 const WEB = { env: 'default', service: 'web' }
 

@@ -1,6 +1,10 @@
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { testNodes, type Machine, type TestNode } from '../../testing/replication-harness.ts'
+import {
+  testNodes,
+  type Machine,
+  type TestNode,
+} from '../../testing/instances/replication-harness.ts'
 import type { FactsRequest } from '../record/facts.ts'
 import type { SiteScope } from './sites.ts'
 

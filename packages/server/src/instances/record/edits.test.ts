@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { testNodes, WALL_MS, type TestNode } from '../../testing/replication-harness.ts'
+import { testNodes, WALL_MS, type TestNode } from '../../testing/instances/replication-harness.ts'
 import type { InstancePlane } from '../plane.ts'
 import { clientValuesOf, clientValuesText, isClientValues } from './edits.ts'
 import type { FactsRequest } from './facts.ts'

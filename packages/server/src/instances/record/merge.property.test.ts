@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { DEFAULT_FACTS } from '../../testing/default-facts.ts'
+import { DEFAULT_FACTS } from '../../testing/instances/default-facts.ts'
 import { merge } from './merge.ts'
 import { isLive, type Content, type InstanceRecord, type Life, type Override } from './record.ts'
 import { compareStamps, type Stamp } from './stamp.ts'

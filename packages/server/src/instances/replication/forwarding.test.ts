@@ -7,7 +7,7 @@ import {
   liveRecord,
   neighboursOf,
   notedTransport,
-} from '../../testing/replication-harness.ts'
+} from '../../testing/instances/replication-harness.ts'
 import { EMPTY_RECORD, withVersion } from '../record/record.ts'
 import type { Origin } from '../record/stamp.ts'
 import { RenewalForwarder } from './forwarding.ts'

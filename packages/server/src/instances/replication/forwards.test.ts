@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { liveRecord, looseEntry } from '../../testing/replication-harness.ts'
+import { liveRecord, looseEntry } from '../../testing/instances/replication-harness.ts'
 import { RESEND_MS } from './constants.ts'
 import { Forwards, isOverdue } from './forwards.ts'
 

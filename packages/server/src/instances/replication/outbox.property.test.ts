@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { liveRecord, looseEntry, WALL_MS } from '../../testing/replication-harness.ts'
+import { liveRecord, looseEntry, WALL_MS } from '../../testing/instances/replication-harness.ts'
 import type { Entry } from '../table/entry.ts'
 import { EMPTY_RECORD, type InstanceRecord } from '../record/record.ts'
 import { merge } from '../record/merge.ts'

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest'
-import { endedRecord, liveRecord, looseEntry, WALL_MS } from '../../testing/replication-harness.ts'
+import {
+  endedRecord,
+  liveRecord,
+  looseEntry,
+  WALL_MS,
+} from '../../testing/instances/replication-harness.ts'
 import type { Entry } from '../table/entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { LOST_MS } from '../constants.ts'

@@ -7,7 +7,7 @@ import {
   liveRecord,
   neighboursOf,
   WALL_MS,
-} from '../../testing/replication-harness.ts'
+} from '../../testing/instances/replication-harness.ts'
 import { CATCH_UP_MAX_MS, HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS } from '../constants.ts'
 import type { Entry } from '../table/entry.ts'
 import { ALL } from '../protection/loss-set.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { testNodes } from '../../testing/replication-harness.ts'
+import { testNodes } from '../../testing/instances/replication-harness.ts'
 import { ClusterStatusView } from './members/cluster-status.ts'
 
 /** Connected nodes with one instance each. */

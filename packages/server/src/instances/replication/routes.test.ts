@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { countingLabels } from '../../testing/counted-labels.ts'
-import { notedTransport } from '../../testing/replication-harness.ts'
+import { countingLabels } from '../../testing/observers/counted-labels.ts'
+import { notedTransport } from '../../testing/instances/replication-harness.ts'
 import type { DirectMessage, PeerMessage } from './wire/messages.ts'
 import { PeerLink } from './peer-link.ts'
 import { Routes } from './routes.ts'

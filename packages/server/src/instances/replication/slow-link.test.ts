@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { testNodes, type TestNode } from '../../testing/replication-harness.ts'
+import { testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
 
 test('a new node copies and follows a deployment over 20 Mbit/s', () => {
   const { start, run, throttle } = testNodes()

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { setUpPlane } from '../../testing/index.ts'
-import { notedTransport } from '../../testing/replication-harness.ts'
+import { notedTransport } from '../../testing/instances/replication-harness.ts'
 import { COMPARE_EVERY_MS } from './constants.ts'
 import { Members } from './members/members.ts'
 import { PeerLink } from './peer-link.ts'

@@ -7,7 +7,7 @@ import {
   liveRecord,
   neighboursOf,
   WALL_MS,
-} from '../../testing/replication-harness.ts'
+} from '../../testing/instances/replication-harness.ts'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { SYNC_RETRY_MS } from './constants.ts'

@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { keyOfId, liveRecord, neighboursOf, WALL_MS } from '../../testing/replication-harness.ts'
+import {
+  keyOfId,
+  liveRecord,
+  neighboursOf,
+  WALL_MS,
+} from '../../testing/instances/replication-harness.ts'
 import { BUCKETS } from '../table/digest.ts'
 import { PAGE_BUCKETS_MAX, RESTING_MS, SYNC_DEAD_MS, SYNC_RETRY_MS } from './constants.ts'
 import type { DigestAnswerMessage, DirectMessage } from './wire/messages.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 
 /** It has room for 10 kB of histories, which is about 130 events. */
 const LIMIT_BYTES = 1_000_000

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { endedRecord, liveRecord, looseEntry } from '../../testing/replication-harness.ts'
+import { endedRecord, liveRecord, looseEntry } from '../../testing/instances/replication-harness.ts'
 import { signed, type Content, type LiveRecord } from '../record/record.ts'
 import { bareBytes, contentBytes, historyBytes } from './sizes.ts'
 

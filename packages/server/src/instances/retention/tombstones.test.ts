@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import {
   endedRecord,
   HOME,
@@ -8,7 +8,7 @@ import {
   testNodes,
   WALL_MS,
   type TestNode,
-} from '../../testing/replication-harness.ts'
+} from '../../testing/instances/replication-harness.ts'
 import type { FactsRequest } from '../record/facts.ts'
 import { EMPTY_RECORD, type InstanceRecord } from '../record/record.ts'
 import { receive } from '../replication/receive.ts'

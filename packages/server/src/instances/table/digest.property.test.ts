@@ -1,7 +1,12 @@
 import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { endedRecord, liveRecord, looseEntry, WALL_MS } from '../../testing/replication-harness.ts'
+import {
+  endedRecord,
+  liveRecord,
+  looseEntry,
+  WALL_MS,
+} from '../../testing/instances/replication-harness.ts'
 import { bucketOf, BUCKETS, Digest, recordHash } from './digest.ts'
 import type { Entry } from './entry.ts'
 import type { InstanceRecord } from '../record/record.ts'

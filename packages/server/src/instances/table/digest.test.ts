@@ -8,7 +8,7 @@ import {
   looseEntry,
   neighboursOf,
   WALL_MS,
-} from '../../testing/replication-harness.ts'
+} from '../../testing/instances/replication-harness.ts'
 import { HORIZON_MS, QUIET_MS } from '../constants.ts'
 import { bucketOf, Digest, hashRecord, recordHash } from './digest.ts'
 import type { InstanceRecord } from '../record/record.ts'

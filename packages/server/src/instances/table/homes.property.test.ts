@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { liveRecord, looseEntry } from '../../testing/replication-harness.ts'
+import { liveRecord, looseEntry } from '../../testing/instances/replication-harness.ts'
 import type { Entry, HomeStanding } from './entry.ts'
 import { Homes } from './homes.ts'
 import type { Origin } from '../record/stamp.ts'

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { DEFAULT_FACTS } from '../../testing/default-facts.ts'
+import { DEFAULT_FACTS } from '../../testing/instances/default-facts.ts'
 import { POLICY_ID, type Content, type StoredInstance } from '../record/record.ts'
 import { CLIENT, type Origin } from '../record/stamp.ts'
 import { decodeHeader, encodeHeader, encodeInstance, InstanceDecoder } from './codec.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpPlane } from '../../testing/plane-harness.ts'
+import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { machineMarkOf } from '../record/machine-mark.ts'
 import { overrideProtocol } from '../record/override-origin.ts'
 import { statusOverride } from '../record/record.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { testNodes } from '../../testing/replication-harness.ts'
+import { testNodes } from '../../testing/instances/replication-harness.ts'
 import { BATCH_BYTES } from '../replication/constants.ts'
 import { PagePace } from './page-pace.ts'
 

@@ -3,7 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLog } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
-import { testNodes, type Machine, type TestNode } from '../../testing/replication-harness.ts'
+import {
+  testNodes,
+  type Machine,
+  type TestNode,
+} from '../../testing/instances/replication-harness.ts'
 import { FIRST_ANSWER_MS, ZONES_MAX } from './constants.ts'
 import { ZoneFile } from './zone-file.ts'
 

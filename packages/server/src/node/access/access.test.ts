@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import type { AuditEvent } from '../../security/index.ts'
-import { accessText, ChangingAccess } from '../../testing/access.ts'
+import { accessText, ChangingAccess } from '../../testing/security/access.ts'
 import { auditAccessFile } from './access.ts'
 
 test('the audit log has the access file of the start, and each principal that changes later', () => {

@@ -8,7 +8,7 @@ import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { ClusterAudit } from '../../bridges/index.ts'
 import { Audit, type AuditEvent, type AuditWriter } from '../../security/index.ts'
-import { LinkedShares } from '../../testing/linked-shares.ts'
+import { LinkedShares } from '../../testing/instances/linked-shares.ts'
 import { AuditFiles } from './audit-files.ts'
 import { fieldsOf, startOf } from './line.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { newKey, TestIssuer } from '../../testing/issuer.ts'
+import { newKey, TestIssuer } from '../../testing/security/issuer.ts'
 import { checkToken, issuersOf } from './check-token.ts'
 
 const NOW_S = Date.UTC(2030, 0) / 1_000

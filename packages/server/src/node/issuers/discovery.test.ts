@@ -1,6 +1,6 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { TestIssuer } from '../../testing/issuer.ts'
+import { TestIssuer } from '../../testing/security/issuer.ts'
 import { discover, fetchKeys } from './discovery.ts'
 
 const OPTIONS = { clock: new FakeClock(), signal: new AbortController().signal }

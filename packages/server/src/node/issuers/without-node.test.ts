@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseAccessFile } from '../../security/index.ts'
-import { accessText } from '../../testing/access.ts'
-import { TestIssuer } from '../../testing/issuer.ts'
+import { accessText } from '../../testing/security/access.ts'
+import { TestIssuer } from '../../testing/security/issuer.ts'
 import { bearerOfToken, issuerRisksOf } from './without-node.ts'
 
 test('identifies a token as a node would, and says why its issuer cannot be asked', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { EVERY_APP } from '../../bridges/index.ts'
 import { RECORD_BYTES, type ShardSource } from '../../catalog/index.ts'
-import { grantShards } from '../../testing/grant-shards.ts'
+import { grantShards } from '../../testing/catalog/grant-shards.ts'
 import { rowsAbout, runCases, type Cases } from '../testing/row-cases.ts'
 import { bytesOf, type Right, type TestNode } from '../testing/set-up.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { RECORD_BYTES, type Catalog } from '../../catalog/index.ts'
-import { backupOf, inPieces } from '../../testing/backup-files.ts'
+import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
 import { rowsAbout, runCases, type Cases } from '../testing/row-cases.ts'
 import { setUpNode, type Right, type TestNode } from '../testing/set-up.ts'
 

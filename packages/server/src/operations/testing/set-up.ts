@@ -11,7 +11,7 @@ import { MemoryRoom, WorkingMemory, type GrowthKind } from '../../bridges/index.
 import { MARKS } from '../../bridges/memory/marks.ts'
 import type { AuditEvent, Caller, Need } from '../../security/index.ts'
 import { Policy, Rights } from '../../security/rights.ts'
-import { accessText, withLimits } from '../../testing/access.ts'
+import { accessText, withLimits } from '../../testing/security/access.ts'
 import { FakeHeap } from '../../testing/fake-heap.ts'
 import { setUpPlanes, type PlanesHarness, type PlanesSetUp } from '../../testing/planes-harness.ts'
 import type { Operations } from '../operations.ts'

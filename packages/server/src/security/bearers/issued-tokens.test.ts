@@ -1,7 +1,7 @@
 import { RegistryError } from '@rollcall/protocol'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
-import { accessText, ChangingAccess } from '../../testing/access.ts'
+import { accessText, ChangingAccess } from '../../testing/security/access.ts'
 import { thrownBy } from '../../testing/thrown.ts'
 import { parseAccessFile } from '../file/access-file.ts'
 import { IssuedTokens, type IssuedTokensOptions } from './issued-tokens.ts'

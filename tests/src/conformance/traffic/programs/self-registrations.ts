@@ -76,7 +76,8 @@ async function nacos(place: Place): Promise<Deregister> {
 }
 
 async function nacosByGrpc(instance: Place): Promise<Deregister> {
-  const { NacosClient } = await import('../../../../../packages/server/src/testing/nacos-client.ts')
+  const { NacosClient } =
+    await import('../../../../../packages/server/src/testing/protocols/nacos-client.ts')
   const client = await NacosClient.connect({ host: 'node3', port: 8070, tls: {} })
   const send = (type: string): Promise<unknown> =>
     client.ask('InstanceRequest', { type, serviceName: 'orders', instance })

@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { DayFolder, sumLine } from '../../../testing/day-folder.ts'
+import { DayFolder, sumLine } from '../../../testing/protocols/day-folder.ts'
 import { WAIT_MS, type Chart, type ChartQuery } from './chart.ts'
 import { FolderCharts } from './folder-charts.ts'
 

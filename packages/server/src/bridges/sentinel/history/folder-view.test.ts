@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { FakeClock, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { DayFolder, sumLine } from '../../../testing/day-folder.ts'
+import { DayFolder, sumLine } from '../../../testing/protocols/day-folder.ts'
 import { FolderView, type FolderViewOptions } from './folder-view.ts'
 
 const HOUR = 3_600_000

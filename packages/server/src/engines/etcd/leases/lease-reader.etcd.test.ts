@@ -1,8 +1,8 @@
 import { status as STATUS } from '@grpc/grpc-js'
 import { expect, onTestFinished, test } from 'vitest'
-import { etcdOfFile, runEtcdEngine } from '../../../testing/etcd-engines.ts'
-import { EtcdProxy, type ProxiedCall } from '../../../testing/etcd-proxy.ts'
-import { askEtcd } from '../../../testing/etcd-members.ts'
+import { etcdOfFile, runEtcdEngine } from '../../../testing/etcd/etcd-engines.ts'
+import { EtcdProxy, type ProxiedCall } from '../../../testing/etcd/etcd-proxy.ts'
+import { askEtcd } from '../../../testing/etcd/etcd-members.ts'
 import { METHODS } from '../client/methods.ts'
 
 const NO_ANSWER = { code: STATUS.UNAVAILABLE, details: 'etcdserver: request timed out' }

@@ -1,7 +1,7 @@
 import { silentLog, start, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { recordingLog } from '../../../testing/recording-log.ts'
+import { recordingLog } from '../../../testing/observers/recording-log.ts'
 import { ALARM_TYPE } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 import { Maintenance, type MaintenanceOptions } from './maintenance.ts'

@@ -1,7 +1,7 @@
 import { systemClock } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { EtcdMembers } from '../../../testing/etcd-members.ts'
+import { EtcdMembers } from '../../../testing/etcd/etcd-members.ts'
 import { Endpoint } from '../client/endpoint.ts'
 import { spanOf } from '../keyspace.ts'
 import { METHODS } from '../client/methods.ts'

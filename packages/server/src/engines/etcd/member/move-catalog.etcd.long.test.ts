@@ -7,7 +7,7 @@ import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Engine, Snapshot } from '../../../catalog/engine.ts'
 import { contentOf, doAll, put } from '../../../testing/engine-contract/storage.ts'
-import { etcdOfFile, runEtcdEngine } from '../../../testing/etcd-engines.ts'
+import { etcdOfFile, runEtcdEngine } from '../../../testing/etcd/etcd-engines.ts'
 import { openLmdbEngine } from '../../lmdb/index.ts'
 import { moveCatalog, type MovableCatalog } from './move-catalog.ts'
 

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { ETCD_VERSIONS } from '../../../testing/etcd-members.ts'
+import { ETCD_VERSIONS } from '../../../testing/etcd/etcd-members.ts'
 import { FOUND, setUpMember, put, RELEASES, run, valueAt } from './testing/member-fixture.ts'
 
 const NODE = fileURLToPath(new URL('testing/member-process.ts', import.meta.url))

@@ -4,7 +4,7 @@ import { silentLog, systemClock, systemRandom } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { contentOf, doAll, put } from '../../../testing/engine-contract/storage.ts'
-import { runEtcdEngine } from '../../../testing/etcd-engines.ts'
+import { runEtcdEngine } from '../../../testing/etcd/etcd-engines.ts'
 import { METHODS } from '../client/methods.ts'
 import { recoverCatalog } from './move-catalog.ts'
 import {

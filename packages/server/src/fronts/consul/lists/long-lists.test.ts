@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib'
 import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { PAUSE_MS } from '../../../instances/names/name-waits.ts'
-import { setUpConsulAgent } from '../../../testing/consul-agent-harness.ts'
+import { setUpConsulAgent } from '../../../testing/protocols/consul-agent-harness.ts'
 import {
   recordingLog,
   setUpApp,

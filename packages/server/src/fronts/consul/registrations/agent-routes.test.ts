@@ -1,5 +1,5 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest'
-import { setUpConsulAgent, spring } from '../../../testing/consul-agent-harness.ts'
+import { setUpConsulAgent, spring } from '../../../testing/protocols/consul-agent-harness.ts'
 import { accessText, as } from '../../../testing/index.ts'
 
 const t = await setUpConsulAgent()

@@ -1,7 +1,7 @@
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { accessText, as } from '../../../testing/access.ts'
-import { setUpConsulAgent, spring } from '../../../testing/consul-agent-harness.ts'
+import { accessText, as } from '../../../testing/security/access.ts'
+import { setUpConsulAgent, spring } from '../../../testing/protocols/consul-agent-harness.ts'
 
 async function setUp(options = {}) {
   const t = await setUpConsulAgent(options)

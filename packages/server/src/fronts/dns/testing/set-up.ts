@@ -9,7 +9,7 @@ import ipaddr from 'ipaddr.js'
 import { seededRandom } from '@rollcall/runtime'
 import { createAuthorize } from '../../../security/index.ts'
 import { setUpApp, type AppHarness, type AppSetUp } from '../../../testing/app-harness.ts'
-import { recordingLog } from '../../../testing/recording-log.ts'
+import { recordingLog } from '../../../testing/observers/recording-log.ts'
 import { Responder, type ResponderOptions, type Transport } from '../responder.ts'
 
 interface Asked {

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { accessText } from '../../../testing/access.ts'
+import { accessText } from '../../../testing/security/access.ts'
 import { setUpApp, type AppSetUp } from '../../../testing/index.ts'
-import type { NacosMessage } from '../../../testing/nacos-client.ts'
-import { setUpNacosGrpc } from '../../../testing/nacos-harness.ts'
+import type { NacosMessage } from '../../../testing/protocols/nacos-client.ts'
+import { setUpNacosGrpc } from '../../../testing/protocols/nacos-harness.ts'
 
 const PATH = '/nacos/v1/cs/configs'
 const NAME = { dataId: 'orders.yaml', group: 'DEFAULT_GROUP' }

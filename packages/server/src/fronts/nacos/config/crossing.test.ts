@@ -10,7 +10,7 @@ import {
   soon,
   type AppSetUp,
 } from '../../../testing/index.ts'
-import { recordingLog } from '../../../testing/recording-log.ts'
+import { recordingLog } from '../../../testing/observers/recording-log.ts'
 
 const PATH = '/nacos/v1/cs/configs'
 const NAME = { dataId: 'orders', group: 'G', tenant: '' }

@@ -1,7 +1,7 @@
 import { createAuthority } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { hashToken, parseTlsFiles } from '../../../security/index.ts'
-import { accessText, withLimits } from '../../../testing/access.ts'
+import { accessText, withLimits } from '../../../testing/security/access.ts'
 import { memoryAudit, setUpApp, setUpNacosGrpc } from '../../../testing/index.ts'
 
 const RULES = accessText({ web: [{ area: 'services', prefix: 'web', may: 'write' }] })

@@ -1,8 +1,8 @@
 import { start } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { setUpNacosGrpc } from '../../../testing/nacos-harness.ts'
-import { scriptedTargets } from '../../../testing/persistent-harness.ts'
+import { setUpNacosGrpc } from '../../../testing/protocols/nacos-harness.ts'
+import { scriptedTargets } from '../../../testing/instances/persistent-harness.ts'
 import { formOf, ORDERS, setUpNacos } from '../testing/calls.ts'
 
 const BEAT = 'PUT /v1/ns/instance/beat'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { setUpNacosGrpc } from '../../../testing/nacos-harness.ts'
+import { setUpNacosGrpc } from '../../../testing/protocols/nacos-harness.ts'
 import { setUpOnce } from '../../../testing/set-up-once.ts'
 import { ORDERS, setUpNacos } from '../testing/calls.ts'
 

@@ -1,6 +1,6 @@
 import { start } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
-import { accessText } from '../../../testing/access.ts'
+import { accessText } from '../../../testing/security/access.ts'
 import { setUpOnce } from '../../../testing/set-up-once.ts'
 import { ORDERS, setUpNacos } from '../testing/calls.ts'
 

@@ -2,7 +2,7 @@ import { start } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { setUpOnce } from '../../../testing/set-up-once.ts'
-import { scriptedTargets } from '../../../testing/persistent-harness.ts'
+import { scriptedTargets } from '../../../testing/instances/persistent-harness.ts'
 import { FORM, formOf, ORDERS, setUpNacos } from '../testing/calls.ts'
 
 const BEAT = 'PUT /v1/ns/instance/beat'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseAccessFile } from '../../../security/index.ts'
 import { memoryAudit, setUpApp } from '../../../testing/index.ts'
-import { TestIssuer } from '../../../testing/issuer.ts'
+import { TestIssuer } from '../../../testing/security/issuer.ts'
 
 test('everybody can read the issuers that have a client, and no others', async () => {
   await using issuer = await TestIssuer.start()

@@ -5,7 +5,7 @@ import { BACKUP_TYPE } from '@rollcall/protocol'
 import { inLongRun, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { BACKUPS_AT_ONCE } from '../../../catalog/limits.ts'
-import { contentLines, fileOf, gathered } from '../../../testing/backup-files.ts'
+import { contentLines, fileOf, gathered } from '../../../testing/catalog/backup-files.ts'
 import { setUpApp, type Answer, type AppHarness } from '../../../testing/index.ts'
 
 const WAIT = { everyMs: 2 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { accessText, as, memoryAudit, setUpApp, type AppSetUp } from '../../../testing/index.ts'
-import { openEvents } from '../../../testing/watch-reader.ts'
+import { openEvents } from '../../../testing/connections/watch-reader.ts'
 
 const ACCESS = accessText({
   pay: [{ area: 'keys', prefix: 'pay/', may: 'write' }],

@@ -1,7 +1,7 @@
 import { escapeName, type RollEvent } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { setUpApp, type AppHarness } from '../../../testing/index.ts'
-import { openEvents } from '../../../testing/watch-reader.ts'
+import { openEvents } from '../../../testing/connections/watch-reader.ts'
 
 const LONG = { ttlMs: 86_400_000 }
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { accessText, as } from '../../../testing/access.ts'
+import { accessText, as } from '../../../testing/security/access.ts'
 import {
   setUpApp,
   type AppHarness,

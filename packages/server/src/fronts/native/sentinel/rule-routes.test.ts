@@ -1,7 +1,7 @@
 import { escapeName, type SentinelAppList } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { accessText, as, setUpApp } from '../../../testing/index.ts'
-import { memoryAudit } from '../../../testing/memory-audit.ts'
+import { memoryAudit } from '../../../testing/security/memory-audit.ts'
 
 const access = accessText({
   pay: [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../../testing/catalog/catalog-harness.ts'
 import { CatalogTopic } from './catalog-topic.ts'
 import { kvSource } from './kv-source.ts'
 import { PrefixSet } from './prefix-set.ts'

@@ -2,8 +2,8 @@ import type { KvEvent, KvSnapshotEvent } from '@rollcall/protocol'
 import { byRun, eventsOf, type EventSourceMessage } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../../testing/catalog-harness.ts'
-import { SteppedWatches } from '../../../testing/stepped-watches.ts'
+import { setUpCatalog } from '../../../testing/catalog/catalog-harness.ts'
+import { SteppedWatches } from '../../../testing/connections/stepped-watches.ts'
 import { PrefixSet } from './prefix-set.ts'
 
 /** One prefix of the second watch contains another. */

@@ -1,6 +1,6 @@
 import type { NsSnapshotEvent } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../../testing/catalog-harness.ts'
+import { setUpCatalog } from '../../../testing/catalog/catalog-harness.ts'
 import { CatalogTopic } from './catalog-topic.ts'
 import { nsSource } from './ns-source.ts'
 import { PathSet } from './path-set.ts'

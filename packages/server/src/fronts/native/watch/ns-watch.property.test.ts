@@ -3,8 +3,8 @@ import { byRun, eventsOf, type EventSourceMessage } from '@rollcall/runtime/test
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Catalog } from '../../../catalog/index.ts'
-import { setUpCatalog } from '../../../testing/catalog-harness.ts'
-import { SteppedWatches } from '../../../testing/stepped-watches.ts'
+import { setUpCatalog } from '../../../testing/catalog/catalog-harness.ts'
+import { SteppedWatches } from '../../../testing/connections/stepped-watches.ts'
 import { PathSet } from './path-set.ts'
 import { PrefixSet } from './prefix-set.ts'
 

@@ -17,7 +17,7 @@ import {
   type PeerListener,
   type PeerMessage,
 } from '../../../instances/index.ts'
-import { countingLabels } from '../../../testing/counted-labels.ts'
+import { countingLabels } from '../../../testing/observers/counted-labels.ts'
 import { soon } from '../../../testing/index.ts'
 import { PEER_PATH } from '../constants.ts'
 import { WsPeerTransport } from '../index.ts'

@@ -6,7 +6,7 @@ import {
   liveRecord,
   neighboursOf,
   notedTransport,
-} from '../../../testing/replication-harness.ts'
+} from '../../../testing/instances/replication-harness.ts'
 import { MemberDialler } from './dialling.ts'
 import { endMember, memberEntry } from './membership.ts'
 import { PEER_VERSION } from '../wire/peer-version.ts'

@@ -2,8 +2,12 @@ import { expect, test } from 'vitest'
 import { HORIZON_MS, NODE_CEILING_MS } from '../../constants.ts'
 import type { Entry } from '../../table/entry.ts'
 import { setUpPlane } from '../../../testing/index.ts'
-import { keyOfId, liveRecord, neighboursOf } from '../../../testing/replication-harness.ts'
-import { recordingLog } from '../../../testing/recording-log.ts'
+import {
+  keyOfId,
+  liveRecord,
+  neighboursOf,
+} from '../../../testing/instances/replication-harness.ts'
+import { recordingLog } from '../../../testing/observers/recording-log.ts'
 import { Isolation } from './isolation.ts'
 import { Members } from './members.ts'
 import { endMember, memberEntry } from './membership.ts'

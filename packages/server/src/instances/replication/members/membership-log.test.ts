@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { testNodes } from '../../../testing/replication-harness.ts'
+import { testNodes } from '../../../testing/instances/replication-harness.ts'
 
 /** Three connected nodes. `linesAt` returns the new lines in the log of a node. */
 function setUp() {

@@ -7,7 +7,7 @@ import {
   neighboursOf,
   testNodes,
   type TestNode,
-} from '../../../testing/replication-harness.ts'
+} from '../../../testing/instances/replication-harness.ts'
 import { LOST_MS } from '../../constants.ts'
 import { ClusterStatusView } from './cluster-status.ts'
 import { Members } from './members.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { DEFAULT_FACTS } from '../../../testing/default-facts.ts'
+import { DEFAULT_FACTS } from '../../../testing/instances/default-facts.ts'
 import { BUCKETS } from '../../table/digest.ts'
 import { EMPTY_RECORD, POLICY_ID, type Content, type Life } from '../../record/record.ts'
 import { CLIENT, type Origin } from '../../record/stamp.ts'

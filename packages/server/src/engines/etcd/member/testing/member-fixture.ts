@@ -10,8 +10,12 @@ import { join } from 'node:path'
 import { start, systemClock, type RunningActor } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
-import { etcdProgram, ETCD_VERSIONS, type EtcdRelease } from '../../../../testing/etcd-members.ts'
-import { recordingLog } from '../../../../testing/recording-log.ts'
+import {
+  etcdProgram,
+  ETCD_VERSIONS,
+  type EtcdRelease,
+} from '../../../../testing/etcd/etcd-members.ts'
+import { recordingLog } from '../../../../testing/observers/recording-log.ts'
 import { Endpoint } from '../../client/endpoint.ts'
 import { METHODS, type Method } from '../../client/methods.ts'
 import { OwnMember, type OwnMemberOptions } from '../own-member.ts'

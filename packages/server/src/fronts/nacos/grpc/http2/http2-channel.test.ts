@@ -4,7 +4,7 @@ import { constants, type ClientHttp2Stream } from 'node:http2'
 import { setImmediate } from 'node:timers'
 import { Client, credentials, Metadata } from '@grpc/grpc-js'
 import { expect, test } from 'vitest'
-import { setUpChannels, statusOf, withPrefix } from '../../../../testing/echo-channel.ts'
+import { setUpChannels, statusOf, withPrefix } from '../../../../testing/protocols/echo-channel.ts'
 import { soon } from '../../../../testing/soon.ts'
 import { CALL_PATH, CODES, GrpcStatus, STREAM_PATH } from '../channel.ts'
 
