@@ -5,7 +5,7 @@
  */
 
 import { API_BASE, HEADERS, type Cluster } from '@rollcall/protocol'
-import type { Filled, KvFilling } from '../drivers/kv-fill.ts'
+import type { Filled, KvFilling } from '../drivers/catalog/kv-fill.ts'
 import { DRIVER_CORE } from '../suite/scenario.ts'
 import { Driver } from '../tools/driver.ts'
 import type { OurNode } from '../tools/our-node.ts'
@@ -25,7 +25,7 @@ export async function fillCatalog(
   { url }: OurNode,
   filling: Omit<KvFilling, 'url'>,
 ): Promise<Filled> {
-  await using driver = new Driver('kv-fill', DRIVER_CORE, { ...filling, url })
+  await using driver = new Driver('catalog/kv-fill', DRIVER_CORE, { ...filling, url })
   return await driver.report<Filled>('filled', FILLED_WITHIN_MS)
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { invariant } from '@rollcall/runtime'
-import type { KvWatching, KvWatchReport } from '../drivers/kv-watchers.ts'
+import type { KvWatching, KvWatchReport } from '../drivers/watchers/kv-watchers.ts'
 import { ourNode } from '../suite/measures.ts'
 import {
   cpuDetails,
@@ -36,7 +36,7 @@ async function measure(bench: Bench): Promise<Row[]> {
   const changes = size.perSecond * size.seconds
   await using node = await ourNode(bench)
   const input: KvWatching = { url: node.url, ...size, changes, valueBytes: VALUE_BYTES }
-  await using driver = new Driver('kv-watchers', DRIVER_CORE, input)
+  await using driver = new Driver('watchers/kv-watchers', DRIVER_CORE, input)
   await driver.report('connected', CONNECTED_WITHIN_MS)
   driver.send('publish')
   const [cpu, driverCpu] = [cpuUse(node.pid), cpuUse(driver.child.pid)]

@@ -6,7 +6,7 @@
 
 import { API_BASE, LIMITS, type RegistrationsAnswer } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import type { TargetCounts, TargetPorts } from '../drivers/check-targets.ts'
+import type { TargetCounts, TargetPorts } from '../drivers/instances/check-targets.ts'
 import {
   DRIVER_CORE,
   MEASURED_CORE,
@@ -55,7 +55,7 @@ async function run({ quick }: Bench): Promise<Row[]> {
 
 /** Measures two intervals, after one in which the checks begin. */
 async function measure(count: number): Promise<Measured> {
-  await using targets = new Driver('check-targets', DRIVER_CORE, {})
+  await using targets = new Driver('instances/check-targets', DRIVER_CORE, {})
   const { answering, hanging } = await targets.report<TargetPorts>('ports', REPORT_WITHIN_MS)
   const urls = Array.from({ length: count }, (_, at) => {
     return `http://127.0.0.1:${at % HANGING_EVERY === 0 ? hanging : answering}/${at}`

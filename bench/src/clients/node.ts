@@ -6,7 +6,7 @@
 
 import { API_BASE } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
-import { Connection } from '../drivers/connection.ts'
+import { Connection } from '../drivers/connections/connection.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { MEASURED_CORE } from '../suite/scenario.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'

@@ -8,7 +8,7 @@
  * @module
  */
 
-import type { HttpRequest } from '../drivers/connection.ts'
+import type { HttpRequest } from '../drivers/connections/connection.ts'
 
 export const TOKEN = 'bench-0123456789abcdef0123456789abcdef'
 export const SERVICES = 1_000

@@ -6,7 +6,7 @@
  */
 
 import { KEYS, VALUE_BYTES } from '../catalog/workload.ts'
-import type { Outage, OutageReport } from '../drivers/outage.ts'
+import type { Outage, OutageReport } from '../drivers/catalog/outage.ts'
 import { milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { Driver } from '../tools/driver.ts'
 import { CORES, startMembers, startPair, type Members } from './pair.ts'
@@ -72,7 +72,7 @@ async function kill(
     warmUpSeconds: WARM_UP_SECONDS,
     seconds: SECONDS,
   }
-  await using driver = new Driver('outage', CORES, input)
+  await using driver = new Driver('catalog/outage', CORES, input)
   await driver.report('writing', WITHIN_MS)
   members.killLeader()
   return await driver.report<OutageReport>('outage', WITHIN_MS)

@@ -127,7 +127,7 @@ export async function writeByNode(
   const workload = { keys: KEYS, valueBytes: VALUE_BYTES, writers }
   const before = await revisionAt(url)
   const input = { url, ...workload, ...lengthOf(bench) }
-  await using driver = new Driver('writers', CORES, input)
+  await using driver = new Driver('catalog/writers', CORES, input)
   await driver.report('warm', WITHIN_MS)
   const [cpu, clientCpu] = [cpuUseOfAll(members.pids), cpuUse(driver.child.pid)]
   const report = await driver.report<RepeatedReport>('written', WITHIN_MS)

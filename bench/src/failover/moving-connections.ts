@@ -7,7 +7,7 @@
 
 import { Backoff, systemClock, systemRandom } from '@rollcall/runtime'
 import type { Request } from '../clients/requests.ts'
-import { textOf } from '../drivers/response-reader.ts'
+import { textOf } from '../drivers/connections/response-reader.ts'
 import { Caller, Refusal } from '../storm/caller.ts'
 
 /** The timeout and the pauses of the SDK. */

@@ -6,7 +6,7 @@
  */
 
 import type { RepeatedReport } from '../drivers/repeated.ts'
-import type { Locking } from '../drivers/lockers.ts'
+import type { Locking } from '../drivers/coordination/lockers.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { medianRow } from '../suite/median-row.ts'
 import {
@@ -66,7 +66,7 @@ async function drive(
   // V8 compiles for about six seconds, in the node and in the client of etcd.
   const size = bench.quick ? { warmUpSeconds: 1, seconds: 2 } : { warmUpSeconds: 8, seconds: 8 }
   const input: Locking = { ...target, ...size, clients: CONNECTIONS }
-  await using driver = new Driver('lockers', CORES, input)
+  await using driver = new Driver('coordination/lockers', CORES, input)
   await driver.report('warm', WITHIN_MS)
   const [cpu, clientCpu] = [cpuUseOfAll(pids), cpuUseOfAll([driver.child.pid])]
   const report = await driver.report<RepeatedReport>('locked', WITHIN_MS)

@@ -6,7 +6,7 @@
 
 import { systemClock } from '@rollcall/runtime'
 import { revisionOf } from '../catalog/our-catalog.ts'
-import type { Crew, CrewStep, StepReport } from '../drivers/group-members.ts'
+import type { Crew, CrewStep, StepReport } from '../drivers/coordination/group-members.ts'
 import { lateRow } from '../suite/late-row.ts'
 import { latenessDuring } from '../suite/loop-lateness.ts'
 import { ourNode } from '../suite/measures.ts'
@@ -50,7 +50,7 @@ async function measure(bench: Bench): Promise<Row[]> {
     ttlMs,
     steps: [start, ...later],
   }
-  await using driver = new Driver('group-members', DRIVER_CORE, input)
+  await using driver = new Driver('coordination/group-members', DRIVER_CORE, input)
 
   const first = await take(node, driver, start)
   const cpu = cpuUse(node.pid)

@@ -17,7 +17,7 @@ export async function fillNode(
   workload: Workload,
   count: number,
 ): Promise<number> {
-  await using driver = new Driver('fill', DRIVER_CORE, { url, workload, count })
+  await using driver = new Driver('instances/fill', DRIVER_CORE, { url, workload, count })
   const { seconds } = await driver.report<{ seconds: number }>('filled', FILL_WITHIN_MS)
   return count / seconds
 }

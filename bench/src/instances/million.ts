@@ -6,8 +6,8 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import type { ProbeReport } from '../drivers/health-probe.ts'
-import type { RenewalReport } from '../drivers/renewing.ts'
+import type { ProbeReport } from '../drivers/probes/health-probe.ts'
+import type { RenewalReport } from '../drivers/instances/renewing.ts'
 import { cpuUse, type CpuUse } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
 import type { Memory, OurNode } from '../tools/our-node.ts'
@@ -54,7 +54,7 @@ async function measure(bench: Bench): Promise<Row[]> {
   const { count } = size
   await using node = await ourNode(bench, { heapMiB: HEAP_MIB })
   const before = await settledMemory(node)
-  await using crowd = new Driver('crowd', DRIVER_CORE, {
+  await using crowd = new Driver('instances/crowd', DRIVER_CORE, {
     url: node.url,
     workload: WORKLOAD,
     count,
@@ -89,7 +89,7 @@ async function watchRenewals(
   { count, measureMs }: Size,
 ): Promise<Row> {
   const asking = { url: node.url, everyMs: PROBE_EVERY_MS }
-  await using probe = new Driver('health-probe', DRIVER_CORE, asking)
+  await using probe = new Driver('probes/health-probe', DRIVER_CORE, asking)
   await probe.report('probing', TOLD_WITHIN_MS)
   crowd.send('measure')
   const { lateMaxMs, warmStartWrites, cpu } = await watchLoop(node, measureMs)

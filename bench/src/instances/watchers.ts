@@ -5,7 +5,7 @@
  */
 
 import { invariant } from '@rollcall/runtime'
-import type { DeliveryReport } from '../drivers/deliveries.ts'
+import type { DeliveryReport } from '../drivers/watchers/deliveries.ts'
 import { Driver } from '../tools/driver.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import type { Memory } from '../tools/our-node.ts'
@@ -53,7 +53,7 @@ async function measure(bench: Bench, scenario: Kind): Promise<Row[]> {
   await fillNode(node, WORKLOAD, INSTANCES)
   const before = await settledMemory(node)
   const input = { url: node.url, service: serviceOf(WORKLOAD, 0), ...size }
-  await using driver = new Driver(scenario, DRIVER_CORE, input)
+  await using driver = new Driver(`watchers/${scenario}`, DRIVER_CORE, input)
   await driver.report('connected', CONNECTED_WITHIN_MS)
   bench.note(`${watchers} connected; waiting until memory has settled`)
   const idle = await settledMemory(node)

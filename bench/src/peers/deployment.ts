@@ -7,7 +7,7 @@
 import { invariant, systemClock } from '@rollcall/runtime'
 import { ask, untilIdle } from '../clients/contest.ts'
 import { filled, readOf, SERVICES, type Request } from '../clients/requests.ts'
-import { Connections } from '../drivers/connections.ts'
+import { Connections } from '../drivers/connections/connections.ts'
 import { paced } from '../drivers/paced.ts'
 import { isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
 import { quantile } from '../tools/quantile.ts'

@@ -5,7 +5,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { GrpcConnection } from '../drivers/grpc-connection.ts'
+import { GrpcConnection } from '../drivers/connections/grpc-connection.ts'
 import { encode, grpcFrame } from '../tools/grpc-frame.ts'
 import { GRPC_HEADERS, SET_UP } from './nacos-requests.ts'
 

@@ -9,8 +9,8 @@ import { invariant, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { untilIdle, type Server } from '../clients/contest.ts'
 import { readOf, type Request } from '../clients/requests.ts'
-import { Connection, type HttpRequest } from '../drivers/connection.ts'
-import { headerIn, textOf, type HttpAnswer } from '../drivers/response-reader.ts'
+import { Connection, type HttpRequest } from '../drivers/connections/connection.ts'
+import { headerIn, textOf, type HttpAnswer } from '../drivers/connections/response-reader.ts'
 
 interface Ended {
   readonly client: number

@@ -6,8 +6,8 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import type { ClusterProbing, ClusterWaits } from '../drivers/cluster-probe.ts'
-import type { Fleet, FleetRenewals } from '../drivers/fleet.ts'
+import type { ClusterProbing, ClusterWaits } from '../drivers/probes/cluster-probe.ts'
+import type { Fleet, FleetRenewals } from '../drivers/instances/fleet.ts'
 import type { Workload } from '../instances/workload.ts'
 import { Driver } from '../tools/driver.ts'
 import { Leftovers } from '../tools/leftovers.ts'
@@ -57,7 +57,7 @@ export async function runReplacement(plan: ReplacementPlan): Promise<Replacement
   const services = plan.instances / INSTANCES_PER_SERVICE
   const workload: Workload = { prefix: 'bench', services, ttlMs: plan.ttlMs }
   const probing: ClusterProbing = { urls, workload }
-  const probe = started.use(new Driver('cluster-probe', 'any', probing))
+  const probe = started.use(new Driver('probes/cluster-probe', 'any', probing))
   await probe.report('started', STEP_WITHIN_MS)
   const ask = <T>(driver: Driver, name: string): Promise<T> => {
     driver.send(name)
@@ -74,7 +74,7 @@ export async function runReplacement(plan: ReplacementPlan): Promise<Replacement
   }
 
   const fleetInput: Fleet = { urls, workload, count: plan.instances }
-  const fleet = started.use(new Driver('fleet', 'any', fleetInput))
+  const fleet = started.use(new Driver('instances/fleet', 'any', fleetInput))
   const registration = await step('registration', async () => {
     await fleet.report('registered', STEP_WITHIN_MS)
     for (const id of IDS) await nodes.untilComplete(id)

@@ -7,7 +7,7 @@
 import { API_BASE } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 import { untilIdle } from '../clients/contest.ts'
-import { Connection, mustSucceed } from '../drivers/connection.ts'
+import { Connection, mustSucceed } from '../drivers/connections/connection.ts'
 import { registrationsOf, type Workload } from '../instances/workload.ts'
 import { cpuSeconds } from '../tools/cpu-time.ts'
 import { startOurNode } from '../tools/our-node.ts'

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
 import { fillCatalog } from '../catalog/our-catalog.ts'
 import { FILLING } from '../catalog/workload.ts'
-import type { BackupReport, BackupRound, RestoreReport } from '../drivers/backup-round.ts'
+import type { BackupReport, BackupRound, RestoreReport } from '../drivers/catalog/backup-round.ts'
 import { latenessDuring } from '../suite/loop-lateness.ts'
 import { ourNode } from '../suite/measures.ts'
 import { DRIVER_CORE, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
@@ -38,7 +38,7 @@ async function measure(bench: Bench): Promise<Row[]> {
   await fillCatalog(node, { ...FILLING, count })
   const full = await settledMemory(node)
   const input: BackupRound = { url: node.url, file: join(folder.path, 'backup') }
-  await using driver = new Driver('backup-round', DRIVER_CORE, input)
+  await using driver = new Driver('catalog/backup-round', DRIVER_CORE, input)
   const step = async <T>(word: string) => {
     driver.send(word)
     return await driver.report<T>(word, DONE_WITHIN_MS)

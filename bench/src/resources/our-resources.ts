@@ -5,7 +5,7 @@
  */
 
 import { API_BASE } from '@rollcall/protocol'
-import type { ResourceFilled, ResourceFilling } from '../drivers/resource-fill.ts'
+import type { ResourceFilled, ResourceFilling } from '../drivers/catalog/resource-fill.ts'
 import { DRIVER_CORE } from '../suite/scenario.ts'
 import { Driver } from '../tools/driver.ts'
 import type { OurNode } from '../tools/our-node.ts'
@@ -34,7 +34,7 @@ export async function fillResources(
   { url }: OurNode,
   filling: Omit<ResourceFilling, 'url'>,
 ): Promise<ResourceFilled> {
-  await using driver = new Driver('resource-fill', DRIVER_CORE, { ...filling, url })
+  await using driver = new Driver('catalog/resource-fill', DRIVER_CORE, { ...filling, url })
   return await driver.report<ResourceFilled>('filled', FILLED_WITHIN_MS)
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { SearchReport, Searching } from '../drivers/searches.ts'
+import type { SearchReport, Searching } from '../drivers/catalog/searches.ts'
 import { API_BASE } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { latenessDuring, latenessMs } from '../suite/loop-lateness.ts'
@@ -106,7 +106,7 @@ async function searchThrough(bench: Bench, data: string, count: number): Promise
   const searchableAfterMs = node.readyAfterMs + (await untilSearchable(node))
   const input: Searching = { url: node.url, count, size: bench.quick ? 'quick' : 'full' }
   const { result: rows, lateMaxMs } = await latenessDuring(node, async () => {
-    await using driver = new Driver('searches', DRIVER_CORE, input)
+    await using driver = new Driver('catalog/searches', DRIVER_CORE, input)
     const made: Row[] = []
     for (const [at, one] of searchCases(count).entries()) {
       made.push(rowOf(one, await driver.report(`searched ${at}`, SEARCHED_WITHIN_MS)))

@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs'
 import { pause, systemClock } from '@rollcall/runtime'
 import { Child } from '@rollcall/runtime/testing'
-import type { LogsInput } from '../drivers/sentinel-logs.ts'
+import type { LogsInput } from '../drivers/sentinel/sentinel-logs.ts'
 import {
   atMost,
   DRIVER_CORE,
@@ -44,7 +44,7 @@ async function run(
   const machines = quick ? 200 : 2_000
   await using node = await startOurNode({ core: DRIVER_CORE, profile })
   const given: LogsInput = { url: node.url, machines, apps: 20, resources: 20 }
-  await using logs = new Driver('sentinel-logs', DRIVER_CORE, given)
+  await using logs = new Driver('sentinel/sentinel-logs', DRIVER_CORE, given)
   const firstMs = await logs.report<number>('first second', START_MS.most)
   await using store = await open({ machines, firstMs })
   const args = [command, 'sentinel', 'fetch', '--server', node.url, ...store.args]

@@ -5,7 +5,7 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import type { Arrivals, MachinesInput } from '../drivers/sentinel-machines.ts'
+import type { Arrivals, MachinesInput } from '../drivers/sentinel/sentinel-machines.ts'
 import {
   DRIVER_CORE,
   MEASURED_CORE,
@@ -25,7 +25,7 @@ async function run({ quick }: Bench): Promise<Row[]> {
   const count = quick ? 200 : 2_000
   await using node = await startOurNode({ core: MEASURED_CORE })
   const given: MachinesInput = { url: node.url, count }
-  await using machines = new Driver('sentinel-machines', DRIVER_CORE, given)
+  await using machines = new Driver('sentinel/sentinel-machines', DRIVER_CORE, given)
   const { changesMs, current } = await machines.report<Arrivals>('arrivals', REPORT_WITHIN_MS)
   const used = cpuUse(node.pid)
   await systemClock.sleep(REST_MS, new AbortController().signal)

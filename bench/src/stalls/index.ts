@@ -12,8 +12,8 @@ import { until } from '@rollcall/runtime/testing'
 import { startNode } from '../clients/node.ts'
 import { filled } from '../clients/requests.ts'
 import { accessText } from '../clients/secured.ts'
-import type { Delays } from '../drivers/heartbeat-probe.ts'
-import type { Read } from '../drivers/large-reader.ts'
+import type { Delays } from '../drivers/probes/heartbeat-probe.ts'
+import type { Read } from '../drivers/probes/large-reader.ts'
 import { leaveMeasuredCore } from '../suite/measures.ts'
 import {
   atMost,
@@ -100,7 +100,7 @@ async function measure(bench: Bench, plan: Plan): Promise<Row[]> {
   await using node = await startNode(bench.command, ['--access', file, '--audit-log', 'off'])
   const { url } = node
   const { instances, services, keys } = plan
-  await using reader = new Driver('large-reader', DRIVER_CORE, { url })
+  await using reader = new Driver('probes/large-reader', DRIVER_CORE, { url })
   await fill(node, plan)
   bench.note(`${instances} instances of ${services} services, and ${keys} keys`)
   const workload = workloadOf(plan)

@@ -7,7 +7,7 @@
 import { API_BASE, LIMITS } from '@rollcall/protocol'
 import { jsonCall } from '../clients/node.ts'
 import { JSON_TYPE, requestOf, TOKEN, type Call, type Request } from '../clients/requests.ts'
-import type { Reading } from '../drivers/large-reader.ts'
+import type { Reading } from '../drivers/probes/large-reader.ts'
 import { batchOf, serviceOf } from '../instances/workload.ts'
 import { go } from '../peers/consul-requests.ts'
 import { spring } from '../peers/eureka-requests.ts'

@@ -5,7 +5,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Delays, Probing } from '../drivers/heartbeat-probe.ts'
+import type { Delays, Probing } from '../drivers/probes/heartbeat-probe.ts'
 import { DRIVER_CORE } from '../suite/scenario.ts'
 import { Driver } from '../tools/driver.ts'
 
@@ -17,7 +17,7 @@ export class Probe implements AsyncDisposable {
   readonly #driver: Driver
 
   constructor(probing: Probing) {
-    this.#driver = new Driver('heartbeat-probe', DRIVER_CORE, probing)
+    this.#driver = new Driver('probes/heartbeat-probe', DRIVER_CORE, probing)
   }
 
   async during<T>(act: () => Promise<T>): Promise<Delays & { readonly result: T }> {

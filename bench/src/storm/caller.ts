@@ -5,8 +5,8 @@
  */
 
 import { filled, templateOf, type Request } from '../clients/requests.ts'
-import { Connection } from '../drivers/connection.ts'
-import { textOf, type HttpAnswer } from '../drivers/response-reader.ts'
+import { Connection } from '../drivers/connections/connection.ts'
+import { textOf, type HttpAnswer } from '../drivers/connections/response-reader.ts'
 import type { Target } from './application.ts'
 
 /** An answer without success. */

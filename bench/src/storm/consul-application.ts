@@ -8,7 +8,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { invariant } from '@rollcall/runtime'
 import type { Request } from '../clients/requests.ts'
-import { headerIn, textOf, type HttpAnswer } from '../drivers/response-reader.ts'
+import { headerIn, textOf, type HttpAnswer } from '../drivers/connections/response-reader.ts'
 import {
   agentRegistration,
   catalogRegistration,

@@ -5,7 +5,7 @@
  */
 
 import { median } from '../clients/contest.ts'
-import type { Wait } from '../drivers/storm-probes.ts'
+import type { Wait } from '../drivers/storm/storm-probes.ts'
 import { beside } from '../peers/duel.ts'
 import { leaveMeasuredCore } from '../suite/measures.ts'
 import { milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'

@@ -9,7 +9,7 @@ import { API_BASE } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 import { INSTANCE, SERVICE, TTL_MS } from '../clients/node.ts'
 import { filled, JSON_TYPE, type Request } from '../clients/requests.ts'
-import { textOf } from '../drivers/response-reader.ts'
+import { textOf } from '../drivers/connections/response-reader.ts'
 import { occurrences } from '../peers/duel.ts'
 import {
   SETTING_BASE64,

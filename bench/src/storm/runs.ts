@@ -5,9 +5,9 @@
  */
 
 import { untilIdle } from '../clients/contest.ts'
-import type { Started, Storm } from '../drivers/storm-applications.ts'
-import type { Probing, WaitsMs } from '../drivers/storm-probes.ts'
-import type { Waiting } from '../drivers/storm-waiters.ts'
+import type { Started, Storm } from '../drivers/storm/storm-applications.ts'
+import type { Probing, WaitsMs } from '../drivers/storm/storm-probes.ts'
+import type { Waiting } from '../drivers/storm/storm-waiters.ts'
 import { DRIVER_CORE, type Bench } from '../suite/scenario.ts'
 import { cpuSeconds } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
@@ -55,10 +55,10 @@ export async function runStorm({ start }: Contender, plan: Plan<Storm>): Promise
   await using server = await start()
   const { url, grpcPort, registersInCatalog, probePath, pid } = server
   const storm: Storm = { ...plan, url, grpcPort, registersInCatalog, withinMs: STORM_WITHIN_MS }
-  await using load = new Driver('storm-applications', DRIVER_CORE, storm)
+  await using load = new Driver('storm/storm-applications', DRIVER_CORE, storm)
   await load.report('filled', STEP_WITHIN_MS)
   const probing: Probing = { ...storm, probePath, lastWithinMs: LAST_PROBE_WITHIN_MS }
-  await using probes = new Driver('storm-probes', DRIVER_CORE, probing)
+  await using probes = new Driver('storm/storm-probes', DRIVER_CORE, probing)
   await probes.report('ready', STEP_WITHIN_MS)
   await untilIdle(pid, QUIET_MS)
   const [serverCpuMs, loadCpuMs] = [cpuMsFromNow(pid), cpuMsFromNow(load.child.pid)]
@@ -83,7 +83,7 @@ export async function runWaiters(
   await using server = await start()
   const { url, grpcPort, registersInCatalog, pid } = server
   const waiting: Waiting = { ...plan, url, grpcPort, registersInCatalog }
-  await using load = new Driver('storm-waiters', DRIVER_CORE, waiting)
+  await using load = new Driver('storm/storm-waiters', DRIVER_CORE, waiting)
   await load.report('waiting', STEP_WITHIN_MS)
   await untilIdle(pid, QUIET_MS)
   const changes: Change[] = []

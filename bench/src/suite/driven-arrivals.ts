@@ -6,7 +6,7 @@
 
 import { invariant } from '@rollcall/runtime'
 import type { Core } from '@rollcall/runtime/testing'
-import type { ArrivalReport } from '../drivers/arrivals.ts'
+import type { ArrivalReport } from '../drivers/replication/arrivals.ts'
 import { cpuUseOfAll, type CpuUse } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
 

@@ -7,7 +7,7 @@
 
 import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
-import type { Across } from '../drivers/across.ts'
+import type { Across } from '../drivers/replication/across.ts'
 import { pathOf } from '../instances/workload.ts'
 import { startEtcdCluster } from '../tools/etcd.ts'
 import { driveArrivals, type DrivenArrivals } from '../suite/driven-arrivals.ts'
@@ -146,5 +146,5 @@ function drive(
     workload: WORKLOAD,
     perSecond: PER_SECOND,
   }
-  return driveArrivals({ name: 'across', core: 'any', input }, pids)
+  return driveArrivals({ name: 'replication/across', core: 'any', input }, pids)
 }

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { Connection } from '../../../bench/src/drivers/connection.ts'
-import { headerIn } from '../../../bench/src/drivers/response-reader.ts'
+import { Connection } from '../../../bench/src/drivers/connections/connection.ts'
+import { headerIn } from '../../../bench/src/drivers/connections/response-reader.ts'
 import type { Tally } from './tally.ts'
 
 const SHOWN_MAX_LENGTH = 300

@@ -6,7 +6,7 @@
  */
 
 import { API_BASE } from '@rollcall/protocol'
-import { Connection, mustSucceed } from '../../../bench/src/drivers/connection.ts'
+import { Connection, mustSucceed } from '../../../bench/src/drivers/connections/connection.ts'
 import { LoadClient } from './asking.ts'
 import { steadily } from './pace.ts'
 import type { Churn } from './writers.ts'

@@ -7,8 +7,8 @@
 
 import { API_BASE, HEADERS, LIMITS } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { Connection, mustSucceed } from '../../../bench/src/drivers/connection.ts'
-import { headerIn } from '../../../bench/src/drivers/response-reader.ts'
+import { Connection, mustSucceed } from '../../../bench/src/drivers/connections/connection.ts'
+import { headerIn } from '../../../bench/src/drivers/connections/response-reader.ts'
 import { settledMemory } from '../../../bench/src/suite/settled-memory.ts'
 import { startOurNode, type OurNode } from '../../../bench/src/tools/our-node.ts'
 import { quantile } from '../../../bench/src/tools/quantile.ts'

@@ -7,8 +7,8 @@
 
 import { connect, type Socket } from 'node:net'
 import { API_BASE, HEADERS } from '@rollcall/protocol'
-import { Connection } from '../../../bench/src/drivers/connection.ts'
-import { headerIn } from '../../../bench/src/drivers/response-reader.ts'
+import { Connection } from '../../../bench/src/drivers/connections/connection.ts'
+import { headerIn } from '../../../bench/src/drivers/connections/response-reader.ts'
 import { pause } from './pace.ts'
 import type { Churn } from './writers.ts'
 

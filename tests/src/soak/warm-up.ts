@@ -6,8 +6,8 @@
  */
 
 import { pathOf, registrationOf } from '../../../bench/src/instances/workload.ts'
-import { Connection, mustSucceed } from '../../../bench/src/drivers/connection.ts'
-import { fill } from '../../../bench/src/drivers/filling.ts'
+import { Connection, mustSucceed } from '../../../bench/src/drivers/connections/connection.ts'
+import { fill } from '../../../bench/src/drivers/instances/filling.ts'
 import type { OurNode } from '../../../bench/src/tools/our-node.ts'
 import { passQuickly } from './passing.ts'
 import type { Pool } from './pool.ts'

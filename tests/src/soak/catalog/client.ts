@@ -4,8 +4,11 @@
  * @module
  */
 
-import { Connection, type HttpRequest } from '../../../../bench/src/drivers/connection.ts'
-import { headerIn } from '../../../../bench/src/drivers/response-reader.ts'
+import {
+  Connection,
+  type HttpRequest,
+} from '../../../../bench/src/drivers/connections/connection.ts'
+import { headerIn } from '../../../../bench/src/drivers/connections/response-reader.ts'
 
 export type Outcome =
   | {

@@ -6,7 +6,7 @@
  */
 
 import { HEADERS, type Problem } from '@rollcall/protocol'
-import { headerIn } from '../../../../bench/src/drivers/response-reader.ts'
+import { headerIn } from '../../../../bench/src/drivers/connections/response-reader.ts'
 import { Client, type Outcome } from './client.ts'
 import { acknowledge, below, kvUrl, PREFIX, unexpected, type Part, type Soaked } from './part.ts'
 

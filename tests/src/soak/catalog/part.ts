@@ -6,7 +6,7 @@
 
 import { API_BASE, HEADERS } from '@rollcall/protocol'
 import type { Random } from '@rollcall/runtime'
-import { headerIn } from '../../../../bench/src/drivers/response-reader.ts'
+import { headerIn } from '../../../../bench/src/drivers/connections/response-reader.ts'
 import type { Tally } from '../tally.ts'
 import type { Outcome } from './client.ts'
 
