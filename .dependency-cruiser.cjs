@@ -215,6 +215,19 @@ module.exports = {
       to: { path: '/testing/' },
     },
     {
+      name: 'scripts-are-the-base',
+      severity: 'error',
+      comment: 'The tests import the benchmarks, and both import the scripts.',
+      from: { path: '^scripts/' },
+      to: { path: '^(?:bench|tests)/' },
+    },
+    {
+      name: 'bench-needs-no-tests',
+      severity: 'error',
+      from: { path: '^bench/' },
+      to: { path: '^tests/' },
+    },
+    {
       name: 'no-cycles',
       severity: 'error',
       from: {},

@@ -17,11 +17,11 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
-import { LIBRARIES, ON_DEMAND } from './bundle-on-demand.mjs'
-import { SEPARATOR, licensesOf } from './licenses.mjs'
+import { LIBRARIES, ON_DEMAND } from './bundle/bundle-on-demand.mjs'
+import { SEPARATOR, licensesOf } from './bundle/licenses.mjs'
 import { manualFiles } from './manual/write-manual.mjs'
-import { ROOT } from './run-step.mjs'
-import { SWAGGER_FILES, SWAGGER_LICENSES, swaggerLicenses } from './swagger-licenses.mjs'
+import { ROOT } from './processes/run-step.mjs'
+import { SWAGGER_FILES, SWAGGER_LICENSES, swaggerLicenses } from './bundle/swagger-licenses.mjs'
 
 const OUT = join(ROOT, 'dist')
 /** The modules of the SDK, by their name in `dist/`. */
@@ -145,7 +145,7 @@ async function bundle() {
     filter: (path) => basename(path) !== 'swagger-ui.js',
   })
   const files = builds.flatMap(({ metafile }) => Object.keys(metafile.inputs))
-  const { bundleDashboard } = await import('./bundle-dashboard.mjs')
+  const { bundleDashboard } = await import('./bundle/bundle-dashboard.mjs')
   files.push(...(await bundleDashboard(join(OUT, 'ui'))))
   writeFileSync(LICENSES, [...licensesOf(ROOT, files), swaggerLicenses()].join(SEPARATOR))
 }
@@ -167,7 +167,7 @@ function nameSources({ outputs }) {
 /** One file without imports for each SDK, so that it works with every setting of `moduleResolution`. */
 async function bundleTypes() {
   const [{ rollup }, { dts }] = await Promise.all([import('rollup'), import('rollup-plugin-dts')])
-  const { plainTypes } = await import('./plain-types.mjs')
+  const { plainTypes } = await import('./bundle/plain-types.mjs')
   const protocol = join(OUT, 'protocol.d.ts')
   writeFileSync(protocol, plainTypes(join(ROOT, 'packages/protocol/dist/index.d.ts')))
   for (const [name, sdk] of Object.entries(SDKS)) {
@@ -197,11 +197,11 @@ function isUpToDate() {
   const sources = [
     'package-lock.json',
     'scripts/bundle.mjs',
-    'scripts/bundle-on-demand.mjs',
-    'scripts/plain-types.mjs',
-    'scripts/licenses.mjs',
+    'scripts/bundle/bundle-on-demand.mjs',
+    'scripts/bundle/plain-types.mjs',
+    'scripts/bundle/licenses.mjs',
     SWAGGER_LICENSES,
-    'scripts/bundle-dashboard.mjs',
+    'scripts/bundle/bundle-dashboard.mjs',
     'packages/dashboard/index.html',
     ...filesIn('scripts/manual', /\.(mjs|json)$/),
     ...manualFiles(),

@@ -13,8 +13,8 @@ import { closeSync, fstatSync, mkdirSync, openSync, readFileSync } from 'node:fs
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Child, stopRequests } from './child.mjs'
-import { ROOT, StepFailure } from './run-step.mjs'
+import { Child, stopRequests } from './processes/child.mjs'
+import { ROOT, StepFailure } from './processes/run-step.mjs'
 import { fetchProgram, setUp } from './setup.mjs'
 
 const COMMAND = 'packages/cli/bin/rollcall.js'

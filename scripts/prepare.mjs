@@ -7,7 +7,7 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT, StepFailure } from './run-step.mjs'
+import { ROOT, StepFailure } from './processes/run-step.mjs'
 import { COMPILER, build, installPackages } from './setup.mjs'
 
 // `npm pack` prints the name of the archive, or JSON, on the same stdout.

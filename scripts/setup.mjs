@@ -16,9 +16,9 @@ import {
   isInstalledFrom,
   isSameNode,
   stampFor,
-} from './installed-packages.mjs'
-import { NODES, nodeOf, prefixOf } from './node-versions.mjs'
-import { ROOT, StepFailure, runStep } from './run-step.mjs'
+} from './programs/installed-packages.mjs'
+import { NODES, nodeOf, prefixOf } from './programs/node-versions.mjs'
+import { ROOT, StepFailure, runStep } from './processes/run-step.mjs'
 
 /** The files that each program has after its download. */
 const PROGRAMS = {
@@ -80,12 +80,12 @@ export function fetchProgram(name) {
     name,
     doing: 'downloading its packages with apt (nothing is installed)',
     command: process.execPath,
-    args: ['node_modules/tsx/dist/cli.mjs', `scripts/debian/${name}.ts`],
+    args: ['node_modules/tsx/dist/cli.mjs', `scripts/programs/debian/${name}.ts`],
     advice: `This step needs Debian with working package sources. The tests that need ${name} will fail.`,
   })
 }
 
-/** @param {import('./node-versions.mjs').NodeName} name */
+/** @param {import('./programs/node-versions.mjs').NodeName} name */
 export function fetchNode(name) {
   if (existsSync(nodeOf(name))) return
   const wanted = name.replace('node-', 'nodejs=')
@@ -98,7 +98,7 @@ export function fetchNode(name) {
   })
 }
 
-/** @param {import('./run-step.mjs').Step} step */
+/** @param {import('./processes/run-step.mjs').Step} step */
 function tryStep(step) {
   try {
     runStep(step)
@@ -154,7 +154,7 @@ function adopt(lockText, stamp) {
 
 /** @param {string} text */
 function parseLock(text) {
-  return /** @type {import('./installed-packages.mjs').LockFile} */ (JSON.parse(text))
+  return /** @type {import('./programs/installed-packages.mjs').LockFile} */ (JSON.parse(text))
 }
 
 /** @param {string} path */

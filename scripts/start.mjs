@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { Child, describeEnd, stopRequests } from './child.mjs'
-import { StepFailure } from './run-step.mjs'
+import { Child, describeEnd, stopRequests } from './processes/child.mjs'
+import { StepFailure } from './processes/run-step.mjs'
 import { setUp } from './setup.mjs'
 
 const COMMAND = 'packages/cli/bin/rollcall.js'

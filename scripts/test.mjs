@@ -10,12 +10,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { stopRequests } from './child.mjs'
-import { ROOT, StepFailure } from './run-step.mjs'
-import { announce, runThemes } from './run-themes.mjs'
+import { stopRequests } from './processes/child.mjs'
+import { ROOT, StepFailure } from './processes/run-step.mjs'
+import { announce, runThemes } from './test-runner/run-themes.mjs'
 import { setUp } from './setup.mjs'
-import { formatSummary, sumUp, tallyCheck } from './tally.mjs'
-import { selectThemes, themesOf } from './themes.mjs'
+import { formatSummary, sumUp, tallyCheck } from './test-runner/tally.mjs'
+import { selectThemes, themesOf } from './test-runner/themes.mjs'
 
 // Stops a hanging theme, so that the summary is printed before CI ends the run.
 const BUDGET_MS = 70 * 60_000
@@ -42,11 +42,11 @@ async function main() {
   return close(rows)
 }
 
-/** @returns {import('./tally.mjs').Row} */
+/** @returns {import('./test-runner/tally.mjs').Row} */
 function runSetup() {
   announce('setup')
   const sinceMs = performance.now()
-  /** @param {import('./tally.mjs').Tally} tally */
+  /** @param {import('./test-runner/tally.mjs').Tally} tally */
   const row = (tally) => ({ theme: 'setup', durationMs: performance.now() - sinceMs, ...tally })
   try {
     setUp()
@@ -57,7 +57,7 @@ function runSetup() {
   }
 }
 
-/** @param {readonly import('./tally.mjs').Row[]} rows */
+/** @param {readonly import('./test-runner/tally.mjs').Row[]} rows */
 function close(rows) {
   const summary = formatSummary(rows, performance.now())
   console.log(`\n${summary}`)

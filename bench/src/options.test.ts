@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseOptions } from './options.ts'
-import { COMMAND } from './tools/paths.ts'
+import { COMMAND } from '../../scripts/programs/paths.ts'
 
 const suites = { instances: ['fetch-10', 'renew'] }
 

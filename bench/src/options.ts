@@ -7,7 +7,7 @@
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { isSelected, type Bench } from './suite/scenario.ts'
-import { COMMAND } from './tools/paths.ts'
+import { COMMAND } from '../../scripts/programs/paths.ts'
 
 export interface Options extends Omit<Bench, 'tools' | 'note'> {
   readonly suite: string

@@ -119,13 +119,16 @@ test('chooses the browser test for a page of the dashboard', () => {
 })
 
 test('chooses the tests of the scripts for a file in the root', () => {
-  const { chosen } = choose(['package.json'], ['scripts/themes.test.ts', `${CLI}/a.test.ts`])
+  const { chosen } = choose(
+    ['package.json'],
+    ['scripts/test-runner/themes.test.ts', `${CLI}/a.test.ts`],
+  )
 
-  expect(Object.keys(chosen)).toEqual(['scripts/themes.test.ts'])
+  expect(Object.keys(chosen)).toEqual(['scripts/test-runner/themes.test.ts'])
 })
 
 test('runs a file of the long run only if it or its subject has changed', () => {
-  const [etcd, slow] = [`${SERVER}/engines/etcd`, `${SERVER}/engines/etcd/tunnel.etcd.test.ts`]
+  const [etcd, slow] = [`${SERVER}/engines/etcd`, `${SERVER}/engines/etcd/tunnel.etcd.long.test.ts`]
   const files = [slow, `${etcd}/engine.etcd.test.ts`]
 
   expect(choose([`${etcd}/restore.ts`], files)).toEqual({

@@ -9,10 +9,10 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { parseArgs } from 'node:util'
-import { stopRequests } from '../child.mjs'
-import { ROOT } from '../run-step.mjs'
-import { runThemes } from '../run-themes.mjs'
-import { formatSummary, sumUp } from '../tally.mjs'
+import { stopRequests } from '../processes/child.mjs'
+import { ROOT } from '../processes/run-step.mjs'
+import { runThemes } from '../test-runner/run-themes.mjs'
+import { formatSummary, sumUp } from '../test-runner/tally.mjs'
 import {
   allFiles,
   changesSince,

@@ -5,7 +5,7 @@
  */
 
 import { COMPILER } from '../setup.mjs'
-import { themeOfFiles, THEMES, type Theme } from '../themes.mjs'
+import { themeOfFiles, THEMES, type Theme } from '../test-runner/themes.mjs'
 
 export interface Change {
   /** Includes deleted files. */

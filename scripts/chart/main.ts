@@ -8,7 +8,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findProgram } from '../../bench/src/tools/conda.ts'
+import { findProgram } from '../programs/conda.ts'
 import { CHART, MANIFEST, renderManifest } from './manifest.ts'
 
 const alerts = readFileSync(join(CHART, '../../prometheus/alerts.yaml'), 'utf8')

@@ -6,7 +6,7 @@
  */
 import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
-import { ROOT } from '../run-step.mjs'
+import { ROOT } from '../processes/run-step.mjs'
 import { INDEX, partsIn, render } from './markdown.mjs'
 import { FOLLOW_SCRIPT, oldPages } from './old-places.mjs'
 

@@ -8,7 +8,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Instrumenter } from '@stryker-mutator/instrumenter'
-import { ROOT } from '../run-step.mjs'
+import { ROOT } from '../processes/run-step.mjs'
 
 /** One small change of the source. */
 export interface Mutant {

@@ -7,7 +7,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT } from '../run-step.mjs'
+import { ROOT } from '../processes/run-step.mjs'
 
 /** The content of each file that git does not ignore, by its path below the root. */
 export type Files = ReadonlyMap<string, Buffer>

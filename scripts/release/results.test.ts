@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../tests/src/support/temporary-folder.ts'
 import { Results, type Attempt } from './results.ts'
 import { formatTable } from './table.ts'
 

@@ -1,8 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../tests/src/support/temporary-folder.ts'
 import { runJob } from './run-job.ts'
 
 const HANGS = `console.log('running'); setInterval(() => {}, 1_000)`

@@ -6,9 +6,9 @@
 
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
 import { LinkedSignal, systemClock } from '@rollcall/runtime'
-import { Child, describeEnd, type ChildEnd } from '../child.mjs'
-import { tallyTests, type VitestReport } from '../tally.mjs'
-import { vitestArgs } from '../themes.mjs'
+import { Child, describeEnd, type ChildEnd } from '../processes/child.mjs'
+import { tallyTests, type VitestReport } from '../test-runner/tally.mjs'
+import { vitestArgs } from '../test-runner/themes.mjs'
 import type { Job } from './steps.ts'
 
 export interface Outcome {

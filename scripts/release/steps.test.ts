@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { RELEASES } from '../../bench/src/tools/releases.ts'
+import { RELEASES } from '../programs/releases.ts'
 import { allFiles } from '../changed/changed-files.ts'
-import { ROOT } from '../run-step.mjs'
-import { themesOf } from '../themes.mjs'
+import { ROOT } from '../processes/run-step.mjs'
+import { themesOf } from '../test-runner/themes.mjs'
 import { isSelectedBy, releaseSteps } from './steps.ts'
 
 const TEST_FILES = allFiles(ROOT).filter((file) => file.endsWith('.test.ts'))

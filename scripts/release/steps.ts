@@ -4,8 +4,8 @@
  * @module
  */
 
-import { RELEASES } from '../../bench/src/tools/releases.ts'
-import { themesOf } from '../themes.mjs'
+import { RELEASES } from '../programs/releases.ts'
+import { themesOf } from '../test-runner/themes.mjs'
 
 export type Group = 'test' | 'long' | 'install' | 'comparison' | 'upgrade' | 'conformance' | 'guard'
 

@@ -9,11 +9,11 @@
 
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { FASTEST } from '../../bench/src/guard/fastest.ts'
-import { findProgram, PROGRAM_NAMES } from '../../bench/src/tools/conda.ts'
-import { debianTools } from '../../bench/src/tools/debian-packages.ts'
-import { commandOf, LAST_RELEASE, RELEASES, type Release } from '../../bench/src/tools/releases.ts'
-import { NODES, nodeOf, type NodeName } from '../node-versions.mjs'
+import { FASTEST } from '../programs/fastest-releases.ts'
+import { findProgram, PROGRAM_NAMES } from '../programs/conda.ts'
+import { debianTools } from '../programs/debian/bench-tools.ts'
+import { commandOf, LAST_RELEASE, RELEASES, type Release } from '../programs/releases.ts'
+import { NODES, nodeOf, type NodeName } from '../programs/node-versions.mjs'
 import { fetchNode, fetchProgram, hasProgram } from '../setup.mjs'
 import type { Group } from './steps.ts'
 

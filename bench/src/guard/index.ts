@@ -17,7 +17,7 @@ import type { Protocol } from '../storm/protocols.ts'
 import { runStorm, runWaiters, stormOf, waitersOf } from '../storm/runs.ts'
 import { GUARDED, INSTANCES, type GuardedProtocol } from './calls.ts'
 import { Leftovers } from '../tools/leftovers.ts'
-import { FASTEST } from './fastest.ts'
+import { FASTEST } from '../../../scripts/programs/fastest-releases.ts'
 import { verdictOf, type Baseline, type Costs } from './verdict.ts'
 
 const WARM_UP_SECONDS = { quick: 1, full: 6 }

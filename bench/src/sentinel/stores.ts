@@ -8,7 +8,7 @@
 import { closeSync, openSync, readdirSync, readSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Child, freePort, until } from '@rollcall/runtime/testing'
-import { findProgram } from '../tools/conda.ts'
+import { findProgram } from '../../../scripts/programs/conda.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
 

@@ -9,7 +9,7 @@ import type { Server } from '../clients/contest.ts'
 import { realConsul } from '../peers/consul.ts'
 import { ourNode } from '../suite/measures.ts'
 import { MEASURED_CORE, type Bench } from '../suite/scenario.ts'
-import { commandOf, LAST_RELEASE, type Release } from '../tools/releases.ts'
+import { commandOf, LAST_RELEASE, type Release } from '../../../scripts/programs/releases.ts'
 import { RNACOS_ADVICE, rnacosName, startRnacos } from '../tools/rnacos.ts'
 import type { Aim, Protocol } from './protocols.ts'
 

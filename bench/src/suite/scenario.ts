@@ -5,7 +5,7 @@
  */
 
 import type { CpuUse } from '../tools/cpu-time.ts'
-import type { Tools } from '../tools/debian-packages.ts'
+import type { Tools } from '../../../scripts/programs/debian/bench-tools.ts'
 
 /** The core of the measured server. */
 export const MEASURED_CORE = 0

@@ -7,7 +7,7 @@
 import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
 import { Child, freePort, until, type Core } from '@rollcall/runtime/testing'
-import { findProgram } from './conda.ts'
+import { findProgram } from '../../../scripts/programs/conda.ts'
 import { Leftovers } from './leftovers.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 

@@ -8,10 +8,10 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Child } from '@rollcall/runtime/testing'
-import { Apt, ownSources } from '../../../scripts/debian/apt.ts'
+import { Apt, ownSources } from '../../../scripts/programs/debian/apt.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { DRIVER_CORE } from '../suite/scenario.ts'
-import { CACHE } from './paths.ts'
+import { CACHE } from '../../../scripts/programs/paths.ts'
 
 const FOLDER = join(CACHE, 'debian', 'dnsperf')
 /** A run fails if it loses a greater share of its queries. */

@@ -6,7 +6,7 @@
 
 import { systemClock } from '@rollcall/runtime'
 import { Child, freePort, type Core } from '@rollcall/runtime/testing'
-import type { Tools } from './debian-packages.ts'
+import type { Tools } from '../../../scripts/programs/debian/bench-tools.ts'
 import { grpcCall } from './grpc-call.ts'
 import { METHODS, serializableRange } from './grpc-frame.ts'
 import { Leftovers } from './leftovers.ts'

@@ -17,7 +17,7 @@ import {
   until,
   type ChildOptions,
 } from '@rollcall/runtime/testing'
-import { findProgram } from './conda.ts'
+import { findProgram } from '../../../scripts/programs/conda.ts'
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 

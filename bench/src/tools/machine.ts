@@ -5,7 +5,7 @@
  */
 
 import { cpus, totalmem } from 'node:os'
-import type { Tools } from './debian-packages.ts'
+import type { Tools } from '../../../scripts/programs/debian/bench-tools.ts'
 
 /** Describes the machine and the versions of the programs in one sentence. */
 export function machineOf({ versions }: Tools): string {

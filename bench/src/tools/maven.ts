@@ -10,7 +10,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
-import { CACHE } from './paths.ts'
+import { CACHE } from '../../../scripts/programs/paths.ts'
 
 /**
  * Returns the class path of a folder with a `pom.xml` and Java files. `options` are Maven's, such

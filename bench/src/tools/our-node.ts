@@ -8,7 +8,7 @@ import { systemClock } from '@rollcall/runtime'
 import { Child, ROOT, type Core } from '@rollcall/runtime/testing'
 import { Leftovers } from './leftovers.ts'
 import { parseMetrics, sampleOf } from './metrics.ts'
-import { COMMAND } from './paths.ts'
+import { COMMAND } from '../../../scripts/programs/paths.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 export interface OurNodeOptions {

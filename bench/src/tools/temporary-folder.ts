@@ -7,7 +7,7 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { CACHE } from './paths.ts'
+import { CACHE } from '../../../scripts/programs/paths.ts'
 
 export interface TemporaryFolder extends AsyncDisposable {
   readonly path: string

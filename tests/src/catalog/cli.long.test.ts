@@ -14,12 +14,11 @@ import type {
   LeaseList,
 } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { until, type Child } from '@rollcall/runtime/testing'
+import { temporaryFolder, until, type Child } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { base64, CatalogClient } from '../support/catalog-client.ts'
 import { runCli, runCliJson, startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** Long enough for a busy machine to start the command before the lease must be renewed. */
 const TTL_MS = 10_000

@@ -5,13 +5,12 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import { byRun, testSeed } from '@rollcall/runtime/testing'
+import { byRun, temporaryFolder, testSeed } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { runCrashRounds } from '../support/catalog-crash/rounds.ts'
 import { complaintsIn } from '../support/complaints.ts'
 import { startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const ROUNDS = byRun(1, 10)
 const SEED = testSeed()

@@ -10,7 +10,7 @@ import { mkdir, readFile, readdir, rename, symlink, writeFile } from 'node:fs/pr
 import { join } from 'node:path'
 import { HEADERS, type Cluster } from '@rollcall/protocol'
 import { seededRandom } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { Bystander } from '../support/bystander.ts'
 import {
@@ -24,7 +24,6 @@ import { call } from '../support/http.ts'
 import { runCli, type CliResult } from '../support/run-cli.ts'
 import { SmallDisk } from '../support/small-disk.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** Relative to the data folder of a node. */
 const FOLDER = 'catalog'

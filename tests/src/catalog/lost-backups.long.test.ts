@@ -3,14 +3,13 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { API_BASE } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call } from '../support/http.ts'
 import { MemberNodes } from '../support/member-nodes.ts'
 import { runCli } from '../support/run-cli.ts'
 import { SmallDisk } from '../support/small-disk.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const command = ({ url }: Server, ...args: string[]) => runCli([...args, '--server', url])
 const untilMetric = ({ url }: Server, line: string) =>

@@ -8,11 +8,11 @@
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { API_BASE } from '@rollcall/protocol'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call } from '../support/http.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
 import { EventStream, type SseEvent } from '../support/sse.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const KEY = `${API_BASE}/kv/a`
 const SERVICE = `${API_BASE}/services/web`

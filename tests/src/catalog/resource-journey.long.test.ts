@@ -15,14 +15,13 @@ import {
   type SearchAnswer,
   type TransferAnswer,
 } from '@rollcall/protocol'
-import { TcpProxy } from '@rollcall/runtime/testing'
+import { TcpProxy, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { complaintsIn } from '../support/complaints.ts'
 import { call, callJson } from '../support/http.ts'
 import { runCli, runCliJson, startCli } from '../support/run-cli.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
 import { EventStream, type SseEvent } from '../support/sse.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** Helpers for the requests to one node. */
 function talkTo({ url }: Pick<Server, 'url'>) {

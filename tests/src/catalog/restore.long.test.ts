@@ -8,7 +8,7 @@ import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { API_BASE, type KvSnapshotEvent } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { backupFile, type BackupContent } from '../support/backup-file.ts'
 import { Bystander } from '../support/bystander.ts'
@@ -20,7 +20,6 @@ import { runCli } from '../support/run-cli.ts'
 import { SmallDisk } from '../support/small-disk.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
 import { EventStream } from '../support/sse.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const NEW: BackupContent = { prefix: 'new/', keys: 20_000, value: 'n'.repeat(150) }
 /** For files that must have many bytes: a restore takes its time for each key. */

@@ -7,7 +7,7 @@
 
 import { API_BASE, type KvSnapshotEvent } from '@rollcall/protocol'
 import { seededRandom, systemClock } from '@rollcall/runtime'
-import { testSeed, until } from '@rollcall/runtime/testing'
+import { temporaryFolder, testSeed, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { base64, CatalogClient, done, textOf } from '../support/catalog-client.ts'
 import { History } from '../support/catalog-watch/history.ts'
@@ -15,7 +15,6 @@ import { Watcher } from '../support/catalog-watch/watcher.ts'
 import { FAMILIES, Writer } from '../support/catalog-watch/writer.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
 import { EventStream } from '../support/sse.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const SEED = testSeed()
 const WRITERS = 8

@@ -6,14 +6,13 @@
  */
 
 import { API_BASE, type Explanation } from '@rollcall/protocol'
-import { freePort, inLongRun, until } from '@rollcall/runtime/testing'
+import { freePort, inLongRun, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { clusterOf } from '../support/cluster-status.ts'
 import { complaintsIn } from '../support/complaints.ts'
 import { registerAt } from '../support/fleet.ts'
 import { call, callJson, TTL_MS } from '../support/http.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 import { idsAt, untilAllShow, Witness } from '../support/witness.ts'
 
 const NODES = ['n1', 'n2', 'n3'] as const

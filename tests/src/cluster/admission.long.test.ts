@@ -6,12 +6,11 @@
  */
 
 import { API_BASE, type MemberList } from '@rollcall/protocol'
-import { freePort, TcpProxy, until } from '@rollcall/runtime/testing'
+import { freePort, TcpProxy, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson } from '../support/http.ts'
 import { runCli } from '../support/run-cli.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const TOKEN = 'correct-horse-battery'
 const SECRETS = { A: 'the-first-secret', B: 'another-secret', token: TOKEN } as const

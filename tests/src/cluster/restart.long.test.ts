@@ -6,11 +6,10 @@
 
 import { join } from 'node:path'
 import type { ServiceView } from '@rollcall/protocol'
-import { freePort, until } from '@rollcall/runtime/testing'
+import { freePort, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call, callJson, instanceUrl, registration, serviceUrl } from '../support/http.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const HOUR_MS = 3_600_000
 

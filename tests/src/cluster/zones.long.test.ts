@@ -8,12 +8,11 @@
 import { connect } from '@rollcall/client'
 import { API_BASE, type Cluster, type ServiceView } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
-import { freePort, until } from '@rollcall/runtime/testing'
+import { freePort, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { call, callJson, instanceUrl, registration, serviceUrl } from '../support/http.ts'
 import { runCli } from '../support/run-cli.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const started: Server[] = []
 let [east, west, lab] = [] as unknown as [Pair, Pair, Pair]

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Release } from '../../../bench/src/tools/releases.ts'
+import type { Release } from '../../../scripts/programs/releases.ts'
 import type { IntendedDifference } from './judge/explain.ts'
 
 /** The release whose answers the entries call `old`. They apply to no other comparison. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { LAST_RELEASE } from '../../../bench/src/tools/releases.ts'
+import { LAST_RELEASE } from '../../../scripts/programs/releases.ts'
 import {
   DECLARED_CALLS,
   OPEN_ROUTES,

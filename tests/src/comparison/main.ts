@@ -7,7 +7,7 @@
 
 import { parseArgs } from 'node:util'
 import { systemClock } from '@rollcall/runtime'
-import { LAST_RELEASE, RELEASES } from '../../../bench/src/tools/releases.ts'
+import { LAST_RELEASE, RELEASES } from '../../../scripts/programs/releases.ts'
 import { CHECKOUT, compare, type CompareOptions, type Version } from './compare.ts'
 import { describeVerdict } from './judge/report.ts'
 

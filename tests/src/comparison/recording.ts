@@ -6,8 +6,7 @@
 
 import { hostname } from 'node:os'
 import { systemClock } from '@rollcall/runtime'
-import { freePort, SentinelStandIn, until } from '@rollcall/runtime/testing'
-import { temporaryFolder } from '../support/temporary-folder.ts'
+import { freePort, SentinelStandIn, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { valueAt, type Answer } from './judge/answer.ts'
 import type { Transcript } from './judge/differences.ts'
 import { normalize } from './judge/normalize.ts'

@@ -3,7 +3,7 @@
 import { connect, RollcallClient } from '@rollcall/client'
 import { Child, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { findProgram } from '../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../scripts/programs/conda.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { commandOf } from './dns/resolvers.ts'
 import { becomes } from './steps.ts'

@@ -4,11 +4,10 @@
  */
 
 import { join } from 'node:path'
-import { Child, ROOT } from '@rollcall/runtime/testing'
+import { Child, ROOT, temporaryFolder } from '@rollcall/runtime/testing'
 import { afterAll, expect, test } from 'vitest'
 import { COMMAND, runCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const server = await startServer()
 afterAll(() => server[Symbol.asyncDispose]())

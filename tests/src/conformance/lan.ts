@@ -7,7 +7,7 @@
 
 import { appendFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { TemporaryFolder } from '../support/temporary-folder.ts'
+import { type TemporaryFolder } from '@rollcall/runtime/testing'
 import { Machine } from './machine.ts'
 import type { Switch } from './switch.ts'
 

@@ -11,7 +11,7 @@ import { mkdir, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
 import { Child, ROOT, type ChildOptions } from '@rollcall/runtime/testing'
-import { Apt, ownSources } from '../../../scripts/debian/apt.ts'
+import { Apt, ownSources } from '../../../scripts/programs/debian/apt.ts'
 
 /** Returns the output. Rejects with it if the command fails. */
 export async function run(

@@ -6,12 +6,11 @@
 
 import { connect, type Registry } from '@rollcall/client'
 import { silentLog } from '@rollcall/runtime'
-import { freePort, inLongRun, TcpProxy, until } from '@rollcall/runtime/testing'
+import { freePort, inLongRun, TcpProxy, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { ShardWorkers } from '../support/shard-workers.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const SHARDS = ['a', 'b', 'c', 'd', 'e', 'f']
 const TTL = ['--ttl', '5s']

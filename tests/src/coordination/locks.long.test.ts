@@ -9,11 +9,10 @@
 import { connect } from '@rollcall/client'
 import { API_BASE } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
-import { Child, until } from '@rollcall/runtime/testing'
+import { Child, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 type Json = Readonly<Record<string, unknown>>
 

@@ -8,13 +8,12 @@
 import { join } from 'node:path'
 import { API_BASE, type GroupView } from '@rollcall/protocol'
 import { sample, seededRandom } from '@rollcall/runtime'
-import { testSeed } from '@rollcall/runtime/testing'
+import { temporaryFolder, testSeed } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson } from '../support/http.ts'
 import { Contest } from '../support/one-owner/contest.ts'
 import { handOversOf, overlapsOf } from '../support/one-owner/item-log.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const SEED = testSeed()
 

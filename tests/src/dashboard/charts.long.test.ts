@@ -8,6 +8,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
 import { systemClock } from '@rollcall/runtime'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import {
   dayFileName,
   dayOf,
@@ -15,11 +16,10 @@ import {
   type SumRow,
 } from '../../../packages/sentinel/src/day-files.ts'
 import { afterAll, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { storeRows } from '../demo/sentinel.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { flawsOf, openTab, press, sees } from '../support/tab.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const MARKUP = '<b>下单</b>'
 const nowMs = systemClock.wallMs()

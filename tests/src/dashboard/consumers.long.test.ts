@@ -9,14 +9,14 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
 import { HEADERS } from '@rollcall/protocol'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import { afterAll, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { consumeSample } from '../demo/consumers.ts'
 import { fillSample } from '../demo/sample.ts'
 import { call, registration, REPEATED } from '../support/http.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { flawsOf, openTab, press, sees } from '../support/tab.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const [server, browser] = await Promise.all([startServer(), launchChromium()])
 const context = await browser.newContext()

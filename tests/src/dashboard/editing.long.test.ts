@@ -8,7 +8,7 @@ import { RollcallClient } from '@rollcall/client'
 import { inLongRun } from '@rollcall/runtime/testing'
 import type { Page } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { act, edit, editorOf, flawsOf, openTab, press, sees, typeValue } from '../support/tab.ts'
 

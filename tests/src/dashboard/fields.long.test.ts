@@ -6,7 +6,7 @@
 
 import { RollcallClient } from '@rollcall/client'
 import { afterAll, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { act, openTab, press, sees } from '../support/tab.ts'
 

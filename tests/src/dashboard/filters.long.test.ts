@@ -8,7 +8,7 @@ import { RollcallClient } from '@rollcall/client'
 import type { RegisterBody } from '@rollcall/protocol'
 import type { Page } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { flawsOf, openTab, sees } from '../support/tab.ts'
 

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto'
 import { RollcallClient } from '@rollcall/client'
 import type { Page } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { edit, editorOf, flawsOf, openTab, press, sees, typeValue } from '../support/tab.ts'
 

@@ -8,7 +8,7 @@ import { readFile } from 'node:fs/promises'
 import { RollcallClient } from '@rollcall/client'
 import type { Page } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { act, edit, flawsOf, openTab, press, sees } from '../support/tab.ts'
 

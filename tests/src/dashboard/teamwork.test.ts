@@ -7,13 +7,13 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import { accessText } from '@rollcall/server/testing'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeEach, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { edit, editorOf, flawsOf, openTab, press, sees, typeValue } from '../support/tab.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const ROOT_TOKEN = 'secret-of-the-test'
 const RULES = [{ area: 'keys', prefix: '', may: 'write' }] as const

@@ -7,7 +7,7 @@
 import { RollcallClient } from '@rollcall/client'
 import { HEADERS, LIMITS } from '@rollcall/protocol'
 import { afterAll, expect, test } from 'vitest'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { call, REPEATED } from '../support/http.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { act, flawsOf, openTab, sees } from '../support/tab.ts'

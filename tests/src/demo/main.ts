@@ -6,9 +6,9 @@
  */
 
 import { RollcallClient } from '@rollcall/client'
-import { stopRequests } from '../../../scripts/child.mjs'
+import { temporaryFolder } from '@rollcall/runtime/testing'
+import { stopRequests } from '../../../scripts/processes/child.mjs'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 import { consumeSample } from './consumers.ts'
 import { fillSample, workOnSample } from './sample.ts'
 import { keepSentinelSample, runSentinelSample } from './sentinel.ts'

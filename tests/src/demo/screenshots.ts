@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { ROOT } from '@rollcall/runtime/testing'
-import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 
 const PICTURES = [
   { name: 'services', page: 'services', shows: '.notice' },

@@ -8,12 +8,11 @@ import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
 import type { Instance, ServiceView } from '@rollcall/protocol'
-import { Child, freePort, until } from '@rollcall/runtime/testing'
+import { Child, freePort, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { serviceUrl } from '../support/http.ts'
 import { runCli, startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const WEB = `require('http').createServer((_, response) => response.end())
   .listen(0, '127.0.0.1', function () { console.log(this.address().port) })`

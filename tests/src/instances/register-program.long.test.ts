@@ -11,12 +11,11 @@ import { join } from 'node:path'
 import { connect } from '@rollcall/client'
 import type { ServiceView } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
-import { freePort, until } from '@rollcall/runtime/testing'
+import { freePort, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson, serviceUrl } from '../support/http.ts'
 import { runCli, startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** A web server whose health is 503 until a request sets it. */
 const WEB_SERVER = `

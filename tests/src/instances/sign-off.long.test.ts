@@ -3,10 +3,9 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
-import { Child, freePort } from '@rollcall/runtime/testing'
+import { Child, freePort, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const TOKEN = 'the-token-of-the-program'
 const PROGRAM = `import { connect } from 'rollcall'

@@ -6,12 +6,11 @@
 
 import type { ServiceTimeline } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call, callJson, instanceUrl, registration, serviceUrl } from '../support/http.ts'
 import { runCli } from '../support/run-cli.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 test('a node explains a loss of instances that happened before it was killed', async () => {
   await using folder = await temporaryFolder()

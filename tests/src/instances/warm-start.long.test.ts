@@ -15,13 +15,12 @@ import {
   type ServiceList,
 } from '@rollcall/protocol'
 import { start, systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call, callJson, instanceUrl, registration, serviceUrl, TTL_MS } from '../support/http.ts'
 import { runCli } from '../support/run-cli.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
 import { EventStream } from '../support/sse.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const FILE = 'instances.ndjson'
 

@@ -6,13 +6,12 @@
 
 import { hostname } from 'node:os'
 import { API_BASE, type Instance, type ServiceList } from '@rollcall/protocol'
-import { Child, until } from '@rollcall/runtime/testing'
+import { Child, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { complaintsIn } from '../support/complaints.ts'
 import { call, callJson, instanceUrl } from '../support/http.ts'
 import { Lodastack } from '../support/lodastack.ts'
 import { descendantsOf, runs, sendSignal } from '../support/processes.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** The service name of a new listener, which is its name in `ps`. */
 const SERVICE = 'node'

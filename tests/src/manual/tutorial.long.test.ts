@@ -7,11 +7,10 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { FROM_SOURCE, ROOT, until } from '@rollcall/runtime/testing'
+import { FROM_SOURCE, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { stepsOf, type Step } from '../support/page-steps.ts'
 import { Reader } from '../support/reader.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const README = read('README.md')
 /** The commands in the tables and sentences of the README. */

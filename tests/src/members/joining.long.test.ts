@@ -7,12 +7,11 @@
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { expectAll, writeSome } from '../support/member-keys.ts'
 import { MemberNodes } from '../support/member-nodes.ts'
 import { runCli } from '../support/run-cli.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 test('a node that ran alone becomes the first of a cluster, with its catalog', async () => {
   await using nodes = new MemberNodes()

@@ -8,11 +8,10 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { API_BASE } from '@rollcall/protocol'
-import { ROOT } from '@rollcall/runtime/testing'
+import { ROOT, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call } from '../support/http.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** The README of this folder describes the files. */
 const FILES = join(ROOT, 'packages/server/src/testing/first-release')

@@ -12,7 +12,7 @@ import { writeFile } from 'node:fs/promises'
 import { createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { API_BASE, type ChangeEvent, type ServiceView } from '@rollcall/protocol'
-import { freePort, ROOT, until } from '@rollcall/runtime/testing'
+import { freePort, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { unitSetting } from '../support/deployments.ts'
 import { callJson, serviceUrl } from '../support/http.ts'
@@ -20,7 +20,6 @@ import { runs, sendSignal } from '../support/processes.ts'
 import { COMMAND, startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { EventStream } from '../support/sse.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const [RESTART] = unitSetting('rollcall-agent.service', 'RestartKillSignal') as [NodeJS.Signals]
 

@@ -5,9 +5,9 @@
  */
 
 import { API_BASE } from '@rollcall/protocol'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const GOOD = Array.from({ length: 2_000 }, (_, at) => `key-${at}: \${VALUE:${at}}\n`).join('')
 

@@ -10,10 +10,9 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { runInNewContext } from 'node:vm'
 import type * as sdk from '@rollcall/client'
-import { Child, freePort, ROOT, until, inLongRun } from '@rollcall/runtime/testing'
+import { Child, freePort, inLongRun, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { COMMAND } from '../support/run-cli.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 type Sdk = typeof sdk
 

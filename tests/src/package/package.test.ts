@@ -10,12 +10,19 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Instance } from '@rollcall/protocol'
-import { byRun, inLongRun, Child, freePort, ROOT, until } from '@rollcall/runtime/testing'
+import {
+  byRun,
+  Child,
+  freePort,
+  inLongRun,
+  ROOT,
+  temporaryFolder,
+  until,
+} from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { archiveIn } from '../support/archive.ts'
 import { call, callJson, instanceUrl } from '../support/http.ts'
 import { descendantsOf, runs } from '../support/processes.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const run = promisify(execFile)
 

@@ -11,11 +11,10 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { LeaseKeeper, Registrar, RollcallClient, connect } from '@rollcall/client'
-import { Child, freePort, ROOT } from '@rollcall/runtime/testing'
+import { Child, freePort, ROOT, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson, instanceUrl } from '../support/http.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const run = promisify(execFile)
 

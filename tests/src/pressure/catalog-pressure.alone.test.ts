@@ -5,7 +5,7 @@
  */
 
 import { API_BASE, LIMITS } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { Agent, request } from 'undici'
 import { base64, CatalogClient, done } from '../support/catalog-client.ts'
@@ -14,7 +14,6 @@ import { metric } from '../support/metrics.ts'
 import { Pulse, type Felt } from '../support/pulse.ts'
 import { startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const KEYS = 100_000
 const DELETED = LIMITS.kvPrefixDeleteMax

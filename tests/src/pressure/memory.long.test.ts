@@ -5,7 +5,7 @@
  */
 
 import { API_BASE, type Diagnosis, type Problem } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import {
   call,
@@ -18,7 +18,6 @@ import {
 import { MemberNodes } from '../support/member-nodes.ts'
 import { metric } from '../support/metrics.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const heapOf = (mib: number) => ({ NODE_OPTIONS: `--max-old-space-size=${mib}` })
 const WRITERS = 4

@@ -5,10 +5,10 @@
  */
 
 import { once } from 'node:events'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import Consul from 'consul'
 import { expect, test } from 'vitest'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 function clientOf({ url }: Server): Consul {
   return new Consul({ host: '127.0.0.1', port: Number(new URL(url).port) })

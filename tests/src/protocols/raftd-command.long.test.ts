@@ -4,11 +4,10 @@
  * @module
  */
 
-import { freePort } from '@rollcall/runtime/testing'
+import { freePort, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { curl } from '../support/curl.ts'
 import { startCli } from '../support/run-cli.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 test('the command line of raftd starts a node, and its curl lines work', async () => {
   const [http, raft] = [await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`)

@@ -6,11 +6,16 @@
 
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePort, until, type Child } from '@rollcall/runtime/testing'
+import {
+  freePort,
+  temporaryFolder,
+  until,
+  type Child,
+  type TemporaryFolder,
+} from '@rollcall/runtime/testing'
 import { unitSetting } from '../support/deployments.ts'
 import { call } from '../support/http.ts'
 import { runCli, startCli } from '../support/run-cli.ts'
-import { temporaryFolder, type TemporaryFolder } from '../support/temporary-folder.ts'
 
 type Env = Readonly<Record<string, string>>
 

@@ -4,12 +4,11 @@ import { createHash } from 'node:crypto'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Diagnosis, PrincipalList } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { TestIssuer } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { runCli } from '../support/run-cli.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const entry = (name: string, policy: string) =>
   `  ${name}: { tokens: 'sha256:${createHash('sha256').update(name).digest('hex')}', policies: ${policy} }\n`

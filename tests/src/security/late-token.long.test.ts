@@ -4,11 +4,10 @@ import { createHash } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
-import { until, type Child } from '@rollcall/runtime/testing'
+import { temporaryFolder, until, type Child } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { runCli, startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const TTL = ['--ttl', '5s']
 const WITHIN = { timeout: 60_000 }

@@ -5,11 +5,11 @@
  */
 
 import { API_BASE, type Problem, type ServiceList } from '@rollcall/protocol'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call } from '../support/http.ts'
 import { runCli, runCliJson } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const TOKEN = 'correct-horse-battery'
 

@@ -12,14 +12,20 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { RollcallClient } from '@rollcall/client'
 import { systemClock } from '@rollcall/runtime'
-import { inLongRun, ROOT, SentinelStandIn, until, type Child } from '@rollcall/runtime/testing'
+import {
+  inLongRun,
+  ROOT,
+  SentinelStandIn,
+  temporaryFolder,
+  until,
+  type Child,
+} from '@rollcall/runtime/testing'
 import { beforeAll, expect, test } from 'vitest'
 import { archiveIn } from '../support/archive.ts'
 import { call } from '../support/http.ts'
 import { descendantsOf } from '../support/processes.ts'
 import { startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const GROUP = 'sentinel-fetchers'
 const RESOURCE = 'GET:/orders/"\\d"/订单'

@@ -10,11 +10,10 @@ import type { AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
 import { systemClock } from '@rollcall/runtime'
-import { Child, freePort, inLongRun, ROOT, until } from '@rollcall/runtime/testing'
+import { Child, freePort, inLongRun, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson } from '../support/http.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const PROGRAM = ['--import', 'tsx', 'examples/sentinel-fetchers/fetcher.ts']
 const POOL = ['--import', 'tsx', 'examples/sentinel-fetchers/pool.ts']

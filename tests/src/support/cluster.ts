@@ -9,10 +9,15 @@
  * @module
  */
 
-import { freePort, TcpProxy, until } from '@rollcall/runtime/testing'
+import {
+  freePort,
+  TcpProxy,
+  temporaryFolder,
+  until,
+  type TemporaryFolder,
+} from '@rollcall/runtime/testing'
 import { rootsOf } from './cluster-status.ts'
 import { startServer, type Server, type ServerOptions } from './spawn-server.ts'
-import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
 
 const NAMES = ['a', 'b', 'c'] as const
 

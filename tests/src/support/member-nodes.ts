@@ -5,11 +5,10 @@
  */
 
 import { API_BASE, type Cluster as ClusterView } from '@rollcall/protocol'
-import { freePort, until } from '@rollcall/runtime/testing'
+import { freePort, temporaryFolder, until, type TemporaryFolder } from '@rollcall/runtime/testing'
 import { clusterOf } from './cluster-status.ts'
 import { call, callJson, REPEATED } from './http.ts'
 import { startServer, type Server } from './spawn-server.ts'
-import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
 
 const LOG_LINES_SHOWN = 10
 

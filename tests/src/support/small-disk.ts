@@ -7,7 +7,7 @@
 import { execFileSync } from 'node:child_process'
 import { closeSync, openSync, rmSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
+import { temporaryFolder, type TemporaryFolder } from '@rollcall/runtime/testing'
 
 const CHUNK = Buffer.alloc(64 * 1_024, 'x')
 

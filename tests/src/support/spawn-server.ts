@@ -4,10 +4,16 @@
  * @module
  */
 
-import { freePort, until, type Child, type ChildEnd } from '@rollcall/runtime/testing'
+import {
+  freePort,
+  temporaryFolder,
+  until,
+  type Child,
+  type ChildEnd,
+  type TemporaryFolder,
+} from '@rollcall/runtime/testing'
 import { call } from './http.ts'
 import { startCli } from './run-cli.ts'
-import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
 
 export interface ServerOptions {
   /** The data folder. Default: a temporary one. */

@@ -9,7 +9,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ROOT, until } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { MANIFEST } from '../../../../scripts/chart/manifest.ts'
 import {
   DEPLOY,

@@ -6,11 +6,10 @@
 
 import { appendFile, copyFile, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until, type TemporaryFolder } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { manualBlocks, manualCommands, objectIn, podNodes } from '../../support/deployments.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { run } from '../programs.ts'
 import { renderChart } from './chart.ts'
 import { buildImage, type Image } from './image.ts'

@@ -6,14 +6,13 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT } from '@rollcall/runtime/testing'
+import { ROOT, temporaryFolder } from '@rollcall/runtime/testing'
 import { loadConfig } from '@rollcall/server'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { renderManifest } from '../../../../scripts/chart/manifest.ts'
 import { deployed, deploymentPod, objectIn, podNodes } from '../../support/deployments.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { run } from '../programs.ts'
 import { ALL_PARTS, helm, renderChart } from './chart.ts'
 

@@ -6,11 +6,10 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Child } from '@rollcall/runtime/testing'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { Child, temporaryFolder } from '@rollcall/runtime/testing'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { CHART } from '../../../../scripts/chart/manifest.ts'
 import { objectsOf, type KubernetesObject } from '../../support/deployments.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import type { ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 
 /** Values that turn on each part. They need the namespaces `shop` and `machines`. */

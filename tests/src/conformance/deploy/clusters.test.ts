@@ -7,10 +7,9 @@
 
 import { readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until, type TemporaryFolder } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dashboardQueries, unitSetting } from '../../support/deployments.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { startControlPlane } from '../kubernetes/control-plane.ts'
 import { debianPackage, run } from '../programs.ts'
 import { installChart } from './chart.ts'

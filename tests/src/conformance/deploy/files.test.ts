@@ -6,11 +6,10 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ROOT } from '@rollcall/runtime/testing'
+import { ROOT, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { DEPLOY, deployed } from '../../support/deployments.ts'
 import { COMMAND } from '../../support/run-cli.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { debianPackage, run } from '../programs.ts'
 
 test.each(['rollcall.service', 'rollcall-agent.service', 'rollcall-sentinel-fetch.service'])(

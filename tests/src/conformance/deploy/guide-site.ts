@@ -7,10 +7,9 @@
 
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ROOT, type Child } from '@rollcall/runtime/testing'
+import { ROOT, temporaryFolder, type Child } from '@rollcall/runtime/testing'
 import { DEPLOY, unitSetting } from '../../support/deployments.ts'
 import { COMMAND, type CliResult } from '../../support/run-cli.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { Lan } from '../lan.ts'
 import { Switch } from '../switch.ts'
 import { ETCD } from './image.ts'

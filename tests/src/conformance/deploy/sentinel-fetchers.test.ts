@@ -9,10 +9,10 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { SentinelHistory } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { Child, freePort, StandIn, until } from '@rollcall/runtime/testing'
+import { Child, freePort, StandIn, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import {
   deploymentPod,
   manualBlocks,
@@ -20,7 +20,6 @@ import {
   type DeployedNode,
 } from '../../support/deployments.ts'
 import { runCliJson, startCli } from '../../support/run-cli.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { START_WITHIN_MS, startControlPlane } from '../kubernetes/control-plane.ts'
 import { run } from '../programs.ts'
 import { startSecuredNode, type AccessEntries } from '../secured-node.ts'

@@ -5,9 +5,8 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Child } from '@rollcall/runtime/testing'
+import { temporaryFolder, type Child, type TemporaryFolder } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { Machine, rollcall, stop } from '../machine.ts'
 import { becomes, inManual, startHaproxy } from '../steps.ts'
 import { Switch } from '../switch.ts'

@@ -6,8 +6,7 @@
  */
 
 import type { ServiceView } from '@rollcall/protocol'
-import { createAuthority, until, type Child } from '@rollcall/runtime/testing'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
+import { createAuthority, temporaryFolder, until, type Child } from '@rollcall/runtime/testing'
 import { Lan } from '../lan.ts'
 import { rollcall, stop } from '../machine.ts'
 import { Switch } from '../switch.ts'

@@ -3,11 +3,10 @@
 import { createHash } from 'node:crypto'
 import { cp, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Child, ROOT } from '@rollcall/runtime/testing'
+import { Child, ROOT, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { callJson } from '../../support/http.ts'
 import { startServer, type Server } from '../../support/spawn-server.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { goProgram, mavenJar, pythonPackage, run } from '../programs.ts'
 import { inManual } from '../steps.ts'
 

@@ -3,14 +3,19 @@
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { AuditLine, Identity } from '@rollcall/protocol'
-import { freePort, until, type Child } from '@rollcall/runtime/testing'
+import {
+  freePort,
+  temporaryFolder,
+  until,
+  type Child,
+  type TemporaryFolder,
+} from '@rollcall/runtime/testing'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { launchChromium } from '../../../../scripts/debian/launch-chromium.ts'
+import { launchChromium } from '../../../../scripts/programs/launch-chromium.ts'
 import { runCli, runCliJson, startCli } from '../../support/run-cli.ts'
 import { startServer, type Server } from '../../support/spawn-server.ts'
 import { openTab, press, sees } from '../../support/tab.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { startKeycloak, type Keycloak } from './keycloak.ts'
 import { accessFileOfGuide, createRealm, PASSWORD, type Person } from './realm.ts'
 

@@ -5,11 +5,10 @@
  */
 
 import { join } from 'node:path'
-import { Child, until } from '@rollcall/runtime/testing'
+import { Child, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { EtcdMembers } from '@rollcall/server/testing'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { Leftovers } from '../../../../bench/src/tools/leftovers.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { startApiServer, type ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 import { Kubelet } from './kubelet.ts'
 

@@ -3,11 +3,10 @@
 import { Resolver } from 'node:dns/promises'
 import { copyFile, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Child, freePort } from '@rollcall/runtime/testing'
+import { Child, freePort, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { COMMAND } from '../../support/run-cli.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { problemsOf, scenesOfFile, servicesIn, untilEqual, type Service } from './mirror-scene.ts'
 
 const setUp = scenesOfFile()

@@ -3,12 +3,11 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { AuditLine } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { temporaryFolder, until, type TemporaryFolder } from '@rollcall/runtime/testing'
 import { EtcdMembers } from '@rollcall/server/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runCli, runCliJson, startCli } from '../../support/run-cli.ts'
 import { startServer } from '../../support/spawn-server.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { startApiServer, type ApiServer } from '../../../../bench/src/tools/kube-apiserver.ts'
 
 const ROOT_TOKEN = 'the-token-of-the-operator'

@@ -5,7 +5,7 @@
  */
 
 import type { Child } from '@rollcall/runtime/testing'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { inManual, startHaproxy } from '../steps.ts'
 import { IS_SPRING_5, NODES, TOKEN, type Host, type Site } from './site.ts'
 

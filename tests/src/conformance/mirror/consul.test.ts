@@ -7,9 +7,15 @@
 
 import { mkdir, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createAuthority, freePort, StandIn, until } from '@rollcall/runtime/testing'
+import {
+  createAuthority,
+  freePort,
+  StandIn,
+  temporaryFolder,
+  until,
+} from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { startConsul, type Consul } from '../../../../bench/src/tools/consul.ts'
 import {
   mirrorWords,
@@ -21,7 +27,6 @@ import {
 } from '../../support/mirror.ts'
 import { runCli, startCli } from '../../support/run-cli.ts'
 import { startServer, type Server } from '../../support/spawn-server.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { run } from '../programs.ts'
 import { becomes } from '../steps.ts'
 

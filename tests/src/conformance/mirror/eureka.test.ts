@@ -7,7 +7,7 @@
 import type { Child } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { EUREKA_UNCACHED, startEureka, type Eureka } from '../../../../bench/src/tools/eureka.ts'
-import { commandOf } from '../../../../bench/src/tools/releases.ts'
+import { commandOf } from '../../../../scripts/programs/releases.ts'
 import { mirrorWords, registryAt, startMirror, type Pair } from '../../support/mirror.ts'
 import { startCli } from '../../support/run-cli.ts'
 import { startServer, type Server } from '../../support/spawn-server.ts'

@@ -7,9 +7,8 @@
 
 import { createHash } from 'node:crypto'
 import type { Cluster, Instance } from '@rollcall/protocol'
-import { createAuthority, until, type Child } from '@rollcall/runtime/testing'
+import { createAuthority, temporaryFolder, until, type Child } from '@rollcall/runtime/testing'
 import { expect } from 'vitest'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { Lan } from '../lan.ts'
 import { rollcall, stop } from '../machine.ts'
 import { becomes } from '../steps.ts'

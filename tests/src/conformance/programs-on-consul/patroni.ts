@@ -6,7 +6,7 @@
 
 import { dirname } from 'node:path'
 import type { Child } from '@rollcall/runtime/testing'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { pythonPackage, run } from '../programs.ts'
 import { REGISTRY, type Site } from './site.ts'
 

@@ -8,8 +8,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Cluster } from '@rollcall/protocol'
-import { until, type Child } from '@rollcall/runtime/testing'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
+import { temporaryFolder, until, type Child, type TemporaryFolder } from '@rollcall/runtime/testing'
 import { Machine, rollcall, stop } from '../machine.ts'
 import { Switch } from '../switch.ts'
 

@@ -6,7 +6,7 @@
 
 import { writeFile } from 'node:fs/promises'
 import type { Child } from '@rollcall/runtime/testing'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { REGISTRY, type Site } from './site.ts'
 
 export const TOFU_STATE = 'tofu/shop'

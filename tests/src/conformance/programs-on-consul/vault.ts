@@ -5,7 +5,7 @@
  */
 
 import { until, type Child } from '@rollcall/runtime/testing'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { REGISTRY, type Site } from './site.ts'
 
 export const VAULT_LOCK = 'vault/core/lock'

@@ -2,10 +2,9 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Child, freePort, until } from '@rollcall/runtime/testing'
+import { Child, freePort, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { startServer } from '../../support/spawn-server.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { startSecuredNode } from '../secured-node.ts'
 import { classPathOf, type Release } from './jars.ts'
 

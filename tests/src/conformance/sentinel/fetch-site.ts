@@ -8,11 +8,16 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Cluster } from '@rollcall/protocol'
-import { FROM_SOURCE, until, type Child } from '@rollcall/runtime/testing'
-import { findProgram } from '../../../../bench/src/tools/conda.ts'
+import {
+  FROM_SOURCE,
+  temporaryFolder,
+  until,
+  type Child,
+  type TemporaryFolder,
+} from '@rollcall/runtime/testing'
+import { findProgram } from '../../../../scripts/programs/conda.ts'
 import { descendantsOf, sendSignal } from '../../support/processes.ts'
 import { COMMAND } from '../../support/run-cli.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { run } from '../programs.ts'
 import { startAt, Switch, type Plug } from '../switch.ts'
 import { classPathOf, type Release } from './jars.ts'

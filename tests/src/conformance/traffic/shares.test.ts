@@ -4,10 +4,9 @@
  */
 
 import { join } from 'node:path'
-import { FROM_SOURCE } from '@rollcall/runtime/testing'
+import { FROM_SOURCE, temporaryFolder } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { buildJava } from '../../../../bench/src/tools/maven.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { Lan } from '../lan.ts'
 import { rollcall } from '../machine.ts'
 import { becomes, inManual, startHaproxy } from '../steps.ts'

@@ -5,9 +5,8 @@
 
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Child } from '@rollcall/runtime/testing'
+import { temporaryFolder, type Child, type TemporaryFolder } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { hang, Machine, rollcall } from '../machine.ts'
 import { debianPackage } from '../programs.ts'
 import { becomes, inManual, series, startHaproxy } from '../steps.ts'

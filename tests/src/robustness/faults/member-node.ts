@@ -5,11 +5,15 @@
  */
 
 import { rm } from 'node:fs/promises'
-import { freePort, TcpProxy } from '@rollcall/runtime/testing'
+import {
+  freePort,
+  TcpProxy,
+  temporaryFolder,
+  type TemporaryFolder,
+} from '@rollcall/runtime/testing'
 import { descendantsOf, sendSignal } from '../../support/processes.ts'
 import { startCli } from '../../support/run-cli.ts'
 import { startServer, type Server } from '../../support/spawn-server.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { RaftPort } from './raft-port.ts'
 
 interface Parts {

@@ -11,9 +11,8 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { start, systemClock, type RunningActor } from '@rollcall/runtime'
-import { freePort, ROOT } from '@rollcall/runtime/testing'
+import { freePort, ROOT, temporaryFolder, type TemporaryFolder } from '@rollcall/runtime/testing'
 import { runs } from '../../support/processes.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { PeerProxy } from './peer-proxy.ts'
 
 const ETCD = join(ROOT, '.cache/debian/etcd/trixie/usr/bin/etcd')

@@ -7,10 +7,15 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
-import { freePort, until, type Child } from '@rollcall/runtime/testing'
+import {
+  freePort,
+  temporaryFolder,
+  until,
+  type Child,
+  type TemporaryFolder,
+} from '@rollcall/runtime/testing'
 import { descendantsOf, runs } from '../../support/processes.ts'
 import { COMMAND, startCli } from '../../support/run-cli.ts'
-import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { etcdOf, type EtcdVersion } from './etcd-versions.ts'
 
 /** The options of the next start. */

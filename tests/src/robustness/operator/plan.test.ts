@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { RELEASES } from '../../../../bench/src/tools/releases.ts'
+import { RELEASES } from '../../../../scripts/programs/releases.ts'
 import { planClusters, STEP_NAMES, type PlanOptions } from './plan.ts'
 
 /** An upgrade from each release, and two ways to found a cluster. */

@@ -6,7 +6,7 @@
  */
 
 import { seededRandom, type Random } from '@rollcall/runtime'
-import { RELEASES, type Release } from '../../../../bench/src/tools/releases.ts'
+import { RELEASES, type Release } from '../../../../scripts/programs/releases.ts'
 import { branchOf, shuffled } from '../dice.ts'
 import type { Outfit } from './operated-cluster.ts'
 import type { Step } from './scene.ts'

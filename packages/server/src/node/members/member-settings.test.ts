@@ -10,8 +10,8 @@ function checkout(): string {
   onTestFinished(() => {
     rmSync(root, { recursive: true, force: true })
   })
-  mkdirSync(join(root, 'scripts/debian'), { recursive: true })
-  writeFileSync(join(root, 'scripts/debian/etcd.ts'), '')
+  mkdirSync(join(root, 'scripts/programs/debian'), { recursive: true })
+  writeFileSync(join(root, 'scripts/programs/debian/etcd.ts'), '')
   return root
 }
 

@@ -100,7 +100,7 @@ const RELEASES = ['trixie', 'bookworm']
  */
 const BELOW_ROOT = /\/(?:packages\/server\/(?:src|dist)\/node\/members|dist)\/[^/]+$/
 /** A checkout has the script that downloads etcd; an installed package does not. */
-const SCRIPT = 'scripts/debian/etcd.ts'
+const SCRIPT = 'scripts/programs/debian/etcd.ts'
 
 /**
  * Returns the folders into which `npm run etcd` downloads, in the checkout that contains

@@ -6,8 +6,7 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createAuthority } from '@rollcall/runtime/testing'
-import { temporaryFolder } from '../../../support/temporary-folder.ts'
+import { createAuthority, temporaryFolder } from '@rollcall/runtime/testing'
 import { oneOf } from '../../dice.ts'
 import { commit, commitFirst, untilDiagnosed, untilRefused } from '../mistake.ts'
 import type { Scene } from '../scene.ts'

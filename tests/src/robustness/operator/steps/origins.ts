@@ -12,7 +12,7 @@ import { COMMAND } from '../../../support/run-cli.ts'
 import { oneOf } from '../../dice.ts'
 import { judgeKept } from '../../validation/content.ts'
 import type { OperatedNode } from '../operated-node.ts'
-import { commandOf, type Release } from '../../../../../bench/src/tools/releases.ts'
+import { commandOf, type Release } from '../../../../../scripts/programs/releases.ts'
 import { linger, roll, startAll, type Scene } from '../scene.ts'
 
 const KEYS = Array.from({ length: 50 }, (_, at) => `own/${at}`)

@@ -5,7 +5,7 @@
  */
 
 import { join } from 'node:path'
-import { ROOT } from '@rollcall/runtime/testing'
+import { ROOT } from '../processes/run-step.mjs'
 
 /** Downloads and temporary files, which are never committed. */
 export const CACHE = join(ROOT, '.cache')

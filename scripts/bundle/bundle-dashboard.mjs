@@ -6,8 +6,8 @@
  */
 import { basename, dirname, join, relative } from 'node:path'
 import { build, defaultClientConditions } from 'vite'
-import { writeManual } from './manual/write-manual.mjs'
-import { ROOT } from './run-step.mjs'
+import { writeManual } from '../manual/write-manual.mjs'
+import { ROOT } from '../processes/run-step.mjs'
 
 /** Its file is copied, so it is not among the modules. */
 const FONT = 'node_modules/@fontsource-variable/inter/'

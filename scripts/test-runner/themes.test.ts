@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { THEMES, selectThemes, themesOf } from './themes.mjs'
 
 const scriptsOfRoot = (
-  JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
+  JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
     scripts: Readonly<Record<string, string>>
   }
 ).scripts

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 
-const SERVER = join(import.meta.dirname, '../packages/server/src')
+const SERVER = import.meta.dirname
 const PROTOCOL = /consul(?!t)|eureka|nacos/i
 
 /** Returns the lines of the product's source in a folder that name a protocol. */

@@ -1,11 +1,11 @@
 // @ts-check
 /**
- * `node scripts/on-node.mjs node-22 ARGUMENTS` runs the tests of a theme on that version of Node.js.
+ * `node scripts/test-runner/on-node.mjs node-22 ARGUMENTS` runs the tests of a theme on that version of Node.js.
  *
  * @module
  */
 import { spawnSync } from 'node:child_process'
-import { nodeOf } from './node-versions.mjs'
+import { nodeOf } from '../programs/node-versions.mjs'
 
 const [name = '', ...args] = process.argv.slice(2)
 // Without the name of a run, the runner takes every file that it is given, in its short form.

@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { promisify } from 'node:util'
-import { ROOT } from '@rollcall/runtime/testing'
+import { ROOT } from '../processes/run-step.mjs'
 import { CACHE, COMMAND } from './paths.ts'
 
 const COMMITS = {

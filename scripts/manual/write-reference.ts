@@ -8,13 +8,13 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { renderCommandReference } from '../packages/cli/src/help/command-reference.ts'
-import { renderConfigReference } from '../packages/server/src/config/config-reference.ts'
-import { renderMetricsReference } from '../packages/server/src/telemetry/metrics/reference.ts'
-import { renderEtcdMessages } from '../packages/server/src/engines/etcd/client/render-messages.ts'
-import { renderHttpReference } from './http-reference/render.ts'
+import { renderCommandReference } from '../../packages/cli/src/help/command-reference.ts'
+import { renderConfigReference } from '../../packages/server/src/config/config-reference.ts'
+import { renderMetricsReference } from '../../packages/server/src/telemetry/metrics/reference.ts'
+import { renderEtcdMessages } from '../../packages/server/src/engines/etcd/client/render-messages.ts'
+import { renderHttpReference } from '../http-reference/render.ts'
 
-const FOLDER = new URL('../', import.meta.url)
+const FOLDER = new URL('../../', import.meta.url)
 const HTTP = 'docs/reference/http.md'
 
 const DOCUMENTS: Readonly<Record<string, () => string>> = {

@@ -15,8 +15,8 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { Apt, ownSources } from '../../../scripts/debian/apt.ts'
-import { CACHE } from './paths.ts'
+import { Apt, ownSources } from './apt.ts'
+import { CACHE } from '../paths.ts'
 
 const run = promisify(execFile)
 

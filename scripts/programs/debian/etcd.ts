@@ -8,7 +8,7 @@
 import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ROOT } from '../run-step.mjs'
+import { ROOT } from '../../processes/run-step.mjs'
 import { Apt, ownSources } from './apt.ts'
 
 const RELEASES = ['bookworm', 'trixie'] as const

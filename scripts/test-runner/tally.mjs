@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { formatSeconds } from './run-step.mjs'
+import { formatSeconds } from '../processes/run-step.mjs'
 
 const ERROR_LINES = 5
 

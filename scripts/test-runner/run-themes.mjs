@@ -7,8 +7,8 @@
 import { mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { Child, describeEnd } from './child.mjs'
-import { ROOT, formatSeconds } from './run-step.mjs'
+import { Child, describeEnd } from '../processes/child.mjs'
+import { ROOT, formatSeconds } from '../processes/run-step.mjs'
 import { tallyCheck, tallyTests } from './tally.mjs'
 import { reportOf } from './themes.mjs'
 

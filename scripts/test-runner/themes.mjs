@@ -7,7 +7,7 @@
  * @module
  */
 import { availableParallelism } from 'node:os'
-import { NODES } from './node-versions.mjs'
+import { NODES } from '../programs/node-versions.mjs'
 
 /**
  * @typedef {object} Theme
@@ -16,7 +16,7 @@ import { NODES } from './node-versions.mjs'
  * @property {string} stage The themes of one stage run at the same time.
  * @property {'check' | 'tests'} kind A check counts as one, tests count one by one.
  * @property {readonly string[]} args What Node runs.
- * @property {readonly ('etcd' | 'chromium' | import('./node-versions.mjs').NodeName)[]} [needs] The programs that its tests start.
+ * @property {readonly ('etcd' | 'chromium' | import('../programs/node-versions.mjs').NodeName)[]} [needs] The programs that its tests start.
  */
 
 /**
@@ -80,13 +80,18 @@ const ON_EACH_NODE = [
 ].map((path) => `packages/server/src/${path}`)
 
 /**
- * @param {import('./node-versions.mjs').NodeName} name
+ * @param {import('../programs/node-versions.mjs').NodeName} name
  * @returns {Theme}
  */
 function onNode(name) {
   const { args, ...theme } = tests(name, 'nodes', '--maxWorkers=1', ...ON_EACH_NODE)
   const ofUnit = args.map((arg) => (arg.startsWith('--project=') ? '--project=unit' : arg))
-  return { ...theme, stage: 'nodes', needs: [name], args: ['scripts/on-node.mjs', name, ...ofUnit] }
+  return {
+    ...theme,
+    stage: 'nodes',
+    needs: [name],
+    args: ['scripts/test-runner/on-node.mjs', name, ...ofUnit],
+  }
 }
 
 /**

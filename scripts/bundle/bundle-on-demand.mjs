@@ -8,7 +8,7 @@
  */
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { ROOT } from './run-step.mjs'
+import { ROOT } from '../processes/run-step.mjs'
 
 /** The importer requires these inside of a function, so that a file of their own is enough. */
 const REQUIRED_LATE = [

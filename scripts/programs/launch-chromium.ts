@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { chromium, type Browser } from 'playwright-core'
-import { ROOT } from '../run-step.mjs'
+import { ROOT } from '../processes/run-step.mjs'
 
 /** Returns the Chromium of `CHROMIUM`, or else that of `npm run chromium`. */
 export function chromiumPath(): string {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Release } from '../tools/releases.ts'
+import type { Release } from './releases.ts'
 
 export interface FastestRelease {
   readonly release: Release

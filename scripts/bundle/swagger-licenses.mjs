@@ -3,7 +3,7 @@
  * The licences of Swagger UI and of the packages in its files, which `@fastify/swagger-ui` copies
  * without them. They are checked in, so that a build does not install these packages.
  *
- * After an update of `@fastify/swagger-ui`, run `node scripts/swagger-licenses.mjs`.
+ * After an update of `@fastify/swagger-ui`, run `node scripts/bundle/swagger-licenses.mjs`.
  *
  * @module
  */
@@ -12,17 +12,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { SEPARATOR, legalTextOf, manifestOf } from './licenses.mjs'
-import { ROOT, runStep } from './run-step.mjs'
+import { ROOT, runStep } from '../processes/run-step.mjs'
 
 export const SWAGGER_FILES = 'node_modules/@fastify/swagger-ui/static'
-export const SWAGGER_LICENSES = 'scripts/swagger-licenses.txt'
+export const SWAGGER_LICENSES = 'scripts/bundle/swagger-licenses.txt'
 const SCRIPTS = ['swagger-ui-bundle.js', 'swagger-ui-standalone-preset.js']
 
 /** Throws if the texts belong to another version than the installed one. */
 export function swaggerLicenses() {
   const text = readFileSync(join(ROOT, SWAGGER_LICENSES), 'utf8')
   if (text.startsWith(`swagger-ui ${installedVersion()} `)) return text
-  throw new Error('Swagger UI has a new version; run "node scripts/swagger-licenses.mjs".')
+  throw new Error('Swagger UI has a new version; run "node scripts/bundle/swagger-licenses.mjs".')
 }
 
 function installedVersion() {

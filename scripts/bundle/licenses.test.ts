@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { licensesOf } from './licenses.mjs'
-import { ROOT } from './run-step.mjs'
+import { ROOT } from '../processes/run-step.mjs'
 
 const titlesOf = (...files: string[]) => licensesOf(ROOT, files).map((text) => text.split(' ')[0])
 

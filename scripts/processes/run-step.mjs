@@ -12,7 +12,7 @@ import { performance } from 'node:perf_hooks'
 import { fileURLToPath } from 'node:url'
 
 /** The folder of the checkout, without a slash at its end. */
-export const ROOT = fileURLToPath(new URL('..', import.meta.url)).replace(/[/\\]$/, '')
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url)).replace(/[/\\]$/, '')
 
 // The output of a failed install or build can be long, and its first lines matter.
 const OUTPUT_MAX_BYTES = 64 * 1024 * 1024

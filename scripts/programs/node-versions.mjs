@@ -5,7 +5,7 @@
  * @module
  */
 import { join } from 'node:path'
-import { ROOT } from './run-step.mjs'
+import { ROOT } from '../processes/run-step.mjs'
 
 export const NODES = /** @type {const} */ (['node-20', 'node-22', 'node-24'])
 
