@@ -1,7 +1,9 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ADDRESS_PATTERN, LIMITS, isName } from '@rollcall/protocol'
+import { offersOf } from './registrations.ts'
 import type { ListeningSocket } from './survey/socket-scanner.ts'
+import { rulesOf } from './testing/rules.ts'
 import { MACHINE, registrationsOf, socketOn, surveyOf } from './testing/surveys.ts'
 
 function servicesOf(sockets: readonly ListeningSocket[], machine = MACHINE) {
@@ -181,4 +183,16 @@ test('omits a program that "rollcall register" is about to register in the same 
     socketOn(81, { pid: 200, startingAs: 'web' }),
   ]
   expect(registrationsOf(surveyOf(sockets)).map(({ id }) => id)).toEqual(['box', 'box:81'])
+})
+
+test.each([
+  ['{ match: {} }', ['box']],
+  ['{ match: {}, tags: [blue] }', ['box']],
+  ['{ match: {}, tags: [keep-listed] }', ['box', 'box:80']],
+])('with the rule %s, a starting program leads to the instances %j', (rule, ids) => {
+  const survey = surveyOf([socketOn(80, { startingAs: 'api' })])
+
+  const offers = offersOf(survey, { rules: rulesOf(rule) })
+
+  expect(offers.map(({ registration }) => registration.id)).toEqual(ids)
 })

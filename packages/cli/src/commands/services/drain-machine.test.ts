@@ -86,7 +86,64 @@ test('warns if the drain leaves the consumers of a service without an instance',
   expect((await s.cli('drain --machine pay-7')).err.join()).toContain('pay has no instance up now')
 })
 
+test('a repeated drain and the undo list each instance, and warn of nothing', async () => {
+  await using s = await setUp()
+  await s.t.api('GET /services/pay')
+  await s.cli('drain --machine pay-7')
+
+  const repeated = await s.cli('drain --machine pay-7')
+  const undone = await s.cli('undrain --machine pay-7')
+
+  expect(repeated.out[0]).toBe('Drained 0 instances on pay-7 (192.0.2.7); 2 already drained.')
+  expect(repeated.out).toContain('pay      a   default  already drained')
+  expect(undone.out[0]).toBe('Undrained 2 instances on pay-7 (192.0.2.7).')
+  expect(undone.out).toContain('pay      a   default  undrained')
+  expect([...repeated.err, ...undone.err]).toEqual([])
+})
+
+test('names a machine once if only its IP address is known', async () => {
+  await using s = await setUp()
+  s.register('web', 'c', '192.0.2.8')
+
+  expect((await s.cli('drain --machine 192.0.2.8')).out[0]).toBe('Drained 1 instance on 192.0.2.8.')
+})
+
+test('looks for a remaining instance in the env of the drained one', async () => {
+  await using s = await setUp()
+  s.register('cart', 'c', 'pay-8')
+  s.t.plane.register({
+    ref: { env: 'lab', service: 'cart', id: 'd' },
+    facts: { hostname: 'pay-7', addresses: [] },
+  })
+  await s.t.api('GET /services/cart?env=lab')
+
+  expect((await s.cli('drain --machine pay-7')).err.join()).toContain('cart has no instance up now')
+})
+
+test.each(['--machine pay-7', 'web c-mirror-3f9c01d2e4b7'])(
+  '"drain %s" warns of a mirror’s copy, and its undo does not',
+  async (target) => {
+    await using s = await setUp()
+    s.register('web', 'c-mirror-3f9c01d2e4b7', 'pay-7')
+
+    expect((await s.cli(`drain ${target}`)).err).toEqual([
+      expect.stringContaining("web c-mirror-3f9c01d2e4b7 is a mirror's copy"),
+    ])
+    expect((await s.cli(`undrain ${target}`)).err).toEqual([])
+  },
+)
+
+test.each(['--allow-hidden', '--allow-uncertain'])('%s needs --machine', async (flag) => {
+  await using s = await setUp()
+
+  expect(await s.cli(`drain pay a ${flag}`)).toMatchObject({
+    code: 0,
+    err: [expect.stringContaining(`${flag} has no effect`)],
+  })
+})
+
 test.each([
+  ['undrain --machine pay-7 --allow-uncertain', 2, '--allow-uncertain'],
   ['drain --machine pay-8', 3, 'check the name'],
   ['undrain --machine pay-8', 3, 'check the name'],
   ['drain --machine 127.0.0.1', 2, 'give the hostname'],

@@ -3,6 +3,7 @@ import { agentsAt } from '../../testing/instances/agent-harness.ts'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { testNodes } from '../../testing/instances/replication-harness.ts'
 import { HORIZON_MS, STEP_ENTRIES } from '../constants.ts'
+import { displacementOf } from '../record/displacement.ts'
 import { sweepDuplicates } from './displace.ts'
 
 function setUp() {
@@ -114,4 +115,19 @@ test('the same address at another site is another program', async () => {
   run(2_000)
   expect(east.ids()).toEqual(['a', 'web-1:80'])
   expect(await east.plane.duplicatesOf({ ...WEB, id: 'a' })).toEqual([])
+})
+
+test('a registration that arrives after its end displaces a listener only until the agent asks again', () => {
+  const [other, { plane, run, ids, record, discover }] = [setUp(), setUp()]
+  discover()
+  other.program()
+  other.run(1_000)
+  other.plane.cancel(other.ref())
+  const ended = other.record()
+
+  if (ended) plane.load([{ key: { ...WEB, zone: 'z1', id: 'a' }, record: ended }])
+  run(2_000)
+
+  expect(ids()).toEqual([])
+  expect(displacementOf(record({ id: 'web-1:80' })?.life ?? null)).toBe('provisional')
 })
