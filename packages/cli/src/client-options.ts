@@ -7,8 +7,8 @@
 import type { Command } from 'commander'
 import type { ClientOptions, RollcallClient, TlsOptions } from '@rollcall/client'
 import { invalidArgument, present, serverUrl, storedName } from '@rollcall/protocol'
-import type { Logger } from '@rollcall/runtime'
-import type { Context, Environment } from './context.ts'
+import { setIn, type Environment, type Logger } from '@rollcall/runtime'
+import type { Context } from './context.ts'
 import { lineLog } from './io/line-log.ts'
 import { printer, type Print } from './io/output.ts'
 import { parseDuration } from './options/durations.ts'
@@ -176,9 +176,4 @@ function parseTimeout(text: string, what: string): number {
   const timeoutMs = parseDuration(text, what)
   if (timeoutMs === 0) throw invalidArgument(`${what} must be greater than 0.`)
   return timeoutMs
-}
-
-/** An empty variable counts as unset. */
-export function setIn(env: Environment, name: string): string | undefined {
-  return env[name] === '' ? undefined : env[name]
 }

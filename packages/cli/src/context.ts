@@ -7,6 +7,7 @@
 import type { EventEmitter } from 'node:events'
 import type { Readable } from 'node:stream'
 import type { RegistryError } from '@rollcall/protocol'
+import type { Environment } from '@rollcall/runtime'
 import type { Daemon, Lifetime } from './lifetime.ts'
 import type { ServerModule } from './server-module.ts'
 
@@ -23,9 +24,6 @@ export interface Io {
   /** Prints one line about errors or progress. */
   readonly err: (line: string) => void
 }
-
-/** The environment, as variables by name. */
-export type Environment = Readonly<Record<string, string | undefined>>
 
 /** The parts of this process that a supervisor uses. */
 interface OwnProcess {

@@ -9,6 +9,7 @@ import { CommanderError } from 'commander'
 import {
   capitalized,
   hasCode,
+  isRegistryError,
   RegistryError,
   unlessCode,
   withShownNames,
@@ -65,11 +66,6 @@ function rootOf(error: unknown): unknown {
   return errors.length === 0 ? error : rootOf(errors[0])
 }
 
-/** Checks the name, not the class, because two copies of the package may be loaded. */
-export function isRegistryError(error: unknown): error is RegistryError {
-  return error instanceof Error && error.name === 'RegistryError' && 'code' in error
-}
-
 function isShown({ code }: CommanderError): boolean {
   return ['commander.help', 'commander.helpDisplayed', 'commander.version'].includes(code)
 }
@@ -123,28 +119,6 @@ export async function unlessInterrupted<Result>(
  */
 export async function ifAnswered<T>(read: Promise<T>): Promise<T | undefined> {
   return await unlessCode('any', () => read)
-}
-
-/**
- * Retries `ask` every second while it fails with a transient error. Resolves to undefined if
- * `signal` aborts.
- */
-export async function patiently<Result>(
-  ask: () => Promise<Result>,
-  signal: AbortSignal,
-  note: (error: unknown) => void,
-): Promise<Result | undefined> {
-  const { mayPass } = await import('@rollcall/client')
-  do {
-    try {
-      return await ask()
-    } catch (error) {
-      if (signal.aborted) break
-      if (!mayPass(error)) throw error
-      note(error)
-    }
-  } while (await systemClock.sleep(1_000, signal))
-  return undefined
 }
 
 /**

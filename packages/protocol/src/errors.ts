@@ -99,6 +99,11 @@ export class RegistryError extends Error {
   }
 }
 
+/** Returns whether the value is a `RegistryError`, from any copy of this package. */
+export function isRegistryError(error: unknown): error is RegistryError {
+  return error instanceof RegistryError
+}
+
 /** Returns whether the value is a `RegistryError` with this code. */
 export function hasCode(error: unknown, code: ErrorCode): error is RegistryError {
   return error instanceof RegistryError && error.code === code

@@ -13,6 +13,7 @@ export {
   invalidArgument,
   isDiskFull,
   isRefusalCode,
+  isRegistryError,
   limitExceeded,
   QUEUE_LIMIT,
   REFUSAL_CODES,
@@ -347,7 +348,7 @@ export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from '.
 export { parseJsonText, withFlagsAsText } from './text/json-text.ts'
 export { isObject, mismatchOf } from './text/mismatch.ts'
 export { certificateBlocks, decodePem, decodeText } from './text/text-file.ts'
-export { byteCountOf, durationMsOf, tokenDateMsOf, tokenDateText } from './text/times.ts'
+export { byteCountOf, byteText, durationMsOf, tokenDateMsOf, tokenDateText } from './text/times.ts'
 export * from './services/index.ts'
 export { closedObject } from './schemas.ts'
 export type {

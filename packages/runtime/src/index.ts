@@ -16,6 +16,7 @@ export {
 } from './actors.ts'
 export { Backoff, exponentialDelayMs } from './backoff.ts'
 export { sleepOn, systemClock, TIMER_MAX_MS, type Clock } from './clock.ts'
+export { setIn, type Environment } from './environment.ts'
 export {
   invariant,
   isError,

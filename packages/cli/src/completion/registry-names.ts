@@ -5,11 +5,10 @@
  */
 
 import type { RollcallClient } from '@rollcall/client'
-import { LIMITS, present, storedName } from '@rollcall/protocol'
+import { isRegistryError, LIMITS, present, storedName } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { connect } from '../client-options.ts'
 import type { Context } from '../context.ts'
-import { isRegistryError } from '../errors.ts'
 import type { NameKind, NameQuery } from './candidates.ts'
 
 /** The timeout for a lookup. It is short, because the shell accepts no input while it waits. */

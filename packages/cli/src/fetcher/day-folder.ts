@@ -20,9 +20,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { byteText } from '@rollcall/protocol'
 import { compareText, fieldOf, itemsOf, tryJson, type Logger } from '@rollcall/runtime'
 import { dayFileName, dayFileOf, dayOf, type DayFile } from '@rollcall/sentinel'
-import { byteText } from '../io/output.ts'
 
 export interface FolderSettings {
   readonly path: string

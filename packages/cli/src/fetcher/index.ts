@@ -5,6 +5,7 @@
  * @module
  */
 
+import { patiently } from '@rollcall/client/http'
 import {
   hasCode,
   invalidArgument,
@@ -17,7 +18,6 @@ import { messageOf, systemClock, systemRandom, withoutRepeats } from '@rollcall/
 import { SeriesStore, type StoreSettings } from '@rollcall/sentinel'
 import type { Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { patiently } from '../errors.ts'
 import { jsonLine } from '../io/output.ts'
 import type { FolderSettings } from './day-folder.ts'
 import { Fetcher } from './fetcher.ts'

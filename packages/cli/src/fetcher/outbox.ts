@@ -5,8 +5,8 @@
  * @module
  */
 
+import { isRegistryError } from '@rollcall/protocol'
 import { Backoff, LinkedSignal, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import { isRegistryError } from '../errors.ts'
 
 export interface OutboxParts {
   readonly clock: Clock

@@ -7,9 +7,8 @@
  */
 
 import type { Sentinel } from '@rollcall/client'
-import type { SentinelMachine } from '@rollcall/protocol'
+import { isRegistryError, type SentinelMachine } from '@rollcall/protocol'
 import { messageOf, pause, type Clock } from '@rollcall/runtime'
-import { isRegistryError } from '../errors.ts'
 import type { FetchedMachine } from './store.ts'
 
 export interface PermitsOptions {

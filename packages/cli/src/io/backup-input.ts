@@ -14,8 +14,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { RestoreFile } from '@rollcall/client'
 import { invalidArgument } from '@rollcall/protocol'
+import { orUnreadable, orUnwritable } from '@rollcall/runtime/user-files'
 import type { Context } from '../context.ts'
-import { orUnreadable, orUnwritable } from './file-errors.ts'
 
 export interface BackupInput extends RestoreFile, AsyncDisposable {}
 

@@ -4,17 +4,8 @@
  * @module
  */
 
-import { createReadStream } from 'node:fs'
-import type { Readable } from 'node:stream'
-import { limitExceeded } from '@rollcall/protocol'
-import { readUpTo } from '@rollcall/runtime'
+import { readAll, readInputFile } from '@rollcall/runtime/user-files'
 import type { Context } from '../context.ts'
-import { orUnreadable } from './file-errors.ts'
-
-/** Reads a whole file. Throws `limit_exceeded`, or `invalid_argument` if it cannot be read. */
-export function readInputFile(path: string, maxBytes: number): Promise<Uint8Array> {
-  return orUnreadable(path, () => readAll(createReadStream(path), maxBytes))
-}
 
 export interface Input {
   readonly bytes: Uint8Array
@@ -36,11 +27,6 @@ export async function readInput(
 /** Returns the path of `--file`, or undefined for `-`, which means a standard stream. */
 export function filePath(file: string | undefined): string | undefined {
   return file === '-' ? undefined : file
-}
-
-/** Throws `limit_exceeded` as soon as the stream exceeds `maxBytes`. */
-async function readAll(stream: Readable, maxBytes: number): Promise<Uint8Array> {
-  return await readUpTo(stream, maxBytes, (n) => limitExceeded('bytes of input', maxBytes, n))
 }
 
 /** Collects all items of a paginated list. */

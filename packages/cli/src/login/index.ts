@@ -5,11 +5,17 @@
  */
 
 import { openProvider, type Login } from '@rollcall/client/sign-in'
-import { hasCode, invalidArgument, RegistryError, type SignInIssuer } from '@rollcall/protocol'
+import {
+  hasCode,
+  invalidArgument,
+  isRegistryError,
+  RegistryError,
+  type SignInIssuer,
+} from '@rollcall/protocol'
 import { LinkedSignal, systemClock } from '@rollcall/runtime'
 import { connect, printerOf, registrySettings, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { isRegistryError, unlessInterrupted } from '../errors.ts'
+import { unlessInterrupted } from '../errors.ts'
 import { byBrowser, openBrowser } from './by-browser.ts'
 import { LoginFile } from './login-file.ts'
 import { hasCredentials } from './login-token.ts'

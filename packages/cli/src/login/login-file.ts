@@ -9,9 +9,15 @@ import { readFileSync } from 'node:fs'
 import { lstat, mkdir, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isLogin, type Login } from '@rollcall/client/sign-in'
-import { isSystemError, pause, systemClock, tryJson, unlessMissing } from '@rollcall/runtime'
-import type { Environment } from '../context.ts'
-import { orUnwritable } from '../io/file-errors.ts'
+import {
+  isSystemError,
+  pause,
+  systemClock,
+  tryJson,
+  unlessMissing,
+  type Environment,
+} from '@rollcall/runtime'
+import { orUnwritable } from '@rollcall/runtime/user-files'
 import { openOutput } from '../io/output-file.ts'
 
 export interface StoredLogin extends Login {

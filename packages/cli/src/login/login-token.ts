@@ -6,8 +6,7 @@
 
 import { CurrentLogin, openProvider, type Login } from '@rollcall/client/sign-in'
 import { hasCode, RegistryError } from '@rollcall/protocol'
-import { systemClock } from '@rollcall/runtime'
-import type { Environment } from '../context.ts'
+import { systemClock, type Environment } from '@rollcall/runtime'
 import { LoginFile } from './login-file.ts'
 
 interface Settings {

@@ -6,8 +6,7 @@
  */
 
 import { eachOf } from '@rollcall/client/http'
-import { invalidArgument } from '@rollcall/protocol'
-import { isRegistryError } from '../errors.ts'
+import { invalidArgument, isRegistryError } from '@rollcall/protocol'
 import { isRateLimit, notUnderstood, segmentOf, type Endpoint } from './endpoint.ts'
 import {
   metadataOf,

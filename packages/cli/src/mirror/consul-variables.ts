@@ -8,10 +8,8 @@ import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ServerCheck } from '@rollcall/client/http'
 import { certificateBlocks, invalidArgument } from '@rollcall/protocol'
-import { setIn } from '../client-options.ts'
-import type { Environment } from '../context.ts'
-import { orUnreadable } from '../io/file-errors.ts'
-import { readInputFile } from '../io/input-file.ts'
+import { setIn, type Environment } from '@rollcall/runtime'
+import { orUnreadable, readInputFile } from '@rollcall/runtime/user-files'
 
 const CA_FILES_MAX = 2_000
 const CA_FILE_MAX_BYTES = 4 * 1_024 * 1_024

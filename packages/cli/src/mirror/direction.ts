@@ -5,8 +5,8 @@
  */
 
 import { eachOf } from '@rollcall/client/http'
+import { isRegistryError } from '@rollcall/protocol'
 import { appendTo, type Clock } from '@rollcall/runtime'
-import { isRegistryError } from '../errors.ts'
 import {
   displacedIn,
   listedOf,

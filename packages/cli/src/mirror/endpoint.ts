@@ -13,10 +13,15 @@ import {
   type HttpResponse,
   type Sender,
 } from '@rollcall/client/http'
-import { HEADERS, invalidArgument, NO_CONSUMER, RegistryError } from '@rollcall/protocol'
+import {
+  HEADERS,
+  invalidArgument,
+  isRegistryError,
+  NO_CONSUMER,
+  RegistryError,
+} from '@rollcall/protocol'
 import { fieldOf, LinkedSignal, reasonOf, tryJson, type Clock } from '@rollcall/runtime'
 import { inCommandTerms } from '../command-terms.ts'
-import { isRegistryError } from '../errors.ts'
 
 const ANSWER_MAX_BYTES = 256 * 1_024 * 1_024
 const REASON_MAX_LENGTH = 300

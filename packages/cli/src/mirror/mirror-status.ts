@@ -11,10 +11,16 @@
 import { createHash } from 'node:crypto'
 import { appendFile, utimes } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { API_BASE, LIMITS, MIRROR_KEYS, MIRROR_SERVICE, unlessCode } from '@rollcall/protocol'
+import {
+  API_BASE,
+  isRegistryError,
+  LIMITS,
+  MIRROR_KEYS,
+  MIRROR_SERVICE,
+  unlessCode,
+} from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import { isRegistryError } from '../errors.ts'
-import { orUnwritable } from '../io/file-errors.ts'
+import { orUnwritable } from '@rollcall/runtime/user-files'
 import type { Endpoint } from './endpoint.ts'
 import type { MirrorLog } from './mirror-log.ts'
 

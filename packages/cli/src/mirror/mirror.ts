@@ -4,8 +4,8 @@
  * @module
  */
 
+import { isRegistryError } from '@rollcall/protocol'
 import { Bell, pause, type Clock } from '@rollcall/runtime'
-import { isRegistryError } from '../errors.ts'
 import type { CopyRoute } from './copies.ts'
 import { Direction, type DirectionOptions, type NamedSide, type Readings } from './direction.ts'
 import type { MirrorLog } from './mirror-log.ts'

@@ -6,9 +6,15 @@
 
 import { demandNoProblems, type FileKey } from '@rollcall/inventory/keys'
 import { isUtf8 } from 'node:buffer'
-import { decodeText, invalidArgument, LIMITS, nacosFlagsOf, nacosKey } from '@rollcall/protocol'
+import {
+  decodeText,
+  invalidArgument,
+  isRegistryError,
+  LIMITS,
+  nacosFlagsOf,
+  nacosKey,
+} from '@rollcall/protocol'
 import { decodeYaml, YamlReader } from '@rollcall/protocol/yaml'
-import { isRegistryError } from '../errors.ts'
 import {
   isOfTheSystem,
   layoutOf,

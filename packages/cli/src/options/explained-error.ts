@@ -6,9 +6,8 @@
  */
 
 import { CommanderError, type Command } from 'commander'
-import { RegistryError } from '@rollcall/protocol'
+import { isRegistryError, RegistryError } from '@rollcall/protocol'
 import { isGroup } from '../command-path.ts'
-import { isRegistryError } from '../errors.ts'
 import { durationText } from './durations.ts'
 import { GLOBAL_OPTIONS, isGlobal, type SplitCommandLine } from './global-options.ts'
 

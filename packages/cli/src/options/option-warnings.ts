@@ -8,9 +8,9 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import type { Command, Option } from 'commander'
-import { setIn, type RegistryFlags } from '../client-options.ts'
+import { setIn, type Environment } from '@rollcall/runtime'
+import type { RegistryFlags } from '../client-options.ts'
 import { commandsBelow } from '../command-path.ts'
-import type { Environment } from '../context.ts'
 import { unitWarning } from './durations.ts'
 import { placeWarning, sourceWarning } from './place-options.ts'
 

@@ -8,7 +8,7 @@ import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { constants } from 'node:os'
 import process from 'node:process'
 import type { Readable } from 'node:stream'
-import type { Environment } from '../context.ts'
+import type { Environment } from '@rollcall/runtime'
 import { TAGS_VARIABLE, sendSignal, type ProcessRow, type ProcessTable } from './process-table.ts'
 import { membersOf, withDescendants } from './tree-members.ts'
 

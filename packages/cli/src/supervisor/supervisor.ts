@@ -8,8 +8,15 @@
 import { randomBytes } from 'node:crypto'
 import process from 'node:process'
 import type { Readable } from 'node:stream'
-import { inLine, Serial, systemClock, within, type Logger } from '@rollcall/runtime'
-import type { Context, Environment } from '../context.ts'
+import {
+  inLine,
+  Serial,
+  systemClock,
+  within,
+  type Environment,
+  type Logger,
+} from '@rollcall/runtime'
+import type { Context } from '../context.ts'
 import { CommandRun, type Held } from './command-run.ts'
 import { Guard } from './guard.ts'
 import { ProcessTable } from './process-table.ts'

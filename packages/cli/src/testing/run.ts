@@ -6,7 +6,8 @@
 
 import { EventEmitter } from 'node:events'
 import { Readable } from 'node:stream'
-import type { Context, Environment } from '../context.ts'
+import type { Environment } from '@rollcall/runtime'
+import type { Context } from '../context.ts'
 import type { Lifetime } from '../lifetime.ts'
 import { runProgram } from '../program.ts'
 import type { ServerModule } from '../server-module.ts'

@@ -10,7 +10,7 @@
  * @module
  */
 
-import { RegistryError, hasCode } from '@rollcall/protocol'
+import { hasCode, isRegistryError, RegistryError } from '@rollcall/protocol'
 import {
   Backoff,
   LinkedSignal,
@@ -26,7 +26,6 @@ import {
 } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
 import { PREPARATORY } from '../http/calls.ts'
-import { isRegistryError } from '../http/problems.ts'
 import { only, warnAboutUnknown, type KnownOf } from '../options/unknown-options.ts'
 
 const KNOWN: KnownOf<LeaseKeeperOptions> = only(

@@ -11,7 +11,7 @@
 
 import { hostname } from 'node:os'
 import process from 'node:process'
-import { QUEUE_LIMIT, RegistryError, hasCode } from '@rollcall/protocol'
+import { hasCode, isRegistryError, QUEUE_LIMIT, RegistryError } from '@rollcall/protocol'
 import {
   Backoff,
   LinkedSignal,
@@ -22,7 +22,7 @@ import {
 } from '@rollcall/runtime'
 import { drawDigits } from '../catalog/idempotency-key.ts'
 import type { CommonClient } from '../common-client.ts'
-import { isRegistryError, mayPass } from '../http/problems.ts'
+import { mayPass } from '../http/problems.ts'
 import { LeaseKeeper } from './lease-keeper.ts'
 
 const DEFAULT_TTL_MS = 15_000

@@ -8,7 +8,13 @@
  * @module
  */
 
-import { HEADERS, RegistryError, hasCode, invalidArgument } from '@rollcall/protocol'
+import {
+  hasCode,
+  HEADERS,
+  invalidArgument,
+  isRegistryError,
+  RegistryError,
+} from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, type Surroundings } from '@rollcall/runtime'
 import {
   BYTES_TYPE,
@@ -18,13 +24,7 @@ import {
   type ReceivedResponse,
 } from './answers.ts'
 import { askAgain } from './lost-answers.ts'
-import {
-  awaitingToken,
-  isRegistryError,
-  mayBeDone,
-  retryAfterMs,
-  worthAnotherServer,
-} from './problems.ts'
+import { awaitingToken, mayBeDone, retryAfterMs, worthAnotherServer } from './problems.ts'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'
 import { Servers, type Server } from './servers.ts'
 import { adviceIn, noServer, unreachable, type Failure } from './unanswered.ts'

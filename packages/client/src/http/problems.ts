@@ -8,6 +8,7 @@ import {
   ERROR_CODES,
   hasCode,
   isRefusalCode,
+  isRegistryError,
   RegistryError,
   type ErrorCode,
   type ErrorDetails,
@@ -50,10 +51,6 @@ export function errorOf({ status, body, server }: Refusal): RegistryError {
 export function hasReachedNode(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.some(hasReachedNode)
   return isRegistryError(error) && (sentByNodes.has(error) || hasReachedNode(error.cause))
-}
-
-export function isRegistryError(error: unknown): error is RegistryError {
-  return error instanceof RegistryError
 }
 
 /**

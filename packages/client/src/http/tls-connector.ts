@@ -11,9 +11,8 @@ import { isIP } from 'node:net'
 import { checkServerIdentity, createSecureContext, type ConnectionOptions } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { buildConnector } from 'undici'
-import { decodePem, invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { decodePem, invalidArgument, isRegistryError, type RegistryError } from '@rollcall/protocol'
 import { isError, type Clock, type Logger } from '@rollcall/runtime'
-import { isRegistryError } from './problems.ts'
 import { TLS_OPTIONS, type TlsOptions } from './tls-options.ts'
 
 type Field = keyof TlsOptions

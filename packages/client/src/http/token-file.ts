@@ -10,11 +10,11 @@ import {
   decodeText,
   fileAdvice,
   invalidArgument,
+  isRegistryError,
   LIMITS,
   type RegistryError,
 } from '@rollcall/protocol'
 import { isSystemError, type Logger } from '@rollcall/runtime'
-import { isRegistryError } from './problems.ts'
 
 /** Enough for the longest token, even in UTF-16 and with surrounding whitespace. */
 const FILE_MAX_BYTES = 4 * LIMITS.tokenMaxLength

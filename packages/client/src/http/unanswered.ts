@@ -4,9 +4,9 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
+import { isRegistryError, RegistryError } from '@rollcall/protocol'
 import { isError, reasonOf } from '@rollcall/runtime'
-import { hasReachedNode, isRegistryError } from './problems.ts'
+import { hasReachedNode } from './problems.ts'
 import type { Sender } from './sender.ts'
 import type { Server } from './servers.ts'
 

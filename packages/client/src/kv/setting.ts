@@ -4,9 +4,8 @@
  * @module
  */
 
-import { RegistryError, invalidArgument, parseJsonText } from '@rollcall/protocol'
+import { invalidArgument, isRegistryError, parseJsonText, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, messageOf, type ClockAndLog } from '@rollcall/runtime'
-import { isRegistryError } from '../http/problems.ts'
 import type { KvPutEvent, KvWatchEvent } from './kv-watch.ts'
 import type { Kv } from './kv.ts'
 

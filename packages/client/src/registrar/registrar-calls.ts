@@ -6,6 +6,7 @@
 
 import {
   hasCode,
+  isRegistryError,
   LIMITS,
   RegistryError,
   type HeartbeatsAnswer,
@@ -16,7 +17,7 @@ import {
 import { batchesOf, type BatchLimits, type LogFields } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
-import { isRegistryError, refusesService } from '../http/problems.ts'
+import { refusesService } from '../http/problems.ts'
 import type { TrackedRegistration, Renewable } from './registrar-state.ts'
 
 type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }

@@ -5,10 +5,10 @@
  * @module
  */
 
-import { hasCode, type JoinedMember, type MemberBody } from '@rollcall/protocol'
+import { hasCode, isRegistryError, type JoinedMember, type MemberBody } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, start, untilAborted } from '@rollcall/runtime'
 import { LeaseKeeper } from '../coordination/lease-keeper.ts'
-import { isRegistryError, mayPass } from '../http/problems.ts'
+import { mayPass } from '../http/problems.ts'
 import { Checkpoints } from './checkpoints.ts'
 import type { MemberAt } from './groups.ts'
 import { Reporter } from './reporter.ts'

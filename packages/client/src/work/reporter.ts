@@ -10,12 +10,12 @@
 import {
   FAILURE_LIMITS,
   hasCode,
+  isRegistryError,
   type AssignmentView,
   type JoinedMember,
   type ReportBody,
 } from '@rollcall/protocol'
 import { Bell } from '@rollcall/runtime'
-import { isRegistryError } from '../http/problems.ts'
 import { retryBackoff, type WorkParts } from './retries.ts'
 import type { ShardRuns } from './shard-runs.ts'
 

@@ -5,9 +5,9 @@
  * @module
  */
 
+import { isRegistryError } from '@rollcall/protocol'
 import { reasonOf } from '@rollcall/runtime'
 import type { LeaseKeeper } from '../coordination/lease-keeper.ts'
-import { isRegistryError } from '../http/problems.ts'
 import type { Value } from '../catalog/values.ts'
 import type { Checkpoints } from './checkpoints.ts'
 import type { Reporter } from './reporter.ts'

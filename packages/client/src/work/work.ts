@@ -10,6 +10,7 @@
 
 import {
   hasCode,
+  isRegistryError,
   settingChanges,
   shellWord,
   type GroupSettings,
@@ -18,7 +19,7 @@ import {
 } from '@rollcall/protocol'
 import { withoutRepeats } from '@rollcall/runtime'
 import { isEndOfLease, ownName } from '../coordination/while-first.ts'
-import { isRegistryError, mayPass } from '../http/problems.ts'
+import { mayPass } from '../http/problems.ts'
 import { Member } from './member.ts'
 import { retryBackoff, type WorkParts } from './retries.ts'
 import type { OwnShard, WorkShard } from './shard-work.ts'

@@ -38,6 +38,21 @@ export function byteCountOf(text: string): number | undefined {
   return Number.isSafeInteger(bytes) ? bytes : undefined
 }
 
+const SIZE_STEP = 1_024
+const SIZE_UNITS = ['KiB', 'MiB', 'GiB', 'TiB']
+
+/** Shows a number of bytes for people: `512 B`, `1.5 MiB`. */
+export function byteText(bytes: number): string {
+  if (bytes < SIZE_STEP) return `${bytes} B`
+  let size = bytes / SIZE_STEP
+  let at = 0
+  while (size >= SIZE_STEP && at < SIZE_UNITS.length - 1) {
+    size /= SIZE_STEP
+    at += 1
+  }
+  return `${size.toFixed(1)} ${SIZE_UNITS[at]}`
+}
+
 const DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d))?$/
 
 /**

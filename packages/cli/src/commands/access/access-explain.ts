@@ -10,6 +10,7 @@ import {
   AREAS,
   DISCOVERY_SERVICE,
   invalidArgument,
+  isRegistryError,
   shownName,
   storedName,
   withShownNames,
@@ -19,10 +20,10 @@ import {
   type Need,
 } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
+import { orUnreadable } from '@rollcall/runtime/user-files'
 import { registrySettings, wantsJson } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { orUnreadable } from '../../io/file-errors.ts'
-import { EXIT, isRegistryError } from '../../errors.ts'
+import { EXIT } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
 import type { AccessList, Bearer, ServerModule } from '../../server-module.ts'
 

@@ -9,13 +9,14 @@ import {
   durationMsOf,
   invalidArgument,
   isName,
+  isRegistryError,
   tokenDateMsOf,
   tokenDateText,
 } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { printerOf, wantsJson } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { EXIT, isRegistryError } from '../../errors.ts'
+import { EXIT } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
 import type { AccessList, Principal } from '../../server-module.ts'
 import { newClusterSecret, newToken } from '../../set-up/secrets.ts'

@@ -7,7 +7,9 @@
 
 import type { Command } from 'commander'
 import {
+  byteText,
   hasCode,
+  isRegistryError,
   RegistryError,
   shownName,
   type AccessRule,
@@ -17,8 +19,7 @@ import {
 import { setAction, type Call } from '../../action.ts'
 import { registrySettings } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { isRegistryError } from '../../errors.ts'
-import { byteText, jsonLine, tableLines, timeText } from '../../io/output.ts'
+import { jsonLine, tableLines, timeText } from '../../io/output.ts'
 
 const HEADINGS = ['AREA', 'PREFIX', 'ENV', 'MAY', 'POLICY']
 const OF_LIMITS = ['USED', 'MAX', 'PRINCIPAL']

@@ -6,14 +6,19 @@
 
 import type { Command } from 'commander'
 import type { BackupDownload } from '@rollcall/client'
-import { countText, RegistryError, invalidArgument, STALE_BACKUP } from '@rollcall/protocol'
+import {
+  byteText,
+  countText,
+  invalidArgument,
+  RegistryError,
+  STALE_BACKUP,
+} from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { unlessInterrupted } from '../../errors.ts'
 import { openOutput, outputPath, type OutputFile } from '../../io/output-file.ts'
-import { byteText } from '../../io/output.ts'
 
 const PRINT_EVERY_MS = 2_000
 const NOT_WRITTEN = 'no file was written'

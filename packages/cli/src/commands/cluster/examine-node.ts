@@ -8,10 +8,15 @@
 import { once } from 'node:events'
 import { connect as connectTls } from 'node:tls'
 import type { RollcallClient } from '@rollcall/client'
-import { hasCode, withoutBrackets, type Diagnosis, type Risk } from '@rollcall/protocol'
+import {
+  hasCode,
+  isRegistryError,
+  withoutBrackets,
+  type Diagnosis,
+  type Risk,
+} from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { inCommandTerms } from '../../command-terms.ts'
-import { isRegistryError } from '../../errors.ts'
 import { formatDuration } from '../../options/durations.ts'
 import { memoryIn, upgradeRisks, type NodeMemory } from './node-memory.ts'
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { byteText } from '../../io/output.ts'
+import { byteText } from '@rollcall/protocol'
 
 export interface NodeMemory {
   readonly node: string

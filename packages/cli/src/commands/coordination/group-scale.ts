@@ -18,7 +18,6 @@ import {
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { patiently } from '../../errors.ts'
 import { electionOf } from '../../group-election.ts'
 import { jsonLine } from '../../io/output.ts'
 import { checkDuration, durationOption, formatDuration } from '../../options/durations.ts'
@@ -116,6 +115,7 @@ class Scaler {
 
   /** Waits for the registry. Throws if the group cannot be scaled. */
   async #checkGroup(signal: AbortSignal): Promise<void> {
+    const { patiently } = await import('@rollcall/client/http')
     await patiently(() => this.#read(signal), signal, this.#noteUnread.bind(this))
   }
 

@@ -7,8 +7,10 @@
 import { Option, type Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
 import {
+  byteText,
   countText,
   invalidArgument,
+  isRegistryError,
   keyFormatOf,
   LIMITS,
   NACOS_PREFIX,
@@ -21,9 +23,9 @@ import { planKeys, writeKeys } from '@rollcall/inventory/keys'
 import { openCall, setRead, type Call, type Read } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { ifAnswered, isRegistryError, keyNotFound } from '../../errors.ts'
+import { ifAnswered, keyNotFound } from '../../errors.ts'
 import { readInput } from '../../io/input-file.ts'
-import { byteText, jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
+import { jsonLine, tableLines, timeText, withUsed } from '../../io/output.ts'
 import { ifRevisionOption, leaseId } from '../../options/numbers.ts'
 import { heldKey, heldSentence, warnOfHeldKeys, type KeyWrite } from './held-keys.ts'
 import { addKvCopy } from './kv-copy.ts'

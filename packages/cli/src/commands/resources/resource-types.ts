@@ -15,10 +15,11 @@ import {
   type ResourceType,
   type TypeBody,
 } from '@rollcall/protocol'
+import { readInputFile } from '@rollcall/runtime/user-files'
 import { openCall, setAction, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { allOf, readInputFile } from '../../io/input-file.ts'
+import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { propertiesText } from '../../options/properties.ts'
 

@@ -5,10 +5,9 @@
  */
 
 import type { Command } from 'commander'
-import { Reloads } from '@rollcall/runtime'
+import { Reloads, setIn } from '@rollcall/runtime'
 import {
   isOn,
-  setIn,
   settingsWithLogin,
   withRegistryOptions,
   type RegistryFlags,

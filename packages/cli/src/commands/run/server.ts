@@ -6,11 +6,11 @@
  */
 
 import { Option, type Command } from 'commander'
-import { invariant, Reloads } from '@rollcall/runtime'
+import { invariant, Reloads, type Environment } from '@rollcall/runtime'
 import { wantsJson } from '../../client-options.ts'
 import { COMPLETE } from '../../completion/scripts.ts'
 import { shellWords } from '../../completion/shell-words.ts'
-import type { CommandContext, Environment } from '../../context.ts'
+import type { CommandContext } from '../../context.ts'
 import { afterGlobals } from '../../options/global-options.ts'
 import type { ServerFlags, ServerModule, ServerOption } from '../../server-module.ts'
 

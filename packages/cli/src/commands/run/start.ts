@@ -11,11 +11,13 @@ import {
   invariant,
   LinkedSignal,
   Reloads,
+  setIn,
   systemClock,
   untilAborted,
+  type Environment,
 } from '@rollcall/runtime'
-import { isOn, setIn, tlsSettings } from '../../client-options.ts'
-import type { CommandContext, Environment } from '../../context.ts'
+import { isOn, tlsSettings } from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
 import { lineLog } from '../../io/line-log.ts'
 import { tableLines } from '../../io/output.ts'
 import type { ServerFlags, ServerModule } from '../../server-module.ts'

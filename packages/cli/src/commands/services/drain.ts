@@ -8,6 +8,7 @@ import type { Command } from 'commander'
 import {
   consumersText,
   invalidArgument,
+  isRegistryError,
   shownName,
   storedName,
   withShownNames,
@@ -16,7 +17,7 @@ import {
 } from '@rollcall/protocol'
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
-import { ifAnswered, isRegistryError } from '../../errors.ts'
+import { ifAnswered } from '../../errors.ts'
 import { isNativeCopyId } from '../../mirror/copy-id.ts'
 import {
   changeMachine,

@@ -6,7 +6,8 @@
 
 import { Option, type Command } from 'commander'
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
-import { setIn, withClientOptions } from '../../client-options.ts'
+import { setIn } from '@rollcall/runtime'
+import { withClientOptions } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import type { MirrorCommand, MirrorFlags } from '../../mirror/index.ts'

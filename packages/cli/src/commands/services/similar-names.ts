@@ -4,9 +4,9 @@
  * @module
  */
 
-import { RegistryError, type SimilarName } from '@rollcall/protocol'
+import { isRegistryError, RegistryError, type SimilarName } from '@rollcall/protocol'
 import type { Connection } from '../../client-options.ts'
-import { ifAnswered, isRegistryError } from '../../errors.ts'
+import { ifAnswered } from '../../errors.ts'
 
 interface Asked {
   readonly service: string

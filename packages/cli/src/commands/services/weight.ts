@@ -9,9 +9,10 @@ import type { Command } from 'commander'
 import {
   hasCode,
   invalidArgument,
+  isRegistryError,
   LIMITS,
-  shareText,
   sharesOf,
+  shareText,
   storedName,
   withShownNames,
   type Instance,
@@ -20,7 +21,6 @@ import {
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { isRegistryError } from '../../errors.ts'
 import { warnIfLast } from './drain.ts'
 import { withSuggestion } from './similar-names.ts'
 

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { isRegistryError } from '@rollcall/protocol'
 import {
   Backoff,
   deferred,
@@ -15,7 +16,6 @@ import {
   type Bell,
   type Clock,
 } from '@rollcall/runtime'
-import { isRegistryError } from '../../errors.ts'
 import { notUnderstood, type Endpoint } from '../endpoint.ts'
 import type { MirrorLog } from '../mirror-log.ts'
 import { stringIn } from '../side.ts'

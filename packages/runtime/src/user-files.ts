@@ -1,11 +1,20 @@
 /**
- * Turns the errors of the file system into errors that name the cause and say what to do.
+ * Reads and writes the files that a user has named. Errors name the cause and say what to do.
  *
  * @module
  */
 
-import { fileAdvice, invalidArgument, isDiskFull, RegistryError } from '@rollcall/protocol'
-import { isSystemError } from '@rollcall/runtime'
+import { createReadStream } from 'node:fs'
+import type { Readable } from 'node:stream'
+import {
+  fileAdvice,
+  invalidArgument,
+  isDiskFull,
+  limitExceeded,
+  RegistryError,
+} from '@rollcall/protocol/errors'
+import { isSystemError } from './errors.ts'
+import { readUpTo } from './streams.ts'
 
 /** Turns a system error of `read` into `invalid_argument`. */
 export async function orUnreadable<Result>(
@@ -40,4 +49,14 @@ export async function orUnwritable<Result>(
     if (code === 'EPIPE' || code === 'EIO') throw new RegistryError('unavailable', message)
     throw invalidArgument(message)
   }
+}
+
+/** Reads a whole file. Throws `limit_exceeded`, or `invalid_argument` if it cannot be read. */
+export function readInputFile(path: string, maxBytes: number): Promise<Uint8Array> {
+  return orUnreadable(path, () => readAll(createReadStream(path), maxBytes))
+}
+
+/** Reads a whole stream. Throws `limit_exceeded` as soon as the stream exceeds `maxBytes`. */
+export async function readAll(stream: Readable, maxBytes: number): Promise<Uint8Array> {
+  return await readUpTo(stream, maxBytes, (n) => limitExceeded('bytes of input', maxBytes, n))
 }
