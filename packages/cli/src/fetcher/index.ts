@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { RollcallClient } from '@rollcall/client'
 import { patiently } from '@rollcall/client/http'
 import {
   hasCode,
@@ -16,12 +17,9 @@ import {
 } from '@rollcall/protocol'
 import { messageOf, systemClock, systemRandom, withoutRepeats } from '@rollcall/runtime'
 import { SeriesStore, type StoreSettings } from '@rollcall/sentinel'
-import type { Connection } from '../client-options.ts'
-import type { CommandContext } from '../context.ts'
-import { jsonLine } from '../io/output.ts'
 import type { FolderSettings } from './day-folder.ts'
 import { Fetcher } from './fetcher.ts'
-import { MACHINES_PER_FETCHER, MEMBER_VARIABLE, Pool } from './pool.ts'
+import { MACHINES_PER_FETCHER, MEMBER_VARIABLE, Pool, type PoolOptions } from './pool.ts'
 import type { RemoteStoreParts } from './remote-store.ts'
 import type { Store } from './store.ts'
 
@@ -36,7 +34,13 @@ export interface FetchSettings {
   readonly ttlMs: number | undefined
 }
 
-interface FetchContext extends CommandContext, Pick<Connection, 'client' | 'json' | 'log'> {
+/** What the fetcher needs from the command that runs it. */
+interface FetchContext extends Pick<
+  PoolOptions,
+  'election' | 'command' | 'hostname' | 'env' | 'log' | 'report'
+> {
+  readonly client: RollcallClient
+  readonly version: string
   readonly signal: AbortSignal
 }
 
@@ -48,11 +52,10 @@ const EVERY_APP = '*'
  * it.
  */
 export async function runFetch(settings: FetchSettings, context: FetchContext): Promise<void> {
-  const { client, io, json, log, hostname, env, own, words, signal } = context
+  const { client, log, hostname, env, report, signal } = context
   const { group, ttlMs } = settings
   const parts = { clock: systemClock, random: systemRandom, log }
   const member = env[MEMBER_VARIABLE]
-  own.writeInBackground()
   await using store = await openStore(settings.store, { ...parts, version: context.version })
   if (member === undefined) await store.check(signal)
   const quietLog = withoutRepeats(log, systemClock)
@@ -60,9 +63,6 @@ export async function runFetch(settings: FetchSettings, context: FetchContext): 
     quietLog.warn({ reason: messageOf(error) }, 'could not reach the registry, waiting')
   const joined = await patiently(() => groupFor(settings, context), signal, note)
   if (!joined) return
-  const report = (facts: object, sentence: string): void => {
-    io.err(json ? jsonLine(facts) : sentence)
-  }
   if (member === undefined) {
     const what = settings.app === undefined ? 'all applications' : shownName(settings.app)
     const sentence = `Fetches the metrics of ${what} into ${store.name}, in the group ${group}.`
@@ -73,10 +73,7 @@ export async function runFetch(settings: FetchSettings, context: FetchContext): 
     const options = { ...settings, ...parts, client, store, work, hostname }
     return await new Fetcher(options).run(signal)
   }
-  const command = [own.entry, ...words]
-  await new Pool({ ...parts, client, group, ttlMs, store, command, hostname, env, report }).run(
-    signal,
-  )
+  await new Pool({ ...context, ...parts, group, ttlMs, store }).run(signal)
 }
 
 /** Opens the store. It is imported lazily, since each kind of store has its own libraries. */

@@ -2,9 +2,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
 import { until } from '@rollcall/runtime/testing'
-import { grantShards } from '@rollcall/server/testing'
+import { grantShards, setUpApp } from '@rollcall/server/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { openRegistry } from '../testing/registry.ts'
 import { FolderStore } from './folder-store.ts'
 import { MEMBER_VARIABLE, Pool } from './pool.ts'
 import { checkpointIn } from './store.ts'
@@ -20,15 +19,17 @@ const FAILING_FETCHER = `
 
 /** A pool whose only fetcher owns one machine. The group also has a member of another pool. */
 async function setUp() {
-  const registry = await openRegistry()
-  const client = new RollcallClient({ servers: [registry.url] })
+  const registry = await setUpApp()
+  for (const id of ['n2', 'n3']) registry.cluster.removeMember(id)
+  const { url } = await registry.listen()
+  const client = new RollcallClient({ servers: [url] })
   const parts = createParts()
   const path = newFolder()
   const store = new FolderStore({ path, keepMs: 86_400_000, maxBytes: 2 ** 30 }, parts)
   const nameFile = join(newFolder(), 'member')
   await client.groups.put(GROUP, { source: { shards: [{ id: SHARD }] } })
   const command = ['--eval', FAILING_FETCHER, nameFile]
-  const place = { group: GROUP, hostname: 'here', env: {}, ttlMs: undefined }
+  const place = { group: GROUP, election: 'pools', hostname: 'here', env: {}, ttlMs: undefined }
   const pool = new Pool({ ...parts, ...place, client, store, command, report: () => {} })
   const stop = new AbortController()
   const running = pool.run(stop.signal)
@@ -50,7 +51,7 @@ async function setUp() {
     () => (existsSync(nameFile) && readFileSync(nameFile, 'utf8')) || undefined,
   )
   const joined = await joinAs(name)
-  await grantShards(registry.t, GROUP)
+  await grantShards(registry, GROUP)
   await joinAs('another-pool')
   const [{ token } = expect.unreachable()] = (await client.groups.assignment(joined))?.shards ?? []
   return {

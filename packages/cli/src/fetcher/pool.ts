@@ -13,15 +13,24 @@ import { randomUUID } from 'node:crypto'
 import process from 'node:process'
 import type { RollcallClient } from '@rollcall/client'
 import { countText, isRegistryError, present } from '@rollcall/protocol'
-import { Bell, together, untilAborted, withoutRepeats, type Logger } from '@rollcall/runtime'
-import type { CommandContext } from '../context.ts'
-import { electionOf } from '../group-election.ts'
+import {
+  Bell,
+  together,
+  untilAborted,
+  withoutRepeats,
+  type Environment,
+  type Logger,
+} from '@rollcall/runtime'
 import type { OutboxParts } from './outbox.ts'
 import { checkpointIn, isAfter, type Store } from './store.ts'
 
-export interface PoolOptions extends OutboxParts, Pick<CommandContext, 'hostname' | 'env'> {
+export interface PoolOptions extends OutboxParts {
   readonly client: Pick<RollcallClient, 'lead' | 'groups' | 'elections'>
   readonly group: string
+  /** The election in which all pools of the group are candidates. */
+  readonly election: string
+  readonly hostname: string
+  readonly env: Environment
   readonly ttlMs: number | undefined
   readonly store: Store
   /** The script and the arguments with which Node.js runs this command again. */
@@ -81,7 +90,7 @@ export class Pool {
   }
 
   async #campaign(signal: AbortSignal): Promise<void> {
-    const { client, group, ttlMs } = this.#options
+    const { client, election, ttlMs } = this.#options
     const lead = async (own: { readonly signal: AbortSignal }): Promise<void> => {
       this.#isLeading = true
       this.#bell.ring()
@@ -90,7 +99,7 @@ export class Pool {
     }
     const options = { signal, ...present({ ttlMs }) }
     try {
-      while (!signal.aborted) await client.lead(electionOf(group, 'fetch'), lead, options)
+      while (!signal.aborted) await client.lead(election, lead, options)
     } catch (error) {
       if (!signal.aborted) throw error
     }
@@ -113,11 +122,11 @@ export class Pool {
    * stays the same. If the group is missing, a fetcher creates it again.
    */
   async #share(signal: AbortSignal): Promise<number> {
-    const { client, group } = this.#options
+    const { client, group, election } = this.#options
     try {
       const [{ desiredMembers, shards }, { queue }] = await Promise.all([
         client.groups.get(group, { signal }),
-        client.elections.get(electionOf(group, 'fetch'), { signal }),
+        client.elections.get(election, { signal }),
       ])
       const desired = desiredMembers ?? Math.ceil(shards / MACHINES_PER_FETCHER)
       if (queue.length > 0) return shareOf(desired, queue.length, this.#isLeading)

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLog } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
-import { registrySettings } from '../client-options.ts'
 import { rollcallAddress } from './addresses.ts'
 
 test('follows the token file, and keeps the present token out of messages', () => {
@@ -11,7 +10,8 @@ test('follows the token file, and keeps the present token out of messages', () =
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const tokenFile = join(folder, 'token')
   writeFileSync(tokenFile, 'one')
-  const address = rollcallAddress(registrySettings({ tokenFile }, {}), silentLog, 'consul')
+  const settings = { servers: ['http://n1'], token: undefined, tokenFile }
+  const address = rollcallAddress(settings, silentLog, 'consul')
   writeFileSync(tokenFile, 'two')
   expect(address.servers[0]?.headers['authorization']).toBe('Bearer two')
   expect(address.secrets).toEqual(['two'])

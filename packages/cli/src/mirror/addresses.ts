@@ -10,7 +10,6 @@ import { followTokenFile, type ServerCheck } from '@rollcall/client/http'
 import { inBrackets, invalidArgument } from '@rollcall/protocol'
 import { setIn, type Environment, type Logger } from '@rollcall/runtime'
 import { readInputFile } from '@rollcall/runtime/user-files'
-import type { RegistrySettings } from '../client-options.ts'
 import { authoritiesIn, serverCheckIn, withScheme } from './consul-variables.ts'
 import type { EndpointOptions, Server } from './endpoint.ts'
 import type { Account } from './nacos-login.ts'
@@ -38,6 +37,14 @@ export interface Address extends Pick<
   readonly account?: Account | undefined
 }
 
+/** How to reach the nodes of Rollcall. */
+export interface RollcallSettings extends TlsOptions {
+  readonly servers: readonly string[]
+  readonly token: string | undefined
+  /** Undefined if there is a `token`. */
+  readonly tokenFile: string | undefined
+}
+
 export interface OtherFlags {
   readonly credentials?: string
   readonly otherCa?: string
@@ -49,7 +56,7 @@ export interface OtherFlags {
  * Returns the address of Rollcall's API for the protocol of `system`, or of the native API if
  * `system` is omitted.
  */
-export function rollcallAddress(settings: RegistrySettings, log: Logger, system?: System): Address {
+export function rollcallAddress(settings: RollcallSettings, log: Logger, system?: System): Address {
   const { token = '', tokenFile } = settings
   if (settings.servers.length === 0) throw invalidArgument('--server names no node.')
   const secrets = token === '' ? [] : [checkedToken(token)]

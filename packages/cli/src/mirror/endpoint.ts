@@ -21,7 +21,6 @@ import {
   RegistryError,
 } from '@rollcall/protocol'
 import { fieldOf, LinkedSignal, reasonOf, tryJson, type Clock } from '@rollcall/runtime'
-import { inCommandTerms } from '../command-terms.ts'
 
 const ANSWER_MAX_BYTES = 256 * 1_024 * 1_024
 const REASON_MAX_LENGTH = 300
@@ -49,6 +48,8 @@ export interface EndpointOptions {
   readonly secrets: readonly string[]
   /** Called for each request; replaces the header `Authorization`. */
   readonly token?: (() => Promise<string> | string | undefined) | undefined
+  /** Rewrites the message in a server's error, before it is shortened. */
+  readonly reword?: (message: string) => string
   /** Advice that is appended to a TLS error. */
   readonly tlsAdvice: string
   readonly sender: Sender
@@ -243,7 +244,7 @@ export class Endpoint {
     // Kubernetes and the native API have the sentence in a field.
     const sentence = fieldOf(json, fieldOf(json, 'kind') === 'Status' ? 'message' : 'detail')
     const said = typeof sentence === 'string' ? sentence : text
-    let reason = said.trimStart().startsWith('<') ? '' : inCommandTerms(said)
+    let reason = said.trimStart().startsWith('<') ? '' : (this.#options.reword?.(said) ?? said)
     for (const secret of this.#options.secrets) reason = reason.replaceAll(secret, '***')
     reason = reason.replace(/\s+/g, ' ').trim().slice(0, REASON_MAX_LENGTH).replace(/\.$/, '')
     const advice = status === 401 || status === 403 ? ' Check the credentials.' : ''

@@ -7,22 +7,24 @@
 
 import { UndiciSender, type Sender } from '@rollcall/client/http'
 import { invalidArgument, NACOS_PUBLIC } from '@rollcall/protocol'
-import { LinkedSignal, systemClock as clock } from '@rollcall/runtime'
-import { registrySettings, timeoutOf, wantsJson, type ClientFlags } from '../client-options.ts'
-import type { Context } from '../context.ts'
-import { lineLog } from '../io/line-log.ts'
-import { loginToken } from '../login/login-token.ts'
+import {
+  LinkedSignal,
+  systemClock as clock,
+  type Environment,
+  type Logger,
+} from '@rollcall/runtime'
 import {
   clusterAddress,
   otherAddress,
   rollcallAddress,
   type Address,
   type OtherFlags,
+  type RollcallSettings,
   type System,
 } from './addresses.ts'
 import { serviceFilter } from './copies.ts'
 import { Endpoint } from './endpoint.ts'
-import { MirrorLog } from './mirror-log.ts'
+import { MirrorLog, type MirrorOutput } from './mirror-log.ts'
 import { MirrorStatus } from './mirror-status.ts'
 import { Mirror } from './mirror.ts'
 import { pairingsOf, type SidesOptions } from './sides.ts'
@@ -42,7 +44,7 @@ const TIMEOUT_MS = 10_000
 
 type Selection = Pick<SidesOptions, 'namespace' | 'group' | 'export' | 'into' | 'only'>
 
-export interface MirrorFlags extends ClientFlags, OtherFlags, Selection {
+export interface MirrorFlags extends OtherFlags, Selection {
   readonly service?: readonly string[]
   readonly except?: readonly string[]
   readonly name?: string
@@ -59,18 +61,27 @@ export interface MirrorCommand {
   readonly signal: AbortSignal
 }
 
-/** Returns false if a dry run or a removal is not complete. */
-export async function runMirror(command: MirrorCommand, { io, env }: Context): Promise<boolean> {
+/** What the mirror needs from the command that runs it. */
+export interface MirrorContext {
+  readonly settings: RollcallSettings
+  /** Returns the token of `rollcall login`. Undefined if the mirror does not use a login. */
+  readonly token: Address['token']
+  readonly timeoutMs: number | undefined
+  readonly env: Environment
+  readonly log: Logger
+  readonly output: MirrorOutput
+  /** Rewrites the advice in a server's error for the user of the command. */
+  readonly reword: (message: string) => string
+}
+
+/** Runs the mirror. Returns false if a dry run or a removal is not complete. */
+export async function runMirror(command: MirrorCommand, context: MirrorContext): Promise<boolean> {
   const { system, flags } = command
+  const { settings, token, timeoutMs = TIMEOUT_MS, env, log, output, reword } = context
   using running = new LinkedSignal(command.signal)
   const { signal } = running
   const { intervalMs, ttlMs, keepMs } = command.times
-  const json = flags.json ?? wantsJson(env)
-  const timeoutMs = timeoutOf(flags, env) ?? TIMEOUT_MS
   const renewMs = Math.min(ttlMs / 3, RENEW_MAX_MS[system])
-  const log = lineLog(io, { json })
-  const settings = registrySettings(flags, env)
-  const token = loginToken(settings, env)
   const own = { ...rollcallAddress(settings, log, system), token }
   const other =
     system === 'kubernetes'
@@ -84,10 +95,10 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
     const { tls, serverCheck } = address
     const sender = new UndiciSender({ tls, serverCheck, timeoutMs, clock, log })
     senders.push(sender)
-    return new Endpoint({ ...address, sender, timeoutMs, clock, signal })
+    return new Endpoint({ ...address, sender, timeoutMs, clock, signal, reword })
   }
   try {
-    const report = new MirrorLog(io, { json })
+    const report = new MirrorLog(output)
     if (other.serverCheck?.isSkipped && other.servers.some(({ url }) => url.startsWith('https:'))) {
       report.note(
         "CONSUL_HTTP_SSL_VERIFY is false: the mirror does not check Consul's certificate.",

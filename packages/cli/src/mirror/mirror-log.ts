@@ -4,8 +4,6 @@
  * @module
  */
 
-import type { Io } from '../context.ts'
-import { jsonLine, plainText } from '../io/output.ts'
 import type { CopyStep } from './planner.ts'
 import type { SideReading } from './side.ts'
 
@@ -20,9 +18,14 @@ export interface StepFailure {
   readonly reason: string
 }
 
+/** Prints either `facts` for programs or `text` for people. Both may contain control characters. */
+export interface MirrorOutput {
+  readonly out: (facts: object, text: string) => void
+  readonly err: (facts: object, text: string) => void
+}
+
 export class MirrorLog {
-  readonly #io: Pick<Io, 'out' | 'err'>
-  readonly #json: boolean
+  readonly #output: MirrorOutput
   /**
    * The current problems. The key is the message to print when a problem ends, and the value
    * describes the problem.
@@ -32,9 +35,8 @@ export class MirrorLog {
   /** For each side, the services that could not be read in the last reading. */
   readonly #unreadable = new Map<string, ReadonlySet<string>>()
 
-  constructor(io: Pick<Io, 'out' | 'err'>, { json }: { json: boolean }) {
-    this.#io = io
-    this.#json = json
+  constructor(output: MirrorOutput) {
+    this.#output = output
   }
 
   /** The oldest problem that keeps copies from following their originals; undefined without one. */
@@ -48,8 +50,8 @@ export class MirrorLog {
       this.once(`In ${side}, the key ${JSON.stringify(key)} of metadata becomes "${name}".`)
     }
     const state = action === 'remove' ? '' : ` ${status}`
-    const line = oneLine(`${side}: ${action} ${service} ${id}${state}`)
-    this.#io.out(this.#json ? jsonLine({ side, action, service, id, status }) : line)
+    const line = `${side}: ${action} ${service} ${id}${state}`
+    this.#output.out({ side, action, service, id, status }, line)
   }
 
   refusal(step: CopyStep, side: string, reason: string): void {
@@ -118,7 +120,7 @@ export class MirrorLog {
   }
 
   #say(level: 'info' | 'warn', message: string): void {
-    this.#io.err(this.#json ? jsonLine({ level, message }) : oneLine(message))
+    this.#output.err({ level, message }, message)
   }
 }
 
@@ -128,8 +130,4 @@ function writesResumed(side: string): string {
 
 function wordsOf({ action, copy }: CopyStep): string {
   return `${action} "${copy.id}" of ${JSON.stringify(copy.service)}`
-}
-
-function oneLine(text: string): string {
-  return plainText(text).replaceAll('\n', ' ')
 }

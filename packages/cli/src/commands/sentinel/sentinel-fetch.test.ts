@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { newFolder } from '../../fetcher/testing/parts.ts'
+import { temporaryFolder } from '@rollcall/runtime/testing'
 import { openRegistry } from '../../testing/registry.ts'
 import { run } from '../../testing/run.ts'
 
@@ -28,7 +28,8 @@ test.each([
 test('refuses a group with other shards, and leaves it as it is', async () => {
   await using registry = await openRegistry()
   await registry.run(['group', 'put', 'sentinel-fetchers', '--count', '3'])
-  expect(await registry.run(['sentinel', 'fetch', '--store', newFolder()])).toMatchObject({
+  await using folder = await temporaryFolder()
+  expect(await registry.run(['sentinel', 'fetch', '--store', folder.path])).toMatchObject({
     code: 2,
     err: [expect.stringContaining("rollcall group set sentinel-fetchers --sentinel '*'")],
   })

@@ -9,6 +9,8 @@ import { byteCountOf, invalidArgument, storedName } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import type { FetchSettings } from '../../fetcher/index.ts'
+import { electionOf } from '../../group-election.ts'
+import { printer } from '../../io/output.ts'
 import { checkDuration, durationOption } from '../../options/durations.ts'
 
 interface Flags extends ClientFlags {
@@ -81,7 +83,20 @@ export function addSentinelFetch(sentinel: Command, context: CommandContext): vo
     using lifetime = context.openLifetime()
     await using connection = await connect(flags, context)
     const { runFetch } = await import('../../fetcher/index.ts')
-    await runFetch(settings, { ...context, ...connection, signal: lifetime.signal })
+    const { io, own, words, hostname, env, version } = context
+    const { client, json, log } = connection
+    own.writeInBackground()
+    await runFetch(settings, {
+      client,
+      log,
+      hostname,
+      env,
+      version,
+      election: electionOf(settings.group, 'fetch'),
+      command: [own.entry, ...words],
+      report: printer(json, io.err),
+      signal: lifetime.signal,
+    })
   })
 }
 

@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { linkSites } from '@rollcall/server/testing'
 import type { Service, Slice } from '../../mirror/kubernetes/objects.ts'
-import { ApiServer, recorded, recordedStatus } from '../../testing/kubernetes/api-server.ts'
+import { ApiServer, recordedStatus } from '../../testing/kubernetes/api-server.ts'
 import { becomes, said, setUp, withoutHash } from '../../testing/kubernetes/mirror-set-up.ts'
+import { recorded } from '../../testing/kubernetes/recorded.ts'
 import { run } from '../../testing/run.ts'
 
 describe('into Rollcall', () => {

@@ -7,10 +7,19 @@
 import { Option, type Command } from 'commander'
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import { setIn } from '@rollcall/runtime'
-import { withClientOptions } from '../../client-options.ts'
+import {
+  registrySettings,
+  timeoutOf,
+  wantsJson,
+  withClientOptions,
+  type ClientFlags,
+} from '../../client-options.ts'
+import { inCommandTerms } from '../../command-terms.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
-import type { MirrorCommand, MirrorFlags } from '../../mirror/index.ts'
+import { lineLog } from '../../io/line-log.ts'
+import { jsonLine, plainText } from '../../io/output.ts'
+import type { MirrorCommand, MirrorContext, MirrorFlags } from '../../mirror/index.ts'
 import { checkDuration, durationOption } from '../../options/durations.ts'
 
 const SYSTEMS = ['eureka', 'consul', 'nacos', 'kubernetes'] as const
@@ -21,7 +30,7 @@ const INTERVAL_MAX_MS = 30_000
 const TTL_MS = 300_000
 const KEEP_MS = 300_000
 
-interface Flags extends MirrorFlags {
+interface Flags extends ClientFlags, MirrorFlags {
   readonly interval?: number
   readonly ttl?: number
   readonly keep?: number
@@ -52,9 +61,31 @@ export function addMirror(program: Command, context: CommandContext): void {
       using lifetime = context.openLifetime()
       const { runMirror } = await import('../../mirror/index.ts')
       const mirror = { system, urls, flags, times, signal: lifetime.signal } as const
-      if (!(await runMirror(mirror, context))) context.exitWith(EXIT.failed)
+      const isComplete = await runMirror(mirror, await mirrorContextOf(flags, context))
+      if (!isComplete) context.exitWith(EXIT.failed)
     },
   )
+}
+
+async function mirrorContextOf(flags: Flags, { io, env }: CommandContext): Promise<MirrorContext> {
+  const { loginToken } = await import('../../login/login-token.ts')
+  const json = flags.json ?? wantsJson(env)
+  const timeoutMs = timeoutOf(flags, env)
+  const settings = registrySettings(flags, env)
+  const lineOf = (facts: object, text: string): string =>
+    json ? jsonLine(facts) : plainText(text).replaceAll('\n', ' ')
+  return {
+    settings,
+    token: loginToken(settings, env),
+    timeoutMs,
+    env,
+    log: lineLog(io, { json }),
+    output: {
+      out: (facts, text) => io.out(lineOf(facts, text)),
+      err: (facts, text) => io.err(lineOf(facts, text)),
+    },
+    reword: inCommandTerms,
+  }
 }
 
 function withMirrorOptions(command: Command): Command {

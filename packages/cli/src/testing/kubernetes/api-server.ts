@@ -1,15 +1,15 @@
 /**
- * A stand-in for the API server of Kubernetes. It begins with the answers in this folder, which were
- * recorded from version 1.34.3, and makes writes conditional as the real one does.
+ * A stand-in for the API server of Kubernetes. It begins with recorded answers, and makes writes
+ * conditional as the real one does.
  *
  * @module
  */
 
-import { readFileSync } from 'node:fs'
 import type { ServerResponse } from 'node:http'
 import type { Seen, StandIn } from '@rollcall/runtime/testing'
 import type { KubeObject, KubeNode, Service, Slice } from '../../mirror/kubernetes/objects.ts'
 import { standIn, type Answer } from '../stand-in.ts'
+import { recorded, recordedItems } from './recorded.ts'
 
 interface Kinds {
   services: Service
@@ -21,14 +21,6 @@ type Kind = keyof Kinds
 
 const PATH = /\/v1(?:\/namespaces\/([^/]+)(?=\/))?\/(\w+)(?:\/([^/]+))?$/
 const PAGE_SIZE = 4
-
-export function recorded(name: string): string {
-  return readFileSync(new URL(name, import.meta.url), 'utf8')
-}
-
-export function recordedItems<Item>(...names: readonly string[]): Item[] {
-  return names.flatMap((name) => (JSON.parse(recorded(`${name}.json`)) as { items: Item[] }).items)
-}
 
 export function recordedStatus(name: string): Answer {
   const body = JSON.parse(recorded(`status-${name}.json`)) as { code: number }
