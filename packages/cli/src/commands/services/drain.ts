@@ -18,7 +18,7 @@ import {
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
-import { isNativeCopyId } from '../../mirror/copy-id.ts'
+import { isNativeCopyId } from '../../../../mirror/src/copy-id.ts'
 import {
   changeMachine,
   checkWholeMachine,

@@ -7,9 +7,14 @@
 
 import type { ServerResponse } from 'node:http'
 import type { Seen, StandIn } from '@rollcall/runtime/testing'
-import type { KubeObject, KubeNode, Service, Slice } from '../../mirror/kubernetes/objects.ts'
+import type {
+  KubeObject,
+  KubeNode,
+  Service,
+  Slice,
+} from '../../../../mirror/src/kubernetes/objects.ts'
 import { standIn, type Answer } from '../stand-in.ts'
-import { recorded, recordedItems } from './recorded.ts'
+import { recorded, recordedItems } from '../../../../mirror/src/testing/kubernetes/recorded.ts'
 
 interface Kinds {
   services: Service

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { recordedItems } from '../../testing/kubernetes/recorded.ts'
+import { recordedItems } from '../testing/kubernetes/recorded.ts'
 import {
   fullNameOf,
   SERVICE_LABEL,

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { linkSites } from '@rollcall/server/testing'
-import type { Service, Slice } from '../../mirror/kubernetes/objects.ts'
+import type { Service, Slice } from '../../../../mirror/src/kubernetes/objects.ts'
 import { ApiServer, recordedStatus } from '../../testing/kubernetes/api-server.ts'
 import { becomes, said, setUp, withoutHash } from '../../testing/kubernetes/mirror-set-up.ts'
-import { recorded } from '../../testing/kubernetes/recorded.ts'
+import { recorded } from '../../../../mirror/src/testing/kubernetes/recorded.ts'
 import { run } from '../../testing/run.ts'
 
 describe('into Rollcall', () => {
