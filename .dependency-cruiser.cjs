@@ -106,14 +106,22 @@ const rows = [
     pkg('protocol'),
   ]),
   mayImport('agent', pkg('agent'), [pkg('checks'), pkg('client'), pkg('protocol'), pkg('runtime')]),
+  mayImport('mirror', pkg('mirror'), [pkg('client'), pkg('protocol'), pkg('runtime')]),
+  mayImport('fetcher', pkg('fetcher'), [
+    pkg('client'),
+    pkg('protocol'),
+    pkg('runtime'),
+    pkg('sentinel'),
+  ]),
   mayImport('cli', pkg('cli'), [
     pkg('agent'),
     pkg('checks'),
     pkg('client'),
+    pkg('fetcher'),
     pkg('inventory'),
+    pkg('mirror'),
     pkg('protocol'),
     pkg('runtime'),
-    pkg('sentinel'),
     '^packages/server/(src|dist)/index\\.',
   ]),
 ]
@@ -206,6 +214,17 @@ module.exports = {
       comment: 'The SDK imports only the types of the routes, so that its bundles stay small.',
       from: { path: pkg('client'), pathNot: '\\.test\\.ts$' },
       to: { path: `${pkg('protocol')}api/`, dependencyTypesNot: ['type-only'] },
+    },
+    {
+      name: 'programs-on-demand',
+      severity: 'error',
+      comment:
+        'A command loads its program with import(), so that other commands start without it.',
+      from: { path: pkg('cli'), pathNot: ['\\.test\\.ts$', '/testing/'] },
+      to: {
+        path: `${pkg('(agent|fetcher|mirror)')}index\\.`,
+        dependencyTypesNot: ['type-only', 'dynamic-import'],
+      },
     },
     {
       name: 'testing-only-in-tests',

@@ -26,6 +26,8 @@ const PROMISES_OUTPUT = /^ (lists|shows|names|prints) /
 /** The commands to which the messages of other packages belong. The first match counts. */
 const OWNERS: readonly (readonly [start: string, commands: readonly string[]])[] = [
   ['packages/agent/', ['agent']],
+  ['packages/fetcher/', ['sentinel fetch']],
+  ['packages/mirror/', ['mirror']],
   ['packages/inventory/src/keys/', ['kv']],
   ['packages/inventory/', ['resource import']],
   ['packages/dashboard/src/model/import', ['resource import']],

@@ -2,11 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { recorded, type Service, type Slice } from '@rollcall/mirror/testing'
 import { linkSites } from '@rollcall/server/testing'
-import type { Service, Slice } from '../../../../mirror/src/kubernetes/objects.ts'
 import { ApiServer, recordedStatus } from '../../testing/kubernetes/api-server.ts'
 import { becomes, said, setUp, withoutHash } from '../../testing/kubernetes/mirror-set-up.ts'
-import { recorded } from '../../../../mirror/src/testing/kubernetes/recorded.ts'
 import { run } from '../../testing/run.ts'
 
 describe('into Rollcall', () => {

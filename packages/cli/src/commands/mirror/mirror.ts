@@ -5,6 +5,7 @@
  */
 
 import { Option, type Command } from 'commander'
+import type { MirrorCommand, MirrorContext, MirrorFlags } from '@rollcall/mirror'
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import { setIn } from '@rollcall/runtime'
 import {
@@ -19,11 +20,6 @@ import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { lineLog } from '../../io/line-log.ts'
 import { jsonLine, plainText } from '../../io/output.ts'
-import type {
-  MirrorCommand,
-  MirrorContext,
-  MirrorFlags,
-} from '../../../../mirror/src/run-mirror.ts'
 import { checkDuration, durationOption } from '../../options/durations.ts'
 
 const SYSTEMS = ['eureka', 'consul', 'nacos', 'kubernetes'] as const
@@ -63,7 +59,7 @@ export function addMirror(program: Command, context: CommandContext): void {
       const times = timesOf(flags)
       warnAboutUnused(system, flags, context)
       using lifetime = context.openLifetime()
-      const { runMirror } = await import('../../../../mirror/src/run-mirror.ts')
+      const { runMirror } = await import('@rollcall/mirror')
       const mirror = { system, urls, flags, times, signal: lifetime.signal } as const
       const isComplete = await runMirror(mirror, await mirrorContextOf(flags, context))
       if (!isComplete) context.exitWith(EXIT.failed)

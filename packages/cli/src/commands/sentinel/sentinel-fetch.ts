@@ -5,10 +5,10 @@
  */
 
 import type { Command } from 'commander'
+import type { FetchSettings } from '@rollcall/fetcher'
 import { byteCountOf, invalidArgument, storedName } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import type { FetchSettings } from '../../../../fetcher/src/run-fetch.ts'
 import { electionOf } from '../../group-election.ts'
 import { printer } from '../../io/output.ts'
 import { checkDuration, durationOption } from '../../options/durations.ts'
@@ -82,7 +82,7 @@ export function addSentinelFetch(sentinel: Command, context: CommandContext): vo
     const settings = settingsOf(flags)
     using lifetime = context.openLifetime()
     await using connection = await connect(flags, context)
-    const { runFetch } = await import('../../../../fetcher/src/run-fetch.ts')
+    const { runFetch } = await import('@rollcall/fetcher')
     const { io, own, words, hostname, env, version } = context
     const { client, json, log } = connection
     own.writeInBackground()

@@ -5,6 +5,7 @@
  */
 
 import type { Command } from 'commander'
+import { isNativeCopyId } from '@rollcall/mirror/copy-id'
 import {
   consumersText,
   invalidArgument,
@@ -18,7 +19,6 @@ import {
 import { setAction, type Call } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
-import { isNativeCopyId } from '../../../../mirror/src/copy-id.ts'
 import {
   changeMachine,
   checkWholeMachine,

@@ -6,15 +6,16 @@
  */
 
 import type { ServerResponse } from 'node:http'
+import {
+  recorded,
+  recordedItems,
+  type KubeNode,
+  type KubeObject,
+  type Service,
+  type Slice,
+} from '@rollcall/mirror/testing'
 import type { Seen, StandIn } from '@rollcall/runtime/testing'
-import type {
-  KubeObject,
-  KubeNode,
-  Service,
-  Slice,
-} from '../../../../mirror/src/kubernetes/objects.ts'
 import { standIn, type Answer } from '../stand-in.ts'
-import { recorded, recordedItems } from '../../../../mirror/src/testing/kubernetes/recorded.ts'
 
 interface Kinds {
   services: Service
