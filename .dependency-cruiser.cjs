@@ -5,6 +5,7 @@ const PACKAGES = 'packages/[^/]+/(src|dist)/'
 const server = (folder) => `^packages/server/src/${folder}/`
 const pkg = (name) => `^packages/${name}/(src|dist)/`
 const protocolErrors = '^packages/protocol/(src|dist)/errors\\.'
+const protocolLimits = '^packages/protocol/(src|dist)/limits\\.'
 const ownText = '^packages/runtime/(src|dist)/own-text\\.'
 const planeIndex = (plane) => `^packages/server/src/${plane}/index\\.ts$`
 // The port, and what every engine needs of it.
@@ -37,6 +38,7 @@ const rows = [
     telemetryIndex,
     pkg('runtime'),
     protocolErrors,
+    protocolLimits,
   ]),
   // A definition is the body of its registration.
   mayImport('definitions', server('catalog/definitions'), [

@@ -9,6 +9,8 @@ export const NAME_MAX_LENGTH = 128
 export const PAGE_MAX = 1_000
 export const PORT_MAX = 65_535
 export const WATCH_SERVICES_MAX = 256
+/** Callers in one list of consumers or watchers. */
+export const LISTED_CALLERS_MAX = 1_000
 
 export const LIMITS = {
   /** Characters of a service, env, zone or instance id. */
@@ -69,6 +71,8 @@ export const LIMITS = {
   /** UTF-8 bytes of a key. */
   kvKeyMaxBytes: 1_900,
   kvValueMaxBytes: 1_024 * 1_024,
+  /** Earlier versions that are kept of one key. */
+  kvVersionsMax: 100,
   /** Keys that one request deletes by prefix. */
   kvPrefixDeleteMax: 10_000,
   txnComparesMax: 96,
@@ -78,7 +82,10 @@ export const LIMITS = {
   catalogBodyMaxBytes: 2 * 1_024 * 1_024,
   /** The body of `/restore`, compressed or not. */
   restoreBodyMaxBytes: 8 * 1_024 * 1_024 * 1_024,
-  /** The registry raises a shorter ttl to this. */
+  /**
+   * The registry raises a shorter ttl to this. It is etcd's minimum: one and a half election
+   * timeouts, rounded up to whole seconds.
+   */
   leaseTtlMinMs: 2_000,
   leaseTtlMaxMs: 86_400_000,
   /** UTF-8 bytes of a lease's name. */
@@ -90,6 +97,13 @@ export const LIMITS = {
   watchPathsMax: 16,
   /** Resources, or operations on them, in one request. */
   resourcesPerRequestMax: 4_000,
+  /** UTF-8 bytes of a resource's primary key, as stored. */
+  primaryKeyMaxBytes: 512,
+  checkpointMaxBytes: 64 * 1_024,
+  /** The longest grace period and the longest cooldown of a worker group. */
+  groupWaitMaxMs: 86_400_000,
+  /** Characters of a resource name in Sentinel's metrics. */
+  sentinelResourceMaxLength: 1_024,
   idempotencyKeyMaxLength: 64,
   /** How long the registry remembers the response for an idempotency key. */
   idempotencyKeptMs: 600_000,

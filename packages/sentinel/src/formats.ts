@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LIMITS } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 
 /** The calls of one resource in one second. */
@@ -38,7 +39,6 @@ export const GARBLES =
 
 export const NOT_SENTINEL = "the answer is not in Sentinel's format"
 
-const RESOURCE_MAX_LENGTH = 1_024
 /** Sentinel appends these to each answer. They are not in its log. */
 const APPENDED = new Set(['__system_load__', '__cpu_usage__'])
 /** Sentinel reports these figures of the whole process as if they were resources. */
@@ -65,7 +65,8 @@ export function metricPageOf(text: string): MetricPage | undefined {
   let appended = 0
   for (const row of rows) {
     const [, at, resource, passed, blocked, ended, failed, response] = LINE.exec(row) ?? []
-    if (resource === undefined || resource.length > RESOURCE_MAX_LENGTH) unreadable += 1
+    if (resource === undefined || resource.length > LIMITS.sentinelResourceMaxLength)
+      unreadable += 1
     else if (APPENDED.has(resource)) appended += 1
     else if (!PSEUDO.has(resource)) {
       lines.push({
@@ -92,7 +93,8 @@ export function knownResourcesOf(text: string): KnownResources | undefined {
   for (const node of nodes as (Readonly<Record<string, unknown>> | null)[]) {
     const { resource, timestamp } = node ?? {}
     if (typeof resource !== 'string') return undefined
-    if (resource.length <= RESOURCE_MAX_LENGTH && !PSEUDO.has(resource)) names.add(resource)
+    if (resource.length <= LIMITS.sentinelResourceMaxLength && !PSEUDO.has(resource))
+      names.add(resource)
     if (Number.isSafeInteger(timestamp)) nowMs = timestamp as number
   }
   return { names, nowMs }

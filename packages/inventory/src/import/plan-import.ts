@@ -5,7 +5,7 @@
  * @module
  */
 
-import { LIMITS, faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
+import { faultsText, invalidArgument, LIMITS, type Resource } from '@rollcall/protocol'
 import { batchesOf } from './batches.ts'
 import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
 import { compare } from './compare.ts'
@@ -20,7 +20,7 @@ const HOSTNAMES_AT_ONCE = 1_000
  * Longer hostnames are not sent for placement. The registry rejects them anyway, and the check
  * reports their rows.
  */
-const HOSTNAME_MAX_BYTES = 512
+const HOSTNAME_MAX_BYTES = LIMITS.primaryKeyMaxBytes
 
 /**
  * Returns what an import would change, and all its problems. Changes no resource. Throws

@@ -13,7 +13,14 @@
  */
 
 import type { TxnCompare, TxnOperation } from '@rollcall/client/browser'
-import { bytesOf, countText, invalidArgument, present, RegistryError } from '@rollcall/protocol'
+import {
+  bytesOf,
+  countText,
+  invalidArgument,
+  LIMITS,
+  present,
+  RegistryError,
+} from '@rollcall/protocol'
 import { batchesOf } from '@rollcall/runtime'
 import type { KeyPair } from './key-pairs.ts'
 import type { KeyPlan } from './plan-keys.ts'
@@ -33,7 +40,6 @@ interface WriteOptions {
 
 type Batch = readonly KeyPair[]
 
-const COMPARES_MAX = 96
 /** The batch limits leave room for the flags and history that a commit also stores for its keys. */
 const BATCH_MAX_KEYS = 500
 const BATCH_MAX_BYTES = 768 * 1_024
@@ -65,7 +71,7 @@ export async function writeKeys(
   { signal, onProgress }: WriteOptions = {},
 ): Promise<KeysWritten> {
   const { writes, source, request } = plan
-  const exactMax = request.isUnguarded ? BATCH_MAX_KEYS : COMPARES_MAX / (source ? 2 : 1)
+  const exactMax = request.isUnguarded ? BATCH_MAX_KEYS : LIMITS.txnComparesMax / (source ? 2 : 1)
   const batches = divided(writes, exactMax)
   if (batches.length > 1) await checkKeys(client, plan)
   else demandNoProblems(plan)

@@ -5,6 +5,7 @@
  */
 
 import type { TEnum, TOptional, TString } from 'typebox'
+import { LISTED_CALLERS_MAX } from '../limits.ts'
 import { WAIT_PATTERN } from '../names.ts'
 import { Optional } from '../schemas.ts'
 
@@ -25,7 +26,7 @@ export const PAGING = {
 /** The parameter `limit` of the lists of consumers and watchers. */
 export const CallersLimit = Optional.Integer({
   minimum: 1,
-  maximum: 1_000,
+  maximum: LISTED_CALLERS_MAX,
   description: 'The maximum number of callers in each list. Default 100.',
 })
 

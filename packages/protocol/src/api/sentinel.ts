@@ -1,4 +1,5 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
+import { LIMITS } from '../limits.ts'
 import { Optional } from '../schemas.ts'
 import {
   SENTINEL_RULE_KINDS,
@@ -38,7 +39,7 @@ const CHARTS = {
   search,
   resource: Optional.String({
     minLength: 1,
-    maxLength: 1_024,
+    maxLength: LIMITS.sentinelResourceMaxLength,
     description: 'Only the resource of this name.',
   }),
   limit: limitOf('20', '200'),

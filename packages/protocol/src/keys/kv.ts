@@ -9,6 +9,7 @@
 
 import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
+import { LIMITS } from '../limits.ts'
 import { closedObject, Field, nullable, Optional } from '../schemas.ts'
 
 /** Revisions and ids are integers that JavaScript represents exactly. */
@@ -128,7 +129,7 @@ export const KvHistory = Type.Object({
 })
 export type KvHistory = Static<typeof KvHistory>
 
-const KEPT = { minimum: 0, maximum: 100 }
+const KEPT = { minimum: 0, maximum: LIMITS.kvVersionsMax }
 const Versions = Type.Integer({
   ...KEPT,
   description:

@@ -1,16 +1,19 @@
 /**
- * Limits and timeouts of the catalog.
+ * Limits and timeouts of the catalog. Those that clients or schemas also need are defined in
+ * `protocol`.
  *
  * @module
  */
+
+import { LIMITS } from '@rollcall/protocol/limits'
 
 export const KV_LIMITS = {
   /**
    * UTF-8 bytes of a key, including a key inside a lease. The stored key of a version is 41 bytes
    * longer, and must fit `COMMIT_LIMITS.keyBytes`.
    */
-  keyBytes: 1_900,
-  valueBytes: 1_024 * 1_024,
+  keyBytes: LIMITS.kvKeyMaxBytes,
+  valueBytes: LIMITS.kvValueMaxBytes,
   /** Keys that one page of a search reads. */
   searchedKeys: 5_000,
   searchedValues: 1_000,
@@ -27,7 +30,7 @@ export const KV_LIMITS = {
 export const HISTORY_LIMITS = {
   prefixes: 100,
   /** Earlier versions of one key. */
-  versions: 100,
+  versions: LIMITS.kvVersionsMax,
   /** The size of all versions. Every node holds them in memory. */
   bytes: 64 * 1_024 * 1_024,
   /**
@@ -49,7 +52,7 @@ export const SENTINEL_RULE_LIMITS = {
 
 export const TXN_LIMITS = {
   /** Operations in both branches together. */
-  operations: 4_000,
+  operations: LIMITS.txnOperationsMax,
 } as const
 
 export const MARKED_LIMITS = {
@@ -79,11 +82,11 @@ export const SESSION_LIMITS = {
 } as const
 
 export const LEASE_LIMITS = {
-  ttlMs: 86_400_000,
+  ttlMs: LIMITS.leaseTtlMaxMs,
   /** UTF-8 bytes. */
-  nameBytes: 512,
+  nameBytes: LIMITS.leaseNameMaxBytes,
   /** Leases in one keep-alive. */
-  idsPerKeepAlive: 10_000,
+  idsPerKeepAlive: LIMITS.keepAliveMax,
   /** Keys inside one raftd lease. */
   keysPerLease: 1_000,
 } as const
@@ -127,9 +130,9 @@ export const GROUP_LIMITS = {
   shardsPerMember: 1_000,
   weight: 1_000,
   labels: 16,
-  checkpointBytes: 64 * 1_024,
+  checkpointBytes: LIMITS.checkpointMaxBytes,
   /** The longest grace period and the longest cooldown. */
-  waitMs: 86_400_000,
+  waitMs: LIMITS.groupWaitMaxMs,
   debounceMs: 60_000,
   /** Publications that are kept for display. */
   recent: 10,
@@ -160,7 +163,7 @@ export const NAMESPACE_LIMITS = {
 
 export const RESOURCE_LIMITS = {
   /** Rows in one write, including a write that has many operations or replaces a list. */
-  rows: 4_000,
+  rows: LIMITS.resourcesPerRequestMax,
   /** Rows in one write that move or get another primary key. Each needs a delete and a put. */
   rekeyedRows: 2_000,
   typeCharacters: 64,
@@ -172,7 +175,7 @@ export const RESOURCE_LIMITS = {
   /** UTF-8 bytes of a value. */
   valueBytes: 64 * 1_024,
   /** UTF-8 bytes of a primary key, as stored. */
-  keyBytes: 512,
+  keyBytes: LIMITS.primaryKeyMaxBytes,
 } as const
 
 /**
@@ -232,7 +235,7 @@ export const SEARCH_LIMITS = {
 export const CHANGE_RING_LIMITS = { changes: 100_000, bytes: 64 * 1_024 * 1_024 } as const
 
 export const IDEMPOTENCY_LIMITS = {
-  keyCharacters: 64,
+  keyCharacters: LIMITS.idempotencyKeyMaxLength,
   /**
    * A longer answer is not stored. A retry then learns that the first request succeeded, but not
    * its answer.
@@ -258,4 +261,4 @@ export const RESTORE_WAIT_MS = 60_000
 /** How long a write waits for the view before it is answered anyway. */
 export const WRITE_WAIT_MS = 1_000
 /** How long a read waits for the view to be as fresh as requested. */
-export const READ_WAIT_MS = 5_000
+export const READ_WAIT_MS = LIMITS.minRevisionWaitMs

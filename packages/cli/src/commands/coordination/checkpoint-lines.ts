@@ -5,10 +5,9 @@
  */
 
 import type { Readable } from 'node:stream'
+import { LIMITS } from '@rollcall/protocol'
 import { systemClock, type Logger } from '@rollcall/runtime'
 
-/** The maximum size of a checkpoint. */
-const LINE_MAX_BYTES = 65_536
 /**
  * How long to wait for the pipe to close. A process that the command left running may keep it open.
  */
@@ -57,7 +56,7 @@ export class CheckpointLines implements AsyncDisposable {
     const bytes = Buffer.concat([this.#rest, chunk])
     const end = bytes.lastIndexOf(NEWLINE)
     // Truncate an overlong line to one byte above the limit, so that the registry still rejects it.
-    this.#rest = bytes.subarray(end + 1, end + 2 + LINE_MAX_BYTES)
+    this.#rest = bytes.subarray(end + 1, end + 2 + LIMITS.checkpointMaxBytes)
     if (end < 0) return
     const lines = bytes.subarray(0, end)
     this.#unsaved = lines.subarray(lines.lastIndexOf(NEWLINE) + 1)

@@ -5,7 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import { invalidArgument, present, storedName, type GroupSettings } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  LIMITS,
+  present,
+  storedName,
+  type GroupSettings,
+} from '@rollcall/protocol'
 import { checkDuration, durationOption } from '../../options/durations.ts'
 import { numberOption } from '../../options/numbers.ts'
 
@@ -24,8 +30,6 @@ export interface ElasticFlags {
 }
 
 type Elastic = GroupSettings['elastic']
-
-const COOLDOWN_MAX_MS = 86_400_000
 
 export function withSource(command: Command): Command {
   return command
@@ -101,6 +105,6 @@ export function elasticOf(flags: ElasticFlags, before?: Elastic): Elastic {
     )
   }
   if (min > max) throw invalidArgument(`--min-members ${min} must not exceed --max-members ${max}.`)
-  checkDuration('--cooldown', cooldownMs, [0, COOLDOWN_MAX_MS])
+  checkDuration('--cooldown', cooldownMs, [0, LIMITS.groupWaitMaxMs])
   return { shardsPerMember, min, max, ...present({ cooldownMs }) }
 }

@@ -4,7 +4,13 @@
  * @module
  */
 
-import { originalName, TRAFFIC_STATES, type Consumer, type ServiceRoll } from '@rollcall/protocol'
+import {
+  LISTED_CALLERS_MAX,
+  originalName,
+  TRAFFIC_STATES,
+  type Consumer,
+  type ServiceRoll,
+} from '@rollcall/protocol'
 import { useMemo, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
@@ -22,9 +28,6 @@ type Named = Pick<ServiceRoll, 'env' | 'service'>
 /** The value is null if the principal may not see the consumers. */
 type UsageRead = Read<Usage | null>
 
-/** The maximum number of callers that the node lists. */
-const CALLERS_MAX = 1_000
-
 /**
  * Polls the consumers and dependencies of a service. Without `withCallers`, it reads the totals
  * instead of the full list of callers.
@@ -34,7 +37,7 @@ export function useUsage({ env, service }: Named, withCallers: boolean): UsageRe
   return useRead(async () => {
     if (!mayRead) return null
     const [consumers, uses] = await Promise.all([
-      api().consumers(service, { env, limit: withCallers ? CALLERS_MAX : 1 }),
+      api().consumers(service, { env, limit: withCallers ? LISTED_CALLERS_MAX : 1 }),
       api().dependencies(service, { env }),
     ])
     return { consumers, uses }

@@ -5,10 +5,9 @@
  */
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
+import { LIMITS } from '@rollcall/protocol/limits'
 import type { Random } from '@rollcall/runtime'
 
-/** etcd's minimum ttl: one and a half election timeouts, rounded up to whole seconds. */
-const TTL_MIN_MS = 2_000
 const SECOND_MS = 1_000
 /** Ten days: more than any API grants, with room for what the plane adds. */
 export const TTL_MAX_MS = 864_000_000
@@ -24,7 +23,7 @@ export function grantedTtlMs(ttlMs: number): number {
     const message = `A lease's ttl must be above 0 and at most ${TTL_MAX_MS} ms.`
     throw invalidArgument(message, { field: 'ttlMs' })
   }
-  return Math.max(TTL_MIN_MS, Math.ceil(ttlMs / SECOND_MS) * SECOND_MS)
+  return Math.max(LIMITS.leaseTtlMinMs, Math.ceil(ttlMs / SECOND_MS) * SECOND_MS)
 }
 
 /** Throws `invalid_argument`. */

@@ -4,14 +4,16 @@
  * @module
  */
 
+import { LIMITS } from '@rollcall/protocol/limits'
+
 export const COMMIT_LIMITS = {
   /** Operations in both branches together: 4,000 from the user, plus those that the plane adds. */
   operations: 4_096,
-  compares: 96,
+  compares: LIMITS.txnComparesMax,
   /** Keys, prefixes and values of the whole commit, plus 64 for each operation and compare. */
   bytes: 1_024 * 1_024 + 64 * 1_024,
   /** Keys that one commit may delete by prefix, or read for `unchanged_since`. */
-  prefixKeys: 10_000,
+  prefixKeys: LIMITS.kvPrefixDeleteMax,
   /** UTF-8 bytes of a key. LMDB allows 1,978, of which the LMDB engine uses up to 13 itself. */
   keyBytes: 1_960,
 } as const

@@ -1,9 +1,10 @@
 import { hasCode } from '@rollcall/protocol/errors'
+import { LIMITS } from '@rollcall/protocol/limits'
 import type { Clock } from '@rollcall/runtime'
 import { LEASE_KEYS_LIMIT, type Engine } from '../engine.ts'
 
 /** How long a request is remembered, and for how long a lease accepts new records. */
-const REMEMBERED = { keptMs: 600_000, sharedMs: 60_000 }
+const REMEMBERED = { keptMs: LIMITS.idempotencyKeptMs, sharedMs: 60_000 }
 /** Half of the keys that an engine accepts on a lease. */
 const REQUESTS_PER_LEASE = LEASE_KEYS_LIMIT / 2
 

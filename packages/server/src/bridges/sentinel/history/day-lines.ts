@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isObject } from '@rollcall/protocol'
+import { isObject, LIMITS } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 
 export interface DayLine {
@@ -19,7 +19,6 @@ export interface DayLine {
 /** The text with which fetchers begin each line. */
 const START = '{"time":"'
 const ZONE_AT = `${START}2026-12-24T00:00:00.000`.length
-const RESOURCE_MAX_LENGTH = 1_024
 
 /**
  * Yields the application's lines from `fromMs` on. Most other lines are skipped without being
@@ -52,7 +51,8 @@ function lineOf(row: Readonly<Record<string, unknown>>): DayLine | undefined {
   const { time, resource, pass, block, success, exception, averageMs, seconds } = row
   const atMs = typeof time === 'string' ? Date.parse(time) : Number.NaN
   if (resource === undefined) return { atMs, resource, counts: [countOf(seconds)] }
-  if (typeof resource !== 'string' || resource.length > RESOURCE_MAX_LENGTH) return undefined
+  if (typeof resource !== 'string' || resource.length > LIMITS.sentinelResourceMaxLength)
+    return undefined
   const ended = countOf(success)
   const totalMs = ended * countOf(averageMs)
   const counts = [countOf(pass), countOf(block), ended, countOf(exception), totalMs]
