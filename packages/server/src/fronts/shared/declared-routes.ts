@@ -11,10 +11,12 @@ import {
   type AnswerOf,
   type BodyOf,
   type Line,
+  type ListedRoute,
   type ParamsOf,
   type QueryOf,
   type RouteAt,
 } from '@rollcall/protocol/api'
+import { getOrAdd } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
 import { Type } from 'typebox'
 import { declareFrequent, type FrequentCall, type PlainRequest } from '../../http/frequent-calls.ts'
@@ -108,17 +110,28 @@ const AN_ERROR = { description: 'An error', content: { [PROBLEM_TYPE]: { schema:
 
 type Located = Required<Pick<RouteOptions, 'method' | 'url' | 'schema'>>
 
+/** Ajv recognizes a schema by its identity, so that all servers of a process compile it only once. */
+const SCHEMAS = new Map<Line, Located['schema']>()
+
 function located(app: FastifyInstance, line: Line): Located {
   const declared = ROUTES.get(line)
   if (!declared) throw new Error(`The route ${line} is not declared.`)
-  const { method, path, params, rest, query = {}, headers, body, description } = declared
+  const { method, path, rest } = declared
+  const url = path
+    .slice(app.prefix.length)
+    .replaceAll(/\{(\w+)\}/g, (_, name) => (name === rest ? '*' : `:${name}`))
+  return { method, url, schema: getOrAdd(SCHEMAS, line, () => schemaOf(declared)) }
+}
+
+function schemaOf(declared: ListedRoute): Located['schema'] {
+  const { params, rest, query = {}, headers, body, description } = declared
   const answers = Object.entries(declared.answers).map(([status, schema]) => [
     status,
     schema ?? Type.Null(),
   ])
   const isConditional = declared.errors?.includes('precondition_failed') === true
   const errors = { '4xx': AN_ERROR, '5xx': AN_ERROR, ...(isConditional && { 412: AN_ERROR }) }
-  const schema = {
+  return {
     operationId: declared.id,
     summary: declared.summary,
     tags: [declared.tag, ...(declared.moreTags ?? [])],
@@ -131,8 +144,4 @@ function located(app: FastifyInstance, line: Line): Located {
     ...(body && { body }),
     response: { ...Object.fromEntries(answers), ...errors } as unknown,
   }
-  const url = path
-    .slice(app.prefix.length)
-    .replaceAll(/\{(\w+)\}/g, (_, name) => (name === rest ? '*' : `:${name}`))
-  return { method, url, schema }
 }
