@@ -1,4 +1,6 @@
 import { defineConfig, type Plugin } from 'vitest/config'
+import type { ProjectConfig } from 'vitest/node'
+import { progressReporter } from './scripts/test-runner/progress-reporter.ts'
 
 /** Runs at the end of a module. V8 gives fast properties to an object that is used as a prototype. */
 const SETTLE_EXPORTS = `
@@ -14,57 +16,60 @@ const plainExports: Plugin = {
   transform: (code, id) => (id.endsWith('.ts') ? { code: code + SETTLE_EXPORTS, map: null } : null),
 }
 
-// Packages resolve each other to their sources, so that tests need no build.
-const fromSource = {
-  resolve: { conditions: ['rollcall-source'] },
-  ssr: { resolve: { conditions: ['rollcall-source', 'node', 'default'] } },
-}
-
 /** `scripts/test.mjs` names the run. Without a name, every file can be run, with few rounds. */
-const OMITTED = [
-  '**/node_modules/**',
-  ...(process.env['TEST_RUN'] === 'short' ? ['**/*.long.test.ts'] : []),
-  // `npm run release` runs some files as steps of their own.
-  ...(process.env['TEST_OMITTED']?.split(',') ?? []),
-]
+const OMITTED = process.env['TEST_RUN'] === 'short' ? ['**/*.long.test.ts'] : []
 
-const COMMON = {
-  exclude: OMITTED,
-  setupFiles: ['tests/src/support/seed-properties.ts'],
-  // Detects tests that hang. A busy machine may take ten times as long as an idle one.
-  testTimeout: 300_000,
-  hookTimeout: 300_000,
-  // Modules have no state of their own, so that files may share them: each would load them anew.
-  isolate: false,
-  // CommonJS packages are imported as Node imports them.
-  deps: { interopDefault: false },
+const ETCD_TESTS = 'packages/server/src/**/*.etcd{,.long}.test.ts'
+const ALONE_TESTS = 'tests/src/**/*.alone.test.ts'
+const CONFORMANCE_TESTS = 'tests/src/conformance/**/*.test.ts'
+/** These test the checkers that judge real clusters, and start no process themselves. */
+const CHECKER_TESTS =
+  'tests/src/{comparison/judge,robustness/validation,robustness/operator,soak}/**/*.test.ts'
+
+/** All projects compile a module in the same way, so that they share one cache. */
+function project({ exclude = [], ...options }: ProjectConfig) {
+  return {
+    // Packages resolve each other to their sources, so that tests need no build.
+    resolve: { conditions: ['rollcall-source'] },
+    ssr: { resolve: { conditions: ['rollcall-source', 'node', 'default'] } },
+    plugins: [plainExports],
+    test: {
+      // Detects tests that hang. A busy machine may take ten times as long as an idle one.
+      testTimeout: 300_000,
+      hookTimeout: 300_000,
+      // Modules have no state of their own, so that files may share them: each would load them anew.
+      isolate: false,
+      // CommonJS packages are imported as Node imports them.
+      deps: { interopDefault: false },
+      experimental: { fsModuleCache: true },
+      ...options,
+      setupFiles: ['tests/src/support/seed-properties.ts'],
+      exclude: ['**/node_modules/**', ...OMITTED, ...exclude],
+    },
+  }
 }
 
 /** `npm run mutate` runs them too. */
-export const UNIT_TESTS = {
-  ...fromSource,
-  plugins: [plainExports],
-  test: {
-    ...COMMON,
-    name: 'unit',
-    // The slowest takes 6 s. A wait gives up before its test, and says what it waited for.
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
-    env: { TEST_WAIT_MS: '40000' },
-    include: [
-      'packages/*/src/**/*.test.ts',
-      'scripts/**/*.test.ts',
-      'bench/src/**/*.test.ts',
-      'tests/src/{comparison/judge,robustness/validation,robustness/operator,soak}/**/*.test.ts',
-    ],
-    exclude: [...OMITTED, '**/*.etcd{,.long}.test.ts'],
-  },
-}
+export const UNIT_TESTS = project({
+  name: 'unit',
+  include: ['{packages/*/src,scripts,bench/src}/**/*.test.ts', CHECKER_TESTS],
+  exclude: [ETCD_TESTS],
+  // A wait gives up before its test, and says what it waited for.
+  testTimeout: 60_000,
+  hookTimeout: 60_000,
+  env: { TEST_WAIT_MS: '40000' },
+  // The server of a test is then collected while it is young. The workers already use all cores.
+  execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64', '--single-threaded-gc'],
+})
+
+const WITH_BUILD = { globalSetup: 'scripts/setup.mjs' }
 
 export default defineConfig({
   test: {
     // By default a machine of two cores gets one.
     maxWorkers: '100%',
+    reporters: ['minimal', progressReporter(), 'json'],
+    outputFile: { json: '.cache/test/last.json' },
     coverage: {
       include: ['packages/*/src/**/*.{ts,tsx}'],
       exclude: ['**/testing/**'],
@@ -72,59 +77,22 @@ export default defineConfig({
     },
     projects: [
       UNIT_TESTS,
-      {
-        ...fromSource,
-        plugins: [plainExports],
-        test: {
-          ...COMMON,
-          name: 'simulator',
-          include: ['packages/server/test/**/*.test.ts'],
-        },
-      },
-      {
-        ...fromSource,
-        test: {
-          ...COMMON,
-          // What needs an etcd that runs: real time, and one process of it a file.
-          name: 'etcd',
-          include: ['packages/server/src/engines/etcd/**/*.etcd{,.long}.test.ts'],
-        },
-      },
-      {
-        ...fromSource,
-        test: {
-          ...COMMON,
-          name: 'process',
-          globalSetup: 'scripts/setup.mjs',
-          include: ['tests/src/**/*.test.ts'],
-          exclude: [
-            ...OMITTED,
-            '**/*.alone.test.ts',
-            'tests/src/{comparison/judge,conformance,robustness/validation,robustness/operator,soak}/**',
-          ],
-        },
-      },
-      {
-        ...fromSource,
-        test: {
-          ...COMMON,
-          name: 'alone',
-          globalSetup: 'scripts/setup.mjs',
-          include: ['tests/src/**/*.alone.test.ts'],
-          fileParallelism: false,
-        },
-      },
-      {
-        ...fromSource,
-        test: {
-          ...COMMON,
-          // Needs the programs of other projects, and root. Not part of `npm test`.
-          name: 'conformance',
-          globalSetup: 'scripts/setup.mjs',
-          include: ['tests/src/conformance/**/*.test.ts'],
-          fileParallelism: false,
-        },
-      },
+      project({ name: 'simulator', include: ['packages/server/test/**/*.test.ts'] }),
+      project({ name: 'etcd', include: [ETCD_TESTS] }),
+      project({
+        ...WITH_BUILD,
+        name: 'process',
+        include: ['tests/src/**/*.test.ts'],
+        exclude: [ALONE_TESTS, CHECKER_TESTS, CONFORMANCE_TESTS],
+      }),
+      project({ ...WITH_BUILD, name: 'alone', include: [ALONE_TESTS], fileParallelism: false }),
+      // Needs the programs of other projects, and root.
+      project({
+        ...WITH_BUILD,
+        name: 'conformance',
+        include: [CONFORMANCE_TESTS],
+        fileParallelism: false,
+      }),
     ],
   },
 })

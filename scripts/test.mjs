@@ -1,6 +1,7 @@
 // @ts-check
 /**
- * `npm test` runs all checks and the short tests, and `npm run test:long` the long tests.
+ * `npm test` runs the quick checks and tests, `npm run check` all checks, and `npm run test:long`
+ * all tests.
  *
  * Each theme runs even if earlier ones failed. The last line of the output is always
  * `N passed, N failed`. `npm test -- unit process` runs only the named themes.
@@ -12,21 +13,22 @@ import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { stopRequests } from './processes/child.mjs'
 import { ROOT, StepFailure } from './processes/run-step.mjs'
-import { announce, runThemes } from './test-runner/run-themes.mjs'
+import { runThemes } from './test-runner/run-themes.mjs'
 import { setUp } from './setup.mjs'
 import { formatSummary, sumUp, tallyCheck } from './test-runner/tally.mjs'
-import { selectThemes, themesOf } from './test-runner/themes.mjs'
+import { selectThemes, THEMES } from './test-runner/themes.mjs'
 
 // Stops a hanging theme, so that the summary is printed before CI ends the run.
 const BUDGET_MS = 70 * 60_000
-const RUN = process.argv[2] === '--long' ? 'long' : 'short'
+const RUN =
+  /** @type {const} */ (['check', 'long']).find((run) => process.argv[2] === `--${run}`) ?? 'short'
 
 process.exitCode = await main()
 
 async function main() {
-  const selected = selectThemes(process.argv.slice(RUN === 'long' ? 3 : 2), RUN)
+  const selected = selectThemes(process.argv.slice(RUN === 'short' ? 2 : 3), RUN)
   if (typeof selected === 'string') {
-    const names = [...new Set(themesOf(RUN).flatMap(({ name, group }) => [group, name]))]
+    const names = THEMES[RUN].map(({ name }) => name)
     process.stderr.write(`There is no theme "${selected}". There are: ${names.join(', ')}.\n`)
     return 2
   }
@@ -44,7 +46,6 @@ async function main() {
 
 /** @returns {import('./test-runner/tally.mjs').Row} */
 function runSetup() {
-  announce('setup')
   const sinceMs = performance.now()
   /** @param {import('./test-runner/tally.mjs').Tally} tally */
   const row = (tally) => ({ theme: 'setup', durationMs: performance.now() - sinceMs, ...tally })
@@ -61,7 +62,7 @@ function runSetup() {
 function close(rows) {
   const summary = formatSummary(rows, performance.now())
   console.log(`\n${summary}`)
-  // CI repeats that of the short run after the long one.
+  // CI repeats the summary of a failed run at its end.
   mkdirSync(join(ROOT, '.cache/test'), { recursive: true })
   writeFileSync(join(ROOT, `.cache/test/${RUN}.txt`), `${summary}\n`)
   return sumUp(rows).failed === 0 ? 0 : 1

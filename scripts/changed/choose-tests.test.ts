@@ -153,3 +153,11 @@ test('never runs conformance tests, or tests that need the whole machine', () =>
     'left to "npm run test:long"',
   ])
 })
+
+test('chooses the tests of the command that runs a changed package', () => {
+  const files = [`${CLI}/commands/mirror/status.test.ts`, `${CLI}/commands/keys/kv.test.ts`]
+
+  expect(choose(['packages/mirror/src/planner.ts'], files).chosen).toEqual({
+    [`${CLI}/commands/mirror/status.test.ts`]: 'tests the command of a changed package',
+  })
+})

@@ -107,6 +107,7 @@ function candidatesFor(file: string, sources: TestSources): Candidate[] {
     ),
     ...where('folder', 'in a changed folder', (test) => posix.dirname(test) === folder),
     ...using,
+    ...where('near', 'tests the command of a changed package', (test) => isOfCommand(test, file)),
     ...where('near', 'named after a changed folder', (test) => isNamedAfter(test, folder)),
     ...(isHelper(file)
       ? []
@@ -125,7 +126,13 @@ function isNear(test: string, folder: string): boolean {
   return test.startsWith(`${folder}/`) || posix.dirname(test) === posix.dirname(folder)
 }
 
-/** For example, `commands/mirror-kubernetes.test.ts` is named after `mirror/kubernetes/`. */
+/** For example, the tests in `cli/src/commands/mirror/` run the package `mirror`. */
+function isOfCommand(test: string, file: string): boolean {
+  const [, command] = /^packages\/cli\/src\/commands\/([^/]+)\//.exec(test) ?? []
+  return command !== undefined && packageOf(file) === `packages/${command}/`
+}
+
+/** For example, `fronts/native/kv/kv-routes.test.ts` is named after `catalog/kv/`. */
 function isNamedAfter(test: string, folder: string): boolean {
   const words = posix.basename(test, '.test.ts').split(/[.-]/)
   return packageOf(test) === packageOf(`${folder}/`) && words.includes(posix.basename(folder))

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { COMPILER } from '../setup.mjs'
-import { themeOfFiles, THEMES, type Theme } from '../test-runner/themes.mjs'
+import { testsTheme, THEMES, type Theme } from '../test-runner/themes.mjs'
 
 export interface Change {
   /** Includes deleted files. */
@@ -20,28 +19,21 @@ const TYPE_SETTINGS = /(?:^|\/)(?:tsconfig[\w.]*|package(?:-lock)?)\.json$/
 /** Both tools ignore some files, and would fail if no other file remains. */
 const MAY_MATCH_NOTHING = '--no-error-on-unmatched-pattern'
 
-/** `tsconfig.json` excludes the dashboard. The linter needs the declarations that this step builds. */
-const DASHBOARD_TYPES: Theme = {
-  name: 'dashboard',
-  group: 'check',
-  stage: 'dashboard',
-  kind: 'check',
-  args: [COMPILER, '-b', 'packages/dashboard/tsconfig.json'],
-}
-
 /** Returns the themes that a change needs, in the order in which they run. */
 export function themesOfChange({ changed, present, tests }: Change): Theme[] {
   const code = present.filter((file) => CODE.test(file))
   const typed = changed.filter((file) => CODE.test(file) || TYPE_SETTINGS.test(file))
   const themes: Theme[] = []
-  if (typed.some((file) => file.startsWith('packages/dashboard/'))) themes.push(DASHBOARD_TYPES)
+  // The linter needs the declarations that this check builds.
+  if (typed.some((file) => file.startsWith('packages/dashboard/')))
+    themes.push({ ...checkOf('dashboard', []), stage: 'dashboard' })
   // The formatter rewrites files, so no other theme reads them at the same time.
   const format = { ...checkOf('format', present), stage: 'format' }
   if (present.length > 0) themes.push({ ...format, args: format.args.filter(isNotCheckOption) })
   if (code.length > 0) themes.push(checkOf('lint', code))
   // A change can break the types of any file that imports it. The compiler is incremental.
   if (typed.length > 0) themes.push(checkOf('types', []))
-  if (tests.length > 0) themes.push({ ...themeOfFiles(tests), needs: programsFor(tests) })
+  if (tests.length > 0) themes.push({ ...testsTheme('tests', tests), needs: programsFor(tests) })
   return themes
 }
 
@@ -49,9 +41,9 @@ function isNotCheckOption(arg: string): boolean {
   return arg !== '--check'
 }
 
-/** Returns a check of `npm test`. If there are files, it checks only these. */
+/** Returns a check by its name. If there are files, it checks only these. */
 function checkOf(name: string, files: readonly string[]): Theme {
-  const theme = THEMES.find((one) => one.name === name)
+  const theme = [...THEMES.short, ...THEMES.check].find((one) => one.name === name)
   if (!theme) throw new Error(`There is no theme "${name}".`)
   const paths = files.map((file) => `./${file}`)
   return paths.length > 0 ? { ...theme, args: [...theme.args, MAY_MATCH_NOTHING, ...paths] } : theme

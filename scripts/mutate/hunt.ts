@@ -9,8 +9,8 @@
 
 import { dirname } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
+import { Progress } from '../test-runner/progress.ts'
 import type { Mutant, MutatedFile } from './mutants.ts'
-import { Progress } from './progress.ts'
 import type { MeasuredTest, Trials } from './trials.ts'
 
 /** The test file that has killed each mutant of a source file, by the index of the mutant. */

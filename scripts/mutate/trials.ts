@@ -70,6 +70,8 @@ export class Trials implements AsyncDisposable {
         config: false,
         watch: false,
         cache: false,
+        // That cache knows a module by its text on disk, which has no mutants.
+        experimental: { fsModuleCache: false },
         reporters: [{ onTestModuleCollected: () => loads.notify() }],
         pool: worker,
         maxWorkers: 1,

@@ -57,7 +57,7 @@ function argsOf(job: Job, report: string): string[] {
   if (job.kind === 'themes') {
     return ['scripts/test.mjs', ...(job.run === 'long' ? ['--long'] : []), ...job.themes]
   }
-  return [...vitestArgs(job.project, report), '--reporter=verbose', job.file]
+  return [...vitestArgs(report), `--project=${job.project}`, job.file]
 }
 
 async function runNode(job: Job, { log, report }: JobFiles, halt: AbortSignal): Promise<ChildEnd> {

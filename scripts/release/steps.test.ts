@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { RELEASES } from '../programs/releases.ts'
 import { allFiles } from '../changed/changed-files.ts'
 import { ROOT } from '../processes/run-step.mjs'
-import { themesOf } from '../test-runner/themes.mjs'
+import { THEMES } from '../test-runner/themes.mjs'
 import { isSelectedBy, releaseSteps } from './steps.ts'
 
 const TEST_FILES = allFiles(ROOT).filter((file) => file.endsWith('.test.ts'))
@@ -13,11 +13,7 @@ const namesIn = (selector: string) =>
 test('the steps cover each theme of the long run, each release and each conformance file once', () => {
   const jobs = STEPS.map(({ job }) => job)
   const themes = jobs.flatMap((job) => (job.kind === 'themes' ? job.themes : []))
-  expect(themes.sort()).toEqual(
-    themesOf('long')
-      .map(({ name }) => name)
-      .sort(),
-  )
+  expect(themes.sort()).toEqual(THEMES.long.map(({ name }) => name).sort())
   expect(namesIn('upgrade')).toEqual(RELEASES.map((release) => `upgrade/${release}`))
   const files = jobs.flatMap((job) => (job.kind === 'test-file' ? job.file : []))
   const isConformance = (file: string) => file.includes('/conformance/')

@@ -5,7 +5,7 @@
  */
 
 import { RELEASES } from '../programs/releases.ts'
-import { themesOf } from '../test-runner/themes.mjs'
+import { THEMES } from '../test-runner/themes.mjs'
 
 export type Group = 'test' | 'long' | 'install' | 'comparison' | 'upgrade' | 'conformance' | 'guard'
 
@@ -62,7 +62,7 @@ export function isSelectedBy({ name }: Step, selector: string): boolean {
 
 /** Each stage of the long run is a step, so that an interruption loses only one stage. */
 function longSteps(): Step[] {
-  const all = themesOf('long')
+  const all = THEMES.long
   const omitted = [INSTALLATION, COMPARISON]
   return [...new Set(all.map(({ stage }) => stage))].map((stage) => {
     const themes = all.filter((theme) => theme.stage === stage).map(({ name }) => name)

@@ -16,7 +16,7 @@ const STOP_WITHIN_MS = 10_000
 
 /**
  * @typedef {object} RunOptions
- * @property {'short' | 'long' | undefined} run Without a run, every test file can be run, in its short form.
+ * @property {import('./themes.mjs').Run | undefined} run Without a run, every test file can be run, in its short form.
  * @property {AbortSignal} stop Stops the running themes. The remaining themes then count as failed.
  */
 
@@ -53,7 +53,7 @@ export async function runThemes(themes, options) {
  */
 async function runTheme(theme, options) {
   const { stop } = options
-  announce(theme.name)
+  console.log(`${theme.name}: started`)
   const sinceMs = performance.now()
   // Remove the report of an earlier run, which must not be counted.
   rmSync(join(ROOT, reportOf(theme.name)), { force: true })
@@ -101,13 +101,4 @@ function readReport(name) {
   } catch {
     return undefined // missing or incomplete, which the tally counts as a failure
   }
-}
-
-/**
- * Prints the heading of a theme.
- *
- * @param {string} name
- */
-export function announce(name) {
-  console.log(`\n── ${name} ${'─'.repeat(Math.max(0, 60 - name.length))}`)
 }

@@ -1,8 +1,6 @@
 // @ts-check
 /**
- * The themes of `npm test` and `npm run test:long`, in the order in which they run: the fastest first.
- *
- * The build is part of the setup, which `npm test` counts too.
+ * The themes of `npm test`, `npm run check` and `npm run test:long`, in the order in which they run.
  *
  * @module
  */
@@ -10,63 +8,65 @@ import { availableParallelism } from 'node:os'
 import { NODES } from '../programs/node-versions.mjs'
 
 /**
+ * @typedef {'short' | 'check' | 'long'} Run
+ *
  * @typedef {object} Theme
  * @property {string} name
- * @property {string} group A name that selects several themes at once.
  * @property {string} stage The themes of one stage run at the same time.
  * @property {'check' | 'tests'} kind A check counts as one, tests count one by one.
  * @property {readonly string[]} args What Node runs.
- * @property {readonly ('etcd' | 'chromium' | import('../programs/node-versions.mjs').NodeName)[]} [needs] The programs that its tests start.
+ * @property {readonly string[]} [needs] The programs that its tests start.
  */
+
+const COMPILER = 'node_modules/typescript-native/bin/tsc'
 
 /**
  * @param {string} name
  * @param {...string} args
  * @returns {Theme}
  */
-const check = (name, ...args) => ({ name, group: 'check', stage: 'checks', kind: 'check', args })
+const check = (name, ...args) => ({ name, stage: 'checks', kind: 'check', args })
 
 /**
+ * Returns a theme that runs Vitest with these options or files.
+ *
  * @param {string} name
- * @param {string} group
- * @param {...string} options
+ * @param {readonly string[]} options
  * @returns {Theme}
  */
-const tests = (name, group, ...options) => ({
-  name,
-  group,
-  stage: name,
-  kind: 'tests',
-  args: [...vitestArgs(name, reportOf(name)), '--reporter=default', ...options],
-})
-
-/**
- * Returns the arguments with which Node runs a project of Vitest, and writes its results to `report`.
- *
- * @param {string} project
- * @param {string} report
- */
-export function vitestArgs(project, report) {
-  return [
-    'node_modules/vitest/vitest.mjs',
-    'run',
-    `--project=${project}`,
-    // A test that passes only at the second attempt has failed.
-    '--retry=0',
-    '--reporter=json',
-    `--outputFile.json=${report}`,
-  ]
+export function testsTheme(name, options) {
+  return { name, stage: name, kind: 'tests', args: [...vitestArgs(reportOf(name)), ...options] }
 }
 
 /**
- * Returns a theme that runs these test files, whichever projects they belong to.
+ * Returns a theme that runs a project of Vitest. Tests that wait for disks, processes or timers need
+ * more workers than cores.
  *
- * @param {readonly string[]} files
- * @returns {Theme}
+ * @param {string} name
+ * @param {number} workersPerCore
  */
-export function themeOfFiles(files) {
-  const { args, ...theme } = tests('tests', 'tests', ...files)
-  return { ...theme, args: args.filter((arg) => !arg.startsWith('--project=')) }
+function project(name, workersPerCore) {
+  const workers = Math.ceil(availableParallelism() * workersPerCore)
+  return testsTheme(name, [`--project=${name}`, `--maxWorkers=${workers}`])
+}
+
+/**
+ * Returns the arguments with which Node runs Vitest, and writes its results to `report`.
+ *
+ * @param {string} report
+ */
+export function vitestArgs(report) {
+  // A test that passes only at the second attempt has failed.
+  return ['node_modules/vitest/vitest.mjs', 'run', '--retry=0', `--outputFile.json=${report}`]
+}
+
+/**
+ * Returns the path of the report of a theme.
+ *
+ * @param {string} name
+ */
+export function reportOf(name) {
+  return `.cache/test/${name}.json`
 }
 
 /** The code of these files depends on how Node.js reads HTTP/1 and HTTP/2. */
@@ -80,96 +80,76 @@ const ON_EACH_NODE = [
 ].map((path) => `packages/server/src/${path}`)
 
 /**
- * @param {import('../programs/node-versions.mjs').NodeName} name
+ * @param {string} name
  * @returns {Theme}
  */
 function onNode(name) {
-  const { args, ...theme } = tests(name, 'nodes', '--maxWorkers=1', ...ON_EACH_NODE)
-  const ofUnit = args.map((arg) => (arg.startsWith('--project=') ? '--project=unit' : arg))
-  return {
-    ...theme,
-    stage: 'nodes',
-    needs: [name],
-    args: ['scripts/test-runner/on-node.mjs', name, ...ofUnit],
-  }
+  const { args, ...theme } = testsTheme(name, ['--project=unit', '--maxWorkers=1', ...ON_EACH_NODE])
+  const script = 'scripts/test-runner/on-node.mjs'
+  return { ...theme, stage: 'nodes', needs: [name], args: [script, name, ...args] }
 }
 
-/**
- * Returns the path of the report of a theme.
- *
- * @param {string} name
- */
-export function reportOf(name) {
-  return `.cache/test/${name}.json`
-}
-
-/**
- * Returns the option for more workers than cores, for tests that wait for disks, processes or timers.
- *
- * @param {number} perCore
- */
-const workers = (perCore) => `--maxWorkers=${Math.ceil(availableParallelism() * perCore)}`
+const FORMAT = check('format', 'node_modules/oxfmt/bin/oxfmt', '--check')
+const TYPES = check('types', COMPILER, '-p', 'tsconfig.json')
 
 /**
  * The checks run the same commands as the scripts in `package.json`.
  *
- * @type {readonly Theme[]}
+ * @type {Readonly<Record<Run, readonly Theme[]>>}
  */
-export const THEMES = [
-  check('format', 'node_modules/oxfmt/bin/oxfmt', '--check'),
-  check('lint', 'node_modules/oxlint/bin/oxlint', '--type-aware', '--deny-warnings'),
-  check(
-    'imports',
-    'node_modules/dependency-cruiser/bin/dependency-cruise.mjs',
-    '--config=.dependency-cruiser.cjs',
-    '--output-type=err',
-    'packages',
-    'bench',
-    'tests',
-    'scripts',
-  ),
-  // With the dashboard's own tsconfig.json, knip would follow its imports into `dist/`.
-  check('unused', 'node_modules/knip/bin/knip.js', '--no-progress', '--tsConfig=tsconfig.json'),
-  check('build', 'node_modules/typescript-native/bin/tsc', '-b', 'tsconfig.build.json'),
-  check('types', 'node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.json'),
-  tests('unit', 'check', workers(1.5)),
-  { ...tests('simulator', 'simulator'), stage: 'unit' },
-  // These tests mostly wait, while the other two mostly compute.
-  { ...tests('etcd', 'etcd', workers(2)), stage: 'unit', needs: ['etcd'] },
-  ...NODES.map(onNode),
-  // Idle nodes use CPU time too. On a slow machine, those of more workers would use most of it.
-  { ...tests('process', 'process', workers(1.5)), needs: ['etcd', 'chromium'] },
-  tests('alone', 'process'),
-]
-
-/** `types` has checked the source of `build`, which adds the declarations of each package. */
-const LONG_ONLY = ['unused', 'build', ...NODES, 'alone']
-
-/**
- * Returns the themes of a run.
- *
- * @param {'short' | 'long'} run
- */
-export function themesOf(run) {
-  return THEMES.filter(({ name, kind }) =>
-    LONG_ONLY.includes(name) ? run === 'long' : run === 'short' || kind === 'tests',
-  )
+export const THEMES = {
+  short: [
+    FORMAT,
+    TYPES,
+    // The dashboard has the types of a browser, so `tsconfig.json` excludes it.
+    check('dashboard', COMPILER, '-b', 'packages/dashboard/tsconfig.json'),
+    project('unit', 1.5),
+    // Each worker loads the server, which would take longer than these few files.
+    { ...project('simulator', 0.5), stage: 'unit' },
+    { ...project('etcd', 0.5), stage: 'unit', needs: ['etcd'] },
+    { ...project('process', 1.5), needs: ['etcd', 'chromium'] },
+  ],
+  check: [
+    // The linter needs the declarations that this step builds.
+    { ...check('build', COMPILER, '-b', 'tsconfig.build.json'), stage: 'build' },
+    FORMAT,
+    TYPES,
+    check('lint', 'node_modules/oxlint/bin/oxlint', '--type-aware', '--deny-warnings'),
+    check(
+      'imports',
+      'node_modules/dependency-cruiser/bin/dependency-cruise.mjs',
+      '--config=.dependency-cruiser.cjs',
+      '--output-type=err',
+      'packages',
+      'bench',
+      'tests',
+      'scripts',
+    ),
+    // With the dashboard's own tsconfig.json, knip would follow its imports into `dist/`.
+    check('unused', 'node_modules/knip/bin/knip.js', '--no-progress', '--tsConfig=tsconfig.json'),
+  ],
+  long: [
+    project('unit', 1.5),
+    { ...project('simulator', 0.5), stage: 'unit' },
+    // These tests mostly wait, while the other two mostly compute.
+    { ...project('etcd', 1), stage: 'unit', needs: ['etcd'] },
+    ...NODES.map(onNode),
+    // Idle nodes use CPU time too. On a slow machine, those of more workers would use most of it.
+    { ...project('process', 1.5), needs: ['etcd', 'chromium'] },
+    testsTheme('alone', ['--project=alone']),
+  ],
 }
 
 /**
- * Returns the themes with these names or groups, in their fixed order, or all of the run without names.
- * Returns the first unknown name as a string.
+ * Returns the themes with these names in their fixed order, or all of the run without names. Returns
+ * the first unknown name as a string.
  *
  * @param {readonly string[]} names
- * @param {'short' | 'long'} run
+ * @param {Run} run
  * @returns {readonly Theme[] | string}
  */
 export function selectThemes(names, run) {
-  const themes = themesOf(run)
-  const isNamed = (/** @type {Theme} */ theme, /** @type {string} */ name) =>
-    theme.name === name || theme.group === name
-  const unknown = names.find((name) => !themes.some((theme) => isNamed(theme, name)))
-  if (unknown !== undefined) return unknown
-  if (names.length === 0) return themes
-  return themes.filter((theme) => names.some((name) => isNamed(theme, name)))
+  const themes = THEMES[run]
+  const unknown = names.find((name) => !themes.some((theme) => theme.name === name))
+  return unknown ?? themes.filter(({ name }) => names.length === 0 || names.includes(name))
 }

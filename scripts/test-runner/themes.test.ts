@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { THEMES, selectThemes, themesOf } from './themes.mjs'
+import { THEMES, selectThemes } from './themes.mjs'
 
 const scriptsOfRoot = (
   JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
@@ -16,30 +16,24 @@ function selected(...names: string[]): readonly string[] {
 }
 
 test('selects all themes without a name', () => {
-  const checks = ['format', 'lint', 'imports', 'types', 'unit']
-  expect(selected()).toEqual([...checks, 'simulator', 'etcd', 'process'])
+  const checks = ['format', 'types', 'dashboard']
+  expect(selected()).toEqual([...checks, 'unit', 'simulator', 'etcd', 'process'])
 })
 
-test('the long run has the slow checks and all themes of tests', () => {
-  const names = themesOf('long').map(({ name }) => name)
+test('"npm run check" has the slow checks, after the build that they need', () => {
+  const names = THEMES.check.map(({ name }) => name)
+  expect(names).toEqual(['build', 'format', 'types', 'lint', 'imports', 'unused'])
+})
+
+test('the long run has all themes of tests', () => {
+  const names = THEMES.long.map(({ name }) => name)
   const nodes = ['node-20', 'node-22', 'node-24']
-  expect(names).toEqual([
-    'unused',
-    'build',
-    'unit',
-    'simulator',
-    'etcd',
-    ...nodes,
-    'process',
-    'alone',
-  ])
+  expect(names).toEqual(['unit', 'simulator', 'etcd', ...nodes, 'process', 'alone'])
 })
 
-test('selects themes by name or group, in their fixed order', () => {
+test('selects themes by name, in their fixed order', () => {
   expect(selected('unit')).toEqual(['unit'])
-  expect(selected('process', 'unit')).toEqual(['unit', 'process'])
-  expect(selected('check')).toEqual(['format', 'lint', 'imports', 'types', 'unit'])
-  expect(selected('check', 'lint')).toEqual(selected('check'))
+  expect(selected('process', 'unit', 'process')).toEqual(['unit', 'process'])
 })
 
 test('returns an unknown name', () => {
@@ -47,12 +41,14 @@ test('returns an unknown name', () => {
 })
 
 test('retries no test', () => {
-  const runners = THEMES.filter((theme) => theme.kind === 'tests')
+  const runners = Object.values(THEMES)
+    .flat()
+    .filter((theme) => theme.kind === 'tests')
 
   expect(runners.map((theme) => theme.args.includes('--retry=0'))).not.toContain(false)
 })
 
-// A check must have the same result in `npm test` and on its own.
+// A check must have the same result in `npm run check` and on its own.
 test.each([
   ['format', 'format:check'],
   ['lint', 'lint'],
@@ -60,7 +56,7 @@ test.each([
   ['unused', 'unused'],
   ['types', 'typecheck'],
 ])('the theme "%s" runs the same command as "npm run %s"', (name, script) => {
-  const [, ...options] = THEMES.find((theme) => theme.name === name)?.args ?? []
+  const [, ...options] = THEMES.check.find((theme) => theme.name === name)?.args ?? []
   // `typecheck` also builds, which is a theme of its own.
   const command = scriptsOfRoot[script]?.split('&& ').at(-1) ?? ''
   const [, ...byHand] = command.replace(/^node /, '').split(/[ =]/)

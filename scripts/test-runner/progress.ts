@@ -6,7 +6,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 
-const REPORT_EVERY_MS = 30_000
+const REPORT_EVERY_MS = 15_000
 
 export class Progress {
   readonly #clock: Pick<Clock, 'monotonicMs'>
