@@ -3,7 +3,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { escapeName, RegistryError } from '@rollcall/protocol'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import { COARSE, FINE, SeriesStore } from '@rollcall/sentinel'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
@@ -132,7 +132,7 @@ test('every step has its calls, whenever fetchers are killed', async () => {
       }
     }
   })
-  await fc.assert(check, { numRuns: byRun(40, 500) })
+  await fc.assert(check, { numRuns: rounds(40, 500) })
 })
 
 test('gives a counter a first sample when it grows just after a hand-over', async () => {

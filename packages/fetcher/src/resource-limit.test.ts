@@ -1,4 +1,4 @@
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import { COARSE, RESTART_GAP_MS, type MetricLine } from '@rollcall/sentinel'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -155,5 +155,5 @@ test('the next owner of a machine admits and drops the same resources', () => {
     }
     expect(counters.totals()).toEqual(countersAfter(all).totals())
   })
-  fc.assert(check, { numRuns: byRun(20, 300) })
+  fc.assert(check, { numRuns: rounds(20, 300) })
 })

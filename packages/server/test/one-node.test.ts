@@ -1,4 +1,4 @@
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { OneNodeWorld, type Tally } from './one-node-world.ts'
 
@@ -8,7 +8,7 @@ const MINUTE_MS = 60_000
 function seeds(): number[] {
   const { SEED, RUNS } = process.env
   const first = Number(SEED ?? 1)
-  const count = Number(RUNS ?? (SEED === undefined ? byRun(3, 200) : 1))
+  const count = Number(RUNS ?? (SEED === undefined ? rounds(3, 200) : 1))
   return Array.from({ length: count }, (_, at) => first + at)
 }
 

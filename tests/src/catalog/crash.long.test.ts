@@ -5,14 +5,14 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import { byRun, temporaryFolder, testSeed } from '@rollcall/runtime/testing'
+import { temporaryFolder, testSeed } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { runCrashRounds } from '../support/catalog-crash/rounds.ts'
 import { complaintsIn } from '../support/complaints.ts'
 import { startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
 
-const ROUNDS = byRun(1, 10)
+const ROUNDS = 10
 const SEED = testSeed()
 
 test(`keeps all confirmed writes after a kill at a random moment (SEED=${SEED})`, async () => {

@@ -16,7 +16,7 @@ import {
   type TxnAnswer,
 } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { inLongRun, until } from '@rollcall/runtime/testing'
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import {
   base64,
@@ -91,44 +91,41 @@ test.concurrent('puts, reads, compares, lists and deletes a key', async () => {
   expect((await client.list('')).map(({ key }) => key)).toEqual(['apq'])
 })
 
-inLongRun(test.concurrent)(
-  'a transaction runs one of its branches, at a single revision',
-  async () => {
-    await using node = await setUp()
-    const { client } = node
-    const put = (key: string, text: string) => ({ put: { key, valueBase64: base64(text) } })
-    const transfer = {
-      compares: [{ key: 'from', valueBase64: base64('10') }],
-      then: [put('from', '3'), put('to', '7'), { get: { key: 'to' } }],
-      otherwise: [{ get: { key: 'from' } }],
-    }
-    const refused = done(await client.txn(transfer)).answer
-    expect(refused).toMatchObject({ succeeded: false, results: [{ get: null }] })
+test.concurrent('a transaction runs one of its branches, at a single revision', async () => {
+  await using node = await setUp()
+  const { client } = node
+  const put = (key: string, text: string) => ({ put: { key, valueBase64: base64(text) } })
+  const transfer = {
+    compares: [{ key: 'from', valueBase64: base64('10') }],
+    then: [put('from', '3'), put('to', '7'), { get: { key: 'to' } }],
+    otherwise: [{ get: { key: 'from' } }],
+  }
+  const refused = done(await client.txn(transfer)).answer
+  expect(refused).toMatchObject({ succeeded: false, results: [{ get: null }] })
 
-    done(await client.put('from', '10'))
-    const { answer } = done(await client.txn(transfer))
-    const { revision } = answer
-    expect(answer).toEqual({
-      succeeded: true,
-      revision,
-      results: [
-        { put: { modRevision: revision } },
-        { put: { modRevision: revision } },
-        { get: { valueBase64: base64('7'), modRevision: revision } },
-      ],
-    } satisfies TxnAnswer)
-    const again = done(await client.txn(transfer)).answer
-    expect(again).toMatchObject({
-      succeeded: false,
-      results: [{ get: { valueBase64: base64('3'), modRevision: revision } }],
-    })
-    const cleared = await client.txn({
-      compares: [{ prefix: 'none/', empty: true }],
-      then: [{ deletePrefix: { prefix: 'fr' } }, { delete: { key: 'nobody' } }],
-    })
-    expect(done(cleared).answer.results).toEqual([{ deleted: 1 }, { deleted: 0 }])
-  },
-)
+  done(await client.put('from', '10'))
+  const { answer } = done(await client.txn(transfer))
+  const { revision } = answer
+  expect(answer).toEqual({
+    succeeded: true,
+    revision,
+    results: [
+      { put: { modRevision: revision } },
+      { put: { modRevision: revision } },
+      { get: { valueBase64: base64('7'), modRevision: revision } },
+    ],
+  } satisfies TxnAnswer)
+  const again = done(await client.txn(transfer)).answer
+  expect(again).toMatchObject({
+    succeeded: false,
+    results: [{ get: { valueBase64: base64('3'), modRevision: revision } }],
+  })
+  const cleared = await client.txn({
+    compares: [{ prefix: 'none/', empty: true }],
+    then: [{ deletePrefix: { prefix: 'fr' } }, { delete: { key: 'nobody' } }],
+  })
+  expect(done(cleared).answer.results).toEqual([{ deleted: 1 }, { deleted: 0 }])
+})
 
 test.concurrent('linearizable reads and reads with a minimum revision include the last confirmed write', async () => {
   await using node = await setUp()
@@ -191,92 +188,83 @@ test.concurrent('a watch resumes after its last event, and a long poll waits for
   expect((await key).bytes.toString()).toBe('3')
 })
 
-inLongRun(test.concurrent)(
-  'applies a request with an idempotency key once, also across a kill',
-  async () => {
-    await using node = await setUp()
-    const { server, client } = node
-    const { data } = server
-    const put = (client: CatalogClient, value = 'one') =>
-      client.put('once', value, { idempotencyKey: 'put-1' })
-    const count = (client: CatalogClient) =>
-      client.txn({ then: [putOf('counted'), { get: { key: 'once' } }] }, 'txn-1')
-    const first = done(await put(client))
-    const counted = done(await count(client))
-    done(await client.put('once', 'two'))
-    expect(done(await put(client))).toEqual(first)
-    expect(refusal(await put(client, 'other'))).toBe('idempotency_conflict')
-    await server.kill9()
+test.concurrent('applies a request with an idempotency key once, also across a kill', async () => {
+  await using node = await setUp()
+  const { server, client } = node
+  const { data } = server
+  const put = (client: CatalogClient, value = 'one') =>
+    client.put('once', value, { idempotencyKey: 'put-1' })
+  const count = (client: CatalogClient) =>
+    client.txn({ then: [putOf('counted'), { get: { key: 'once' } }] }, 'txn-1')
+  const first = done(await put(client))
+  const counted = done(await count(client))
+  done(await client.put('once', 'two'))
+  expect(done(await put(client))).toEqual(first)
+  expect(refusal(await put(client, 'other'))).toBe('idempotency_conflict')
+  await server.kill9()
 
-    await using next = await setUp({ data })
-    expect(done(await put(next.client))).toEqual(first)
-    expect(done(await count(next.client)).answer).toEqual(counted.answer)
-    expect(refusal(await put(next.client, 'other'))).toBe('idempotency_conflict')
-    expect((await next.client.get('once'))?.value).toBe('two')
-  },
-)
+  await using next = await setUp({ data })
+  expect(done(await put(next.client))).toEqual(first)
+  expect(done(await count(next.client)).answer).toEqual(counted.answer)
+  expect(refusal(await put(next.client, 'other'))).toBe('idempotency_conflict')
+  expect((await next.client.get('once'))?.value).toBe('two')
+})
 
-inLongRun(test.concurrent)(
-  'deletes the keys of a lease in one revision when it is revoked or expires',
-  async () => {
-    await using node = await setUp()
-    const { client, server } = node
-    await using watch = await EventStream.open(`${server.url}${API_BASE}/watch?kv=job/`)
-    await watch.next('the keys', ({ event }) => event === 'kv-snapshot')
-    const sentMs = systemClock.monotonicMs()
-    const lapsing = done(await client.grant(TTL_MS, 'job/lapsing')).answer
-    const kept = done(await client.grant(TTL_MS, 'job/kept')).answer
-    const revoked = done(await client.grant(TTL_MS, 'job/revoked')).answer
-    for (const { id, name } of [lapsing, kept, revoked]) await attach(client, id, name)
-    const detail = await client.read<LeaseView>(`/leases/${kept.id}`)
-    expect(detail).toMatchObject({ state: 'ALIVE', kind: 'native', ttlMs: TTL_MS })
-    expect(detail.keys.toSorted()).toEqual(['job/kept/0', 'job/kept/1', 'job/kept/2'])
-    expect((await client.leases('job/')).map(({ id }) => id).sort(byNumber)).toEqual(
-      [lapsing.id, kept.id, revoked.id].sort(byNumber),
-    )
-    expect((await client.ask(`/leases/${revoked.id}`, { method: 'DELETE' })).status).toBe(204)
-    expect(await endOf(watch, 'job/revoked')).toMatchObject({ puts: [], deletes: keysOf(revoked) })
+test.concurrent('deletes the keys of a lease in one revision when it is revoked or expires', async () => {
+  await using node = await setUp()
+  const { client, server } = node
+  await using watch = await EventStream.open(`${server.url}${API_BASE}/watch?kv=job/`)
+  await watch.next('the keys', ({ event }) => event === 'kv-snapshot')
+  const sentMs = systemClock.monotonicMs()
+  const lapsing = done(await client.grant(TTL_MS, 'job/lapsing')).answer
+  const kept = done(await client.grant(TTL_MS, 'job/kept')).answer
+  const revoked = done(await client.grant(TTL_MS, 'job/revoked')).answer
+  for (const { id, name } of [lapsing, kept, revoked]) await attach(client, id, name)
+  const detail = await client.read<LeaseView>(`/leases/${kept.id}`)
+  expect(detail).toMatchObject({ state: 'ALIVE', kind: 'native', ttlMs: TTL_MS })
+  expect(detail.keys.toSorted()).toEqual(['job/kept/0', 'job/kept/1', 'job/kept/2'])
+  expect((await client.leases('job/')).map(({ id }) => id).sort(byNumber)).toEqual(
+    [lapsing.id, kept.id, revoked.id].sort(byNumber),
+  )
+  expect((await client.ask(`/leases/${revoked.id}`, { method: 'DELETE' })).status).toBe(204)
+  expect(await endOf(watch, 'job/revoked')).toMatchObject({ puts: [], deletes: keysOf(revoked) })
 
-    const stopping = new AbortController()
-    const keeping = keepAlive(client, kept, stopping.signal)
-    const lapsed = await watch.next('the end of the lease', endsIn('job/lapsing'))
-    expect(lapsed.data).toMatchObject({ puts: [], deletes: keysOf(lapsing) })
-    expect(lapsed.atMs - sentMs).toBeGreaterThan(TTL_MS)
-    expect(refusal(await client.keepAlive(lapsing.id))).toBe('lease_not_found')
-    stopping.abort()
-    await keeping
-    expect(watch.events.filter(endsIn('job/kept'))).toEqual([])
-    const remaining = await client.read<KeepAliveAnswer>('/leases/keepalive', {
-      method: 'POST',
-      json: { ids: [kept.id, lapsing.id] },
-    })
-    expect(remaining).toEqual({ renewed: [{ id: kept.id, ttlMs: TTL_MS }], missing: [lapsing.id] })
-  },
-)
+  const stopping = new AbortController()
+  const keeping = keepAlive(client, kept, stopping.signal)
+  const lapsed = await watch.next('the end of the lease', endsIn('job/lapsing'))
+  expect(lapsed.data).toMatchObject({ puts: [], deletes: keysOf(lapsing) })
+  expect(lapsed.atMs - sentMs).toBeGreaterThan(TTL_MS)
+  expect(refusal(await client.keepAlive(lapsing.id))).toBe('lease_not_found')
+  stopping.abort()
+  await keeping
+  expect(watch.events.filter(endsIn('job/kept'))).toEqual([])
+  const remaining = await client.read<KeepAliveAnswer>('/leases/keepalive', {
+    method: 'POST',
+    json: { ids: [kept.id, lapsing.id] },
+  })
+  expect(remaining).toEqual({ renewed: [{ id: kept.id, ttlMs: TTL_MS }], missing: [lapsing.id] })
+})
 
-inLongRun(test.concurrent)(
-  'a lease and its keys survive a kill and get a new full ttl',
-  async () => {
-    await using first = await setUp()
-    const { data } = first.server
-    const lease = done(await first.client.grant(TTL_MS, 'job/one')).answer
-    await attach(first.client, lease.id, lease.name)
-    await first.server.kill9()
+test.concurrent('a lease and its keys survive a kill and get a new full ttl', async () => {
+  await using first = await setUp()
+  const { data } = first.server
+  const lease = done(await first.client.grant(TTL_MS, 'job/one')).answer
+  await attach(first.client, lease.id, lease.name)
+  await first.server.kill9()
 
-    const startedMs = systemClock.monotonicMs()
-    await using second = await setUp({ data })
-    expect((await second.client.list('job/')).map(({ key }) => key)).toEqual(keysOf(lease))
-    let seen: readonly string[] = []
-    const isGone = async () => {
-      seen = (await second.client.list('job/')).map(({ key }) => key)
-      return seen.length < keysOf(lease).length || undefined
-    }
-    await until('a key has ended', isGone)
-    const goneMs = systemClock.monotonicMs()
-    expect(seen).toEqual([])
-    expect(goneMs - startedMs).toBeGreaterThan(TTL_MS)
-  },
-)
+  const startedMs = systemClock.monotonicMs()
+  await using second = await setUp({ data })
+  expect((await second.client.list('job/')).map(({ key }) => key)).toEqual(keysOf(lease))
+  let seen: readonly string[] = []
+  const isGone = async () => {
+    seen = (await second.client.list('job/')).map(({ key }) => key)
+    return seen.length < keysOf(lease).length || undefined
+  }
+  await until('a key has ended', isGone)
+  const goneMs = systemClock.monotonicMs()
+  expect(seen).toEqual([])
+  expect(goneMs - startedMs).toBeGreaterThan(TTL_MS)
+})
 
 function putOf(key: string) {
   return { put: { key, valueBase64: base64('x') } }

@@ -6,7 +6,7 @@
  */
 
 import { API_BASE, type Explanation } from '@rollcall/protocol'
-import { freePort, inLongRun, temporaryFolder, until } from '@rollcall/runtime/testing'
+import { freePort, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { clusterOf } from '../support/cluster-status.ts'
 import { complaintsIn } from '../support/complaints.ts'
@@ -88,29 +88,26 @@ test.concurrent('three nodes start one by one, and a write on any of them reache
   for (const server of all) expect(complaintsIn(server.stderr)).toEqual([])
 })
 
-inLongRun(test.concurrent)(
-  'the others remove a stopped node at once, after any signal, and a killed one soon',
-  async () => {
-    await using site = await setUp({ ttlMs: TTL_MS })
-    const [first, second] = await Promise.all([site.start('n1'), site.start('n2')])
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT'] as const) {
-      const third = await site.start('n3')
-      await untilNodes([first, second, third])
-      expect([signal, await third.stop(signal)]).toMatchObject([signal, { code: 0, signal: null }])
-      await untilNodes([first, second])
-      for (const { url } of [first, second]) {
-        expect([signal, (await explainNode(url, 'n3')).verdict]).toEqual([signal, 'cancelled'])
-      }
-    }
-
+test.concurrent('the others remove a stopped node at once, after any signal, and a killed one soon', async () => {
+  await using site = await setUp({ ttlMs: TTL_MS })
+  const [first, second] = await Promise.all([site.start('n1'), site.start('n2')])
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT'] as const) {
     const third = await site.start('n3')
     await untilNodes([first, second, third])
-    await third.kill9()
-    expect(await nodesOf(first.url)).toHaveLength(3)
-    await until('the killed node is gone', () => isGone([first, second], third))
-    expect((await explainNode(first.url, 'n3')).verdict).toBe('hidden')
-  },
-)
+    expect([signal, await third.stop(signal)]).toMatchObject([signal, { code: 0, signal: null }])
+    await untilNodes([first, second])
+    for (const { url } of [first, second]) {
+      expect([signal, (await explainNode(url, 'n3')).verdict]).toEqual([signal, 'cancelled'])
+    }
+  }
+
+  const third = await site.start('n3')
+  await untilNodes([first, second, third])
+  await third.kill9()
+  expect(await nodesOf(first.url)).toHaveLength(3)
+  await until('the killed node is gone', () => isGone([first, second], third))
+  expect((await explainNode(first.url, 'n3')).verdict).toBe('hidden')
+})
 
 async function isGone(from: readonly Server[], who: Server): Promise<true | undefined> {
   const lists = await Promise.all(from.map(({ url }) => nodesOf(url)))

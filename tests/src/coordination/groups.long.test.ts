@@ -6,7 +6,7 @@
 
 import { connect, type Registry } from '@rollcall/client'
 import { silentLog } from '@rollcall/runtime'
-import { freePort, inLongRun, TcpProxy, temporaryFolder, until } from '@rollcall/runtime/testing'
+import { freePort, TcpProxy, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { ShardWorkers } from '../support/shard-workers.ts'
@@ -102,7 +102,7 @@ test('on etcd, another node continues when the coordinator dies while an instanc
   expect(workers.overlaps()).toEqual([])
 })
 
-inLongRun(test)('a cancel at a node that does not coordinate deletes the checkpoint', async () => {
+test('a cancel at a node that does not coordinate deletes the checkpoint', async () => {
   await using etcd = await EtcdMembers.start({ members: 1 })
   const shared = ['--etcd', etcd.endpoints.join(','), '--id']
   await using first = await startServer({ args: [...shared, 'n1'] })

@@ -1,5 +1,4 @@
 import { storedName, type ServiceConsumers } from '@rollcall/protocol'
-import { byRun, inLongRun } from '@rollcall/runtime/testing'
 import { as } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { startNode } from './node.ts'
@@ -53,7 +52,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
 
 const RULES = { anonymous: [{ area: 'services', prefix: '', may: 'read' }] } as const
 
-test.each(byRun(['Orders'], ['Orders', '订单']))(
+test.each(['Orders', '订单'])(
   'every way out counts its caller as a consumer of %s, before and after that is registered',
   async (base) => {
     await using node = await startNode(RULES)
@@ -97,18 +96,15 @@ test.each(byRun(['Orders'], ['Orders', '订单']))(
   },
 )
 
-inLongRun(test)(
-  'an instance with only a host name is known by the address of its registration',
-  async () => {
-    for (const [into, way] of Object.entries(WAYS_IN)) {
-      if (!['native', 'Eureka', "Consul's agent", 'persistent'].includes(into)) continue
-      await using node = await startNode(RULES)
-      const client = node.client('root', '10.0.0.77')
-      await way.register(client, { name: 'web', host: 'web-5.example.org', port: 80 })
-      await client('GET /v1/health/service/orders')
-      const { body } = await node.app.api('GET /services/orders/consumers', as('root'))
-      // An operator defines a persistent instance from another machine.
-      expect([into, body['unnamed']]).toEqual([into, Number(into === 'persistent')])
-    }
-  },
-)
+test('an instance with only a host name is known by the address of its registration', async () => {
+  for (const [into, way] of Object.entries(WAYS_IN)) {
+    if (!['native', 'Eureka', "Consul's agent", 'persistent'].includes(into)) continue
+    await using node = await startNode(RULES)
+    const client = node.client('root', '10.0.0.77')
+    await way.register(client, { name: 'web', host: 'web-5.example.org', port: 80 })
+    await client('GET /v1/health/service/orders')
+    const { body } = await node.app.api('GET /services/orders/consumers', as('root'))
+    // An operator defines a persistent instance from another machine.
+    expect([into, body['unnamed']]).toEqual([into, Number(into === 'persistent')])
+  }
+})

@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { AREAS, MACHINE_SERVICE, PROTOCOLS, storedName } from '@rollcall/protocol'
-import { byRun } from '@rollcall/runtime/testing'
 import { TestIssuer } from '@rollcall/server/testing'
 import { afterAll, describe, expect, test } from 'vitest'
 import { startNode } from './node.ts'
@@ -72,16 +71,13 @@ const CALLERS = {
   },
 }
 
-const JWT: (keyof typeof CALLERS)[] = ['a JWT']
-const BOTH: typeof JWT = ['a static token', 'a JWT']
+const BOTH: (keyof typeof CALLERS)[] = ['a static token', 'a JWT']
 
 const ROWS = Object.entries(WAYS_IN).flatMap(([into, way]) =>
   (Object.keys(SHAPES) as ShapeName[])
     .filter((shape) => !way.lacks.includes(shape))
-    // The short run has each way in, and each shape.
-    .filter((_shape, at) => byRun(at === 0 || into === 'Eureka', true))
     .flatMap((shape, at) =>
-      (at > 0 ? (['a static token'] as const) : byRun(JWT, BOTH)).map(
+      (at > 0 ? (['a static token'] as const) : BOTH).map(
         (caller) => [into, shape, { caller, way }] as const,
       ),
     ),

@@ -1,4 +1,4 @@
-import { byRun, inLongRun, testSeed } from '@rollcall/runtime/testing'
+import { testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { startNode, type Client, type CrossingNode } from './node.ts'
@@ -204,7 +204,7 @@ test('no calls of another principal change what the clients of hr get for its se
       expect(await viewOf(node, hr, session)).toEqual(before)
     },
   )
-  await fc.assert(property, { seed: testSeed(), numRuns: byRun(2, 50), endOnFailure: true })
+  await fc.assert(property, { seed: testSeed(), numRuns: 50, endOnFailure: true })
 })
 
 const onNode = { ID: 'b', Name: 'pay-api', Address: '10.0.0.9', Port: 80 }
@@ -220,7 +220,7 @@ const movedAs = (Name: string): (readonly [string, ...Call])[] => [
   [MACHINE, REGISTER, { ...onNode, Name }],
 ]
 
-inLongRun(test)('another principal cannot bring a maintenance onto the node of hr', async () => {
+test('another principal cannot bring a maintenance onto the node of hr', async () => {
   const ways: Record<string, (readonly [string, ...Call])[]> = {
     moved: movedAs('pay-api'),
     movedAndRenamed: movedAs('pay-web'),

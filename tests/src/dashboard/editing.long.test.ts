@@ -5,7 +5,6 @@
  */
 
 import { RollcallClient } from '@rollcall/client'
-import { inLongRun } from '@rollcall/runtime/testing'
 import type { Page } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
 import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
@@ -254,7 +253,7 @@ test('a rule whose answer was lost is added once when the user tries again', asy
   expect((await client.sentinel.rules(at)).rules).toMatchObject([{}, { resource: 'cart' }])
 })
 
-inLongRun(test)('a key and a resource whose answers were lost are saved once', async () => {
+test('a key and a resource whose answers were lost are saved once', async () => {
   await client.kv.put('outage', 'old')
   const [ofKey, ofResource] = [
     await open('key?name=outage'),

@@ -12,7 +12,7 @@ import {
   type ServiceList,
   type ServiceView,
 } from '@rollcall/protocol'
-import { inLongRun, freePort, until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call, callJson, instanceUrl, registration, serviceUrl, TTL_MS } from '../support/http.ts'
 import { runCli, runCliJson, startCli } from '../support/run-cli.ts'
@@ -77,72 +77,66 @@ test('a long poll for an unknown service returns as soon as the service appears'
   await watch.next('the change', ({ event }) => event === 'change')
 })
 
-inLongRun(test)(
-  'the command line registers, renews beyond the ttl, watches, and cancels when interrupted',
-  async () => {
-    await using server = await startServer()
-    const env = { ROLLCALL_SERVER: server.url }
-    await using watch = startCli(['watch', 'shop', '--json'], env)
-    await watch.line('a snapshot', (line) => line.includes('"snapshot"') || undefined)
-    const register = (id: string, ...more: string[]) =>
-      startCli(
-        ['register', 'shop', id, '--ttl', '9s', '--address', 'http://127.0.0.1:8080', ...more],
-        env,
-      )
-    await using till = register('till-1')
-    await using doomed = register('till-2', '--json')
-    await till.line('its sentence', (line) => /^Registered shop till-1 in /.exec(line)?.[0])
-    await doomed.line('the instance', (line) =>
-      (JSON.parse(line) as Instance).id === 'till-2' ? true : undefined,
+test('the command line registers, renews beyond the ttl, watches, and cancels when interrupted', async () => {
+  await using server = await startServer()
+  const env = { ROLLCALL_SERVER: server.url }
+  await using watch = startCli(['watch', 'shop', '--json'], env)
+  await watch.line('a snapshot', (line) => line.includes('"snapshot"') || undefined)
+  const register = (id: string, ...more: string[]) =>
+    startCli(
+      ['register', 'shop', id, '--ttl', '9s', '--address', 'http://127.0.0.1:8080', ...more],
+      env,
     )
-    await expectEverythingShown(env)
-    await doomed.kill9()
+  await using till = register('till-1')
+  await using doomed = register('till-2', '--json')
+  await till.line('its sentence', (line) => /^Registered shop till-1 in /.exec(line)?.[0])
+  await doomed.line('the instance', (line) =>
+    (JSON.parse(line) as Instance).id === 'till-2' ? true : undefined,
+  )
+  await expectEverythingShown(env)
+  await doomed.kill9()
 
-    const url = instanceUrl(server.url, 'shop', 'till-1')
-    await until('till-1 has been renewed past its ttl', async () => {
-      const { registeredAt, lastRenewedAt = 0 } = await callJson<Instance>(url)
-      return lastRenewedAt - registeredAt > TTL_MS || undefined
-    })
-    const removal = (id: string, reason: string) => (line: string) =>
-      removals(line).some((one) => one.id === id && one.reason === reason) || undefined
-    await watch.line('till-2 evicted', removal('till-2', 'evicted'))
-    await expectEviction(env)
+  const url = instanceUrl(server.url, 'shop', 'till-1')
+  await until('till-1 has been renewed past its ttl', async () => {
+    const { registeredAt, lastRenewedAt = 0 } = await callJson<Instance>(url)
+    return lastRenewedAt - registeredAt > TTL_MS || undefined
+  })
+  const removal = (id: string, reason: string) => (line: string) =>
+    removals(line).some((one) => one.id === id && one.reason === reason) || undefined
+  await watch.line('till-2 evicted', removal('till-2', 'evicted'))
+  await expectEviction(env)
 
-    expect((await till.stop('SIGINT')).code).toBe(0)
-    await watch.line('till-1 cancelled', removal('till-1', 'cancelled'))
-    expect((await watch.stop('SIGINT')).code).toBe(0)
-    expect(watch.stderr).toEqual([])
-  },
-)
+  expect((await till.stop('SIGINT')).code).toBe(0)
+  await watch.line('till-1 cancelled', removal('till-1', 'cancelled'))
+  expect((await watch.stop('SIGINT')).code).toBe(0)
+  expect(watch.stderr).toEqual([])
+})
 
-inLongRun(test)(
-  'the exit code distinguishes success, failure, wrong usage and not found',
-  async () => {
-    await using server = await startServer()
-    const env = { ROLLCALL_SERVER: server.url }
-    const ends = async (code: number, sentence: RegExp, ...args: string[]) => {
-      const result = await runCli(args, env)
-      const { stderr } = result
-      expect({ args, stderr, code: result.code }).toEqual({ args, stderr, code })
-      expect(result.stderr).toMatch(sentence)
-    }
-    await ends(0, /^$/, '--version')
-    await ends(2, /shopp/, 'shopp')
-    await ends(2, /--ttl must be a duration/, 'register', 'shop', 'a', '--ttl', 'long')
-    await ends(2, /^--ttl must be from 9s /, 'register', 'shop', 'a', '--ttl', '1s')
-    await ends(3, /"shop"/, 'instances', 'shop')
-    await ends(3, /"nobody"/, 'cancel', 'shop', 'nobody')
-    const unused = `http://127.0.0.1:${await freePort()}`
-    await ends(1, new RegExp(`tried ${unused} `), 'services', '--server', unused)
+test('the exit code distinguishes success, failure, wrong usage and not found', async () => {
+  await using server = await startServer()
+  const env = { ROLLCALL_SERVER: server.url }
+  const ends = async (code: number, sentence: RegExp, ...args: string[]) => {
+    const result = await runCli(args, env)
+    const { stderr } = result
+    expect({ args, stderr, code: result.code }).toEqual({ args, stderr, code })
+    expect(result.stderr).toMatch(sentence)
+  }
+  await ends(0, /^$/, '--version')
+  await ends(2, /shopp/, 'shopp')
+  await ends(2, /--ttl must be a duration/, 'register', 'shop', 'a', '--ttl', 'long')
+  await ends(2, /^--ttl must be from 9s /, 'register', 'shop', 'a', '--ttl', '1s')
+  await ends(3, /"shop"/, 'instances', 'shop')
+  await ends(3, /"nobody"/, 'cancel', 'shop', 'nobody')
+  const unused = `http://127.0.0.1:${await freePort()}`
+  await ends(1, new RegExp(`tried ${unused} `), 'services', '--server', unused)
 
-    const failed = await runCli(['services', '--json', '--server', unused], env)
-    expect(failed.code).toBe(1)
-    expect(JSON.parse(failed.stderr)).toMatchObject({
-      code: 'unavailable',
-      detail: expect.stringContaining(unused) as unknown,
-    })
-  },
-)
+  const failed = await runCli(['services', '--json', '--server', unused], env)
+  expect(failed.code).toBe(1)
+  expect(JSON.parse(failed.stderr)).toMatchObject({
+    code: 'unavailable',
+    detail: expect.stringContaining(unused) as unknown,
+  })
+})
 
 test('config print shows the origin of each value and hides the token', async () => {
   const env = { ROLLCALL_ZONE: 'attic' }

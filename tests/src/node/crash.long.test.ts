@@ -9,7 +9,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ServiceView } from '@rollcall/protocol'
 import { seededRandom, systemClock, type Random } from '@rollcall/runtime'
-import { byRun, inLongRun, temporaryFolder, testSeed, until } from '@rollcall/runtime/testing'
+import { temporaryFolder, testSeed, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { complaintsIn } from '../support/complaints.ts'
 import { call, callJson, instanceUrl, registration, serviceUrl } from '../support/http.ts'
@@ -17,7 +17,7 @@ import { startServer, type Server } from '../support/spawn-server.ts'
 import { Traffic } from '../support/traffic.ts'
 
 const FILE = 'instances.ndjson'
-const ROUNDS = byRun(1, 5)
+const ROUNDS = 5
 const SEED = testSeed()
 const REGISTRATIONS_MAX = 150
 const STOPPING_MAX_MS = 400
@@ -86,28 +86,25 @@ async function passSafeTime(server: Server): Promise<void> {
   await call(`${server.url}/healthz`)
 }
 
-inLongRun(test)(
-  `restores its instances after a kill at a random moment (SEED=${SEED})`,
-  async () => {
-    const random = seededRandom(SEED)
-    await using folder = await temporaryFolder()
-    let possible = NOTHING
-    // The first round ends normally, so that a file exists.
-    for (let round = 0; round <= ROUNDS; round += 1) {
-      await using server = await startServer({ data: folder.path })
-      const loaded = await idsOf(server)
-      // Compared together with the round, so that a failure shows what to repeat.
-      const which = `round ${round} of SEED=${SEED}`
-      expect({ which, ...comparison(loaded, possible) }).toEqual({ which, lost: [], invented: [] })
-      expect({ which, leftovers: await leftovers(server) }).toEqual({ which, leftovers: [] })
-      const complaints = complaintsIn(server.stderr)
-      expect({ which, complaints }).toEqual({ which, complaints: [] })
+test(`restores its instances after a kill at a random moment (SEED=${SEED})`, async () => {
+  const random = seededRandom(SEED)
+  await using folder = await temporaryFolder()
+  let possible = NOTHING
+  // The first round ends normally, so that a file exists.
+  for (let round = 0; round <= ROUNDS; round += 1) {
+    await using server = await startServer({ data: folder.path })
+    const loaded = await idsOf(server)
+    // Compared together with the round, so that a failure shows what to repeat.
+    const which = `round ${round} of SEED=${SEED}`
+    expect({ which, ...comparison(loaded, possible) }).toEqual({ which, lost: [], invented: [] })
+    expect({ which, leftovers: await leftovers(server) }).toEqual({ which, leftovers: [] })
+    const complaints = complaintsIn(server.stderr)
+    expect({ which, complaints }).toEqual({ which, complaints: [] })
 
-      const death = round === 0 ? undefined : pick(DEATHS, random)
-      possible = await liveAndDie(server, { loaded, prefix: String(round), death, random })
-    }
-  },
-)
+    const death = round === 0 ? undefined : pick(DEATHS, random)
+    possible = await liveAndDie(server, { loaded, prefix: String(round), death, random })
+  }
+})
 
 function comparison(loaded: ReadonlySet<string>, { least, most }: Possible) {
   return {

@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { API_BASE, type Problem, type ServiceView } from '@rollcall/protocol'
-import { byRun, inLongRun, until } from '@rollcall/runtime/testing'
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import {
   call,
@@ -26,7 +26,7 @@ const HALF_A_REGISTRATION =
   `PUT ${API_BASE}/services/shop/instances/b HTTP/1.1\r\nhost: x\r\n` +
   'content-type: application/json\r\ncontent-length: 1000\r\n\r\n{"addresses":'
 
-test.each(byRun<NodeJS.Signals[]>(['SIGQUIT'], ['SIGINT', 'SIGTERM', 'SIGQUIT']))(
+test.each(['SIGINT', 'SIGTERM', 'SIGQUIT'] as const)(
   'at %s a node disconnects its clients, saves its instances and exits with 0',
   async (signal) => {
     await using server = await startServer()
@@ -56,7 +56,7 @@ test.each(byRun<NodeJS.Signals[]>(['SIGQUIT'], ['SIGINT', 'SIGTERM', 'SIGQUIT'])
   },
 )
 
-inLongRun(test)('clients that do not respond do not keep a node from stopping', async () => {
+test('clients that do not respond do not keep a node from stopping', async () => {
   await using server = await startServer()
   await callJson(instanceUrl(server.url, 'shop', 'a'), { method: 'PUT', body: registration() })
   using slowBody = await RawSocket.open(server.url)

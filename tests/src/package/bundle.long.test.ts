@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { runInNewContext } from 'node:vm'
 import type * as sdk from '@rollcall/client'
-import { Child, freePort, inLongRun, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
+import { Child, freePort, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { COMMAND } from '../support/run-cli.ts'
 
@@ -82,7 +82,7 @@ test('a node runs without the memory reducer and parallel scavenges, unlike othe
   expect(helpersMs.slice(canRestart ? 0 : 1).filter((ms) => Number(ms) > 0)).toEqual([])
 })
 
-inLongRun(test)('a node loads a rare library only when a request needs it', async () => {
+test('a node loads a rare library only when a request needs it', async () => {
   await using folder = await temporaryFolder()
   const atExit = `process.on('exit', () => console.log('loaded:', ...Object.keys(require('module')._cache)))`
   const preload = join(folder.path, 'preload.cjs')

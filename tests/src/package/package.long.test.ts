@@ -10,15 +10,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Instance } from '@rollcall/protocol'
-import {
-  byRun,
-  Child,
-  freePort,
-  inLongRun,
-  ROOT,
-  temporaryFolder,
-  until,
-} from '@rollcall/runtime/testing'
+import { Child, freePort, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { archiveIn } from '../support/archive.ts'
 import { call, callJson, instanceUrl } from '../support/http.ts'
@@ -34,7 +26,7 @@ await registry.register('orders', { port: 8080 })
 const { address } = await registry.service('billing').pick()
 `
 
-test.each(byRun(['archive'], ['archive', 'git']))(
+test.each(['archive', 'git'])(
   'runs the main job and the SDK when installed from %s',
   async (from) => {
     await using folder = await temporaryFolder()
@@ -88,7 +80,7 @@ test.each(byRun(['archive'], ['archive', 'git']))(
   INSTALL_TIMEOUT_MS,
 )
 
-inLongRun(test)('has types for each kind of module resolution, and can be required', async () => {
+test('has types for each kind of module resolution, and can be required', async () => {
   await using folder = await temporaryFolder()
   const cwd = folder.path
   await install(cwd, await archiveIn(cwd))
@@ -117,7 +109,7 @@ inLongRun(test)('has types for each kind of module resolution, and can be requir
     '--module esnext --moduleResolution bundler service.ts page.ts',
     '--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0 nest.cts',
   ]
-  for (const how of byRun(resolutions.slice(0, 1), resolutions)) {
+  for (const how of resolutions) {
     await run(process.execPath, [compiler, ...options, ...how.split(' ')], { cwd }).catch(
       (error: { stdout: string }) => expect.fail(`${how}: ${error.stdout}`),
     )

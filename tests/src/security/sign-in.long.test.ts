@@ -13,7 +13,7 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { RollcallClient } from '@rollcall/client'
 import { systemClock } from '@rollcall/runtime'
-import { inLongRun, until } from '@rollcall/runtime/testing'
+import { until } from '@rollcall/runtime/testing'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
@@ -133,43 +133,40 @@ test('rollcall login keeps the login in a private file, and commands use it', as
   expect(await runCliJson(['whoami'], env)).toMatchObject({ subject: 'ada@company' })
 })
 
-inLongRun(test)(
-  'behind a balancer, the page renews its token without a gap, outlasts the issuer, and asks again',
-  async () => {
-    // The nodes share nothing but the access file.
-    await using other = await startServer({ args })
-    await using client = new RollcallClient({ servers: [other.url], token: ROOT_TOKEN })
-    for (const one of [root, client])
-      await one.register({ service: 'web', id: 'a' }, { addresses: [], ttlMs: 600_000 })
-    provider.settings.lifetimeS = SHORT_LIFETIME_S
-    const page = `${await balance([server.url, other.url])}/ui/#instance?service=web&id=a`
-    const tab = await open(page)
-    await press(tab, BUTTON)
-    await enter(tab, 'ada')
-    await sees(tab, 'ada@example.org')
-    await press(tab, 'Take out of service')
-    const before = renewals()
-    await expect.poll(renewals, { timeout: 60_000 }).toBeGreaterThan(before + 1)
-    // The dialog is still open, although its token has ended.
-    await tab.getByRole('dialog').getByRole('button', { name: 'Take out of service' }).click()
-    await tab.locator('.outcome').waitFor()
+test('behind a balancer, the page renews its token without a gap, outlasts the issuer, and asks again', async () => {
+  // The nodes share nothing but the access file.
+  await using other = await startServer({ args })
+  await using client = new RollcallClient({ servers: [other.url], token: ROOT_TOKEN })
+  for (const one of [root, client])
+    await one.register({ service: 'web', id: 'a' }, { addresses: [], ttlMs: 600_000 })
+  provider.settings.lifetimeS = SHORT_LIFETIME_S
+  const page = `${await balance([server.url, other.url])}/ui/#instance?service=web&id=a`
+  const tab = await open(page)
+  await press(tab, BUTTON)
+  await enter(tab, 'ada')
+  await sees(tab, 'ada@example.org')
+  await press(tab, 'Take out of service')
+  const before = renewals()
+  await expect.poll(renewals, { timeout: 60_000 }).toBeGreaterThan(before + 1)
+  // The dialog is still open, although its token has ended.
+  await tab.getByRole('dialog').getByRole('button', { name: 'Take out of service' }).click()
+  await tab.locator('.outcome').waitFor()
 
-    provider.settings.isDown = true
-    await sees(tab, /Your login has ended. The issuer "company" at .* failed/)
-    provider.settings.isDown = false
-    await sees(tab, 'ada@example.org')
+  provider.settings.isDown = true
+  await sees(tab, /Your login has ended. The issuer "company" at .* failed/)
+  provider.settings.isDown = false
+  await sees(tab, 'ada@example.org')
 
-    provider.settings.knowsPeople = false
-    await sees(tab, /Your login has ended. The issuer "company" has refused \(invalid_grant/)
-    expect(await flawsOf(tab, 'sign-in')).toEqual([])
-    provider.settings.knowsPeople = true
-    await press(tab, BUTTON)
-    await sees(tab, 'ada@example.org')
-    expect(tab.url()).toBe(page)
-  },
-)
+  provider.settings.knowsPeople = false
+  await sees(tab, /Your login has ended. The issuer "company" has refused \(invalid_grant/)
+  expect(await flawsOf(tab, 'sign-in')).toEqual([])
+  provider.settings.knowsPeople = true
+  await press(tab, BUTTON)
+  await sees(tab, 'ada@example.org')
+  expect(tab.url()).toBe(page)
+})
 
-inLongRun(test)('the dashboard explains each refusal, and still takes a pasted token', async () => {
+test('the dashboard explains each refusal, and still takes a pasted token', async () => {
   const tab = await open(`${server.url}/ui/?code=a&state=b`)
   await sees(tab, 'This tab did not begin that sign-in')
   provider.settings.isDown = true
@@ -192,36 +189,33 @@ inLongRun(test)('the dashboard explains each refusal, and still takes a pasted t
   await sees(tab, 'root by token')
 })
 
-inLongRun(test)(
-  'commands share each renewal, and a watch outlives its tokens until logout',
-  async () => {
-    provider.settings.lifetimeS = SHORT_LIFETIME_S
-    const { env, file } = await logIn()
-    const stored = () => (JSON.parse(readFileSync(file, 'utf8')) as [{ endsAtMs: number }])[0]
-    await until('the token has ended', () => systemClock.wallMs() > stored().endsAtMs || undefined)
-    provider.settings.lifetimeS = 600
-    const before = renewals()
-    await Promise.all([1, 2, 3, 4].map(() => runCliJson(['whoami'], env)))
-    expect(renewals()).toBe(before + 1)
-    expect((await runCli(['logout'], env)).stdout).toBe(`Signed out of ${server.url}.`)
-    expect([existsSync(file), provider.grants.at(-1)]).toEqual([false, 'revoked'])
-    expect((await runCli(['whoami'], env)).stderr).toContain('run "rollcall login"')
+test('commands share each renewal, and a watch outlives its tokens until logout', async () => {
+  provider.settings.lifetimeS = SHORT_LIFETIME_S
+  const { env, file } = await logIn()
+  const stored = () => (JSON.parse(readFileSync(file, 'utf8')) as [{ endsAtMs: number }])[0]
+  await until('the token has ended', () => systemClock.wallMs() > stored().endsAtMs || undefined)
+  provider.settings.lifetimeS = 600
+  const before = renewals()
+  await Promise.all([1, 2, 3, 4].map(() => runCliJson(['whoami'], env)))
+  expect(renewals()).toBe(before + 1)
+  expect((await runCli(['logout'], env)).stdout).toBe(`Signed out of ${server.url}.`)
+  expect([existsSync(file), provider.grants.at(-1)]).toEqual([false, 'revoked'])
+  expect((await runCli(['whoami'], env)).stderr).toContain('run "rollcall login"')
 
-    provider.settings.lifetimeS = SHORT_LIFETIME_S
-    const again = await logIn()
-    await using watch = startCli(['watch', 'pay-api'], again.env)
-    await expect.poll(renewals, { timeout: 60_000 }).toBeGreaterThan(before + 2)
-    await register('after-renewals')
-    await watch.line('the instance', (line) => line.includes('after-renewals') || undefined)
-    await runCliJson(['logout'], again.env)
-    await expect
-      .poll(() => watch.stderr.join(), { timeout: 60_000 })
-      .toContain('Your login has ended')
-    expect((await watch.waitForEnd()).code).toBe(1)
-  },
-)
+  provider.settings.lifetimeS = SHORT_LIFETIME_S
+  const again = await logIn()
+  await using watch = startCli(['watch', 'pay-api'], again.env)
+  await expect.poll(renewals, { timeout: 60_000 }).toBeGreaterThan(before + 2)
+  await register('after-renewals')
+  await watch.line('the instance', (line) => line.includes('after-renewals') || undefined)
+  await runCliJson(['logout'], again.env)
+  await expect
+    .poll(() => watch.stderr.join(), { timeout: 60_000 })
+    .toContain('Your login has ended')
+  expect((await watch.waitForEnd()).code).toBe(1)
+})
 
-inLongRun(test)('rollcall login --device needs no browser on its machine', async () => {
+test('rollcall login --device needs no browser on its machine', async () => {
   const { env, login, tab } = await beginLogin('--device', '--issuer', 'company')
   await press(tab, 'Confirm')
   await enter(tab, 'ada')
@@ -229,7 +223,7 @@ inLongRun(test)('rollcall login --device needs no browser on its machine', async
   expect(await runCliJson(['whoami'], env)).toMatchObject({ user: 'ada@example.org' })
 })
 
-inLongRun(test)('rollcall login keeps nothing after a refusal or an interruption', async () => {
+test('rollcall login keeps nothing after a refusal or an interruption', async () => {
   const endings: [(begun: Awaited<ReturnType<typeof beginLogin>>) => unknown, RegExp][] = [
     [({ tab }) => press(tab, 'Cancel'), /has refused \(access_denied/],
     [({ tab }) => enter(tab, 'bob'), /bob.*guests/],

@@ -13,7 +13,6 @@ import { promisify } from 'node:util'
 import { RollcallClient } from '@rollcall/client'
 import { systemClock } from '@rollcall/runtime'
 import {
-  inLongRun,
   ROOT,
   SentinelStandIn,
   temporaryFolder,
@@ -149,104 +148,91 @@ test('the command needs no other step, and counts each second once when a fetche
   expect(pool.output).toMatch(/A fetcher has failed: \S+ has ended with SIGKILL/)
 })
 
-inLongRun(test)(
-  'two commands with their own folders share the work through all kills',
-  async () => {
-    await using site = await openSite()
-    await site.client.groups.put(GROUP, elastic(8))
-    const leader = site.fetch('a', '--ttl', '5s')
-    await site.untilLoads('2,2')
-    const other = site.fetch('b', '--ttl', '5s')
-    await until('each runs one', () => fetchersOf(leader).length === 1 || undefined)
-    await site.untilLoads('2,2')
-    await site.expectEachOnce()
+test('two commands with their own folders share the work through all kills', async () => {
+  await using site = await openSite()
+  await site.client.groups.put(GROUP, elastic(8))
+  const leader = site.fetch('a', '--ttl', '5s')
+  await site.untilLoads('2,2')
+  const other = site.fetch('b', '--ttl', '5s')
+  await until('each runs one', () => fetchersOf(leader).length === 1 || undefined)
+  await site.untilLoads('2,2')
+  await site.expectEachOnce()
 
-    process.kill(fetchersOf(leader)[0] ?? Number.NaN, 'SIGKILL')
-    await site.expectEachOnce()
-    await site.untilLoads('2,2')
+  process.kill(fetchersOf(leader)[0] ?? Number.NaN, 'SIGKILL')
+  await site.expectEachOnce()
+  await site.untilLoads('2,2')
 
-    await leader.kill9()
-    await site.expectEachOnce()
-    await until('the other leads', () => other.output.includes('Runs 2 fetchers') || undefined)
+  await leader.kill9()
+  await site.expectEachOnce()
+  await until('the other leads', () => other.output.includes('Runs 2 fetchers') || undefined)
 
-    await site.node.kill9()
-    await using _ = await startServer({ command, data: site.node.data, http: site.node.http })
-    await site.beat()
-    await site.expectEachOnce()
-    expect(await other.stop()).toEqual({ code: 0, signal: null })
-  },
-)
+  await site.node.kill9()
+  await using _ = await startServer({ command, data: site.node.data, http: site.node.http })
+  await site.beat()
+  await site.expectEachOnce()
+  expect(await other.stop()).toEqual({ code: 0, signal: null })
+})
 
-inLongRun(test)(
-  'a machine that returns continues from its checkpoint, in another folder',
-  async () => {
-    await using site = await openSite()
-    // A node that has begun without instances removes no shard for 90 s.
-    await site.node.stop()
-    await using _ = await startServer({ command, data: site.node.data, http: site.node.http })
-    const first = site.fetch('a', '--single')
-    await site.expectEachOnce()
-    for (const { ip, port } of site.machines) {
-      const removal = `${site.node.url}/app/shop/machine/remove.json?ip=${ip}&port=${port}`
-      expect((await call(removal, { method: 'POST' })).text).toContain('"success":true')
-    }
-    await site.untilLoads('0')
-    await first.stop()
+test('a machine that returns continues from its checkpoint, in another folder', async () => {
+  await using site = await openSite()
+  // A node that has begun without instances removes no shard for 90 s.
+  await site.node.stop()
+  await using _ = await startServer({ command, data: site.node.data, http: site.node.http })
+  const first = site.fetch('a', '--single')
+  await site.expectEachOnce()
+  for (const { ip, port } of site.machines) {
+    const removal = `${site.node.url}/app/shop/machine/remove.json?ip=${ip}&port=${port}`
+    expect((await call(removal, { method: 'POST' })).text).toContain('"success":true')
+  }
+  await site.untilLoads('0')
+  await first.stop()
 
-    site.fetch('b', '--single', '--backfill', '0s')
-    await site.untilLoads('0')
-    await site.beat()
-    await site.expectEachOnce()
-  },
-)
+  site.fetch('b', '--single', '--backfill', '0s')
+  await site.untilLoads('0')
+  await site.beat()
+  await site.expectEachOnce()
+})
 
-inLongRun(test)(
-  'needs the rights of the manual, and calls only what the nodes may call',
-  async () => {
-    await using folder = await temporaryFolder()
-    const page = readFileSync(join(ROOT, 'docs/reference/sentinel-fetch.md'), 'utf8')
-    const rules = page.match(/^- \{ area: .*$/gm) ?? []
-    const withRules = (name: string, some: readonly string[]) => ({
-      principal: `  ${name}: { tokens: [sha256:${createHash('sha256').update(tokenOf(name)).digest('hex')}], policies: [${name}] }`,
-      policy: `  ${name}:\n${some.map((rule) => `    ${rule}`).join('\n')}`,
-    })
-    const beats = "- { area: services, prefix: '', env: infra.sentinel, may: write }"
-    const lacking = rules.map((_, at) => withRules(`lacks${at}`, rules.toSpliced(at, 1)))
-    const all = [withRules('fetcher', rules), withRules('apps', [beats]), ...lacking]
-    const access = join(folder.path, 'access.yaml')
-    const lines = [
-      'principals:',
-      ...all.map((one) => one.principal),
-      'policies:',
-      ...all.map((one) => one.policy),
-    ]
-    await writeFile(access, lines.join('\n'))
-    await using node = await startServer({ command, args: ['--access', access] })
-    const firstMs = Math.floor(systemClock.wallMs() / 1_000 - 5) * 1_000
-    await using direct = await busyMachine(1, firstMs)
-    await using proxied = await busyMachine(10, firstMs)
-    const headers = { authorization: `Bearer ${tokenOf('apps')}` }
-    await call(node.url + direct.heartbeat('shop'), { headers })
-    await call(node.url + proxied.heartbeat('shop'), { headers: { ...headers, via: 'proxy' } })
-    const fetchAs = (name: string) => {
-      const args = ['sentinel', 'fetch', '--store', folder.path, '--every', '200ms']
-      return startCli(
-        [...args, '--token', tokenOf(name)],
-        { ROLLCALL_SERVER: node.url },
-        { command },
-      )
-    }
+test('needs the rights of the manual, and calls only what the nodes may call', async () => {
+  await using folder = await temporaryFolder()
+  const page = readFileSync(join(ROOT, 'docs/reference/sentinel-fetch.md'), 'utf8')
+  const rules = page.match(/^- \{ area: .*$/gm) ?? []
+  const withRules = (name: string, some: readonly string[]) => ({
+    principal: `  ${name}: { tokens: [sha256:${createHash('sha256').update(tokenOf(name)).digest('hex')}], policies: [${name}] }`,
+    policy: `  ${name}:\n${some.map((rule) => `    ${rule}`).join('\n')}`,
+  })
+  const beats = "- { area: services, prefix: '', env: infra.sentinel, may: write }"
+  const lacking = rules.map((_, at) => withRules(`lacks${at}`, rules.toSpliced(at, 1)))
+  const all = [withRules('fetcher', rules), withRules('apps', [beats]), ...lacking]
+  const access = join(folder.path, 'access.yaml')
+  const lines = [
+    'principals:',
+    ...all.map((one) => one.principal),
+    'policies:',
+    ...all.map((one) => one.policy),
+  ]
+  await writeFile(access, lines.join('\n'))
+  await using node = await startServer({ command, args: ['--access', access] })
+  const firstMs = Math.floor(systemClock.wallMs() / 1_000 - 5) * 1_000
+  await using direct = await busyMachine(1, firstMs)
+  await using proxied = await busyMachine(10, firstMs)
+  const headers = { authorization: `Bearer ${tokenOf('apps')}` }
+  await call(node.url + direct.heartbeat('shop'), { headers })
+  await call(node.url + proxied.heartbeat('shop'), { headers: { ...headers, via: 'proxy' } })
+  const fetchAs = (name: string) => {
+    const args = ['sentinel', 'fetch', '--store', folder.path, '--every', '200ms']
+    return startCli([...args, '--token', tokenOf(name)], { ROLLCALL_SERVER: node.url }, { command })
+  }
 
-    expect(rules).toHaveLength(3)
-    for (const at of rules.keys()) {
-      await using refused = fetchAs(`lacks${at}`)
-      expect((await refused.waitForEnd()).code).not.toBe(0)
-      expect(refused.output).toContain(`lacks${at}`)
-    }
-    await using pool = fetchAs('fetcher')
-    await until('it says why', () => /the heartbeat came through a proxy/.exec(pool.output)?.[0])
-    expect(await until('it stores', () => sumsIn(folder.path).get(firstMs))).toBe(1)
-    expect(await pool.stop()).toEqual({ code: 0, signal: null })
-    expect(proxied.commands).toEqual([])
-  },
-)
+  expect(rules).toHaveLength(3)
+  for (const at of rules.keys()) {
+    await using refused = fetchAs(`lacks${at}`)
+    expect((await refused.waitForEnd()).code).not.toBe(0)
+    expect(refused.output).toContain(`lacks${at}`)
+  }
+  await using pool = fetchAs('fetcher')
+  await until('it says why', () => /the heartbeat came through a proxy/.exec(pool.output)?.[0])
+  expect(await until('it stores', () => sumsIn(folder.path).get(firstMs))).toBe(1)
+  expect(await pool.stop()).toEqual({ code: 0, signal: null })
+  expect(proxied.commands).toEqual([])
+})

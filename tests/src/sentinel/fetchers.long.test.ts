@@ -10,7 +10,7 @@ import type { AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
 import { systemClock } from '@rollcall/runtime'
-import { Child, freePort, inLongRun, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
+import { Child, freePort, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson } from '../support/http.ts'
 import { startServer } from '../support/spawn-server.ts'
@@ -31,103 +31,95 @@ interface Printed {
   readonly pass: number
 }
 
-inLongRun(test.concurrent)(
-  'two fetchers share the machines, and one continues when the other is killed',
-  async () => {
-    await using node = await startServer()
-    await using client = new RollcallClient({ servers: [node.url] })
-    await using machines = await startMachines(node.url, '127.0.0.1', CALLS)
-    await using others = await startMachines(node.url, '127.0.0.2', [5])
-    const options = { args: [...PROGRAM, '127.0.0.1/32'], env: { ROLLCALL_SERVER: node.url } }
-    await using first = new Child(options)
-    await using second = new Child(options)
-    const countsOf = () =>
-      CALLS.map((calls) => countSeconds([...first.stdout, ...second.stdout], calls))
+test.concurrent('two fetchers share the machines, and one continues when the other is killed', async () => {
+  await using node = await startServer()
+  await using client = new RollcallClient({ servers: [node.url] })
+  await using machines = await startMachines(node.url, '127.0.0.1', CALLS)
+  await using others = await startMachines(node.url, '127.0.0.2', [5])
+  const options = { args: [...PROGRAM, '127.0.0.1/32'], env: { ROLLCALL_SERVER: node.url } }
+  await using first = new Child(options)
+  await using second = new Child(options)
+  const countsOf = () =>
+    CALLS.map((calls) => countSeconds([...first.stdout, ...second.stdout], calls))
 
-    for (const fetcher of [first, second]) await fetcher.line('metrics', (line) => line)
-    for (const shard of machines.shards) {
-      await until('the machine has a checkpoint', () => client.groups.checkpoint(GROUP, shard))
-    }
-    const before = countsOf().flatMap((seconds) => [...seconds.values()])
-    expect(new Set(before)).toEqual(new Set([1]))
+  for (const fetcher of [first, second]) await fetcher.line('metrics', (line) => line)
+  for (const shard of machines.shards) {
+    await until('the machine has a checkpoint', () => client.groups.checkpoint(GROUP, shard))
+  }
+  const before = countsOf().flatMap((seconds) => [...seconds.values()])
+  expect(new Set(before)).toEqual(new Set([1]))
 
-    await first.kill9()
-    const killedAtMs = systemClock.wallMs()
-    await until(
-      'all machines have metrics of a time after the kill',
-      () => countsOf().every((seconds) => Math.max(...seconds.keys()) > killedAtMs) || undefined,
-    )
-    for (const seconds of countsOf()) {
-      const times = [...seconds.keys()].sort((left, right) => left - right)
-      const [from = 0] = times
-      expect(times).toEqual(times.map((_, at) => from + at * 1_000))
-      const repeated = [...seconds.values()].filter((count) => count !== 1)
-      expect(repeated.length).toBeLessThanOrEqual(REPEATED_MAX)
-    }
-    expect(await second.stop()).toEqual({ code: null, signal: 'SIGTERM' })
-    expect(await client.groups.get(GROUP)).toMatchObject({ members: [] })
-    expect(others.requests).toBe(0)
-  },
-)
+  await first.kill9()
+  const killedAtMs = systemClock.wallMs()
+  await until(
+    'all machines have metrics of a time after the kill',
+    () => countsOf().every((seconds) => Math.max(...seconds.keys()) > killedAtMs) || undefined,
+  )
+  for (const seconds of countsOf()) {
+    const times = [...seconds.keys()].sort((left, right) => left - right)
+    const [from = 0] = times
+    expect(times).toEqual(times.map((_, at) => from + at * 1_000))
+    const repeated = [...seconds.values()].filter((count) => count !== 1)
+    expect(repeated.length).toBeLessThanOrEqual(REPEATED_MAX)
+  }
+  expect(await second.stop()).toEqual({ code: null, signal: 'SIGTERM' })
+  expect(await client.groups.get(GROUP)).toMatchObject({ members: [] })
+  expect(others.requests).toBe(0)
+})
 
-inLongRun(test.concurrent)(
-  'the pool follows the desired number, and counts each call once',
-  async () => {
-    await using node = await startServer()
-    await using client = new RollcallClient({ servers: [node.url] })
-    await using machines = await startMachines(node.url, '127.0.0.1', CALLS)
-    await using store = await temporaryFolder()
-    const put = (max: number, source: { sentinel: '*' } | { count: 0 } = { sentinel: '*' }) =>
-      client.groups.put(GROUP, {
-        source,
-        debounceMs: 0,
-        elastic: { shardsPerMember: 2, min: 1, max },
-      })
-    const untilLoads = (loads: string) =>
-      until(`the fetchers have ${loads} machines`, async () => {
-        const { members } = await client.groups.get(GROUP)
-        return members.map(({ shards }) => shards).join() === loads || undefined
-      })
-    const stored = () => {
-      const files = readdirSync(store.path).map((day) =>
-        readFileSync(join(store.path, day), 'utf8'),
-      )
-      const lines = files.flatMap((text) => text.split('\n').slice(0, -1))
-      return CALLS.map((calls) => countSeconds(lines, calls))
-    }
-    const [shard = ''] = machines.shards
-    const checkpoint = () => client.groups.checkpoint(GROUP, shard)
-    await put(5)
-    const port = await freePort()
-    const PATH = [join(ROOT, 'node_modules/.bin'), process.env['PATH']].join(delimiter)
-    const args = [...POOL, '--store', store.path, '--port', String(port)]
-    const pool = new Child({ args, env: { ROLLCALL_SERVER: node.url, PATH } })
-    await using _ = { [Symbol.asyncDispose]: async () => void (await pool.stop()) }
-
-    await untilLoads('2,2')
-    await until('all are stored', () => stored().every(({ size }) => size > 0) || undefined)
-    // Without checkpoints, the remaining fetcher repeats seconds, as after a crash.
-    await put(1, { count: 0 })
-    await until('the checkpoint is gone', async () => !(await checkpoint()) || undefined)
-    const before = stored().map(({ size }) => size)
-    await put(1)
-    await untilLoads('4')
-    await until(
-      'more is stored',
-      () => stored().every(({ size }, at) => size > (before[at] ?? 0)) || undefined,
-    )
-
-    expect(new Set(stored().flatMap((seconds) => [...seconds.values()]))).toEqual(new Set([1]))
-    await until('the counter equals the stored calls', async () => {
-      const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
-      const sum = stored().reduce((calls, { size }, at) => calls + size * (CALLS[at] ?? 0), 0)
-      const labels = String.raw`{app="shop",resource="GET:/orders/\"\\d\"/订单"}`
-      return text.includes(`\nsentinel_passed_total${labels} ${sum}\n`) || undefined
+test.concurrent('the pool follows the desired number, and counts each call once', async () => {
+  await using node = await startServer()
+  await using client = new RollcallClient({ servers: [node.url] })
+  await using machines = await startMachines(node.url, '127.0.0.1', CALLS)
+  await using store = await temporaryFolder()
+  const put = (max: number, source: { sentinel: '*' } | { count: 0 } = { sentinel: '*' }) =>
+    client.groups.put(GROUP, {
+      source,
+      debounceMs: 0,
+      elastic: { shardsPerMember: 2, min: 1, max },
     })
-    expect(await pool.stop()).toEqual({ code: 0, signal: null })
-    expect(await client.groups.get(GROUP)).toMatchObject({ members: [] })
-  },
-)
+  const untilLoads = (loads: string) =>
+    until(`the fetchers have ${loads} machines`, async () => {
+      const { members } = await client.groups.get(GROUP)
+      return members.map(({ shards }) => shards).join() === loads || undefined
+    })
+  const stored = () => {
+    const files = readdirSync(store.path).map((day) => readFileSync(join(store.path, day), 'utf8'))
+    const lines = files.flatMap((text) => text.split('\n').slice(0, -1))
+    return CALLS.map((calls) => countSeconds(lines, calls))
+  }
+  const [shard = ''] = machines.shards
+  const checkpoint = () => client.groups.checkpoint(GROUP, shard)
+  await put(5)
+  const port = await freePort()
+  const PATH = [join(ROOT, 'node_modules/.bin'), process.env['PATH']].join(delimiter)
+  const args = [...POOL, '--store', store.path, '--port', String(port)]
+  const pool = new Child({ args, env: { ROLLCALL_SERVER: node.url, PATH } })
+  await using _ = { [Symbol.asyncDispose]: async () => void (await pool.stop()) }
+
+  await untilLoads('2,2')
+  await until('all are stored', () => stored().every(({ size }) => size > 0) || undefined)
+  // Without checkpoints, the remaining fetcher repeats seconds, as after a crash.
+  await put(1, { count: 0 })
+  await until('the checkpoint is gone', async () => !(await checkpoint()) || undefined)
+  const before = stored().map(({ size }) => size)
+  await put(1)
+  await untilLoads('4')
+  await until(
+    'more is stored',
+    () => stored().every(({ size }, at) => size > (before[at] ?? 0)) || undefined,
+  )
+
+  expect(new Set(stored().flatMap((seconds) => [...seconds.values()]))).toEqual(new Set([1]))
+  await until('the counter equals the stored calls', async () => {
+    const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
+    const sum = stored().reduce((calls, { size }, at) => calls + size * (CALLS[at] ?? 0), 0)
+    const labels = String.raw`{app="shop",resource="GET:/orders/\"\\d\"/订单"}`
+    return text.includes(`\nsentinel_passed_total${labels} ${sum}\n`) || undefined
+  })
+  expect(await pool.stop()).toEqual({ code: 0, signal: null })
+  expect(await client.groups.get(GROUP)).toMatchObject({ members: [] })
+})
 
 test.concurrent('a fetcher reads a machine whose checkpoint has another format', async () => {
   await using node = await startServer()

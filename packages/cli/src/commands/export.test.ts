@@ -3,15 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { readSettled } from '@rollcall/inventory'
-import { inLongRun } from '@rollcall/runtime/testing'
 import { accessText } from '@rollcall/server/testing'
 import { openRegistry } from '../testing/registry.ts'
 import { run } from '../testing/run.ts'
 import { standIn } from '../testing/stand-in.ts'
-
-const keyFile = (...entries: unknown[]) => ({ input: JSON.stringify(entries) })
-const many = (count: number) =>
-  Array.from({ length: count }, (_, at) => ({ key: `a/${at}`, value: 'MQ==' }))
+import { keyFile, many } from '../testing/key-files.ts'
 
 test('exports a subtree in the format of the file name, and the import changes nothing', async () => {
   await using r = await openRegistry()
@@ -169,17 +165,6 @@ test('names each wrong entry, and writes nothing', async () => {
     /7 problems.*Entry 2: .*not base64.*Entries 1 and 3.*Entry 4: .*1901 bytes.*Entry 5.*Entry 6.*Entry 7: the flags.*Entry 8: the flags/s,
   )
   expect((await r.run(['kv', 'export'])).bytes.toString()).toBe('[]\n')
-})
-
-inLongRun(test)('imports and exports several pages of the longest keys', async () => {
-  await using r = await openRegistry()
-  const keys = many(1_001).map(({ key, value }) => ({
-    key: key.padEnd(1_900, 'x'),
-    flags: 1,
-    value,
-  }))
-  expect((await r.run(['kv', 'import'], keyFile(...keys))).text).toMatch(/^Created 1,?001 keys/)
-  expect(JSON.parse((await r.run(['kv', 'export'])).bytes.toString())).toHaveLength(1_001)
 })
 
 test('neither exports nor overwrites a key with a lease', async () => {

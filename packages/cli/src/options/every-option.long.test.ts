@@ -45,7 +45,7 @@ const LATER: readonly RegExp[] = [
   /^kv rollback --(to|if-revision)$/,
   // `sentinel.test.ts` and `sentinel-input.test.ts`.
   /^sentinel (get|rules \w+) --(wait|encoding)$/,
-  // They concern the machines and the store: the two files `sentinel-fetch.test.ts`.
+  // They concern the machines and the store: `sentinel-fetch.test.ts` and `fetch.long.test.ts`.
   /^sentinel fetch --(store|keep|max-size|single|group|every|backfill|ttl)$/,
   // It needs a terminal: `backup.test.ts`.
   /^restore --yes$/,

@@ -1,7 +1,5 @@
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { commandPath } from '../command-path.ts'
-import { firstExample, parseOnly, runnableCommands, withOptions } from '../testing/command-tree.ts'
+import { parseOnly } from '../testing/command-tree.ts'
 import { openRegistry } from '../testing/registry.ts'
 import { run } from '../testing/run.ts'
 
@@ -55,32 +53,6 @@ test.each([
   'lease run --ttl 3s x --ttl 3',
 ])('"%s" does not warn', (line) => {
   expect(warningsOf(line)).toEqual([])
-})
-
-inLongRun(test)('every option that accepts 47s warns about 47', () => {
-  const accepts = (words: readonly string[]) => {
-    try {
-      return parseOnly(words)
-    } catch {
-      return undefined
-    }
-  }
-  const durations = runnableCommands().flatMap((command) =>
-    command.options
-      .filter((option) => option.parseArg !== undefined && !option.argChoices)
-      .map(({ long = '' }) => ({ command, long }))
-      .filter(({ long }) => long !== '--timeout' || commandPath(command) === 'services')
-      .filter(({ long }) => {
-        const parsed = (value: string) => accepts(withOptions(firstExample(command), [long, value]))
-        return parsed('47s') !== undefined && parsed('47x') === undefined
-      }),
-  )
-  expect(durations.length).toBeGreaterThan(10)
-  for (const { command, long } of durations) {
-    expect(parseOnly(withOptions(firstExample(command), [long, '47'])).warnings).toContainEqual(
-      expect.stringContaining(`${long} 47 means 47 ms`),
-    )
-  }
 })
 
 test.each([

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest'
-import type { HeartbeatItem, RegisterBody, RegistrationsBody } from '@rollcall/protocol'
-import { silentLog, start, type Logger } from '@rollcall/runtime'
+import type { RegisterBody, RegistrationsBody } from '@rollcall/protocol'
+import { silentLog, start } from '@rollcall/runtime'
 import {
-  inLongRun,
   FakeClock,
   instanceOf,
   StandIn,
@@ -10,77 +9,21 @@ import {
   type Script,
   type Seen,
 } from '@rollcall/runtime/testing'
-import { Registrar, RollcallClient, type Registration } from '../index.ts'
+import { Registrar, RollcallClient } from '../index.ts'
 import { deadPort, json, pathOf, problem } from '../testing/stand-in.ts'
+import {
+  BULK,
+  healthy,
+  HEARTBEATS,
+  itemsOf,
+  PATH,
+  PATIENT_MS,
+  registrationOf,
+  SESSION,
+  setUp,
+} from '../testing/registrar.ts'
 
-const SESSION = 1_700_000_000_000
-// Fake time runs ahead of the sockets, which must not cause timeouts.
-const PATIENT_MS = 3_600_000
-const PATH = '/registry/v1/services/orders/instances/'
-const HEARTBEATS = '/registry/v1/heartbeats'
-const BULK = '/registry/v1/instances'
-
-/** Answers like a healthy node in env prod and zone z1, without registration in bulk. */
-const healthy: Script = (seen, response) => {
-  const { method, body } = seen
-  if (method === 'DELETE') response.writeHead(204).end()
-  else if (pathOf(seen) === BULK) problem(response, 405, { code: 'method_not_allowed' })
-  else if (pathOf(seen) === HEARTBEATS) {
-    json(response, 200, { renewed: itemsOf(seen).length, missing: [], superseded: [] })
-  } else {
-    const { ttlMs = 90_000 } = body as RegisterBody
-    json(response, 201, instanceOf({ id: pathOf(seen).slice(PATH.length), ttlMs }))
-  }
-}
-
-const itemsOf = (seen: Seen | undefined) =>
-  (seen?.body as { instances: HeartbeatItem[] } | undefined)?.instances ?? []
 const sessionOf = (seen: Seen | undefined) => (seen?.body as RegisterBody | undefined)?.session
-
-function registrationOf(id: string, body: Partial<Registration['body']> = {}): Registration {
-  return { service: 'orders', id, body: { addresses: ['http://h:80'], ...body } }
-}
-
-async function setUp(script: Script = healthy, log: Logger = silentLog) {
-  const far = await StandIn.open(script)
-  const clock = new FakeClock(SESSION)
-  const client = new RollcallClient({ servers: [far.url], clock, timeoutMs: PATIENT_MS })
-  const registered: string[] = []
-  const lost: string[] = []
-  const registrar = new Registrar({
-    client,
-    clock,
-    log,
-    random: () => 0,
-    onRegistered: ({ id, body }) => registered.push(`${id} ${body.version ?? ''}`.trim()),
-    onLost: ({ id }, { code }) => lost.push(`${id} ${code}`),
-  })
-  const running = start(registrar)
-  running.ended.catch(() => {})
-  return {
-    far,
-    clock,
-    registrar,
-    running,
-    registered,
-    lost,
-    puts: (id: string) => far.asked('PUT', PATH + id),
-    cancels: (id: string) => far.asked('DELETE', PATH + id),
-    renewals: () => far.asked('POST', HEARTBEATS),
-    /** Polls in real time and advances the fake time by `stepMs` after each failed check. */
-    until: (what: string, holds: () => boolean, stepMs = 0) =>
-      until(what, async () => {
-        if (holds()) return true
-        if (stepMs > 0) await clock.advance(stepMs)
-        return undefined
-      }),
-    async [Symbol.asyncDispose]() {
-      await client.close()
-      await running[Symbol.asyncDispose]()
-      await far[Symbol.asyncDispose]()
-    },
-  }
-}
 
 test('registers all entries in one session and renews them in one request after a third of the smallest ttl', async () => {
   await using s = await setUp()
@@ -447,24 +390,6 @@ test('registers in a batch again when an unavailable server is back', async () =
   s.far.script = withBulk
   await s.until('all', () => s.registered.length === 3, 500)
   expect(s.puts('b')).toHaveLength(0)
-})
-
-inLongRun(test)('registers thousands at an older node, sixteen at a time', async () => {
-  const held: (() => void)[] = []
-  await using s = await setUp((seen, response) => {
-    const answer = () => healthy(seen, response)
-    if (s.registered.length === 0) answer()
-    else held.push(answer)
-  })
-  for (let id = 0; id < 1_000; id += 1) s.registrar.put(registrationOf(`i${id}`))
-  await s.until('sixteen are under way', () => held.length >= 16)
-  await s.clock.advance(1_000)
-  expect(held).toHaveLength(16)
-
-  s.far.script = healthy
-  for (const answer of held) answer()
-  await s.registrar.settled()
-  expect(s.registered).toHaveLength(1_000)
 })
 
 test('run() rejects with the error of a callback', async () => {

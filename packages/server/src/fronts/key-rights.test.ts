@@ -1,5 +1,5 @@
 import type { AccessRule } from '@rollcall/protocol'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import {
@@ -178,7 +178,7 @@ test('what a principal may not read changes none of its answers', async () => {
       for (const lease of leases) expect(await usesOf(t, lease, token)).toEqual(ofNoLease)
     }),
     {
-      numRuns: byRun(2, 8),
+      numRuns: rounds(2, 8),
       examples: [
         [{ ...HIDDEN, owner: undefined }, CALLERS[0]],
         [{ keys: ['z'], names: ['a'], owner: 'team' }, CALLERS[1]],

@@ -1,6 +1,5 @@
 import fc from 'fast-check'
 import type { AgentRuleList } from '@rollcall/protocol'
-import { byRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { hashToken } from '../security/index.ts'
 import { as } from '../testing/index.ts'
@@ -84,7 +83,7 @@ async function after(calls: readonly MachineCall[], statuses = new Set<number>()
 
 test(
   'no calls of a team change what another gets for its machines',
-  { timeout: byRun(120_000, 600_000) },
+  { timeout: 600_000 },
   async () => {
     const expected = await after([])
     expect(expected.reported).toMatchObject({
@@ -99,7 +98,7 @@ test(
         expect(await after(calls, statuses)).toEqual(expected)
       },
     )
-    await fc.assert(property, { seed: 1, numRuns: byRun(6, 60) })
+    await fc.assert(property, { seed: 1, numRuns: 60 })
     expect([...statuses]).toEqual(expect.arrayContaining([200, 201, 403]))
     expect(statuses).not.toContain(500)
   },

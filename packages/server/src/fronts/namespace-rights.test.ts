@@ -1,4 +1,4 @@
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { accessText, as, openWatch, setUpApp, type AppHarness } from '../testing/index.ts'
@@ -75,7 +75,7 @@ test('what a principal may not read changes none of its answers', async () => {
       )
       expect(await seenBy(t, port)).toEqual(before)
     }),
-    { numRuns: byRun(1, 4) },
+    { numRuns: rounds(1, 4) },
   )
 })
 

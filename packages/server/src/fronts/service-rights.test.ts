@@ -1,4 +1,4 @@
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
@@ -127,7 +127,7 @@ test('services that a principal may not read change none of its answers', async 
     fc.asyncProperty(fc.array(instance, { minLength: 1 }), async (hidden) => {
       expect(await seenWith(hidden)).toEqual(alone)
     }),
-    { numRuns: byRun(1, 3), examples: [[everywhere as [Place, string][]]], endOnFailure: true },
+    { numRuns: rounds(1, 3), examples: [[everywhere as [Place, string][]]], endOnFailure: true },
   )
 })
 

@@ -1,62 +1,6 @@
-import { inLongRun } from '@rollcall/runtime/testing'
-import { expect, test, vi } from 'vitest'
-import { soon, type AppHarness } from '../testing/index.ts'
+import { expect, test } from 'vitest'
 import { openWatch } from '../testing/connections/watch-reader.ts'
-import { setUpDns } from './dns/testing/set-up.ts'
-
-const COUNT = 1_100
-const APP = 'env=default&status=1&hostname=h'
-
-async function setUp() {
-  const dns = await setUpDns({ answersMax: COUNT })
-  const t = dns.app
-  const metadata = { text: 'é' }
-  for (let at = 0; at < COUNT; at += 1) {
-    const addresses = [`http://10.0.${at >> 8}.${at & 255}:80`]
-    t.register({ id: `i${at}`, zone: `z${1 + (at % 2)}` }, { addresses, metadata })
-  }
-  t.register({ service: 'db' })
-  return Object.assign(dns, { t, cancel: (id: string) => t.plane.cancel(t.ref({ id })) })
-}
-
-/** From now on, a slice is over at each look at the clock. Time passes for nothing else. */
-function slowDown({ clock }: AppHarness) {
-  const pause = vi.spyOn(clock, 'after')
-  let nowMs = clock.monotonicMs()
-  vi.spyOn(clock, 'monotonicMs').mockImplementation(() => {
-    const isOfSlice = /slices\.ts/.test(new Error('').stack?.split('\n', 5).join() ?? '')
-    return isOfSlice ? (nowMs += 10) : 0
-  })
-  return () => soon('the work pauses', () => pause.mock.calls.some(([ms]) => ms === 0))
-}
-
-inLongRun(test)('an answer has the same bytes in one slice and in many', async () => {
-  await using quick = await setUp()
-  await using slow = await setUp()
-  const paused = slowDown(slow.t)
-  const body = { env: 'default', appid: 'web', status: 1 }
-  for (const line of [
-    'GET /registry/v1/services/web?near=z2',
-    `GET /discovery/fetch?${APP}&appid=web&flat=1`,
-    `GET /discovery/fetchs?${APP}&appid=web&appid=none&appid=db`,
-    `GET /discovery/polls?${APP}&appid=web&latest_timestamp=0`,
-    'GET /discovery/fetch/all',
-    'POST /api/fetch',
-    'GET /eureka/apps',
-    'GET /eureka/apps/delta',
-    'GET /eureka/vips/web',
-  ]) {
-    const call = {
-      headers: { accept: 'application/json' },
-      ...(line.startsWith('POST') && { body }),
-    }
-    const expected = await quick.t.withTurns(quick.t.ask(line, call))
-    expect(JSON.stringify(expected.body)).toContain('"i299"')
-    const { text } = await slow.t.withTurns(slow.t.ask(line, call))
-    expect({ line, text }).toEqual({ line, text: expected.text })
-  }
-  await paused()
-})
+import { APP, COUNT, setUp, slowDown } from './shared/testing/large-service.ts'
 
 test.each(['/registry/v1/services/web', `/discovery/fetch?${APP}&appid=web`, '/eureka/apps'])(
   'a read of %s has the changes that came during an earlier read',

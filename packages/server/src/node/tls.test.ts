@@ -1,60 +1,9 @@
-import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import type { IncomingMessage } from 'node:http'
-import { get } from 'node:https'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
+import { writeFileSync } from 'node:fs'
 import { API_BASE } from '@rollcall/protocol'
-import { systemClock, systemRandom } from '@rollcall/runtime'
-import { inLongRun, createAuthority, until } from '@rollcall/runtime/testing'
-import { expect, onTestFinished, test } from 'vitest'
-import { loadConfig, type Flags } from '../config/index.ts'
+import { systemClock } from '@rollcall/runtime'
+import { expect, test } from 'vitest'
 import { startNode as startPeer } from '../http/peers/testing/set-up.ts'
-import { recordingLog } from '../testing/index.ts'
-import { RegistryNode } from './node.ts'
-
-const SECRET = 'the-secret-of-this-cluster'
-const authority = await createAuthority()
-const pair = await authority.server({ names: ['127.0.0.1', '*.example.org'] })
-
-/** Runs a node in this process. With `hasTls`, its certificate and key are in the file `pem`. */
-async function startNode(flags: Flags, hasTls: boolean = true) {
-  const data = mkdtempSync(join(tmpdir(), 'rollcall-tls-'))
-  const pem = join(data, 'node.pem')
-  writeFileSync(pem, pair.cert + pair.key)
-  const stopping = new AbortController()
-  let ended: Promise<void> | undefined
-  onTestFinished(async () => {
-    stopping.abort()
-    await ended
-    rmSync(data, { recursive: true, force: true })
-  })
-  const { config } = loadConfig({
-    flags: {
-      data,
-      http: '127.0.0.1:0',
-      engine: 'memory',
-      ...(hasTls && { tlsCert: pem }),
-      ...flags,
-    },
-    env: {},
-    readFile: () => '',
-    hostname: 'n1',
-  })
-  const { log, lines } = recordingLog()
-  const url = await new Promise<string>((resolve, reject) => {
-    const options = { config, clock: systemClock, random: systemRandom, log, onReady: resolve }
-    ended = new RegistryNode(options).run(stopping.signal).catch(reject)
-  })
-  const read = async (path: string, headers: Record<string, string> = {}) => {
-    const asked = get(url + path, { ca: authority.ca, agent: false, headers })
-    return await text(((await once(asked, 'response')) as [IncomingMessage])[0])
-  }
-  const untilHas = (path: string, part: string) =>
-    until(`${path} has ${part}`, async () => (await read(path)).includes(part) || undefined)
-  return { url, address: new URL(url).host, pem, lines, read, untilHas }
-}
+import { authority, pair, SECRET, startNode } from './testing/tls-node.ts'
 
 test('follows its files, and reports an unusable one and an expiry', async () => {
   const node = await startNode({})
@@ -72,26 +21,6 @@ test('follows its files, and reports an unusable one and an expiry', async () =>
   expect(await node.read('/metrics')).toContain(`${expiry} ${inSeconds}\n`)
   expect(await node.read(`${API_BASE}/doctor`)).toMatch(/--tls-cert.* expires on .*; replace it\./)
 })
-
-inLongRun(test)(
-  'nodes with only --peers link over TLS, and show each address with its scheme',
-  async () => {
-    const clusterSecret = SECRET
-    const n1 = await startNode({ clusterSecret })
-    const peers = n1.address
-    const [n2, far] = await Promise.all([
-      startNode({ id: 'n2', clusterSecret, peers }, false),
-      startNode({ id: 'far', zone: 'far', clusterSecret, peers, tlsAllowPlain: true }),
-    ])
-    await n1.untilHas(`${API_BASE}/cluster/members`, `"http://${n2.address}"`)
-    await n1.untilHas(`${API_BASE}/cluster/members`, `"https://${n1.address}"`)
-    await n1.untilHas(`${API_BASE}/cluster`, `"https://${far.address}"`)
-    const both = `["https://${far.address}","http://${far.address}"]`
-    await far.untilHas(`${API_BASE}/services/infra.discovery`, both)
-    expect((await far.read('/discovery/nodes')).split(far.address)).toHaveLength(2)
-    expect([...n1.lines, ...n2.lines, ...far.lines].join()).not.toMatch(/not encrypted|refused/)
-  },
-)
 
 test('links with a node without TLS in plain text, and says so', async () => {
   await using first = await startPeer({ node: 'first', zone: 'far', secret: SECRET, version: 2 })

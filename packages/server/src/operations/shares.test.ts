@@ -1,108 +1,14 @@
-import type { LimitUse } from '@rollcall/protocol'
-import { chunksOf, start } from '@rollcall/runtime'
-import { byRun, inLongRun, until } from '@rollcall/runtime/testing'
-import { expect, test, vi } from 'vitest'
-import type { Operation } from '../catalog/engine.ts'
+import { start } from '@rollcall/runtime'
+import { until } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
 import { putRecord } from '../catalog/json-record.ts'
-import { groupSpecKey, ownerKey, sentinelRulesKey } from '../catalog/key-schema.ts'
-import { aliveKey, sessionKey } from '../catalog/sessions/records.ts'
+import { groupSpecKey } from '../catalog/key-schema.ts'
 import { CALLERS } from '../security/index.ts'
-import {
-  accessText,
-  as,
-  memoryAudit,
-  openWatch,
-  setUpApp,
-  withLimits,
-  type Answer,
-  type AppSetUp,
-} from '../testing/index.ts'
+import { as, memoryAudit, openWatch } from '../testing/index.ts'
 import { TestIssuer } from '../testing/security/issuer.ts'
+import { expectStopAtShare, refusalOf, SESSION, setUp, times, type Loop } from './testing/shares.ts'
 
-// The long run fills limits of 100,000 records.
-vi.setConfig({ testTimeout: 120_000 })
-
-const AREAS = ['services', 'keys', 'coordination', 'namespaces', 'sentinel'] as const
-const rulesOf = (prefix: string) => AREAS.map((area) => ({ area, prefix, may: 'write' }) as const)
-const ALL_FOUR = { instances: 500, keyBytes: '1MiB', writesPerSecond: 100_000, watchers: 500 }
 const ADDRESS = { addresses: ['http://h:80'] }
-const times = <T>(length: number, of: (at: number) => T) =>
-  Array.from({ length }, (_, at) => of(at))
-const SESSION = 'PUT /v1/session/create'
-
-/** `pay` and `hr` have limits, and `free` has none. */
-async function setUp(more: AppSetUp = {}, issuer?: TestIssuer) {
-  const rules = { pay: rulesOf('pay'), hr: rulesOf('hr'), free: rulesOf('free') }
-  const access = withLimits(accessText(rules, issuer), { pay: ALL_FOUR, hr: ALL_FOUR })
-  const t = await setUpApp({ access, token: 'root', ...more })
-  t.cluster.hidesOthers = true
-  const later = async () => {
-    await t.catalog.clock.advance(10)
-    await t.clock.advance(0)
-    return undefined
-  }
-  const settled = <T>(asked: Promise<T>): Promise<T> =>
-    until('the answer is there', () => Promise.race([asked, later()]), { everyMs: 1 })
-  const call = (line: string, body?: unknown, who = 'pay') =>
-    settled(t.ask(line.replace(' ~', ' /registry/v1'), { ...as(who), body }))
-  const shares = async (who = 'pay') => {
-    const { shares: all = [] } = (await call('GET ~/whoami', undefined, who)).body
-    return Object.fromEntries((all as LimitUse[]).map((one) => [one.limit, [one.used, one.max]]))
-  }
-  /** Repeats a request until it is refused. */
-  const flood = async (ask: (at: number) => Promise<Answer>) => {
-    for (let passed = 0; passed < 50; passed += 1) {
-      const answer = await ask(passed)
-      if (answer.status >= 300) return { passed, status: answer.status, text: answer.text }
-    }
-    throw new Error('no request was refused')
-  }
-  const restore = async () => {
-    const { bytes: body } = await call('GET ~/backup', undefined, 'root')
-    const headers = { ...as('root').headers, 'content-type': 'application/x-ndjson' }
-    expect((await settled(t.api('POST /restore', { headers, body }))).status).toBe(200)
-  }
-  /** Writes records straight into the engine, which is faster than requests. */
-  const store = async (records: readonly Operation[], together = 4_000) => {
-    for (const then of chunksOf(records, together)) {
-      const { revision } = await settled(t.catalog.engine.commit({ compares: [], then }))
-      await settled(t.catalog.catalog.readable({ minRevision: revision }))
-    }
-  }
-  /** The records are those of 0.4.0. */
-  const storeSessions = (count: number, owner: string) => {
-    const record = { atEnd: 'release', lockDelayMs: 0, note: '', owner }
-    const ids = times(count, (at) => `${owner}-${at}`)
-    return store(
-      ids.flatMap((id) => [putRecord(sessionKey(id), record), putRecord(aliveKey(id), {})]),
-    )
-  }
-  return Object.assign(t, { call, settled, shares, flood, restore, store, storeSessions })
-}
-
-type SetUp = Awaited<ReturnType<typeof setUp>>
-
-function refusalOf(passed: number, what: string, status = 413): object {
-  return {
-    passed,
-    status,
-    text: expect.stringMatching(`over its share of \\\\?"${what}`) as string,
-  }
-}
-
-inLongRun(test)('a loop of sessions leaves room for the others', async () => {
-  await using t = await setUp()
-  await t.storeSessions(79_990, 'pay')
-
-  const burst = await Promise.all(times(30, () => t.call(SESSION)))
-
-  expect(burst.filter(({ status }) => status === 200)).toHaveLength(10)
-  expect(await t.flood(() => t.call(SESSION))).toMatchObject(refusalOf(0, 'sessions'))
-  await t.storeSessions(19_995, 'others')
-  expect(await t.flood(() => t.call(SESSION, {}, 'hr'))).toMatchObject(refusalOf(4, 'sessions'))
-  expect((await t.call(SESSION, {}, 'free')).status).toBe(200)
-  expect((await t.call(SESSION, {}, 'hr')).text).toContain('The limit for sessions is 100000')
-})
 
 test('sessions and leases count for the principals of a subject, also after a start and a restore', async () => {
   await using issuer = await TestIssuer.start()
@@ -134,44 +40,6 @@ test('sessions and leases count for the principals of a subject, also after a st
   expect(await t.shares()).toEqual({ leases: [2, 200_000] })
 })
 
-inLongRun(test)('leases of both kinds stop at their share', async () => {
-  await using t = await setUp()
-  await t.store(
-    times(199_998, (id) => ({ kind: 'put', key: ownerKey(id), value: Buffer.from('pay') })),
-  )
-  const native = () => t.call('POST ~/leases', { ttlMs: 600_000 })
-  expect(await t.flood(native)).toMatchObject(refusalOf(2, 'leases'))
-  expect((await t.call('POST /lease/grant?ttl=600&name=pay')).status).toBe(413)
-})
-
-inLongRun(test)("Sentinel's rules stop at their share, and may shrink", async () => {
-  await using t = await setUp()
-  const { rules } = bigRules(1_000_000)
-  await t.store(
-    times(132, (at) => putRecord(sentinelRulesKey(`x${at}`, 'flow'), rules)),
-    1,
-  )
-  const put = (at: number, count: number) =>
-    t.call(`PUT ~/sentinel/apps/pay${at}/rules/flow`, {
-      rules: times(count, (n) => bigRules(200 + n).rules[0]),
-    })
-  expect(await t.flood((at) => put(at, 150))).toMatchObject({
-    status: 413,
-    text: expect.stringContaining('sentinelBytes') as string,
-  })
-  expect((await put(0, 149)).status).toBe(200)
-})
-
-const bigRules = (bytes: number) => ({ rules: [{ resource: 'r'.repeat(bytes), count: 1 }] })
-
-interface Loop {
-  readonly limits?: AppSetUp['limits']
-  /** What others have. */
-  readonly others?: () => Operation[]
-  readonly ask: (t: SetUp, team: string, at: number) => Promise<Answer>
-  readonly passed: number
-}
-
 const LOOPS = {
   instances: {
     limits: { instancesMax: 10 },
@@ -190,15 +58,6 @@ const LOOPS = {
         putRecord(groupSpecKey(`x${at}`), { source: { count: 0 }, debounceMs: 0, graceMs: 0 }),
       ),
     ask: (t, team, at) => t.call(`PUT ~/groups/${team}${at}`, { source: { count: 1 } }, team),
-    passed: 8,
-  },
-  shards: {
-    ask: (t, team, at) => t.call(`PUT ~/groups/${team}${at}`, { source: { count: 20_000 } }, team),
-    passed: 20,
-  },
-  sentinelApps: {
-    others: () => times(19_990, (at) => putRecord(sentinelRulesKey(`x${at}`, 'flow'), [])),
-    ask: (t, team, at) => t.call(`PUT ~/sentinel/apps/${team}${at}/rules/flow`, bigRules(1), team),
     passed: 8,
   },
   coordinationBytes: {
@@ -222,29 +81,9 @@ const LOOPS = {
   },
 } satisfies Record<string, Loop>
 
-const SLOW = byRun(['shards', 'sentinelApps'], [])
-
-test.for(Object.entries<Loop>(LOOPS).filter(([what]) => !SLOW.includes(what)))(
+test.for(Object.entries<Loop>(LOOPS))(
   'a loop stops at its share of %s, also after a restore, and others go on',
-  async ([what, { limits = {}, others, ask, passed }]) => {
-    await using t = await setUp({ limits })
-    await t.store(others?.() ?? [])
-    expect(await t.flood((at) => ask(t, 'pay', at))).toMatchObject(refusalOf(passed, what))
-    expect((await ask(t, 'hr', 0)).status).toBeLessThan(300)
-    const before = (await t.shares())[what]
-
-    await t.restore()
-
-    // A backup has no locks.
-    if (what === 'coordinationBytes') expect((await t.shares())[what]?.[0]).toBe(0)
-    else {
-      const use = await until('the node has counted', async () =>
-        t.clock.advance(0).then(async () => (await t.shares())[what]),
-      )
-      expect(use).toEqual(before)
-      expect((await ask(t, 'pay', passed)).status).toBe(413)
-    }
-  },
+  ([what, loop]) => expectStopAtShare(what, loop),
 )
 
 test('watchers stop at their share of the node, although their own limit is higher', async () => {
@@ -256,15 +95,6 @@ test('watchers stop at their share of the node, although their own limit is high
     refusalOf(0, 'watchers', 429),
   )
   expect(await t.shares()).toEqual({ watchers: [2, 2] })
-})
-
-inLongRun(test)('a group of instances grows only within the share of shards', async () => {
-  await using t = await setUp()
-  for (const at of times(20, (one) => one))
-    await t.call(`PUT ~/groups/pay${at}`, { source: { count: at === 0 ? 19_998 : 20_000 } })
-  await t.call('PUT ~/groups/pay', { source: { service: 'pay' } })
-  const { groups } = t.catalog.catalog
-  expect(groups.budget.quotaOf(groups.get('pay'), t.ofPrincipals)).toBe(2)
 })
 
 test('only a checkpoint that grows needs room, and searches have a share while they run', async () => {

@@ -1,4 +1,3 @@
-import { byRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import {
   describeFailure,
@@ -7,7 +6,6 @@ import {
   SCENARIOS,
   type Outcome,
 } from './scenarios/scenarios.ts'
-import type { Scenario } from './scenarios/scenario.ts'
 import { addResult, noTotals, overused } from '../totals.ts'
 
 /** `SEED=7` replays one seed of every scenario, `SEED=7 RUNS=100` runs 100 seeds from there. */
@@ -22,7 +20,7 @@ const totals = noTotals()
 
 function usualRuns({ name, isLong = false }: (typeof SCENARIOS)[number]): number {
   if (isLong) return 1
-  return name.startsWith('chaos') ? byRun(1, 36) : byRun(1, 4)
+  return name.startsWith('chaos') ? 36 : 4
 }
 
 function mustHold(outcome: Outcome): void {
@@ -30,12 +28,7 @@ function mustHold(outcome: Outcome): void {
   if (outcome.violations.length > 0) throw new Error(describeFailure(outcome))
 }
 
-/** Chaos mixes all faults. Of the scenarios with one fault, neighbours are alike. */
-const SHORT = SCENARIOS.filter(
-  ({ name, isLong }, at) => isLong !== true && (name.startsWith('chaos') || at % 3 === 0),
-)
-
-for (const scenario of byRun<readonly Scenario[]>(SHORT, SCENARIOS)) {
+for (const scenario of SCENARIOS) {
   test(`a cluster keeps its promises through ${scenario.name}`, async () => {
     for (const seed of seeds({ usual: usualRuns(scenario) }))
       mustHold(await runScenario(scenario, seed))
@@ -55,19 +48,4 @@ test('exceptions are rare, and the runs had events', () => {
     'client left',
   ]
   expect(rare.filter((name) => (totals.counts[name] ?? 0) < totals.runs)).toEqual([])
-})
-
-test('the same seed gives the same run', async () => {
-  const [chaos] = SCENARIOS.filter(({ name }) => name === 'chaos5')
-  if (!chaos) throw new Error('chaos5 is gone')
-  const run = async () => {
-    const { history } = await runScenario(chaos, 3)
-    return {
-      faults: history.faults,
-      seconds: history.seconds,
-      finals: history.finals,
-      events: [...history.keys.values()].map(({ clientEvents }) => clientEvents),
-    }
-  }
-  expect(await run()).toEqual(await run())
 })

@@ -1,4 +1,3 @@
-import { byRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import * as disks from './scenarios/directed-disks.ts'
 import * as links from './scenarios/directed-links.ts'
@@ -6,7 +5,7 @@ import * as lives from './scenarios/directed-lives.ts'
 import * as returns from './scenarios/directed-returns.ts'
 import { describeFailure, runScenario } from './scenarios/scenarios.ts'
 
-const SEEDS = byRun([1], [1, 2])
+const SEEDS = [1, 2]
 
 test.each([disks, links, lives, returns].flatMap((group) => Object.values(group)))(
   'a cluster keeps its promises through $name',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { start } from '@rollcall/runtime'
-import { inLongRun, freePort, until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { begin } from '../../testing/run.ts'
 import { openRegistryWithOutput } from '../../testing/script-output.ts'
 
@@ -48,34 +48,28 @@ test.concurrent('runs on one machine: at first, when a copy joins, and at each c
   expect(first.err[2]).toMatch(/^Scaled g+ to 5\.$/)
 })
 
-inLongRun(test.concurrent)(
-  'retries with the newest number, and lets another machine try',
-  async () => {
-    await using s = await setUp()
-    const failing = s.scale("say('a' + n); process.exit(5)")
-    await s.untilOutput('a2')
-    await s.resize(3)
-    await s.untilOutput('a3')
-    const other = s.scale("say('b' + n)")
-    await s.untilOutput('b3')
-    for (const run of [failing, other]) run.signal('SIGTERM')
-    await Promise.all([failing.code, other.code])
-    expect(failing.err[0]).toBe('Could not scale to 2, retrying: The command ended with 5.')
-  },
-)
+test.concurrent('retries with the newest number, and lets another machine try', async () => {
+  await using s = await setUp()
+  const failing = s.scale("say('a' + n); process.exit(5)")
+  await s.untilOutput('a2')
+  await s.resize(3)
+  await s.untilOutput('a3')
+  const other = s.scale("say('b' + n)")
+  await s.untilOutput('b3')
+  for (const run of [failing, other]) run.signal('SIGTERM')
+  await Promise.all([failing.code, other.code])
+  expect(failing.err[0]).toBe('Could not scale to 2, retrying: The command ended with 5.')
+})
 
-inLongRun(test.concurrent)(
-  'stops a command that hangs, and retries even if it then exits with 0',
-  async () => {
-    await using s = await setUp()
-    const script = 'trap "exit 0" TERM; sleep 10{desired} & wait'
-    const run = s.begin(['group', 'scale', 'g', '--run-timeout', '200ms', '--', 'sh', '-c', script])
-    await until('it has tried twice', () => run.err[1])
-    run.signal('SIGTERM')
-    expect(await run.code).toBe(143)
-    expect(run.err[1]).toContain('retrying: The command has not exited within 200 ms.')
-  },
-)
+test.concurrent('stops a command that hangs, and retries even if it then exits with 0', async () => {
+  await using s = await setUp()
+  const script = 'trap "exit 0" TERM; sleep 10{desired} & wait'
+  const run = s.begin(['group', 'scale', 'g', '--run-timeout', '200ms', '--', 'sh', '-c', script])
+  await until('it has tried twice', () => run.err[1])
+  run.signal('SIGTERM')
+  expect(await run.code).toBe(143)
+  expect(run.err[1]).toContain('retrying: The command has not exited within 200 ms.')
+})
 
 test.concurrent('stops the command when the lead is lost, and runs it again', async () => {
   await using s = await setUp()
@@ -89,7 +83,7 @@ test.concurrent('stops the command when the lead is lost, and runs it again', as
   expect(await run.code).toBe(143)
 })
 
-inLongRun(test.concurrent)('waits while the group has lost its settings', async () => {
+test.concurrent('waits while the group has lost its settings', async () => {
   await using s = await setUp()
   const run = s.scale('say(n)')
   await until('it has scaled', () => run.err[0])

@@ -1,39 +1,9 @@
-import { inLongRun, until } from '@rollcall/runtime/testing'
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { encodeJson } from '../../catalog/engine/json-value.ts'
-import type { ShardSource } from '../../catalog/index.ts'
-import { groupPartKey } from '../../catalog/key-schema.ts'
 import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
-import { setUpGroup } from '../../testing/catalog/group-harness.ts'
+import { MINUTE_MS, setUp } from './testing/checkpoints.ts'
 
 const WEEK_MS = 7 * 86_400_000
-const MINUTE_MS = 60_000
-
-async function setUp(source: ShardSource) {
-  const t = await setUpGroup({ source, debounceMs: 0 })
-  const coordinator = t.coordinator('n1')
-  await t.pass(1_500)
-  return {
-    ...t,
-    /** Stores checkpoints as earlier owners did. */
-    store: async (shards: readonly string[], { group = 'g', dataBase64 = '' } = {}) => {
-      const value = encodeJson({ token: 1, dataBase64 })
-      const keys = shards.map((shard) => groupPartKey(group, 'checkpoint', shard))
-      const then = keys.map((key) => ({ kind: 'put', key, value }) as const)
-      await t.harness.engine.commit({ compares: [], then })
-    },
-    /** Returns the shards that have a checkpoint after some time. */
-    keptAfter: async (ms: number) => {
-      t.skip(ms)
-      await t.pass(300)
-      return [...t.groups.get('g').checkpoints.keys()]
-    },
-    async [Symbol.asyncDispose]() {
-      await coordinator[Symbol.asyncDispose]()
-      await t.harness[Symbol.asyncDispose]()
-    },
-  }
-}
 
 test('the last save of a machine that has disappeared waits for its return', async () => {
   await using t = await setUp({ service: 'web' })
@@ -126,18 +96,4 @@ test('an idle group makes room within a minute when its principal needs it', asy
   await t.keptAfter(0)
   t.limits.spareCoordinationBytes = () => 512 * (1 - t.groups.get('g').checkpoints.size)
   expect(await t.keptAfter(MINUTE_MS)).toEqual(['c'])
-})
-
-inLongRun(test)('five groups that exceed the limit for all keep a fifth of it each', async () => {
-  await using t = await setUp({ service: 'web' })
-  const names = ['g', 'h', 'i', 'j', 'k']
-  const dataBase64 = 'A'.repeat(1_024 * 1_024 - 512)
-  for (const group of names) {
-    await t.groups.put(group, { source: { service: 'web' }, debounceMs: 0, graceMs: 0 })
-    for (let mib = 0; mib < 30; mib += 1) await t.store([String(mib)], { group, dataBase64 })
-    await t.clock.advance(0)
-  }
-  await t.keptAfter(0)
-  await t.keptAfter(MINUTE_MS)
-  expect(names.map((name) => t.groups.get(name).checkpoints.size)).toEqual([25, 25, 25, 25, 25])
 })

@@ -1,98 +1,9 @@
-import { silentLog, start } from '@rollcall/runtime'
-import { inLongRun } from '@rollcall/runtime/testing'
-import { afterEach, describe, expect, test } from 'vitest'
-import {
-  resourceByKey,
-  setUpCatalog,
-  type CatalogSetUp,
-} from '../../testing/catalog/catalog-harness.ts'
-import { setUpPlane } from '../../testing/index.ts'
-import { MachinePresence, type MachinePresenceSettings } from './presence.ts'
+import { describe, expect, test } from 'vitest'
+import { resourceByKey } from '../../testing/catalog/catalog-harness.ts'
 import { PLACED_AT, REPORT_TAG } from './unplaced.ts'
+import { disposeAfterTest, FACTS, fleet, MINUTE_MS, setUp, setUpFleet } from './testing/set-up.ts'
 
 const MACHINES = { env: 'default', service: 'infra.machine' }
-const MINUTE_MS = 60_000
-const SETTINGS: MachinePresenceSettings = {
-  presence: true,
-  register: true,
-  deadAfterMs: 10 * MINUTE_MS,
-  removeAfterMs: undefined,
-  graceMs: 30 * MINUTE_MS,
-}
-const FACTS = { addresses: [], tags: ['agent'], metadata: { addresses: '10.0.0.1,10.0.0.2' } }
-
-const opened: AsyncDisposable[] = []
-afterEach(async () => {
-  for (const each of opened.splice(0).reverse()) await each[Symbol.asyncDispose]()
-})
-
-/** An instance plane and a catalog with one clock, connected by the bridge. */
-async function setUp(settings: Partial<MachinePresenceSettings> = {}, node: CatalogSetUp = {}) {
-  const { plane, clock } = setUpPlane()
-  const { catalog, engine, another, ...rest } = await setUpCatalog({ ...node, clock })
-  opened.push(rest, start(plane))
-  const hearing = { is: true }
-  const follow = (of = catalog, instances = plane) => {
-    const presence = new MachinePresence({
-      instances,
-      catalog: of,
-      isHearing: () => hearing.is,
-      settings: { ...SETTINGS, ...settings },
-      clock,
-      log: silentLog,
-    })
-    const running = start(presence)
-    opened.push(running)
-    return { presence, running }
-  }
-  const ref = (id: string) => ({ env: 'default', service: 'infra.machine', id })
-  const beat = (...ids: readonly string[]) => {
-    for (const id of ids) {
-      plane.register({ ref: ref(id), facts: { ...FACTS, hostname: id, ttlMs: 90_000 } })
-    }
-  }
-  return {
-    plane,
-    clock,
-    catalog,
-    engine,
-    another,
-    hearing,
-    follow,
-    beat,
-    cancel: (id: string) => {
-      plane.cancel(ref(id))
-    },
-    /** Advances the time while these machines renew every 30 s. */
-    async pass(ms: number, ...ids: readonly string[]) {
-      for (let left = ms; left > 0; left -= 30_000) {
-        beat(...ids)
-        await clock.advance(Math.min(left, 30_000))
-      }
-    },
-    rows: (hostname: string) => catalog.machines.find(hostname).map(({ properties }) => properties),
-    statuses: (hostname: string) =>
-      catalog.machines.find(hostname).map(({ properties }) => properties['status']),
-    add: (ns: string, properties: Readonly<Record<string, string>>) =>
-      catalog.resources.add({ type: 'machine', ns }, { properties }),
-    revision: () => catalog.status().revision,
-    /** Counts the machines by status. */
-    tally(hostnames: readonly string[]): Record<string, number> {
-      const tally: Record<string, number> = {}
-      for (const hostname of hostnames) {
-        const [{ properties } = { properties: {} as Record<string, string> }] =
-          catalog.machines.find(hostname)
-        const status = properties['status'] ?? 'gone'
-        tally[status] = (tally[status] ?? 0) + 1
-      }
-      return tally
-    },
-  }
-}
-
-function named(count: number): string[] {
-  return Array.from({ length: count }, (_, at) => `m${String(at).padStart(3, '0')}`)
-}
 
 describe('a new machine', () => {
   test('is in the pool within three seconds, with its properties', async () => {
@@ -214,14 +125,6 @@ describe('a new machine', () => {
     await s.pass(10_000, 'h', 'other')
     expect([s.statuses('h'), s.statuses('other')]).toEqual([['online'], []])
   })
-
-  inLongRun(test)('is only registered if presence is disabled', async () => {
-    const s = await setUp({ presence: false })
-    s.follow()
-    await s.pass(10_000, 'h')
-    await s.pass(120 * MINUTE_MS)
-    expect(s.statuses('h')).toEqual(['online'])
-  })
 })
 
 test('heartbeats write nothing to the catalog', async () => {
@@ -259,18 +162,6 @@ describe('a machine that disappears', () => {
     }
   })
 
-  inLongRun(test)('is not dead if it returns in time, even repeatedly', async () => {
-    const s = await setUp()
-    s.follow()
-    await s.pass(MINUTE_MS, 'h')
-    const before = s.revision()
-    for (let time = 0; time < 5; time += 1) {
-      await s.pass(9 * MINUTE_MS)
-      await s.pass(MINUTE_MS, 'h')
-    }
-    expect(s.revision()).toBe(before)
-  })
-
   test('is dead after the configured time also if it was cancelled', async () => {
     const s = await setUp()
     s.follow()
@@ -292,16 +183,6 @@ describe('a machine that disappears', () => {
     await s.pass(2 * MINUTE_MS)
 
     expect(s.statuses('h')).toEqual(['online'])
-  })
-
-  inLongRun(test)('is removed after the configured time, if there is one', async () => {
-    const s = await setUp({ removeAfterMs: 60 * MINUTE_MS })
-    s.follow()
-    await s.pass(MINUTE_MS, 'h')
-    await s.pass(71 * MINUTE_MS)
-    expect(s.statuses('h')).toEqual(['dead'])
-    await s.pass(2 * MINUTE_MS)
-    expect(s.statuses('h')).toEqual([])
   })
 
   test('is dead after its grace period if it was never present', async () => {
@@ -363,38 +244,6 @@ describe('an operator’s offline status', () => {
 })
 
 describe('a registry that could not receive heartbeats', () => {
-  const fleet = named(40)
-
-  async function setUpFleet() {
-    const s = await setUp()
-    for (const hostname of fleet) await s.add('pool', { hostname, status: 'online' })
-    return s
-  }
-
-  inLongRun(test)(
-    'declares no machine dead after a start before the slowest agent has reported',
-    async () => {
-      const s = await setUpFleet()
-      s.follow()
-      await s.pass(25 * MINUTE_MS)
-      await s.pass(60 * MINUTE_MS, ...fleet)
-      expect(s.tally(fleet)).toEqual({ online: 40 })
-    },
-  )
-
-  inLongRun(test)('declares no machine dead while it is isolated, nor soon after', async () => {
-    const s = await setUpFleet()
-    s.follow()
-    await s.pass(MINUTE_MS, ...fleet.slice(1))
-    s.hearing.is = false
-    await s.pass(60 * MINUTE_MS, ...fleet.slice(1))
-    s.hearing.is = true
-    await s.pass(39 * MINUTE_MS, ...fleet.slice(1))
-    expect(s.tally(fleet)).toEqual({ online: 40 })
-    await s.pass(2 * MINUTE_MS, ...fleet.slice(1))
-    expect(s.tally(fleet)).toEqual({ online: 39, dead: 1 })
-  })
-
   test('declares no machine dead after a stall', async () => {
     const s = await setUpFleet()
     s.follow()
@@ -413,37 +262,12 @@ describe('a registry that could not receive heartbeats', () => {
     await s.pass(5 * MINUTE_MS, ...fleet.slice(1))
     expect(s.tally(fleet)).toEqual({ online: 40 })
   })
-
-  inLongRun(test)(
-    'limits deaths if many machines disappear at once, after protection has ended',
-    async () => {
-      const s = await setUpFleet()
-      const { presence } = s.follow()
-      await s.pass(5 * MINUTE_MS, ...fleet)
-      // The instance plane retains all of them for an hour, and then removes them.
-      await s.pass(60 * MINUTE_MS)
-      expect(
-        s.plane.snapshot({ env: 'default', service: 'infra.machine' }).protected,
-      ).not.toBeNull()
-      await s.pass(40 * MINUTE_MS)
-      expect(s.tally(fleet)).toEqual({ online: 40 })
-      await s.pass(5 * MINUTE_MS)
-      expect(s.tally(fleet)).toEqual({ online: 34, dead: 6 })
-      expect(presence.heldBack).toBe(34)
-      await s.pass(60 * MINUTE_MS)
-      expect(s.tally(fleet)['dead']).toBeGreaterThan(6)
-      expect(s.tally(fleet)['dead']).toBeLessThanOrEqual(12)
-      await s.pass(10_000, ...fleet)
-      expect(s.tally(fleet)).toEqual({ online: 40 })
-      expect(presence.heldBack).toBe(0)
-    },
-  )
 })
 
 test('two nodes with one catalog reach the same result', async () => {
   const s = await setUp()
   const other = await s.another('n2')
-  opened.push(other)
+  disposeAfterTest(other)
   s.follow()
   s.follow(other.catalog)
   await s.pass(MINUTE_MS, 'h')

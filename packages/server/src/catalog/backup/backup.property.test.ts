@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
@@ -65,6 +65,6 @@ test('content moves between engines and back without a change', async () => {
         rmSync(folder, { recursive: true, force: true })
       }
     }),
-    { numRuns: byRun(5, 25) },
+    { numRuns: rounds(5, 25) },
   )
 })

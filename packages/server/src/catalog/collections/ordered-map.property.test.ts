@@ -1,4 +1,4 @@
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { OrderedMap } from './ordered-map.ts'
@@ -35,7 +35,7 @@ test('deletes many keys together, in any position and order', () => {
         expect(map.size).toBe(model.size)
       }
     }),
-    { numRuns: byRun(12, 60) },
+    { numRuns: rounds(12, 60) },
   )
 })
 

@@ -4,7 +4,7 @@
  */
 
 import { hasCode } from '@rollcall/protocol/errors'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog, type CatalogHarness } from '../../testing/catalog/catalog-harness.ts'
@@ -319,6 +319,6 @@ test('keys, watches and revisions match a plain map, despite failures', async ()
         run.check()
       },
     ),
-    { numRuns: byRun(20, 100) },
+    { numRuns: rounds(20, 100) },
   )
 })

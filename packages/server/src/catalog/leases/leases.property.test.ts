@@ -3,7 +3,7 @@
  * waits.
  */
 
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog, type CatalogHarness } from '../../testing/catalog/catalog-harness.ts'
@@ -202,6 +202,6 @@ test('leases and raftd keys end one ttl after their last renewal, never earlier'
         await run.stop()
       },
     ),
-    { numRuns: byRun(20, 100) },
+    { numRuns: rounds(20, 100) },
   )
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { RegistryError } from '@rollcall/protocol/errors'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { compilePattern } from '../patterns/patterns.ts'
 import { startOf } from './pattern-start.ts'
@@ -17,7 +17,7 @@ test('every hostname that a pattern finds has its start', () => {
     if (isWhole) expect(foundBy(pattern)).toEqual(HOSTNAMES.filter((name) => name.startsWith(text)))
   })
   const examples: [string, string[]][] = [['^a', ['+', '\\Q\\E', '?']]]
-  fc.assert(property, { seed: 1, numRuns: byRun(1_000, 20_000), examples })
+  fc.assert(property, { seed: 1, numRuns: rounds(1_000, 20_000), examples })
 })
 
 function foundBy(text: string): readonly string[] {

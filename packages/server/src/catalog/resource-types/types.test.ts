@@ -1,5 +1,4 @@
 import { RegistryError } from '@rollcall/protocol/errors'
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { resourceByKey, setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { aLittleLater, endings } from '../../testing/catalog/tree-content.ts'
@@ -103,7 +102,7 @@ test('existing resources get a new primary key, unless two would have the same o
   await t.add({ slot: 'a' })
 })
 
-inLongRun(test)('limits the number of resources whose primary key changes', async () => {
+test('limits the number of resources whose primary key changes', async () => {
   await using t = await setUp()
   const { rows, rekeyedRows } = RESOURCE_LIMITS
   const all = Array.from({ length: rekeyedRows }, (_, at) => ({ properties: { slot: `s${at}` } }))

@@ -4,7 +4,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
@@ -90,11 +90,11 @@ const together = fc.array(fc.tuple(fc.nat(1), act), { minLength: 2, maxLength: 6
 
 test('two nodes have the same valid tree after any concurrent writes, and so has a new node', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(together, { maxLength: 12 }), async (rounds) => {
+    fc.asyncProperty(fc.array(together, { maxLength: 12 }), async (drawn) => {
       await using harness = await setUpCatalog()
       await using other = await harness.another('n2')
       const planes = [harness.catalog, other.catalog]
-      for (const round of rounds) {
+      for (const round of drawn) {
         await endings(
           harness.clock,
           round.map(([at, [, act]]) => act(planes[at] as Catalog)),
@@ -108,7 +108,7 @@ test('two nodes have the same valid tree after any concurrent writes, and so has
         expect(machines.find('h1')).toHaveLength(fresh.catalog.machines.find('h1').length)
       }
     }),
-    { numRuns: byRun(30, 150) },
+    { numRuns: rounds(30, 150) },
   )
 })
 

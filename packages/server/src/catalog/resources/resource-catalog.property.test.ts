@@ -1,6 +1,6 @@
 /** Compares namespaces and their content with a simple model, while two nodes take turns. */
 
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
@@ -318,6 +318,6 @@ test('namespaces and resources match a simple model, on either node', async () =
       await using fresh = await harness.another('n3')
       expectSameTree(harness.catalog, fresh.catalog, TYPES)
     }),
-    { numRuns: byRun(20, 100) },
+    { numRuns: rounds(20, 100) },
   )
 })

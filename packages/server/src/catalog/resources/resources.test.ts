@@ -1,4 +1,3 @@
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { resourceByKey, setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
@@ -316,26 +315,23 @@ test('a batch can change templates', async () => {
   expect(resources).toMatchObject([{ id: one, properties: { name: 'a', v: '1' } }])
 })
 
-inLongRun(test)(
-  'moves up to 2,000 resources at once, and rejects more with their number',
-  async () => {
-    await using t = await setUp()
-    const ids = Array.from({ length: RESOURCE_LIMITS.rekeyedRows + 1 }, (_, at) => `m-${at}`)
-    const all = ids.map((id) => ({ id, properties: { name: id } }))
-    await t.resources.replace({ type: 'deploy', ns: 'web' }, all)
-    const move = (some: readonly string[]) =>
-      t.resources.move({ type: 'deploy', from: 'web', to: 'db', ids: some })
-    await expect(move(ids)).rejects.toMatchObject({
-      code: 'limit_exceeded',
-      details: { what: 'resources in one move', limit: ids.length - 1, actual: ids.length },
-    })
-    await move(ids.slice(1))
-    expect(t.names('web')).toEqual(['m-0'])
-    expect(t.names('db')).toHaveLength(RESOURCE_LIMITS.rekeyedRows)
-  },
-)
+test('moves up to 2,000 resources at once, and rejects more with their number', async () => {
+  await using t = await setUp()
+  const ids = Array.from({ length: RESOURCE_LIMITS.rekeyedRows + 1 }, (_, at) => `m-${at}`)
+  const all = ids.map((id) => ({ id, properties: { name: id } }))
+  await t.resources.replace({ type: 'deploy', ns: 'web' }, all)
+  const move = (some: readonly string[]) =>
+    t.resources.move({ type: 'deploy', from: 'web', to: 'db', ids: some })
+  await expect(move(ids)).rejects.toMatchObject({
+    code: 'limit_exceeded',
+    details: { what: 'resources in one move', limit: ids.length - 1, actual: ids.length },
+  })
+  await move(ids.slice(1))
+  expect(t.names('web')).toEqual(['m-0'])
+  expect(t.names('db')).toHaveLength(RESOURCE_LIMITS.rekeyedRows)
+})
 
-inLongRun(test)('a batch changes up to 4,000 resources, and is rejected with more', async () => {
+test('a batch changes up to 4,000 resources, and is rejected with more', async () => {
   await using t = await setUp()
   const adds = (count: number, prefix: string) =>
     Array.from({ length: count }, (_, at) => ({ add: { ns: 'web', ...named(`${prefix}${at}`) } }))

@@ -1,5 +1,5 @@
 import { systemClock } from '@rollcall/runtime'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { encodeJson } from '../engine/json-value.ts'
@@ -104,7 +104,7 @@ test('returns the rows of a frequent value in full pages, in order, and each rem
       expect([...always].filter((id) => !all.has(id))).toEqual([])
       expect(returned.filter((id) => !ever.has(id))).toEqual([])
     }),
-    { numRuns: byRun(20, 100) },
+    { numRuns: rounds(20, 100) },
   )
 })
 

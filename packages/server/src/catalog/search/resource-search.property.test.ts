@@ -1,5 +1,5 @@
 import { systemClock } from '@rollcall/runtime'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { encodeJson } from '../engine/json-value.ts'
@@ -228,7 +228,7 @@ test('a page is correct at the time of its answer, whatever changes during the s
       }
       throw new Error('there is no end to the pages')
     }),
-    { numRuns: byRun(120, 600) },
+    { numRuns: rounds(120, 600) },
   )
 })
 
@@ -262,6 +262,6 @@ test('all pages together return each permanent match once, and nothing that neve
       )
       for (const stored of always) expect(times.get(stored)).toBe(1)
     }),
-    { numRuns: byRun(80, 400) },
+    { numRuns: rounds(80, 400) },
   )
 })

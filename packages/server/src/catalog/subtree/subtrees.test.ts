@@ -1,70 +1,6 @@
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { gathered, inPieces } from '../../testing/catalog/backup-files.ts'
-import { accessText, as, setUpApp } from '../../testing/index.ts'
-
-const TYPES = ['machine', 'rack', 'alarm']
-const RACK = { primaryKey: 'name', schema: { required: ['row'] } }
-
-async function setUp(options: Parameters<typeof setUpApp>[0] = {}) {
-  const t = await setUpApp(options)
-  const { namespaces, resources, types, backups, subtrees } = t.catalog.catalog
-  const add = (ns: string, type: string, properties: Record<string, string>) =>
-    resources.add({ ns, type }, { id: Object.values(properties).join('.'), properties })
-  await namespaces.create('', { name: 'other', kind: 'leaf' })
-  await namespaces.create('', { name: 'shop', kind: 'inner', comment: 'online' })
-  await resources.add(
-    { ns: 'shop', type: 'alarm', template: true },
-    { properties: { name: 'cpu' } },
-  )
-  await namespaces.create('shop', { name: 'db', kind: 'leaf', match: '^db-' })
-  await namespaces.create('shop', { name: 'web', kind: 'leaf' })
-  await types.put('rack', RACK)
-  await add('shop/db', 'rack', { name: 'r1', row: '7' })
-  for (const ns of ['shop/db', 'other']) await add(ns, 'machine', { hostname: 'both' })
-  await add('shop/db', 'machine', { hostname: 'db-1' })
-  const backup = async () => {
-    await using file = await backups.open()
-    return await gathered(file.chunks)
-  }
-  const saved = await backup()
-  const rows = (ns: string, type: string, template = false) =>
-    resources.list({ ns, type, template, limit: 1_000 }).resources
-  /** Without revisions. */
-  const state = (ns: string) => [
-    [...namespaces.below(ns)].map((one) => ({ ...one, revision: 0 })),
-    TYPES.flatMap((type) => [...rows(ns, type), ...rows(ns, type, true)]).map((one) => ({
-      ...one,
-      revision: 0,
-    })),
-  ]
-  const restore = async (ns: string, { isDryRun = false, file = saved } = {}) => {
-    const { subtree } = await subtrees.restore(inPieces(file, 65_536), { ns, isDryRun })
-    return subtree.changes.map(({ action, ns, type, key, detail }) =>
-      [action, ns, type, key, detail].filter(Boolean).join(' '),
-    )
-  }
-  const deleteShop = async () => {
-    for (const id of ['both', 'db-1'])
-      await resources.delete({ ns: 'shop/db', type: 'machine', id })
-    for (const path of ['shop/db', 'shop/web', 'shop']) await namespaces.delete(path)
-    await types.delete('rack')
-  }
-  const revision = () => t.catalog.catalog.status().revision
-  return Object.assign(t, {
-    namespaces,
-    resources,
-    types,
-    add,
-    backup,
-    saved,
-    rows,
-    state,
-    restore,
-    deleteShop,
-    revision,
-  })
-}
+import { accessText, as } from '../../testing/index.ts'
+import { RACK, setUp } from './testing/set-up.ts'
 
 test('brings back a deleted subtree with its ids, templates and types, and nothing else', async () => {
   await using t = await setUp()
@@ -132,27 +68,6 @@ test('changes nothing if the file, the path or a resource does not fit', async (
   expect(t.revision()).toBe(revision)
   await t.namespaces.change('later', { name: 'shop' })
   await expect(t.restore('shop/web')).rejects.toMatchObject({ code: 'invalid_parent' })
-})
-
-inLongRun(test)('restores more rows, bytes and namespaces than one commit takes', async () => {
-  await using t = await setUp()
-  for (let at = 0; at < 100; at += 1)
-    await t.namespaces.create('shop', { name: `n${at}`, kind: 'leaf' })
-  for (let at = 0; at < 100; at += 1) {
-    const add = { ns: `shop/n${at}`, properties: { text: 'x'.repeat(300) } }
-    await t.resources.batch(
-      'note',
-      Array.from({ length: 45 }, () => ({ add })),
-    )
-  }
-  const file = await t.backup()
-  await t.restore('shop')
-  expect([...t.namespaces.below('shop')]).toHaveLength(3)
-  const { subtree } = await t.catalog.catalog.subtrees.restore(inPieces(file, 65_536), {
-    ns: 'shop',
-  })
-  expect([subtree.counts.added, subtree.changes.length]).toEqual([4_700, 1_000])
-  expect(await t.restore('shop', { file })).toEqual([])
 })
 
 test('needs the right for the subtree, and for each parent and type that it adds', async () => {

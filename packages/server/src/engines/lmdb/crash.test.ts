@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
-import { byRun, Child, FROM_SOURCE } from '@rollcall/runtime/testing'
+import { rounds, Child, FROM_SOURCE } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { contentOf, watched } from '../../testing/engine-contract/storage.ts'
 import { Model } from '../../testing/engine-contract/model.ts'
 import { openLmdbEngine } from './index.ts'
 
 const SCRIPT = fileURLToPath(new URL('testing/committing-process.ts', import.meta.url))
-const ROUNDS = byRun(1, 4)
+const ROUNDS = rounds(1, 4)
 const SEED = 5
 
 /** What was answered before the kill: the last number of each writer, and the greatest revision. */

@@ -1,61 +1,17 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { seededRandom, silentLog, SLICE_MS, start, systemClock } from '@rollcall/runtime'
-import { inLongRun, FakeClock, until } from '@rollcall/runtime/testing'
-import { open as openDatabase } from 'lmdb'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Restorable } from '../../catalog/engine.ts'
-import { contentOf, doAll, put, watched } from '../../testing/engine-contract/storage.ts'
+import { until } from '@rollcall/runtime/testing'
+import { expect, test, vi } from 'vitest'
+import { doAll, put, watched } from '../../testing/engine-contract/storage.ts'
 import { openLmdbEngine, type LmdbEngine } from './index.ts'
+import { setUp } from './testing/set-up.ts'
 
 const MINUTE_MS = 60_000
-
-function setUp() {
-  const folder = mkdtempSync(join(tmpdir(), 'rollcall-lmdb-long-'))
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true, force: true })
-  })
-  const clock = new FakeClock()
-  const options = { folder, clock, io: systemClock, random: seededRandom(1), log: silentLog }
-  const open = () => openLmdbEngine({ ...options, keepRevisions: 10 })
-  return { folder, clock, open }
-}
-
-/** Counts the keys of each table in a file that no process uses. */
-async function countKeys(folder: string): Promise<Record<string, number>> {
-  const root = openDatabase({ path: folder, noSubdir: false })
-  const count = (name: string) =>
-    root.openDB({ name, encoding: 'binary', keyEncoding: 'binary' }).getKeysCount()
-  const counts = { kv: count('kv'), leased: count('leased'), leases: count('leases') }
-  await root.close()
-  return counts
-}
 
 /** Writes this many revisions, many at once. */
 async function putMany(engine: LmdbEngine, count: number): Promise<void> {
   for (let from = 0; from < count; from += 1_000) {
     const size = Math.min(1_000, count - from)
     await Promise.all(Array.from({ length: size }, (_, at) => doAll(engine, put(`k/${from + at}`))))
-  }
-}
-
-function sourceOf(count: number, breakOff = false): Restorable {
-  return {
-    revision: 1,
-    leases: [{ id: 9, ttlMs: 5_000 }],
-    async *pages() {
-      for (let from = 0; from < count; from += 1_000) {
-        yield await Promise.resolve(
-          Array.from({ length: 1_000 }, (_, at) => ({
-            key: `k/${String(from + at).padStart(6, '0')}`,
-            value: Buffer.from('restored'),
-            lease: from + at < 500 ? 9 : 0,
-          })),
-        )
-      }
-      if (breakOff) throw new Error('The source failed.')
-    },
   }
 }
 
@@ -114,32 +70,3 @@ test('a delete by prefix lets other work run while it reads the keys', async () 
   ])
   expect(turns).toBeGreaterThan(6)
 })
-
-inLongRun(test)(
-  'removes the content before a restore, and the remains of a failed one',
-  async () => {
-    const { folder, open } = setUp()
-    {
-      await using engine = await open()
-      await doAll(engine, put('a', '1'))
-      const never = new AbortController().signal
-      await expect(engine.restore(sourceOf(5_000, true), never)).rejects.toThrow('source failed')
-      expect(await contentOf(engine)).toEqual({ a: '1' })
-    }
-    expect((await countKeys(folder))['kv']).toBeGreaterThan(3_000)
-    {
-      const engine = await open()
-      const running = start(engine)
-      const { revision } = await engine.restore(sourceOf(3_000), new AbortController().signal)
-      expect(await engine.revision()).toBe(revision)
-      expect(Object.keys(await contentOf(engine))).toHaveLength(3_000)
-      await new Promise((resolve) => {
-        systemClock.after(2_500, () => {
-          resolve(undefined)
-        })
-      })
-      await running[Symbol.asyncDispose]()
-    }
-    expect(await countKeys(folder)).toEqual({ kv: 3_000, leased: 500, leases: 1 })
-  },
-)

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
-import { byRun, Child, FROM_SOURCE, until } from '@rollcall/runtime/testing'
+import { Child, FROM_SOURCE, until } from '@rollcall/runtime/testing'
 import { open as openDatabase } from 'lmdb'
 import { expect, onTestFinished, test } from 'vitest'
 import { contentOf, doAll, put } from '../../testing/engine-contract/storage.ts'
@@ -64,7 +64,7 @@ const MOMENTS: [string, readonly ('old' | 'new')[]][] = [
   ['27', ['old', 'new']],
 ]
 
-test.each(MOMENTS.slice(0, byRun(2, MOMENTS.length)))(
+test.each(MOMENTS)(
   'a process that is killed in a restore (%s) leaves the complete old or new content, and the rest is removed',
   async (when, allowed) => {
     const folder = await folderOfDead(when)

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { systemClock } from '@rollcall/runtime'
 import { encode, type Packet } from 'dns-packet'
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { soon } from '../../testing/soon.ts'
@@ -102,7 +102,7 @@ test('answers any name and any damaged query without an error', async () => {
     if (response) expect(responseOf(response).rcode).not.toBe('SERVFAIL')
     else expect(message.readUInt8(2)).toBeGreaterThan(127)
   })
-  fc.assert(property, { numRuns: byRun(200, 1_000) })
+  fc.assert(property, { numRuns: rounds(200, 1_000) })
 })
 
 test('limits the rate of each source, and leads it to TCP', async () => {

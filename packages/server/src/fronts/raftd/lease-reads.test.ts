@@ -1,4 +1,3 @@
-import { inLongRun } from '@rollcall/runtime/testing'
 import { describe, expect, test } from 'vitest'
 import { setUpOnce } from '../../testing/set-up-once.ts'
 import { setUpRaftd } from './testing/calls.ts'
@@ -99,14 +98,4 @@ describe('list', () => {
       { id: expect.any(Number), name: '/esq/unused', ttl: 20, status: 'CREATE' },
     ])
   })
-
-  inLongRun(test)(
-    'lists all leases without a prefix, beyond one page, and an empty array for none',
-    async () => {
-      await using s = await setUpRaftd()
-      expect((await s.t.ask('GET /lease/list')).text).toBe('[]')
-      for (let count = 0; count < 1_001; count += 1) await s.grant(`n${count}`)
-      expect(JSON.parse((await s.t.ask('GET /lease/list')).text)).toHaveLength(1_001)
-    },
-  )
 })

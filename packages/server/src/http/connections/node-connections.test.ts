@@ -4,26 +4,11 @@ import { connect, type AddressInfo, type Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import { API_BASE } from '@rollcall/protocol'
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { issueCertificate, tlsBetweenNodes } from '../../security/index.ts'
-import { recordingLog, setUpApp, soon, type AppSetUp } from '../../testing/index.ts'
+import { recordingLog, setUpApp, soon } from '../../testing/index.ts'
 import { requestNode } from '../members/request-node.ts'
-
-const HOSTS = ['127.0.0.1']
-const [own, other, foreign] = await Promise.all([
-  issueCertificate('the secret of this cluster', HOSTS),
-  issueCertificate('the secret of this cluster', HOSTS),
-  issueCertificate('the secret of another cluster', HOSTS),
-])
-const GET = { method: 'GET', path: `${API_BASE}/services` } as const
-
-async function setUp(options: AppSetUp = {}) {
-  const { log, lines } = recordingLog()
-  const t = await setUpApp({ certificate: () => Promise.resolve(own), log, ...options })
-  const { port } = await t.listen()
-  return Object.assign(t, { port, address: `127.0.0.1:${port}`, lines })
-}
+import { foreign, GET, HOSTS, other, own, setUp } from './testing/set-up.ts'
 
 /** Waits for the end of a connection, also after an error. */
 function closed(socket: Socket): Promise<void> {
@@ -92,27 +77,6 @@ test('does not blame a slow start for a peer with another secret', async () => {
   await abandonHandshake((await t.listen()).port, () => {})
   await soon('it is logged', () => lines.some((line) => line.includes('TLS handshake')))
   expect(lines.join()).toContain('start both with the same --cluster-secret')
-})
-
-inLongRun(test)('two nodes with old secrets connect exactly if they share a secret', async () => {
-  const secretOf = (letter: string) => letter.repeat(16)
-  const nodes = await Promise.all(
-    ['a', 'b', 'ba', 'ab', 'ca', 'cd'].map(async (name) => {
-      const [secret = '', old] = name.split('').map(secretOf)
-      return { name, certificate: await issueCertificate(secret, HOSTS, old) }
-    }),
-  )
-  for (const server of nodes) {
-    await using t = await setUp({ certificate: () => Promise.resolve(server.certificate) })
-    for (const { name, certificate } of nodes) {
-      const isShared = name.split('').some((letter) => server.name.includes(letter))
-      const result = await requestNode({ address: t.address, certificate }, GET).then(
-        ({ status }) => String(status),
-        String,
-      )
-      expect(result, `${name} asks ${server.name}`).toContain(isShared ? '200' : 'different values')
-    }
-  }
 })
 
 test('refuses a client with the certificate of another authority, even if it accepts every server', async () => {

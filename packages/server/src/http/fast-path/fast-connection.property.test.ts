@@ -3,14 +3,14 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { Duplex } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { byRun, FakeClock, testSeed } from '@rollcall/runtime/testing'
+import { rounds, FakeClock, testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createMetrics } from '../../telemetry/index.ts'
 import { ConnectionRoom } from '../connections/connection-room.ts'
 import { createHttpServer, type HttpServerOptions } from '../http-server.ts'
 
-const RUNS = Number(process.env['FUZZ_RUNS'] ?? byRun(500, 3_000))
+const RUNS = Number(process.env['FUZZ_RUNS'] ?? rounds(500, 3_000))
 const SEED = Number(process.env['FUZZ_SEED'] ?? testSeed())
 
 const GET = 'GET /fast HTTP/1.1\r\nHost: x\r\n\r\n'

@@ -2,7 +2,6 @@ import { once } from 'node:events'
 import { createServer as createWebServer, get, type IncomingMessage } from 'node:http'
 import { createServer, type Socket } from 'node:net'
 import { json } from 'node:stream/consumers'
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { PEER_VERSION, type PeerMessage } from '../../instances/index.ts'
 import { completeFacts } from '../../instances/record/facts.ts'
@@ -341,7 +340,7 @@ test('refuses a peer that sends a message above the size limit', async () => {
   expect(b.events.counted).toEqual(['too_big'])
 })
 
-inLongRun(test)('limits the data for a peer that never reads', async () => {
+test('limits the data for a peer that never reads', async () => {
   await using pair = await startPair()
   const { a, b } = pair
   await soon('b has accepted a', () => b.events.accepted.length === 1)

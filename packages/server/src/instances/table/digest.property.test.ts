@@ -1,4 +1,4 @@
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
@@ -64,7 +64,7 @@ test('the sums after any sequence of changes equal a new count', () => {
         expect(new Set(digest.entries(bucket, 64))).toEqual(new Set(inBucket))
       }
     }),
-    { numRuns: byRun(12, 60) },
+    { numRuns: rounds(12, 60) },
   )
 })
 
@@ -80,7 +80,7 @@ test('equal tables have equal roots, regardless of the order of their changes', 
       expect(digestOf(one).root).toEqual(digestOf(other).root)
       expect(digestOf(one).differing(digestOf(other).sums(1_024), 0, NOW_MS)).toEqual([])
     }),
-    { numRuns: byRun(6, 30) },
+    { numRuns: rounds(6, 30) },
   )
 })
 
@@ -97,7 +97,7 @@ test('folded sums are the sums of the contents of fewer buckets', () => {
       }
       expect(digestOf(entries).sums(buckets)).toEqual(expected)
     }),
-    { numRuns: byRun(6, 30) },
+    { numRuns: rounds(6, 30) },
   )
 })
 
@@ -113,6 +113,6 @@ test('exactly the buckets with different records differ', () => {
       const found = digestOf(ours).differing(digestOf(theirs).sums(buckets), 0, NOW_MS)
       expect(found).toEqual([...new Set(differing)].toSorted((one, other) => one - other))
     }),
-    { numRuns: byRun(6, 30) },
+    { numRuns: rounds(6, 30) },
   )
 })

@@ -1,20 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { createHash } from 'node:crypto'
-import { seededRandom } from '@rollcall/runtime'
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { encodeEnd } from './codec.ts'
 import { DamagedFileError, readTable } from './reader.ts'
 import { setUp } from './testing/set-up.ts'
-
-/** A folder with the file of a stopped node with three instances. */
-async function stopped() {
-  const disk = setUp()
-  const node = disk.node()
-  for (const id of ['a', 'b', 'c']) node.register(id)
-  await node.stop()
-  return { ...disk, whole: disk.bytes() }
-}
+import { never, stopped } from './testing/stopped-node.ts'
 
 type Disk = Awaited<ReturnType<typeof stopped>>
 
@@ -51,24 +41,11 @@ test('loads a complete file', async () => {
   expect(await startOn(disk, sealed(linesOf(disk)))).toMatchObject({ ids: ['a', 'b', 'c'] })
 })
 
-const never = new AbortController().signal
-
 test('rejects a file that is truncated anywhere', async () => {
   const { whole, path } = await stopped()
   for (let length = 0; length < whole.length; length += 1) {
     writeFileSync(path(), whole.subarray(0, length))
     await expect(readTable(path(), never), `${length} bytes`).rejects.toThrow(DamagedFileError)
-  }
-})
-
-inLongRun(test)('rejects a file with one changed byte', async () => {
-  const { whole, path } = await stopped()
-  const random = seededRandom(7)
-  for (let at = 0; at < whole.length; at += 1) {
-    const bytes = Buffer.from(whole)
-    bytes[at] = (bytes[at] ?? 0) ^ (1 << Math.floor(random() * 8))
-    writeFileSync(path(), bytes)
-    await expect(readTable(path(), never), `byte ${at}`).rejects.toThrow(DamagedFileError)
   }
 })
 

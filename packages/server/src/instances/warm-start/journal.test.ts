@@ -1,39 +1,15 @@
-import { copyFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { systemClock, type Clock } from '@rollcall/runtime'
-import { inLongRun, until } from '@rollcall/runtime/testing'
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { receive } from '../replication/receive.ts'
 import { decodeHeader } from './codec.ts'
-import { setUp, TTL_MS, type NodeSetUp } from './testing/set-up.ts'
-
-const web = { env: 'default', service: 'web' }
-const JOURNAL = /^instances-journal-\d+\.ndjson$/
-
-/** A node with instances `a`, `b` and `c` in its snapshot, which has just started again. */
-async function setUpStarted(options: NodeSetUp = {}) {
-  const disk = setUp()
-  const first = disk.node()
-  for (const id of ['a', 'b', 'c']) first.register(id)
-  await first.stop()
-  const node = disk.node(options)
-  await node.load()
-  const journals = () => disk.names().filter((name) => JOURNAL.test(name))
-  return { ...disk, newNode: disk.node, node, journals }
-}
+import { setUp, TTL_MS } from './testing/set-up.ts'
+import { setUpStarted, shownBy, web } from './testing/started-node.ts'
 
 function journalNameOf(snapshot: string): string {
   const header = decodeHeader(readFileSync(snapshot, 'utf8').split('\n')[0] ?? '')
   return `instances-journal-${header?.clock}.ndjson`
-}
-
-/** What clients see of each instance. */
-function shownBy(node: ReturnType<ReturnType<typeof setUp>['node']>) {
-  const shown = [...node.plane.snapshot(web).instances].map(({ id, record }) => [
-    id,
-    record.content.version,
-    record.override?.value ?? null,
-  ])
-  return shown.sort()
 }
 
 test('a killed node restores registrations, changes, cancels and evictions', async () => {
@@ -131,44 +107,6 @@ test('restores the instances that peers have sent', async () => {
   await after.load()
   expect(after.ids()).toEqual(['a', 'b', 'c', 'theirs'])
 })
-
-inLongRun(test)(
-  'a journal that was cut anywhere keeps all complete changes, and the next process continues it',
-  async () => {
-    const { node, folder, path, journals } = await setUpStarted()
-    const states = [{ bytes: 0, shown: shownBy(node) }]
-    const steps = [
-      () => node.register('d'),
-      () => node.register('a', 'web', { version: 'größer' }),
-      () => node.plane.cancel({ ...web, id: 'b' }),
-      () => node.register('b', 'web', { version: '3' }),
-      () => node.plane.cancel({ ...web, id: 'd' }),
-    ]
-    for (const step of steps) {
-      step()
-      await node.append()
-      const bytes = readFileSync(path(journals()[0])).length
-      states.push({ bytes, shown: shownBy(node) })
-    }
-    const [name = ''] = journals()
-    const whole = readFileSync(path(name))
-    const cuts = states.flatMap(({ bytes }) => [bytes - 2, bytes - 1, bytes, bytes + 1])
-    for (let at = 0; at < whole.length; at += 37) cuts.push(at)
-    for (const length of cuts.filter((at) => at >= 0)) {
-      const disk = setUp(folder)
-      writeFileSync(disk.path(name), whole.subarray(0, length))
-      const second = disk.node()
-      await second.load()
-      const expected = states.findLast(({ bytes }) => bytes - 1 <= length)?.shown
-      expect(shownBy(second), `${length} bytes`).toEqual(expected)
-      second.register('later')
-      await second.append()
-      const third = disk.node()
-      await third.load()
-      expect(shownBy(third), `${length} bytes, continued`).toEqual(shownBy(second))
-    }
-  },
-)
 
 test('ignores and removes the journal of another snapshot', async () => {
   const { node, newNode, folder, path, journals } = await setUpStarted()

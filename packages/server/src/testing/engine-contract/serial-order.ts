@@ -5,14 +5,14 @@
  * @module
  */
 
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Commit, CommitResult, Compare, Engine, Operation } from '../../catalog/engine.ts'
 import { live, watched, type EngineKind } from './storage.ts'
 import { Model } from './model.ts'
 
-const RUNS = byRun(3, 15)
+const RUNS = rounds(3, 15)
 
 // With few keys, nearly all commits conflict. Some keys are prefixes of others.
 const key = fc.constantFrom('a', 'a/1', 'a/2', 'b', 'b/1')
@@ -55,7 +55,7 @@ export const conflictingCommit: fc.Arbitrary<Unplaced> = fc
       'revision' in one ? { ...one, revision: Math.max(0, revision - one.revision) } : one,
     ),
   }))
-const rounds = fc.array(fc.array(conflictingCommit, { minLength: 1, maxLength: 12 }), {
+const commitRounds = fc.array(fc.array(conflictingCommit, { minLength: 1, maxLength: 12 }), {
   minLength: 1,
   maxLength: 6,
 })
@@ -63,7 +63,7 @@ const rounds = fc.array(fc.array(conflictingCommit, { minLength: 1, maxLength: 1
 export function serialOrderContract(kind: EngineKind): void {
   test('concurrent commits have the same result as commits in sequence, also for watchers', async () => {
     await fc.assert(
-      fc.asyncProperty(rounds, async (drawn) => {
+      fc.asyncProperty(commitRounds, async (drawn) => {
         const { engine, stop } = await live(kind)
         const first = await engine.revision()
         const done: Done[] = []

@@ -1,4 +1,4 @@
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Commit } from '../../../catalog/engine.ts'
@@ -78,7 +78,7 @@ test('a batch in etcd has the same result as its commits one after the other', (
         expect(judgedAtOnce.entries).toEqual(oneByOne.entries)
       }
     }),
-    { numRuns: byRun(200, 1_000) },
+    { numRuns: rounds(200, 1_000) },
   )
 })
 

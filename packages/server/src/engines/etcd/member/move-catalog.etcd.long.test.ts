@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { silentLog, start, systemClock, systemRandom } from '@rollcall/runtime'
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Engine, Snapshot } from '../../../catalog/engine.ts'
 import { contentOf, doAll, put } from '../../../testing/engine-contract/storage.ts'
@@ -68,7 +67,7 @@ test('does not move anything into a catalog that is in use, or was emptied after
   expect(await emptied.move(unused)).toBe(false)
 })
 
-inLongRun(test)('moves the largest values between many small ones', async () => {
+test('moves the largest values between many small ones', async () => {
   const { openOld, move, openNew } = setUp()
   const old = await openOld()
   const running = start(old)

@@ -2,7 +2,6 @@ import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { gunzipSync } from 'node:zlib'
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { PAUSE_MS } from '../../../instances/names/name-waits.ts'
 import { setUpConsulAgent } from '../../../testing/protocols/consul-agent-harness.ts'
@@ -160,15 +159,4 @@ test('lists many services of one agent', async () => {
     true,
   )
   expect((await t.ask('GET /v1/agent/health/service/name/web')).body).toHaveLength(ids.length)
-})
-
-inLongRun(test)('refuses a list with too many instances, but serves a selection', async () => {
-  await using t = await setUpApp({ limits: { instancesMax: 300_000 } })
-  for (let at = 0; at < 201; at += 1) t.registerMany(1_000, 'i', { service: `s${at}` })
-  t.register({}, { status: 'down' })
-  const ask = (path: string) => t.withTurns(t.ask(`GET /v1/${path}`))
-  const { status, text } = await ask('health/state/any')
-  expect([status, text]).toEqual([413, expect.stringContaining('list of Consul is 200000')])
-  expect((await ask('health/state/critical')).body).toHaveLength(1)
-  expect(Object.keys((await ask('catalog/services')).body)).toHaveLength(202)
 })

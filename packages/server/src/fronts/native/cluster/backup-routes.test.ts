@@ -2,14 +2,12 @@ import { once } from 'node:events'
 import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { BACKUP_TYPE } from '@rollcall/protocol'
-import { inLongRun, until } from '@rollcall/runtime/testing'
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { BACKUPS_AT_ONCE } from '../../../catalog/limits.ts'
 import { contentLines, fileOf, gathered } from '../../../testing/catalog/backup-files.ts'
-import { setUpApp, type Answer, type AppHarness } from '../../../testing/index.ts'
-
-const WAIT = { everyMs: 2 }
-const VALUE = Buffer.alloc(1_000_000, 'v')
+import { setUpApp, type AppHarness } from '../../../testing/index.ts'
+import { put, VALUE, WAIT } from '../testing/backup-content.ts'
 
 /** Advances the catalog's clock until the answer arrives, since the view is reloaded. */
 async function settled<T>({ catalog }: AppHarness, work: Promise<T>): Promise<T> {
@@ -24,10 +22,6 @@ async function settled<T>({ catalog }: AppHarness, work: Promise<T>): Promise<T>
   }
   await until('the answer is there', look, WAIT)
   return work
-}
-
-async function put({ catalog }: AppHarness, key: string, value: Uint8Array): Promise<void> {
-  await catalog.catalog.kv.put(key, value)
 }
 
 function restore(t: AppHarness, body: Buffer, headers: Record<string, string> = {}) {
@@ -206,34 +200,3 @@ test('an interrupted upload changes nothing and does not block the next', async 
   expect(await state()).toMatchObject({ error: { code: 'invalid_argument' } })
   expect((await restore(t, bytes)).status).toBe(200)
 })
-
-inLongRun(test)(
-  'a slow client gets the whole backup, and a disconnected one frees its slot',
-  async () => {
-    await using t = await setUpApp()
-    for (let at = 0; at < 30; at += 1) await put(t, `large/${at}`, VALUE)
-    const { url } = await t.listen()
-    const readers = await Promise.all(
-      Array.from({ length: BACKUPS_AT_ONCE }, async () => {
-        const request = httpRequest(`${url}/registry/v1/backup`, { agent: false }).end()
-        const [response] = (await once(request, 'response')) as [IncomingMessage]
-        return response
-      }),
-    )
-    const refused = await t.api('GET /backup')
-    expect([refused.status, refused.body['code']]).toEqual([503, 'unavailable'])
-    for (const reader of readers.slice(1)) {
-      reader.on('error', () => {})
-      reader.destroy()
-    }
-    const isServed = async () => {
-      const next: Answer = await t.api('GET /backup')
-      return next.status === 200 || undefined
-    }
-    await until('a place is free', isServed, WAIT)
-    const [slow] = readers
-    const whole = slow ? await gathered(slow) : Buffer.alloc(0)
-    expect(whole.toString().trimEnd().split('\n')).toHaveLength(32)
-    expect(whole.toString()).toMatch(/\{"end":true,"count":30,.*\}\n$/)
-  },
-)

@@ -1,5 +1,5 @@
 import type { KvEvent, KvSnapshotEvent } from '@rollcall/protocol'
-import { byRun, eventsOf, type EventSourceMessage } from '@rollcall/runtime/testing'
+import { rounds, eventsOf, type EventSourceMessage } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../../testing/catalog/catalog-harness.ts'
@@ -138,7 +138,7 @@ test('a client that applies all events has the current keys, even if it is slow 
       look()
       expect([...client.known].sort()).toEqual(t.truth())
     }),
-    { numRuns: byRun(40, 200) },
+    { numRuns: rounds(40, 200) },
   )
 })
 

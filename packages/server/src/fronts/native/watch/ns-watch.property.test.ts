@@ -1,5 +1,5 @@
 import { hasCode, type NsEvent, type NsSnapshotEvent, type Resource } from '@rollcall/protocol'
-import { byRun, eventsOf, type EventSourceMessage } from '@rollcall/runtime/testing'
+import { rounds, eventsOf, type EventSourceMessage } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Catalog } from '../../../catalog/index.ts'
@@ -263,7 +263,7 @@ test('a client that applies all events has the current namespaces, even if it is
       look()
       expect(client.known()).toEqual(truthOf(t.catalog, options.watched))
     }),
-    { numRuns: byRun(30, 150), examples: EXAMPLES },
+    { numRuns: rounds(30, 150), examples: EXAMPLES },
   )
 })
 

@@ -1,4 +1,4 @@
-import { byRun } from '@rollcall/runtime/testing'
+import { rounds } from '@rollcall/runtime/testing'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { merge } from '../../record/merge.ts'
@@ -204,7 +204,7 @@ test('reads the message that it has written', () => {
       const decoder = new MessageDecoder()
       for (const one of messages) expect(decoder.decode(encodeMessage(one))).toStrictEqual(one)
     }),
-    { numRuns: byRun(60, 300) },
+    { numRuns: rounds(60, 300) },
   )
 })
 
@@ -284,7 +284,7 @@ test('a message with any replaced part is either read as a valid one or rejected
       for (const [path, value] of changes) replaceAt(parts, path, value)
       holdsSound(JSON.stringify(parts))
     }),
-    { numRuns: byRun(200, 1_000) },
+    { numRuns: rounds(200, 1_000) },
   )
 })
 
@@ -297,7 +297,7 @@ test('a truncated or changed text is either read as a valid message or rejected'
       expect(new MessageDecoder().decode(whole.slice(0, at))).toBeUndefined()
       holdsSound(whole.slice(0, at) + instead + whole.slice(at + length))
     }),
-    { numRuns: byRun(100, 500) },
+    { numRuns: rounds(100, 500) },
   )
 })
 

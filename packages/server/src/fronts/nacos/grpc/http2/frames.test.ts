@@ -1,7 +1,7 @@
 /** Clients whose frames the test writes itself (RFC 9113). */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { byRun, testSeed } from '@rollcall/runtime/testing'
+import { rounds, testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { systemClock } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
@@ -247,5 +247,5 @@ test(`no frames cause an exception, or leave bytes in the budget (seed ${SEED})`
     await soon('the end is reported', () => c.served.end !== undefined && s.backlog.bytes === 0)
     c.socket.destroy()
   })
-  await fc.assert(property, { seed: SEED, numRuns: byRun(50, 400) })
+  await fc.assert(property, { seed: SEED, numRuns: rounds(50, 400) })
 })
