@@ -12,7 +12,7 @@ import type { Options } from './options.ts'
 
 const MATRIX = ['bookworm:1', 'bookworm:3', 'trixie:1', 'trixie:3'] as const
 const ARGS = ['node_modules/vitest/vitest.mjs', 'run', '--project=etcd', '--retry=0']
-const SUITE = 'packages/server/src/engines/etcd/engine.etcd.test.ts'
+const SUITE = 'packages/server/src/engines/etcd/engine.etcd.long.test.ts'
 
 /** Runs the suite on each etcd, and returns whether all passed. */
 export async function soakEtcd(_: Options, note: (line: string) => void): Promise<boolean> {
