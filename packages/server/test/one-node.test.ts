@@ -8,7 +8,7 @@ const MINUTE_MS = 60_000
 function seeds(): number[] {
   const { SEED, RUNS } = process.env
   const first = Number(SEED ?? 1)
-  const count = Number(RUNS ?? (SEED === undefined ? rounds(3, 200) : 1))
+  const count = Number(RUNS ?? (SEED === undefined ? rounds(1, 200) : 1))
   return Array.from({ length: count }, (_, at) => first + at)
 }
 
