@@ -6,7 +6,7 @@
 
 import { expect, test } from 'vitest'
 import { callJson, instanceUrl } from '../support/http.ts'
-import { Lodastack } from '../support/lodastack.ts'
+import type { Lodastack } from '../support/lodastack.ts'
 import { startRegistry } from '../support/lodastack-node.ts'
 
 test('manages namespaces and agents: match, search, move, rename, report, backup, wipe and restore', async () => {

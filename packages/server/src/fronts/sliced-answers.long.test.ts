@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { APP, setUp, slowDown } from './shared/testing/large-service.ts'
+import { APP, setUp, slowDown } from '../testing/protocols/large-service.ts'
 
 test('an answer has the same bytes in one slice and in many', async () => {
   await using quick = await setUp()

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { openWatch } from '../testing/connections/watch-reader.ts'
-import { APP, COUNT, setUp, slowDown } from './shared/testing/large-service.ts'
+import { APP, COUNT, setUp, slowDown } from '../testing/protocols/large-service.ts'
 
 test.each(['/registry/v1/services/web', `/discovery/fetch?${APP}&appid=web`, '/eureka/apps'])(
   'a read of %s has the changes that came during an earlier read',

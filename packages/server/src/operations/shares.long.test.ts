@@ -1,7 +1,14 @@
 import { expect, test, vi } from 'vitest'
 import { putRecord } from '../catalog/json-record.ts'
 import { ownerKey, sentinelRulesKey } from '../catalog/key-schema.ts'
-import { expectStopAtShare, refusalOf, SESSION, setUp, times, type Loop } from './testing/shares.ts'
+import {
+  expectStopAtShare,
+  refusalOf,
+  SESSION,
+  setUp,
+  times,
+  type Loop,
+} from '../testing/security/shares.ts'
 
 // These tests fill limits of 100,000 records.
 vi.setConfig({ testTimeout: 120_000 })

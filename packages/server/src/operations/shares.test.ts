@@ -6,7 +6,14 @@ import { groupSpecKey } from '../catalog/key-schema.ts'
 import { CALLERS } from '../security/index.ts'
 import { as, memoryAudit, openWatch } from '../testing/index.ts'
 import { TestIssuer } from '../testing/security/issuer.ts'
-import { expectStopAtShare, refusalOf, SESSION, setUp, times, type Loop } from './testing/shares.ts'
+import {
+  expectStopAtShare,
+  refusalOf,
+  SESSION,
+  setUp,
+  times,
+  type Loop,
+} from '../testing/security/shares.ts'
 
 const ADDRESS = { addresses: ['http://h:80'] }
 

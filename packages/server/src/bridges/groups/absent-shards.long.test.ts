@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { MINUTE_MS, setUp } from './testing/checkpoints.ts'
+import { MINUTE_MS, setUp } from '../../testing/catalog/checkpoints.ts'
 
 test('five groups that exceed the limit for all keep a fifth of it each', async () => {
   await using t = await setUp({ service: 'web' })

@@ -1,7 +1,7 @@
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
-import { MINUTE_MS, setUp } from './testing/checkpoints.ts'
+import { MINUTE_MS, setUp } from '../../testing/catalog/checkpoints.ts'
 
 const WEEK_MS = 7 * 86_400_000
 

@@ -5,8 +5,8 @@
  */
 
 import { vi } from 'vitest'
-import { soon, type AppHarness } from '../../../testing/index.ts'
-import { setUpDns } from '../../dns/testing/set-up.ts'
+import { soon, type AppHarness } from '../index.ts'
+import { setUpDns } from '../../fronts/dns/testing/set-up.ts'
 
 export const COUNT = 1_100
 export const APP = 'env=default&status=1&hostname=h'

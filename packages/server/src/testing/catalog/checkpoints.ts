@@ -4,10 +4,10 @@
  * @module
  */
 
-import { encodeJson } from '../../../catalog/engine/json-value.ts'
-import type { ShardSource } from '../../../catalog/index.ts'
-import { groupPartKey } from '../../../catalog/key-schema.ts'
-import { setUpGroup } from '../../../testing/catalog/group-harness.ts'
+import { encodeJson } from '../../catalog/engine/json-value.ts'
+import type { ShardSource } from '../../catalog/index.ts'
+import { groupPartKey } from '../../catalog/key-schema.ts'
+import { setUpGroup } from './group-harness.ts'
 
 export const MINUTE_MS = 60_000
 

@@ -11,15 +11,8 @@ import { expect } from 'vitest'
 import type { Operation } from '../../catalog/engine.ts'
 import { putRecord } from '../../catalog/json-record.ts'
 import { aliveKey, sessionKey } from '../../catalog/sessions/records.ts'
-import {
-  accessText,
-  as,
-  setUpApp,
-  withLimits,
-  type Answer,
-  type AppSetUp,
-} from '../../testing/index.ts'
-import { TestIssuer } from '../../testing/security/issuer.ts'
+import { accessText, as, setUpApp, withLimits, type Answer, type AppSetUp } from '../index.ts'
+import type { TestIssuer } from './issuer.ts'
 
 const AREAS = ['services', 'keys', 'coordination', 'namespaces', 'sentinel'] as const
 const rulesOf = (prefix: string) => AREAS.map((area) => ({ area, prefix, may: 'write' }) as const)
