@@ -186,9 +186,9 @@ test('omits a program that "rollcall register" is about to register in the same 
 })
 
 test.each([
-  ['{ match: {} }', ['box']],
-  ['{ match: {}, tags: [blue] }', ['box']],
-  ['{ match: {}, tags: [keep-listed] }', ['box', 'box:80']],
+  ['match: {}', ['box']],
+  ['match: {}, tags: [blue]', ['box']],
+  ['match: {}, tags: [keep-listed]', ['box', 'box:80']],
 ])('with the rule %s, a starting program leads to the instances %j', (rule, ids) => {
   const survey = surveyOf([socketOn(80, { startingAs: 'api' })])
 

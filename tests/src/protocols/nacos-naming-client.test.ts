@@ -36,7 +36,7 @@ function bindToLoopback(): void {
 
 test('the npm client of Nacos registers with a password, and follows a native service', async () => {
   bindToLoopback()
-  await using t = await setUpApp({ token: 'root' })
+  await using t = await setUpApp({ fronts: ['nacos'], token: 'root' })
   const { port } = await t.listen()
   const client = new NacosNamingClient({
     logger: { warn: ignore, info: ignore, debug: ignore, error: ignore },

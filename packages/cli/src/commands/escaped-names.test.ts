@@ -4,7 +4,7 @@ import { openRegistry } from '../testing/registry.ts'
 import { run } from '../testing/run.ts'
 
 test('commands take and show the names of other protocols', async () => {
-  await using registry = await openRegistry()
+  await using registry = await openRegistry({ fronts: ['bilibili'] })
   const register = (hostname: string) => {
     const fields = {
       env: '生产',

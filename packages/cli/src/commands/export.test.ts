@@ -101,7 +101,7 @@ test('imports the keys of Consul, writes only what differs, and exports the same
 })
 
 test("keeps Consul's flags and folders through an edit, an export and an import", async () => {
-  await using r = await openRegistry()
+  await using r = await openRegistry({ fronts: ['consul'] })
   const flagsOf = async (prefix: string) =>
     (await r.t.ask(`GET /v1/kv/${prefix}?recurse`)).text.match(/(?<="Flags":)\d+/g)
   const all = ['5', '18446744073709551615', '0']

@@ -24,7 +24,7 @@ const BEFORE = [
 ]
 
 test('the first example of each command works, and prints only JSON with --json', async () => {
-  await using registry = await openRegistry()
+  await using registry = await openRegistry({ fronts: 'all' })
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-examples-'))
   onTestFinished(() => {
     rmSync(folder, { recursive: true })

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { setUpApp, type AppHarness } from '@rollcall/server/testing'
+import { setUpApp, type AppHarness, type AppSetUp } from '@rollcall/server/testing'
 import { begin, run, type Run, type RunOptions } from './run.ts'
 
 export interface Registry extends AsyncDisposable {
@@ -22,6 +22,7 @@ export async function openRegistry({
   ...access
 }: {
   nodes?: 1 | 3
+  fronts?: NonNullable<AppSetUp['fronts']>
   access?: string
   sentinelHistory?: { store: string }
 } = {}): Promise<Registry> {

@@ -6,7 +6,7 @@ const A = '/registry/v1/services/web/instances/a'
 
 describe('an unknown route', () => {
   test('returns 404 route_not_found', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: 'all' })
     for (const line of [
       'GET /',
       'GET /registry/v1/nothing/a',
@@ -45,7 +45,7 @@ describe('an unknown route', () => {
   test('may be requested with the method QUERY', async () => {
     const errors: LogFields[] = []
     const log = { ...silentLog, error: (fields: LogFields) => errors.push(fields) }
-    await using t = await setUpApp({ log })
+    await using t = await setUpApp({ fronts: 'all', log })
     expect((await t.ask('QUERY /nothing')).status).toBe(415)
     expect((await t.ask('QUERY /healthz')).status).toBe(405)
     expect(errors).toEqual([])
@@ -69,7 +69,7 @@ describe('a token', () => {
   const TOKEN = 'correct-horse'
 
   test('is required on every route except the probes', async () => {
-    await using t = await setUpApp({ token: TOKEN })
+    await using t = await setUpApp({ fronts: 'all', token: TOKEN })
     const lines = [
       ...(await operationsOf(t.app, { authorization: `Bearer ${TOKEN}` })).map(
         ({ method, path }) => `${method} ${path.replaceAll(/[{}]/g, '')}`,

@@ -13,7 +13,7 @@ const FORM = { 'content-type': 'application/x-www-form-urlencoded' }
 const named = (service: string) => ({ headers: { 'x-rollcall-consumer': service } })
 
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['consul', 'nacos'] })
   for (const body of ['0', '1']) await t.api(`PUT /kv/${KEY}`, { body })
   const watchers = async (query = '') =>
     (await t.api(`GET /kv-watchers/${KEY}${query}`)).body as KeyWatchers

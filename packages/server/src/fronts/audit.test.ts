@@ -16,7 +16,12 @@ const VALUE = Buffer.from('hunter2')
 
 async function setUp() {
   const auditLog = memoryAudit()
-  const t = await setUpApp({ token: 'root-token', access: ACCESS, auditLog })
+  const t = await setUpApp({
+    fronts: ['consul', 'sentinel'],
+    token: 'root-token',
+    access: ACCESS,
+    auditLog,
+  })
   /** Returns the lines since its last call, without time, node and address. */
   const taken = () =>
     auditLog.lines
@@ -173,7 +178,7 @@ test.each([
   '/v1/kv/a;token=hunter2',
 ])('no log has the token in %s', async (path) => {
   const [auditLog, { log, lines }] = [memoryAudit(), recordingLog()]
-  await using t = await setUpApp({ access: ACCESS, auditLog, log })
+  await using t = await setUpApp({ fronts: 'all', access: ACCESS, auditLog, log })
   await t.ask(`GET ${path}`)
   if (!path.includes('/kv/')) await t.ask(`GET ${path}`, as('pay'))
   expect(auditLog.lines).toMatchObject([{ result: 'unauthenticated' }])

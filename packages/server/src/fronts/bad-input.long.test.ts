@@ -11,6 +11,7 @@ const STREAM = /\/(watch|overview)$/
 /** All rows share one app, since rejected requests must not change anything. */
 const BODY_MAX_BYTES = 96 * 1_024
 const t = await setUpApp({
+  fronts: 'all',
   limits: {
     heartbeatsBodyMaxBytes: BODY_MAX_BYTES,
     catalogBodyMaxBytes: BODY_MAX_BYTES,
@@ -66,7 +67,7 @@ test('every declared route is served, and all rows belong to one', () => {
 })
 
 test('the valid calls succeed, so that each row fails only for its own error', async () => {
-  await using other = await setUpApp({ auditLog: memoryAudit() })
+  await using other = await setUpApp({ fronts: 'all', auditLog: memoryAudit() })
   other.cluster.hidesOthers = true
   const sequence = new Sequence(other)
   for (const [name, sound] of Object.entries(SOUND)) {

@@ -109,7 +109,7 @@ let port: number
 let round = 0
 
 beforeAll(async () => {
-  dns = await setUpDns()
+  dns = await setUpDns({ fronts: 'all' })
   dns.app.cluster.hidesOthers = true
   await fillLarge(dns.app)
   ;({ port } = await dns.app.listen())

@@ -21,7 +21,7 @@ test('only writers see consumers, without the names that they may not read', asy
     outsider: [rule('other', 'read')],
   })
   const auditLog = memoryAudit()
-  await using t = await setUpApp({ token: 'root', access, auditLog })
+  await using t = await setUpApp({ fronts: ['consul'], token: 'root', access, auditLog })
   for (const name of ['web', 'hr-secret']) {
     await t.api('GET /services/orders', named(name))
     await t.api(`GET /services/${name}`, named('orders'))
@@ -43,7 +43,7 @@ test('only writers see consumers, without the names that they may not read', asy
 })
 
 test('lists the watches of a key in all protocols, until they end', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const { port } = await t.listen()
   await t.api('PUT /kv/config/db', { body: '1' })
   const seen = async () =>

@@ -3,7 +3,7 @@ import { until } from '@rollcall/runtime/testing'
 import { SOUND } from '../testing/routes/sound-calls.ts'
 import { dial, operationsOf, setUpApp } from '../testing/index.ts'
 
-const t = await setUpApp()
+const t = await setUpApp({ fronts: 'all' })
 afterAll(() => t[Symbol.asyncDispose]())
 const { port } = await t.listen()
 

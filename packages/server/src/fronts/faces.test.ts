@@ -51,7 +51,7 @@ async function seers(t: AppHarness): Promise<string[]> {
 
 describe('one instance through all APIs', () => {
   test.each(PAIRS)('registered by %s, visible to all, cancelled by %s', async (by, from) => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['bilibili', 'article'] })
     await FACES[by].register(t)
     expect(await seers(t)).toEqual(NAMES)
     const cancelled = await FACES[from].cancel(t)
@@ -61,7 +61,7 @@ describe('one instance through all APIs', () => {
 })
 
 test('a registration through another protocol updates a native instance', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili', 'article'] })
   await FACES.native.register(t)
   await FACES.bilibili.register(t)
   await FACES.article.register(t)

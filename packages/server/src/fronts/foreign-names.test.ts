@@ -6,7 +6,7 @@ import { A, bodyOf, callsOf, encoded } from './bilibili/testing/calls.ts'
 const NAMES = ['订单'.repeat(20), ' a+b@c "d\\', 'G@@n#1$%[x]/../y', 'a:_:00w']
 
 test.each(NAMES)('bilibili answers with the name %j', async (name) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili'] })
   const { post, get } = callsOf(t)
   const key = { env: name, zone: name, appid: name, hostname: name }
   const app = { instances: { [name]: [key] } }
@@ -30,7 +30,7 @@ test.each(NAMES)('bilibili answers with the name %j', async (name) => {
 })
 
 test.each(NAMES)('the protocol of the article answers with the name %j', async (name) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['article'] })
   const key = { env: name, appid: name, hostname: name }
   const post = async (path: string) =>
     (await t.ask(`POST /api/${path}`, { body: { ...key, status: 1 } })).body
@@ -42,7 +42,7 @@ test.each(NAMES)('the protocol of the article answers with the name %j', async (
 })
 
 test.each(NAMES)('Sentinel answers with the name %j', async (app) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['sentinel'] })
   const dataOf = async (path: string) => (await t.ask(`GET ${path}`)).body['data']
   const machine = encoded({ app, ip: '10.0.0.1', port: '8719' })
   const path = `/app/${encodeURIComponent(app)}`
@@ -60,7 +60,7 @@ test('a rule names a prefix and an env as the clients write them', async () => {
     { area: 'services', prefix: '订单 secret', may: 'none' },
     { area: 'services', prefix: 'pay-', may: 'write' },
   ] as const
-  await using t = await setUpApp({ access: accessText({ pay: rules }) })
+  await using t = await setUpApp({ fronts: ['bilibili'], access: accessText({ pay: rules }) })
   const register = (appid: string, env = '生产') =>
     t.ask(`POST /discovery/register?${encoded({ ...A, appid, env })}`, as('pay'))
   for (const appid of ['订单', '订单服务', '订单-v2', 'pay-订单'])

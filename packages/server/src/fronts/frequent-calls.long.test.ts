@@ -18,7 +18,7 @@ interface Sent {
 
 /** A node with a real socket that counts the requests that the fast path leaves to the server. */
 async function setUp(options: AppSetUp = {}) {
-  const t = await setUpApp(options)
+  const t = await setUpApp({ fronts: 'all', ...options })
   const { url, port } = await t.listen()
   let left = 0
   const sockets: Socket[] = []
@@ -181,7 +181,7 @@ const LEFT: readonly Sent[] = [
 describe('the fast path gives the same answer as the routes', () => {
   test('for each kind of request, and takes the ordinary ones', async () => {
     await using t = await setUp()
-    await using other = await setUpApp()
+    await using other = await setUpApp({ fronts: 'all' })
     for (const { catalog } of [t.catalog, other.catalog]) {
       await catalog.kv.put('binary', Buffer.from([0, 1, 255, 13, 10]))
       await catalog.kv.put('large', Buffer.alloc(5_000, 'x'))
@@ -248,7 +248,7 @@ describe('the fast path gives the same answer as the routes', () => {
 
   test('for an error of the engine', async () => {
     await using t = await setUp()
-    await using other = await setUpApp()
+    await using other = await setUpApp({ fronts: 'all' })
     for (const { engine } of [t.catalog, other.catalog]) engine.loseAnswers(1)
     const fast = await t.send(put('a', 'v'))
     expect(fast).toEqual(await route(other, put('a', 'v')))

@@ -24,7 +24,12 @@ policies:
     - { area: keys, prefix: shop, may: write }
 `
   const audit = memoryAudit()
-  const t = await setUpApp({ access, token: 'root', auditLog: audit })
+  const t = await setUpApp({
+    fronts: ['eureka', 'consul', 'nacos', 'lodastack'],
+    access,
+    token: 'root',
+    auditLog: audit,
+  })
   return {
     t,
     idp,

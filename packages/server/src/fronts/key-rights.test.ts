@@ -145,7 +145,7 @@ async function usesOf(t: AppHarness, lease: number, token: string): Promise<stri
 }
 
 async function setUp(owner = 'pay') {
-  const t = await setUpApp({ access })
+  const t = await setUpApp({ fronts: ['raftd'], access })
   t.cluster.hidesOthers = true
   await add(t, { ...SHOWN, owner })
   return t

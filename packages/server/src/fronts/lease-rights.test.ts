@@ -26,7 +26,12 @@ const RULES = {
 const VALUE = new Uint8Array()
 
 async function setUp(options: AppSetUp = {}) {
-  const t = await setUpApp({ access: accessText(RULES), token: 'root', ...options })
+  const t = await setUpApp({
+    fronts: ['raftd'],
+    access: accessText(RULES),
+    token: 'root',
+    ...options,
+  })
   t.cluster.hidesOthers = true
   const call = (who: string, line: string, body?: unknown) => t.api(line, { body, ...as(who) })
   const status = async (...args: Parameters<typeof call>) => (await call(...args)).status

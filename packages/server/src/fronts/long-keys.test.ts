@@ -16,7 +16,7 @@ const set = (Key: string, bytes = 0, more = {}) => ({
 })
 
 test('the longest key has a history, flags and a holder, and survives a restore', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   t.cluster.hidesOthers = true
   await t.api(`PUT /kv-retention?prefix=${PATH}`, { body: { versions: 5 } })
   const once = { body: 'first', headers: { 'idempotency-key': 'k'.repeat(64) } }
@@ -44,7 +44,7 @@ test('the longest key has a history, flags and a holder, and survives a restore'
 })
 
 test('a list continues after the longest key', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   await t.ask('PUT /v1/txn', { body: [set(KEY), set(longest('ü'))] })
   const list = `GET /kv?prefix=${encodeURIComponent(longest(''))}&limit=1`
   const cursor = String((await t.api(list)).body['next'])
@@ -53,7 +53,7 @@ test('a list continues after the longest key', async () => {
 })
 
 test('takes the largest value and transaction of Consul, with the longest keys', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   t.cluster.hidesOthers = true
   await t.api('PUT /kv-retention?prefix=%C3%B6', { body: { versions: 5 } })
   const chunk = await t.ask(`PUT /v1/kv/${PATH}`, { body: Buffer.alloc(CONSUL_MAX_BYTES) })
@@ -70,7 +70,7 @@ test('takes the largest value and transaction of Consul, with the longest keys',
 })
 
 test('refuses each size with the status of Consul and the words that its clients look for', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul', 'raftd'] })
   const rows: [string, unknown, RegExp][] = [
     ['PUT /v1/kv/k', Buffer.alloc(LARGEST.length + 1), /^Value exceeds.*value bytes/],
     ['PUT /v1/kv/k', Buffer.alloc(3 * LARGEST.length), /^Value exceeds.*request body bytes/],
@@ -92,7 +92,7 @@ test('refuses each size with the status of Consul and the words that its clients
 })
 
 test('no new key is longer than a node of an earlier release takes', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   using _ = vi.spyOn(CatalogCore.prototype, 'isShared', 'get').mockReturnValue(true)
   let flags = 0
   const put = async (bytes: number) =>

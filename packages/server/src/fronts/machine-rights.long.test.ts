@@ -22,7 +22,7 @@ const access = accessText({
 const ROWS = '/resources/machine'
 
 async function setUp() {
-  const t = await setUpApp({ access })
+  const t = await setUpApp({ fronts: 'all', access })
   const { catalog } = t.catalog
   await addTeams(catalog)
   return {

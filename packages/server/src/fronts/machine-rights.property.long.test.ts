@@ -68,7 +68,7 @@ async function seenByHr(dns: DnsHarness) {
 }
 
 async function after(calls: readonly MachineCall[], statuses = new Set<number>()) {
-  await using dns = await setUpDns({ access })
+  await using dns = await setUpDns({ fronts: 'all', access })
   await addTeams(dns.app.catalog.catalog)
   for (const call of calls) statuses.add((await sendMachineCall(dns.app, call)).status)
   const before = await seenByHr(dns)

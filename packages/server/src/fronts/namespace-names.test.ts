@@ -46,7 +46,7 @@ test('takes the letters of all scripts, and no name that only looks like another
 })
 
 test('every way to read finds such a namespace, also after a restore', async () => {
-  await using t = await setUpApp({ rootName: 'loda' })
+  await using t = await setUpApp({ fronts: ['lodastack'], rootName: 'loda' })
   t.cluster.hidesOthers = true
   await create(t, COMPOSED)
   const { location = '' } = (await create(t, `${DECOMPOSED}/订单`)).headers

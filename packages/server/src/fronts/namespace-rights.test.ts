@@ -12,7 +12,7 @@ const HIDDEN = ['bank/pay/vault', 'bank/payroll', 'shop', 'pool']
 
 /** Has the namespaces that `pay` sees, each leaf with the machine `m`. */
 async function setUp() {
-  const t = await setUpApp({ access })
+  const t = await setUpApp({ fronts: ['lodastack'], access })
   const { namespaces } = t.catalog.catalog
   await namespaces.create('', { name: 'bank', kind: 'inner' })
   await namespaces.create('bank', { name: 'pay', kind: 'inner' })

@@ -32,7 +32,7 @@ const CLIENTS: Readonly<Record<string, Register>> = {
 test.for(Object.entries(CLIENTS))(
   'a new release replaces only those values of an operator that it changes: %s',
   async ([, send]) => {
-    await using t = await setUpNacos()
+    await using t = await setUpNacos({ fronts: ['bilibili', 'eureka', 'consul', 'nacos'] })
     await using _ = start(t.persistent)
     const shown = async () => {
       const { body } = await t.api('GET /services/orders')

@@ -61,7 +61,7 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
 })
 
 test('every route has a call with its right, unless it is open or only rejects its method', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const names = [...EVERY_ROUTE.map(({ name }) => name), ...OPEN_ROUTES]
   const known = new Set(names.map((name) => name.replaceAll(/\{\w+\}/g, 'x')))
   const unknown: string[] = []

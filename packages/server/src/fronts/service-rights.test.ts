@@ -91,7 +91,7 @@ async function untilSent(t: AppHarness, stream: WatchReader, text: string): Prom
 }
 
 async function seenWith(hidden: readonly (readonly [Place, string])[]): Promise<string[]> {
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['bilibili', 'article', 'sentinel'], access })
   const { port } = await t.listen()
   const hide = (suffix: string) => {
     for (const [[env, service], id] of hidden) t.register({ env, service, id: id + suffix })
@@ -132,7 +132,7 @@ test('services that a principal may not read change none of its answers', async 
 })
 
 test('cached answers, 304 and long polls need the right of their own caller', async () => {
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['bilibili', 'article', 'sentinel'], access })
   t.register({ service: 'pay-api' })
   const { headers } = await t.api('GET /services/pay-api', as('pay'))
   const seen = { 'if-none-match': headers['etag'] ?? '' }
@@ -152,7 +152,7 @@ test('cached answers, 304 and long polls need the right of their own caller', as
 })
 
 test('a watch is refused before its stream, also if equal rights share its topics', async () => {
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['bilibili', 'article', 'sentinel'], access })
   const { port } = await t.listen()
   await using first = await openWatch(port, 'service=pay-api', as('pay').headers)
   const { id = '' } = await first.next()
@@ -176,7 +176,7 @@ test('a watch is refused before its stream, also if equal rights share its topic
 })
 
 test('a request with several services is allowed whole or refused whole', async () => {
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['bilibili', 'article', 'sentinel'], access })
   const instances = ['pay-api', 'shop'].map((service) => ({ service, id: 'a' }))
   const registrations = instances.map((one) => ({ ...one, addresses: ['http://a:80'] }))
   for (const [line, body] of [
@@ -190,7 +190,7 @@ test('a request with several services is allowed whole or refused whole', async 
 })
 
 test('a principal that may read a service learns the addresses of the nodes', async () => {
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['bilibili', 'article', 'sentinel'], access })
   t.plane.registerSelf({ addresses: ['http://10.0.0.9:7070'] })
   const app = 'env=prod&appid=infra.discovery&status=1&hostname=h&latest_timestamp=0'
   for (const [line, body] of [
@@ -207,7 +207,7 @@ test('a principal that may read a service learns the addresses of the nodes', as
 })
 
 test('each protocol answers a refusal in its own format, with an HTTP status', async () => {
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['bilibili', 'article', 'sentinel'], access })
   for (const [call, status, principal] of [
     [as('shop'), 403, 'shop'],
     [{}, 401, 'anonymous'],
@@ -225,7 +225,7 @@ test('each protocol answers a refusal in its own format, with an HTTP status', a
 })
 
 test('the overview counts keys only for a principal that may read them all', async () => {
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['bilibili', 'article', 'sentinel'], access })
   const { port } = await t.listen()
   t.register()
   await t.catalog.catalog.kv.put('a', Buffer.from('v'))

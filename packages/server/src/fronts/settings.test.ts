@@ -53,7 +53,7 @@ const WRITES: Record<string, (t: App, body: string) => Promise<{ text: string }>
 }
 
 test.each(Object.entries(WRITES))('a rule refuses a broken value from %s', async (_, write) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   await t.api('PUT /kv-syntax?prefix=nacos/public/')
   expect((await write(t, BROKEN)).text).toContain('not valid YAML in line 2, column 1')
   expect(stored(t)).toBeUndefined()
@@ -62,7 +62,7 @@ test.each(Object.entries(WRITES))('a rule refuses a broken value from %s', async
 })
 
 test('the type that a configuration has after the write decides', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   await t.api('PUT /kv-syntax?prefix=nacos/')
   const [key, dataId] = ['nacos/public/G/orders', 'orders']
   await publish(t, { dataId, content: BROKEN })
@@ -77,7 +77,7 @@ test('the type that a configuration has after the write decides', async () => {
 })
 
 test('only the branch that runs is refused, and none of its operations happens', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   await t.api('PUT /kv-syntax?prefix=c/')
   const txn = (exists: boolean) => ({
     compares: [{ key: 'missing', exists }],
@@ -91,7 +91,7 @@ test('only the branch that runs is refused, and none of its operations happens',
 })
 
 test('rules are limited, and a restore brings them back with the values as they were', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { kvSyntax } = t.catalog.catalog
   await t.api(`PUT /kv/${KEY}`, { body: BROKEN })
   await t.api('PUT /kv-syntax?prefix=')
@@ -108,7 +108,7 @@ test('rules are limited, and a restore brings them back with the values as they 
 
 test('a search reads only what the caller may read, and about 256 KiB for each page', async () => {
   const access = accessText({ shop: [{ area: 'keys', prefix: 'shop/', may: 'write' }] })
-  await using t = await setUpApp({ token: 'root', access })
+  await using t = await setUpApp({ fronts: 'all', token: 'root', access })
   const { kv, kvHistory } = t.catalog.catalog
   await kvHistory.keep('shop/', 1)
   for (const key of ['hr/a', 'shop/d'])
@@ -143,7 +143,7 @@ async function behind(t: App): Promise<string[]> {
 }
 
 test('a poll has the version of its last answer, until it asks again', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   for (const body of ['0', '1']) await t.api(`PUT /kv/${KEY}`, { body })
   const pollNacos = (content: string) =>
     t.ask('POST /nacos/v1/cs/configs/listener', {
@@ -172,7 +172,7 @@ test('a poll has the version of its last answer, until it asks again', async () 
 })
 
 test('a listener on gRPC has a version when it has asked for it, or names its MD5', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   await using grpc = await setUpNacosGrpc(t)
   await using client = await grpc.connect({ labels: { module: 'config', AppName: 'shop' } })
   const listen = (content: string) =>
@@ -194,7 +194,7 @@ test('a listener on gRPC has a version when it has asked for it, or names its MD
 })
 
 test('a stream is current while it is open, and behind after it has ended', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { port } = await t.listen()
   const events = await openEvents(port, '/watch?kv=nacos/', named('stream').headers)
   await t.api(`PUT /kv/${KEY}`, { body: '1' })

@@ -43,7 +43,7 @@ test.each([
   '/discovery/fetch?env=default&status=1&appid=web',
   '/eureka/apps',
 ])('the readers of %s share one answer', async (path) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili', 'eureka', 'consul', 'nacos'] })
   t.registerMany(3)
   await put(t, 'a/1')
   await t.ask(`POST /nacos/v1/cs/configs?${CONFIG}&content=a`)
@@ -53,7 +53,7 @@ test.each([
 })
 
 test('the watchers of several prefixes share one answer for each prefix and protocol', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   for (const key of ['a/1', 'a/2']) await put(t, key)
   const at = t.catalog.catalog.status().viewRevision
   const paths = ['a', 'a/'].flatMap((prefix) => [
@@ -75,7 +75,7 @@ test.each([
   ['/registry/v1/kv?prefix=a/', (t: AppHarness) => put(t, 'b')],
   ['/v1/catalog/services', (t: AppHarness) => t.register({ service: 'service-0', id: 'b' })],
 ])('%s keeps its compressed text if only its revision changes', async (path, change) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   await put(t, 'a/1')
   for (let at = 0; at < 100; at += 1) t.register({ service: `service-${at}` })
   using counted = count()
@@ -92,7 +92,7 @@ test.each([
 test('a caller gets no answer that was made for other rights or another owner', async () => {
   const rules = (prefix: string) => [{ area: 'keys', prefix, may: 'write' } as const]
   const access = accessText({ wide: rules('a/'), same: rules('a/'), narrow: rules('a/1') })
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['consul'], access })
   t.cluster.hidesOthers = true
   for (const key of ['a/1', 'a/2']) await put(t, key)
   const call = { body: { Name: 'leader' }, ...as('wide') }

@@ -13,7 +13,7 @@ test.for([
   ['a blocking query', '/v1/kv/a?index=INDEX', /^HTTP\/1.1 500[^]*no memory for more watchers/],
 ] as const)('%s gives way to stored data, and works again afterwards', async ([, path, end]) => {
   const workingMemory = new WorkingMemory(LIMIT_BYTES)
-  await using t = await setUpApp({ workingMemory })
+  await using t = await setUpApp({ fronts: ['consul'], workingMemory })
   const { port } = await t.listen()
   await t.withTurns(t.ask('PUT /v1/kv/a', { body: '1' }))
   const index = String((await t.ask('GET /v1/kv/a')).headers['x-consul-index'])

@@ -5,7 +5,7 @@ import { setUpApp } from '../testing/index.ts'
 import { AS_JSON, register } from './eureka/testing/calls.ts'
 
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['eureka', 'consul'] })
   t.cluster.hidesOthers = true
   const weightAt = async (line: string) => {
     const { status, text } = await t.ask(line, AS_JSON)

@@ -12,7 +12,7 @@ const LIMIT_MS = 50
 
 /** A node with timeouts that are short enough for tests. */
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: 'all' })
   const server = Object.assign(t.app.server, {
     headersTimeout: LIMIT_MS,
     requestTimeout: LIMIT_MS,

@@ -10,7 +10,7 @@ const READ = { area: 'services', prefix: '', may: 'read' } as const
 const POLL = '/registry/v1/services/web?wait=200s'
 
 async function setUp(given: AppSetUp = {}, authorization = 'Bearer none') {
-  const t = await setUpApp(given)
+  const t = await setUpApp({ fronts: ['consul'], ...given })
   const { port } = await t.listen()
   let parsed = 0
   t.app.server.on('request', () => (parsed += 1))

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { countHeld, setUpApp, soon } from '../testing/index.ts'
 
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['bilibili'] })
   t.register()
   const { port } = await t.listen()
   const token = String((await t.api('GET /services/web')).body['token'])

@@ -34,7 +34,7 @@ const HR = [{ area: 'keys', prefix: 'hr', may: 'write' }] as const
 const fileWith = (limits: object) => withLimits(accessText({ pay: RULES, hr: HR }), { pay: limits })
 
 async function setUp(limits: object, more: AppSetUp = {}) {
-  const t = await setUpApp({ access: fileWith(limits), token: 'root', ...more })
+  const t = await setUpApp({ fronts: 'all', access: fileWith(limits), token: 'root', ...more })
   t.cluster.hidesOthers = true
   const ask = (line: string, body?: unknown, who = 'pay') =>
     settled(t, t.ask(line.replace(' ~', ' /registry/v1'), { ...as(who), body }))
@@ -300,7 +300,10 @@ test('of the principals of a JWT, each one limits the names that it may write', 
 
 test('a principal with all rights has its limits too', async () => {
   const admin = { tokens: [hashToken('admin')], policies: ['operator'], limits: { keyBytes: 1 } }
-  await using t = await setUpApp({ access: JSON.stringify({ principals: { admin } }) })
+  await using t = await setUpApp({
+    fronts: 'all',
+    access: JSON.stringify({ principals: { admin } }),
+  })
   expect((await t.api('PUT /kv/a', { ...as('admin'), body: 'x' })).status).toBe(413)
 })
 

@@ -17,6 +17,7 @@ async function setUp(more: AppSetUp = {}, limitBytes = LIMIT_BYTES) {
   const workingMemory = new WorkingMemory(limitBytes)
   let running: AsyncDisposable | undefined
   const app = await setUpApp({
+    fronts: 'all',
     ...more,
     memoryOf: (planes) => {
       const parts = { heap, clock, metrics, cluster: { members: () => [] }, log: silentLog }

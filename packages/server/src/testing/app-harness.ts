@@ -9,9 +9,10 @@ import { API_BASE } from '@rollcall/protocol'
 import { silentLog, start } from '@rollcall/runtime'
 import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/testing'
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
+import { expect } from 'vitest'
 import { ConsulBridge } from '../bridges/consul/index.ts'
 import { Sightings } from '../bridges/machines/sightings.ts'
-import { createApp, type AppOptions } from '../fronts/app.ts'
+import { createApp, type AppOptions, type ForeignFront } from '../fronts/app.ts'
 import { AnswerCache } from '../fronts/shared/answers/answer-cache.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/requests/body-parsers.ts'
 import type { HttpLimits } from '../fronts/shared/front.ts'
@@ -23,7 +24,6 @@ import { ConnectionRoom } from '../http/connections/connection-room.ts'
 import { ServiceOrder } from '../http/order/service-order.ts'
 import { Waiters } from '../http/waiters.ts'
 import { createAuthorize, createBrowserRule } from '../security/index.ts'
-import { neededFronts, refuseLeftOut } from './needed-fronts.ts'
 import { setUpPlanes, type PlanesHarness, type PlanesSetUp } from './planes-harness.ts'
 import { withRoutes } from './routes/route-list.ts'
 import { soon } from './soon.ts'
@@ -31,6 +31,8 @@ import { openMachine } from './protocols/sentinel-harness.ts'
 import { Issuers } from '../node/issuers/issuers.ts'
 
 export interface AppSetUp extends PlanesSetUp {
+  /** The protocols besides the native one. Default: none, since adding routes takes longer than most tests. */
+  readonly fronts?: readonly ForeignFront[] | 'all'
   /** Default: unlimited. */
   readonly workingMemory?: WorkingMemory
   readonly token?: string
@@ -68,7 +70,7 @@ export type Json = Readonly<Record<string, unknown>>
 export interface AppHarness extends PlanesHarness {
   readonly app: FastifyInstance
   readonly options: AppOptions
-  /** Every route of every protocol as a line for `ask`: `GET /registry/v1/kv/x`. */
+  /** Every route of the chosen fronts as a line for `ask`: `GET /registry/v1/kv/x`. */
   readonly routes: readonly string[]
   readonly readiness: Readiness
   readonly waiters: Waiters
@@ -104,7 +106,7 @@ const LIMITS: HttpLimits = {
 /** Creates the server of an empty, ready node: node `n1`, env `default`, zone `z1`, in a cluster of three. */
 export async function setUpApp(setUp: AppSetUp = {}) {
   const { token, origins = [], limits, log = silentLog, certificate, peers } = setUp
-  const { trustedProxies = [] } = setUp
+  const { trustedProxies = [], fronts = [] } = setUp
   const readiness = new Readiness()
   const { workingMemory = new WorkingMemory(Number.MAX_SAFE_INTEGER) } = setUp
   const waiters = new Waiters(limits?.watchersMax ?? NODE_LIMITS.watchersMax, {
@@ -127,7 +129,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   const issuers = new Issuers({ access: accessFile, config: {}, folder: undefined, clock, log })
   const trusting = start(issuers)
   const options: AppOptions = {
-    fronts: neededFronts(),
+    fronts: fronts === 'all' ? undefined : fronts,
     node: plane.place.node,
     version: '0.0.0-test',
     operationsOf: (caller) => setUp.observe?.(operationsOf(caller)) ?? operationsOf(caller),
@@ -169,9 +171,18 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   const { built, routes } = withRoutes(() => createApp(options))
   const app = await built
   app.addHook('onClose', async () => trusting[Symbol.asyncDispose]())
-  refuseLeftOut(app, options.fronts)
+  if (fronts !== 'all') forbidUnknownPaths(app)
   await app.ready()
   return harnessOf({ ...parts, app, options, routes, readiness, waiters, consul })
+}
+
+/** Fails a test that may be calling a front which it has not named, since the 404 could let it pass. */
+function forbidUnknownPaths(app: FastifyInstance): void {
+  app.addHook('onResponse', async ({ is404, url }, { statusCode }) => {
+    const isKnown = !is404 || statusCode === 405 || url.startsWith(API_BASE)
+    if (!isKnown)
+      expect.soft(url, 'Name the front of this path in `fronts`, or "all"').toBe('a route')
+  })
 }
 
 type Parts = PlanesHarness &

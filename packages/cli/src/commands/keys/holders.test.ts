@@ -7,7 +7,7 @@ import { refusal, standIn } from '../../testing/stand-in.ts'
 
 /** A registry in which a client of Consul holds `db/leader`. */
 async function setUp() {
-  const r = await openRegistry()
+  const r = await openRegistry({ fronts: ['consul'] })
   const body = { Name: 'patroni', Node: 'db-1', TTL: '15s' }
   const id = String((await r.t.ask('PUT /v1/session/create', { body })).body['ID'])
   await r.run(['kv', 'retention', 'set', 'db/'])
@@ -110,6 +110,7 @@ test('with an older node, the other commands work, and the new ones say what to 
 test('a team sees its locks with only one of the rights for keys and coordination', async () => {
   const rule = (area: 'keys' | 'coordination') => [{ area, prefix: 'db/', may: 'write' } as const]
   await using r = await openRegistry({
+    fronts: ['consul'],
     access: accessText({ keys: rule('keys'), locks: rule('coordination') }),
   })
   const id = String((await r.t.ask('PUT /v1/session/create', as('keys'))).body['ID'])
@@ -122,6 +123,7 @@ test('a team sees its locks with only one of the rights for keys and coordinatio
 test('counts holders by owner, and ends several by their ids or their owner', async () => {
   const rules = [{ area: 'keys', prefix: '', may: 'write' }] as const
   await using r = await openRegistry({
+    fronts: ['consul'],
     access: accessText({ pay: rules, hr: rules, ops: [{ ...rules[0], area: 'operator' }] }),
   })
   const turn = () => r.t.catalog.clock.advance(1).then(() => undefined)

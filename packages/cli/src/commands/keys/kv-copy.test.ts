@@ -8,7 +8,7 @@ const fileOf = (keys: Record<string, string>) => ({
 })
 
 async function setUp(keys: Record<string, string>) {
-  const r = await openRegistry()
+  const r = await openRegistry({ fronts: ['consul', 'nacos'] })
   await kv(r, 'import', fileOf(keys))
   return r
 }

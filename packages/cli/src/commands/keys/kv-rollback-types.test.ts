@@ -11,7 +11,7 @@ async function setUp() {
     shop: [{ area: 'keys', prefix: 'nacos/', may: 'write' }],
     reader: [{ area: 'keys', prefix: 'nacos/', may: 'read' }],
   })
-  const registry = await openRegistry({ access })
+  const registry = await openRegistry({ fronts: ['nacos'], access })
   const { t } = registry
   const query = 'dataId=orders&group=G&accessToken=shop'
   await t.catalog.catalog.kvSyntax.set('nacos/')

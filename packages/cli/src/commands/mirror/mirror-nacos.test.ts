@@ -33,7 +33,7 @@ async function openNacos(hosts: object[]) {
 }
 
 test('copies both ways, and leaves a real registration at the address of a copy alone', async () => {
-  await using r = await openRegistry()
+  await using r = await openRegistry({ fronts: ['nacos'] })
   const hosts = [host('10.0.0.1'), host('10.0.0.2', { enabled: false })]
   await using nacos = await openNacos(hosts)
   const listed = async () => (await r.t.ask(`GET /nacos/v1/ns/instance/list?${AT}`)).body['hosts']
@@ -67,7 +67,7 @@ test('copies both ways, and leaves a real registration at the address of a copy 
 })
 
 test('reads only the lists of clients with --group, and prints no wrong password', async () => {
-  await using r = await openRegistry()
+  await using r = await openRegistry({ fronts: ['nacos'] })
   await using nacos = await openNacos([host('10.0.0.1')])
 
   const { out } = await r.run([...nacos.words(), '--group', 'PAY', '--dry-run'])

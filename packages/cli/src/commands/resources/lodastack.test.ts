@@ -11,7 +11,7 @@ async function collectsOf(r: Registry, ns: string): Promise<readonly Record<stri
 }
 
 test('gives every agent something to measure, and keeps what exists', async () => {
-  await using r = await openRegistry()
+  await using r = await openRegistry({ fronts: ['lodastack'] })
   for (const line of [
     'ns create shop --kind inner',
     'ns create shop/bare',
@@ -45,7 +45,7 @@ test('gives every agent something to measure, and keeps what exists', async () =
 })
 
 test('writes nothing if monitor is a leaf', async () => {
-  await using r = await openRegistry()
+  await using r = await openRegistry({ fronts: ['lodastack'] })
   await r.run(['ns', 'create', 'monitor'])
   const { code, err } = await r.run(INIT)
   expect([code, err.join()]).toEqual([1, expect.stringContaining('"monitor" is a leaf')])

@@ -5,7 +5,7 @@ import { openRegistry } from '../../testing/registry.ts'
 import { run } from '../../testing/run.ts'
 import { standIn } from '../../testing/stand-in.ts'
 
-const s = await openRegistry()
+const s = await openRegistry({ fronts: ['sentinel'] })
 afterAll(() => s[Symbol.asyncDispose]())
 
 const limit = (count: number) => JSON.stringify([{ resource: 'checkout', count }])

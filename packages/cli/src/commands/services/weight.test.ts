@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { openRegistry } from '../../testing/registry.ts'
 
 async function setUp() {
-  const registry = await openRegistry()
+  const registry = await openRegistry({ fronts: ['eureka', 'consul'] })
   const session = registry.t.clock.wallMs()
   registry.t.register({ id: 'a' }, { weight: 9 }, session)
   registry.t.register({ id: 'b' })

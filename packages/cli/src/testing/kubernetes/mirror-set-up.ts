@@ -17,7 +17,10 @@ export const withoutHash = (line: string) => line.replace(/-mirror-\w+/, '')
 /** With `access`, the principals `admin` and `mirror` must exist. */
 export async function setUp(access?: string) {
   const api = await ApiServer.open()
-  const registry = await openRegistry(access === undefined ? {} : { access })
+  const registry = await openRegistry({
+    fronts: ['eureka', 'nacos'],
+    ...(access !== undefined && { access }),
+  })
   const client = new RollcallClient({ servers: [registry.url], ...(access && { token: 'admin' }) })
   const runs: Run[] = []
   // Long answers of the node wait for turns of its clock.

@@ -25,7 +25,7 @@ async function setUp(more: AppSetUp = {}) {
   const targets = scriptedTargets()
   const addressesOf = (name: string) => Promise.resolve([targets.names.get(name) ?? []].flat())
   const persistent = { prober: targets, addressesOf, ...more.persistent }
-  const t = await setUpApp({ ...more, persistent })
+  const t = await setUpApp({ fronts: ['bilibili', 'article'], ...more, persistent })
   t.cluster.hidesOthers = true
   const running = [start(t.persistent), start(t.plane)]
   const pass = async (ms: number) => {

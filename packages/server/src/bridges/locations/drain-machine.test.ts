@@ -13,7 +13,7 @@ const ref = (id: string, service = 'pay') => ({ env: 'default', service, id })
 const AGENT = ref('pay-7', MACHINE_SERVICE)
 
 async function setUp(options: AppSetUp = {}) {
-  const t = await setUpApp(options)
+  const t = await setUpApp({ fronts: 'all', ...options })
   t.cluster.hidesOthers = true
   t.plane.register({ ref: AGENT, facts: { addresses: [], metadata: { addresses: IP } } })
   const send = (line: string, body?: object) => settled(t, t.ask(line, { body }))

@@ -20,7 +20,7 @@ const PARSED = {
 
 async function setUp() {
   const auditLog = memoryAudit()
-  const t = await setUpApp({ auditLog })
+  const t = await setUpApp({ fronts: ['lodastack'], auditLog })
   const report = async (body: object) => (await t.ask('POST /api/v1/agent/report', { body })).status
   const lines = () =>
     auditLog.lines.map(({ action, name, to }) => [action, name, to].join(' ').trim())

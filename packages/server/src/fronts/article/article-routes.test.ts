@@ -11,7 +11,7 @@ const INSTANCE =
   `"reg_timestamp":${NS},"up_timestamp":${NS},"renew_timestamp":${NS},"dirty_timestamp":${NS},"latest_timestamp":${NS}}`
 
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['article'] })
   const post = (path: string, body?: unknown, headers = {}) =>
     t.ask(`POST /api/${path}`, { ...(body !== undefined && { body }), headers })
   return { t, post, [Symbol.asyncDispose]: () => t[Symbol.asyncDispose]() }
@@ -178,7 +178,7 @@ test('ignores the case of field names and the content type', async () => {
 })
 
 test('rejects a missing token with HTTP 401', async () => {
-  await using t = await setUpApp({ token: 'secret' })
+  await using t = await setUpApp({ fronts: ['article'], token: 'secret' })
   const answer = await t.ask('POST /api/fetchall')
   expect([answer.status, answer.body['code']]).toEqual([401, 'unauthenticated'])
 })

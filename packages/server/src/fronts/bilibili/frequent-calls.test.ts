@@ -54,8 +54,8 @@ const STEPS: readonly Step[] = [
 ]
 
 test('the life of an instance has the same answers on the fast path and on the routes', async () => {
-  await using fast = await setUpApp()
-  await using routes = await setUpApp()
+  await using fast = await setUpApp({ fronts: ['bilibili', 'article'] })
+  await using routes = await setUpApp({ fronts: ['bilibili', 'article'] })
   const { url } = await fast.listen()
   let parser: Step[0]
   fast.app.server.prependListener('request', () => {

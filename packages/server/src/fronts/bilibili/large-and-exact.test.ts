@@ -24,7 +24,7 @@ const PARTS = Object.entries(A).reduce(
 )
 
 test('a gateway polls and fetches 1,500 apps with names of 40 characters', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili'] })
   const { url } = await t.listen()
   const { post } = callsOf(t)
   const appid = Array.from({ length: 1_500 }, (_, at) => `${at}.`.padEnd(40, 'x'))
@@ -62,7 +62,7 @@ test.each([
     MULTIPART['content-type'],
   ],
 ])('numbers in %s stay as written', async (_what, body, type) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili'] })
   const { url } = await t.listen()
   const headers = { 'content-type': type }
   await (await fetch(`${url}/discovery/register`, { method: 'POST', headers, body })).text()
@@ -75,7 +75,7 @@ test.each([
   ['that ends in a header', `${PARTS}--X\r\nContent-Dis`],
   ['with another boundary', `${PARTS}--X--\r\n`.replaceAll('--X', '--Y')],
 ])('refuses a multipart form %s', async (_what, body) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili'] })
   const answer = await t.ask('POST /discovery/register', { body, headers: MULTIPART })
   expect(answer.text).toContain('"code":-400,"message":"The form cannot be read')
   expect((await t.api(INSTANCE)).status).toBe(404)

@@ -15,7 +15,7 @@ interface Pending {
 type Set = Parameters<typeof setUpApp>[0]
 
 async function setUp(options?: Set) {
-  const t = await setUpApp(options)
+  const t = await setUpApp({ fronts: ['bilibili'], ...options })
   const calls = callsOf(t)
   /** Starts a poll and waits until it is answered or waiting. */
   const begin = async (path: string, params: Params, call?: Call): Promise<Pending> => {

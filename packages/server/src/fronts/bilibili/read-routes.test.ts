@@ -8,7 +8,7 @@ const NOT_FOUND = '{"code":-404,"message":"-404","ttl":1}'
 const UP: Params = { env: 'e', appid: 'a', status: '1' }
 
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['bilibili'] })
   const calls = callsOf(t)
   return {
     t,

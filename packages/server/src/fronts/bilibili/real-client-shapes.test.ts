@@ -7,7 +7,7 @@ import { bodyOf, FORM, type Body } from './testing/calls.ts'
 const SUCCESS = '{"code":0,"message":"0","ttl":1}'
 
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['bilibili'] })
   t.plane.registerSelf({ addresses: ['http://10.0.0.1:7070'] })
   const call = async (
     line: string,

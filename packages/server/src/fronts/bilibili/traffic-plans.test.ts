@@ -10,7 +10,7 @@ const NS = 1_700_000_000_000_000_000n
 
 async function setUp() {
   const trafficPlans = new TrafficPlans()
-  const t = await setUpApp({ trafficPlans })
+  const t = await setUpApp({ fronts: ['bilibili'], trafficPlans })
   const get = async (path: string, params: Params) => {
     const query = encoded({ env: 'default', hostname: 'c', status: '1', ...params })
     return bodyOf(await t.ask(`GET /discovery/${path}?${query}`))

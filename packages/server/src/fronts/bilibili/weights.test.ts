@@ -35,7 +35,7 @@ test.for<{ steps: readonly Step[]; shown: string | undefined; weight: number }>(
   { steps: [define('1'), set('20'), patchKey('30'), define('2')], shown: '30', weight: 20 },
   { steps: [define('1'), set('20'), patch({ weight: 5 }), define('2')], shown: '5', weight: 5 },
 ])('clients read the latest change of the weight: $shown (%#)', async ({ steps, ...expected }) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili'] })
   t.cluster.hidesOthers = true
   const { post } = callsOf(t)
   const isPersistent = steps.some((step) => 'method' in step && step.method === 'PUT')

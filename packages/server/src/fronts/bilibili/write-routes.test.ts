@@ -8,7 +8,7 @@ const WALL_NS = 1_700_000_000_000_000_000n
 const KEY: Params = { zone: 'z', env: 'e', appid: 'a', hostname: 'h' }
 
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['bilibili'] })
   return { t, ...callsOf(t), [Symbol.asyncDispose]: () => t[Symbol.asyncDispose]() }
 }
 
@@ -400,7 +400,7 @@ test('returns -500 while the node is not ready', async () => {
 })
 
 test('rejects a missing token with HTTP 401, and a wrong method with 405', async () => {
-  await using t = await setUpApp({ token: 'secret' })
+  await using t = await setUpApp({ fronts: ['bilibili'], token: 'secret' })
   const { post } = callsOf(t)
   const refused = await post('register', A)
   expect([refused.status, refused.body['code']]).toEqual([401, 'unauthenticated'])
@@ -418,7 +418,7 @@ test('a bug returns -500 and is logged', async () => {
     warn() {},
     error: (facts: object, message: string) => errors.push([facts, message]),
   }
-  await using t = await setUpApp({ log })
+  await using t = await setUpApp({ fronts: ['bilibili'], log })
   Object.assign(t.plane, {
     register: () => {
       throw new Error('broken')

@@ -5,7 +5,12 @@ import { reverseOf, setUpDns, type DnsHarness } from './testing/set-up.ts'
 /** Has the leaves `shop/web` and `shop/db`. */
 async function withMachines(access?: string): Promise<DnsHarness> {
   const limits = { changeRingSize: 16 }
-  const dns = await setUpDns({ rootName: 'loda', limits, ...(access && { access }) })
+  const dns = await setUpDns({
+    fronts: ['consul'],
+    rootName: 'loda',
+    limits,
+    ...(access && { access }),
+  })
   const { namespaces } = dns.app.catalog.catalog
   await namespaces.create('', { name: 'shop', kind: 'inner' })
   for (const name of ['web', 'db']) await namespaces.create('shop', { name, kind: 'leaf' })

@@ -330,7 +330,7 @@ test("takes Consul's data centre for all zones, unless a zone has its name", asy
 })
 
 test("has the other family of addresses from Consul's tagged addresses", async () => {
-  await using dns = await setUpDns()
+  await using dns = await setUpDns({ fronts: ['consul'] })
   dns.app.cluster.hidesOthers = true
   const register = (ID: string, Address: string, tagged: Record<string, string>) => {
     const pairs = Object.entries(tagged).map(([tag, one]) => [tag, { Address: one, Port: 80 }])

@@ -10,7 +10,11 @@ const { headers } = as('shop')
 
 async function setUp() {
   const auditLog = memoryAudit()
-  const t = await setUpApp({ access: accessText({ shop: SHOP }), auditLog })
+  const t = await setUpApp({
+    fronts: ['eureka', 'consul'],
+    access: accessText({ shop: SHOP }),
+    auditLog,
+  })
   const vips = async () => {
     const { instances } = await listAt(t, 'apps', headers)
     return instances.map((one) => [one['vipAddress'], one['secureVipAddress']])
@@ -58,7 +62,10 @@ test('has the alias after the next registration with the right for it', async ()
 })
 
 test('advises another name if only the spelling keeps a service from a rule', async () => {
-  await using t = await setUpApp({ access: accessText({ shop: [rule(''), rule('hr-', 'none')] }) })
+  await using t = await setUpApp({
+    fronts: ['eureka'],
+    access: accessText({ shop: [rule(''), rule('hr-', 'none')] }),
+  })
   const refusalOf = async (app: string) => (await register(t, { app }, headers)).text
   expect(await refusalOf('HR_LEAVE')).toContain('the rule for "hr-" also applies to this spelling')
   expect(await refusalOf('HR-LEAVE')).toContain('ask an operator for a rule')

@@ -12,7 +12,7 @@ function changesIn(directory: Directory) {
 }
 
 test('the delta keeps the newest removals that fit into its share of the memory', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   const workingMemory = new WorkingMemory(3_000_000)
   const all = t.operationsOf(CALLERS.node)
   using directory = new Directory({ scope: 'chosen', all, clock: t.clock, workingMemory })
@@ -37,7 +37,7 @@ test('the delta keeps the newest removals that fit into its share of the memory'
 })
 
 test('an update keeps the rows of the instances that have not changed', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   const all = t.operationsOf(CALLERS.node)
   using directory = new Directory({ scope: 'chosen', all, clock: t.clock })
   const rowOf = (id: string) => directory.apps.get('WEB')?.rows.get(id)
@@ -56,7 +56,7 @@ test('an update keeps the rows of the instances that have not changed', async ()
 })
 
 test('an override of the status modifies the row', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   const all = t.operationsOf(CALLERS.node)
   using directory = new Directory({ scope: 'chosen', all, clock: t.clock })
   t.register({ id: 'a' })
@@ -69,7 +69,7 @@ test('an override of the status modifies the row', async () => {
 })
 
 test('each change leaves the delta three minutes after it happened', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   const all = t.operationsOf(CALLERS.node)
   using directory = new Directory({ scope: 'chosen', all, clock: t.clock })
   const changesAfter = async (ms: number) => {
@@ -95,7 +95,7 @@ test('each change leaves the delta three minutes after it happened', async () =>
 })
 
 test('an application disappears with its last instance', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   const all = t.operationsOf(CALLERS.node)
   using directory = new Directory({ scope: 'chosen', all, clock: t.clock })
   for (const id of ['a', 'b']) t.register({ id })
@@ -108,7 +108,7 @@ test('an application disappears with its last instance', async () => {
 })
 
 test('callers that arrive during an update share the next one, which has their changes', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   let nowMs = 0
   // Each reading of this clock ends a slice.
   const clock = { ...systemClock, monotonicMs: () => (nowMs += SLICE_MS) }

@@ -9,7 +9,7 @@ import { listAnswer, type List } from './list-answers.ts'
 import { rowsOf } from './read-routes.ts'
 
 test('a long list lets other work run, and has the state of its request or a later one', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   t.registerMany(1_000, 'i')
   using directory = new Directory({
     scope: 'chosen',

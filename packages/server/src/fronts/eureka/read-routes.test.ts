@@ -11,7 +11,7 @@ const LONG = { ttlMs: 3_600_000 }
 const linesAt = async (t: AppHarness, path?: string) => linesOf((await listAt(t, path)).instances)
 
 test('lists instances of other protocols with what Spring needs, and only callable ones', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   t.plane.registerSelf({ addresses: ['http://10.0.0.9:7070'] })
   t.register({ service: 'Orders' }, { hostname: 'box', addresses: ['https://[fd00::1]:8443/v1'] })
   t.register({ service: 'orders', id: 'b' }, { status: 'starting' })
@@ -38,14 +38,14 @@ test('lists instances of other protocols with what Spring needs, and only callab
 })
 
 test('skips a port that an earlier release has accepted', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   const { content } = t.register().instance.record
   Object.assign(content, { addresses: ['http://a:99999', 'http://b:81'] })
   expect(await instanceAt(t, 'apps/WEB/a')).toMatchObject({ hostName: 'b', port: { $: 81 } })
 })
 
 test('gives each instance of an application its own id', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   for (const place of [{ zone: 'z2' }, { zone: 'z1' }, { service: 'Web' }]) t.register(place)
   expect(await linesAt(t)).toEqual(['WEB/a UP', 'WEB/a@Web@z1 UP', 'WEB/a@web@z2 UP'])
   const copy = new Copy()
@@ -57,7 +57,7 @@ test('gives each instance of an application its own id', async () => {
 })
 
 test('offers loopback only to callers on the machine of the node', async () => {
-  await using t = await setUpApp({ trustedProxies: ['127.0.0.1/32'] })
+  await using t = await setUpApp({ fronts: ['eureka'], trustedProxies: ['127.0.0.1/32'] })
   t.register({}, { hostname: hostname(), addresses: ['http://127.0.0.1:80'] })
   expect((await listAt(t)).hash).toBe('UP_1_')
   const far = await listAt(t, 'apps/', { 'x-forwarded-for': '198.51.100.7' })
@@ -65,7 +65,7 @@ test('offers loopback only to callers on the machine of the node', async () => {
 })
 
 test('no metadata spoils a list', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   const odd = ['', '@class', '@enabled', '$', '1 <a>', 'a:b', 'half\uD800', '😀', 'a_b', 'fine']
   const metadata = Object.fromEntries(odd.map((key) => [key, '"]]><&\u0000\uDC00\r']))
   t.register({}, { metadata })
@@ -81,7 +81,7 @@ test('no metadata spoils a list', async () => {
 
 describe('a delta', () => {
   test('has the changes of three minutes, and a version that follows its content', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['eureka'] })
     t.register({}, LONG)
     t.run(DELTA_MS)
     expect(await listAt(t, 'apps/delta')).toMatchObject({ hash: 'UP_1_', instances: [] })
@@ -106,8 +106,8 @@ describe('a delta', () => {
   })
 
   test('of a node that no client has asked reveals that an instance has replaced another', async () => {
-    await using first = await setUpApp()
-    await using second = await setUpApp()
+    await using first = await setUpApp({ fronts: ['eureka'] })
+    await using second = await setUpApp({ fronts: ['eureka'] })
     for (const t of [first, second]) t.register({}, LONG)
     const copy = new Copy()
     await copy.refresh(first)
@@ -120,8 +120,8 @@ describe('a delta', () => {
   })
 
   test('keeps a client exact that changes between two nodes', async () => {
-    await using first = await setUpApp()
-    await using second = await setUpApp()
+    await using first = await setUpApp({ fronts: ['eureka'] })
+    await using second = await setUpApp({ fronts: ['eureka'] })
     const random = seededRandom(35)
     const pick = <T>(...items: T[]) => items[Math.floor(random() * items.length)] as T
     const copy = new Copy()
@@ -145,7 +145,7 @@ describe('a delta', () => {
 })
 
 test('a change of a long list encodes only its part, plain and compressed', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   for (let app = 0; app < 30; app += 1) t.registerMany(1 + 5 * app, 'i', { service: `app${app}` })
   const read = async (accept: string) => {
     const plain = await t.ask('GET /eureka/apps', { headers: { accept } })
@@ -170,7 +170,7 @@ test('a caller sees only what it may read, also in the hash and the version', as
     all: [{ area: 'services', prefix: '', may: 'read' }],
     shop: [{ area: 'services', prefix: 'web', may: 'read' }],
   })
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['eureka'], access })
   t.register()
   const paths = ['apps', 'apps/delta', 'apps/WEB', 'apps/PAY', 'vips/pay', 'instances/b']
   const seenBy = (principal: string) =>
@@ -182,7 +182,7 @@ test('a caller sees only what it may read, also in the hash and the version', as
 })
 
 test('an incomplete node makes no client replace its copy', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   const statusOf = async (path: string) => (await t.ask(`GET /eureka/${path}`)).status
   using gap = vi.spyOn(t.plane, 'gapToPeers', 'get').mockReturnValue('starting')
   for (const path of ['apps', 'apps/WEB', 'vips/web']) expect(await statusOf(path)).toBe(503)

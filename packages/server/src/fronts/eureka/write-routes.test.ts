@@ -2,7 +2,7 @@ import { afterAll, afterEach, describe, expect, test } from 'vitest'
 import { accessText, setUpApp } from '../../testing/index.ts'
 import { AS_JSON, instanceAt, linesOf, listAt, register } from './testing/calls.ts'
 
-const t = await setUpApp()
+const t = await setUpApp({ fronts: 'all' })
 t.cluster.hidesOthers = true
 const ORDERS = { service: 'orders' }
 const A = '/eureka/apps/ORDERS/a'
@@ -250,7 +250,7 @@ test('metadata from the query is added', async () => {
 })
 
 test('a client neither replaces nor removes a persistent instance', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['eureka'] })
   t.cluster.hidesOthers = true
   const body = { addresses: ['tcp://db:5432'], persistent: true }
   await t.api('PUT /services/orders/instances/a', { body })
@@ -266,7 +266,7 @@ test('replication from a Eureka server is refused by name', async () => {
 
 test('the password is the token, and its rights hold for each spelling', async () => {
   const access = accessText({ shop: [{ area: 'services', prefix: 'Orders', may: 'write' }] })
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['eureka'], access })
   const headers = { authorization: `Basic ${btoa('any:shop')}` }
   expect(await t.ask(`PUT ${A}`, AS_JSON)).toMatchObject({
     status: 401,

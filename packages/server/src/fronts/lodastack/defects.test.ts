@@ -118,7 +118,7 @@ test('rejects reads without a token', async () => {
 })
 
 test('returns 404 for unsupported routes', async () => {
-  await using s = await setUpLodastack()
+  await using s = await setUpLodastack({ fronts: 'all' })
   for (const path of ['/user/wework/signin', '/perm']) {
     const { status } = await s.t.ask(`GET /api/v1${path}`)
     expect([path, status]).toEqual([path, 404])

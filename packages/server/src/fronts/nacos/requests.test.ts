@@ -13,7 +13,7 @@ const access = accessText({
 const audit = memoryAudit()
 const { log, lines } = recordingLog()
 
-const open = setUpOnce(setUpNacos)
+const open = setUpOnce(() => setUpNacos({ fronts: 'all' }))
 const guarded = setUpOnce(async () => {
   const t = await setUpNacos({ token: TOKEN, access, auditLog: audit, log })
   const { url } = await t.listen()

@@ -5,7 +5,7 @@ import { setUpApp } from '../../testing/index.ts'
 const PNG = Buffer.from('89504e470d0a1a0a0000000d49484452ff00fe', 'hex')
 
 test('stores the bytes of curl -T, which sends no content type', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
   const put = await t.app.inject({ method: 'PUT', url: '/key/test', payload: PNG })
   expect([put.statusCode, put.payload]).toEqual([200, ''])
   expect((await t.ask('GET /key/test')).bytes).toEqual(PNG)
@@ -16,7 +16,7 @@ test.each<[string, Record<string, string>]>([
   ['a browser', { 'content-type': 'image/png' }],
   ['a client with a wrong content type', { 'content-type': 'application/json' }],
 ])('stores the bytes of %s', async (_who, headers) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
 
   const put = await t.ask('PUT /key/test', { body: PNG, headers })
   expect([put.status, put.text]).toEqual([200, ''])
@@ -26,20 +26,20 @@ test.each<[string, Record<string, string>]>([
 })
 
 test('returns 404 without a body for a missing key', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
   const { status, text } = await t.ask('GET /key/none')
   expect([status, text]).toEqual([404, ''])
 })
 
 test('distinguishes an empty value from a missing key', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
   await t.ask('PUT /key/empty')
   const { status, text } = await t.ask('GET /key/empty')
   expect([status, text]).toEqual([200, ''])
 })
 
 test('accepts a repeated delete', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
   await t.ask('PUT /key/a', { body: 'x' })
   for (const _ of ['once', 'twice']) {
     const { status, text } = await t.ask('DELETE /key/a', {
@@ -58,7 +58,7 @@ test.each([
   ['/key/50%25', '50%'],
   ['/key/a?level=stale', 'a'],
 ])('%s is the key %j, also in the native API', async (url, key) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
   await t.ask(`PUT ${url}`, { body: PNG })
 
   const native = `/registry/v1/kv/${encodeURIComponent(key)}`
@@ -91,7 +91,10 @@ describe('errors', () => {
     },
     { what: 'an unsupported method', line: 'POST /key/a', body: 'x', status: 405 },
   ])('rejects $what with $status', async ({ line, body, status }) => {
-    await using t = await setUpApp({ limits: { catalogBodyMaxBytes: 2_000_000 } })
+    await using t = await setUpApp({
+      fronts: ['raftd'],
+      limits: { catalogBodyMaxBytes: 2_000_000 },
+    })
     const answer = await t.ask(line, { ...(body !== undefined && { body }) })
     expect(answer.status).toBe(status)
     const message: unknown = JSON.parse(answer.text)
@@ -99,7 +102,7 @@ describe('errors', () => {
   })
 
   test('returns 503 with Retry-After while the node is not ready', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['raftd'] })
     t.readiness.block('test', 'it boots')
     const { status, text, headers } = await t.ask('GET /key/a')
     expect([status, headers['retry-after']]).toEqual([503, '1'])
@@ -109,7 +112,7 @@ describe('errors', () => {
 
 describe('levels', () => {
   async function setUpBroken() {
-    const t = await setUpApp()
+    const t = await setUpApp({ fronts: ['raftd'] })
     await t.ask('PUT /key/a', { body: 'x' })
     t.catalog.engine.cutOff()
     return t

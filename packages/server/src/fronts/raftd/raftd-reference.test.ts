@@ -17,7 +17,7 @@ const documented = [...text.matchAll(/^\| ((?:`[A-Z]+[^`]*`(?:, )?)+) \|/gm)].fl
 })
 
 test('docs/reference/raftd.md has exactly the routes of this protocol', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
   for (const call of documented) {
     const [method = '', path = ''] = call.split(' ')
     const url = path.replace('{id}', ':id').replace('{key}', '*')

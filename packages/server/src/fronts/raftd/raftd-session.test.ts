@@ -12,7 +12,7 @@ const SERVICE_2 =
   'key=nodeinfo1&data={\\"http_addr\\":\\"127.0.0.1:9003\\",\\"tcp_addr\\":\\"127.0.0.1:9004\\",\\"node_id\\":2,\\"weight\\":2}'
 const FORM = { 'content-type': 'application/x-www-form-urlencoded' }
 
-const unchanged = setUpOnce(setUpApp)
+const unchanged = setUpOnce(() => setUpApp({ fronts: ['raftd'] }))
 
 test("the session of raftd's README", async () => {
   await using s = await setUpRaftd()
@@ -42,7 +42,7 @@ test("the session of raftd's README", async () => {
 })
 
 test('rejects a node that wants to join', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
   const body = { httpAddr: '127.0.0.1:8002', raftAddr: '127.0.0.1:8102', id: 'node02' }
   const misspelt = { 'content-type': 'application-type/json' }
   const { status, text } = await t.ask('POST /join', { body, headers: misspelt })
@@ -65,7 +65,7 @@ test.each<[string, unknown]>([
 })
 
 test('requires the token', async () => {
-  await using t = await setUpApp({ token: 'secret' })
+  await using t = await setUpApp({ fronts: ['raftd'], token: 'secret' })
   const { status, headers } = await t.ask('GET /key/a')
   expect([status, headers['www-authenticate']]).toEqual([401, 'Bearer realm="rollcall"'])
 })

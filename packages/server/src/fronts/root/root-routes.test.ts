@@ -73,7 +73,7 @@ describe('a node that is not ready', () => {
 })
 
 test('returns metrics for Prometheus, with requests by route and never by URL', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   t.register()
   await t.api('GET /services/secret-name')
   await t.api('GET /services/web')

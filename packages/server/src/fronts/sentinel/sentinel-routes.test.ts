@@ -15,7 +15,7 @@ async function get(t: AppHarness, path: string) {
 
 describe('a heartbeat', () => {
   test('has its fields in the query or in a form, with any method', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['sentinel'] })
     const query = `${MACHINE}&app_type=0&v=1.8.9&version=1&hostname=h&pid=1`
     for (const method of ['GET', 'POST', 'PUT']) {
       const answer = await t.ask(`${method} /registry/machine?${query}`)
@@ -36,7 +36,7 @@ describe('a heartbeat', () => {
   })
 
   test('with invalid fields returns 200 and the reason, and changes nothing', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['sentinel'] })
     const rows = [
       ['ip=10.0.0.1&port=8719', 'invalid appName'],
       ['app=%20&ip=10.0.0.1&port=8719', 'invalid appName'],
@@ -62,7 +62,7 @@ describe('a heartbeat', () => {
   })
 
   test('with port 0 lists a machine without an address', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['sentinel'] })
     expect(await get(t, '/registry/machine?app=shop&ip=10.0.0.1&port=0')).toEqual(DONE)
     expect(await get(t, '/app/shop/machines.json')).toMatchObject({ data: [{ port: 0 }] })
     const { body } = await t.api('GET /services/shop?env=infra.sentinel')
@@ -70,7 +70,7 @@ describe('a heartbeat', () => {
   })
 
   test('needs the token of the node', async () => {
-    await using t = await setUpApp({ token: 'secret' })
+    await using t = await setUpApp({ fronts: ['sentinel'], token: 'secret' })
     const line = `POST /registry/machine?${MACHINE}`
     expect((await t.ask(line)).status).toBe(401)
     const headers = { authorization: 'Bearer secret' }
@@ -80,7 +80,7 @@ describe('a heartbeat', () => {
 
 describe('the pages', () => {
   test('receive all applications', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['sentinel'] })
     expect(await get(t, '/app/names.json')).toEqual({ ...DONE, data: [] })
     expect(await get(t, '/app/briefinfos.json')).toEqual({ ...DONE, data: [] })
     await t.ask(`GET /registry/machine?${MACHINE}`)
@@ -100,12 +100,12 @@ describe('the pages', () => {
   })
 
   test('receive null for an unknown application', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['sentinel'] })
     expect(await get(t, '/app/none/machines.json')).toEqual(DONE)
   })
 
   test('remove a machine with a form', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['sentinel'] })
     await t.ask(`GET /registry/machine?${MACHINE}`)
     const remove = async (body: string, app = 'shop') =>
       (await t.ask(`POST /app/${app}/machine/remove.json`, { body, headers: FORM })).body
@@ -118,7 +118,7 @@ describe('the pages', () => {
 })
 
 test('machines are not services of other protocols', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili', 'article', 'sentinel'] })
   await t.ask(`GET /registry/machine?${MACHINE}`)
   const { body } = await t.api('GET /services/shop')
   expect(body).toMatchObject({ code: 'service_not_found', details: { elsewhere: [] } })
@@ -131,7 +131,7 @@ test('machines are not services of other protocols', async () => {
 })
 
 test('a link or an image on a page of another site changes nothing', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['sentinel'] })
   await t.ask(`GET /registry/machine?${MACHINE}`)
   const link = {
     host: 'n1.test',

@@ -10,7 +10,11 @@ const FILE = fileOf([{ k: 'k/a', v: 'MQ==' }])
 async function setUp() {
   const lines: LogFields[] = []
   const add = (fields: LogFields, message: string) => lines.push({ ...fields, message })
-  const t = await setUpApp({ token: TOKEN, log: { ...silentLog, info: add, warn: add } })
+  const t = await setUpApp({
+    fronts: ['lodastack'],
+    token: TOKEN,
+    log: { ...silentLog, info: add, warn: add },
+  })
   /** Restores like curl, and returns the log. */
   const logged = async (line: string, body: Buffer): Promise<readonly LogFields[]> => {
     const from = lines.length

@@ -58,13 +58,13 @@ test('reports a missing lease before an invalid request', async () => {
 })
 
 test('reports a missing field first to clients of raftd, like the original', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['raftd'] })
   const keepAlive = await t.ask('POST /lease/keepalive/12?key=k')
   expect([keepAlive.status, keepAlive.text]).toEqual([400, 'null'])
 })
 
 test('returns -404 to clients of bilibili for a missing instance, even if the request is invalid', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['bilibili'] })
   const { post } = callsOf(t)
   const named = { env: 'e', zone: 'z', appid: 'a', hostname: 'h' }
   await post('register', { ...named, status: '1', addrs: 'http://1.1.1.1:80' })

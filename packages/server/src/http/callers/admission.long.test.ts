@@ -40,7 +40,7 @@ function stateOf({ plane, catalog }: AppHarness): string {
 
 /** Starts a node with the data that the routes request, so that the fast path could answer some. */
 async function setUpWire(setUp: AppSetUp) {
-  const t = await setUpApp(setUp)
+  const t = await setUpApp({ fronts: 'all', ...setUp })
   t.register({ service: 'x', id: 'x' })
   await t.catalog.catalog.kv.put('x', Buffer.from('1'))
   const pool = new Pool((await t.listen()).url, { connections: 8 })
@@ -101,7 +101,7 @@ for (const [page, headers] of Object.entries(FOREIGN_PAGES)) {
 }
 
 test('accepts links from other sites to reads, and rejects their forms', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const headers = {
     'sec-fetch-site': 'cross-site',
     'sec-fetch-mode': 'navigate',
@@ -115,7 +115,7 @@ test('accepts links from other sites to reads, and rejects their forms', async (
 })
 
 test('accepts requests of the pages of the node itself on every route', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const headers = { host: 'n1.test:9000', origin: 'http://n1.test:9000' }
   for (const line of t.routes) {
     const answer = await t.ask(ending(line), { headers })

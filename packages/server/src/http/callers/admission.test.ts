@@ -12,7 +12,7 @@ describe('a configured origin', () => {
   const headers = { origin: PAGE, 'sec-fetch-site': 'cross-site' }
 
   test('gets a positive preflight without a token', async () => {
-    await using t = await setUpApp({ token: TOKEN, origins: [PAGE] })
+    await using t = await setUpApp({ fronts: 'all', token: TOKEN, origins: [PAGE] })
     const question = {
       ...headers,
       'access-control-request-method': 'PUT',
@@ -39,7 +39,7 @@ describe('a configured origin', () => {
   })
 
   test('can read answers, errors, cached bodies and watches, with their headers', async () => {
-    await using t = await setUpApp({ token: TOKEN, origins: [PAGE] })
+    await using t = await setUpApp({ fronts: 'all', token: TOKEN, origins: [PAGE] })
     t.register()
     const ask = async (line: string, more = {}) => {
       const answer = await t.ask(line, { headers: { ...headers, ...more } })
@@ -62,7 +62,7 @@ describe('a configured origin', () => {
 })
 
 test('no spelling of a path bypasses the token through the public files', async () => {
-  await using t = await setUpApp({ token: TOKEN })
+  await using t = await setUpApp({ fronts: 'all', token: TOKEN })
   const { port } = await t.listen()
   const before = ['/', '/ui/', '/ui/..', '/ui/../', '/ui/%2e%2e/', '/ui/..%2f', '/%75i/../', '//']
   const between = ['', '?', '#', ';', '%3f', '%23', '\\', '%00', 'http://localhost/']
@@ -78,7 +78,7 @@ test('no spelling of a path bypasses the token through the public files', async 
 
 test('logs rejected tokens and pages with the sender, never with the token', async () => {
   const { warnings, log } = collectWarnings()
-  await using t = await setUpApp({ token: TOKEN, log })
+  await using t = await setUpApp({ fronts: 'all', token: TOKEN, log })
   t.register()
   const { url } = await t.listen()
   // The fast path leaves these to the routes.

@@ -14,7 +14,7 @@ const fileWith = (expires: string) => `principals:
 
 async function setUp(expires: string = '2030-01-01') {
   const auditLog = memoryAudit()
-  const t = await setUpApp({ access: fileWith(expires), auditLog })
+  const t = await setUpApp({ fronts: ['bilibili', 'consul'], access: fileWith(expires), auditLog })
   const { url } = await t.listen()
   t.register()
   return Object.assign(t, {

@@ -8,7 +8,7 @@ const BODY = { addresses: ['http://10.0.0.1:80'] }
 
 async function setUp(options: AppSetUp = {}) {
   const { log, lines } = recordingLog()
-  const t = await setUpApp({ ...options, log })
+  const t = await setUpApp({ fronts: 'all', ...options, log })
   return Object.assign(t, { lines })
 }
 

@@ -13,7 +13,7 @@ const PART = 'x'.repeat(100_000)
 
 async function setUp() {
   const [workingMemory, { log, lines }] = [new WorkingMemory(LIMIT_BYTES), recordingLog()]
-  const t = await setUpApp({ workingMemory, log })
+  const t = await setUpApp({ fronts: ['consul'], workingMemory, log })
   const { port } = await t.listen()
   const untilCounted = (bytes: number) =>
     soon(`${bytes} bytes are counted`, () => workingMemory.bytesOf('requestBodies') === bytes)

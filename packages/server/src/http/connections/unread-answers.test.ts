@@ -117,7 +117,7 @@ test.each([
   ['the fast path', ''],
   ['the framework', 'Content-Encoding: identity\r\n'],
 ])('bounds the unread answers of %s', async (_, header) => {
-  await using t = await setUpApp({ limits: { unreadMaxBytes: 4 * MIB } })
+  await using t = await setUpApp({ fronts: ['consul'], limits: { unreadMaxBytes: 4 * MIB } })
   const { port } = await t.listen()
   const value = 'x'.repeat(MIB / 2)
   for (let n = 0; n < 20; n += 1) await t.api(`PUT /kv/big/${n}`, { body: value })

@@ -52,7 +52,11 @@ test.each<Refused>([
   { status: 503, line: `PUT ${INSTANCE}`, headers: BEARER + JSON_BODY + LENGTH, isReady: false },
 ])('a client that reads only after the upload receives $status: $line', async (refused) => {
   const { status, line, headers, isReady = true } = refused
-  await using t = await setUpApp({ token: TOKEN, limits: { restoreBodyMaxBytes: 1_000_000 } })
+  await using t = await setUpApp({
+    fronts: 'all',
+    token: TOKEN,
+    limits: { restoreBodyMaxBytes: 1_000_000 },
+  })
   const { port } = await t.listen()
   if (!isReady) t.readiness.block('test', 'on purpose')
   const answer = await uploadThenRead(port, `${line} HTTP/1.1\r\nHost: x\r\n${headers}\r\n`)

@@ -51,7 +51,7 @@ async function startNode(url: string | undefined, options: Partial<TunnelAccepto
     log,
     ...options,
   })
-  const node = await setUpApp({ ...secure, peers: [acceptor] })
+  const node = await setUpApp({ fronts: 'all', ...secure, peers: [acceptor] })
   const { port } = await node.listen()
   const stop = () => node[Symbol.asyncDispose]()
   return { address: `127.0.0.1:${port}`, port, acceptor, lines, stop }

@@ -13,7 +13,7 @@ const PUT = request('PUT /registry/v1/kv/a')
 
 /** The node has no time, and the test serves its queue. */
 async function setUp() {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: 'all' })
   const { port } = await t.listen()
   const queued: { serve: () => void; kind: string }[] = []
   t.options.order.hasTime = () => false

@@ -12,7 +12,7 @@ const ACCESS = accessText({ shop: [{ area: 'services', prefix: 'orders', may: 'w
 const find = (t: AppHarness) => findInPrograms({ ...t, instances: t.plane, limits: t.ofPrincipals })
 
 test('finds an omitted alias, unless it is the default of the client', async () => {
-  await using t = await setUpApp({ access: ACCESS })
+  await using t = await setUpApp({ fronts: ['eureka'], access: ACCESS })
   const post = (more: object) => register(t, { ...more }, as('shop').headers)
   await post({ vipAddress: 'web-1:8080' })
   await post({ instanceId: 'b', vipAddress: 'orders-v2' })
@@ -86,7 +86,7 @@ test.each([
   'GET /api/v1/agent/resource?ns=pool.root&type=collect',
   'GET /api/v1/event/resource/search?ns=pool.root&type=collect&v=cpu',
 ])('finds an incomplete collect once a service has missed it in %s', async (line) => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['lodastack'] })
   await t.api('POST /resources/collect?ns=pool', { body: { properties: { name: 'cpu' } } })
   expect((await t.ask('GET /api/v1/resource?ns=pool.root&type=collect')).text).toContain('"cpu"')
   expect(await find(t)).toEqual({})

@@ -45,7 +45,7 @@ export async function linkSites<const Zone extends string>(
     }
   }
   for (const zone of zones) {
-    const dns = await setUpDns({ ...setUp, node: zone, zone })
+    const dns = await setUpDns({ fronts: 'all', ...setUp, node: zone, zone })
     const peers = [...sites.keys()].map(addressOf)
     connect(dns.app, { network, peers, zoneServices })
     sites.set(zone, siteOf(dns, run))

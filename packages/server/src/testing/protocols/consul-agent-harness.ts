@@ -21,7 +21,11 @@ export function spring(host: string, more: object = {}): object {
 export async function setUpConsulAgent(more: AppSetUp = {}) {
   const targets = scriptedTargets()
   const addressesOf = (name: string) => Promise.resolve([targets.names.get(name) ?? []].flat())
-  const t = await setUpApp({ ...more, persistent: { prober: targets, addressesOf } })
+  const t = await setUpApp({
+    fronts: ['consul'],
+    ...more,
+    persistent: { prober: targets, addressesOf },
+  })
   t.cluster.hidesOthers = true
   const running = [start(t.persistent), start(t.plane), start(t.consul)]
   const from = callersOf(t.app)

@@ -12,7 +12,7 @@ export const COUNT = 1_100
 export const APP = 'env=default&status=1&hostname=h'
 
 export async function setUp() {
-  const dns = await setUpDns({ answersMax: COUNT })
+  const dns = await setUpDns({ fronts: 'all', answersMax: COUNT })
   const t = dns.app
   const metadata = { text: 'é' }
   for (let at = 0; at < COUNT; at += 1) {

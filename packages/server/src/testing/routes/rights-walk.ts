@@ -95,6 +95,7 @@ export async function setUp(kind: Kind) {
   const used = new Set<string>()
   const isTls = kind === 'certificate'
   const t = await setUpApp({
+    fronts: 'all',
     token: 'root',
     access: accessOf(kind, [], 'none'),
     ...(isTls && { tls: { files: { current: files, onChange() {} }, allowsPlain: false } }),

@@ -25,7 +25,7 @@ export const SESSION = 'PUT /v1/session/create'
 export async function setUp(more: AppSetUp = {}, issuer?: TestIssuer) {
   const rules = { pay: rulesOf('pay'), hr: rulesOf('hr'), free: rulesOf('free') }
   const access = withLimits(accessText(rules, issuer), { pay: ALL_FOUR, hr: ALL_FOUR })
-  const t = await setUpApp({ access, token: 'root', ...more })
+  const t = await setUpApp({ fronts: ['consul', 'raftd'], access, token: 'root', ...more })
   t.cluster.hidesOthers = true
   const later = async () => {
     await t.catalog.clock.advance(10)

@@ -6,7 +6,7 @@ import { ENDS_PER_TURN } from '../../shared/poll-waits.ts'
 import { entriesOf, indexOf, put, session } from '../testing/key-calls.ts'
 
 test('a write that ends many waits answers a limited number in each turn', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   await put(t, 'a/x')
   const path = `GET /v1/kv/a/?recurse&index=${indexOf(await t.ask('GET /v1/kv/a/?recurse'))}`
   const answers = Array.from({ length: 2 * ENDS_PER_TURN + 1 }, () => t.ask(path))
@@ -24,7 +24,7 @@ test('a write that ends many waits answers a limited number in each turn', async
 })
 
 test('a long list is encoded in slices, and shows the state at its start', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const { kv, marked, sessions } = t.catalog.catalog
   const value = Buffer.alloc(500, 'v')
   const keys = Array.from({ length: 1_100 }, (_, at) => `a/${1_000 + at}`)

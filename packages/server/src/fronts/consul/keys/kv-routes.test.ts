@@ -18,7 +18,7 @@ async function blocked(t: AppHarness, path: string, call = {}) {
 }
 
 test('keys are the native keys, with any bytes, folders and flags of 64 bits', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const bytes = Buffer.from([0, 255, 10, 128])
   expect(await put(t, 'a/b%20c?flags=18446744073709551615', bytes)).toBe('true')
   await t.ask('PUT /v1/kv/a/dir/')
@@ -38,7 +38,7 @@ test('keys are the native keys, with any bytes, folders and flags of 64 bits', a
 })
 
 test('cas writes and deletes only at the given index, and a put of the same content keeps it', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   expect([await put(t, 'k?cas=0'), await put(t, 'k?cas=0')]).toEqual(['true', 'false'])
   const index = indexOf(await t.ask('GET /v1/kv/k'))
   await put(t, 'k')
@@ -49,7 +49,7 @@ test('cas writes and deletes only at the given index, and a put of the same cont
 })
 
 test('bad input is refused by name and changes nothing', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   t.cluster.hidesOthers = true
   const set = { KV: { Verb: 'set', Key: 'k' } }
   const rows: [string, unknown, string][] = [
@@ -76,7 +76,7 @@ test('bad input is refused by name and changes nothing', async () => {
 })
 
 test('a read blocks until its own keys change, also by a delete of an older key', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   for (const key of ['a/x', 'a/y']) await put(t, key)
   const [list, one] = [await blocked(t, 'kv/a/?recurse'), await blocked(t, 'kv/a/y?')]
   const missing = await blocked(t, 'kv/b/?recurse')
@@ -95,7 +95,7 @@ test('a read blocks until its own keys change, also by a delete of an older key'
 })
 
 test('an empty list ends its wait at a write nearby, which Spring needs', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   await put(t, 'config/application/a')
   const { index, answer } = await blocked(t, 'kv/config/orders/?recurse')
   await put(t, 'config/application/a', 'new')
@@ -114,7 +114,7 @@ test.each([
 ])(
   '%s config/%s ends the waits for empty lists that start most like it',
   async (method, key, ended) => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['consul'] })
     for (const one of ['application/a', 'billing/a', 'orders/a', 'orders/b'])
       await put(t, `config/${one}`)
     const found: string[] = []
@@ -130,7 +130,7 @@ test.each([
 )
 
 test('a list in a transaction has the keys of earlier operations in their places', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   for (const key of ['b', 'd', 'f']) await put(t, key)
   const steps = ['set g', 'set a', 'delete d', 'set f', 'set c', 'get-tree ', 'delete-tree ']
   const body = steps.map((step) => ({ KV: { Verb: step.split(' ')[0], Key: step.split(' ')[1] } }))
@@ -142,7 +142,7 @@ test('a list in a transaction has the keys of earlier operations in their places
 })
 
 test('an index of another catalog does not block for long, nor one from before lost changes', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   for (const key of ['a/x', 'a/y']) await put(t, key)
   const future = t.ask('GET /v1/kv/a/y?index=18446744073709551615')
   await t.untilWaiting(1)
@@ -157,7 +157,7 @@ test('an index of another catalog does not block for long, nor one from before l
 })
 
 test('a node that is cut off ends the consistent reads that wait, and keeps the stale ones', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const strict = await blocked(t, 'kv/l?consistent')
   await blocked(t, 'kv/l?stale')
   t.catalog.engine.cutOff()
@@ -167,7 +167,7 @@ test('a node that is cut off ends the consistent reads that wait, and keeps the 
 })
 
 test('a node that stops or starts answers with the status that clients retry', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const id = await session(t)
   const { answer } = await blocked(t, 'kv/l?consistent')
   t.waiters.drain()
@@ -178,7 +178,7 @@ test('a node that stops or starts answers with the status that clients retry', a
 })
 
 test('a transaction applies all operations in order, or none', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   await put(t, 't/old')
   const kv = (Verb: string, Key: string, more = {}) => ({ KV: { Verb, Key, ...more } })
   const steps = [kv('delete-tree', 't/'), kv('set', 't/new', { Value: 'aGk=', Flags: 7 })]
@@ -196,7 +196,7 @@ test('a transaction applies all operations in order, or none', async () => {
 })
 
 test('a key that one transaction creates and deletes has an index that clients can read', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   await put(t, 'other')
   const index = indexOf(await t.ask('GET /v1/kv/other'))
   const body = ['set', 'delete'].map((Verb) => ({ KV: { Verb, Key: 'brief' } }))
@@ -206,7 +206,7 @@ test('a key that one transaction creates and deletes has an index that clients c
 })
 
 test('a waiter wakes when the session of the holder expires, and acquires after the lock delay', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const [a, b] = [await session(t, { ttl: '10s', lockdelay: '5s' }), await session(t)]
   expect([await put(t, `l?acquire=${a}`), await put(t, `l?acquire=${b}`)]).toEqual([
     'true',
@@ -236,7 +236,7 @@ test('a waiter wakes when the session of the holder expires, and acquires after 
 })
 
 test('nodes with separate catalogs refuse sessions', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const id = await session(t)
   t.cluster.hidesOthers = false
   const body = [{ KV: { Verb: 'lock', Key: 'l', Session: id } }]
@@ -251,7 +251,7 @@ test('a session belongs to its principal, and lists hide the keys that it may no
     ann: [rule('', 'write')],
     bob: [rule('a/', 'write'), rule('a/secret', 'none')],
   })
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['consul'], access })
   const [ann, bob] = [as('ann'), as('bob')]
   const id = await session(t, {}, ann)
   await t.ask(`PUT /v1/kv/a/lock?acquire=${id}`, ann)
@@ -276,7 +276,7 @@ test('a session belongs to its principal, and lists hide the keys that it may no
 })
 
 test('?pretty indents JSON as Consul does, and leaves values and errors alone', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const { url } = await t.listen()
   const read = async (path: string) => (await t.withTurns(fetch(`${url}/v1/${path}`))).text()
   const key = encodeURIComponent('a"{,:}\\é')
@@ -297,7 +297,7 @@ test('?pretty indents JSON as Consul does, and leaves values and errors alone', 
 })
 
 test('paths and bodies of shell scripts are treated as in Consul', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { url } = await t.listen()
   const send = async (path: string, init?: RequestInit) => {
     const answer = await t.withTurns(fetch(url + path, init))
@@ -323,7 +323,7 @@ test('paths and bodies of shell scripts are treated as in Consul', async () => {
 })
 
 test('refuses a transaction whose lists are too large together, by the name of the limit', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   const value = Buffer.alloc(1_024 * 1_024)
   for (let at = 0; at < 7; at += 1) await t.catalog.catalog.kv.put(`a/${at}`, value)
   const body = Array.from({ length: 64 }, () => ({ KV: { Verb: 'get-tree', Key: 'a/' } }))

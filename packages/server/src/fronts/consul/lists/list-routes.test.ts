@@ -32,7 +32,7 @@ async function block(t: AppHarness, line: string, index?: number) {
 }
 
 test('selects, orders and presents native instances', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   t.register({ id: 'a' }, { ...at('10.0.0.2'), tags: ['v1', 'Blue'] })
   t.register({ id: 'b' }, { ...at('10.0.0.1'), tags: ['v1'], status: 'down' })
   t.register({ id: 'c', service: 'WEB', zone: 'z2' }, at('10.0.0.0'))
@@ -83,7 +83,7 @@ test('selects, orders and presents native instances', async () => {
 })
 
 test('offers the loopback address of a native instance only on its machine', async () => {
-  await using t = await setUpApp({ trustedProxies: ['127.0.0.1'] })
+  await using t = await setUpApp({ fronts: ['consul'], trustedProxies: ['127.0.0.1'] })
   const metadata = { 'rollcall.machine': 'other' }
   t.register({ id: 'a' }, { addresses: ['http://127.0.0.1:80', 'http://10.0.0.7:81'], metadata })
   t.register({ id: 'b' }, { ...at('127.0.0.1'), metadata })
@@ -95,7 +95,7 @@ test('offers the loopback address of a native instance only on its machine', asy
 
 describe('a blocking query', () => {
   test('ends for a change of its own list only, and keeps its filter', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['consul'] })
     const first = await block(t, `${WEB}?tag=v1`)
     t.register({ service: 'db' }, { tags: ['v1'] })
     t.register({ id: 'other' })
@@ -119,7 +119,7 @@ describe('a blocking query', () => {
   })
 
   test('ends for a change that only its own caller is offered', async () => {
-    await using t = await setUpApp({ trustedProxies: ['127.0.0.1'] })
+    await using t = await setUpApp({ fronts: ['consul'], trustedProxies: ['127.0.0.1'] })
     const local = { ...at('127.0.0.1'), metadata: { 'rollcall.machine': 'other' } }
     const place = (addresses: string) =>
       t.register({ service: 'infra.machine', id: 'other' }, { metadata: { addresses } })
@@ -140,7 +140,7 @@ describe('a blocking query', () => {
   })
 
   test('on a busy node gets only the newest of several states', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['consul'] })
     const { answer } = await block(t, WEB)
     const due: (() => void)[] = []
     const after = t.clock.after.bind(t.clock)
@@ -160,7 +160,7 @@ describe('a blocking query', () => {
   })
 
   test('of all services ends for a registration, and of all checks for a status', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['consul'] })
     t.register()
     const services = await block(t, 'GET /v1/catalog/services')
     const checks = await block(t, 'GET /v1/health/state/any')
@@ -174,7 +174,7 @@ describe('a blocking query', () => {
   })
 
   test('lets a list rest after a slow update, which a plain read does not', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['consul'] })
     t.register()
     const snapshot = t.plane.snapshot.bind(t.plane)
     vi.spyOn(t.plane, 'snapshot').mockImplementation((key) => {
@@ -194,7 +194,7 @@ describe('a blocking query', () => {
   })
 
   test('sees a change that thousands of others have followed', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['consul'] })
     t.register()
     await t.ask('GET /v1/catalog/services')
     t.plane.cancel(t.ref())
@@ -204,8 +204,8 @@ describe('a blocking query', () => {
   })
 
   test('waits on another node with the same list, and does not spin between nodes that differ', async () => {
-    await using one = await setUpApp()
-    await using other = await setUpApp()
+    await using one = await setUpApp({ fronts: ['consul'] })
+    await using other = await setUpApp({ fronts: ['consul'] })
     for (const t of [one, other]) t.register()
     await one.clock.advance(30_000)
     const same = await block(other, WEB, indexOf(await one.ask(WEB)))
@@ -223,8 +223,8 @@ describe('a blocking query', () => {
   })
 
   test('gets no older list from a node that receives the change a moment later', async () => {
-    await using ahead = await setUpApp()
-    await using behind = await setUpApp()
+    await using ahead = await setUpApp({ fronts: ['consul'] })
+    await using behind = await setUpApp({ fronts: ['consul'] })
     await behind.ask(WEB)
     ahead.register()
     const { answer, index } = await block(behind, WEB, indexOf(await ahead.ask(WEB)))
@@ -237,7 +237,7 @@ describe('a blocking query', () => {
 })
 
 test('a node that may lack instances makes no client drop them', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   t.register()
   t.plane.core.completeness.startOver(t.plane.core.time.nowMs())
   expect(idsIn(await t.ask(WEB))).toEqual(['a'])
@@ -252,7 +252,7 @@ describe('with an access file', () => {
 
   test('a caller sees only what it may read, and without a token nothing', async () => {
     const auditLog = memoryAudit()
-    await using t = await setUpApp({ access, auditLog })
+    await using t = await setUpApp({ fronts: ['consul'], access, auditLog })
     for (const service of ['web', 'WEB', 'db']) t.register({ service, id: service })
     t.plane.registerSelf(at('10.0.0.9'))
     for (const line of [WEB, 'GET /v1/catalog/services', 'GET /v1/health/state/any']) {
@@ -279,7 +279,7 @@ describe('with an access file', () => {
 
   test('a token in the query is written nowhere, and ends with its rights', async () => {
     const [auditLog, { log, lines }] = [memoryAudit(), recordingLog()]
-    await using t = await setUpApp({ access, auditLog, log })
+    await using t = await setUpApp({ fronts: 'all', access, auditLog, log })
     t.register()
     const { url } = await t.listen()
     const texts: string[] = []

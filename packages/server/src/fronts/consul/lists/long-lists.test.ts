@@ -40,8 +40,8 @@ function slowDown(t: AppHarness): void {
 }
 
 test('a long list has the same text and hash on nodes with different histories', async () => {
-  await using one = await setUpApp()
-  await using other = await setUpApp()
+  await using one = await setUpApp({ fronts: ['consul'] })
+  await using other = await setUpApp({ fronts: ['consul'] })
   const paths = [WEB, `${WEB}?near=10.0.0.7`, '/v1/catalog/services', '/v1/catalog/nodes']
   for (const at of IDS) add(one, at)
   for (const at of [...IDS, COUNT].toReversed()) {
@@ -66,7 +66,7 @@ test('a long list has the same text and hash on nodes with different histories',
 })
 
 test('the hash of a short list is that of its text, as on nodes of earlier releases', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   for (const at of IDS.slice(0, 40)) add(t, at)
   const answer = await t.ask(`GET ${WEB}`)
   expect(hashOf(answer)).toBe(Number.parseInt(hash('sha1', answer.bytes).slice(0, 8), 16) % 2 ** 22)
@@ -74,7 +74,7 @@ test('the hash of a short list is that of its text, as on nodes of earlier relea
 
 test('sends a long list compressed, indented, and in order with other requests', async () => {
   const { log, lines } = recordingLog()
-  await using t = await setUpApp({ log })
+  await using t = await setUpApp({ fronts: ['consul'], log })
   for (const at of IDS) add(t, at, 1)
   const { text, body } = await t.ask(`GET ${WEB}`)
   expect(String(gunzipSync((await t.ask(`GET ${WEB}`, GZIP)).bytes)) === text).toBe(true)
@@ -107,7 +107,7 @@ test('sends a long list compressed, indented, and in order with other requests',
 })
 
 test('requests share the updates of a list that never stops changing', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   t.registerMany(600)
   slowDown(t)
   const snapshot = vi.spyOn(t.plane, 'snapshot')
@@ -129,7 +129,7 @@ test('requests share the updates of a list that never stops changing', async () 
 })
 
 test('a blocking query gets a change that arrives during an update in slices', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['consul'] })
   t.registerMany(1_200)
   const path = `GET ${WEB}?tag=blue`
   const answer = t.ask(`${path}&index=${indexOf(await t.ask(path))}`)

@@ -21,7 +21,7 @@ const FORM = { 'content-type': 'application/x-www-form-urlencoded' }
 
 /** A node's app with the root `loda`, and helpers for `/api/v1`. */
 export async function setUpLodastack(setUp: AppSetUp = {}) {
-  const t = await setUpApp({ rootName: 'loda', ...setUp })
+  const t = await setUpApp({ fronts: ['lodastack'], rootName: 'loda', ...setUp })
   const withPrefix = (line: string) => line.replace(' ', ' /api/v1')
   const query = async (line: string, fields: Fields = {}): Promise<Unwrapped> =>
     unwrap(await t.ask(`${withPrefix(line)}?${new URLSearchParams(fields).toString()}`))

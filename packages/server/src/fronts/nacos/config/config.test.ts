@@ -20,7 +20,7 @@ const listenTo = (...copies: object[]) => ({
 })
 
 async function setUp(given: AppSetUp = {}) {
-  const t = await setUpApp(given)
+  const t = await setUpApp({ fronts: ['nacos'], ...given })
   return Object.assign(t, {
     put: (value: string | Buffer, key = KEY) => t.catalog.catalog.kv.put(key, Buffer.from(value)),
     read: (fields = {}, path = PATH) => t.ask(`GET ${path}?${formOf(fields)}`),

@@ -23,7 +23,7 @@ const md5 = (text?: string) => (text ? createHash('md5').update(text).digest('he
 const listenTo = (name = NAME) => ({ listen: true, configListenContexts: [name] })
 
 async function setUp(given: AppSetUp = {}) {
-  const t = await setUpApp(given)
+  const t = await setUpApp({ fronts: ['nacos'], ...given })
   const grpc = await setUpNacosGrpc(t)
   const publish = (fields: Record<string, string>) =>
     t.ask(`POST ${PATH}`, {

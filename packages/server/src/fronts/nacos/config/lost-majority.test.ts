@@ -22,7 +22,7 @@ const md5 = (text: string) => createHash('md5').update(text).digest('hex')
 /** The node has the content `present` and no history, and has lost its majority. */
 async function setUp() {
   const shared = vi.spyOn(CatalogCore.prototype, 'isShared', 'get').mockReturnValue(true)
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['nacos'] })
   const grpc = await setUpNacosGrpc(t)
   await t.catalog.catalog.kv.put(KEY, Buffer.from('present'))
   t.catalog.engine.cutOff()

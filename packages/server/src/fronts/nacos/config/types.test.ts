@@ -8,7 +8,7 @@ const KEY = 'nacos/public/G/orders'
 const YAML = '3'
 
 async function setUp(key: string, flags = YAML) {
-  const t = await setUpApp()
+  const t = await setUpApp({ fronts: ['consul', 'nacos'] })
   for (const id of ['n2', 'n3']) t.cluster.removeMember(id)
   const session = String((await t.ask('PUT /v1/session/create', { body: {} })).body['ID'])
   const found = () => t.catalog.catalog.marked.get(key)

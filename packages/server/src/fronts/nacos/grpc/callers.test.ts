@@ -13,7 +13,7 @@ const instance = (serviceName: string, type = 'registerInstance') => ({
 })
 
 test('a token is in use while its connection is open, and its expiry resets the connection', async () => {
-  await using t = await setUpApp({ access: RULES })
+  await using t = await setUpApp({ fronts: ['nacos'], access: RULES })
   await using grpc = await setUpNacosGrpc(t)
   const [hash, startMs] = [hashToken('web'), t.clock.wallMs()]
   const expireIn = (ms: number) => {
@@ -40,7 +40,7 @@ test('a connection serves a client with eight tokens, and refuses only a ninth t
   const names = Array.from({ length: 9 }, (_, at) => `team${at}`)
   const rights = [{ area: 'services', prefix: '', may: 'read' }] as const
   const access = accessText(Object.fromEntries(names.map((name) => [name, rights])))
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['nacos'], access })
   await using grpc = await setUpNacosGrpc(t)
   const client = await grpc.connect()
   const codes = []
@@ -55,6 +55,7 @@ test('a connection serves a client with eight tokens, and refuses only a ninth t
 test('each call counts for the rate of writes, and the audit log has writes and refusals', async () => {
   const auditLog = memoryAudit()
   await using t = await setUpApp({
+    fronts: ['nacos'],
     access: withLimits(RULES, { web: { writesPerSecond: 2 } }),
     auditLog,
   })
@@ -93,7 +94,7 @@ test('new certificates hold at once, and end only the connections of a removed a
     onChange: (listener: () => void) => void listeners.push(listener),
   }
   const access = RULES.replace('"tokens"', '"certificate":"web.example.org","tokens"')
-  await using t = await setUpApp({ access, tls: { files, allowsPlain: false } })
+  await using t = await setUpApp({ fronts: ['nacos'], access, tls: { files, allowsPlain: false } })
   await using grpc = await setUpNacosGrpc(t)
   const join = async ({ ca }: typeof old, issuer: typeof old, name = 'web') => {
     const { cert, key } = await issuer.client(name, { names: [`${name}.example.org`] })
@@ -120,7 +121,7 @@ test.each([
   ],
 ])('a %s that ends a drain logs that before the cancel', async (type, body, operation) => {
   const auditLog = memoryAudit()
-  await using t = await setUpApp({ access: RULES, auditLog })
+  await using t = await setUpApp({ fronts: ['nacos'], access: RULES, auditLog })
   await using grpc = await setUpNacosGrpc(t)
   const client = await grpc.connect({ token: 'web' })
   await client.ask('InstanceRequest', instance('web'))

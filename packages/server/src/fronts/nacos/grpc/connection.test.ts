@@ -51,7 +51,7 @@ async function setUp(given: AppSetUp = {}, backlogMaxBytes = 2 ** 30) {
       },
     },
   }
-  const t = await setUpApp(given)
+  const t = await setUpApp({ fronts: ['nacos'], ...given })
   const grpc = await setUpNacosGrpc(t, {
     createParts: () => [{ calls }],
     detectsSilence: true,

@@ -92,7 +92,7 @@ test.each(['infra.machine', 'infra.consul-node', 'infra.discovery'])(
 
 async function setUpChecked() {
   const prober = scriptedTargets()
-  const t = await setUpNacos({ persistent: { prober } })
+  const t = await setUpNacos({ fronts: 'all', persistent: { prober } })
   const near = { ...ORDERS, ip: '127.0.0.1', port: 1, ephemeral: false }
   const turnsTo = (expected: { enabled: boolean; healthy: boolean }) =>
     until(

@@ -27,7 +27,7 @@ const query = async (client: NacosClient) => portsIn(await client.ask('ServiceQu
 const pushed = async (client: NacosClient) => portsIn((await client.nextPush(NOTIFY)).body)
 
 test('a connection has one instance or one batch of a service, until it closes', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['nacos'] })
   await using grpc = await setUpNacosGrpc(t)
   const client = await grpc.connect()
   await client.ask('InstanceRequest', one(1))
@@ -52,7 +52,7 @@ test('a connection has one instance or one batch of a service, until it closes',
 })
 
 test('a subscriber gets its list after the subscription and after each change, but none for a reconnect', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['nacos'] })
   await using grpc = await setUpNacosGrpc(t)
   const [subscriber, old, next] = [await grpc.connect(), await grpc.connect(), await grpc.connect()]
   await subscriber.ask('SubscribeServiceRequest', SUBSCRIBE)
@@ -139,7 +139,7 @@ test.each(['PersistentInstanceRequest', 'InstanceRequest'])(
 )
 
 test('a subscriber is a watching consumer until its connection closes', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['nacos'] })
   await using grpc = await setUpNacosGrpc(t)
   const client = await grpc.connect({ labels: { module: 'naming', AppName: 'shop' } })
   const consumers = async () => (await t.api('GET /services/web/consumers')).body['consumers']
@@ -180,7 +180,7 @@ test('a restore leaves the instances and the subscriptions of connections', asyn
 })
 
 test('a node that may lack instances sends no list, and pushes once it is complete', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['nacos'] })
   await using grpc = await setUpNacosGrpc(t)
   const client = await grpc.connect()
   t.plane.core.completeness.startOver(0)
@@ -199,7 +199,7 @@ test('rights, limits and the audit log apply', async () => {
   const rules = accessText({ web: [{ area: 'services', prefix: 'web', may: 'write' }] })
   const auditLog = memoryAudit()
   const access = withLimits(rules, { web: { instances: 2, watchers: 1 } })
-  await using t = await setUpApp({ access, auditLog })
+  await using t = await setUpApp({ fronts: ['nacos'], access, auditLog })
   await using grpc = await setUpNacosGrpc(t)
   const [client, other] = [
     await grpc.connect({ token: 'web' }),
@@ -234,7 +234,7 @@ test('a client that may not read a service gets no push of it, also if another c
     web: [{ area: 'services', prefix: 'web', may: 'write' }],
     db: [{ area: 'services', prefix: 'db', may: 'read' }],
   })
-  await using t = await setUpApp({ access })
+  await using t = await setUpApp({ fronts: ['nacos'], access })
   await using grpc = await setUpNacosGrpc(t)
   const [reader, stranger] = [
     await grpc.connect({ token: 'web' }),

@@ -41,7 +41,7 @@ function subscribersOf(t: AppHarness) {
 test(
   'a connection has at most 10,000 subscriptions, and can replace one',
   async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['nacos'] })
     await using grpc = await setUpNacosGrpc(t)
     const client = await grpc.connect()
     const ask = (at: number, subscribe = true) =>
@@ -60,7 +60,7 @@ test(
 test(
   'a long list is encoded in slices and once for all subscribers, and delays no other',
   async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: ['nacos'] })
     for (const at of upTo(20_000)) t.register({ id: `i${at}` })
     const { sent, subscribe } = subscribersOf(t)
     for (const _ of upTo(500)) subscribe('web')
@@ -75,7 +75,7 @@ test(
 )
 
 test('the last change reaches every subscriber, also during a round', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['nacos'] })
   const { sent, subscribe } = subscribersOf(t)
   for (const _ of upTo(900)) subscribe('web')
   await t.clock.advance(600)

@@ -30,7 +30,7 @@ export interface NacosHarness extends AppHarness {
 }
 
 export async function setUpNacos(setUp: AppSetUp = {}): Promise<NacosHarness> {
-  const t = await setUpApp(setUp)
+  const t = await setUpApp({ fronts: ['nacos'], ...setUp })
   t.cluster.hidesOthers = true
   const nacos: NacosHarness['nacos'] = (line, fields = {}) =>
     t.ask(`${line.replace(' ', ' /nacos')}?${formOf(fields)}`)

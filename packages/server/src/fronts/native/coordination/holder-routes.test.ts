@@ -11,7 +11,7 @@ const ACCESS = accessText({
 })
 
 async function setUp(options: AppSetUp = {}) {
-  const t = await setUpApp(options)
+  const t = await setUpApp({ fronts: ['consul'], ...options })
   t.cluster.hidesOthers = true
   /** Creates a session, and locks a key with it. */
   const lock = async (key: string, body: object, call = {}): Promise<string> => {

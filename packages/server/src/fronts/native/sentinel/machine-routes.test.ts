@@ -4,7 +4,7 @@ import { setUpApp } from '../../../testing/index.ts'
 const FLOW = [{ resource: 'a', count: 5 }]
 
 test('adopts the kinds of which a machine has rules, and replaces only on request', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['sentinel'] })
   t.cluster.hidesOthers = true
   const adopt = async (body = {}) => (await t.api('POST /sentinel/apps/shop/adopt', { body })).body
   expect(await adopt()).toMatchObject({ code: 'instance_not_found' })
@@ -43,7 +43,7 @@ test('adopts the kinds of which a machine has rules, and replaces only on reques
 })
 
 test('adopts the rules of a gateway, and says only on request that a machine is none', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['sentinel'] })
   t.cluster.hidesOthers = true
   const adopt = async (body = {}) => (await t.api('POST /sentinel/apps/shop/adopt', { body })).body
   const machine = await t.sentinelMachine()

@@ -73,7 +73,7 @@ test('nodes with separate catalogs refuse every write of rules', async () => {
 })
 
 test('finds applications by their names, addresses and host names, in pages', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: ['sentinel'] })
   const orders = escapeName('订单 Service')
   for (const [app, ip, hostname] of [
     ['订单 Service', '10.0.1.1', 'Web-1'],

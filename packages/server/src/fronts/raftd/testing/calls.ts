@@ -12,7 +12,7 @@ const FORM = { 'content-type': 'application/x-www-form-urlencoded' }
 
 /** A node's app with helpers for the `/lease` routes. */
 export async function setUpRaftd(setUp?: AppSetUp) {
-  const t = await setUpApp(setUp)
+  const t = await setUpApp({ fronts: ['raftd'], ...setUp })
   /** POST with a form, as `curl -d` sends it. */
   const post = (path: string, fields: Fields = {}): Promise<Answer> =>
     t.ask(`POST ${path}`, { body: new URLSearchParams(fields).toString(), headers: FORM })

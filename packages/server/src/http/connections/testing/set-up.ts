@@ -18,7 +18,12 @@ export const GET = { method: 'GET', path: `${API_BASE}/services` } as const
 
 export async function setUp(options: AppSetUp = {}) {
   const { log, lines } = recordingLog()
-  const t = await setUpApp({ certificate: () => Promise.resolve(own), log, ...options })
+  const t = await setUpApp({
+    fronts: 'all',
+    certificate: () => Promise.resolve(own),
+    log,
+    ...options,
+  })
   const { port } = await t.listen()
   return Object.assign(t, { port, address: `127.0.0.1:${port}`, lines })
 }
