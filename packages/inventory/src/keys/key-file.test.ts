@@ -1,0 +1,62 @@
+import { bytesOf } from '@rollcall/protocol'
+import { expect, test } from 'vitest'
+import { commonFolder, parseKeyFile } from './key-file.ts'
+
+const UNMOVED = { from: '', to: '' }
+
+function parse(entries: readonly unknown[], folders = UNMOVED) {
+  return parseKeyFile(bytesOf(JSON.stringify(entries)), 'keys.json', folders)
+}
+
+test('moves the keys of one folder, and omits a folder whose name only starts the same', () => {
+  expect(
+    parse([{ key: 'prod/a' }, { key: 'production/b' }], { from: 'prod', to: 'test' }),
+  ).toMatchObject({
+    keys: [{ key: 'test/a' }],
+    warnings: ['Omitted 1 key outside "prod/", such as "production/b".'],
+  })
+})
+
+test('rejects a folder that contains none of the keys', () => {
+  expect(() => parse([{ key: 'test/a' }], { from: 'prod', to: '' })).toThrow(
+    'has no key that starts with "prod/"',
+  )
+})
+
+test('a move to the top level drops the marker of the folder, but never a value', () => {
+  const folders = { from: 'prod', to: '' }
+
+  expect(parse([{ key: 'prod/' }], folders).keys).toEqual([])
+  expect(() => parse([{ key: 'prod/', value: 'MTAw' }], folders)).toThrow('the key would be empty')
+})
+
+test("reads the field names of Consul's HTTP API, and keeps all 64 bits of the flags", () => {
+  const file = bytesOf('[{"Key":"a","Value":"MTAw","Flags":18446744073709551615,"LockIndex":0}]')
+
+  const [entry] = parseKeyFile(file, 'keys.json', UNMOVED).keys
+
+  expect(entry).toMatchObject({ key: 'a', flags: '18446744073709551615' })
+  expect(new TextDecoder().decode(entry?.value)).toBe('100')
+})
+
+test('tells absent flags from flags of 0', () => {
+  const { keys } = parse([{ key: 'a' }, { key: 'b', flags: 0 }])
+
+  expect(keys.map(({ flags }) => flags)).toEqual([undefined, '0'])
+})
+
+test.each([
+  [{ key: 'b', val: 'MTAw' }, 'must be in "value"'],
+  [{ key: 'b', value: '100' }, 'is not base64'],
+  [{ key: 'b', value: 'YR==' }, 'is not base64'],
+  [{ key: 'b', flags: '18446744073709551616' }, 'from 0 to 2^64 - 1'],
+  [{ key: '\uD800' }, 'not well-formed Unicode'],
+  [{ key: 'a' }, 'Entries 1 and 2: the key "a" is repeated'],
+])('rejects the whole file because of the entry %j', (entry, message) => {
+  expect(() => parse([{ key: 'a' }, entry])).toThrow(message)
+})
+
+test('finds the deepest folder that keys have in common', () => {
+  expect(commonFolder([{ key: 'app/prod/a' }, { key: 'app/production/a' }])).toBe('app/')
+  expect(commonFolder([{ key: 'shop/a' }, { key: 'mail/a' }])).toBe('')
+})
