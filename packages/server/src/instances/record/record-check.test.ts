@@ -56,3 +56,9 @@ test('the policy id stores a protection policy and nothing else', () => {
   expect(isStorable({ ...EMPTY_RECORD, override: { over, value: 'down' } })).toBe(false)
   expect(isStorable(EMPTY_RECORD)).toBe(false)
 })
+
+test('rejects a first record whose env, service and zone are all empty', () => {
+  const empty = { ...key, env: '', service: '', zone: '' }
+
+  expect(new RecordCheck().isValid({ key: empty, record: LIVE })).toBe(false)
+})

@@ -31,7 +31,7 @@ export const LAST_WALL_MS = 8_640_000_000_000_000
  */
 export class RecordCheck {
   readonly #origins = new WeakSet<Origin>()
-  #place: InstanceKey = { env: '', service: '', zone: '', id: '' }
+  #place: InstanceKey | undefined
 
   /** Checks every part that is present. The fields may have values of any type. */
   isValid({ key, record }: StoredInstance): boolean {
@@ -56,8 +56,10 @@ export class RecordCheck {
   }
 
   #isPlace(key: InstanceKey): boolean {
-    const { env, service, zone } = this.#place
-    if (key.env === env && key.service === service && key.zone === zone) return true
+    const last = this.#place
+    if (last && key.env === last.env && key.service === last.service && key.zone === last.zone) {
+      return true
+    }
     if (!isNamed(key.env) || !isNamed(key.service) || !isNamed(key.zone)) return false
     this.#place = key
     return true
