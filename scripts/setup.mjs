@@ -14,7 +14,7 @@ import {
   INSTALLED_NOTE,
   STAMP,
   isInstalledFrom,
-  isSameNode,
+  isSamePlatform,
   stampFor,
 } from './programs/installed-packages.mjs'
 import { NODES, nodeOf, prefixOf } from './programs/node-versions.mjs'
@@ -146,7 +146,7 @@ export function installPackages() {
 function adopt(lockText, stamp) {
   const before = read(STAMP)
   const note = read(INSTALLED_NOTE)
-  if (note === undefined || (before !== undefined && !isSameNode(before, stamp))) return false
+  if (note === undefined || (before !== undefined && !isSamePlatform(before, stamp))) return false
   if (!isInstalledFrom(parseLock(lockText), parseLock(note))) return false
   writeFileSync(join(ROOT, STAMP), stamp)
   return true

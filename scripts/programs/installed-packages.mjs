@@ -2,7 +2,7 @@
 /**
  * Checks whether `node_modules` matches `package-lock.json`.
  *
- * Setup writes a stamp with the lock file's hash and the Node version after an install. npm removes
+ * Setup writes a stamp with the lock file's hash and the platform after an install. npm removes
  * it with the folder, so an incomplete install has no stamp. Without a matching stamp, npm's own
  * list of installed packages is compared with the lock file, which avoids a second install after a
  * manual `npm ci` or `npm install`, for example in an image without network.
@@ -28,25 +28,25 @@ export const STAMP = 'node_modules/.rollcall-setup'
  */
 
 /**
- * Returns the text of the stamp for this lock file and this Node.
+ * Returns the text of the stamp for this lock file and this platform.
  *
  * @param {string} lockText
- * @param {Readonly<{ version: string, platform: string, arch: string }>} node
+ * @param {Readonly<{ platform: string, arch: string }>} node
  */
 export function stampFor(lockText, node) {
   const lock = createHash('sha256').update(lockText).digest('hex')
-  return `${JSON.stringify({ lock, node: `${node.version} ${node.platform}-${node.arch}` })}\n`
+  return `${JSON.stringify({ lock, platform: `${node.platform}-${node.arch}` })}\n`
 }
 
 /**
- * Returns whether both stamps are from the same Node. Native packages built for another Node do not
- * work.
+ * Returns whether both stamps are from the same platform. The native packages use Node-API, so they
+ * work with each version of Node, but only on their own platform.
  *
  * @param {string} left
  * @param {string} right
  */
-export function isSameNode(left, right) {
-  return nodeOf(left) !== undefined && nodeOf(left) === nodeOf(right)
+export function isSamePlatform(left, right) {
+  return platformOf(left) !== undefined && platformOf(left) === platformOf(right)
 }
 
 /**
@@ -72,10 +72,10 @@ export function isInstalledFrom(lock, installed) {
  * @param {string} stamp
  * @returns {string | undefined}
  */
-function nodeOf(stamp) {
+function platformOf(stamp) {
   try {
-    const { node } = /** @type {{ node?: string }} */ (JSON.parse(stamp))
-    return node
+    const { platform } = /** @type {{ platform?: string }} */ (JSON.parse(stamp))
+    return platform
   } catch {
     return undefined // incomplete, so it counts as missing
   }

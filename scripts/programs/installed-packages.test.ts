@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
-import { isInstalledFrom, isSameNode, stampFor } from './installed-packages.mjs'
+import { isInstalledFrom, isSamePlatform, stampFor } from './installed-packages.mjs'
 
 const node = { version: 'v20.11.0', platform: 'linux', arch: 'x64' }
+const laterNode = { ...node, version: 'v24.0.0' }
 
 const lock = {
   packages: {
@@ -29,22 +30,22 @@ function installedBut(path: string, change: { version: string; integrity: string
   }
 }
 
-test('the stamp depends only on the lock file and Node', () => {
+test('the stamp depends only on the lock file and the platform', () => {
   const stamp = stampFor('lock', node)
 
   expect(stampFor('lock', { ...node })).toBe(stamp)
   expect(stampFor('lock ', node)).not.toBe(stamp)
-  expect(stampFor('lock', { ...node, version: 'v20.11.1' })).not.toBe(stamp)
+  expect(stampFor('lock', laterNode)).toBe(stamp)
   expect(stampFor('lock', { ...node, arch: 'arm64' })).not.toBe(stamp)
 })
 
-test('recognizes stamps of the same Node, even with different lock files', () => {
+test('recognizes stamps of the same platform, even with different lock files', () => {
   const stamp = stampFor('lock', node)
 
-  expect(isSameNode(stamp, stampFor('another lock', node))).toBe(true)
-  expect(isSameNode(stamp, stampFor('lock', { ...node, version: 'v22.0.0' }))).toBe(false)
-  expect(isSameNode('{"lock":"cut sho', stamp)).toBe(false)
-  expect(isSameNode('{}', '{}')).toBe(false)
+  expect(isSamePlatform(stamp, stampFor('another lock', node))).toBe(true)
+  expect(isSamePlatform(stamp, stampFor('lock', { ...node, platform: 'darwin' }))).toBe(false)
+  expect(isSamePlatform('{"lock":"cut sho', stamp)).toBe(false)
+  expect(isSamePlatform('{}', '{}')).toBe(false)
 })
 
 test('accepts the packages of the lock file without the builds for other platforms', () => {
