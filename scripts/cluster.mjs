@@ -15,7 +15,8 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Child, stopRequests } from './processes/child.mjs'
 import { ROOT, StepFailure } from './processes/run-step.mjs'
-import { fetchProgram, setUp } from './setup.mjs'
+import { unobtainable } from './programs/provide.mjs'
+import { setUp, setUpPrograms } from './setup.mjs'
 
 const COMMAND = 'packages/cli/bin/rollcall.js'
 const FOLDER = '.rollcall/cluster'
@@ -41,9 +42,14 @@ const { signal } = stopping
 process.exitCode = await runCluster()
 
 async function runCluster() {
+  const [advice] = unobtainable(['etcd'])
+  if (advice !== undefined) {
+    console.error(advice)
+    return 1
+  }
   try {
     setUp()
-    fetchProgram('etcd')
+    setUpPrograms(['etcd'])
   } catch (error) {
     if (error instanceof StepFailure) return 1
     throw error

@@ -3,12 +3,13 @@
  * Installs the packages and builds the project. Takes a moment if everything is up to date.
  *
  * `npm start` and tests with real processes run it first; `node scripts/setup.mjs` runs it alone.
- * `node scripts/setup.mjs etcd chromium` only downloads these programs; `node-22` is one too.
+ * `node scripts/setup.mjs etcd chromium` provides these programs instead, or fails with advice. Names
+ * such as `etcd-3.6` and `node-22` ask for a certain version.
  *
  * @module
  */
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import {
   INSTALLED_NOTE,
@@ -17,14 +18,9 @@ import {
   isSamePlatform,
   stampFor,
 } from './programs/installed-packages.mjs'
-import { NODES, nodeOf, prefixOf } from './programs/node-versions.mjs'
+import { provide } from './programs/provide.mjs'
 import { ROOT, StepFailure, runStep } from './processes/run-step.mjs'
 
-/** The files that each program has after its download. */
-const PROGRAMS = {
-  etcd: ['bookworm/usr/bin/etcd', 'trixie/usr/bin/etcd'],
-  chromium: [process.env['CHROMIUM'] ?? 'chromium'],
-}
 export const COMPILER = 'node_modules/typescript-native/bin/tsc'
 /** An npm that runs this script passes its own options on. */
 const UNINHERITED = ['--no-dry-run', '--no-global']
@@ -64,47 +60,15 @@ export function build() {
  */
 export { setUp as setup }
 
-/** @param {keyof typeof PROGRAMS} name */
-export function hasProgram(name) {
-  return PROGRAMS[name].every((file) => existsSync(resolve(ROOT, '.cache/debian', name, file)))
-}
-
 /**
- * Downloads a program for the tests. A failure is only printed; the tests that need it then fail.
+ * Throws `StepFailure` after it has printed the error.
  *
- * @param {keyof typeof PROGRAMS} name
+ * @param {readonly string[]} names
  */
-export function fetchProgram(name) {
-  if (hasProgram(name)) return
-  tryStep({
-    name,
-    doing: 'downloading its packages with apt (nothing is installed)',
-    command: process.execPath,
-    args: ['node_modules/tsx/dist/cli.mjs', `scripts/programs/debian/${name}.ts`],
-    advice: `This step needs Debian with working package sources. The tests that need ${name} will fail.`,
-  })
-}
-
-/** @param {import('./programs/node-versions.mjs').NodeName} name */
-export function fetchNode(name) {
-  if (existsSync(nodeOf(name))) return
-  const wanted = name.replace('node-', 'nodejs=')
-  tryStep({
-    name,
-    doing: 'downloading it from conda-forge into .cache/',
-    command: 'micromamba',
-    args: ['create', '-y', '-q', '-p', prefixOf(name), '-c', 'conda-forge', wanted],
-    advice: `This step needs micromamba on the PATH. The tests on ${name} will fail.`,
-  })
-}
-
-/** @param {import('./processes/run-step.mjs').Step} step */
-function tryStep(step) {
-  try {
-    runStep(step)
-  } catch (error) {
-    if (!(error instanceof StepFailure)) throw error
-  }
+export function setUpPrograms(names) {
+  // The scripts that download from Debian are written in TypeScript.
+  if (!existsSync(join(ROOT, COMPILER))) installPackages()
+  if (!provide(names)) throw new StepFailure('a program is missing')
 }
 
 function checkNode() {
@@ -167,9 +131,7 @@ const [, script, ...names] = process.argv
 if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
   try {
     if (names.length === 0) setUp()
-    for (const name of /** @type {const} */ (['etcd', 'chromium']))
-      if (names.includes(name)) fetchProgram(name)
-    for (const name of NODES) if (names.includes(name)) fetchNode(name)
+    else setUpPrograms(names)
   } catch (error) {
     if (!(error instanceof StepFailure)) throw error
     process.exitCode = 1

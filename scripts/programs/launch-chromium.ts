@@ -1,17 +1,11 @@
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { chromium, type Browser } from 'playwright-core'
-import { ROOT } from '../processes/run-step.mjs'
+import { findChromium } from './chromium.mjs'
 
-/** Returns the Chromium of `CHROMIUM`, or else that of `npm run chromium`. */
+/** Returns the path of the browser. Throws with advice if there is none. */
 export function chromiumPath(): string {
-  const executablePath = process.env['CHROMIUM'] ?? join(ROOT, '.cache/debian/chromium/chromium')
-  if (!existsSync(executablePath)) {
-    throw new Error(
-      `${executablePath} does not exist; run "npm run chromium", or set CHROMIUM to the path of that browser.`,
-    )
-  }
-  return executablePath
+  const path = findChromium()
+  if (path !== undefined) return path
+  throw new Error('Chromium is missing; run "node scripts/setup.mjs chromium" first.')
 }
 
 /** Starts a Chromium that reaches only this machine. */

@@ -52,7 +52,7 @@ async function download(): Promise<void> {
   const fresh = `${FOLDER}.new`
   await rm(fresh, { recursive: true, force: true })
   await mkdir(fresh, { recursive: true })
-  const apt = await Apt.open(join(CACHE, 'debian', 'own'), (await ownSources()).own)
+  const apt = await Apt.open(join(CACHE, 'debian', 'own'), await ownSources())
   await apt.unpack([...new Set(['dnsperf', ...(await apt.missing(['dnsperf']))])], fresh)
   await rename(fresh, FOLDER)
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { aptLine, parseAptSources } from './apt-sources.ts'
+import { aptLine, debianMirror, parseAptSources } from './apt-sources.ts'
 
 test('parses one-line sources with options, and skips all but binary packages of "main"', () => {
   const text = [
@@ -38,6 +38,29 @@ Components: main
 
 test('formats a source for apt', () => {
   const source = { uri: 'http://a.test/debian', suite: 'trixie', signedBy: '/k.gpg' }
-  expect(aptLine(source)).toBe('deb [signed-by=/k.gpg] http://a.test/debian trixie main')
+  expect(aptLine(source)).toBe(
+    'deb [target=Packages signed-by=/k.gpg] http://a.test/debian trixie main',
+  )
   expect(parseAptSources('x.list', aptLine(source))).toEqual([source])
+})
+
+test.for([
+  [
+    'its suite of updates',
+    'deb http://a.test/x bookworm main\ndeb http://a.test/x bookworm-updates main',
+  ],
+  ['its key', 'deb [signed-by=/debian-archive-keyring.gpg] http://a.test/x bookworm main'],
+  ['its path', 'deb http://a.test/debian/ bookworm main'],
+] as const)('tells the Debian mirror from the repository of a vendor by %s', ([, mirror]) => {
+  const debian = { ID: 'debian', VERSION_CODENAME: 'bookworm' }
+  const vendor = 'deb [signed-by=/vendor.gpg] http://vendor.test/debian bookworm main'
+  const sources = parseAptSources('a.list', `${vendor}\n${mirror}`)
+  expect(debianMirror(sources, debian)?.uri).toContain('//a.test/')
+  expect(debianMirror(sources.slice(0, 1), debian)).toBeUndefined()
+})
+
+test('Ubuntu has no Debian mirror', () => {
+  const text = 'deb http://a.test/ubuntu noble main\ndeb http://a.test/ubuntu noble-updates main'
+  const ubuntu = { ID: 'ubuntu', ID_LIKE: 'debian', VERSION_CODENAME: 'noble' }
+  expect(debianMirror(parseAptSources('a.list', text), ubuntu)).toBeUndefined()
 })

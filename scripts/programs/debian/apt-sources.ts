@@ -17,10 +17,27 @@ export function parseAptSources(name: string, text: string): AptSource[] {
   return name.endsWith('.sources') ? stanzas(text) : lines(text)
 }
 
-/** Formats a source as a line of a `.list` file. */
+/** Formats a source as a line of a `.list` file, for which apt downloads only the index of packages. */
 export function aptLine({ uri, suite, signedBy }: AptSource): string {
-  const options = signedBy === undefined ? '' : `[signed-by=${signedBy}] `
-  return `deb ${options}${uri} ${suite} main`
+  const key = signedBy === undefined ? '' : ` signed-by=${signedBy}`
+  return `deb [target=Packages${key}] ${uri} ${suite} main`
+}
+
+/**
+ * Returns the source that mirrors Debian's archive, and so has its other suites too. The repositories
+ * of vendors use the same names for their suites, but have their own keys and no suite of updates.
+ */
+export function debianMirror(
+  sources: readonly AptSource[],
+  { ID: system, VERSION_CODENAME: release }: Readonly<Record<string, string>>,
+): AptSource | undefined {
+  if (system !== 'debian') return undefined
+  const hasUpdates = ({ uri }: AptSource): boolean =>
+    sources.some((other) => other.uri === uri && other.suite === `${release}-updates`)
+  const looksOfficial = ({ uri, signedBy }: AptSource): boolean =>
+    signedBy === undefined ? /\/debian\/?$/.test(uri) : signedBy.includes('debian-archive-')
+  const candidates = sources.filter(({ suite }) => suite === release)
+  return candidates.find(hasUpdates) ?? candidates.find(looksOfficial)
 }
 
 function lines(text: string): AptSource[] {

@@ -11,24 +11,31 @@ import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { aptLine, parseAptSources, type AptSource } from './apt-sources.ts'
+import { THIS_MACHINE } from '../machine.mjs'
+import { aptLine, debianMirror, parseAptSources, type AptSource } from './apt-sources.ts'
 
 const run = promisify(execFile)
 
 /** Packages of the C library, which must match the loader of the system. */
 const NEVER = /^(libc6|libc-bin|libc6-.*)$/
 
-/** Returns the sources of this machine's release; `main` is the one without a suffix. */
-export async function ownSources(): Promise<{
-  readonly own: readonly AptSource[]
-  readonly main: AptSource
-}> {
-  const { VERSION_CODENAME: release = '' } = osRelease()
+/** The hooks of the machine would refresh its software catalogs after each update of our index. */
+const WITHOUT_HOOKS = '#clear APT::Update;\n'
+
+/** Returns the sources of this machine's release. */
+export async function ownSources(): Promise<readonly AptSource[]> {
+  const { VERSION_CODENAME: release = '' } = THIS_MACHINE.osRelease
   const sources = await machineSources()
   const own = sources.filter(({ suite }) => suite === release || suite.startsWith(`${release}-`))
-  const main = own.find(({ suite }) => suite === release)
-  if (!main) throw new Error(`apt has no source for this machine's release, "${release}".`)
-  return { own, main }
+  if (own.length > 0) return own
+  throw new Error(`apt has no source for this machine's release, "${release}".`)
+}
+
+/** Returns a suite of Debian on this machine's mirror. Rejects if the machine uses no Debian mirror. */
+export async function debianSource(suite: string): Promise<AptSource> {
+  const mirror = debianMirror(await machineSources(), THIS_MACHINE.osRelease)
+  if (mirror) return { ...mirror, suite }
+  throw new Error(`apt has no Debian mirror on this machine, so it cannot download from ${suite}.`)
 }
 
 /** Runs apt with separate sources and a separate index. */
@@ -48,16 +55,20 @@ export class Apt {
     }
     const list = join(folder, 'sources.list')
     await writeFile(list, `${sources.map(aptLine).join('\n')}\n`)
+    const config = join(folder, 'apt.conf')
+    await writeFile(config, WITHOUT_HOOKS)
     const settings = {
       'Dir::Etc::sourcelist': list,
       'Dir::Etc::sourceparts': '/dev/null',
       'Dir::State::lists': join(folder, 'lists'),
       'Dir::Cache': join(folder, 'cache'),
-      'Acquire::Languages': 'none',
-      'Acquire::IndexTargets::deb::DEP-11::DefaultEnabled': 'false',
+      // Container images switch this cache off, and each command then parses the index again.
+      'Dir::Cache::pkgcache': 'pkgcache.bin',
+      'Dir::Cache::srcpkgcache': '',
+      'Acquire::GzipIndexes': 'false',
     }
     const options = Object.entries(settings).flatMap(([key, value]) => ['-o', `${key}=${value}`])
-    const apt = new Apt(folder, options)
+    const apt = new Apt(folder, ['-c', config, ...options])
     await apt.#get(['-qq', 'update'])
     return apt
   }
@@ -93,10 +104,4 @@ async function machineSources(): Promise<AptSource[]> {
   return ['/etc/apt/sources.list', ...parts]
     .filter((file) => /\.(list|sources)$/.test(file) && existsSync(file))
     .flatMap((file) => parseAptSources(file, readFileSync(file, 'utf8')))
-}
-
-function osRelease(): Readonly<Record<string, string>> {
-  const text = readFileSync('/etc/os-release', 'utf8')
-  const pairs = text.matchAll(/^(\w+)="?([^"\n]*)"?$/gm)
-  return Object.fromEntries([...pairs].map(([, key = '', value = '']) => [key, value]))
 }

@@ -15,7 +15,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { Apt, ownSources } from './apt.ts'
+import { Apt, debianSource, ownSources } from './apt.ts'
 import { CACHE } from '../paths.ts'
 
 const run = promisify(execFile)
@@ -49,15 +49,14 @@ export async function debianTools(note: (line: string) => void): Promise<Tools> 
 }
 
 async function download(): Promise<void> {
-  const { own, main } = await ownSources()
   const fresh = `${UNPACKED}.new`
   await rm(fresh, { recursive: true, force: true })
   await mkdir(fresh, { recursive: true })
-  const apt = await Apt.open(join(FOLDER, 'own'), own)
+  const apt = await Apt.open(join(FOLDER, 'own'), await ownSources())
   const loaders = await apt.missing(['wrk', 'nghttp2-client'])
   await apt.unpack(loaders, fresh)
   try {
-    const newer = await Apt.open(join(FOLDER, 'preferred'), [{ ...main, suite: PREFERRED_RELEASE }])
+    const newer = await Apt.open(join(FOLDER, 'preferred'), [await debianSource(PREFERRED_RELEASE)])
     await newer.unpack(['etcd-server'], fresh)
   } catch {
     await apt.unpack(['etcd-server'], fresh) // the release is missing or unreachable

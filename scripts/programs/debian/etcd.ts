@@ -1,35 +1,36 @@
 /**
- * `npm run etcd`: downloads the etcd of two Debian releases into `.cache/debian/etcd`, for tests.
- * Skips those that exist.
+ * `npm run etcd`: downloads the etcd of two Debian suites into `.cache/debian/etcd`, where tests and
+ * the nodes of a checkout find it. Skips those that exist. Arguments select the suites.
  *
  * @module
  */
 
 import { existsSync } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
+import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ROOT } from '../../processes/run-step.mjs'
-import { Apt, ownSources } from './apt.ts'
+import { ETCD_SOURCES } from '../etcd.mjs'
+import { CACHE } from '../paths.ts'
+import { Apt, debianSource } from './apt.ts'
 
-const RELEASES = ['bookworm', 'trixie'] as const
-const FOLDER = join(ROOT, '.cache', 'debian', 'etcd')
+const SUITES = Object.values(ETCD_SOURCES).flatMap((source) =>
+  'suite' in source ? source.suite : [],
+)
+const FOLDER = join(CACHE, 'debian', 'etcd')
 
-for (const release of RELEASES) {
-  const into = join(FOLDER, release)
+const selected = process.argv.slice(2)
+for (const suite of SUITES.filter((one) => selected.length === 0 || selected.includes(one))) {
+  const into = join(FOLDER, suite)
   if (existsSync(join(into, 'usr', 'bin', 'etcd'))) continue
-  console.log(
-    `downloading the etcd of ${release} with apt into .cache/debian (nothing is installed)`,
-  )
-  await download(release, into)
+  console.log(`downloading the etcd of ${suite} with apt into .cache/debian (nothing is installed)`)
+  await download(suite, into)
 }
 
-async function download(release: string, into: string): Promise<void> {
-  const { main } = await ownSources()
+async function download(suite: string, into: string): Promise<void> {
   const fresh = `${into}.new`
   await rm(fresh, { recursive: true, force: true })
-  await mkdir(fresh, { recursive: true })
-  const apt = await Apt.open(join(FOLDER, 'apt', release), [{ ...main, suite: release }])
+  const apt = await Apt.open(join(fresh, 'apt'), [await debianSource(suite)])
   await apt.unpack(['etcd-server'], fresh)
+  await rm(join(fresh, 'apt'), { recursive: true })
   await rm(into, { recursive: true, force: true })
   await rename(fresh, into)
 }

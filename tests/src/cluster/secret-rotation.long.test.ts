@@ -4,10 +4,10 @@
  * @module
  */
 
-import { fileURLToPath } from 'node:url'
 import { start, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { etcdProgram, type EtcdRelease } from '../../../scripts/programs/etcd.mjs'
 import { MemberNodes } from '../support/member-nodes.ts'
 import { runCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
@@ -15,14 +15,13 @@ import { startServer } from '../support/spawn-server.ts'
 const OLD = 'the-secret-that-has-leaked'
 const NEW = 'the-secret-that-replaces-it'
 /** Each release of etcd verifies certificates with its own version of Go. */
-const RELEASES: Readonly<Record<string, string>> = { n1: 'bookworm', n2: 'trixie', n3: 'bookworm' }
+const RELEASES: Readonly<Record<string, EtcdRelease>> = { n1: '3.4', n2: '3.5', n3: '3.4' }
 const WRITE_EVERY_MS = 100
 const IDS = Object.keys(RELEASES)
 
 function envOf(id: string, secret: string, oldSecret?: string): Record<string, string> {
-  const etcd = new URL(`../../../.cache/debian/etcd/${RELEASES[id]}/usr/bin/etcd`, import.meta.url)
   return {
-    ROLLCALL_ETCD_BIN: fileURLToPath(etcd),
+    ROLLCALL_ETCD_BIN: etcdProgram(RELEASES[id]).path,
     ROLLCALL_CLUSTER_SECRET: secret,
     ...(oldSecret !== undefined && { ROLLCALL_OLD_CLUSTER_SECRET: oldSecret }),
   }

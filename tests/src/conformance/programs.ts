@@ -11,7 +11,7 @@ import { mkdir, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
 import { Child, ROOT, type ChildOptions } from '@rollcall/runtime/testing'
-import { Apt, ownSources } from '../../../scripts/programs/debian/apt.ts'
+import { Apt, debianSource } from '../../../scripts/programs/debian/apt.ts'
 
 /** Returns the output. Rejects with it if the command fails. */
 export async function run(
@@ -26,8 +26,7 @@ export async function run(
 /** Returns the folder with the files of a package of Debian 12 and of its `libraries`. Installs nothing. */
 export function debianPackage(name: string, libraries: readonly string[] = []): Promise<string> {
   return cached(`debian/${name}`, async (folder) => {
-    const { main } = await ownSources()
-    const apt = await Apt.open(`${folder}.apt`, [{ ...main, suite: 'bookworm' }])
+    const apt = await Apt.open(`${folder}.apt`, [await debianSource('bookworm')])
     await apt.unpack([name, ...libraries], folder)
     await rm(`${folder}.apt`, { recursive: true })
   })

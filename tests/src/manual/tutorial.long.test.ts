@@ -6,9 +6,10 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { FROM_SOURCE, ROOT, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { etcdProgram } from '../../../scripts/programs/etcd.mjs'
 import { stepsOf, type Step } from '../support/page-steps.ts'
 import { Reader } from '../support/reader.ts'
 
@@ -52,7 +53,7 @@ test.concurrent('the README, the tutorial and the design pages work one after th
   })
 
   // The page on raftd tells its reader to install etcd.
-  await reader.run('PATH="$PATH:$PWD/.cache/debian/etcd/bookworm/usr/bin"')
+  await reader.run(`PATH="$PATH:${dirname(etcdProgram().path)}"`)
   const designs = README.match(/docs\/designs\/[\w-]+\.md/g) ?? []
   expect(designs).toHaveLength(4)
   for (const page of designs) await reader.follow(stepsOf(read(page)))

@@ -16,6 +16,7 @@ import {
 import { until } from '@rollcall/runtime/testing'
 import { EtcdProxy, EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
+import { etcdProgram, isAtLeast } from '../../../scripts/programs/etcd.mjs'
 import { Bystander } from '../support/bystander.ts'
 import { CatalogClient, done, jsonOf, pathOf } from '../support/catalog-client.ts'
 import { curl } from '../support/curl.ts'
@@ -23,6 +24,7 @@ import { runCli } from '../support/run-cli.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
 import { EventStream } from '../support/sse.ts'
 
+const ETCD = etcdProgram()
 const POST = { method: 'POST' } as const
 const JOIN = {
   ...POST,
@@ -96,10 +98,9 @@ test('reports the failure of one member of three within seconds', async () => {
   await etcd.members[2]?.kill()
   await until('one has failed', () => statesAre('failed,running,running', 0))
   const { code, stdout } = await runCli(['doctor', '--server', node.url, '--ignore', 'memory'])
-  expect([code, stdout]).toEqual([
-    1,
-    'n1: etcd has lost 1 of 3 members (m2); start each again, or replace it.',
-  ])
+  const lost = 'n1: etcd has lost 1 of 3 members (m2); start each again, or replace it.'
+  const old = `n1: etcd ${ETCD.version} can end leases early when its leader stalls; update it to 3.5.8 or later.`
+  expect([code, stdout]).toEqual([1, isAtLeast(ETCD, '3.5.8') ? lost : `${lost}\n${old}`])
   etcd.members[2]?.start()
   await until('all run again', () => statesAre('running,running,running', 1))
 })
@@ -186,8 +187,9 @@ async function expectLeaderNow(client: CatalogClient): Promise<void> {
     leader: null,
     voters: 3,
     faultTolerance: 1,
-    quotaBytes: null,
-    etcdVersion: '3.5.16',
+    // Earlier releases do not report their quota, which is 2 GiB by default.
+    quotaBytes: isAtLeast(ETCD, '3.6') ? 2 ** 31 : null,
+    etcdVersion: ETCD.version,
   })
   expect(catalog?.dbBytes).toBeGreaterThan(0)
   const { etcdMembers = [] } = catalog ?? {}

@@ -10,8 +10,8 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { API_BASE, type Cluster, type MemberList } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
-import { etcdProgram } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
+import { etcdProgram } from '../../../scripts/programs/etcd.mjs'
 import { call, callJson, instanceUrl, registration } from '../support/http.ts'
 import { MemberNodes } from '../support/member-nodes.ts'
 
@@ -32,7 +32,7 @@ async function expectWhole(nodes: MemberNodes, key: string): Promise<void> {
 }
 
 test('all members return at other addresses, and then with a secret, without a recovery', async () => {
-  await using nodes = new MemberNodes({ ROLLCALL_ETCD_BIN: etcdProgram('bookworm') })
+  await using nodes = new MemberNodes()
   await nodes.startAll(IDS)
   await nodes.untilVoters('n1', 3)
   await nodes.putSoon('n1', 'first')
@@ -85,7 +85,7 @@ test('a node serves while its member cannot start, and may take another id that 
 })
 
 test('an etcd that skips a release neither joins nor starts with data, and its node runs', async () => {
-  await using nodes = new MemberNodes({ ROLLCALL_ETCD_BIN: etcdProgram('bookworm') })
+  await using nodes = new MemberNodes({ ROLLCALL_ETCD_BIN: etcdProgram('3.4').path })
   await nodes.start('n1')
   const program = join(nodes.dataOf('n1'), 'etcd-3.6')
   await writeFile(program, '#!/bin/sh\necho "etcd Version: 3.6.4"\n', { mode: 0o755 })

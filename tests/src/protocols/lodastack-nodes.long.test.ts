@@ -15,7 +15,7 @@ const SOON = { everyMs: 50 }
 const CANARY = 'canary'
 
 test('agents are registered once and renamed once, even if their requests go to different nodes', async () => {
-  await using etcd = await EtcdMembers.start({ release: 'trixie', members: 1 })
+  await using etcd = await EtcdMembers.start({ members: 1 })
   const args = ['--root-name', 'loda', '--etcd', etcd.endpoints.join(',')]
   await using one = await startServer({ args: [...args, '--id', 'one'] })
   const peers = ['--peers', one.http]

@@ -8,7 +8,7 @@ import { Child } from '@rollcall/runtime/testing'
 
 export const COMMAND = 'packages/cli/bin/rollcall.js'
 
-type Env = Readonly<Record<string, string>>
+type Env = Readonly<Record<string, string | undefined>>
 
 /** The exit code and the output of a command. */
 export interface CliResult {

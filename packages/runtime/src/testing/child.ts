@@ -7,7 +7,7 @@
 import { spawn, type ChildProcessWithoutNullStreams, type StdioOptions } from 'node:child_process'
 import { once } from 'node:events'
 import { cpus } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve as resolvePath } from 'node:path'
 import { createInterface } from 'node:readline'
 import { until } from './until.ts'
 
@@ -31,8 +31,8 @@ export interface ChildOptions {
   readonly args: readonly string[]
   /** Default: the root of the checkout. */
   readonly cwd?: string
-  /** Additional environment variables. */
-  readonly env?: Readonly<Record<string, string>>
+  /** Additional environment variables. `undefined` removes a variable. */
+  readonly env?: Readonly<Record<string, string | undefined>>
   /** How many files the process may open. Default: as this process. */
   readonly openFilesMax?: number | undefined
   /** For a measured process: where it runs. It may open as many files as the machine allows. */
@@ -185,8 +185,10 @@ function commandOf({
   return [...after(most), 'taskset', '-c', cores, program, ...args]
 }
 
-/** The environment without the variables that would affect a child. */
+/** The environment without the variables that would affect a child, except the etcd under test. */
 function machineEnvironment(): NodeJS.ProcessEnv {
   const steers = /^(ROLLCALL_|ETCD_|VITEST|npm_|NODE_)/
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !steers.test(name)))
+  const kept = Object.entries(process.env).filter(([name]) => !steers.test(name))
+  const etcd = process.env['ROLLCALL_ETCD_BIN']
+  return { ...Object.fromEntries(kept), ROLLCALL_ETCD_BIN: etcd ? resolvePath(etcd) : undefined }
 }

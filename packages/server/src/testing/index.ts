@@ -27,7 +27,7 @@ export {
   type PlaneSetUp,
 } from './instances/plane-harness.ts'
 export { EtcdProxy } from './etcd/etcd-proxy.ts'
-export { askEtcd, EtcdMembers, etcdProgram, type EtcdMember } from './etcd/etcd-members.ts'
+export { askEtcd, EtcdMembers, type EtcdMember } from './etcd/etcd-members.ts'
 export { memoryAudit } from './security/memory-audit.ts'
 export { newKey, TestIssuer } from './security/issuer.ts'
 export { NacosClient } from './protocols/nacos-client.ts'

@@ -2,14 +2,14 @@
  * Runs the steps of the Dockerfile in a bare Debian root, without a container engine.
  *
  * Local programs stand in for its two images: `IMAGE_NODE` (default: this Node.js) with the npm
- * beside it, and `IMAGE_ETCD` (default: that of Debian 13).
+ * beside it, and the etcd under test.
  *
  * @module
  */
 
 import { cp, realpath, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { ROOT } from '@rollcall/runtime/testing'
+import { etcdProgram } from '../../../../scripts/programs/etcd.mjs'
 import { deployed } from '../../support/deployments.ts'
 import { debianRoot, run } from '../programs.ts'
 
@@ -22,8 +22,7 @@ export interface Image {
 
 export const IMAGE_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 const NODE = process.env['IMAGE_NODE'] ?? process.execPath
-export const ETCD =
-  process.env['IMAGE_ETCD'] ?? join(ROOT, '.cache/debian/etcd/trixie/usr/bin/etcd')
+export const ETCD = etcdProgram().path
 /** The steps reach the package sources as this machine does. */
 const NETWORK_FILES = [
   '/etc/resolv.conf',

@@ -79,7 +79,8 @@ export class Network implements AsyncDisposable {
     const child = new Child({
       program: 'nsenter',
       args: [net, ...apart, 'sh', '-ec', script, 'sh', ...command],
-      env: { PATH: IMAGE_PATH, TMPDIR: '/tmp', ...env },
+      // The image has its own copy of the etcd under test.
+      env: { PATH: IMAGE_PATH, TMPDIR: '/tmp', ROLLCALL_ETCD_BIN: undefined, ...env },
     })
     this.#children.push(child)
     return child

@@ -7,6 +7,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { ROOT, until, type Child } from '@rollcall/runtime/testing'
+import { etcdProgram, isAtLeast } from '../../../../scripts/programs/etcd.mjs'
 import { DEPLOYMENTS, manualCommands, type DeployedNode } from '../../support/deployments.ts'
 import { COMMAND } from '../../support/run-cli.ts'
 import { run } from '../programs.ts'
@@ -15,8 +16,8 @@ import { Network, type Machine } from './network.ts'
 
 /** Each try starts a process. */
 export const SLOWLY = { everyMs: 1_000 }
-/** `doctor` warns about the etcd of Debian, which stands in by default. */
-export const DOCTOR = process.env['IMAGE_ETCD'] ? ['doctor'] : ['doctor', '--ignore', 'etcd']
+/** `doctor` warns about Debian's etcd 3.4 and 3.5. */
+export const DOCTOR = isAtLeast(etcdProgram(), '3.6') ? ['doctor'] : ['doctor', '--ignore', 'etcd']
 
 export interface RunningNode {
   readonly node: DeployedNode

@@ -39,7 +39,7 @@ export interface ControlPlane extends AsyncDisposable {
 export async function startControlPlane(): Promise<ControlPlane> {
   await using started = new Leftovers()
   const folder = started.use(await temporaryFolder()).path
-  const etcd = started.use(await EtcdMembers.start({ release: 'trixie', members: 1 }))
+  const etcd = started.use(await EtcdMembers.start({ members: 1 }))
   const api = started.use(await startApiServer(folder, etcd.endpoints.join()))
   const settings = {
     kubeconfig: api.kubeconfig,

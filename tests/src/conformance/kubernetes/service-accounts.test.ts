@@ -22,7 +22,7 @@ let kubernetes: ApiServer
 
 beforeAll(async () => {
   folder = await temporaryFolder()
-  etcd = await EtcdMembers.start({ release: 'trixie', members: 1 })
+  etcd = await EtcdMembers.start({ members: 1 })
   kubernetes = await startApiServer(folder.path, etcd.endpoints.join())
   await kubernetes.call('/api/v1/namespaces', { metadata: { name: 'pay' } })
   for (const name of ['api', 'other']) await kubernetes.call(ACCOUNTS, { metadata: { name } })

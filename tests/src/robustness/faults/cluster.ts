@@ -150,7 +150,7 @@ async function open(opened: AsyncDisposable[]): Promise<Parts> {
     proxies[at] = proxy
     return proxy.url
   }
-  const etcd = keep(await EtcdMembers.start({ release: 'trixie', members: MEMBERS, peersVia }))
+  const etcd = keep(await EtcdMembers.start({ members: MEMBERS, peersVia }))
   const ids = await Promise.all(etcd.endpoints.map(idOf))
   const nodes: Node[] = []
   for (const id of NODE_IDS) {

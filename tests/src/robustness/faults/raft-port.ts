@@ -11,11 +11,11 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { start, systemClock, type RunningActor } from '@rollcall/runtime'
-import { freePort, ROOT, temporaryFolder, type TemporaryFolder } from '@rollcall/runtime/testing'
+import { freePort, temporaryFolder, type TemporaryFolder } from '@rollcall/runtime/testing'
+import { etcdProgram } from '../../../../scripts/programs/etcd.mjs'
 import { runs } from '../../support/processes.ts'
 import { PeerProxy } from './peer-proxy.ts'
 
-const ETCD = join(ROOT, '.cache/debian/etcd/trixie/usr/bin/etcd')
 const LOOK_EVERY_MS = 20
 
 export class RaftPort implements AsyncDisposable {
@@ -71,6 +71,6 @@ for option do
   esac
   set -- "$@" "$option"
 done
-exec '${ETCD}' "$@"
+exec '${etcdProgram().path}' "$@"
 `
 }

@@ -1,15 +1,19 @@
 import { silentLog, systemClock, systemRandom } from '@rollcall/runtime'
 import { afterAll, beforeAll } from 'vitest'
+import { etcdProgram } from '../../../../../scripts/programs/etcd.mjs'
 import { runEngineContract } from '../../testing/engine-contract/engine-contract.ts'
-import { ETCD_VERSIONS, EtcdMembers, UNDER_TEST } from '../../testing/etcd/etcd-members.ts'
+import { EtcdMembers } from '../../testing/etcd/etcd-members.ts'
 import { openEtcdEngine } from './index.ts'
 
 const never = new AbortController().signal
+/** `npm run soak -- etcd` also runs the contract on three members. */
+const MEMBERS = Number(process.env['TEST_ETCD_MEMBERS'] ?? 1)
+
 let etcd: EtcdMembers | undefined
 let homes = 0
 
 beforeAll(async () => {
-  etcd = await EtcdMembers.start(UNDER_TEST)
+  etcd = await EtcdMembers.start({ members: MEMBERS })
 })
 
 afterAll(async () => {
@@ -17,7 +21,7 @@ afterAll(async () => {
 })
 
 runEngineContract({
-  name: `etcd ${ETCD_VERSIONS[UNDER_TEST.release]} of ${UNDER_TEST.members}`,
+  name: `etcd ${etcdProgram().version} of ${MEMBERS}`,
   keeps: true,
   leasesRest: false,
   lateMs: 1_500,

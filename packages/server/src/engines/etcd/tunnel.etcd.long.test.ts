@@ -5,12 +5,12 @@ import { hasCode } from '@rollcall/protocol/errors'
 import { silentLog, start, systemClock, systemRandom } from '@rollcall/runtime'
 import { freePort } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
+import { etcdProgram } from '../../../../../scripts/programs/etcd.mjs'
 import type { Batch } from '../../catalog/engine.ts'
 import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'
 import { issueCertificate } from '../../security/index.ts'
 import { doAll, inShort, put } from '../../testing/engine-contract/storage.ts'
-import { etcdProgram, ETCD_VERSIONS } from '../../testing/etcd/etcd-members.ts'
 import { setUpApp } from '../../testing/index.ts'
 import { openEtcdEngine } from './index.ts'
 import { OwnMember } from './member/own-member.ts'
@@ -30,7 +30,7 @@ async function startMember() {
     sockets: root,
     listen: raft,
     advertise: raft,
-    program: () => Promise.resolve({ path: etcdProgram('trixie'), version: ETCD_VERSIONS.trixie }),
+    program: () => Promise.resolve(etcdProgram()),
     ...parts,
   })
   onTestFinished(async () => {

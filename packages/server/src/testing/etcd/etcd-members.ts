@@ -1,35 +1,22 @@
 /**
- * Real members of etcd for tests: processes on loopback with temporary data.
+ * Real members of the etcd under test: processes on loopback with temporary data.
  *
  * @module
  */
 
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { systemClock } from '@rollcall/runtime'
 import { Child, freePort } from '@rollcall/runtime/testing'
+import { etcdProgram } from '../../../../../scripts/programs/etcd.mjs'
 
-/** The Debian releases whose etcd is downloaded, with its version. */
-export const ETCD_VERSIONS = { bookworm: '3.4.23', trixie: '3.5.16' } as const
-export type EtcdRelease = keyof typeof ETCD_VERSIONS
-
-const CACHE = fileURLToPath(new URL('../../../../../.cache/debian/etcd', import.meta.url))
 const READY_WITHIN_MS = 30_000
 /** For requests to the gateway, because a stopped member never answers. */
 const ANSWER_WITHIN_MS = 5_000
 const never = new AbortController().signal
 
-/** The etcd under test, such as `bookworm:3`. `npm run soak -- etcd` runs all. */
-const [release = 'trixie', members = '1'] = (process.env['ETCD_UNDER_TEST'] ?? '')
-  .split(':')
-  .filter(Boolean)
-export const UNDER_TEST = { release: release as EtcdRelease, members: Number(members) } as const
-
 export interface EtcdMembersOptions {
-  /** Defaults to the one under test. */
-  readonly release?: EtcdRelease
   readonly members: number
   /** Additional options of each member, such as `quota-backend-bytes`. */
   readonly options?: Readonly<Record<string, string>>
@@ -44,13 +31,6 @@ export interface EtcdTlsFiles {
   readonly ca: string
   readonly cert: string
   readonly key: string
-}
-
-/** Returns the path of the program. Throws an error that says how to download it. */
-export function etcdProgram(release: EtcdRelease): string {
-  const program = join(CACHE, release, 'usr', 'bin', 'etcd')
-  if (existsSync(program)) return program
-  throw new Error(`etcd of ${release} is missing; run "npm run etcd" first.`)
 }
 
 /** One process, which can be stopped and restarted with its data. */
@@ -109,13 +89,12 @@ export class EtcdMembers implements AsyncDisposable {
   }
 
   static async start({
-    release = UNDER_TEST.release,
     members,
     options = {},
     tls,
     peersVia = (url) => Promise.resolve(url),
   }: EtcdMembersOptions): Promise<EtcdMembers> {
-    const program = etcdProgram(release)
+    const program = etcdProgram().path
     const folder = mkdtempSync(join(tmpdir(), 'rollcall-etcd-'))
     const ports = await Promise.all(Array.from({ length: 3 * members }, freePort))
     const url = (at: number) => `http://127.0.0.1:${ports[at] ?? 0}`

@@ -5,7 +5,7 @@ import { recordingLog } from '../../../testing/observers/recording-log.ts'
 import { ALARM_TYPE } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 import { Maintenance, type MaintenanceOptions } from './maintenance.ts'
-import { ask, FOUND, joinCluster, setUpMember, RELEASES } from './testing/member-fixture.ts'
+import { ask, FOUND, joinCluster, setUpMember } from './testing/member-fixture.ts'
 import { isTurnOf } from './turns.ts'
 
 const MIB = 1_024 * 1_024
@@ -36,9 +36,9 @@ async function setUp(options: Parameters<typeof setUpMember>[0] = {}) {
   return { member, url, lines, maintain, overwrite, alarms }
 }
 
-test.each(RELEASES)('%s: a full database accepts writes again', async (release) => {
+test('a full database accepts writes again', async () => {
   const quotaBytes = 24 * MIB
-  const { member, overwrite, alarms } = await setUp({ release, quotaBytes })
+  const { member, overwrite, alarms } = await setUp({ quotaBytes })
   await expect(overwrite(40)).rejects.toThrow('database space exceeded')
   expect(await alarms()).toHaveLength(1)
   await using _running = start(member)
@@ -51,9 +51,9 @@ test.each(RELEASES)('%s: a full database accepts writes again', async (release) 
   expect(member.status().database?.sizeBytes).toBeLessThan(quotaBytes / 2)
 })
 
-test.each(RELEASES)('%s: overwrites alone never fill the database', async (release) => {
+test('overwrites alone never fill the database', async () => {
   const quotaBytes = 64 * MIB
-  const { lines, maintain, overwrite, alarms } = await setUp({ release, quotaBytes })
+  const { lines, maintain, overwrite, alarms } = await setUp({ quotaBytes })
   // Ties the rate of the writes to that of the measurements, whatever the speed of the machine.
   let rounds = 0
   const sleep = (ms: number, signal: AbortSignal) => {
@@ -153,9 +153,9 @@ test('a leader hands over before it defragments', async () => {
   expect((await ask(url, METHODS.status, {})).leader).toBe(ID)
 })
 
-test.each(RELEASES)('%s: the node displaces large entries from the raft log', async (release) => {
+test('the node displaces large entries from the raft log', async () => {
   const memory = { nodeLimitBytes: 16 * MIB, machineBytes: 1_024 * MIB }
-  const { member, url, overwrite } = await setUp({ release, memory })
+  const { member, url, overwrite } = await setUp({ memory })
   const position = async () => {
     const { raftIndex, header } = await ask(url, METHODS.status, {})
     return { index: Number(raftIndex), revision: header?.revision }

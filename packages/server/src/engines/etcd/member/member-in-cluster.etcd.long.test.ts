@@ -17,16 +17,15 @@ import {
   joinCluster,
   setUpMember,
   put,
-  RELEASES,
   run,
   valueAt,
 } from './testing/member-fixture.ts'
 
-test.each(RELEASES)('%s: stops when the cluster has removed the member', async (release) => {
-  const first = await setUpMember({ release })
+test('stops when the cluster has removed the member', async () => {
+  const first = await setUpMember()
   const founder = first.open()
   await founder.begin(FOUND)
-  const second = await setUpMember({ release, name: 'n2' })
+  const second = await setUpMember({ name: 'n2' })
   const member = second.open()
   const ID = await joinCluster(member, second.raft, {
     url: founder.url,
@@ -53,37 +52,34 @@ test.each(RELEASES)('%s: stops when the cluster has removed the member', async (
   expect(again.status().state).toBe('removed')
 })
 
-test.each(RELEASES)(
-  '%s: without a majority, a member starts and says how current it is',
-  async (release) => {
-    const first = await setUpMember({ release })
-    const founder = first.open()
-    await founder.begin(FOUND)
-    const second = await setUpMember({ release, name: 'n2' })
-    const member = second.open()
-    await joinCluster(member, second.raft, { url: founder.url, name: 'n1', raft: first.raft })
-    await put(founder.url, 'last')
-    const before = await factsOf(founder)
-    expect(before).toMatchObject({ hasLeader: true, revision: 2 })
-    await Promise.all([founder.close(), member.close()])
+test('without a majority, a member starts and says how current it is', async () => {
+  const first = await setUpMember()
+  const founder = first.open()
+  await founder.begin(FOUND)
+  const second = await setUpMember({ name: 'n2' })
+  const member = second.open()
+  await joinCluster(member, second.raft, { url: founder.url, name: 'n1', raft: first.raft })
+  await put(founder.url, 'last')
+  const before = await factsOf(founder)
+  expect(before).toMatchObject({ hasLeader: true, revision: 2 })
+  await Promise.all([founder.close(), member.close()])
 
-    const alone = first.open()
-    await alone.begin({ kind: 'restart' })
-    expect(alone.status().state).toBe('starting')
-    const ids = ({ members }: MemberFacts) => members.map(({ ID }) => ID)
-    const after = await until('it has read its log', async () => {
-      const facts = await factsOf(alone)
-      return facts.revision === before.revision ? facts : undefined
-    })
-    expect(after.hasLeader).toBe(false)
-    expect(ids(after)).toEqual(ids(before))
-    expect(ids(after)).toContain(before.id)
-    run(alone)
-    await second.open().begin({ kind: 'restart' })
-    await until('the first one answers', () => alone.status().state === 'running' || undefined)
-    await put(alone.url, 'together')
-  },
-)
+  const alone = first.open()
+  await alone.begin({ kind: 'restart' })
+  expect(alone.status().state).toBe('starting')
+  const ids = ({ members }: MemberFacts) => members.map(({ ID }) => ID)
+  const after = await until('it has read its log', async () => {
+    const facts = await factsOf(alone)
+    return facts.revision === before.revision ? facts : undefined
+  })
+  expect(after.hasLeader).toBe(false)
+  expect(ids(after)).toEqual(ids(before))
+  expect(ids(after)).toContain(before.id)
+  run(alone)
+  await second.open().begin({ kind: 'restart' })
+  await until('the first one answers', () => alone.status().state === 'running' || undefined)
+  await put(alone.url, 'together')
+})
 
 test('a learner whose node has ended makes room for another one', async () => {
   const first = await setUpMember()
@@ -110,11 +106,11 @@ test('a learner whose node has ended makes room for another one', async () => {
   expect(new Set(admission.initialCluster.map(({ name }) => name))).toEqual(new Set(['n1', 'n3']))
 })
 
-test.each(RELEASES)('%s: members accept only certificates of their authority', async (release) => {
+test('members accept only certificates of their authority', async () => {
   // The members connect from another address than that of the certificate, as behind a NAT.
   const host = '127.0.0.2'
   const [tls, foreign] = [certificate(host), certificate(host)]
-  const first = await setUpMember({ release, host, tls })
+  const first = await setUpMember({ host, tls })
   const founder = first.open()
   await founder.begin(FOUND)
   const key = join(first.options.folder, 'peer-key.pem')
@@ -122,11 +118,11 @@ test.each(RELEASES)('%s: members accept only certificates of their authority', a
 
   const { url } = founder
   const peer = { url, name: 'n1', raft: first.raft, scheme: 'https' }
-  const second = await setUpMember({ release, host, name: 'n2', tls })
+  const second = await setUpMember({ host, name: 'n2', tls })
   await joinCluster(second.open(), second.raft, peer)
   await put(url, 'shared')
 
-  const third = await setUpMember({ release, host, name: 'n3', tls: foreign })
+  const third = await setUpMember({ host, name: 'n3', tls: foreign })
   const initialCluster = [
     { name: 'n1', url: `https://${first.raft}` },
     { name: 'n2', url: `https://${second.raft}` },

@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { ETCD_VERSIONS } from '../../../testing/etcd/etcd-members.ts'
-import { FOUND, setUpMember, put, RELEASES, run, valueAt } from './testing/member-fixture.ts'
+import { etcdProgram } from '../../../../../../scripts/programs/etcd.mjs'
+import { FOUND, setUpMember, put, run, valueAt } from './testing/member-fixture.ts'
 
 const NODE = fileURLToPath(new URL('testing/member-process.ts', import.meta.url))
 
@@ -22,76 +22,67 @@ function processesOf(folder: string, program: 'etcd' | 'sh' = 'etcd'): number[] 
     .map(([pid]) => Number(pid))
 }
 
-test.each(RELEASES)(
-  '%s: keeps its content when it is stopped and started again',
-  async (release) => {
-    const { open, options } = await setUpMember({ release })
-    const first = open()
-    expect(await first.hasData()).toBe(false)
-    await first.begin(FOUND)
-    expect(first.status()).toMatchObject({ state: 'running', version: ETCD_VERSIONS[release] })
-    await put(first.url, 'kept')
-    const socket = first.url.slice('unix:'.length)
-    expect(existsSync(socket)).toBe(true)
-    await run(first)[Symbol.asyncDispose]()
-    expect(existsSync(socket)).toBe(false)
-    expect(processesOf(options.folder)).toEqual([])
+test('keeps its content when it is stopped and started again', async () => {
+  const { open, options } = await setUpMember()
+  const first = open()
+  expect(await first.hasData()).toBe(false)
+  await first.begin(FOUND)
+  expect(first.status()).toMatchObject({ state: 'running', version: etcdProgram().version })
+  await put(first.url, 'kept')
+  const socket = first.url.slice('unix:'.length)
+  expect(existsSync(socket)).toBe(true)
+  await run(first)[Symbol.asyncDispose]()
+  expect(existsSync(socket)).toBe(false)
+  expect(processesOf(options.folder)).toEqual([])
 
-    const second = open()
-    expect(await second.hasData()).toBe(true)
-    await second.begin({ kind: 'restart' })
-    expect(await valueAt(second.url)).toBe('kept')
-  },
-)
+  const second = open()
+  expect(await second.hasData()).toBe(true)
+  await second.begin({ kind: 'restart' })
+  expect(await valueAt(second.url)).toBe('kept')
+})
 
-test.each(RELEASES)(
-  '%s: reports a kill -9, and starts again at the same socket',
-  async (release) => {
-    const { open, options } = await setUpMember({ release })
-    const member = open()
-    await member.begin(FOUND)
-    run(member)
-    await put(member.url, 'kept')
-    for (const pid of processesOf(options.folder)) process.kill(pid, 'SIGKILL')
-    expect((await member.ended()).message).toContain('exited: SIGKILL')
-    expect(member.status().state).toBe('failed')
-    await member.begin({ kind: 'restart' })
-    expect(member.status().restarts).toBe(1)
-    expect(await until('the member answers', () => valueAt(member.url))).toBe('kept')
-    expect(processesOf(options.folder, 'sh')).toHaveLength(1)
-  },
-)
+test('reports a kill -9, and starts again at the same socket', async () => {
+  const { open, options } = await setUpMember()
+  const member = open()
+  await member.begin(FOUND)
+  run(member)
+  await put(member.url, 'kept')
+  for (const pid of processesOf(options.folder)) process.kill(pid, 'SIGKILL')
+  expect((await member.ended()).message).toContain('exited: SIGKILL')
+  expect(member.status().state).toBe('failed')
+  await member.begin({ kind: 'restart' })
+  expect(member.status().restarts).toBe(1)
+  expect(await until('the member answers', () => valueAt(member.url))).toBe('kept')
+  expect(processesOf(options.folder, 'sh')).toHaveLength(1)
+})
 
-test.each(RELEASES)(
-  '%s: ends with a node that is killed, and starts again with it',
-  async (release) => {
-    const { options, raft } = await setUpMember({ release })
-    const { path, version } = await options.program()
-    const startNode = async () => {
-      const args = ['--conditions=rollcall-source', '--import', 'tsx', NODE]
-      const node = spawn(process.execPath, [...args, path, version, options.folder, raft], {
-        stdio: ['ignore', 'pipe', 'inherit'],
-        // The member must not use options for another etcd.
-        env: { ...process.env, ETCD_NAME: 'other', ETCD_DATA_DIR: '/nowhere' },
-      })
-      onTestFinished(() => {
-        node.kill('SIGKILL')
-      })
-      const [url] = (await once(node.stdout, 'data')) as [Buffer]
-      return { node, url: url.toString().trim() }
-    }
-    const first = await startNode()
-    await put(first.url, 'kept')
-    first.node.kill('SIGKILL')
-    const second = await startNode()
-    expect(await valueAt(second.url)).toBe('kept')
-    expect(processesOf(options.folder)).toHaveLength(1)
-    second.node.kill('SIGKILL')
-    await until('the member has ended', () => processesOf(options.folder).length === 0 || undefined)
-    const socket = dirname(second.url.slice('unix:'.length))
-    await until('its socket is removed', () => !existsSync(socket) || undefined)
-  },
-)
+test('ends with a node that is killed, and starts again with it', async () => {
+  const { options, raft } = await setUpMember()
+  const { path, version } = await options.program()
+  const startNode = async () => {
+    const args = ['--conditions=rollcall-source', '--import', 'tsx', NODE]
+    const node = spawn(process.execPath, [...args, path, version, options.folder, raft], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+      // The member must not use options for another etcd.
+      env: { ...process.env, ETCD_NAME: 'other', ETCD_DATA_DIR: '/nowhere' },
+    })
+    onTestFinished(() => {
+      node.kill('SIGKILL')
+    })
+    const [url] = (await once(node.stdout, 'data')) as [Buffer]
+    return { node, url: url.toString().trim() }
+  }
+  const first = await startNode()
+  await put(first.url, 'kept')
+  first.node.kill('SIGKILL')
+  const second = await startNode()
+  expect(await valueAt(second.url)).toBe('kept')
+  expect(processesOf(options.folder)).toHaveLength(1)
+  second.node.kill('SIGKILL')
+  await until('the member has ended', () => processesOf(options.folder).length === 0 || undefined)
+  const socket = dirname(second.url.slice('unix:'.length))
+  await until('its socket is removed', () => !existsSync(socket) || undefined)
+})
 
 test('works in a data folder with a long path', async () => {
   const { root, open } = await setUpMember()
@@ -120,8 +111,8 @@ test('names a raft port that is in use, and starts when it is free', async () =>
   expect(member.status().state).toBe('running')
 })
 
-test.each(RELEASES)('%s: names the problem of damaged data', async (release) => {
-  const { open, options } = await setUpMember({ release })
+test('names the problem of damaged data', async () => {
+  const { open, options } = await setUpMember()
   const member = open()
   await member.begin(FOUND)
   await member.close()
@@ -165,8 +156,8 @@ test('ends a start that it has not finished', async () => {
   await expect(member.begin(FOUND)).rejects.toMatchObject({ code: 'shutting_down' })
 })
 
-test.each(RELEASES)('%s: starts again beside the socket of a killed process', async (release) => {
-  const { open, options } = await setUpMember({ release })
+test('starts again beside the socket of a killed process', async () => {
+  const { open, options } = await setUpMember()
   const member = open()
   const killed = member.begin(FOUND, async (url) => {
     for (const pid of processesOf(options.folder)) process.kill(pid, 'SIGKILL')

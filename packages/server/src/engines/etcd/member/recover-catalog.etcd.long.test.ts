@@ -7,14 +7,7 @@ import { contentOf, doAll, put } from '../../../testing/engine-contract/storage.
 import { runEtcdEngine } from '../../../testing/etcd/etcd-engines.ts'
 import { METHODS } from '../client/methods.ts'
 import { recoverCatalog } from './move-catalog.ts'
-import {
-  ask,
-  FOUND,
-  put as putAt,
-  RELEASES,
-  setUpMember,
-  valueAt,
-} from './testing/member-fixture.ts'
+import { ask, FOUND, put as putAt, setUpMember, valueAt } from './testing/member-fixture.ts'
 
 const never = new AbortController().signal
 
@@ -68,8 +61,8 @@ test('an engine that has seen the lost writes, and a lost restore, continues abo
   expect(await t.engine.revision()).toBeGreaterThan(t.lostRevision)
 })
 
-test.each(RELEASES)('a member without a majority can be read from a copy (%s)', async (release) => {
-  const { options, open } = await setUpMember({ release })
+test('a member without a majority can be read from a copy', async () => {
+  const { options, open } = await setUpMember()
   const member = open()
   await member.begin(FOUND)
   for (let at = 0; at < 20; at += 1) await putAt(member.url, `value ${at}`)

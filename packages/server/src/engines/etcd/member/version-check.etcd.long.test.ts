@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import type { EtcdRelease } from '../../../testing/etcd/etcd-members.ts'
+import type { EtcdRelease } from '../../../../../../scripts/programs/etcd.mjs'
 import { METHODS } from '../client/methods.ts'
 import { readBuckets } from './bolt-file.ts'
 import { ask, FOUND, joinCluster, setUpMember } from './testing/member-fixture.ts'
@@ -17,7 +17,7 @@ const refused = (part: string, reason = 'etcd_version') => ({
   message: expect.stringContaining(part) as string,
 })
 
-async function founded(release: EtcdRelease) {
+async function founded(release?: EtcdRelease) {
   const fixture = await setUpMember({ release })
   const member = fixture.open()
   await member.begin(FOUND)
@@ -37,7 +37,7 @@ async function founded(release: EtcdRelease) {
 }
 
 test('a cluster at 3.4 accepts 3.5 but not 3.6, also while no member runs', async () => {
-  const t = await founded('bookworm')
+  const t = await founded('3.4')
   await t.join('3.5.16')
   await expect(t.join('3.6.18')).rejects.toMatchObject(refused('Install etcd 3.4 or 3.5'))
 
@@ -49,13 +49,13 @@ test('a cluster at 3.4 accepts 3.5 but not 3.6, also while no member runs', asyn
 })
 
 test('a cluster of 3.5.16 needs a repair before 3.6 as soon as a member has joined', async () => {
-  const t = await founded('trixie')
+  const t = await founded('3.5')
   expect(await needsRepair(t)).toBe(false)
   await t.launch('3.6.18')
   await expect(t.join('3.4.23')).rejects.toMatchObject(refused('Install etcd 3.5,'))
   await expect(t.join('3.6.18')).rejects.toMatchObject(refused('First run etcd 3.5.32'))
 
-  const fixture = await setUpMember({ name: 'n2' })
+  const fixture = await setUpMember({ release: '3.5', name: 'n2' })
   const second = fixture.open()
   await joinCluster(second, fixture.raft, { url: t.member.url, name: 'n1', raft: t.raft })
   await until('the check finds it', async () => (await needsRepair(t)) || undefined)
@@ -68,7 +68,7 @@ test('a cluster of 3.5.16 needs a repair before 3.6 as soon as a member has join
 })
 
 test('reads a bucket of many pages, survives a torn commit, and leaves damage to etcd', async () => {
-  const t = await founded('trixie')
+  const t = await founded()
   const success = Array.from({ length: 100 }, (_, at) => ({
     request_put: { key: Buffer.from(`key${at}`), value: Buffer.alloc(100 * at) },
   }))

@@ -10,34 +10,27 @@ import { join } from 'node:path'
 import { start, systemClock, type RunningActor } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
-import {
-  etcdProgram,
-  ETCD_VERSIONS,
-  type EtcdRelease,
-} from '../../../../testing/etcd/etcd-members.ts'
+import { etcdProgram, type EtcdRelease } from '../../../../../../../scripts/programs/etcd.mjs'
 import { recordingLog } from '../../../../testing/observers/recording-log.ts'
 import { Endpoint } from '../../client/endpoint.ts'
 import { METHODS, type Method } from '../../client/methods.ts'
 import { OwnMember, type OwnMemberOptions } from '../own-member.ts'
 
-export const RELEASES = Object.keys(ETCD_VERSIONS) as EtcdRelease[]
 export const FOUND = { kind: 'found', token: 'one' } as const
 
 export interface MemberSetUp extends Partial<OwnMemberOptions> {
-  readonly release?: EtcdRelease
+  /** Default: the etcd under test. */
+  readonly release?: EtcdRelease | undefined
   readonly host?: string
 }
 
 /** A place for one member. Each opened member ends with the test. */
-export async function setUpMember({
-  release = 'trixie',
-  host = '127.0.0.1',
-  ...options
-}: MemberSetUp = {}) {
+export async function setUpMember({ release, host = '127.0.0.1', ...options }: MemberSetUp = {}) {
   const root = mkdtempSync(join(tmpdir(), 'rollcall-own-'))
   onTestFinished(() => {
     rmSync(root, { recursive: true, force: true })
   })
+  const etcd = etcdProgram(release)
   const port = await freePort()
   const raft = `${host}:${port}`
   const { log, lines } = recordingLog()
@@ -46,7 +39,7 @@ export async function setUpMember({
     folder: join(root, 'member'),
     listen: raft,
     advertise: raft,
-    program: () => Promise.resolve({ path: etcdProgram(release), version: ETCD_VERSIONS[release] }),
+    program: () => Promise.resolve(etcd),
     clock: systemClock,
     log,
     ...options,
