@@ -48,12 +48,12 @@ export async function operate(options: OperateOptions): Promise<boolean> {
 }
 
 async function operateCluster(planned: PlannedCluster, run: Run): Promise<boolean> {
-  const { origin, steps, secret, etcd } = planned
+  const { origin, steps, secret } = planned
   const { isOver, tell, boundMs } = run
   const note = (line: string): void => {
     tell(`  ${line}`)
   }
-  tell(`a new cluster with etcd ${etcd}, ${secret === undefined ? 'without' : 'with'} a secret`)
+  tell(`a new cluster ${secret === undefined ? 'without' : 'with'} a secret`)
   await using cluster = await OperatedCluster.lay(planned, { boundMs, note })
   await using clients = new Clients(cluster, planned.random)
   const done: string[] = []

@@ -5,11 +5,11 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
+import { etcdProgram } from '../../../../scripts/programs/etcd.mjs'
 import { call } from '../../support/http.ts'
 import { runCli } from '../../support/run-cli.ts'
 import { JOURNAL_WITHIN_MS, SENT_WITHIN_MS, type Loss } from '../model/instance.ts'
 import { freeAddress, OperatedNode } from './operated-node.ts'
-import type { EtcdVersion } from './etcd-versions.ts'
 import { flawOf, unready } from './whole.ts'
 
 const LOOK_EVERY_MS = 200
@@ -17,7 +17,6 @@ const never = new AbortController().signal
 
 export interface Outfit {
   readonly secret: string | undefined
-  readonly etcd: EtcdVersion
 }
 
 export interface Operating {
@@ -49,8 +48,9 @@ export class OperatedCluster implements AsyncDisposable {
   }
 
   /** Gives all nodes the line of the manual, and does not start them. */
-  static async lay({ secret, etcd }: Outfit, operating: Operating): Promise<OperatedCluster> {
+  static async lay({ secret }: Outfit, operating: Operating): Promise<OperatedCluster> {
     const secrets = secret === undefined ? [] : [secret]
+    const etcd = etcdProgram()
     const lay = (id: string, raft?: string): Promise<OperatedNode> =>
       OperatedNode.lay({ id, raft, others: [], secrets, etcd })
     const voter = async (id: string): Promise<OperatedNode> => lay(id, await freeAddress())

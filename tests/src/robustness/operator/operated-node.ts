@@ -14,9 +14,9 @@ import {
   type Child,
   type TemporaryFolder,
 } from '@rollcall/runtime/testing'
+import type { Etcd } from '../../../../scripts/programs/etcd.mjs'
 import { descendantsOf, runs } from '../../support/processes.ts'
 import { COMMAND, startCli } from '../../support/run-cli.ts'
-import { etcdOf, type EtcdVersion } from './etcd-versions.ts'
 
 /** The options of the next start. */
 export interface Line {
@@ -28,7 +28,7 @@ export interface Line {
   readonly others: readonly string[]
   /** The cluster secret, and the old one during a rotation. */
   readonly secrets: readonly string[]
-  readonly etcd: EtcdVersion
+  readonly etcd: Etcd
   /** The path of the `rollcall` command. */
   readonly command: string
   /** The data folder. Disposing removes only the folder that the node was laid with. */
@@ -100,7 +100,9 @@ export class OperatedNode implements AsyncDisposable {
   start(env: Readonly<Record<string, string>> = this.#env): void {
     this.#env = env
     const args = this.#args()
-    const child = startCli(['server', ...args], env, { command: this.#line.command })
+    // The command line names the etcd, and release 0.1.0 rejects this variable.
+    const variables = { ...env, ROLLCALL_ETCD_BIN: undefined }
+    const child = startCli(['server', ...args], variables, { command: this.#line.command })
     const when = `${Math.round(systemClock.monotonicMs())} ms`
     this.#starts.push({ heading: `--- ${when}: ${this.#line.command} ${args.join(' ')}`, child })
     this.endedMs = Infinity
@@ -148,7 +150,7 @@ export class OperatedNode implements AsyncDisposable {
     const place = ['--id', id, '--http', http, '--data', data]
     return [
       ...place,
-      ...(raft === undefined ? [] : ['--raft', raft, '--etcd-bin', etcdOf(etcd)]),
+      ...(raft === undefined ? [] : ['--raft', raft, '--etcd-bin', etcd.path]),
       ...others,
       ...more,
       ...(secret === undefined ? [] : ['--cluster-secret', secret]),

@@ -2,19 +2,18 @@ import { expect, test } from 'vitest'
 import { RELEASES } from '../../../../scripts/programs/releases.ts'
 import { planClusters, STEP_NAMES, type PlanOptions } from './plan.ts'
 
-/** An upgrade from each release, and two ways to found a cluster. */
-const ORIGINS = RELEASES.length + 2
+/** An upgrade from each release, two upgrades of etcd, and two ways to found a cluster. */
+const ORIGINS = RELEASES.length + 4
 
 function roundOf(options: PlanOptions) {
   const plan = planClusters(options)
   return Array.from({ length: ORIGINS }, () => {
-    const { origin, steps, secret, etcd } = plan.next().value
+    const { origin, steps, secret } = plan.next().value
     const all = [origin, ...steps]
     return {
       names: all.map(({ name }) => name),
       dice: all.map(({ random }) => random()),
       secret,
-      etcd,
     }
   })
 }
@@ -30,7 +29,6 @@ test.each([1, 2, 3, 4])(
     const clusters = roundOf({ seed })
     expect(new Set(clusters.flatMap(({ names }) => names))).toEqual(new Set(STEP_NAMES))
     expect(clusters.slice(0, 4).filter(({ secret }) => secret !== undefined)).toHaveLength(2)
-    expect(clusters.find(({ names }) => names.includes('upgrade-etcd'))?.etcd).toBe('3.4')
   },
 )
 

@@ -11,6 +11,7 @@ import { branchOf, shuffled } from '../dice.ts'
 import type { Outfit } from './operated-cluster.ts'
 import type { Step } from './scene.ts'
 import { emptyFirst, emptyFounder, emptyOne, startTwin } from './steps/disks.ts'
+import { upgradeEtcdDirectly, upgradeEtcdWithRepair } from './steps/etcd-upgrades.ts'
 import {
   moveAll,
   moveOne,
@@ -37,13 +38,14 @@ import {
   returnLast,
   stopMajority,
   takeRaftPort,
-  upgradeEtcd,
 } from './steps/restarts.ts'
 
 const ORIGINS: Readonly<Record<string, Step>> = {
   'found-with-join': foundWithJoin,
   'found-with-peers': foundWithPeers,
   ...Object.fromEntries(RELEASES.map((release) => [`upgrade-${release}`, upgradeFrom(release)])),
+  'upgrade-etcd-3.4': upgradeEtcdDirectly,
+  'upgrade-etcd-3.5': upgradeEtcdWithRepair,
 }
 
 const STEPS: Readonly<Record<string, Step>> = {
@@ -52,7 +54,6 @@ const STEPS: Readonly<Record<string, Step>> = {
   'return-last': returnLast,
   'stop-majority': stopMajority,
   'take-raft-port': takeRaftPort,
-  'upgrade-etcd': upgradeEtcd,
   'empty-one': emptyOne,
   'empty-first': emptyFirst,
   'empty-founder': emptyFounder,
@@ -82,7 +83,6 @@ export const STEP_NAMES: readonly string[] = Object.keys({ ...ORIGINS, ...STEPS 
 
 /** So that one round of origins takes one round of steps. */
 const STEPS_PER_CLUSTER = Math.ceil(Object.keys(STEPS).length / Object.keys(ORIGINS).length)
-const OLD_ETCD_RATIO = 0.25
 
 export interface PlanOptions {
   readonly seed: number
@@ -116,13 +116,11 @@ export function* planClusters({
   const length = hasSteps ? STEPS_PER_CLUSTER : 0
   for (let isTurn = random() < 0.5; ; isTurn = !isTurn) {
     const steps = Array.from({ length }, () => deck.next().value)
-    const isOld = random() < OLD_ETCD_RATIO || steps.some(({ run }) => run === upgradeEtcd)
     const secret = newSecret(random)
     yield {
       origin: origins.next().value,
       steps,
       secret: (hasSecret ?? isTurn) ? secret : undefined,
-      etcd: isOld ? '3.4' : '3.5',
       random: branchOf(random),
     }
   }

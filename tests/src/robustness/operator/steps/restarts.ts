@@ -9,7 +9,7 @@ import { createServer } from 'node:net'
 import { sample } from '@rollcall/runtime'
 import { metric } from '../../../support/metrics.ts'
 import { oneOf } from '../../dice.ts'
-import { end, endAll, linger, roll, startAll, type Scene } from '../scene.ts'
+import { end, endAll, linger, startAll, type Scene } from '../scene.ts'
 import { unready } from '../whole.ts'
 
 export async function restartSome(scene: Scene): Promise<void> {
@@ -49,12 +49,6 @@ export async function stopMajority(scene: Scene): Promise<void> {
   cluster.start(restarted)
   await untilAlarmed(scene)
   await startAll(scene, stopped)
-}
-
-export function upgradeEtcd(scene: Scene): Promise<void> {
-  return roll(scene, (node) => {
-    node.set({ etcd: '3.5' })
-  })
 }
 
 /** The node serves without its member, which starts when the port is free. */
