@@ -29,6 +29,7 @@ const HAS_GROUPS = process.platform !== 'win32'
  * @property {NodeJS.Signals | null} signal
  *
  * @typedef {object} ChildOptions
+ * @property {string} [program] The path of Node. Default: the Node that runs this script.
  * @property {readonly string[]} args What Node runs, and its arguments.
  * @property {NodeJS.ProcessEnv} env
  * @property {'inherit' | 'pipe' | number} stdout A number is the descriptor of an open file.
@@ -54,8 +55,8 @@ export class Child {
   #process
 
   /** @param {ChildOptions} options */
-  constructor({ args, env, stdin, stdout, stderr = 'inherit' }) {
-    const started = spawn(process.execPath, args, {
+  constructor({ program = process.execPath, args, env, stdin, stdout, stderr = 'inherit' }) {
+    const started = spawn(program, args, {
       cwd: ROOT,
       env,
       detached: HAS_GROUPS,

@@ -17,9 +17,10 @@ const CHECKOUT = {
   [`${DNS}/resolvers.ts`]: `import '../../support/http.ts'; inManual('use/dns.md', 'bind')`,
   'tests/src/conformance/nacos/nacos.test.ts': 'nacos',
 }
+const VERSIONS = 'Node 24.1.0, etcd 3.6.1'
 const STEPS = releaseSteps(Object.keys(CHECKOUT))
 const ALL = STEPS.map(({ name }) => name)
-const TEST_RUNS = ALL.filter((name) => /^(test|long)/.test(name))
+const TEST_RUNS = ALL.filter((name) => /^(check|test|long|node)/.test(name))
 
 /** Returns the steps whose results a change invalidates. `undefined` deletes a file. */
 function invalidatedBy(change: Record<string, string | undefined>) {
@@ -30,9 +31,9 @@ function invalidatedBy(change: Record<string, string | undefined>) {
       ),
     )
   const [before, after] = [filesOf(CHECKOUT), filesOf({ ...CHECKOUT, ...change })]
-  return STEPS.filter((step) => fingerprintOf(step, before) !== fingerprintOf(step, after)).map(
-    ({ name }) => name,
-  )
+  return STEPS.filter(
+    (step) => fingerprintOf(step, before, VERSIONS) !== fingerprintOf(step, after, VERSIONS),
+  ).map(({ name }) => name)
 }
 
 test('all results hold while no file changes', () => {
@@ -74,8 +75,24 @@ test.for([
 
 test('a change of a conformance file invalidates that file and the steps that check its code', () => {
   expect(invalidatedBy({ 'tests/src/conformance/nacos/nacos.test.ts': 'changed' })).toEqual([
+    'check',
     'test',
-    'long/checks',
+    'node/20',
+    'node/26',
     'conformance/nacos/nacos',
   ])
+})
+
+test('a new file in a folder of tests invalidates the steps that run this folder', () => {
+  expect(invalidatedBy({ 'tests/src/members/new.test.ts': 'new' })).toEqual([
+    ...TEST_RUNS,
+    ...['3.4', '3.5', '3.7'].map((release) => `etcd/${release}/members`),
+  ])
+})
+
+test('another version of a program invalidates a result', () => {
+  for (const step of STEPS) {
+    const before = fingerprintOf(step, new Map(), VERSIONS)
+    expect(fingerprintOf(step, new Map(), 'Node 24.1.0, etcd 3.6.2')).not.toBe(before)
+  }
 })

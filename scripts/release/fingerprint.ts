@@ -19,8 +19,9 @@ const MODULE_PATH = /'([\w./-]+\.ts)'/g
 const PAGE_PATH = /'(?:docs\/)?([\w/-]+\.md)'/g
 const CODE_BLOCK = /^ *```.*?^ *```/gms
 
-export function fingerprintOf(step: Step, files: Files): string {
-  const hash = createHash('sha256').update(JSON.stringify([step.job, process.version]))
+/** `versions` are the exact versions of the step's programs; undefined if one is missing. */
+export function fingerprintOf(step: Step, files: Files, versions: string | undefined): string {
+  const hash = createHash('sha256').update(JSON.stringify([step.job, versions]))
   for (const [path, content] of inputsOf(step, files)) {
     hash.update(`${path}\0${content.length}\0`).update(content)
   }
@@ -32,7 +33,7 @@ function inputsOf({ job }: Step, files: Files): Input[] {
     [...files].filter(([path]) => isInput(path))
   if (job.kind === 'themes') {
     // The test runs also check the manual. Only their static checks read the conformance tests.
-    const readsAll = job.run === 'short' || job.themes.includes('unused')
+    const readsAll = job.run !== 'long'
     return filesWhere((path) => readsAll || !path.startsWith(CONFORMANCE))
   }
   const modules = modulesUsedBy(job.file, files)
@@ -49,9 +50,14 @@ function affectsEveryStep(path: string): boolean {
   return !isDocumentation && !isTestCode
 }
 
-/** Returns `entry`, and the modules that it names by a relative path, directly or through others. */
+/**
+ * Returns the modules at `entry`, which is a file or a folder, and the modules that they name by a
+ * relative path, directly or through others.
+ */
 function modulesUsedBy(entry: string, files: Files): Set<string> {
-  const modules = new Set([entry])
+  const modules = new Set(
+    [...files.keys()].filter((path) => path.startsWith(entry) && path.endsWith('.ts')),
+  )
   for (const module of modules) {
     for (const relative of pathsIn(files.get(module), MODULE_PATH)) {
       const path = posix.join(posix.dirname(module), relative)

@@ -16,9 +16,10 @@ import { fingerprintOf } from './fingerprint.ts'
 import { Results } from './results.ts'
 import { runJob, type Outcome } from './run-job.ts'
 import { runSteps } from './schedule.ts'
-import { isSelectedBy, releaseSteps, type Step } from './steps.ts'
+import { isSelectedBy, needsCommit, releaseSteps, type Step } from './steps.ts'
 import { formatDuration, formatTable, type Row } from './table.ts'
-import { provideTools, TOOLS } from './tools.ts'
+import { provideTools, toolsFor } from './tools.ts'
+import { exactVersions, launchOn } from './versions.ts'
 
 interface Options {
   /** The selected steps. Default: all. */
@@ -41,6 +42,7 @@ const UNCOMMITTED: Outcome = {
   isPassed: false,
   remark: 'the installation from git needs all changes committed',
 }
+const NO_PROGRAM: Outcome = { isPassed: false, remark: 'its Node.js or etcd is missing' }
 
 process.exitCode = await main()
 
@@ -64,7 +66,7 @@ async function runPending({ steps, jobs }: Options, results: Results): Promise<s
   const pending = steps.filter((_, index) => rows[index]?.standing.kind !== 'passed')
   console.log(`${pending.length} of ${steps.length} steps will run. Checking their tools.`)
   const groups = new Set(pending.map(({ group }) => group))
-  const missingTools = await provideTools(TOOLS, groups, console.log)
+  const missingTools = await provideTools(toolsFor(pending), groups, console.log)
   for (const line of missingTools) console.log(line)
 
   const stop = stopRequests()
@@ -74,20 +76,25 @@ async function runPending({ steps, jobs }: Options, results: Results): Promise<s
 }
 
 async function attempt(step: Step, results: Results, stop: AbortSignal): Promise<void> {
-  const fingerprint = fingerprintOf(step, readFiles())
+  const versions = exactVersions(step.versions)
+  const fingerprint = fingerprintOf(step, readFiles(), versions)
   const logPath = newLogFor(step)
   const log = relative(ROOT, logPath)
   console.log(`${step.name}: started, output in ${log}`)
   const startedMs = systemClock.monotonicMs()
-  const outcome =
-    step.group === 'install' && hasUncommittedChanges()
-      ? UNCOMMITTED
-      : await runJob(step.job, { log: logPath, stop, limitMs: STEP_LIMIT_MS })
+  const options = { launch: launchOn(step.versions), log: logPath, stop, limitMs: STEP_LIMIT_MS }
+  const outcome = refusalOf(step, versions) ?? (await runJob(step.job, options))
   if (!outcome) return
   const durationMs = Math.round(systemClock.monotonicMs() - startedMs)
   results.add({ step: step.name, fingerprint, durationMs, log, ...outcome })
   const verdict = outcome.isPassed ? 'passed' : 'FAILED'
   console.log(`${step.name}: ${verdict} in ${formatDuration(durationMs)}`)
+}
+
+/** Returns the failure of a step that cannot start. */
+function refusalOf(step: Step, versions: string | undefined): Outcome | undefined {
+  if (versions === undefined) return NO_PROGRAM
+  return needsCommit(step) && hasUncommittedChanges() ? UNCOMMITTED : undefined
 }
 
 /** Each attempt has its own log, so the output of a failure outlasts a later pass. */
@@ -101,10 +108,14 @@ function newLogFor({ name }: Step): string {
 
 function rowsOf(steps: readonly Step[], results: Results): Row[] {
   const files = readFiles()
-  return steps.map((step) => ({
-    step: step.name,
-    standing: results.standingOf(step.name, fingerprintOf(step, files)),
-  }))
+  // Most steps share their versions, so each program is asked only a few times.
+  const distinct = new Set(steps.map((step) => step.versions))
+  const exact = new Map([...distinct].map((versions) => [versions, exactVersions(versions)]))
+  return steps.map((step) => {
+    const versions = exact.get(step.versions)
+    const standing = results.standingOf(step.name, fingerprintOf(step, files, versions))
+    return { step: step.name, standing, versions }
+  })
 }
 
 /** Prints the usage and returns undefined if the arguments are wrong. */

@@ -29,13 +29,14 @@ test('a later call reads the results, and only a pass with the present files cou
   const later = Results.open(file)
   const rows = ['sound', 'broken', 'flaky', 'changed', 'new'].map((step) => ({
     step,
+    versions: 'Node 24',
     standing: later.standingOf(step, 'now'),
   }))
   expect(formatTable(rows).split('\n')).toEqual([
-    'step     result    time  remark',
-    'sound    passed    1:05  3 passed, 0 failed',
-    'broken   FAILED    1:05  exit code 1; see broken.log',
-    'flaky    passed    1:05  3 passed, 0 failed; earlier failures with the same files: 1',
+    'step     result    time  versions  remark',
+    'sound    passed    1:05  Node 24   3 passed, 0 failed',
+    'broken   FAILED    1:05  Node 24   exit code 1; see broken.log',
+    'flaky    passed    1:05  Node 24   3 passed, 0 failed; earlier failures with the same files: 1',
     'changed  outdated',
     'new      not run',
     'sum                3:15',

@@ -10,6 +10,7 @@ import { Child, describeEnd, type ChildEnd } from '../processes/child.mjs'
 import { tallyTests, type VitestReport } from '../test-runner/tally.mjs'
 import { vitestArgs } from '../test-runner/themes.mjs'
 import type { Job } from './steps.ts'
+import type { Launch } from './versions.ts'
 
 export interface Outcome {
   readonly isPassed: boolean
@@ -17,6 +18,7 @@ export interface Outcome {
 }
 
 export interface JobOptions {
+  readonly launch: Launch
   /** The file for the output of the job. */
   readonly log: string
   readonly stop: AbortSignal
@@ -24,8 +26,7 @@ export interface JobOptions {
   readonly limitMs: number
 }
 
-interface JobFiles {
-  readonly log: string
+interface NodeOptions extends Pick<JobOptions, 'launch' | 'log'> {
   /** Vitest writes its results here. */
   readonly report: string
 }
@@ -38,11 +39,11 @@ const TEST_SUMMARY = /^\d+ passed, \d+ failed$/gm
 
 /** Returns undefined if `stop` has interrupted the job. */
 export async function runJob(job: Job, options: JobOptions): Promise<Outcome | undefined> {
-  const { log, stop, limitMs } = options
+  const { launch, log, stop, limitMs } = options
   const report = `${log}.json`
   using halt = new LinkedSignal(stop)
   halt.limit(systemClock, limitMs, new Error(TOO_LONG))
-  const end = await runNode(job, { log, report }, halt.signal)
+  const end = await runNode(job, { launch, log, report }, halt.signal)
   if (stop.aborted) return undefined
   if (halt.signal.aborted) return { isPassed: false, remark: TOO_LONG }
 
@@ -55,21 +56,31 @@ export async function runJob(job: Job, options: JobOptions): Promise<Outcome | u
 function argsOf(job: Job, report: string): string[] {
   if (job.kind === 'script') return [...FROM_SOURCE, job.file, ...job.args]
   if (job.kind === 'themes') {
-    return ['scripts/test.mjs', ...(job.run === 'long' ? ['--long'] : []), ...job.themes]
+    return ['scripts/test.mjs', ...(job.run === 'short' ? [] : [`--${job.run}`]), ...job.themes]
   }
   return [...vitestArgs(report), `--project=${job.project}`, job.file]
 }
 
-async function runNode(job: Job, { log, report }: JobFiles, halt: AbortSignal): Promise<ChildEnd> {
+async function runNode(
+  job: Job,
+  { launch, log, report }: NodeOptions,
+  halt: AbortSignal,
+): Promise<ChildEnd> {
   const output = openSync(log, 'w')
   const args = argsOf(job, report)
   const env = {
-    ...process.env,
+    ...launch.env,
     NO_COLOR: '1',
     TEST_RUN: 'run' in job ? job.run : undefined,
-    TEST_OMITTED: 'omitted' in job ? job.omitted?.join() : undefined,
   }
-  const child = new Child({ args, env, stdin: 'ignore', stdout: output, stderr: output })
+  const child = new Child({
+    program: launch.program,
+    args,
+    env,
+    stdin: 'ignore',
+    stdout: output,
+    stderr: output,
+  })
   closeSync(output)
   const stopChild = (): void => void child.stop({ graceMs: STOP_WITHIN_MS, to: 'group' })
   halt.addEventListener('abort', stopChild, { once: true })

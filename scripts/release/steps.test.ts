@@ -3,7 +3,7 @@ import { RELEASES } from '../programs/releases.ts'
 import { allFiles } from '../changed/changed-files.ts'
 import { ROOT } from '../processes/run-step.mjs'
 import { THEMES } from '../test-runner/themes.mjs'
-import { isSelectedBy, releaseSteps } from './steps.ts'
+import { isSelectedBy, needsCommit, releaseSteps } from './steps.ts'
 
 const TEST_FILES = allFiles(ROOT).filter((file) => file.endsWith('.test.ts'))
 const STEPS = releaseSteps(TEST_FILES)
@@ -14,18 +14,35 @@ test('the steps cover each theme of the long run, each release and each conforma
   const jobs = STEPS.map(({ job }) => job)
   const themes = jobs.flatMap((job) => (job.kind === 'themes' ? job.themes : []))
   expect(themes.sort()).toEqual(THEMES.long.map(({ name }) => name).sort())
-  expect(namesIn('upgrade')).toEqual(RELEASES.map((release) => `upgrade/${release}`))
+  expect(namesIn('upgrade')).toEqual(
+    [...RELEASES, 'etcd-3.4', 'etcd-3.5'].map((release) => `upgrade/${release}`),
+  )
   const files = jobs.flatMap((job) => (job.kind === 'test-file' ? job.file : []))
   const isConformance = (file: string) => file.includes('/conformance/')
   expect(files.filter(isConformance)).toEqual(TEST_FILES.filter(isConformance))
-  expect(files.filter((file) => !TEST_FILES.includes(file))).toEqual([])
+  expect(files.filter((file) => !TEST_FILES.some((one) => one.startsWith(file)))).toEqual([])
 })
 
-test('the long run omits exactly the files that have steps of their own', () => {
-  const jobs = STEPS.map(({ job }) => job)
-  const omitted = jobs.flatMap((job) => (job.kind === 'themes' ? (job.omitted ?? []) : []))
-  const own = jobs.flatMap((job) => (job.kind === 'test-file' && job.run ? job.file : []))
-  expect(new Set(omitted)).toEqual(new Set(own))
+test('a step runs on Node 24 with etcd 3.6, unless its name has another version', () => {
+  const lines = STEPS.map(
+    ({ name, versions }) => `${name}: ${versions.node} ${versions.etcd.join()}`,
+  )
+  expect(lines.filter((line) => !line.endsWith(': node-24 3.6'))).toEqual([
+    'node/20: node-20 3.6',
+    'node/26: node-26 3.6',
+    'etcd/3.4/engine: node-24 3.4',
+    'etcd/3.4/members: node-24 3.4',
+    'etcd/3.5/engine: node-24 3.5',
+    'etcd/3.5/members: node-24 3.5',
+    'etcd/3.7/engine: node-24 3.7',
+    'etcd/3.7/members: node-24 3.7',
+    'upgrade/etcd-3.4: node-24 3.4,3.5,3.6,3.7',
+    'upgrade/etcd-3.5: node-24 3.5,3.5.37,3.6,3.7',
+  ])
+})
+
+test('one stage of the long run installs from git, and so needs all changes committed', () => {
+  expect(STEPS.filter(needsCommit)).toMatchObject([{ group: 'long' }])
 })
 
 test('a selector matches whole parts of a name', () => {
@@ -36,5 +53,7 @@ test('a selector matches whole parts of a name', () => {
 
 test('the benchmark, the upgrades and the test runs have the machine to themselves', () => {
   const groups = STEPS.filter((step) => !step.sharesMachine).map(({ group }) => group)
-  expect(new Set(groups)).toEqual(new Set(['test', 'long', 'upgrade', 'guard']))
+  expect(new Set(groups)).toEqual(
+    new Set(['check', 'test', 'long', 'node', 'etcd', 'upgrade', 'guard']),
+  )
 })

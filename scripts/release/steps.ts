@@ -4,16 +4,28 @@
  * @module
  */
 
+import { ETCD_RELEASES, type EtcdRelease } from '../programs/etcd.mjs'
+import type { NodeName } from '../programs/node-versions.mjs'
 import { RELEASES } from '../programs/releases.ts'
 import { THEMES } from '../test-runner/themes.mjs'
+import { MAIN_VERSIONS, type Versions } from './versions.ts'
 
-export type Group = 'test' | 'long' | 'install' | 'comparison' | 'upgrade' | 'conformance' | 'guard'
+export type Group =
+  | 'check'
+  | 'test'
+  | 'long'
+  | 'node'
+  | 'etcd'
+  | 'upgrade'
+  | 'conformance'
+  | 'guard'
 
 export interface Step {
   /** The group, or the group and a part of it: `upgrade/0.4.0`. */
   readonly name: string
   readonly group: Group
   readonly job: Job
+  readonly versions: Versions
   /** Whether other steps may run at the same time. Test runs, upgrades and the guard use all cores. */
   readonly sharesMachine: boolean
 }
@@ -22,22 +34,28 @@ export interface Step {
 export type Job =
   | {
       readonly kind: 'themes'
-      readonly run: 'short' | 'long'
+      readonly run: 'check' | 'short' | 'long'
       readonly themes: readonly string[]
-      /** Test files of these themes that other steps run. */
-      readonly omitted?: readonly string[]
     }
   | {
       readonly kind: 'test-file'
       readonly project: string
+      /** A test file, or a folder with a slash at its end. */
       readonly file: string
       readonly run?: 'long'
     }
   | { readonly kind: 'script'; readonly file: string; readonly args: readonly string[] }
 
 export const CONFORMANCE = 'tests/src/conformance/'
-const INSTALLATION = 'tests/src/package/package.test.ts'
-const COMPARISON = 'tests/src/comparison/last-release.alone.test.ts'
+const SHORT_RUN: Job = { kind: 'themes', run: 'short', themes: [] }
+/** The oldest and the newest supported version. */
+const OTHER_NODES: readonly NodeName[] = ['node-20', 'node-26']
+const OTHER_ETCDS = ETCD_RELEASES.filter((release) => !MAIN_VERSIONS.etcd.includes(release))
+/** The releases through which the operator's origins `upgrade-etcd-…` take a cluster. */
+const ETCD_UPGRADES: readonly Versions['etcd'][] = [
+  ['3.4', '3.5', '3.6', '3.7'],
+  ['3.5', '3.5.37', '3.6', '3.7'],
+]
 
 /** Returns all steps. `files` are the files of the checkout, among which it finds the conformance tests. */
 export function releaseSteps(files: readonly string[]): Step[] {
@@ -45,11 +63,13 @@ export function releaseSteps(files: readonly string[]): Step[] {
     (file) => file.startsWith(CONFORMANCE) && file.endsWith('.test.ts'),
   )
   return [
-    alone('test', 'test', { kind: 'themes', run: 'short', themes: [] }),
+    alone('check', 'check', { kind: 'themes', run: 'check', themes: [] }),
+    alone('test', 'test', SHORT_RUN),
     ...longSteps(),
-    shared('install', 'install', longTest('process', INSTALLATION)),
-    shared('comparison', 'comparison', longTest('alone', COMPARISON)),
+    ...OTHER_NODES.map(nodeStep),
+    ...OTHER_ETCDS.flatMap(etcdSteps),
     ...RELEASES.map(upgradeStep),
+    ...ETCD_UPGRADES.map((etcd) => on({ etcd }, upgradeStep(`etcd-${etcd[0]}`))),
     ...conformanceTests.map(conformanceStep),
     alone('guard', 'guard', { kind: 'script', file: 'bench/src/main.ts', args: ['guard'] }),
   ]
@@ -60,14 +80,29 @@ export function isSelectedBy({ name }: Step, selector: string): boolean {
   return name === selector || name.startsWith(`${selector}/`)
 }
 
+/** The long process tests install the package from git, which has only the committed files. */
+export function needsCommit({ job }: Step): boolean {
+  return job.kind === 'themes' && job.run === 'long' && job.themes.includes('process')
+}
+
 /** Each stage of the long run is a step, so that an interruption loses only one stage. */
 function longSteps(): Step[] {
   const all = THEMES.long
-  const omitted = [INSTALLATION, COMPARISON]
   return [...new Set(all.map(({ stage }) => stage))].map((stage) => {
     const themes = all.filter((theme) => theme.stage === stage).map(({ name }) => name)
-    return alone(`long/${stage}`, 'long', { kind: 'themes', run: 'long', themes, omitted })
+    return alone(`long/${stage}`, 'long', { kind: 'themes', run: 'long', themes })
   })
+}
+
+function nodeStep(node: NodeName): Step {
+  return on({ node }, alone(node.replace('-', '/'), 'node', SHORT_RUN))
+}
+
+function etcdSteps(release: EtcdRelease): Step[] {
+  return [
+    alone(`etcd/${release}/engine`, 'etcd', longTests('etcd', 'packages/server/src/engines/etcd/')),
+    alone(`etcd/${release}/members`, 'etcd', longTests('process', 'tests/src/members/')),
+  ].map((step) => on({ etcd: [release] }, step))
 }
 
 function upgradeStep(release: string): Step {
@@ -82,15 +117,18 @@ function conformanceStep(file: string): Step {
   return shared(name, 'conformance', { kind: 'test-file', project: 'conformance', file })
 }
 
-/** The long form of a test file has all its cases, such as the installation from git. */
-function longTest(project: string, file: string): Job {
-  return { kind: 'test-file', project, file, run: 'long' }
+function longTests(project: string, folder: string): Job {
+  return { kind: 'test-file', project, file: folder, run: 'long' }
+}
+
+function on(versions: Partial<Versions>, step: Step): Step {
+  return { ...step, versions: { ...step.versions, ...versions } }
 }
 
 function alone(name: string, group: Group, job: Job): Step {
-  return { name, group, job, sharesMachine: false }
+  return { name, group, job, versions: MAIN_VERSIONS, sharesMachine: false }
 }
 
 function shared(name: string, group: Group, job: Job): Step {
-  return { name, group, job, sharesMachine: true }
+  return { name, group, job, versions: MAIN_VERSIONS, sharesMachine: true }
 }

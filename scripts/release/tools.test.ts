@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { provideTools, type Tool } from './tools.ts'
+import { releaseSteps } from './steps.ts'
+import { provideTools, toolsFor, type Tool } from './tools.ts'
 
 test('all tools of the pending steps are tried, and each missing tool is named with its advice', async () => {
   const tried: string[] = []
@@ -19,4 +20,14 @@ test('all tools of the pending steps are tried, and each missing tool is named w
   const missing = await provideTools(tools, new Set(['test', 'conformance']), () => {})
   expect(missing).toEqual(['Missing for conformance: mvn. Install Maven.'])
   expect(tried).toEqual(['mvn', 'etcd'])
+})
+
+test('only the versions of the pending steps are downloaded or built', () => {
+  const steps = releaseSteps([]).filter(({ name }) => ['test', 'node/26'].includes(name))
+  const versions = toolsFor(steps).filter(({ name }) => /^(node|etcd)-/.test(name))
+  expect(versions).toMatchObject([
+    { name: 'node-24', neededBy: ['test'] },
+    { name: 'etcd-3.6', neededBy: ['test', 'node'] },
+    { name: 'node-26', neededBy: ['node'] },
+  ])
 })

@@ -8,14 +8,13 @@
  */
 
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
 import { FASTEST } from '../programs/fastest-releases.ts'
 import { findProgram, PROGRAM_NAMES } from '../programs/conda.ts'
 import { debianTools } from '../programs/debian/bench-tools.ts'
 import { commandOf, LAST_RELEASE, RELEASES, type Release } from '../programs/releases.ts'
-import { NODES, nodeOf, type NodeName } from '../programs/node-versions.mjs'
-import { fetchNode, fetchProgram, hasProgram } from '../setup.mjs'
-import type { Group } from './steps.ts'
+import { NODES } from '../programs/node-versions.mjs'
+import { provide as providePrograms, unobtainable, type ProgramName } from '../programs/provide.mjs'
+import type { Group, Step } from './steps.ts'
 
 export interface Tool {
   readonly name: string
@@ -37,16 +36,22 @@ const CONFORMANCE_COMMANDS = {
   unshare: 'util-linux',
 } as const
 
-export const TOOLS: readonly Tool[] = [
+/** The programs that the tests of a group start, apart from the versions of their step. */
+const FURTHER_PROGRAMS: Readonly<Partial<Record<Group, readonly ProgramName[]>>> = {
+  test: ['chromium'],
+  long: ['chromium', 'etcd-3.4', 'etcd-3.5', ...NODES],
+  node: ['chromium'],
+  etcd: ['etcd-3.4', 'etcd-3.5'],
+  conformance: ['chromium'],
+}
+
+const TOOLS: readonly Tool[] = [
   { name: 'root', neededBy: ['conformance'], provide: checkRoot },
-  systemCommand('curl', 'curl', ['test', 'long', 'conformance']),
+  systemCommand('curl', 'curl', ['test', 'long', 'node', 'conformance']),
   systemCommand('taskset', 'util-linux', ['guard']),
   ...Object.entries(CONFORMANCE_COMMANDS).map(([name, debianPackage]) =>
     systemCommand(name, debianPackage, ['conformance']),
   ),
-  debianProgram('etcd', ['test', 'long', 'upgrade', 'conformance']),
-  debianProgram('chromium', ['test', 'long', 'conformance']),
-  ...NODES.map(nodeVersion),
   ...PROGRAM_NAMES.map((name): Tool => ({
     name,
     neededBy: ['conformance'],
@@ -55,6 +60,15 @@ export const TOOLS: readonly Tool[] = [
   { name: 'wrk and h2load', neededBy: ['guard'], provide: debianTools },
   ...RELEASES.map(earlierRelease),
 ]
+
+/** Returns the programs that these steps start, and the tools of all groups. */
+export function toolsFor(steps: readonly Step[]): Tool[] {
+  const programs = [...new Set(steps.flatMap(programsOf))].map((name) => {
+    const groups = steps.filter((step) => programsOf(step).includes(name)).map(({ group }) => group)
+    return testProgram(name, [...new Set(groups)])
+  })
+  return [...programs, ...TOOLS]
+}
 
 /** Returns one sentence for each tool that the groups need and that is still missing. */
 export async function provideTools(
@@ -87,27 +101,23 @@ function systemCommand(name: string, debianPackage: string, neededBy: readonly G
   return { name, neededBy, provide }
 }
 
-function debianProgram(name: 'etcd' | 'chromium', neededBy: readonly Group[]): Tool {
-  const provide = (): void => {
-    fetchProgram(name)
-    if (!hasProgram(name)) throw new Error('Its download needs Debian with working apt sources.')
-  }
-  return { name, neededBy, provide }
+function programsOf({ group, versions }: Step): ProgramName[] {
+  const etcds = versions.etcd.map((release): ProgramName => `etcd-${release}`)
+  return [versions.node, ...etcds, ...(FURTHER_PROGRAMS[group] ?? [])]
 }
 
-function nodeVersion(name: NodeName): Tool {
+function testProgram(name: ProgramName, neededBy: readonly Group[]): Tool {
   const provide = (): void => {
-    fetchNode(name)
-    if (!existsSync(nodeOf(name))) throw new Error('Its download needs micromamba on the PATH.')
+    if (providePrograms([name])) return
+    throw new Error(unobtainable([name])[0] ?? `"node scripts/setup.mjs ${name}" shows the cause.`)
   }
-  return { name, neededBy: ['long'], provide }
+  return { name, neededBy, provide }
 }
 
 function earlierRelease(release: Release): Tool {
   const isFastest = Object.values(FASTEST).some((fastest) => fastest.release === release)
   const ofEarlier: readonly Group[] = isFastest ? ['guard'] : []
-  const groups: readonly Group[] =
-    release === LAST_RELEASE ? ['long', 'comparison', 'guard'] : ofEarlier
+  const groups: readonly Group[] = release === LAST_RELEASE ? ['long', 'guard'] : ofEarlier
   return {
     name: `Rollcall ${release}`,
     neededBy: ['upgrade', ...groups],
