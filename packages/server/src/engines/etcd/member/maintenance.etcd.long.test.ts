@@ -1,6 +1,7 @@
 import { silentLog, start, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
+import { etcdProgram, isAtLeast } from '../../../../../../scripts/programs/etcd.mjs'
 import { recordingLog } from '../../../testing/observers/recording-log.ts'
 import { ALARM_TYPE } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
@@ -167,9 +168,11 @@ test('the node displaces large entries from the raft log', async () => {
   const { index } = await position()
   await overwrite(8)
   const { revision } = await position()
+  // From 3.6 on, a node with little memory tells etcd to keep fewer entries.
+  const keptEntries = isAtLeast(etcdProgram(), '3.6') ? 2_000 : 6_000
   await until(
     'the log has moved on',
-    async () => (await position()).index > index + 6_000 || undefined,
+    async () => (await position()).index > index + keptEntries || undefined,
   )
   expect((await position()).revision).toBe(revision)
 })
