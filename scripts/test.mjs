@@ -13,6 +13,7 @@ import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { stopRequests } from './processes/child.mjs'
 import { ROOT, StepFailure } from './processes/run-step.mjs'
+import { unobtainable } from './programs/provide.mjs'
 import { runThemes } from './test-runner/run-themes.mjs'
 import { setUp } from './setup.mjs'
 import { formatSummary, sumUp, tallyCheck } from './test-runner/tally.mjs'
@@ -32,7 +33,7 @@ async function main() {
     process.stderr.write(`There is no theme "${selected}". There are: ${names.join(', ')}.\n`)
     return 2
   }
-  const rows = [runSetup()]
+  const rows = [runSetup(selected.flatMap(({ needs = [] }) => needs))]
   if (rows.every((row) => row.failed === 0)) {
     const leftMs = Math.max(0, BUDGET_MS - Math.ceil(performance.now()))
     const stop = stopRequests({
@@ -44,11 +45,16 @@ async function main() {
   return close(rows)
 }
 
-/** @returns {import('./test-runner/tally.mjs').Row} */
-function runSetup() {
+/**
+ * @param {readonly string[]} programs What the selected themes start.
+ * @returns {import('./test-runner/tally.mjs').Row}
+ */
+function runSetup(programs) {
   const sinceMs = performance.now()
   /** @param {import('./test-runner/tally.mjs').Tally} tally */
   const row = (tally) => ({ theme: 'setup', durationMs: performance.now() - sinceMs, ...tally })
+  const problems = unobtainable(programs)
+  if (problems.length > 0) return row({ passed: 0, failed: problems.length, problems })
   try {
     setUp()
     return row(tallyCheck('success', true))

@@ -6,6 +6,7 @@
  */
 import { availableParallelism } from 'node:os'
 import { NODES } from '../programs/node-versions.mjs'
+import { COMPILER } from '../setup.mjs'
 
 /**
  * @typedef {'short' | 'check' | 'long'} Run
@@ -17,8 +18,6 @@ import { NODES } from '../programs/node-versions.mjs'
  * @property {readonly string[]} args What Node runs.
  * @property {readonly string[]} [needs] The programs that its tests start.
  */
-
-const COMPILER = 'node_modules/typescript-native/bin/tsc'
 
 /**
  * @param {string} name
@@ -89,6 +88,9 @@ function onNode(name) {
   return { ...theme, stage: 'nodes', needs: [name], args: [script, name, ...args] }
 }
 
+/** The etcd under test, and the releases between which some long tests upgrade. */
+const ETCDS = ['etcd', 'etcd-3.4', 'etcd-3.5']
+
 const FORMAT = check('format', 'node_modules/oxfmt/bin/oxfmt', '--check')
 const TYPES = check('types', COMPILER, '-p', 'tsconfig.json')
 
@@ -132,10 +134,10 @@ export const THEMES = {
     project('unit', 1.5),
     { ...project('simulator', 0.5), stage: 'unit' },
     // These tests mostly wait, while the other two mostly compute.
-    { ...project('etcd', 1), stage: 'unit', needs: ['etcd'] },
+    { ...project('etcd', 1), stage: 'unit', needs: ETCDS },
     ...NODES.map(onNode),
     // Idle nodes use CPU time too. On a slow machine, those of more workers would use most of it.
-    { ...project('process', 1.5), needs: ['etcd', 'chromium'] },
+    { ...project('process', 1.5), needs: [...ETCDS, 'chromium'] },
     testsTheme('alone', ['--project=alone']),
   ],
 }

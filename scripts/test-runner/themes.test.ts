@@ -27,7 +27,7 @@ test('"npm run check" has the slow checks, after the build that they need', () =
 
 test('the long run has all themes of tests', () => {
   const names = THEMES.long.map(({ name }) => name)
-  const nodes = ['node-20', 'node-22', 'node-24']
+  const nodes = ['node-20', 'node-22', 'node-24', 'node-26']
   expect(names).toEqual(['unit', 'simulator', 'etcd', ...nodes, 'process', 'alone'])
 })
 
