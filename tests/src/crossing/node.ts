@@ -28,7 +28,12 @@ export type CrossingNode = Awaited<ReturnType<typeof startNode>>
 /** The token of a principal is its name. `anonymous` has the rights of DNS. */
 export async function startNode(...file: Parameters<typeof accessText>) {
   const audit = memoryAudit()
-  const dns = await setUpDns({ token: 'root', access: accessText(...file), auditLog: audit })
+  const dns = await setUpDns({
+    fronts: 'all',
+    token: 'root',
+    access: accessText(...file),
+    auditLog: audit,
+  })
   const { app } = dns
   app.cluster.hidesOthers = true
   const running = [app.plane, app.persistent, app.sentinel].map((part) => start(part))

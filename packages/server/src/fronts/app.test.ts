@@ -23,7 +23,7 @@ describe('an unknown route', () => {
   })
 
   test('returns 405 with Allow if only the method is wrong', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: 'all' })
     const allowed = async (line: string) => {
       const answer = await t.ask(line)
       expect([answer.status, answer.body]).toMatchObject([405, { code: 'method_not_allowed' }])
@@ -53,7 +53,7 @@ describe('an unknown route', () => {
 })
 
 test('HEAD returns the headers of GET without the body', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   t.register()
   for (const path of ['/healthz', '/registry/v1/services', '/registry/v1/services/web', A]) {
     const get = await t.ask(`GET ${path}`)
@@ -104,7 +104,7 @@ describe('a token', () => {
   })
 
   test('gives access to every route', async () => {
-    await using t = await setUpApp({ token: TOKEN })
+    await using t = await setUpApp({ fronts: 'all', token: TOKEN })
     const headers = { authorization: `Bearer ${TOKEN}` }
     const put = await t.ask(`PUT ${A}`, { headers, body: { addresses: [] } })
     expect(put.status).toBe(201)
@@ -115,7 +115,7 @@ describe('a token', () => {
 })
 
 test('every answer names the node, including errors', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   t.register()
   const lines: Readonly<Record<string, number>> = {
     'GET /healthz': 200,
@@ -136,7 +136,7 @@ test('every answer names the node, including errors', async () => {
 
 describe('a body', () => {
   test('may be empty with a JSON content type if the route needs none', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: 'all' })
     t.register()
     for (const type of ['application/json', 'application/json; charset=utf-8']) {
       for (const body of [undefined, '', ' \r\n']) {
@@ -149,7 +149,7 @@ describe('a body', () => {
   })
 
   test('is accepted up to the size limit', async () => {
-    await using t = await setUpApp({ limits: { bodyMaxBytes: 1_000 } })
+    await using t = await setUpApp({ fronts: 'all', limits: { bodyMaxBytes: 1_000 } })
     const body = (bytes: number) => '{"addresses":[]}'.padEnd(bytes)
     expect((await t.ask(`PUT ${A}`, { body: body(1_000) })).status).toBe(201)
     const over = await t.ask(`PUT ${A}`, { body: body(1_001) })
@@ -163,7 +163,7 @@ describe('a body', () => {
 test('a bug returns 500 without details and is logged', async () => {
   const errors: LogFields[] = []
   const log = { ...silentLog, error: (fields: LogFields) => errors.push(fields) }
-  await using t = await setUpApp({ log })
+  await using t = await setUpApp({ fronts: 'all', log })
   const bug = new TypeError('secret detail')
   t.plane.instance = () => {
     throw bug
@@ -183,7 +183,7 @@ test.each([
 ])(
   'answers requests that arrive while the port closes, behind a wait of the %s',
   async (_, header, statuses) => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ fronts: 'all' })
     t.register()
     const { port } = await t.listen()
     const wire = await dial(port)

@@ -66,7 +66,7 @@ test.each<Refused>([
 })
 
 test('a client receives 413 when a route stops reading a chunked upload', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { port } = await t.listen()
   const head = `PUT ${API_BASE}/kv/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n`
   const chunk = Buffer.concat([Buffer.from('100000\r\n'), PIECE, Buffer.from('\r\n')])
@@ -74,13 +74,13 @@ test('a client receives 413 when a route stops reading a chunked upload', async 
 })
 
 test('a connection error reaches a client that reads only after an upload', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { port } = await t.listen()
   expect(await uploadThenRead(port, 'NONSENSE\r\n\r\n')).toMatch(/^HTTP\/1.1 400 .*"status":400/s)
 })
 
 test('keeps the connection if the rest of a rejected body is short', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { port } = await t.listen()
   await using wire = await dial(port)
   wire.send('POST /nowhere HTTP/1.1\r\nHost: x\r\nContent-Length: 6\r\n\r\nabc')
@@ -91,7 +91,7 @@ test('keeps the connection if the rest of a rejected body is short', async () =>
 })
 
 test('ignores requests after a rejected upload on the same connection', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { port } = await t.listen()
   await using wire = await dial(port, { allowHalfOpen: true })
   const length = 1_000_000
@@ -105,7 +105,7 @@ test('ignores requests after a rejected upload on the same connection', async ()
 })
 
 test('closes the connection eventually if the client continues to send after a rejection', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { port } = await t.listen()
   await using wire = await dial(port, { allowHalfOpen: true })
   wire.send(`POST /nowhere HTTP/1.1\r\nHost: x\r\n${LENGTH}\r\n`)
@@ -122,7 +122,7 @@ test('closes the connection eventually if the client continues to send after a r
 const EXPECTING = 'Expect: 100-continue\r\nContent-Length: 1\r\n\r\n'
 
 test('answers Expect: 100-continue when a route reads the body', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ fronts: 'all' })
   const { port } = await t.listen()
   await using wire = await dial(port)
   wire.send(`PUT ${API_BASE}/kv/a HTTP/1.1\r\nHost: x\r\n${EXPECTING}`)
@@ -134,7 +134,7 @@ test('answers Expect: 100-continue when a route reads the body', async () => {
 })
 
 test('rejects a request with Expect: 100-continue before its body is sent', async () => {
-  await using t = await setUpApp({ token: TOKEN })
+  await using t = await setUpApp({ fronts: 'all', token: TOKEN })
   const { port } = await t.listen()
   await using wire = await dial(port)
   wire.send(`PUT ${API_BASE}/kv/a HTTP/1.1\r\nHost: x\r\n${EXPECTING}`)
