@@ -132,7 +132,7 @@ function isOfCommand(test: string, file: string): boolean {
   return command !== undefined && packageOf(file) === `packages/${command}/`
 }
 
-/** For example, `fronts/native/kv/kv-routes.test.ts` is named after `catalog/kv/`. */
+/** For example, `fronts/native/kv/kv-routes.long.test.ts` is named after `catalog/kv/`. */
 function isNamedAfter(test: string, folder: string): boolean {
   const words = posix.basename(test, '.test.ts').split(/[.-]/)
   return packageOf(test) === packageOf(`${folder}/`) && words.includes(posix.basename(folder))

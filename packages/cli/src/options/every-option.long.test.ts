@@ -26,39 +26,39 @@ const LATER: readonly RegExp[] = [
   /^agent --(publish-arguments|config|program-names|dry-run)$/,
   // `export.test.ts` checks what they write.
   /^(kv|resource) export --(file|format)$/,
-  // They read the keys first: `kv-copy.test.ts`.
+  // They read the keys first: `kv-copy.long.test.ts`.
   /^kv (copy|move) --(overwrite|skip-existing|dry-run)$/,
   /^kv diff --brief$/,
   /^group get --shards$/,
   // It reads the group first: `group-scale.long.test.ts`.
   /^group scale --(ttl|grace|run-timeout)$/,
   /^search --limit$/,
-  // It counts the answer: `holders.test.ts`.
+  // It counts the answer: `holders.long.test.ts`.
   /^(holders|session list) --count$/,
   // It filters the answer: `consumers.test.ts`.
   /^kv watchers --all$/,
-  // It filters the answer: `access.test.ts`.
+  // It filters the answer: `access.long.test.ts`.
   /^access tokens --principal$/,
   // It reads the type before the file: `resource-import.long.test.ts`.
   /^resource import --(ns|file|format|encoding|delimiter|map|update|key|place|prune|prune-max|replace|dry-run)$/,
   /^lock --wait$/,
   /^kv rollback --(to|if-revision)$/,
-  // `sentinel.test.ts` and `sentinel-input.test.ts`.
+  // `sentinel.long.test.ts` and `sentinel-input.test.ts`.
   /^sentinel (get|rules \w+) --(wait|encoding)$/,
   // They concern the machines and the store: `sentinel-fetch.test.ts` and `fetch.long.test.ts`.
   /^sentinel fetch --(store|keep|max-size|single|group|every|backfill|ttl)$/,
-  // It needs a terminal: `backup.test.ts`.
+  // It needs a terminal: `backup.long.test.ts`.
   /^restore --yes$/,
   /^doctor --(ignore|data|config)$/,
   // `tests/src/security/sign-in.long.test.ts`.
   /^login --(issuer|device|port)$/,
-  // `mirror.test.ts` and `planner.test.ts`.
+  // `mirror.long.test.ts` and `planner.test.ts`.
   /^mirror --(interval|keep)$/,
   // `mirror-nacos.test.ts`.
   /^mirror --(namespace|group)$/,
-  // `mirror-kubernetes.test.ts`.
+  // `mirror-kubernetes.long.test.ts`.
   /^mirror --(export|into)$/,
-  // `mirror-status.test.ts`.
+  // `mirror-status.long.test.ts`.
   /^mirror --ready-file$/,
 ]
 
