@@ -105,11 +105,11 @@ export const THEMES = {
     TYPES,
     // The dashboard has the types of a browser, so `tsconfig.json` excludes it.
     check('dashboard', COMPILER, '-b', 'packages/dashboard/tsconfig.json'),
-    project('unit', 1.5),
-    // Each worker loads the server, which would take longer than these few files.
+    // Each worker loads the server first, so more workers would only add work.
+    project('unit', 1),
     { ...project('simulator', 0.5), stage: 'unit' },
     { ...project('etcd', 0.5), stage: 'unit', needs: ['etcd'] },
-    { ...project('process', 1.5), needs: ['etcd', 'chromium'] },
+    { ...project('process', 0.5), stage: 'unit', needs: ['etcd', 'chromium'] },
   ],
   check: [
     // The linter needs the declarations that this step builds.
