@@ -24,7 +24,7 @@ const LATER: readonly RegExp[] = [
   / --(server|timeout|token-file|ca|client-cert|client-key)$/,
   /^(lock|leader|work|register|lease run) --grace$/,
   /^agent --(publish-arguments|config|program-names|dry-run)$/,
-  // `export.test.ts` checks what they write.
+  // `export.long.test.ts` checks what they write.
   /^(kv|resource) export --(file|format)$/,
   // They read the keys first: `kv-copy.long.test.ts`.
   /^kv (copy|move) --(overwrite|skip-existing|dry-run)$/,
@@ -35,7 +35,7 @@ const LATER: readonly RegExp[] = [
   /^search --limit$/,
   // It counts the answer: `holders.long.test.ts`.
   /^(holders|session list) --count$/,
-  // It filters the answer: `consumers.test.ts`.
+  // It filters the answer: `consumers.long.test.ts`.
   /^kv watchers --all$/,
   // It filters the answer: `access.long.test.ts`.
   /^access tokens --principal$/,

@@ -19,7 +19,7 @@ interface Read {
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
 
-/** `route-rights.test.ts` ensures that every route is in these tables, so a new one is walked too. */
+/** `route-rights.long.test.ts` ensures that every route is in these tables, so a new one is walked too. */
 const EXAMPLES: readonly Read[] = [...DECLARED_CALLS, ...OTHER_CALLS]
   .filter(({ name, may, waits }) => (name.startsWith('GET') || may === 'read') && !waits)
   .map((call) => ({ ...call, line: lineOf(call.name, call) }))

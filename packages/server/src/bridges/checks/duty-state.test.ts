@@ -135,7 +135,7 @@ test('SPEC.md has exactly these states, and cites tests that exist', () => {
   const spec = read('SPEC.md')
   const states = [...spec.matchAll(/^\| `([a-z]+)` \|/gm)].map(([, kind]) => kind)
   expect(new Set(states)).toEqual(new Set(CASES.map(([, , { kind }]) => kind)))
-  const cited = [...spec.matchAll(/`([\w-]+\.test\.ts)`: "([^"]+)"/g)]
+  const cited = [...spec.matchAll(/`([\w.-]+\.test\.ts)`: "([^"]+)"/g)]
   expect(cited.length).toBeGreaterThan(10)
   for (const [, file = '', title = ''] of cited) expect(read(file)).toContain(title)
 })
