@@ -8,10 +8,20 @@
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { InstancePlane } from '../instances/index.ts'
 
-const EARLIER = /^0\.[1-3]\./
+type Instances = Pick<InstancePlane, 'place' | 'snapshot'>
 
-/** Whether a node of this zone runs a release before 0.4.0. Each node registers with its version. */
-export function hasEarlierRelease(instances: Pick<InstancePlane, 'place' | 'snapshot'>): boolean {
+/** Whether a node of this zone runs a release before 0.4.0. */
+export function hasEarlierRelease(instances: Instances): boolean {
+  return hasRelease(instances, /^0\.[1-3]\./)
+}
+
+/** Whether a node of this zone runs a release before 0.7.0, which relies on etcd to expire leases. */
+export function needsEtcdExpiry(instances: Instances): boolean {
+  return hasRelease(instances, /^0\.[1-6]\./)
+}
+
+/** Each node registers with its version. */
+function hasRelease(instances: Instances, versions: RegExp): boolean {
   const { own } = instances.snapshot({ env: instances.place.env, service: DISCOVERY_SERVICE })
-  return [...own].some(({ record }) => EARLIER.test(record.content.version))
+  return [...own].some(({ record }) => versions.test(record.content.version))
 }

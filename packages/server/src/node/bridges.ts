@@ -15,6 +15,7 @@ import {
   Consumers,
   GroupCoordinator,
   hasEarlierRelease,
+  needsEtcdExpiry,
   Limits,
   Locations,
   MachineInstances,
@@ -52,6 +53,7 @@ export interface BridgesOptions extends NodeParts {
 }
 
 export interface Bridges extends CatalogNodes {
+  readonly needsEtcdExpiry: () => boolean
   readonly presence: MachinePresence
   readonly machineReports: MachineReports
   readonly sentinel: SentinelDirectory
@@ -139,6 +141,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     consul,
     shares,
     hasEarlierRelease: () => hasEarlierRelease(parts.instances),
+    needsEtcdExpiry: () => needsEtcdExpiry(parts.instances),
     all: together(...actors, connected, memory),
   }
 }

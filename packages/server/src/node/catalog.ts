@@ -32,7 +32,7 @@ import { SyntaxChecks } from './syntax/syntax-checks.ts'
 
 export interface NodeCatalogOptions extends NodeParts {
   readonly readiness: Readiness
-  readonly nodes: () => CatalogNodes | undefined
+  readonly nodes: () => (CatalogNodes & { readonly needsEtcdExpiry: () => boolean }) | undefined
   /** Set if the catalog is in a cluster of members. */
   readonly members: MemberCatalog | undefined
 }
@@ -152,7 +152,8 @@ async function openEngine(options: NodeCatalogOptions) {
   if (members || config.etcd.length > 0) {
     const { id: node, etcdPrefix: prefix } = config
     const { EtcdEngine, openEtcdEngine } = await import('../engines/etcd/index.ts')
-    const etcd = { ...parts, node, prefix }
+    const needsEtcdExpiry = (): boolean => options.nodes()?.needsEtcdExpiry() === true
+    const etcd = { ...parts, node, prefix, needsEtcdExpiry }
     if (members) return new EtcdEngine({ ...etcd, ...members.engineOptions })
     return await openEtcdEngine({ ...etcd, access: etcdAccess(config) }, 'check')
   }

@@ -41,7 +41,10 @@ import { toLogical } from './generation.ts'
 import { Health } from './health.ts'
 import { Keyspace } from './keyspace.ts'
 import { EtcdLeases } from './leases/leases.ts'
+import { LeaseExpiry } from './leases/lease-expiry.ts'
 import { LeaseKeyLimit } from './leases/lease-key-limit.ts'
+import type { Expirer } from './leases/lease-margin.ts'
+import { LeaseSchedule } from './leases/lease-schedule.ts'
 import type { RaftTls } from './member/raft-api.ts'
 import { RaftProbes } from './member/raft-probes.ts'
 import { MemberProbes } from './member-probes.ts'
@@ -80,6 +83,8 @@ export interface EtcdEngineOptions extends Surroundings {
   readonly node: string
   /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
   readonly startRevision?: number
+  /** Whether another node runs a release that relies on etcd to expire leases. */
+  readonly needsEtcdExpiry?: () => boolean
   readonly metrics?: Metrics
 }
 
@@ -124,6 +129,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   readonly #watcher: Watcher
   readonly #health: Health
   readonly #probes: MemberProbes | RaftProbes
+  readonly #expiry: LeaseExpiry
   readonly #sweeper: Sweeper
   readonly #lock: ConstructorParameters<typeof Sweeper>[0]['lock']
   readonly #closing = new AbortController()
@@ -158,9 +164,12 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       : new MemberProbes({ ...access, clock, members })
     this.#lock = lock
     this.#sweeper = new Sweeper({ ...parts, lock })
+    const schedule = new LeaseSchedule({ ...parts, reader: this.#reader })
+    const ofLeases = { ...parts, committer: this.#committer, schedule }
+    this.#expiry = new LeaseExpiry({ ...ofLeases, renew: (lease) => this.leases.renew(lease) })
     this.leases = new EtcdLeases({
-      ...parts,
-      committer: this.#committer,
+      ...ofLeases,
+      expirer: () => this.#expirer(),
       keyLimit: this.#keyLimit,
       checkReached: () => this.#checkReached(),
     })
@@ -183,7 +192,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     // later keeps it.
     const guard: Actor = { run: (stop) => Promise.race([this.#local.taken, untilAborted(stop)]) }
     try {
-      await together(this.#health, this.#probes, sweep, guard).run(signal)
+      await together(this.#health, this.#probes, this.#expiry, sweep, guard).run(signal)
     } finally {
       await this.close()
     }
@@ -304,6 +313,10 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     throw unavailable('etcd does not answer; try again later.', 'no_answer')
   }
 
+  #expirer(): Expirer {
+    return this.#options.needsEtcdExpiry?.() === true ? 'etcd' : 'rollcall'
+  }
+
   /** Fails fast while etcd is known to be unreachable. */
   #checkReached(): void {
     const { broken, isFull } = this.#health
@@ -325,6 +338,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       source,
       clock,
       signal: either.signal,
+      expirer: this.#expirer(),
       renew: (lease) => this.leases.renew(lease),
     })
     this.#local.adopt(generation)

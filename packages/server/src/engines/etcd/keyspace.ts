@@ -4,7 +4,7 @@
  * ```
  * <prefix>/!gen                 the active generation, and the base of its revisions
  * <prefix>/!lane/<node>         the last batch of a node
- * <prefix>/!lease/<gen>/<id>    the record of a lease with its granted ttl; attached to the lease
+ * <prefix>/!lease/<gen>/<id>    the record of a lease with its ttl and phase; attached to the lease
  * <prefix>/!recovered           the time of the last recovery from a lost majority
  * <prefix>/!restore             the lock for restores and cleanups; leased
  * <prefix>/<gen>/<key>          the content
@@ -13,6 +13,7 @@
  * @module
  */
 
+import { crc32 } from 'node:zlib'
 import type { KeySpan } from './client/messages.ts'
 
 const GENERATION_DIGITS = 10
@@ -28,6 +29,8 @@ export class Keyspace {
   readonly restore: Buffer
   /** The key range that covers the active generation and then the lanes of all nodes. */
   readonly state: KeySpan
+  /** The id in etcd of the lease of `ExpiryRole`. It is above the ids of all generations. */
+  readonly expiryLease: string
   readonly #root: string
 
   /** The prefix has no trailing slash. */
@@ -37,6 +40,10 @@ export class Keyspace {
     this.generation = Buffer.from(`${this.#root}!gen`)
     this.recovered = Buffer.from(`${this.#root}!recovered`)
     this.restore = Buffer.from(`${this.#root}!restore`)
+    this.expiryLease = (
+      (BigInt(GENERATIONS_APART) << PUBLIC_ID_BITS) |
+      BigInt(crc32(prefix))
+    ).toString()
     this.state = { ...spanOf(`${this.#root}!lane/`), key: this.generation }
   }
 

@@ -17,6 +17,8 @@ import { EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
 import { isActive } from './commits/compare-request.ts'
 import { decodeGeneration, encodeGeneration, toLogical, type Generation } from './generation.ts'
 import { etcdLease } from './keyspace.ts'
+import { etcdSecondsOf, type Expirer } from './leases/lease-margin.ts'
+import { encodeLeaseRecord } from './leases/lease-record.ts'
 import type { RequestOp } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
 import { nest } from './commits/nest.ts'
@@ -43,6 +45,7 @@ export interface RestoreOptions {
   readonly source: Restorable
   readonly clock: Clock
   readonly signal: AbortSignal
+  readonly expirer: Expirer
   /** Renews a lease by its id in etcd. */
   readonly renew: (lease: string) => Promise<unknown>
 }
@@ -109,18 +112,19 @@ class Restore {
   }
 
   async #grantLeases(): Promise<void> {
-    const { number, local } = this.#options
+    const { number, local, expirer } = this.#options
     const { leases } = this.#check
     for (const some of chunksOf(leases, GRANTS_AT_ONCE)) {
       this.#checkGoing()
       const grants = some.map(({ id, ttlMs }) => ({
         ID: etcdLease(number, id),
-        TTL: ttlMs / 1_000,
+        TTL: etcdSecondsOf(ttlMs, expirer),
       }))
       await Promise.all(grants.map((grant) => this.#grant(grant)))
       for (const { id, ttlMs } of some) {
         const key = local.keyspace.lease(number, id)
-        await this.#put({ key, value: Buffer.from(String(ttlMs)), lease: etcdLease(number, id) })
+        const value = encodeLeaseRecord({ ttlMs, phase: 'live' })
+        await this.#put({ key, value, lease: etcdLease(number, id) })
       }
     }
   }

@@ -13,7 +13,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import type { Batch, Change } from '../../catalog/engine.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { DeliveryProgress } from './delivered.ts'
-import { cancellationOf, EtcdFailure, failureOf } from './client/etcd-failure.ts'
+import { EtcdFailure } from './client/etcd-failure.ts'
 import {
   decodeGeneration,
   generationChanged,
@@ -22,8 +22,8 @@ import {
   type ContentLocation,
 } from './generation.ts'
 import { EVENT, type WatchResponse } from './client/messages.ts'
-import { METHODS } from './client/methods.ts'
 import type { EtcdParts } from './local-state.ts'
+import { watchStream } from './watch-stream.ts'
 
 /** Failures in a row before the watch ends with an error. */
 const TRIES = 3
@@ -67,7 +67,8 @@ export class Watcher {
       if (closing.aborted) throw shuttingDown()
       if (local.generation !== generation) throw generationChanged()
       try {
-        for await (const response of this.#stream(next, signal)) {
+        const start = { ...local.keyspace.whole, start_revision: next }
+        for await (const response of watchStream(this.#options, start, [signal, closing])) {
           failures = 0
           const batches = this.#batchesOf(place, response, next)
           const last = batches.at(-1)
@@ -84,41 +85,6 @@ export class Watcher {
         if (!mayRetry || failures === TRIES) throw error.refusal()
         await clock.sleep(RETRY_AFTER_MS * failures, signal)
       }
-    }
-  }
-
-  /**
-   * Runs one etcd watch, which ends when the member or the generation changes. Throws an
-   * `EtcdFailure`.
-   */
-  async *#stream(revision: number, signal: AbortSignal): AsyncGenerator<WatchResponse> {
-    const { client, local, closing } = this.#options
-    const { stream, url } = await client.stream(METHODS.watch)
-    const end = () => {
-      stream.cancel()
-    }
-    // Errors can also arrive after the stream was cancelled.
-    stream.on('error', () => {})
-    const subscriptions = [client.onMoved(end), local.onGeneration(end)]
-    const signals = [signal, closing]
-    for (const one of signals) one.addEventListener('abort', end, { once: true })
-    if (signals.some(({ aborted }) => aborted)) end()
-    try {
-      stream.write({ create_request: { ...local.keyspace.whole, start_revision: revision } })
-      for await (const response of stream as AsyncIterable<WatchResponse>) {
-        if (response.canceled) throw canceled(response)
-        yield response
-      }
-    } catch (error) {
-      const failure = error instanceof EtcdFailure ? error : failureOf(error as never)
-      if (signals.some(({ aborted }) => aborted) || client.url !== url) return
-      if (failure.isPassing) client.leave(url)
-      if (failure.kind === 'token_refused') client.forgetToken()
-      throw failure
-    } finally {
-      for (const unsubscribe of subscriptions) unsubscribe()
-      for (const one of signals) one.removeEventListener('abort', end)
-      stream.cancel()
     }
   }
 
@@ -158,11 +124,6 @@ export class Watcher {
     }
     return batches
   }
-}
-
-function canceled({ compact_revision, cancel_reason }: WatchResponse): EtcdFailure {
-  if (Number(compact_revision) > 0) return new EtcdFailure('compacted', cancel_reason)
-  return cancellationOf(cancel_reason)
 }
 
 function compacted(revision: number): RegistryError {

@@ -40,14 +40,15 @@ export interface RunningEngineOptions {
   readonly node?: string
   readonly user?: { readonly name: string; readonly password: string }
   readonly clock?: Clock
+  readonly needsEtcdExpiry?: () => boolean
 }
 
 /** Opens an engine, and runs it until the end of the test. */
 export async function runEtcdEngine(options: RunningEngineOptions): Promise<EtcdEngine> {
-  const { url, prefix, node = 'n1', user, clock = systemClock } = options
+  const { url, prefix, node = 'n1', user, clock = systemClock, ...more } = options
   const parts = { clock, random: systemRandom, log: silentLog }
   const access = { endpoints: [url], ...(user && { user }) }
-  const engine = await openEtcdEngine({ ...parts, prefix, node, access })
+  const engine = await openEtcdEngine({ ...parts, ...more, prefix, node, access })
   const running = start(engine)
   running.ended.catch(() => {})
   onTestFinished(async () => {

@@ -13,19 +13,17 @@ import { SharedQuestion } from '../../../catalog/engine/shared-question.ts'
 import type { EtcdClient } from '../client/etcd-client.ts'
 import { METHODS } from '../client/methods.ts'
 import type { EtcdParts } from '../local-state.ts'
+import type { RecordReading } from './expiry-rules.ts'
+import { decodeLeaseRecord, type LeaseRecord } from './lease-record.ts'
 
 /** Keys in one request. */
 const TOGETHER = 100
 /** The timeout of a read, which is shorter than most ttls. */
 const READ_WITHIN_MS = 1_000
 
-export interface LeaseSeen {
-  readonly isThere: boolean
-  /** The term of the leader. */
-  readonly term: string
-}
+export interface LeaseReading extends LeaseRecord, RecordReading {}
 
-type Lookup = (record: Buffer) => LeaseSeen
+type Lookup = (record: Buffer) => LeaseReading | undefined
 
 /** Concurrent callers share one read. */
 export class LeaseReader {
@@ -40,10 +38,10 @@ export class LeaseReader {
   }
 
   /**
-   * Reads the record of a lease, with a read that starts after this call. Rejects with a
-   * `RegistryError`.
+   * Reads the record of a lease, with a read that starts after this call. Returns undefined if the
+   * lease has ended. Rejects with a `RegistryError`.
    */
-  async see(record: Buffer): Promise<LeaseSeen> {
+  async read(record: Buffer): Promise<LeaseReading | undefined> {
     this.#records.set(record.toString(), record)
     const lookup = await this.#question.ask()
     return lookup(record)
@@ -53,21 +51,21 @@ export class LeaseReader {
     const records = this.#records
     this.#records = new Map()
     const all = [...records.values()]
-    const seen = new Map<string, LeaseSeen>()
+    const seen = new Map<string, LeaseReading | null>()
     for (const some of chunksOf(all, TOGETHER)) {
-      const success = some.map((key) => ({ request_range: { key, count_only: true } }))
+      const success = some.map((key) => ({ request_range: { key } }))
       const request = { compare: [], success }
       const { header, responses } = await this.#client.read(METHODS.txn, request, READ_WITHIN_MS)
-      const term = header?.raft_term ?? ''
+      const { raft_term: term = '', member_id: member = '' } = header ?? {}
       for (const [at, key] of some.entries()) {
-        const isThere = responses[at]?.response_range?.count === '1'
-        seen.set(key.toString(), { isThere, term })
+        const stored = responses[at]?.response_range?.kvs[0]
+        seen.set(key.toString(), stored ? { term, member, ...decodeLeaseRecord(stored) } : null)
       }
     }
     return (record) => {
       const found = seen.get(record.toString())
       invariant(found !== undefined, 'a shared read contains the records of all callers')
-      return found
+      return found ?? undefined
     }
   }
 }

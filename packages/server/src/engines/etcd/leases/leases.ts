@@ -17,7 +17,6 @@ import type { Lease, Leases, LeaseState } from '../../../catalog/engine.ts'
 import { unavailable } from '../../../catalog/engine/refusals.ts'
 import type { Committer } from '../commits/committer.ts'
 import { EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
-import { isAbsent } from '../commits/compare-request.ts'
 import { toLogical, type ContentLocation } from '../generation.ts'
 import type { EtcdParts } from '../local-state.ts'
 import { KeepAliveStream, type KeepAliveAnswer } from './keep-alive-stream.ts'
@@ -25,17 +24,23 @@ import { etcdLease } from '../keyspace.ts'
 import { LeaseReader } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
 import { METHODS } from '../client/methods.ts'
+import { endLease } from '../restore-lock.ts'
+import { renewalStep } from './expiry-rules.ts'
+import { etcdSecondsOf, leaseTimeOf, ttlMsOf, type Expirer } from './lease-margin.ts'
+import { putLeaseRecord } from './lease-record.ts'
+import type { LeaseSchedule } from './lease-schedule.ts'
 
 /** Several streams, because a stuck renewal delays all later ones on its stream. */
 const STREAMS = 4
 const TRIES = 3
 const RETRY_AFTER_MS = 100
-const SECOND_MS = 1_000
-const RECORD_BYTES = 200
 
 export interface EtcdLeasesOptions extends EtcdParts {
   readonly committer: Committer
   readonly keyLimit: LeaseKeyLimit
+  readonly schedule: LeaseSchedule
+  /** Returns who must end a lease that is granted now. */
+  readonly expirer: () => Expirer
   /** Throws `unavailable` while etcd is known to be unreachable. */
   readonly checkReached: () => void
 }
@@ -52,8 +57,8 @@ export class EtcdLeases implements Leases {
   }
 
   async grant({ ttlMs, id }: { readonly ttlMs: number; readonly id?: number }): Promise<Lease> {
-    const { random } = this.#options
-    const seconds = grantedTtlMs(ttlMs) / SECOND_MS
+    const { random, expirer } = this.#options
+    const seconds = etcdSecondsOf(grantedTtlMs(ttlMs), expirer())
     if (id !== undefined) checkLeaseId(id)
     this.#options.checkReached()
     const place = await this.#place()
@@ -67,11 +72,7 @@ export class EtcdLeases implements Leases {
 
   async keepAlive(ids: readonly number[]): Promise<readonly (Lease | undefined)[]> {
     const place = await this.#place()
-    const renewals = ids.map(async (id) => {
-      const seconds = await this.#renewConfirmed(place, id)
-      return seconds === 0 ? undefined : { id, ttlMs: seconds * SECOND_MS }
-    })
-    return await Promise.all(renewals)
+    return await Promise.all(ids.map((id) => this.#renewConfirmed(place, id)))
   }
 
   async revoke(id: number): Promise<{ readonly revision: number }> {
@@ -103,14 +104,11 @@ export class EtcdLeases implements Leases {
   async timeToLive(id: number): Promise<LeaseState | undefined> {
     const { generation } = await this.#place()
     const ID = etcdLease(generation.number, id)
-    const { TTL, grantedTTL } = await this.#options.client.read(METHODS.timeToLive, {
-      ID,
-      keys: false,
-    })
-    if (Number(TTL) < 0) return undefined
-    // etcd rounds down to whole seconds, but the lease still exists.
-    const remainingMs = Math.max(1, Number(TTL) * SECOND_MS)
-    return { id, ttlMs: Number(grantedTTL) * SECOND_MS, remainingMs }
+    const time = leaseTimeOf(
+      await this.#options.client.read(METHODS.timeToLive, { ID, keys: false }),
+    )
+    // A lease can be renewed for as long as it exists.
+    return time && { id, ttlMs: time.ttlMs, remainingMs: Math.max(1, time.remainingMs) }
   }
 
   /**
@@ -127,17 +125,29 @@ export class EtcdLeases implements Leases {
     for (const stream of this.#streams) stream.close()
   }
 
-  /**
-   * Renews a lease. Returns the ttl in seconds, or 0 if the lease has expired. `LeaseReader`
-   * explains the additional read.
-   */
-  async #renewConfirmed({ keyspace, generation }: ContentLocation, id: number): Promise<number> {
+  /** Returns undefined if the lease has ended. `LeaseReader` explains the additional read. */
+  async #renewConfirmed(place: ContentLocation, id: number): Promise<Lease | undefined> {
+    const { client, committer, schedule, clock } = this.#options
+    const { keyspace, generation } = place
+    const lease = etcdLease(generation.number, id)
+    const sentMs = clock.monotonicMs()
     for (let tries = 0; tries < TRIES; tries += 1) {
-      const { seconds, term } = await this.renew(etcdLease(generation.number, id))
-      const seen = await this.#reader.see(keyspace.lease(generation.number, id))
-      if (!seen.isThere) return 0
-      if (seconds > 0 && term === seen.term) return seconds
-      await this.#pause()
+      const renewal = await this.renew(lease)
+      const record = await this.#reader.read(keyspace.lease(generation.number, id))
+      if (!record) return undefined
+      switch (renewalStep(renewal, record)) {
+        case 'confirm':
+          schedule.noteRenewal(id, sentMs)
+          return { id, ttlMs: record.ttlMs }
+        case 'revoke':
+          await endLease(client, lease)
+          return undefined
+        case 'live':
+          await committer.own(putLeaseRecord(place, id, { ...record, phase: 'live' }))
+          break
+        case 'retry':
+          await this.#pause()
+      }
     }
     throw unavailable('etcd is changing its leader; try again now.', 'no_leader')
   }
@@ -157,11 +167,8 @@ export class EtcdLeases implements Leases {
     if (granted === undefined) return undefined
     keyLimit.granted(lease)
 
-    const ttlMs = granted * SECOND_MS
-    const key = place.keyspace.lease(place.generation.number, id)
-    const record = { request_put: { key, value: Buffer.from(String(ttlMs)), lease } }
-    const requests = [{ request_txn: { compare: [isAbsent(key)], success: [record] } }]
-    await committer.own({ requests, width: 2, bytes: RECORD_BYTES, serial: `!lease/${id}` })
+    const ttlMs = ttlMsOf(granted)
+    await committer.own(putLeaseRecord(place, id, { ttlMs, phase: 'live', modRevision: 0 }))
     return { id, ttlMs }
   }
 
