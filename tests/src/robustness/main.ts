@@ -17,7 +17,7 @@ import { STEP_NAMES } from './operator/plan.ts'
 import { describeRun } from './report/lines.ts'
 import { run, type RunOptions } from './run.ts'
 
-const USAGE = `Usage: npm run robustness -- [--minutes N] [--seed S] [--own-members]
+const USAGE = `Usage: npm run robustness -- [--minutes N] [--seed S] [--own-members] [--only FAULT,…]
        npm run robustness -- [--minutes N] [--seed S] --operator [--secret yes|no] [--only STEP,…] [--bound SECONDS]
 
 Steps: ${STEP_NAMES.join(', ')}`
@@ -44,7 +44,8 @@ async function main(): Promise<number> {
   say(`seed ${seed}, ${minutes} min`)
   const running = { ...options, lastsMs: minutes * 60_000, note: say }
   const isWell = await (hasOperator ? operate(running) : runFaults(running))
-  const again = [...args, ...(options.isSeeded ? [] : ['--seed', seed])].join(' ')
+  const quoted = args.map((arg) => (arg.includes(' ') ? `'${arg}'` : arg))
+  const again = [...quoted, ...(options.isSeeded ? [] : ['--seed', seed])].join(' ')
   say(isWell ? 'passed' : `FAILED; to repeat it: npm run robustness -- ${again}`)
   return isWell ? 0 : 1
 }
@@ -78,7 +79,7 @@ function optionsOf(args: readonly string[]) {
       ? !hasOwnMembers &&
         ['yes', 'no', undefined].includes(secret) &&
         only.every((name) => STEP_NAMES.includes(name))
-      : (secret ?? values.only ?? values.bound) === undefined
+      : (secret ?? values.bound) === undefined
     if (!(fits && minutes > 0 && boundMs > 0 && Number.isSafeInteger(seed))) return undefined
     const hasSecret = secret === undefined ? undefined : secret === 'yes'
     const isSeeded = values.seed !== undefined

@@ -16,7 +16,7 @@ import { branchOf } from './dice.ts'
 import { describePlan, type RunReport } from './report/lines.ts'
 import { CatalogLoad } from './traffic/catalog-load.ts'
 import { InstanceLoad } from './traffic/instance-load.ts'
-import { judge } from './validation/verdict.ts'
+import { judge, lockFinding } from './validation/verdict.ts'
 
 /** Time for elections, reconnects and pending writes, which may take ten seconds. */
 const WELL_WITHIN_MS = 60_000
@@ -29,42 +29,65 @@ export interface RunOptions {
   readonly lastsMs: number
   /** Whether the nodes run the members of etcd. */
   readonly hasOwnMembers?: boolean
+  /** The kinds of fault to inject. By default, or if it is empty, all. */
+  readonly only?: readonly string[]
   readonly note: (line: string) => void
 }
 
 export async function run(options: RunOptions): Promise<RunReport> {
-  const { seed, lastsMs, hasOwnMembers = false, note } = options
+  const { seed, lastsMs, hasOwnMembers = false, only = [], note } = options
   const random = seededRandom(seed)
   await using site = await (hasOwnMembers ? startWithOwnMembers() : startWithEtcd())
+  const kinds = kindsOf(site, only)
   const { urls, losses } = site
   const clients = urls.map((url) => new CatalogClient(url))
   const nodes = [...urls.keys()]
   using instances = losses && new InstanceLoad(clients, branchOf(random))
   await instances?.keepAlive(nodes)
   instances?.change()
-  const load = new CatalogLoad({ clients, urls, random, scope: '1', pauseMaxMs: PAUSE_MAX_MS })
-  const faults = await injectFor(lastsMs, { site, random: branchOf(random), note })
+  const load = new CatalogLoad({
+    clients,
+    urls,
+    random,
+    scope: '1',
+    pauseMaxMs: PAUSE_MAX_MS,
+    hasSteadyLeases: true,
+  })
+  const faults = await injectFor(lastsMs, { site, kinds, random: branchOf(random), note })
   await untilWell(clients)
   note('all faults are repaired; reading the final state')
   const recorder = await load.finish()
   const ofInstances = (await instances?.settle(nodes, losses ?? [])) ?? []
   for (const client of clients) await client[Symbol.asyncDispose]()
-  return { findings: [...judge(recorder, faults), ...ofInstances], faults, counts: recorder.counts }
+  return {
+    findings: [...judge(recorder, faults), lockFinding(recorder.grants), ...ofInstances],
+    faults,
+    counts: recorder.counts,
+  }
+}
+
+function kindsOf(site: Site, only: readonly string[]): readonly string[] {
+  const all = Object.keys(site.faults)
+  const unknown = only.find((kind) => !all.includes(kind))
+  if (unknown !== undefined)
+    throw new Error(`There is no fault "${unknown}". There are: ${all.join(', ')}.`)
+  return only.length > 0 ? only : all
 }
 
 interface Injecting {
   readonly site: Site
+  readonly kinds: readonly string[]
   readonly random: Random
   readonly note: (line: string) => void
 }
 
-async function injectFor(lastsMs: number, { site, random, note }: Injecting) {
+async function injectFor(lastsMs: number, { site, kinds, random, note }: Injecting) {
   const sinceMs = systemClock.monotonicMs()
   const ending = new AbortController()
   const onFault = (plan: Plan) => {
     note(describePlan(plan, systemClock.monotonicMs() - sinceMs))
   }
-  const injecting = injectAll(site, { random, signal: ending.signal, onFault })
+  const injecting = injectAll(site, { kinds, random, signal: ending.signal, onFault })
   await systemClock.sleep(lastsMs, never)
   ending.abort()
   return await injecting

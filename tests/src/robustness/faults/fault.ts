@@ -22,6 +22,10 @@ const LONG_MS = 11_000
 /** The share of faults that affect the leader. */
 const LEADER_RATIO = 0.6
 export const HANG_UP = 'hang up on clients'
+export const PAUSE_LEADER = 'stop leader beyond the ttl'
+export const PAUSE_ALL = 'stop all members beyond the ttl'
+/** Longer than the ttl of every lease of the traffic. */
+const PAUSE_MS = 9_000
 
 /** A planned fault. */
 export interface Plan {
@@ -46,6 +50,8 @@ export interface Fault {
 }
 
 export function planOf(kind: string, random: Random): Plan {
+  if (kind === PAUSE_LEADER || kind === PAUSE_ALL)
+    return { kind, lastsMs: PAUSE_MS, hitsLeader: true, dice: 0 }
   const isLong = random() < LONG_RATIO && kind !== HANG_UP
   return {
     kind,
@@ -60,7 +66,7 @@ export async function inject(site: Site, plan: Plan, signal: AbortSignal): Promi
   const { kind, lastsMs, hitsLeader, dice } = plan
   const leader = await site.leader()
   const target = hitsLeader && leader !== undefined ? leader : dice
-  const members = kind.includes('two') ? [target, (target + 1) % MEMBERS] : [target]
+  const members = Array.from({ length: membersHitBy(kind) }, (_, at) => (target + at) % MEMBERS)
   const fromMs = systemClock.monotonicMs()
   const undo = await site.faults[kind]?.(members)
   await systemClock.sleep(lastsMs, signal)
@@ -68,4 +74,9 @@ export async function inject(site: Site, plan: Plan, signal: AbortSignal): Promi
   await undo?.()
   const stopped = kind.startsWith('stop') ? members : []
   return { kind, stopped, leader, nextLeader, fromMs, untilMs: systemClock.monotonicMs() }
+}
+
+function membersHitBy(kind: string): number {
+  if (kind === PAUSE_ALL) return MEMBERS
+  return kind.includes('two') ? 2 : 1
 }

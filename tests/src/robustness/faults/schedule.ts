@@ -13,6 +13,7 @@ const WELL_MIN_MS = 1_000
 const WELL_MORE_MS = 2_500
 
 export interface Schedule {
+  readonly kinds: readonly string[]
   readonly random: Random
   readonly signal: AbortSignal
   /** Called before each fault. */
@@ -21,8 +22,7 @@ export interface Schedule {
 
 /** Injects faults until `signal` aborts. Returns them after the last repair. */
 export async function injectAll(site: Site, schedule: Schedule): Promise<readonly Fault[]> {
-  const { random, signal, onFault } = schedule
-  const kinds = Object.keys(site.faults)
+  const { kinds, random, signal, onFault } = schedule
   const faults: Fault[] = []
   for (;;) {
     for (const kind of sample(kinds, kinds.length, random)) {

@@ -5,7 +5,7 @@
  */
 
 import { Cluster } from './cluster.ts'
-import { HANG_UP } from './fault.ts'
+import { HANG_UP, PAUSE_ALL, PAUSE_LEADER } from './fault.ts'
 import { hangUpOften } from './hang-up.ts'
 import { each, type Begin, type Site } from './site.ts'
 
@@ -40,6 +40,8 @@ export async function startWithEtcd(): Promise<Site> {
       'part member': isolate(false),
       'kill two members': kill,
       'stop two members': stop,
+      [PAUSE_LEADER]: stop,
+      [PAUSE_ALL]: stop,
       'cut off node': (members) => {
         const node = nodeOf(members)
         cluster.cutOffNode(node)

@@ -6,7 +6,7 @@
 
 import { systemClock } from '@rollcall/runtime'
 import { JOURNAL_WITHIN_MS, SENT_WITHIN_MS, type Loss } from '../model/instance.ts'
-import { HANG_UP } from './fault.ts'
+import { HANG_UP, PAUSE_ALL, PAUSE_LEADER } from './fault.ts'
 import { hangUpOften } from './hang-up.ts'
 import { MemberNodes } from './member-nodes.ts'
 import { each, MEMBERS, type Begin, type Site } from './site.ts'
@@ -64,6 +64,8 @@ export async function startWithOwnMembers(): Promise<Site> {
       'kill all members': () => kill(Array.from({ length: MEMBERS }, (_, at) => at)),
       'stop member': stop,
       'stop two members': stop,
+      [PAUSE_LEADER]: stop,
+      [PAUSE_ALL]: stop,
       'isolate member': isolate,
       'isolate two members': isolate,
       // The node still reaches the others.

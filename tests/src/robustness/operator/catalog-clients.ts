@@ -14,8 +14,7 @@ import { CatalogLoad } from '../traffic/catalog-load.ts'
 import type { Recorder } from '../traffic/recorder.ts'
 import { LINEARIZABLE } from '../traffic/traffic.ts'
 import { judgeKept, judgeRecovered, type Content } from '../validation/content.ts'
-import { judgeLocks } from '../validation/locks.ts'
-import { judge, type Finding } from '../validation/verdict.ts'
+import { judge, lockFinding, type Finding } from '../validation/verdict.ts'
 
 /** Leaves most of a small machine to the eight processes of the cluster. */
 const PAUSE_MAX_MS = 200
@@ -59,7 +58,6 @@ export class CatalogClients {
       ...this.#options,
       scope,
       pauseMaxMs: PAUSE_MAX_MS,
-      hasLocks: true,
     })
     if (this.#rounds === 1) return
     // Stands for all earlier rounds, whose revisions must be smaller.
@@ -95,11 +93,7 @@ export class CatalogClients {
     }
     const contents = await Promise.all(nodes.map((node) => this.#read(node)))
     this.#keep(contents[0] ?? new Map(), scope)
-    const locks = {
-      check: 'a lock has one owner, and tokens increase',
-      judged: `${this.#grants.length} grants`,
-      problems: judgeLocks(this.#grants),
-    }
+    const locks = lockFinding(this.#grants)
     const kept = {
       check: 'all nodes keep the keys of all rounds',
       judged: `${this.#kept.size} keys`,

@@ -12,16 +12,17 @@ import { Lists } from './lists.ts'
 import { Locks } from './locks.ts'
 import { Recorder } from './recorder.ts'
 import { Registers } from './registers.ts'
+import { SteadyLeases } from './steady-leases.ts'
 import type { Traffic } from './traffic.ts'
 import { ViewReads } from './view-reads.ts'
 import { Watchers, type WatchersOptions } from './watchers.ts'
 
 /** Each client adds a listener. */
-const LISTENERS_MAX = 100
+const LISTENERS_MAX = 150
 
 export interface CatalogLoadOptions extends Omit<WatchersOptions, 'recorder'> {
-  /** A paused leader may end leases early, and then a lock has two owners. */
-  readonly hasLocks?: boolean
+  /** For runs that pause members. */
+  readonly hasSteadyLeases?: boolean
 }
 
 export class CatalogLoad {
@@ -46,7 +47,8 @@ export class CatalogLoad {
       new Halves(loaded()),
       new ViewReads(loaded()),
       new Leases(loaded()),
-      ...(options.hasLocks ? [new Locks(loaded())] : []),
+      new Locks(loaded()),
+      ...(options.hasSteadyLeases ? [new SteadyLeases(loaded())] : []),
       this.#watchers,
     ]
     setMaxListeners(LISTENERS_MAX, this.#stopping.signal)

@@ -33,7 +33,7 @@ test.each<[string, Lease, Change[], Fault[]]>([
   ['an end after its ttl', lease(), [whole(7_000)], []],
   ['a revoked lease', lease({ revokedMs: 5_500 }), [whole(5_600)], []],
 ])('accepts %s', (...[, one, changes, faults]) => {
-  expect(judgeLeases([one], changes, faults)).toEqual({ problems: [], excused: 0 })
+  expect(judgeLeases([one], changes, faults)).toEqual([])
 })
 
 test.each<[string, RegExp, Lease, Change[], Fault[]]>([
@@ -64,12 +64,13 @@ test.each<[string, RegExp, Lease, Change[], Fault[]]>([
     [stop(3_000, 6_000)],
   ],
 ])('rejects %s', (...[, words, one, changes, faults]) => {
-  const { problems } = judgeLeases([one], changes, faults)
+  const problems = judgeLeases([one], changes, faults)
   expect(problems).toHaveLength(1)
   expect(problems[0]).toMatch(words)
 })
 
-test('counts the leases that the documented exception permits', () => {
-  const faults = [stop(3_000, 5_500)]
-  expect(judgeLeases([lease()], [whole(6_000)], faults)).toEqual({ problems: [], excused: 1 })
+test('a long suspension of the leader excuses no early end, and is named', () => {
+  expect(judgeLeases([lease()], [whole(6_000)], [stop(3_000, 5_500)])).toEqual([
+    expect.stringContaining('1000 ms early; stop member of 0'),
+  ])
 })

@@ -2,9 +2,6 @@
  * Checks that leases live for their ttl, counted from when the last confirmed renewal was sent, and
  * that the keys of a lease end together.
  *
- * The documented exception: a leader of etcd that was suspended for longer than the ttl may end
- * leases early when it continues.
- *
  * @module
  */
 
@@ -12,38 +9,28 @@ import type { Fault } from '../faults/fault.ts'
 import type { Lease } from '../model/lease.ts'
 import type { Change } from '../model/watched.ts'
 
-/** How long after its suspension a leader may still end leases early. */
-const WAKES_WITHIN_MS = 5_000
+/** A problem names the faults that ended at most this long before it. */
+const RECENT_MS = 5_000
 
-export interface LeaseVerdict {
-  readonly problems: readonly string[]
-  /** Number of leases that ended early because of the documented exception. */
-  readonly excused: number
-}
-
-/** `changes` are the events of watchers of all keys. */
+/** Returns the problems. `changes` are the events of watchers of all keys. */
 export function judgeLeases(
   leases: readonly Lease[],
   changes: readonly Change[],
   faults: readonly Fault[],
-): LeaseVerdict {
+): readonly string[] {
   const ends = endsIn(changes)
   const problems: string[] = []
-  let excused = 0
   for (const lease of leases) {
     const seen = lease.keys.flatMap((key) => ends.get(key) ?? [])
     problems.push(...judgeWhole(lease, changes))
     const endMs = Math.min(lease.missedMs, ...seen)
     const earlyMs = Math.max(...lease.confirmedMs) + lease.ttlMs - endMs
     if (endMs >= lease.revokedMs || earlyMs <= 0) continue
-    if (isExcused(lease, endMs, faults)) {
-      excused += 1
-      continue
-    }
     const early = `ended ${Math.ceil(earlyMs)} ms early`
-    problems.push(`the lease of ${lease.keys[0]} ${early}${faultsBefore(endMs, faults)}`)
+    const subject = lease.keys.length > 0 ? `the lease of ${lease.keys[0]}` : 'a lease without keys'
+    problems.push(`${subject} ${early}${faultsBefore(endMs, faults)}`)
   }
-  return { problems, excused }
+  return problems
 }
 
 /** Returns when each key was first seen as deleted. */
@@ -65,18 +52,10 @@ function judgeWhole({ keys }: Lease, changes: readonly Change[]): readonly strin
   })
 }
 
-function isExcused({ ttlMs }: Lease, endMs: number, faults: readonly Fault[]): boolean {
-  return faults.some(({ stopped, leader, fromMs, untilMs }) => {
-    const stoodStill = leader === undefined ? stopped.length > 0 : stopped.includes(leader)
-    const isLong = untilMs - fromMs > ttlMs
-    return stoodStill && isLong && endMs >= fromMs && endMs <= untilMs + WAKES_WITHIN_MS
-  })
-}
-
 /** Describes the faults shortly before an end. */
 function faultsBefore(endMs: number, faults: readonly Fault[]): string {
   const near = faults.filter(
-    ({ fromMs, untilMs }) => fromMs <= endMs && untilMs + WAKES_WITHIN_MS >= endMs,
+    ({ fromMs, untilMs }) => fromMs <= endMs && untilMs + RECENT_MS >= endMs,
   )
   return near
     .map((fault) => {

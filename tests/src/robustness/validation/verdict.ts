@@ -6,12 +6,14 @@
 
 import type { Fault } from '../faults/fault.ts'
 import type { Call } from '../model/call.ts'
+import type { Grant } from '../model/grant.ts'
 import type { RegisterOperation } from '../model/register.ts'
 import type { ListOperation } from '../model/transaction.ts'
 import type { Recorder } from '../traffic/recorder.ts'
 import { judgeAppends } from './append-lists.ts'
 import { judgeHalves } from './halves.ts'
 import { judgeLeases } from './lease-terms.ts'
+import { judgeLocks } from './locks.ts'
 import { checkRegister } from './registers.ts'
 import { judgeRevisions } from './revisions.ts'
 import { judgeViewReads } from './view-reads.ts'
@@ -69,13 +71,21 @@ export function judge(recorder: Recorder, faults: readonly Fault[]): readonly Fi
   ]
 }
 
+export function lockFinding(grants: readonly Grant[]): Finding {
+  return {
+    check: 'a lock has one owner, and tokens increase',
+    judged: `${grants.length} grants`,
+    problems: judgeLocks(grants),
+  }
+}
+
 function leaseFinding({ leases, watched }: Recorder, faults: readonly Fault[]): Finding {
   const changes = watched
     .filter(({ prefixes }) => prefixes.some((prefix) => prefix.startsWith(ON_LEASES)))
     .flatMap(({ lives }) => lives.flatMap((life) => life.changes))
     .filter(({ step }) => [...step.keys()].some((key) => key.startsWith(ON_LEASES)))
-  const { problems, excused } = judgeLeases(leases, changes, faults)
-  const judged = `${leases.length} leases, ${excused} ended early by the documented exception`
+  const problems = judgeLeases(leases, changes, faults)
+  const judged = `${leases.length} leases`
   return { check: 'leases live for their ttl', judged, problems }
 }
 
