@@ -7,6 +7,7 @@
 import { once } from 'node:events'
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2'
 import { connect as connectTcp, type Socket } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
 import { connect as connectTls, type ConnectionOptions } from 'node:tls'
 import { CALL_PATH, STREAM_PATH } from '../../fronts/nacos/grpc/channel.ts'
 import { decodePayload, PREFIX_BYTES } from '../../fronts/nacos/grpc/payload.ts'
@@ -146,6 +147,8 @@ export class NacosClient implements AsyncDisposable {
     const stream = this.#stream
     if (stream?.writable)
       await Promise.race([once(stream.end(), 'finish'), this.closed]).catch(() => {})
+    // Node.js 26 sends the end of the stream only in the next turn of the event loop.
+    await setImmediate()
     this.destroy()
     await this.closed
   }

@@ -172,18 +172,21 @@ test('hands a large push to the socket in pieces, whatever the window', async ()
   const stream = c.post(STREAM_PATH)
   await once(stream, 'response')
   const { channel, socket } = c.served
-  const push = withPrefix(Buffer.alloc(4 << 20, 'abc'))
+  const push = withPrefix(Buffer.alloc(16 << 20, 'abc'))
   channel.send(push)
   expect(channel.isCongested).toBe(true)
   const pieces: Buffer[] = []
-  let [bytes, mostAhead] = [0, 0]
+  // What the kernel has accepted takes no memory of the node, and may be several megabytes.
+  const handle = Reflect.get(socket, '_handle') as { readonly writeQueueSize: number }
+  let [bytes, mostQueued] = [0, 0]
   stream.on('data', (piece: Buffer) => {
     pieces.push(piece)
-    mostAhead = Math.max(mostAhead, socket.bytesWritten - (bytes += piece.length))
+    bytes += piece.length
+    mostQueued = Math.max(mostQueued, handle.writeQueueSize)
   })
   await soon('all has arrived', () => bytes === push.length && !channel.isCongested)
   expect(Buffer.concat(pieces).equals(push)).toBe(true)
-  expect(mostAhead).toBeLessThan(push.length / 2)
+  expect(mostQueued).toBeLessThan(1 << 20)
 })
 
 test('lets other connections go first after 2 ms of work, and keeps the order', async () => {
