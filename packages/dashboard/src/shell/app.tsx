@@ -8,9 +8,6 @@ import type { Area } from '@rollcall/protocol'
 import { Fragment, lazy, Suspense, useMemo, useState, type ReactNode } from 'react'
 import { readingSome, useMay } from '../live/identity.ts'
 import { roll, status, trouble, useTotal } from '../live/roll.ts'
-import { AuditPage } from '../pages/access/audit.tsx'
-import { PrincipalPage } from '../pages/access/principal.tsx'
-import { PrincipalsPage } from '../pages/access/principals.tsx'
 import { BackupPage } from '../pages/cluster/backup.tsx'
 import { ClusterPage } from '../pages/cluster/cluster.tsx'
 import { GroupPage, GroupsPage } from '../pages/coordination/groups.tsx'
@@ -37,14 +34,17 @@ import { Account, SignIn, useSignIn } from './sign-in.tsx'
 
 type PageView = (params: Params) => ReactNode
 
+const AuditPage = onDemand(async () => (await import('../pages/access/index.ts')).AuditPage)
+const PrincipalPage = onDemand(async () => (await import('../pages/access/index.ts')).PrincipalPage)
+const PrincipalsPage = onDemand(
+  async () => (await import('../pages/access/index.ts')).PrincipalsPage,
+)
 const ImportPage = onDemand(
   async () => (await import('../pages/transfer/with-inventory.ts')).ImportPage,
 )
-const KeysPage = onDemand(async () => (await import('../pages/keys/keys.tsx')).KeysPage)
-const KeyPage = onDemand(async () => (await import('../pages/keys/keys.tsx')).KeyPage)
-const TransferPage = onDemand(
-  async () => (await import('../pages/keys/key-transfer.tsx')).TransferPage,
-)
+const KeysPage = onDemand(async () => (await import('../pages/keys/index.ts')).KeysPage)
+const KeyPage = onDemand(async () => (await import('../pages/keys/index.ts')).KeyPage)
+const TransferPage = onDemand(async () => (await import('../pages/keys/index.ts')).TransferPage)
 const ApplicationsPage = onDemand(
   async () => (await import('../pages/sentinel/apps.tsx')).ApplicationsPage,
 )
