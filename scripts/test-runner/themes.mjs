@@ -137,7 +137,7 @@ export const THEMES = {
     { ...project('etcd', 1), stage: 'unit', needs: ETCDS },
     ...NODES.map(onNode),
     // Idle nodes use CPU time too. On a slow machine, those of more workers would use most of it.
-    { ...project('process', 2), needs: [...ETCDS, 'chromium'] },
+    { ...project('process', 1.5), needs: [...ETCDS, 'chromium'] },
     testsTheme('alone', ['--project=alone']),
   ],
 }
