@@ -77,6 +77,8 @@ export class Reader implements AsyncDisposable {
       npm_config_registry: registry.stdout.trim(),
       npm_config_offline: 'true',
       npm_config_progress: 'false',
+      // Some versions of npm warn about the machine's own configuration before each command.
+      npm_config_loglevel: 'error',
       npm_config_prefix: folder,
       PATH: `${join(folder, 'bin')}:${process.env['PATH']}`,
     })
