@@ -122,7 +122,8 @@ test('a node refuses a backup that does not fit, and restores one that just fits
   await new Leak().run(large.url, WRITES.small)
   const body = await (await fetch(`${large.url}${API_BASE}/backup`)).blob()
   const restore = (url: string) => fetch(`${url}${API_BASE}/restore`, { method: 'POST', body })
-  await using small = await startServer({ env: heapOf(112) })
+  // The program itself takes almost 60 MiB, and a node refuses keys from half of its limit on.
+  await using small = await startServer({ env: heapOf(128) })
   expect(await (await restore(small.url)).json()).toMatchObject({ details: { reason: 'memory' } })
   await untilAccepts(small.url)
   await using medium = await startServer({ env: heapOf(192) })
