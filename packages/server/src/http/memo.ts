@@ -4,6 +4,8 @@
  * @module
  */
 
+import { ownText } from '@rollcall/runtime'
+
 /** A full memo is cleared after it has refused this multiple of its capacity in new entries. */
 const REFUSALS_PER_ENTRY = 32
 
@@ -26,7 +28,8 @@ export class Memo<Value> {
 
   /** Stores a value if there is room, and returns the value in any case. */
   offer(key: string, value: Value): Value {
-    if (this.#values.size < this.#entriesMax) this.#values.set(key, value)
+    // A key that is a slice of a request would keep the whole request in memory.
+    if (this.#values.size < this.#entriesMax) this.#values.set(ownText(key), value)
     else if ((this.#refusals += 1) > this.#entriesMax * REFUSALS_PER_ENTRY) {
       this.#refusals = 0
       this.#values.clear()

@@ -35,6 +35,7 @@ import {
   type Operations,
   type ShownInstance,
 } from '../../operations/index.ts'
+import { ListKey } from './list-key.ts'
 import { idOf, storedFields } from './fields.ts'
 import { isReserved, SHOWN, STATUSES } from './names.ts'
 import type { Row } from './rows.ts'
@@ -65,6 +66,7 @@ export interface RowCounts extends Pick<Row, 'service' | 'audiences'> {
 export interface App {
   /** A version number that changes whenever the rows change. */
   readonly state: number
+  readonly key: ListKey
   /** The rows by instance id. */
   readonly rows: ReadonlyMap<string, Row>
   readonly shares: readonly RowCounts[]
@@ -231,7 +233,7 @@ export class Directory implements Disposable {
     this.#expiresAtMs = Math.min(this.#expiresAtMs, atMs + DELTA_MS)
     this.state = this.deltaState = this.#newSerial()
     if (rows.size === 0) this.apps.delete(app)
-    else this.apps.set(app, { state: this.state, rows, shares })
+    else this.apps.set(app, { state: this.state, key: new ListKey(`app ${app}`), rows, shares })
   }
 
   /**

@@ -6,6 +6,7 @@ import { CALLERS } from '../../security/index.ts'
 import { AnswerCache } from '../shared/answers/answer-cache.ts'
 import { Directory } from './directory.ts'
 import { listAnswer, type List } from './list-answers.ts'
+import { ListKey } from './list-key.ts'
 import { rowsOf } from './read-routes.ts'
 
 test('a long list lets other work run, and has the state of its request or a later one', async () => {
@@ -25,7 +26,8 @@ test('a long list lets other work run, and has the state of its request or a lat
   const read = async (): Promise<string> => {
     void directory.update()
     const list: List = {
-      id: 'apps',
+      view: 'all',
+      key: new ListKey('apps'),
       state: directory.state,
       rows,
       hash: () => `UP_${rowsNow().length}_`,

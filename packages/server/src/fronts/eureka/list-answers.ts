@@ -13,14 +13,13 @@ import { VARY } from '../shared/answers/gzip.ts'
 import { crcOf, Piece } from '../shared/answers/pieces.ts'
 import { SharedBody, type Slot } from '../shared/answers/shared-body.ts'
 import { formatFor, type Format, type Frame } from './formats.ts'
+import type { ListKey } from './list-key.ts'
 import { presentEurekaRow, type Row } from './rows.ts'
 
 export interface List {
-  /**
-   * The cache key. It contains everything that the answer depends on, except the state and the
-   * request headers.
-   */
-  readonly id: string
+  /** Identifies the rows that the caller may see. */
+  readonly view: string
+  readonly key: ListKey
   /** Changes whenever the answer may change. */
   readonly state: number
   /** Captures the current state at once, and then selects its rows, grouped by application. */
@@ -66,7 +65,7 @@ export function listAnswer(
 ): Later<PlainAnswer> {
   const format = formatFor(request.headers)
   const wanted: CacheRecipe<SharedBody> = {
-    id: `eureka ${format.type} ${list.id}`,
+    id: list.key.for(list.view, format),
     version: () => list.state,
     make: (slot, before) => bodyOf({ list, format, slot }, before),
   }

@@ -23,6 +23,7 @@ import {
 } from './directory.ts'
 import { formatFor } from './formats.ts'
 import { listAnswer, type List } from './list-answers.ts'
+import { ListKey } from './list-key.ts'
 import { presentEurekaRow, type Row } from './rows.ts'
 import { STATUSES } from './names.ts'
 import { NOT_FOUND } from './write-routes.ts'
@@ -74,9 +75,9 @@ export function addReadRoutes(
       handle(request) {
         const { operations } = request
         const { env, sites } = operations.instances.place
-        // In Node.js 20, a spread that is followed by new fields is much slower than
-        // `Object.assign`.
-        operations.demand('instances.list', [Object.assign({ env }, toReadSome('services'))])
+        if (!operations.caller.rights.isAll) {
+          operations.demand('instances.list', [{ env, ...toReadSome('services') }])
+        }
         note(request, path, env)
         // During a fall-back, a tool that asks for a drained instance of this site must still find it.
         const needsOwn = sites !== 'all' && (path.endsWith(':id') || isMirror(request))
@@ -122,11 +123,12 @@ export class EurekaReads implements Disposable {
 
   viewOf({ operations, socket }: Request): View {
     const { rights, address = '' } = operations.caller
-    const { env } = operations.instances.place
     const isNear = !this.#directory.hasAudiences || isWithNode(address, socket.localAddress)
     const audience = isNear ? NEAR : FAR
-    const isReadable = operations.instances.readable(env)
-    const id = `${this.#options.scope} ${audience}`
+    const isReadable =
+      !rights.isAll && operations.instances.readable(operations.instances.place.env)
+    const { scope } = this.#options
+    const id = isNear ? scope : `${scope} far`
     if (!isReadable) return { id, sees: ({ audiences }) => (audiences & audience) !== 0 }
     const allowed = new Map<string, boolean>()
     return {
@@ -142,7 +144,8 @@ export class EurekaReads implements Disposable {
     this.#mustBeComplete(request)
     const { apps, state } = this.#directory
     const list: List = {
-      id: `${view.id} apps`,
+      view: view.id,
+      key: new ListKey('apps'),
       state,
       rows: () => rowsOf([...apps.values()], view.sees),
       hash: () => this.#hashFor(view),
@@ -160,7 +163,8 @@ export class EurekaReads implements Disposable {
     if (operations.instances.gapToPeers)
       this.#deltaAtMs.set(operations.caller.address ?? '', clock.monotonicMs())
     const list: List = {
-      id: `${view.id} delta`,
+      view: view.id,
+      key: new ListKey('delta'),
       state: this.#directory.deltaState,
       rows: () => rowsOfDelta([...this.#directory.recent.values()], view.sees),
       hash: () => this.#hashFor(view),
@@ -173,11 +177,14 @@ export class EurekaReads implements Disposable {
 
   app(request: Request, view: View): Answer {
     this.#mustBeComplete(request)
-    const name = request.params.app.toUpperCase()
-    const app = this.#directory.apps.get(name)
+    const { apps } = this.#directory
+    const asked = request.params.app
+    // Most clients send capitals, and converting the case costs more than the look-up.
+    const app = apps.get(asked) ?? apps.get(asked.toUpperCase())
     if (app?.shares.some(view.sees) !== true) return NOT_FOUND
     const list: List = {
-      id: `${view.id} app ${name}`,
+      view: view.id,
+      key: app.key,
       state: app.state,
       rows: () => rowsOf([app], view.sees),
       frame: (format) => format.root('application'),
@@ -194,7 +201,8 @@ export class EurekaReads implements Disposable {
     const { vip } = request.params
     const { apps, state } = this.#directory
     const list: List = {
-      id: `${view.id} ${field} ${vip}`,
+      view: view.id,
+      key: new ListKey(`${field} ${vip}`),
       state,
       rows() {
         const name = vip.toUpperCase()
@@ -246,8 +254,8 @@ export class EurekaReads implements Disposable {
    */
   #mustBeComplete({ operations }: Request): void {
     const { clock } = this.#options
-    const deltaAtMs = this.#deltaAtMs.get(operations.caller.address ?? '') ?? -Infinity
-    const hasCopy = clock.monotonicMs() - deltaAtMs <= RECONCILE_MS
+    const deltaAtMs = this.#deltaAtMs.get(operations.caller.address ?? '')
+    const hasCopy = deltaAtMs !== undefined && clock.monotonicMs() - deltaAtMs <= RECONCILE_MS
     if (hasCopy) checkComplete(operations.instances)
     else checkStarted(operations.instances)
   }

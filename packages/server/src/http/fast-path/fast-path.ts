@@ -65,6 +65,7 @@ const WITH_JSON = /(?:^|[, ])(?:\*\/\*|application\/(?:problem\+)?json)(?:[,;]|$
 const USUAL_ACCEPTS: ReadonlySet<string> = new Set([
   '*/*',
   'application/json',
+  'application/json, application/*+json',
   'application/json, text/plain, */*',
 ])
 const HEADER_VALUE = /^[ -~]*$/
