@@ -37,6 +37,13 @@ async function setUp(options: Parameters<typeof setUpMember>[0] = {}) {
   return { member, url, lines, maintain, overwrite, alarms }
 }
 
+async function compact(url: string, revision: number) {
+  await ask(url, METHODS.compact, { revision, physical: true })
+  // etcd 3.4 counts the freed pages only after its next write.
+  const request_put = { key: Buffer.from('later'), value: Buffer.alloc(1) }
+  await ask(url, METHODS.txn, { compare: [], success: [{ request_put }] })
+}
+
 test('a full database accepts writes again', async () => {
   const quotaBytes = 24 * MIB
   const { member, overwrite, alarms } = await setUp({ quotaBytes })
@@ -73,13 +80,14 @@ test('overwrites alone never fill the database', async () => {
 
 test('a database whose content exceeds the quota keeps its alarm until keys are deleted', async () => {
   const { url, maintain, alarms } = await setUp({ quotaBytes: 16 * MIB })
+  // Small values leave almost no unused pages, so only the deletion justifies a defragmentation.
   const put = (nr: number) => {
-    const request_put = { key: Buffer.from(`key/${nr}`), value: Buffer.alloc(MIB) }
+    const request_put = { key: Buffer.from(`key/${nr}`), value: Buffer.alloc(MIB / 16) }
     return ask(url, METHODS.txn, { compare: [], success: [{ request_put }] })
   }
   await expect(
     (async () => {
-      for (let nr = 0; nr < 30; nr += 1) await put(nr)
+      for (let nr = 0; nr < 480; nr += 1) await put(nr)
     })(),
   ).rejects.toThrow('database space exceeded')
   const maintenance = maintain()
@@ -111,7 +119,7 @@ test('defragments a file that is much larger than its content', async () => {
   const { url, lines, maintain, overwrite } = await setUp()
   await overwrite(30)
   const { header, dbSize } = await ask(url, METHODS.status, {})
-  await ask(url, METHODS.compact, { revision: Number(header?.revision), physical: true })
+  await compact(url, Number(header?.revision))
   const maintenance = maintain({ worthBytes: 20 * MIB })
   await until('the file is small', () => {
     const { sizeBytes = Infinity } = maintenance.status() ?? {}
@@ -132,7 +140,7 @@ test('a leader hands over before it defragments', async () => {
     await ask(url, METHODS.txn, { compare: [], success: [{ request_put }] })
   }
   const { header } = await ask(url, METHODS.status, {})
-  await ask(url, METHODS.compact, { revision: Number(header?.revision), physical: true })
+  await compact(url, Number(header?.revision))
 
   const own = header?.member_id ?? ''
   const offsetMs = [0, 15_000, 30_000, 45_000].find((ms) => {

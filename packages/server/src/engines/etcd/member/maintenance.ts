@@ -18,6 +18,7 @@ import { METHODS, type Method } from '../client/methods.ts'
 import { HistoryBudget } from './history-budget.ts'
 import { LogBudget } from './log-budget.ts'
 import type { LogLimits } from './memory-settings.ts'
+import { isFrom } from './releases.ts'
 import { isTurnOf } from './turns.ts'
 
 const LOOK_EVERY_MS = 10_000
@@ -29,6 +30,8 @@ const CALL_MS = 5_000
 const LONG_CALL_MS = 300_000
 /** Empty entries that are proposed at once, and so share a write to the disk. */
 const FILLERS_AT_ONCE = 50
+/** An id that no member has. */
+const NO_MEMBER = '1'
 const MIB = 1_024 * 1_024
 /** A smaller database is not worth the interruption that defragmenting causes. */
 const WORTH_BYTES = 100 * MIB
@@ -172,6 +175,7 @@ export class Maintenance implements Actor {
     const isFull = seen.alarms.some(({ alarm }) => alarm === ALARM_TYPE.noSpace)
     if (isFull) {
       await this.#compact(Number(seen.member.header?.revision))
+      if (!isFrom(seen.member.version, '3.5')) await this.#countFreedPages()
       seen = await this.#look()
     }
     if (this.#isWorth(seen, isFull) && (await this.#defragment(seen))) seen = await this.#look()
@@ -197,6 +201,16 @@ export class Maintenance implements Actor {
     } catch (error) {
       if (!(error instanceof EtcdFailure) || error.kind !== 'compacted') throw error
       return false
+    }
+  }
+
+  /**
+   * etcd 3.4 counts the pages that a compaction has freed only after its next write. A full
+   * database accepts no put, but it does store an alarm.
+   */
+  async #countFreedPages(): Promise<void> {
+    for (const action of [ALARM_ACTION.activate, ALARM_ACTION.deactivate]) {
+      await this.#call(METHODS.alarm, { action, memberID: NO_MEMBER, alarm: ALARM_TYPE.noSpace })
     }
   }
 
