@@ -11,7 +11,8 @@ function setUp() {
   const stderr = Object.assign(new PassThrough(), { fd: -1 })
   const failures: Error[] = []
   const fail = (error: Error) => failures.push(error)
-  const textOf = (stream: PassThrough) => (stream.read() as Buffer | null)?.toString() ?? ''
+  const textOf = (stream: PassThrough) =>
+    (stream.read(stream.readableLength) as Buffer | null)?.toString() ?? ''
   return { stdout, stderr, io: standardIo({ stdout, stderr, fail }), textOf, failures }
 }
 
