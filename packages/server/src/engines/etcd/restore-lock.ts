@@ -9,9 +9,9 @@ import { unlessCode } from '@rollcall/protocol/errors'
 import { invariant, pause, tryJson, type Random } from '@rollcall/runtime'
 import { drawLeaseId } from '../../catalog/engine/lease-terms.ts'
 import { restoring } from '../../catalog/engine/refusals.ts'
-import type { EtcdClient } from './client/etcd-client.ts'
 import { EtcdFailure } from './client/etcd-failure.ts'
-import { RESULT, TARGET, type CompareRequest, type Int64 } from './client/messages.ts'
+import { RESULT, TARGET, type CompareRequest } from './client/messages.ts'
+import { endLease } from './leases/lease-calls.ts'
 import { METHODS } from './client/methods.ts'
 import { isAbsent } from './commits/compare-request.ts'
 import type { LocalStateOptions } from './local-state.ts'
@@ -123,9 +123,4 @@ export class RestoreLock implements AsyncDisposable {
       if (!(error instanceof EtcdFailure)) throw error
     }
   }
-}
-
-/** Revokes a lease, which may already have expired. Rejects with a `RegistryError`. */
-export async function endLease(client: EtcdClient, ID: Int64): Promise<void> {
-  await unlessCode('lease_not_found', () => client.read(METHODS.revoke, { ID }))
 }

@@ -23,7 +23,8 @@ import type { RequestOp } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
 import { nest } from './commits/nest.ts'
 import type { Reader } from './reader.ts'
-import { endLease, type RestoreLock } from './restore-lock.ts'
+import { endLease } from './leases/lease-calls.ts'
+import type { RestoreLock } from './restore-lock.ts'
 import type { LocalState } from './local-state.ts'
 
 /** Limits of one transaction. */

@@ -12,7 +12,8 @@ import { etcdLease, type Keyspace } from './keyspace.ts'
 import type { KeySpan } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
 import { contentGone, type EtcdParts } from './local-state.ts'
-import { endLease, RestoreLock, type RestoreLockOptions } from './restore-lock.ts'
+import { endLease } from './leases/lease-calls.ts'
+import { RestoreLock, type RestoreLockOptions } from './restore-lock.ts'
 
 const SLICE = 1_000
 

@@ -7,15 +7,13 @@
 
 import { RegistryError, unlessCode } from '@rollcall/protocol/errors'
 import { repeating, together, untilAborted, type Actor } from '@rollcall/runtime'
-import { METHODS } from '../client/methods.ts'
 import type { Committer } from '../commits/committer.ts'
 import { etcdLease } from '../keyspace.ts'
 import type { EtcdParts } from '../local-state.ts'
-import { endLease } from '../restore-lock.ts'
+import { endLease, readLeaseTime } from './lease-calls.ts'
 import { ExpiryGrace } from './expiry-grace.ts'
 import { ExpiryRole, type ExpiryRoleOptions } from './expiry-role.ts'
 import { expiryStep } from './expiry-rules.ts'
-import { leaseTimeOf } from './lease-margin.ts'
 import { LeaseReader } from './lease-reader.ts'
 import { putLeaseRecord } from './lease-record.ts'
 import type { LeaseSchedule, ScheduledLease } from './lease-schedule.ts'
@@ -93,7 +91,7 @@ export class LeaseExpiry implements Actor {
     const ID = etcdLease(place.generation.number, id)
     for (let steps = 0; steps < STEPS; steps += 1) {
       const record = await this.#reader.read(place.keyspace.lease(place.generation.number, id))
-      const time = record && leaseTimeOf(await client.read(METHODS.timeToLive, { ID, keys: false }))
+      const time = record && (await readLeaseTime(client, ID))
       if (!time) return
       const nowMs = clock.monotonicMs()
       // While a leader takes over, it reports an endless time.

@@ -24,9 +24,9 @@ import { etcdLease } from '../keyspace.ts'
 import { LeaseReader } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
 import { METHODS } from '../client/methods.ts'
-import { endLease } from '../restore-lock.ts'
+import { endLease, readLeaseTime } from './lease-calls.ts'
 import { renewalStep } from './expiry-rules.ts'
-import { etcdSecondsOf, leaseTimeOf, ttlMsOf, type Expirer } from './lease-margin.ts'
+import { etcdSecondsOf, ttlMsOf, type Expirer } from './lease-margin.ts'
 import { putLeaseRecord } from './lease-record.ts'
 import type { LeaseSchedule } from './lease-schedule.ts'
 
@@ -104,9 +104,7 @@ export class EtcdLeases implements Leases {
   async timeToLive(id: number): Promise<LeaseState | undefined> {
     const { generation } = await this.#place()
     const ID = etcdLease(generation.number, id)
-    const time = leaseTimeOf(
-      await this.#options.client.read(METHODS.timeToLive, { ID, keys: false }),
-    )
+    const time = await readLeaseTime(this.#options.client, ID)
     // A lease can be renewed for as long as it exists.
     return time && { id, ttlMs: time.ttlMs, remainingMs: Math.max(1, time.remainingMs) }
   }
