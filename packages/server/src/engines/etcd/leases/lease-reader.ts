@@ -18,6 +18,7 @@ import { decodeLeaseRecord, type LeaseRecord } from './lease-record.ts'
 
 /** Keys in one request. */
 const TOGETHER = 100
+const REQUESTS_AT_ONCE = 8
 /** The timeout of a read, which is shorter than most ttls. */
 const READ_WITHIN_MS = 1_000
 
@@ -52,15 +53,18 @@ export class LeaseReader {
     this.#records = new Map()
     const all = [...records.values()]
     const seen = new Map<string, LeaseReading | null>()
-    for (const some of chunksOf(all, TOGETHER)) {
-      const success = some.map((key) => ({ request_range: { key } }))
+    const readInto = async (keys: readonly Buffer[]): Promise<void> => {
+      const success = keys.map((key) => ({ request_range: { key } }))
       const request = { compare: [], success }
       const { header, responses } = await this.#client.read(METHODS.txn, request, READ_WITHIN_MS)
       const { raft_term: term = '', member_id: member = '' } = header ?? {}
-      for (const [at, key] of some.entries()) {
+      for (const [at, key] of keys.entries()) {
         const stored = responses[at]?.response_range?.kvs[0]
         seen.set(key.toString(), stored ? { term, member, ...decodeLeaseRecord(stored) } : null)
       }
+    }
+    for (const requests of chunksOf([...chunksOf(all, TOGETHER)], REQUESTS_AT_ONCE)) {
+      await Promise.all(requests.map(readInto))
     }
     return (record) => {
       const found = seen.get(record.toString())

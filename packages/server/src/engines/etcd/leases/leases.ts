@@ -5,7 +5,8 @@
  * @module
  */
 
-import { invariant, pause } from '@rollcall/runtime'
+import { unlessCode } from '@rollcall/protocol/errors'
+import { pause } from '@rollcall/runtime'
 import {
   checkLeaseId,
   drawLeaseId,
@@ -19,7 +20,7 @@ import type { Committer } from '../commits/committer.ts'
 import { EtcdFailure, outcomeUnknown } from '../client/etcd-failure.ts'
 import { toLogical, type ContentLocation } from '../generation.ts'
 import type { EtcdParts } from '../local-state.ts'
-import { KeepAliveStream, type KeepAliveAnswer } from './keep-alive-stream.ts'
+import type { KeepAliveAnswer } from './keep-alive-stream.ts'
 import { etcdLease } from '../keyspace.ts'
 import { LeaseReader } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
@@ -29,9 +30,8 @@ import { renewalStep } from './expiry-rules.ts'
 import { etcdSecondsOf, ttlMsOf, type Expirer } from './lease-margin.ts'
 import { putLeaseRecord } from './lease-record.ts'
 import type { LeaseSchedule } from './lease-schedule.ts'
+import { RenewalPool } from './renewal-pool.ts'
 
-/** Several streams, because a stuck renewal delays all later ones on its stream. */
-const STREAMS = 4
 const TRIES = 3
 const RETRY_AFTER_MS = 100
 
@@ -47,13 +47,13 @@ export interface EtcdLeasesOptions extends EtcdParts {
 
 export class EtcdLeases implements Leases {
   readonly #options: EtcdLeasesOptions
-  readonly #streams: readonly KeepAliveStream[]
+  readonly #pool: RenewalPool
   readonly #reader: LeaseReader
 
   constructor(options: EtcdLeasesOptions) {
     this.#options = options
     this.#reader = new LeaseReader(options)
-    this.#streams = Array.from({ length: STREAMS }, () => new KeepAliveStream(options))
+    this.#pool = new RenewalPool(options)
   }
 
   async grant({ ttlMs, id }: { readonly ttlMs: number; readonly id?: number }): Promise<Lease> {
@@ -114,13 +114,11 @@ export class EtcdLeases implements Leases {
    * a majority.
    */
   renew(lease: string): Promise<KeepAliveAnswer> {
-    const stream = this.#streams[Number(BigInt(lease) % BigInt(STREAMS))]
-    invariant(stream !== undefined, 'each id has a stream')
-    return stream.renew(lease)
+    return this.#pool.renew(lease)
   }
 
   close(): void {
-    for (const stream of this.#streams) stream.close()
+    this.#pool.close()
   }
 
   /** Returns undefined if the lease has ended. `LeaseReader` explains the additional read. */
@@ -141,7 +139,10 @@ export class EtcdLeases implements Leases {
           await endLease(client, lease)
           return undefined
         case 'live':
-          await committer.own(putLeaseRecord(place, id, { ...record, phase: 'live' }))
+          // The next try reads whether the write has taken effect.
+          await unlessCode('outcome_unknown', () =>
+            committer.own(putLeaseRecord(place, id, { ...record, phase: 'live' })),
+          )
           break
         case 'retry':
           await this.#pause()
