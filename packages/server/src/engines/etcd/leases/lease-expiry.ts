@@ -11,6 +11,7 @@ import type { Committer } from '../commits/committer.ts'
 import { etcdLease } from '../keyspace.ts'
 import type { EtcdParts } from '../local-state.ts'
 import { endLease, readLeaseTime } from './lease-calls.ts'
+import { dueLeases } from './due-leases.ts'
 import { ExpiryGrace } from './expiry-grace.ts'
 import { ExpiryRole, type ExpiryRoleOptions } from './expiry-role.ts'
 import { expiryStep } from './expiry-rules.ts'
@@ -68,20 +69,19 @@ export class LeaseExpiry implements Actor {
     this.#grace.noteContact(clock.monotonicMs())
   }
 
+  /** Checks the leases that are due. During a backlog, it keeps looking for more urgent ones. */
   async #checkDue(signal: AbortSignal): Promise<void> {
     const { clock, schedule } = this.#options
-    let nowMs = clock.monotonicMs()
-    const running: Promise<void>[] = []
-    for (const lease of schedule.leases.values()) {
-      if (!this.#role.isMine) break
-      if (lease.checkAtMs > nowMs || this.#grace.protects(lease.ttlMs, nowMs)) continue
-      running.push(this.#check(lease))
-      if (running.length < CHECKS_AT_ONCE) continue
-      await Promise.all(running.splice(0))
-      if (signal.aborted) return
-      nowMs = clock.monotonicMs()
-    }
-    await Promise.all(running)
+    let due: ScheduledLease[] = []
+    let listedAtMs = -Infinity
+    do {
+      if (!this.#role.isMine) return
+      if (clock.monotonicMs() >= listedAtMs + CHECK_EVERY_MS) {
+        listedAtMs = clock.monotonicMs()
+        due = dueLeases(schedule.leases.values(), this.#grace, listedAtMs)
+      }
+      await Promise.all(due.splice(0, CHECKS_AT_ONCE).map((lease) => this.#check(lease)))
+    } while (due.length > 0 && !signal.aborted)
   }
 
   /** Expires a lease, or schedules its next check. Any node can continue an interrupted expiry. */
