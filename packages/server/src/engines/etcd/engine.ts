@@ -49,6 +49,7 @@ import type { RaftTls } from './member/raft-api.ts'
 import { RaftProbes } from './member/raft-probes.ts'
 import { MemberProbes } from './member-probes.ts'
 import type { EtcdMember } from './client/messages.ts'
+import { preferOwnMember } from './own-member-preference.ts'
 import { Reader } from './reader.ts'
 import { restoreInto } from './restore.ts'
 import { RestoreLock } from './restore-lock.ts'
@@ -130,6 +131,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   readonly #health: Health
   readonly #probes: MemberProbes | RaftProbes
   readonly #expiry: LeaseExpiry
+  readonly #preference: Actor | undefined
   readonly #sweeper: Sweeper
   readonly #lock: ConstructorParameters<typeof Sweeper>[0]['lock']
   readonly #closing = new AbortController()
@@ -162,6 +164,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     this.#probes = own
       ? new RaftProbes({ ...own, clock, members })
       : new MemberProbes({ ...access, clock, members })
+    this.#preference = own && preferOwnMember(parts, access.endpoints)
     this.#lock = lock
     this.#sweeper = new Sweeper({ ...parts, lock })
     const schedule = new LeaseSchedule({ ...parts, reader: this.#reader })
@@ -191,8 +194,9 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     // Two nodes with the same id would keep taking the lane from each other. The node that started
     // later keeps it.
     const guard: Actor = { run: (stop) => Promise.race([this.#local.taken, untilAborted(stop)]) }
+    const actors = [this.#health, this.#probes, this.#preference, this.#expiry, sweep, guard]
     try {
-      await together(this.#health, this.#probes, this.#expiry, sweep, guard).run(signal)
+      await together(...actors.filter((actor) => actor !== undefined)).run(signal)
     } finally {
       await this.close()
     }

@@ -6,7 +6,11 @@
 
 import { silentLog, start, systemClock, systemRandom, type Clock } from '@rollcall/runtime'
 import { afterAll, beforeAll, onTestFinished } from 'vitest'
-import { openEtcdEngine, type EtcdEngine } from '../../engines/etcd/index.ts'
+import {
+  openEtcdEngine,
+  type EtcdEngine,
+  type EtcdEngineOptions,
+} from '../../engines/etcd/index.ts'
 import { EtcdMembers } from './etcd-members.ts'
 
 /** One member of etcd for all tests of a file. */
@@ -40,15 +44,26 @@ export interface RunningEngineOptions {
   readonly node?: string
   readonly user?: { readonly name: string; readonly password: string }
   readonly clock?: Clock
+  /** A further endpoint, through which a node with its own member reaches the other members. */
+  readonly tunnel?: string
   readonly needsEtcdExpiry?: () => boolean
+}
+
+const UNDISPUTED: NonNullable<EtcdEngineOptions['own']> = {
+  tls: undefined,
+  refusal: () => undefined,
+  isDisplaced: () => false,
+  remembered: () => [],
+  obstacle: () => undefined,
 }
 
 /** Opens an engine, and runs it until the end of the test. */
 export async function runEtcdEngine(options: RunningEngineOptions): Promise<EtcdEngine> {
-  const { url, prefix, node = 'n1', user, clock = systemClock, ...more } = options
+  const { url, prefix, node = 'n1', user, clock = systemClock, tunnel, ...more } = options
   const parts = { clock, random: systemRandom, log: silentLog }
-  const access = { endpoints: [url], ...(user && { user }) }
-  const engine = await openEtcdEngine({ ...parts, ...more, prefix, node, access })
+  const access = { endpoints: tunnel === undefined ? [url] : [url, tunnel], ...(user && { user }) }
+  const own = tunnel === undefined ? {} : { own: UNDISPUTED }
+  const engine = await openEtcdEngine({ ...parts, ...more, ...own, prefix, node, access })
   const running = start(engine)
   running.ended.catch(() => {})
   onTestFinished(async () => {
