@@ -120,7 +120,7 @@ function programsOn(machine) {
     {
       name: 'etcd',
       isPresent: () => findEtcdUnderTest(machine) !== undefined,
-      // The etcd 3.4 of Debian 12 can expire leases early on a busy machine.
+      // The etcd 3.4 of Debian 12 is outdated, and `doctor` warns about it.
       source: etcdRelease('3.5', machine).source,
       installation: {
         what: 'etcd 3.4 or later',

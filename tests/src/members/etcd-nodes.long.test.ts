@@ -99,7 +99,7 @@ test('reports the failure of one member of three within seconds', async () => {
   await until('one has failed', () => statesAre('failed,running,running', 0))
   const { code, stdout } = await runCli(['doctor', '--server', node.url, '--ignore', 'memory'])
   const lost = 'n1: etcd has lost 1 of 3 members (m2); start each again, or replace it.'
-  const old = `n1: etcd ${ETCD.version} can end leases early when its leader stalls; update it to 3.5.8 or later.`
+  const old = `n1: etcd ${ETCD.version} has known faults in leases and watches; update it to 3.5.8 or later.`
   expect([code, stdout]).toEqual([1, isAtLeast(ETCD, '3.5.8') ? lost : `${lost}\n${old}`])
   etcd.members[2]?.start()
   await until('all run again', () => statesAre('running,running,running', 1))

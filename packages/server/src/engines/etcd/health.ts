@@ -138,7 +138,7 @@ export class Health {
     this.#warned = true
     this.#options.log.warn(
       { version },
-      'this etcd can end leases early when its leader stalls; use 3.5.8 or later',
+      'this etcd has known faults in leases and watches; use 3.5.8 or later',
     )
     return status
   }

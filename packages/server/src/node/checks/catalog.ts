@@ -53,7 +53,7 @@ export function etcdRisks(
   }
   if (version !== '' && !isSoundVersion(version)) {
     risks.push(
-      `etcd ${version} can end leases early when its leader stalls; update it to ${SOUND_VERSION} or later.`,
+      `etcd ${version} has known faults in leases and watches; update it to ${SOUND_VERSION} or later.`,
     )
   }
   return risks

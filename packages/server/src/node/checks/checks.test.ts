@@ -157,7 +157,7 @@ test.each([
   ],
   [releaseRisks({ version: '3.10.0', needsRepair: false }), ['tested with etcd up to 3.7']],
   [releaseRisks({ version: '3.5.16', needsRepair: true }), ['cannot be updated to 3.6']],
-  [etcdRisks(etcdOf('3.4.23', 0)), ['etcd 3.4.23 can end leases early']],
+  [etcdRisks(etcdOf('3.4.23', 0)), ['etcd 3.4.23 has known faults']],
   [
     etcdRisks({ ...SOUND, cluster: { ...SOUND.cluster, members: MEMBERS } }),
     ['etcd has lost 1 of 3 members (b2)'],
