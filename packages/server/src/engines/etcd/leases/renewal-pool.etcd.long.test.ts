@@ -23,7 +23,7 @@ test('a busy node sends many renewals in each turn of its event loop', async () 
   const blocker = new Int32Array(new SharedArrayBuffer(4))
   let turns = 0
   await using _busy = start(
-    repeating(systemClock, 1, () => {
+    repeating(systemClock, 1, async () => {
       turns += 1
       Atomics.wait(blocker, 0, 0, TURN_MS)
     }),
