@@ -7,16 +7,9 @@
 
 import { createHash } from 'node:crypto'
 import { hasCode } from '@rollcall/protocol/errors'
-import { getOrAdd } from '@rollcall/runtime'
 import type { SelfRegistrationOf } from '../definitions/definition-record.ts'
 import { checkStoredKey } from '../engine/check-key.ts'
-import {
-  COMMIT_LIMITS,
-  LARGE_ENTRY_BYTES,
-  LEASE_KEYS_LIMIT,
-  type ContentSize,
-  type Lease,
-} from '../engine.ts'
+import { COMMIT_LIMITS, LARGE_ENTRY_BYTES, type ContentSize, type Lease } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { faultOf, type EntryFault } from './check-entry.ts'
 import { TreeCheck } from './check-tree.ts'
@@ -61,12 +54,6 @@ export interface BackupSummary {
   readonly records: number
 }
 
-/** How many keys are attached to a lease, and the line number of the first of those keys. */
-interface LeaseUse {
-  readonly line: number
-  keys: number
-}
-
 const FAULTS: Readonly<Record<EntryFault, string>> = {
   key: 'this key has no valid format.',
   value: 'the value does not have the format of its key.',
@@ -86,7 +73,8 @@ export class BackupReader {
   readonly #original = new OriginalBytes()
   readonly #lines = new Lines()
   readonly #hash = createHash('sha256')
-  readonly #uses = new Map<number, LeaseUse>()
+  /** For each lease that is not listed yet, the line number of its first key. */
+  readonly #uses = new Map<number, number>()
   readonly #leases: Lease[] = []
   readonly #tree = new TreeCheck()
   readonly #size = { entries: 0, bytes: 0, large: 0 }
@@ -169,15 +157,7 @@ export class BackupReader {
   }
 
   #use(lease: number, line: number): void {
-    const use = getOrAdd(this.#uses, lease, () => ({ line, keys: 0 }))
-    use.keys += 1
-    if (use.keys > LEASE_KEYS_LIMIT) {
-      throw invalidBackup(
-        line,
-        'lease',
-        `more than ${LEASE_KEYS_LIMIT} keys are attached to one lease.`,
-      )
-    }
+    if (!this.#uses.has(lease)) this.#uses.set(lease, line)
     this.#checkLeases(this.#uses.size, line)
   }
 
@@ -196,9 +176,9 @@ export class BackupReader {
   }
 
   #takeEnd(end: BackupEnd, { bytes, line }: { bytes: Buffer; line: number }): void {
-    const [unlisted] = this.#uses.values()
-    if (unlisted) {
-      throw invalidBackup(unlisted.line, 'lease', 'the lease of this key is not listed.')
+    const [unlistedLine] = this.#uses.values()
+    if (unlistedLine !== undefined) {
+      throw invalidBackup(unlistedLine, 'lease', 'the lease of this key is not listed.')
     }
     this.#tree.finish()
     const { entries: count } = this.#size

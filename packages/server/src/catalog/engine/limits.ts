@@ -18,7 +18,10 @@ export const COMMIT_LIMITS = {
   keyBytes: 1_960,
 } as const
 
-/** The maximum number of keys attached to one lease. They are all deleted in one revision. */
+/**
+ * The maximum number of keys that commits attach to one lease. They are all deleted in one revision.
+ * Nodes that share an engine may together exceed the limit, so a restore must not enforce it.
+ */
 export const LEASE_KEYS_LIMIT = 10_000
 
 /** Entries in one page of a range. */

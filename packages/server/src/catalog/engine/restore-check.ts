@@ -9,7 +9,7 @@ import type { Lease, Restorable } from '../engine.ts'
 import { compareKeys } from './key-order.ts'
 import { checkStoredKey } from './check-key.ts'
 import { checkLeaseId, grantedTtlMs } from './lease-terms.ts'
-import { COMMIT_LIMITS, LEASE_KEYS_LIMIT } from './limits.ts'
+import { COMMIT_LIMITS } from './limits.ts'
 
 /**
  * How far a restore advances the revision: by more revisions than the source can have written after
@@ -26,7 +26,7 @@ export type RestoredEntry = Parameters<RestoreCheck['entry']>[0]
 export class RestoreCheck {
   readonly leases: readonly Lease[]
   readonly #source: Restorable
-  readonly #keys: Map<number, number>
+  readonly #leaseIds: ReadonlySet<number>
   #last: string | undefined
 
   constructor(source: Restorable) {
@@ -35,9 +35,9 @@ export class RestoreCheck {
     }
     for (const { id } of source.leases) checkLeaseId(id)
     this.#source = source
-    this.#keys = new Map(source.leases.map(({ id }) => [id, 0]))
+    this.#leaseIds = new Set(source.leases.map(({ id }) => id))
     this.leases = source.leases.map(({ id, ttlMs }) => ({ id, ttlMs: grantedTtlMs(ttlMs) }))
-    if (this.#keys.size < source.leases.length) {
+    if (this.#leaseIds.size < source.leases.length) {
       throw invalidArgument('The source lists a lease twice.')
     }
   }
@@ -60,7 +60,7 @@ export class RestoreCheck {
       throw invalidArgument('The keys of the source are not sorted.', { key })
     }
     this.#last = key
-    if (lease !== 0) this.#attach(key, lease)
+    if (lease !== 0) this.#checkListed(key, lease)
   }
 
   /**
@@ -74,15 +74,12 @@ export class RestoreCheck {
     return revision
   }
 
-  #attach(key: string, lease: number): void {
-    const keys = this.#keys.get(lease)
-    if (keys === undefined) {
+  #checkListed(key: string, lease: number): void {
+    if (!this.#leaseIds.has(lease)) {
       throw invalidArgument('A key of the source is attached to a lease that is not listed.', {
         key,
         lease,
       })
     }
-    checkLimit('keys on one lease', LEASE_KEYS_LIMIT, keys + 1)
-    this.#keys.set(lease, keys + 1)
   }
 }

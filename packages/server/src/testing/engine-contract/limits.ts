@@ -112,6 +112,21 @@ export function limitContract(kind: EngineKind): void {
     ])
   })
 
+  test('restores a lease with more keys than the limit, and ends them all', async () => {
+    const { engine } = await live(kind)
+    const lease = await engine.leases.grant({ ttlMs: 3_600_000 })
+    const entry = { value: bytes(''), lease: lease.id, createRevision: 1, modRevision: 1 }
+    async function* pages() {
+      yield repeat(LEASE_KEYS_LIMIT + 1, (at) => ({ ...entry, key: `p/${100_000 + at}` }))
+    }
+    await engine.restore({ revision: 1, leases: [lease], pages }, new AbortController().signal)
+    await expect(doAll(engine, put('p/one-more', '', lease.id))).rejects.toMatchObject({
+      details: { what: 'keys on one lease', actual: LEASE_KEYS_LIMIT + 2 },
+    })
+    await engine.leases.revoke(lease.id)
+    expect((await engine.range({ prefix: '', limit: 1 })).entries).toEqual([])
+  })
+
   test.each([['half a character \ud800'], ['\udfff'], ['']])(
     'rejects a key that is empty or not well-formed: %j',
     async (key) => {
