@@ -161,6 +161,10 @@ export class GroupMembers {
    * for that long, unless the member confirms earlier that it has stopped.
    */
   async evict({ id: lease, ttlMs }: Pick<LeaseMeta, 'id' | 'ttlMs'>): Promise<void> {
+    // A member may have joined through another node. The lease of a lock or a leader skips this
+    // read, so that a view that is behind never delays a release.
+    if (this.#core.tables.elections.under(lease).length === 0)
+      await this.#core.readable({ consistency: 'linearizable' })
     for (const { group, id: member } of this.#core.tables.groups.under(lease)) {
       await untilWon(this.#core, group, async () => {
         const entry = this.#core.tables.groups.get(group)
