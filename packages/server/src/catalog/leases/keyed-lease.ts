@@ -25,9 +25,31 @@ export interface KeyedLeaseState {
 }
 
 /**
- * Returns the ids of the engine leases behind a lease. The first id is that of the lease's record.
+ * Renews leases of either kind with all their keys, and returns the ids of the renewed engine
+ * leases. Another node may have added a key to a raftd lease, so the view catches up during the
+ * renewal, and the keys that appear are renewed too.
  */
-export function engineLeasesOf({ tables }: CatalogCore, { id, kind }: LeaseMeta): number[] {
+export async function renewWithKeys(
+  core: CatalogCore,
+  metas: readonly LeaseMeta[],
+): Promise<ReadonlySet<number>> {
+  const { leases } = core.options.engine
+  const keyed = metas.filter(({ kind }) => kind === 'raftd')
+  const [answers] = await Promise.all([
+    leases.keepAlive(metas.flatMap((meta) => engineLeasesOf(core, meta))),
+    keyed.length > 0 ? core.readable({ consistency: 'linearizable' }) : undefined,
+  ])
+  const renewed = new Set<number>()
+  for (const lease of answers) if (lease) renewed.add(lease.id)
+  const missed = keyed
+    .flatMap((meta) => engineLeasesOf(core, meta))
+    .filter((id) => !renewed.has(id))
+  if (missed.length > 0) await leases.keepAlive(missed)
+  return renewed
+}
+
+/** Returns the ids of the engine leases behind a lease. */
+function engineLeasesOf({ tables }: CatalogCore, { id, kind }: LeaseMeta): number[] {
   if (kind === 'native') return [id]
   return [id, ...Array.from(tables.leases.inner(id).values(), ({ lease }) => lease)]
 }

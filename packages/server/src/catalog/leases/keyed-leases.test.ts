@@ -190,3 +190,26 @@ test('rejects the id of a native lease', async () => {
   await expect(keyedLeases.get(id)).rejects.toMatchObject({ code: 'lease_not_found' })
   await expect(keyedLeases.revoke(id)).rejects.toMatchObject({ code: 'lease_not_found' })
 })
+
+test.each(['raftd', 'native'])(
+  'a %s renewal of the whole lease includes a key that the view lacks',
+  async (api) => {
+    const { harness, catalog, clock, engine, keyedLeases, keys } = await setUp()
+    await using _ = harness
+    const { id } = await keyedLeases.grant({ ttlMs: 10_000, name: 'n' })
+    await keyedLeases.keepAlive(id, { key: 'a', value: bytes('1') })
+    engine.pauseWatches()
+    const adding = keyedLeases.keepAlive(id, { key: 'b', value: bytes('2') })
+    await clock.advance(0)
+    await clock.advance(4_000)
+    await adding
+
+    const renewing = api === 'raftd' ? keyedLeases.refreshAll(id) : catalog.leases.keepAlive([id])
+    await clock.advance(0)
+    engine.resumeWatches()
+    await renewing
+
+    await clock.advance(9_999)
+    expect(await keys(id)).toEqual(['a', 'b'])
+  },
+)

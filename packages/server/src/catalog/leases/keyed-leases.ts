@@ -2,8 +2,8 @@ import { checkLimit, hasCode } from '@rollcall/protocol/errors'
 import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import {
   endKeyedLease,
-  engineLeasesOf,
   keyedLeaseState,
+  renewWithKeys,
   revokeUnused,
   type KeyedLeaseEntry,
   type KeyedLeaseState,
@@ -92,8 +92,8 @@ export class KeyedLeases {
   /** Gives every key of the lease a full ttl. Rejects with `lease_not_found`. */
   async refreshAll(id: number, how: AmongLeases = {}): Promise<void> {
     const meta = await this.#meta(id, how)
-    const [own] = await this.#core.options.engine.leases.keepAlive(engineLeasesOf(this.#core, meta))
-    if (!own) throw leaseNotFound(id)
+    const renewed = await renewWithKeys(this.#core, [meta])
+    if (!renewed.has(id)) throw leaseNotFound(id)
   }
 
   /** Rejects with `lease_not_found`. */

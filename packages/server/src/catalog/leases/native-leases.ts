@@ -7,7 +7,7 @@ import { compareKeys } from '../engine/key-order.ts'
 import { userKey } from '../key-schema.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 import { checkText, unavailable } from '../refusals.ts'
-import { endKeyedLease, engineLeasesOf, keyedLeaseState } from './keyed-lease.ts'
+import { endKeyedLease, keyedLeaseState, renewWithKeys } from './keyed-lease.ts'
 import { isAmong, knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.ts'
 import { putOwner, type OwnerFields } from './lease-owners.ts'
 
@@ -111,12 +111,7 @@ export class NativeLeases {
       await this.#core.readable({ consistency: 'linearizable' })
       metas = this.#known(ids, how)
     }
-    const asked: number[] = []
-    for (const meta of metas) for (const id of engineLeasesOf(this.#core, meta)) asked.push(id)
-    const renewed = new Set<number>()
-    for (const lease of await this.#core.options.engine.leases.keepAlive(asked)) {
-      if (lease) renewed.add(lease.id)
-    }
+    const renewed = await renewWithKeys(this.#core, metas)
     return {
       renewed: metas.filter(({ id }) => renewed.has(id)).map(({ id, ttlMs }) => ({ id, ttlMs })),
       missing: ids.filter((id) => !renewed.has(id)),
