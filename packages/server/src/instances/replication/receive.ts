@@ -55,8 +55,8 @@ export function receive(
   if (refusal) return refusal
   const known = core.table.find(key)
   if (!known && isPartial(record)) return 'incomplete'
-  const ended = record.life && !isLive(record) ? record.life : undefined
-  if (!known && ended && !core.tombstones.accepts(ended)) return 'known'
+  const isEnded = record.life !== null && !isLive(record)
+  if (!known && isEnded && !core.tombstones.accepts(record)) return 'known'
   for (const at of stampsOf(record)) core.stamps.observe(at)
   const entry = known ?? core.table.take(key, core.feed.revision)
   const before = entry.record

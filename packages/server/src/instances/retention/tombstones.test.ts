@@ -235,3 +235,54 @@ test('the ended instances of another zone have their own share', () => {
   expect(east.plane.explain({ ...keyOfId('i59'), zone: 'west' }).verdict).toBe('visible')
   expect(remoteTombstones.size).toBe(remotes.length - 1)
 })
+
+const DRAIN = { over: { at: 1, by: HOME }, value: 'out_of_service' } as const
+
+test.for([
+  ['number', 20],
+  ['memory', 100_000],
+] as const)('a drain survives a restart while other tombstones exceed their %s', ([, countMax]) => {
+  const it = setUp(countMax)
+  it.register()
+  it.plane.set(it.ref(), { statusOverride: 'out_of_service' })
+  it.plane.cancel(it.ref())
+
+  it.churn(600)
+  it.core.tombstones.release(it.core.tombstones.heldBytes / 2)
+
+  expect(it.register().instance.record.override?.value).toBe('out_of_service')
+})
+
+test('a sync brings an old drain to a node that has dropped newer tombstones', () => {
+  const it = setUp(20)
+  it.churn(30)
+
+  it.take('a', { ...endedRecord('cancelled', {}, WALL_MS - 1), override: DRAIN })
+
+  expect([it.record()?.override, it.core.tombstones.size]).toEqual([DRAIN, 20])
+})
+
+test('a tombstone that gets a drain later counts once, and survives churn', () => {
+  const it = setUp(20)
+  it.take('a', endedRecord('evicted'))
+  it.plane.load([{ key: keyOfId('a'), record: { ...endedRecord('evicted'), override: DRAIN } }])
+  expect(it.core.tombstones.size).toBe(1)
+
+  it.churn(30)
+
+  expect(it.record()?.override).toEqual(DRAIN)
+})
+
+test('many drained tombstones displace their own oldest, and not those of others', () => {
+  const it = setUp(4)
+  const drained = (at: number) => ({
+    ...endedRecord('cancelled', {}, WALL_MS + at),
+    override: DRAIN,
+  })
+  it.churn(1)
+
+  for (let at = 0; at < 10; at += 1) it.take(`d${at}`, drained(at))
+  it.take('d0', drained(0))
+
+  expect(Array.from(it.core.tombstones, ({ id }) => id)).toEqual(['i0', 'd7', 'd8', 'd9'])
+})

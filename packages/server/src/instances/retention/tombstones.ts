@@ -10,7 +10,7 @@
 
 import { SizedQueue, type MemoryHolder } from '@rollcall/runtime'
 import type { PlaneOptions } from '../plane-options.ts'
-import type { InstanceRecord, Life } from '../record/record.ts'
+import type { InstanceRecord } from '../record/record.ts'
 import { RemoteEntry, type Entry } from '../table/entry.ts'
 import { excessBytes, RELEASE_MAX_BYTES, shareBytes } from './shares.ts'
 import { bareBytes, contentBytes } from './sizes.ts'
@@ -30,7 +30,11 @@ const LARGE_BYTES = 8_192
 
 export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, Iterable<Ended> {
   readonly #options: TombstonesOptions<Ended>
-  readonly #all = new SizedQueue<Ended>()
+  /**
+   * The tombstones, in two queues. The larger queue loses its oldest tombstones, so the churn of
+   * other instances does not end the drain of an instance that is restarting.
+   */
+  readonly #tombstones = { plain: new SizedQueue<Ended>(), overridden: new SizedQueue<Ended>() }
   /**
    * The contents, in four queues by kind and size. When memory is short, the largest queue loses
    * its oldest contents, so a flood of one kind leaves room for the other kinds.
@@ -40,8 +44,8 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
     withState: { small: new SizedQueue<Ended>(), large: new SizedQueue<Ended>() },
   }
   readonly #queues = Object.values(this.#contents).flatMap(({ small, large }) => [small, large])
-  /** The latest `tombAtMs` of the tombstones that were dropped before their time. */
-  #droppedUntilMs = 0
+  /** The latest `tombAtMs` of the tombstones that were dropped before their time, by queue. */
+  readonly #droppedUntilMs = { plain: 0, overridden: 0 }
   /** True if the last early drop happened because the whole node was short of memory. */
   #wasReleased = false
 
@@ -50,25 +54,27 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
   }
 
   get size(): number {
-    return this.#all.size
+    return this.#tombstones.plain.size + this.#tombstones.overridden.size
   }
 
   get heldBytes(): number {
-    return this.#all.bytes + this.#contentsBytes
+    return this.#bareBytes + this.#contentsBytes
+  }
+
+  get #bareBytes(): number {
+    return this.#tombstones.plain.bytes + this.#tombstones.overridden.bytes
   }
 
   get #contentsBytes(): number {
-    let bytes = 0
-    for (const queue of this.#queues) bytes += queue.bytes
-    return bytes
+    return bytesOf(this.#queues)
   }
 
   /** Makes an entry the newest tombstone, and drops the oldest ones if there are too many. */
   add(entry: Ended): void {
-    this.#all.delete(entry)
+    this.delete(entry)
     this.#weigh(entry)
     const { countMax, maxBytes } = this.#options
-    const bytes = Math.max(excessBytes(this.#all.bytes, maxBytes), Number(this.size > countMax))
+    const bytes = Math.max(excessBytes(this.#bareBytes, maxBytes), Number(this.size > countMax))
     if (bytes === 0) return
     this.#wasReleased = false
     this.#dropOldest(bytes)
@@ -76,11 +82,14 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
 
   /** Call it when the record of an entry has changed. Has no effect unless the entry is a tombstone. */
   update(entry: Ended): void {
-    if (this.#all.has(entry)) this.#weigh(entry)
+    const { plain, overridden } = this.#tombstones
+    if (plain.has(entry) || overridden.has(entry)) this.#weigh(entry)
   }
 
   delete(entry: Ended): void {
-    if (this.#all.delete(entry)) for (const queue of this.#queues) queue.delete(entry)
+    const { plain, overridden } = this.#tombstones
+    if (!plain.delete(entry) && !overridden.delete(entry)) return
+    for (const queue of this.#queues) queue.delete(entry)
   }
 
   /**
@@ -88,10 +97,11 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
    * were dropped early, unless there is room again. A peer with more memory offers such tombstones
    * in every sync, and they would displace newer tombstones.
    */
-  accepts({ tombAtMs }: Life): boolean {
+  accepts(record: InstanceRecord): boolean {
     const { countMax, maxBytes } = this.#options
-    const hasRoom = this.size < countMax && this.#all.bytes + LARGE_BYTES <= maxBytes
-    return tombAtMs > this.#droppedUntilMs || (hasRoom && !this.#wasReleased)
+    const hasRoom = this.size < countMax && this.#bareBytes + LARGE_BYTES <= maxBytes
+    const isNewer = (record.life?.tombAtMs ?? 0) > this.#droppedUntilMs[kindOf(record)]
+    return isNewer || (hasRoom && !this.#wasReleased)
   }
 
   /** Drops contents, and the oldest tombstones only if that is not enough. */
@@ -104,13 +114,16 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
     this.#dropOldest(missingBytes)
   }
 
-  /** Oldest first. */
-  [Symbol.iterator](): Iterator<Ended> {
-    return this.#all[Symbol.iterator]()
+  /** Each queue in turn, oldest first. */
+  *[Symbol.iterator](): Iterator<Ended> {
+    yield* this.#tombstones.plain
+    yield* this.#tombstones.overridden
   }
 
   #weigh(entry: Ended): void {
-    this.#all.set(entry, bareBytes(entry))
+    const kind = kindOf(entry.record)
+    this.#tombstones[kind === 'plain' ? 'overridden' : 'plain'].delete(entry)
+    this.#tombstones[kind].set(entry, bareBytes(entry))
     for (const queue of this.#queues) queue.delete(entry)
     const bytes = contentBytes(entry.record.content)
     if (bytes === 0) return
@@ -121,23 +134,47 @@ export class Tombstones<Ended extends Entry = Entry> implements MemoryHolder, It
   }
 
   #dropOldest(bytes: number): void {
-    for (const entry of this.#all.oldest(bytes)) {
-      this.#droppedUntilMs = Math.max(this.#droppedUntilMs, entry.record.life?.tombAtMs ?? 0)
+    shrinkLargest(Object.values(this.#tombstones), bytes, (entry) => {
+      const kind = kindOf(entry.record)
+      const tombAtMs = entry.record.life?.tombAtMs ?? 0
+      this.#droppedUntilMs[kind] = Math.max(this.#droppedUntilMs[kind], tombAtMs)
       this.#options.drop(entry)
-    }
+    })
   }
 
   #dropContents(bytes: number): void {
-    const keptBytes = Math.max(0, this.#contentsBytes - bytes)
-    while (this.#contentsBytes > keptBytes) {
-      const largest = this.#queues.reduce((one, other) => (other.bytes > one.bytes ? other : one))
-      // In steps, since another queue may become the largest.
-      const stepBytes = Math.min(this.#contentsBytes - keptBytes, largest.bytes / 8)
-      for (const entry of largest.oldest(stepBytes)) {
-        largest.delete(entry)
-        this.#options.beforeContentDrop?.(entry)
-        dropContent(entry)
-      }
+    shrinkLargest(this.#queues, bytes, (entry) => {
+      this.#options.beforeContentDrop?.(entry)
+      dropContent(entry)
+    })
+  }
+}
+
+/** A lifted override counts too: without it, a peer could bring the earlier drain back. */
+function kindOf({ override }: InstanceRecord): 'plain' | 'overridden' {
+  return override === null ? 'plain' : 'overridden'
+}
+
+function bytesOf<Item>(queues: readonly SizedQueue<Item>[]): number {
+  let bytes = 0
+  for (const queue of queues) bytes += queue.bytes
+  return bytes
+}
+
+/** Frees `bytes` by removing the oldest items of the largest queue. Calls `drop` before each removal. */
+function shrinkLargest<Item>(
+  queues: readonly SizedQueue<Item>[],
+  bytes: number,
+  drop: (item: Item) => void,
+): void {
+  const keptBytes = Math.max(0, bytesOf(queues) - bytes)
+  while (bytesOf(queues) > keptBytes) {
+    const largest = queues.reduce((one, other) => (other.bytes > one.bytes ? other : one))
+    // In steps, since another queue may become the largest.
+    const stepBytes = Math.min(bytesOf(queues) - keptBytes, largest.bytes / 8)
+    for (const item of largest.oldest(stepBytes)) {
+      drop(item)
+      largest.delete(item)
     }
   }
 }
