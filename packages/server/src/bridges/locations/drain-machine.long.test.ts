@@ -1,6 +1,7 @@
 import { MACHINE_SERVICE, type MachineDrain, type MachineView } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { effectiveStatus, overrideProtocol } from '../../instances/index.ts'
+import { evictOrHide, onStall } from '../../instances/liveness/lapse.ts'
 import { setUpApp, type AppSetUp } from '../../testing/app-harness.ts'
 import { accessText, as } from '../../testing/index.ts'
 import { soon } from '../../testing/soon.ts'
@@ -204,4 +205,29 @@ test('an instance that ends during the drain is no failure', async () => {
   const draining = drainMachine(s.planes.machineInstances, IP, s.clock)
   s.plane.cancel(ref('a'))
   expect((await draining).instances).toEqual([])
+})
+
+test('instances that have expired or are hidden return drained, until the undo', async () => {
+  await using s = await setUp()
+  const hostnames = { expired: IP, hidden: IP, cancelled: IP, elsewhere: 'pay-8' }
+  const registerAll = () => {
+    for (const [id, hostname] of Object.entries(hostnames)) s.register(id, hostname)
+  }
+  registerAll()
+  const { core } = s.plane
+  const lapse = (...ids: string[]) => {
+    for (const entry of core.table.entries()) if (ids.includes(entry.id)) evictOrHide(core, entry)
+  }
+  lapse('expired', 'elsewhere')
+  // After a long stall, the node is no longer the home, so it hides instead of evicting.
+  onStall(core, 6_000)
+  lapse('hidden')
+  s.plane.cancel(ref('cancelled'))
+  expect(s.statuses()).toEqual([])
+
+  expect((await s.drain()).counts).toMatchObject({ changed: 2, failed: 0 })
+  registerAll()
+  expect(s.statuses()).toEqual([OUT, OUT, 'up', 'up'])
+  await s.undrain()
+  expect(s.statuses()).not.toContain(OUT)
 })

@@ -50,7 +50,7 @@ export async function drainMachine(
     if (effectiveStatus(instance.record) !== 'out_of_service')
       report.add(instanceKeyOf(instance), 'uncertain', MACHINE_DOUBT_TEXTS[doubt])
   }
-  const keys = survey.instances.map(instanceKeyOf)
+  const keys = [...survey.instances.map(instanceKeyOf), ...survey.missing]
   await report.addChanges(keys, (key) => machines.drains.drain(key, hash), clock)
   return report.answer
 }
@@ -106,7 +106,7 @@ class DrainReport {
         this.add(key, await change(key))
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error
-        // An instance that has ended since the survey gets no traffic.
+        // An instance that was cancelled since the survey gets no traffic.
         if (error.code !== 'instance_not_found') this.add(key, 'failed', error.message)
       }
     }

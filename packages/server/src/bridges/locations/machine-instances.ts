@@ -35,6 +35,8 @@ interface Findings {
   isKnown: boolean
   readonly instances: ShownInstance[]
   readonly uncertain: { readonly instance: ShownInstance; readonly doubt: MachineDoubt }[]
+  /** The instances that have expired or are hidden, and may return at any time. */
+  readonly missing: InstanceKey[]
   /** The instances that a drain of the machine has marked, including tombstones. */
   readonly drained: InstanceKey[]
 }
@@ -87,14 +89,15 @@ export class MachineInstances {
     const directory = yield* this.#directory(viewer)
     const machine = directory.find(name)
     const hashes = new Set([machine.name, ...machine.addresses].map(machineHash))
-    const own: Findings = { isKnown: machine.isListed, instances: [], uncertain: [], drained: [] }
-    const remote: Findings = { isKnown: false, instances: [], uncertain: [], drained: [] }
+    const own = { ...noFindings(), isKnown: machine.isListed }
+    const remote = noFindings()
     for (const key of this.#options.instances.serviceKeys()) {
       yield 1
       if (isReserved(key.env) || isReserved(key.service) || viewer?.mayRead(key) === false) continue
       for (const entry of this.drains.recordsOf(key)) {
         const clues = this.#cluesOf(entry)
-        if (!entry.homeZone) add(own, entry, { verdict: runsOn(clues, machine, directory), hashes })
+        if (!entry.homeZone)
+          this.#addOwn(own, entry, { verdict: runsOn(clues, machine, directory), hashes })
         else if (entry.isShown() && hasNameOf(clues, machine))
           add(remote, entry, { verdict: true, hashes })
         yield 1
@@ -103,6 +106,13 @@ export class MachineInstances {
     if (remote.isKnown && !own.isKnown) return { ...remote, machine, gaps: [...gaps, 'site'] }
     for (const instance of remote.instances) own.uncertain.push({ instance, doubt: 'other_site' })
     return { ...own, machine, gaps }
+  }
+
+  #addOwn(findings: Findings, entry: RecordedInstance, judgement: Judgement): void {
+    add(findings, entry, judgement)
+    if (judgement.verdict !== true) return
+    const key = instanceKeyOf(entry)
+    if (this.drains.isMissing(key)) findings.missing.push(key)
   }
 
   *#directory(viewer: MachineViewer | undefined): Steps<MachineDirectory> {
@@ -134,6 +144,10 @@ interface Judgement {
   readonly verdict: boolean | MachineDoubt
   /** The hashes of all names under which the machine may have been drained. */
   readonly hashes: ReadonlySet<string>
+}
+
+function noFindings(): Findings {
+  return { isKnown: false, instances: [], uncertain: [], missing: [], drained: [] }
 }
 
 function add(findings: Findings, entry: RecordedInstance, { verdict, hashes }: Judgement): void {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
+import { testNodes } from '../../testing/instances/replication-harness.ts'
 import { machineMarkOf } from '../record/machine-mark.ts'
 import { overrideProtocol } from '../record/override-origin.ts'
 import { statusOverride } from '../record/record.ts'
@@ -97,4 +98,35 @@ test('the records of a service include those of ended instances', () => {
 
   expect([...drains.recordsOf(KEY)].map(({ id }) => id)).toEqual(['a'])
   expect([...drains.recordsOf({ ...KEY, service: 'other' })]).toEqual([])
+})
+
+test('an instance that has expired is drained when it registers again, but a cancelled one is not', async () => {
+  const { drains, override, plane, register, run } = setUp()
+  const cancelled = { ...KEY, id: 'b' }
+  register(cancelled)
+  plane.cancel(cancelled)
+  run(100_000)
+
+  expect(await drains.drain(KEY, 'aa')).toBe('changed')
+  expect(await drains.drain(KEY, 'aa')).toBe('unchanged')
+  await expect(drains.drain(cancelled, 'aa')).rejects.toMatchObject({ code: 'instance_not_found' })
+
+  register()
+  expect(override()).toEqual(DRAINED)
+})
+
+test('the drain of an expired instance reaches the peer at which it registers again', async () => {
+  const nodes = testNodes()
+  const first = nodes.start('n1', ['n2']).plane
+  const second = nodes.start('n2', ['n1']).plane
+  const registration = { ref: KEY, facts: { addresses: [], ttlMs: 9_000 } }
+  nodes.run(5_000)
+  second.register(registration)
+  nodes.run(12_000)
+
+  const draining = new MachineDrains(first).drain(KEY, 'aa')
+  nodes.run(500)
+  await draining
+
+  expect(statusOverride(second.register(registration).instance.record)).toBe('out_of_service')
 })
