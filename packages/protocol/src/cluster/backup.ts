@@ -73,7 +73,7 @@ export const RestoreAnswer = Type.Object({
     'Number of records in the backup: keys, their versions, namespaces, resources and all other content.',
   ),
   replacedWrites: Field.Integer(
-    'Number of writes that arrived during the restore and were discarded.',
+    'Number of writes that arrived during the restore and were discarded. With etcd, a lower bound.',
   ),
   tookMs: Type.Integer(),
   isEmptyOverData: Optional.Boolean(

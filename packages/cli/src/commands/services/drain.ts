@@ -31,6 +31,7 @@ import { withSuggestion } from './similar-names.ts'
 const DRAIN_HELP = `
 The instance stays listed with the status out_of_service, so clients send it no new requests. It
 stays drained when it registers again or restarts with the same id, until "rollcall undrain".
+An instance that has been gone for two hours returns without its drain.
 For a member of a worker group, use "rollcall group drain".
 
 With --machine, the command drains the instances of all services and envs on a machine. It exits
