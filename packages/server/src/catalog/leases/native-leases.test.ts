@@ -189,3 +189,18 @@ test('a lease that ended before it was stored fails with an error that allows a 
   expect(leases.list({ namePrefix: '', limit: 10 }).leases).toEqual([])
   expect(await leases.grant({ ttlMs: 5_000, name: 'n' })).toMatchObject({ name: 'n' })
 })
+
+test('a keep-alive does not wait for a view that is behind, and reports a lease that has ended', async () => {
+  const { harness, leases } = await setUp()
+  await using _ = harness
+  const { id } = await leases.grant({ ttlMs: 60_000 })
+  const ended = await leases.grant({ ttlMs: 60_000 })
+  harness.engine.pauseWatches()
+  await harness.engine.leases.revoke(ended.id)
+
+  expect(await leases.keepAlive([id, ended.id])).toEqual({
+    renewed: [{ id, ttlMs: 60_000 }],
+    missing: [ended.id],
+  })
+  harness.engine.resumeWatches()
+})

@@ -286,3 +286,15 @@ test('many drained tombstones displace their own oldest, and not those of others
 
   expect(Array.from(it.core.tombstones, ({ id }) => id)).toEqual(['i0', 'd7', 'd8', 'd9'])
 })
+
+test('a drained tombstone counts in the memory until its instance returns', () => {
+  const it = setUp()
+  const record = { ...endedRecord('evicted'), override: DRAIN }
+  it.take('a', { ...record, content: null })
+  expect(it.core.tombstones.heldBytes).toBeGreaterThan(0)
+
+  it.take('a', record)
+  it.register()
+
+  expect(it.core.tombstones.heldBytes).toBe(0)
+})
