@@ -123,6 +123,7 @@ export function limitContract(kind: EngineKind): void {
     await expect(doAll(engine, put('p/one-more', '', lease.id))).rejects.toMatchObject({
       details: { what: 'keys on one lease', actual: LEASE_KEYS_LIMIT + 2 },
     })
+    await doAll(engine, put('p/100000', 'changed', lease.id))
     await engine.leases.revoke(lease.id)
     expect((await engine.range({ prefix: '', limit: 1 })).entries).toEqual([])
   })

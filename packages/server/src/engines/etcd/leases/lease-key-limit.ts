@@ -67,7 +67,7 @@ export class LeaseKeyLimit {
     // Excludes the record of the lease, which is attached to it, too.
     const held = new Set(state.keys.flatMap((key) => keyspace.keyOf(generation.number, key) ?? []))
     const added = [...keys].filter((key) => !held.has(key)).length
-    checkLimit('keys on one lease', LEASE_KEYS_LIMIT, held.size + added)
+    if (added > 0) checkLimit('keys on one lease', LEASE_KEYS_LIMIT, held.size + added)
     this.#remember(lease, LEASE_KEYS_LIMIT - held.size - added)
   }
 
