@@ -18,7 +18,7 @@ import {
   type OwnMember,
 } from '../../engines/etcd/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
-import { judgeFounding, mayFound } from './founding.ts'
+import { judgeFounding, mayFound } from './admission/founding.ts'
 import type { OtherNodes } from './other-nodes.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 

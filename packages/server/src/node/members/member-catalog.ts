@@ -39,14 +39,14 @@ import { LocalMember } from './local-member.ts'
 import { MemberContent } from './member-content.ts'
 import { memberSettings, type MemberSettingsOptions } from './member-settings.ts'
 import { OtherNodes } from './other-nodes.ts'
-import { NOT_JOINED, obstacleOf, Attendance } from './attendance.ts'
+import { NOT_JOINED, obstacleOf, JoinWatch } from './join-watch.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { assertMayRecover } from './recovery.ts'
 import { rejectingVoters } from './rejecting-voters.ts'
-import { RivalWatch } from './rival-watch.ts'
+import { CatalogWatch } from './admission/catalog-watch.ts'
 import { SocketFolder } from './socket-folder.ts'
-import { startProblemOf } from './start-check.ts'
-import type { Stranger } from './strangers.ts'
+import { startProblemOf } from './admission/wrong-options.ts'
+import type { MisconfiguredNode } from './admission/misconfigured-nodes.ts'
 
 export interface MemberCatalogOptions extends Surroundings {
   readonly config: MemberSettingsOptions['config'] &
@@ -83,8 +83,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   readonly #any: AnyMember
   readonly #memory: ClusterMemory
   readonly #content: MemberContent
-  readonly #rivals: RivalWatch
-  #attendance: Attendance | undefined
+  readonly #catalogWatch: CatalogWatch
+  #joinWatch: JoinWatch | undefined
   #isLeaving = false
   readonly #followed = deferred<InstanceCluster>()
   readonly #entered = deferred()
@@ -128,7 +128,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
         },
         process,
       )
-    this.#rivals = new RivalWatch({
+    this.#catalogWatch = new CatalogWatch({
       ...options,
       neighbours,
       memory: this.#memory,
@@ -179,8 +179,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       access: { endpoints: [...names.keys()], names },
       own: {
         tls: this.#options.certificate,
-        refusal: () => this.#rivals.ruling?.reason,
-        isDisplaced: () => this.#rivals.ruling?.kind === 'displaced',
+        refusal: () => this.#catalogWatch.ruling?.reason,
+        isDisplaced: () => this.#catalogWatch.ruling?.kind === 'displaced',
         obstacle: () => this.#obstacle,
         remembered: () => this.#members,
       },
@@ -195,8 +195,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   get absence(): Absence | undefined {
     const { local } = this
     if (!local) return undefined
-    const { ruling } = this.#rivals
-    const { state, hasJoined = false } = this.#attendance ?? {}
+    const { ruling } = this.#catalogWatch
+    const { state, hasJoined = false } = this.#joinWatch ?? {}
     if (ruling) return { reason: ruling.reason ?? NOT_JOINED, isMajorityLost: false, hasJoined }
     if (state === 'joined' && local.keeper.state === 'running') return undefined
     return {
@@ -234,7 +234,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
   /** Whether the node has moved to another cluster, and must restart to use its catalog. */
   get hasChangedCluster(): boolean {
-    return this.#rivals.ruling?.kind === 'follow'
+    return this.#catalogWatch.ruling?.kind === 'follow'
   }
 
   /** Makes this node's member the only member of its cluster. Rejects as `assertMayRecover`. */
@@ -282,14 +282,14 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const cancel = clock.after(sinceMs + withinMs - clock.monotonicMs(), this.#entered.resolve)
     try {
       // If the others have recovered the catalog, the old members must not continue theirs.
-      if (local?.keeper.hasData === true) await this.#rivals.look()
+      if (local?.keeper.hasData === true) await this.#catalogWatch.look()
       if (this.hasChangedCluster) return
       local?.assertUnique()
       await together(
         this.#memory,
-        this.#rivals,
+        this.#catalogWatch,
         this.#sockets,
-        { run: (stop) => this.#watchAttendance(stop) },
+        { run: (stop) => this.#watchJoin(stop) },
         ...(local ? [{ run: (stop: AbortSignal) => local.run(sinceMs, stop) }] : []),
       ).run(signal)
     } finally {
@@ -308,7 +308,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     await this.#content.open()
     if (!this.local && this.#content.hasOwnCatalog) throw this.#content.ownCatalogRefusal()
     await this.local?.open()
-    const { own } = this.#rivals
+    const { own } = this.#catalogWatch
     if (!own) return
     const { config, folder } = this.#options
     const answers = await this.neighbours.askEach()
@@ -317,7 +317,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     if (problem !== undefined) throw invalidArgument(problem)
   }
 
-  get #rejecting(): readonly Stranger[] {
+  get #rejecting(): readonly MisconfiguredNode[] {
     return this.neighbours.strangers.filter(({ cause }) => cause === 'secret')
   }
 
@@ -328,7 +328,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       : members
   }
 
-  async #watchAttendance(signal: AbortSignal): Promise<void> {
+  async #watchJoin(signal: AbortSignal): Promise<void> {
     const { config, cluster, clock, log } = this.#options
     const tunnel = [this.#tunnel.url]
     // A node without a member only has the tunnel.
@@ -336,7 +336,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     using others = new AnyMember(this.local ? tunnel : [], clock)
     const reads = async ({ ask }: AnyMember): Promise<boolean> =>
       (await unlessFailed(readHistory(ask, config.etcdPrefix))) !== undefined
-    this.#attendance = new Attendance({
+    this.#joinWatch = new JoinWatch({
       readsOwn: () => reads(own),
       readsOthers: () => reads(others),
       isLeaderReported: () => this.neighbours.isLeaderReported,
@@ -345,7 +345,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       clock,
       log,
     })
-    await this.#attendance.run(signal)
+    await this.#joinWatch.run(signal)
   }
 
   /** Why this node does not reach the catalog; undefined if it has just reached it. */
@@ -361,7 +361,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       hasCluster: this.identity !== undefined,
       voters: this.voters,
       running: [...running, ...neighbours.withMembers],
-      isLasting: this.#attendance?.state === 'no_majority' && !this.#isLeaving,
+      isLasting: this.#joinWatch?.state === 'no_majority' && !this.#isLeaving,
     })
   }
 

@@ -11,7 +11,7 @@ import type { MemberStatus } from '../../instances/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { askNodes, type NodeReport, type Round } from './reports.ts'
-import { strangersIn, type Stranger } from './strangers.ts'
+import { misconfiguredNodes, type MisconfiguredNode } from './admission/misconfigured-nodes.ts'
 
 /** While nothing is wrong, reports change when a node starts, and rarely otherwise. */
 const ASK_AGAIN_AFTER_MS = 30_000
@@ -96,11 +96,16 @@ export class OtherNodes {
   }
 
   /** The nodes that run but cannot work with this node, according to the last round. */
-  get strangers(): readonly Stranger[] {
+  get strangers(): readonly MisconfiguredNode[] {
     const { config, cluster } = this.#options
     const round = this.#last
     if (!round) return []
-    return strangersIn({ zone: config.zone, record: cluster.value, round, others: this.others })
+    return misconfiguredNodes({
+      zone: config.zone,
+      record: cluster.value,
+      round,
+      others: this.others,
+    })
   }
 
   /** Whether a running node of the same cluster has a leader, according to its last report. */

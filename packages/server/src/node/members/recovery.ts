@@ -6,7 +6,7 @@
 
 import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
 import type { NodeReport } from './reports.ts'
-import type { Stranger } from './strangers.ts'
+import type { MisconfiguredNode } from './admission/misconfigured-nodes.ts'
 
 export interface RecoveryFacts {
   readonly id: string
@@ -21,7 +21,7 @@ export interface RecoveryFacts {
   /** The reports of the other nodes of this cluster. */
   readonly reports: readonly NodeReport[]
   /** The voters that run with another cluster secret, so that their writes are unknown. */
-  readonly rejecting: readonly Pick<Stranger, 'message'>[]
+  readonly rejecting: readonly Pick<MisconfiguredNode, 'message'>[]
 }
 
 /** Throws `precondition_failed` if a recovery cannot work, or would lose writes that still exist. */

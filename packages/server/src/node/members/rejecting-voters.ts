@@ -6,7 +6,7 @@
 
 import type { EtcdMember } from '../../engines/etcd/index.ts'
 import { isListening } from '../../http/members/rejection.ts'
-import type { Stranger } from './strangers.ts'
+import type { MisconfiguredNode } from './admission/misconfigured-nodes.ts'
 
 /**
  * Returns the nodes in `rejecting` that run one of the voters in `members`. A new node with another
@@ -14,15 +14,15 @@ import type { Stranger } from './strangers.ts'
  * listening.
  */
 export async function rejectingVoters(
-  rejecting: readonly Stranger[],
+  rejecting: readonly MisconfiguredNode[],
   members: readonly EtcdMember[],
-): Promise<readonly Stranger[]> {
+): Promise<readonly MisconfiguredNode[]> {
   const found = await Promise.all(
-    rejecting.map(async (stranger) => {
-      const { id } = stranger
+    rejecting.map(async (node) => {
+      const { id } = node
       const voters = members.filter(({ name, isLearner }) => !isLearner && name === (id ?? name))
       const open = await Promise.all(voters.map(({ peerURLs: [url = ''] }) => isListening(url)))
-      return open.includes(true) ? [stranger] : []
+      return open.includes(true) ? [node] : []
     }),
   )
   return found.flat()

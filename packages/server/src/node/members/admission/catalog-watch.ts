@@ -6,16 +6,21 @@
  */
 
 import type { Actor, ClockAndLog } from '@rollcall/runtime'
-import type { ClusterMemory } from './cluster-memory.ts'
-import type { LocalMember } from './local-member.ts'
-import type { OtherNodes } from './other-nodes.ts'
-import type { ClusterRecord, RecordFile } from './records.ts'
-import { mayHaveData } from './reports.ts'
-import { isRival, judgeRivals, type OwnCluster, type RivalDecision } from './rivals.ts'
+import type { ClusterMemory } from '../cluster-memory.ts'
+import type { LocalMember } from '../local-member.ts'
+import type { OtherNodes } from '../other-nodes.ts'
+import type { ClusterRecord, RecordFile } from '../records.ts'
+import { mayHaveData } from '../reports.ts'
+import {
+  isOfOtherCluster,
+  judgeRivals,
+  type OwnCluster,
+  type RivalDecision,
+} from './other-catalogs.ts'
 
 const LOOK_EVERY_MS = 1_000
 
-export interface RivalWatchOptions extends ClockAndLog {
+export interface CatalogWatchOptions extends ClockAndLog {
   readonly config: { readonly id: string }
   readonly cluster: RecordFile<ClusterRecord>
   readonly memory: ClusterMemory
@@ -24,13 +29,13 @@ export interface RivalWatchOptions extends ClockAndLog {
   readonly local: LocalMember | undefined
 }
 
-export class RivalWatch implements Actor {
-  readonly #options: RivalWatchOptions
+export class CatalogWatch implements Actor {
+  readonly #options: CatalogWatchOptions
   /** The tokens of the clusters that have already been reported in the log. */
   readonly #warned = new Set<string>()
   #ruling: RivalDecision | undefined
 
-  constructor(options: RivalWatchOptions) {
+  constructor(options: CatalogWatchOptions) {
     this.#options = options
   }
 
@@ -81,7 +86,7 @@ export class RivalWatch implements Actor {
     const { cluster, neighbours, log } = this.#options
     const identity = cluster.value
     for (const other of neighbours.reports) {
-      if (!identity || !isRival(other, { identity }) || !mayHaveData(other)) continue
+      if (!identity || !isOfOtherCluster(other, { identity }) || !mayHaveData(other)) continue
       if (this.#warned.has(other.identity.token)) continue
       this.#warned.add(other.identity.token)
       const { node, address } = other

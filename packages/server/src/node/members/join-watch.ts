@@ -16,15 +16,15 @@ const RETRY_AFTER_MS = 250
 const LOST_AFTER_MS = 10_000
 
 /**
- * The attendance of this node's member:
+ * The state of this node's member:
  *
  * - `joined`: the member has a vote and all committed writes.
  * - `absent`: the member has not joined, but the other members may have a majority.
  * - `no_majority`: no member that this node reaches has a majority.
  */
-export type AttendanceState = 'joined' | 'absent' | 'no_majority'
+export type JoinState = 'joined' | 'absent' | 'no_majority'
 
-export interface AttendanceOptions extends ClockAndLog {
+export interface JoinWatchOptions extends ClockAndLog {
   /** Whether the member of this node answers a linearizable read, which a learner never does. */
   readonly readsOwn: () => Promise<boolean>
   /** Whether the member of another node answers such a read. */
@@ -35,16 +35,16 @@ export interface AttendanceOptions extends ClockAndLog {
   readonly isExpected: () => Promise<boolean>
 }
 
-export class Attendance implements Actor {
-  readonly #options: AttendanceOptions
-  #state: AttendanceState = 'absent'
+export class JoinWatch implements Actor {
+  readonly #options: JoinWatchOptions
+  #state: JoinState = 'absent'
   #hasJoined = false
 
-  constructor(options: AttendanceOptions) {
+  constructor(options: JoinWatchOptions) {
     this.#options = options
   }
 
-  get state(): AttendanceState {
+  get state(): JoinState {
     return this.#state
   }
 
@@ -80,7 +80,7 @@ export class Attendance implements Actor {
   }
 
   /** Returns undefined if no member answers. */
-  async #read(): Promise<AttendanceState | undefined> {
+  async #read(): Promise<JoinState | undefined> {
     const { readsOwn, readsOthers } = this.#options
     if (await readsOwn()) return 'joined'
     if (!(await readsOthers())) return undefined

@@ -10,10 +10,10 @@
  */
 
 import { join } from 'node:path'
-import type { Config } from '../../config/index.ts'
-import { MEMBER_FOLDER } from './records.ts'
-import type { NodeReport, Round } from './reports.ts'
-import { isRival, judgeRivals, type OwnCluster } from './rivals.ts'
+import type { Config } from '../../../config/index.ts'
+import { MEMBER_FOLDER } from '../records.ts'
+import type { NodeReport, Round } from '../reports.ts'
+import { isOfOtherCluster, judgeRivals, type OwnCluster } from './other-catalogs.ts'
 
 export interface StartFacts {
   readonly own: OwnCluster
@@ -56,7 +56,7 @@ function wrongZone(facts: StartFacts): string | undefined {
 function wrongCluster(facts: StartFacts, option: 'join' | 'peers'): string | undefined {
   const { own, config, folder, remembered } = facts
   const { reports, hasSilent } = answersAt(facts, config[option])
-  const rivals = reports.filter((other) => isRival(other, own))
+  const rivals = reports.filter((other) => isOfOtherCluster(other, own))
   const isAlone =
     !reports.some((other) => isOf(own, other)) && (oneForEachNode(rivals).length > 1 || !hasSilent)
   const found = rivals.find(({ node, address, hasLeader, members }) => {

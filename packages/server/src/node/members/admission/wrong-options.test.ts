@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import type { NodeReport } from './reports.ts'
-import type { OwnCluster } from './rivals.ts'
-import { startProblemOf } from './start-check.ts'
-import { member, report } from './testing/reports.ts'
+import type { NodeReport } from '../reports.ts'
+import type { OwnCluster } from './other-catalogs.ts'
+import { startProblemOf } from './wrong-options.ts'
+import { member, report } from '../testing/reports.ts'
 
 const OWN = { token: 'own', foundedAtMs: 2_000 }
 const OTHER = { token: 'other', foundedAtMs: 1_000 }

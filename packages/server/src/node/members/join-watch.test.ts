@@ -1,12 +1,12 @@
 import { silentLog, start } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test, describe } from 'vitest'
-import { Attendance, obstacleOf } from './attendance.ts'
+import { JoinWatch, obstacleOf } from './join-watch.ts'
 
 function setUp(given: Partial<Record<'own' | 'others' | 'leader' | 'expected', boolean>>) {
   const world = { own: false, others: false, leader: false, expected: false, ...given }
   const clock = new FakeClock()
-  const attendance = new Attendance({
+  const watch = new JoinWatch({
     readsOwn: async () => world.own,
     readsOthers: async () => world.others,
     isLeaderReported: () => world.leader,
@@ -14,7 +14,7 @@ function setUp(given: Partial<Record<'own' | 'others' | 'leader' | 'expected', b
     clock,
     log: silentLog,
   })
-  const running = start(attendance)
+  const running = start(watch)
   onTestFinished(async () => running[Symbol.asyncDispose]())
   /** Returns the states within this time. */
   const during = async (ms: number, change: typeof given = {}) => {
@@ -22,11 +22,11 @@ function setUp(given: Partial<Record<'own' | 'others' | 'leader' | 'expected', b
     const states = new Set<string>()
     for (let at = 0; at < ms; at += 250) {
       await clock.advance(250)
-      states.add(attendance.state)
+      states.add(watch.state)
     }
     return [...states]
   }
-  return { attendance, during }
+  return { watch, during }
 }
 
 test('a member stays absent while the others work, also during their elections', async () => {
@@ -57,19 +57,19 @@ test('a member that loses the majority is never absent, so its node stays in tra
 })
 
 test('a starting node stays absent without a majority while the others expect it', async () => {
-  const { attendance, during } = setUp({ expected: true })
+  const { watch, during } = setUp({ expected: true })
   expect(await during(60_000)).toEqual(['absent'])
   expect(await during(11_000, { expected: false })).toContain('no_majority')
   expect(await during(60_000, { expected: true })).toEqual(['no_majority'])
-  expect(attendance.hasJoined).toBe(false)
+  expect(watch.hasJoined).toBe(false)
 })
 
 test('a node that has been joined returns to traffic without a majority, whatever the others expect', async () => {
-  const { attendance, during } = setUp({ own: true, others: true, expected: true })
+  const { watch, during } = setUp({ own: true, others: true, expected: true })
   await during(500)
   expect(await during(2_000, { own: false })).toContain('absent')
   expect(await during(11_000, { others: false })).toEqual(['absent', 'no_majority'])
-  expect(attendance.hasJoined).toBe(true)
+  expect(watch.hasJoined).toBe(true)
 })
 
 describe.each([{ problem: undefined }, undefined])('with the member %j', (own) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { NodeReport } from './reports.ts'
-import { judgeRivals, type OwnCluster } from './rivals.ts'
-import { member, report } from './testing/reports.ts'
+import type { NodeReport } from '../reports.ts'
+import { judgeRivals, type OwnCluster } from './other-catalogs.ts'
+import { member, report } from '../testing/reports.ts'
 
 const OLD = { token: 'b', foundedAtMs: 1_000 }
 const YOUNG = { token: 'c', foundedAtMs: 2_000 }

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { judgeFounding, mayFound, type FoundingFacts } from './founding.ts'
-import type { NodeReport } from './reports.ts'
-import { member, report } from './testing/reports.ts'
+import type { NodeReport } from '../reports.ts'
+import { member, report } from '../testing/reports.ts'
 
 const LIST = ['a:1', 'b:1', 'c:1']
 const IDENTITY = { token: 't', foundedAtMs: 1 }

@@ -7,8 +7,8 @@
  * @module
  */
 
-import type { ClusterIdentity } from '../../engines/etcd/index.ts'
-import { mayHaveData, type NodeReport } from './reports.ts'
+import type { ClusterIdentity } from '../../../engines/etcd/index.ts'
+import { mayHaveData, type NodeReport } from '../reports.ts'
 
 export interface OwnCluster {
   readonly id: string
@@ -38,7 +38,7 @@ export function judgeRivals(
 ): RivalDecision | undefined {
   const recovered = reports.find((other) => supersedes(other, own))
   if (recovered) return { kind: 'superseded', by: recovered }
-  const rivals = reports.filter((other) => isRival(other, own))
+  const rivals = reports.filter((other) => isOfOtherCluster(other, own))
   const successor = rivals.find((other) => other.hasLeader && mayFollow(own, { other, reports }))
   if (successor) return { kind: 'follow', by: successor }
   const by = rivals.find((other) => yieldsTo(own, { other, reports }))
@@ -50,7 +50,10 @@ export function judgeRivals(
 
 type Rival = NodeReport & { readonly identity: ClusterIdentity }
 
-export function isRival(other: NodeReport, own: Pick<OwnCluster, 'identity'>): other is Rival {
+export function isOfOtherCluster(
+  other: NodeReport,
+  own: Pick<OwnCluster, 'identity'>,
+): other is Rival {
   return other.identity !== undefined && other.identity.token !== own.identity.token
 }
 
@@ -123,7 +126,9 @@ function mayFollow(own: OwnCluster, { other, reports }: Meeting): boolean {
   const others = own.members.filter((name) => name !== own.id)
   if (own.data) return others.length === 0 && other.members.includes(own.id)
   const hasLeft = (name: string): boolean =>
-    reports.some((one) => one.node === name && (isRival(one, own) || one.member?.state === 'empty'))
+    reports.some(
+      (one) => one.node === name && (isOfOtherCluster(one, own) || one.member?.state === 'empty'),
+    )
   return others.every(hasLeft)
 }
 

@@ -7,12 +7,12 @@ import { join } from 'node:path'
 import { silentLog } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { AnyMember } from '../../engines/etcd/index.ts'
-import type { MemberStatus } from '../../instances/index.ts'
-import { ClusterMemory } from './cluster-memory.ts'
-import { OtherNodes } from './other-nodes.ts'
-import { clusterFile } from './records.ts'
-import { RivalWatch } from './rival-watch.ts'
+import { AnyMember } from '../../../engines/etcd/index.ts'
+import type { MemberStatus } from '../../../instances/index.ts'
+import { ClusterMemory } from '../cluster-memory.ts'
+import { OtherNodes } from '../other-nodes.ts'
+import { clusterFile } from '../records.ts'
+import { CatalogWatch } from './catalog-watch.ts'
 
 test('a node that follows its member into another cluster opens no tunnel before its restart', async () => {
   const catalog = {
@@ -42,7 +42,7 @@ test('a node that follows its member into another cluster opens no tunnel before
   const memory = new ClusterMemory({ ...parts, ...unused, neighbours, prefix: '/rollcall' })
   expect(neighbours.tunnelAddresses).toEqual([address])
 
-  await new RivalWatch({ ...parts, memory, neighbours, local: undefined }).look()
+  await new CatalogWatch({ ...parts, memory, neighbours, local: undefined }).look()
 
   expect(cluster.value).toMatchObject({ token: 'other', nodes: [address], hasStrayMember: false })
   expect(neighbours.tunnelAddresses).toEqual([])

@@ -5,11 +5,11 @@
  * @module
  */
 
-import type { ClusterRecord } from './records.ts'
-import { mayHaveData, type Round } from './reports.ts'
-import { isRival } from './rivals.ts'
+import type { ClusterRecord } from '../records.ts'
+import { mayHaveData, type Round } from '../reports.ts'
+import { isOfOtherCluster } from './other-catalogs.ts'
 
-export interface Stranger {
+export interface MisconfiguredNode {
   readonly cause: 'secret' | 'zone' | 'cluster'
   /** Undefined if the node does not reveal its id, and no known node has its address. */
   readonly id: string | undefined
@@ -17,7 +17,7 @@ export interface Stranger {
   readonly message: string
 }
 
-export interface StrangerFacts {
+export interface MisconfigurationFacts {
   readonly zone: string
   /** Undefined before this node has joined a cluster. */
   readonly record: ClusterRecord | undefined
@@ -26,11 +26,11 @@ export interface StrangerFacts {
   readonly others: readonly { readonly id: string; readonly address: string }[]
 }
 
-export function strangersIn(facts: StrangerFacts): Stranger[] {
+export function misconfiguredNodes(facts: MisconfigurationFacts): MisconfiguredNode[] {
   return [...withOtherSecret(facts), ...inOtherZone(facts), ...inOtherCluster(facts)]
 }
 
-function withOtherSecret({ record, round, others }: StrangerFacts): Stranger[] {
+function withOtherSecret({ record, round, others }: MisconfigurationFacts): MisconfiguredNode[] {
   return Array.from(round.rejecting, ([address, reason]) => {
     const id =
       record?.members?.find(({ http }) => http === address)?.name ??
@@ -41,7 +41,7 @@ function withOtherSecret({ record, round, others }: StrangerFacts): Stranger[] {
   })
 }
 
-function inOtherZone({ zone, record, round }: StrangerFacts): Stranger[] {
+function inOtherZone({ zone, record, round }: MisconfigurationFacts): MisconfiguredNode[] {
   return round.ofOtherZones.flatMap((other) => {
     if (!record || other.identity?.token !== record.token) return []
     const message = `The node "${other.node}" belongs to the cluster of this node, but runs in zone "${other.zone}" instead of "${zone}"; start all nodes of the cluster with the same --zone.`
@@ -49,9 +49,9 @@ function inOtherZone({ zone, record, round }: StrangerFacts): Stranger[] {
   })
 }
 
-function inOtherCluster({ record, round }: StrangerFacts): Stranger[] {
+function inOtherCluster({ record, round }: MisconfigurationFacts): MisconfiguredNode[] {
   return round.reports.flatMap((other) => {
-    if (!record || !isRival(other, { identity: record }) || !mayHaveData(other)) return []
+    if (!record || !isOfOtherCluster(other, { identity: record }) || !mayHaveData(other)) return []
     const message = `The node "${other.node}" at ${other.address} has the catalog of another cluster, so its keys and locks differ from those of this node. Check --data, --join and --peers of the node that was changed last. To separate two clusters that have met, change the cluster secret of one of them.`
     return { cause: 'cluster', id: other.node, message }
   })

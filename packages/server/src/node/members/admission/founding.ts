@@ -9,8 +9,8 @@
  * @module
  */
 
-import type { ClusterRecord } from './records.ts'
-import { mayHaveData, type NodeReport, type Round } from './reports.ts'
+import type { ClusterRecord } from '../records.ts'
+import { mayHaveData, type NodeReport, type Round } from '../reports.ts'
 
 /**
  * How long a node waits to be contacted before it founds a cluster alone. Other nodes dial a lost
