@@ -104,6 +104,7 @@ const CALLERS: Readonly<Record<string, Caller>> = {
       connected: ignore,
       disconnected: ignore,
       refused: ignore,
+      takenAt: () => undefined,
       idTaken: ignore,
     }
     const dial = new Dial(address, {

@@ -30,7 +30,7 @@ import { Handshake, type HandshakeStep, type SecretRule } from './handshake.ts'
 import type { PeerRefusal } from './refusals.ts'
 
 /** The events of a dial. */
-export type DialListener = Omit<PeerListener, 'takenAt' | 'accepted' | 'received'>
+export type DialListener = Omit<PeerListener, 'accepted' | 'received'>
 
 /** How a node dials. */
 interface DialRule extends SecretRule {
@@ -193,6 +193,8 @@ export class Dial implements Actor {
   #take(step: HandshakeStep, channel: Channel, isSecure: boolean): void {
     if (step.kind === 'send') channel.send(step.text)
     else if (step.kind === 'refuse') channel.refuse(step.reason)
+    // A channel to a second process with the id of a running peer would displace that peer.
+    else if (this.#options.listener.takenAt(step.peer) !== undefined) channel.refuse('id_taken')
     else {
       const name = peerName(step.peer, this.#options.listener.identity().zone)
       this.#open = { name, peer: step.peer, channel }
@@ -208,12 +210,12 @@ export class Dial implements Actor {
   }
 
   #report(
-    { reason, text = '' }: Extract<ChannelEnd, { kind: 'refused' }>,
+    { reason, byOther, text = '' }: Extract<ChannelEnd, { kind: 'refused' }>,
     handshake: Handshake,
   ): void {
     if (reason === 'no_tls') this.#options.onOlder?.(this.#address, false)
     this.#refused(handshake.explain(reason), MAY_PASS.has(reason))
-    if (reason === 'id_taken') this.#idTaken(text)
+    if (reason === 'id_taken' && byOther) this.#idTaken(text)
   }
 
   #idTaken(address: string): void {

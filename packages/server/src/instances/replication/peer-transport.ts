@@ -60,7 +60,7 @@ export interface PeerListener {
   disconnected(address: string, node: string): void
   /**
    * If another running process already has the id of an authenticated node, returns the address of
-   * that process. The authenticated node is then refused.
+   * that process. The authenticated node is then refused, whichever side has dialled.
    */
   takenAt(peer: PeerIdentity): string | undefined
   /** Other nodes refuse this node, since the process at `address` has the same id. */

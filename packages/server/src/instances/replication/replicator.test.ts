@@ -110,6 +110,16 @@ test('finds a second process with the id of a running peer, but not its next pro
   expect(it.a.replicator.takenAt(second)).toBeUndefined()
 })
 
+test('a node whose id is refused gives up only if no peer works with it', () => {
+  const it = setUp(['a', 'b'])
+  it.a.replicator.idTaken('copy:1')
+  expect(it.a.clashes).toEqual([])
+  it.b.process.kill()
+  it.run(5_000)
+  it.a.replicator.idTaken('other:1')
+  expect(it.a.clashes).toEqual(['other:1'])
+})
+
 test('a process keeps its identity when it has read its disk, so that no peer takes it for a second one', () => {
   const { replicator, plane } = testNodes().start('n1', ['n2'])
   const before = replicator.identity()

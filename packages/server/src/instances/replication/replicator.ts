@@ -274,7 +274,8 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   idTaken(address: string): void {
-    this.#options.onClash(address)
+    // If a peer works with this process, the refusal comes from the peers of a duplicate.
+    if (this.routes.direct(this.core.time.nowMs()).length === 0) this.#options.onClash(address)
   }
 
   accepted(peer: PeerIdentity, from: string | undefined): void {

@@ -167,6 +167,8 @@ export interface TestNode {
   readonly process: SimProcess
   /** The results of its boots. */
   readonly boots: BootEnd[]
+  /** The addresses of the processes with its id, because of which it would have exited. */
+  readonly clashes: readonly string[]
   /** The lines of its log, in the format of `recordingLog`. */
   readonly logged: readonly string[]
   readonly register: (id: string, version?: string) => void
@@ -279,6 +281,7 @@ function startNode({
     },
   })
   const boots: BootEnd[] = []
+  const clashes: string[] = []
   const replicator = new Replicator({
     core: plane.core,
     transport: (listener) => network.attach({ ...machine, node: name, address, process }, listener),
@@ -294,7 +297,7 @@ function startNode({
       })
     },
     onState() {},
-    onClash() {},
+    onClash: (other) => void clashes.push(other),
   })
   plane.core.connect(replicator)
   const tickLater = () => {
@@ -311,6 +314,7 @@ function startNode({
     replicator,
     process,
     boots,
+    clashes,
     logged: lines,
     register(id, version = '1') {
       plane.register({ ref: at(id), facts: { addresses: ['http://10.0.0.1:80'], version } })

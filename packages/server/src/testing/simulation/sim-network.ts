@@ -164,6 +164,7 @@ class End implements PeerTransport {
 
   #opened(channel: Channel, end: End, peer: PeerIdentity): void {
     if (!channel.isWanted || channel.open || end.peer.process.isDead) return
+    if (this.listener.takenAt(peer) !== undefined) return
     const name = peerName(peer, this.listener.identity().zone)
     channel.open = { end, peer, name }
     channel.takenSinceMs = undefined
