@@ -26,6 +26,19 @@ test('the younger of two connected clusters refuses writes until its node joins 
   }
   expect(new Set(tokens).size).toBe(2)
 
+  // The older cluster must not stop the younger one by naming it.
+  const wrong = { join: await nodes.listOf(ids) }
+  await nodes.server('n1').stop()
+  await expect(nodes.start('n1', wrong)).rejects.toThrow('Correct --data or --join')
+  await nodes.server('n2').stop()
+  await nodes.start('n1', wrong)
+  await nodes.start('n2', FOUNDED)
+  await nodes.logged('n1', 'correct --join of this node')
+  await nodes.putSoon('n2', 'unharmed')
+  expect((await nodes.clusterOf('n2')).instances.members).toBe(1)
+  await nodes.server('n1').stop()
+  await nodes.start('n1', FOUNDED)
+
   await nodes.server('n2').stop()
   await nodes.start('n2', { ...FOUNDED, env: { ROLLCALL_PEERS: nodes.httpOf('n1') } })
   await until('the younger cluster refuses writes', async () => {

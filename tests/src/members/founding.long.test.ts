@@ -4,8 +4,9 @@
  * @module
  */
 
-import { cp, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { expect, test } from 'vitest'
+import { copyDataFolder } from '../support/copy-data-folder.ts'
 import { MemberNodes } from '../support/member-nodes.ts'
 
 const IDS = ['n1', 'n2', 'n3']
@@ -39,11 +40,12 @@ test('with --join, they found one cluster, which neither a twin nor an emptied n
     await expect(twin).rejects.toThrow('Another node named "n2" already runs')
   }
   await nodes.listOf(['clone'])
-  const filter = (path: string) => !/lock(\.sock)?$/.test(path)
-  await cp(nodes.dataOf('n2'), nodes.dataOf('clone'), { recursive: true, filter })
+  await copyDataFolder(nodes.dataOf('n2'), nodes.dataOf('clone'))
   await expect(nodes.start('clone', { join })).rejects.toThrow(
     'is a copy of the data folder of the running node "n2"',
   )
+  const env = { ROLLCALL_CLUSTER_SECRET: 'a-secret-of-only-the-copy' }
+  await expect(nodes.start('clone', { join: null, env })).rejects.toThrow('is a copy')
   expect(await nodes.put('n2', 'after', 'after')).toBe(200)
   expect((await members())?.map(({ memberId }) => memberId)).toEqual(before)
 

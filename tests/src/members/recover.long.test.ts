@@ -8,7 +8,7 @@ import { readFile, rm } from 'node:fs/promises'
 import { API_BASE, type Diagnosis } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { callJson } from '../support/http.ts'
+import { call, callJson } from '../support/http.ts'
 import { MemberNodes } from '../support/member-nodes.ts'
 import { runCli } from '../support/run-cli.ts'
 import { EventStream } from '../support/sse.ts'
@@ -110,4 +110,30 @@ test('a node with a mistyped secret names the secret, and recovers only if the o
   await rm(nodes.dataOf('n2'), { recursive: true })
   await nodes.start('n2', { join })
   await until('n1 recovers', async () => (await recover()).code === 0 || undefined)
+})
+
+test('a recovered node that finds the old majority says what each side has written', async () => {
+  await using nodes = new MemberNodes()
+  const old = ['n2', 'n3']
+  await nodes.startAll(IDS)
+  await nodes.untilVoters('n1', 3)
+  for (const key of ['kept', 'changed', 'deleted']) await nodes.putSoon('n1', key)
+  await Promise.all(old.map((id) => nodes.server(id).kill9()))
+  const recover = ['members', 'recover', '--force', '--server', nodes.server('n1').url]
+  await until('n1 recovers', async () => (await runCli(recover)).code === 0 || undefined)
+  await nodes.putSoon('n1', 'recovered')
+  await nodes.server('n1').kill9()
+  await nodes.startAll(old)
+  for (const id of old) {
+    await nodes.untilRead(id, 'kept')
+    await until(
+      `${id} has a leader`,
+      async () => (await nodes.clusterOf(id)).catalog?.leader ?? undefined,
+    )
+  }
+
+  await expect(nodes.start('n1')).rejects.toThrow(/has no changes.*that loses nothing/)
+  for (const key of ['changed', 'created']) await nodes.putSoon('n2', key, 'by the old majority')
+  await call(`${nodes.server('n2').url}${API_BASE}/kv/deleted`, { method: 'DELETE' })
+  await expect(nodes.start('n1')).rejects.toThrow('records written: 2, deleted: 1')
 })

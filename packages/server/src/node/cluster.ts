@@ -39,6 +39,8 @@ export interface NodeClusterOptions extends NodeParts {
   readonly certificate: (() => Promise<NodeCertificate>) | undefined
   /** Addresses of nodes from which this node learns the other members. */
   readonly seeds: readonly string[]
+  /** Whether a seed may be dialled yet. */
+  readonly mayDial: (seed: string) => boolean
   /** Returns the ids of the nodes whose catalog members have a vote. */
   readonly voters: () => readonly string[]
 }
@@ -80,6 +82,7 @@ export class NodeCluster {
       transport: (listener) =>
         (transport = new WsPeerTransport((channels = this.#channelOptions(listener)))),
       seeds: options.seeds,
+      mayDial: options.mayDial,
       zones: config,
       address: () => this.#address,
       metrics,
@@ -97,7 +100,7 @@ export class NodeCluster {
         this.#clash(clash(config.id, address))
       },
       onOtherZone: (address, zone) => {
-        // The other node may have the wrong zone. `members/start-check.ts` has asked all nodes.
+        // The other node may have the wrong zone. `StartCheck` has asked all nodes.
         const isMistake = config.join.includes(address) && this.#options.voters().length < 3
         if (isMistake) this.#clash(otherZone(address, zone))
       },

@@ -290,6 +290,7 @@ export class RegistryNode implements Actor {
     return new NodeCluster({
       ...parts,
       seeds: [...parts.config.peers, ...(members?.neighbours.seeds ?? [])],
+      mayDial: (seed) => members?.neighbours.heldSeeds.has(seed) !== true,
       voters: () => members?.voters ?? [],
       certificate: this.#certificate,
       readiness: this.#readiness,

@@ -10,6 +10,7 @@ export { AnyMember } from './member/any-member.ts'
 export { MemberLook, type MemberFacts } from './member/member-look.ts'
 export { isRunningAt } from './member/raft-api.ts'
 export { recoverCatalog, moveCatalog } from './member/move-catalog.ts'
+export { readChangesSince, type ContentChanges } from './member/content-changes.ts'
 export { formatMemberId } from './member-probes.ts'
 export type { EtcdMember } from './client/messages.ts'
 export {

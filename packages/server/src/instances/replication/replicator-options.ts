@@ -18,6 +18,8 @@ export interface ReplicatorOptions {
   readonly transport: (listener: PeerListener) => PeerTransport
   /** Configured addresses (`host:port`) of other nodes. */
   readonly seeds: readonly string[]
+  /** Whether a seed may be dialled yet. By default, all seeds are dialled at the start. */
+  readonly mayDial?: (seed: string) => boolean
   readonly zones: ZoneSettings
   /** `host:port` at which peers reach this node. Known after the node listens. */
   readonly address: () => string

@@ -146,7 +146,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.members.startOver(nowMs)
     this.#meetings.start()
     this.#boot = new Boot(this.#options.seeds, nowMs)
-    for (const seed of this.#options.seeds) this.#transport.connect(seed)
+    this.#dialling.dialSeeds()
     this.#endBoot(nowMs)
   }
 

@@ -11,12 +11,10 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
 import { deferred, together, untilAborted, type Actor, type Surroundings } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
   AnyMember,
-  isRunningAt,
   Membership,
   formatMemberId,
   readHistory,
@@ -42,10 +40,11 @@ import { OtherNodes } from './other-nodes.ts'
 import { NOT_JOINED, obstacleOf, JoinWatch } from './join-watch.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { assertMayRecover } from './recovery.ts'
+import { saveRecoveryPoint } from './recovery-point.ts'
 import { rejectingVoters } from './rejecting-voters.ts'
 import { CatalogWatch } from './admission/catalog-watch.ts'
 import { SocketFolder } from './socket-folder.ts'
-import { startProblemOf } from './admission/wrong-options.ts'
+import { StartCheck } from './admission/start-check.ts'
 import type { MisconfiguredNode } from './admission/misconfigured-nodes.ts'
 
 export interface MemberCatalogOptions extends Surroundings {
@@ -84,6 +83,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   readonly #memory: ClusterMemory
   readonly #content: MemberContent
   readonly #catalogWatch: CatalogWatch
+  readonly #startCheck: StartCheck
   #joinWatch: JoinWatch | undefined
   #isLeaving = false
   readonly #followed = deferred<InstanceCluster>()
@@ -110,7 +110,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       ask: this.#any.ask,
       prefix: config.etcdPrefix,
       scheme: certificate ? 'https' : 'http',
-      isRunning: (member) => this.#isRunning(member),
+      isRunning: (member) => neighbours.isRunning(member),
     })
     this.#content = new MemberContent(options)
     this.local =
@@ -133,6 +133,13 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       neighbours,
       memory: this.#memory,
       local: this.local,
+    })
+    const facts = () => this.#catalogWatch.facts
+    this.#startCheck = new StartCheck({
+      ...options,
+      neighbours,
+      facts,
+      sockets: parts.sockets.path,
     })
     this.acceptor = new TunnelAcceptor({
       ...options,
@@ -250,7 +257,9 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     })
     const others = this.#members.filter(({ name }) => name !== id)
     const rejecting = await rejectingVoters(this.#rejecting, others)
-    assertMayRecover({ id, scheme, own, hasMajority, voters, reports, rejecting })
+    const { folder } = this.#options
+    assertMayRecover({ id, folder, scheme, own, hasMajority, voters, reports, rejecting })
+    await saveRecoveryPoint(folder, own?.revision ?? 0)
     await this.local?.keeper.recover()
   }
 
@@ -270,12 +279,16 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
   /** Runs the member of this node. Also resolves when the node has changed to another cluster. */
   async run(signal: AbortSignal): Promise<void> {
+    const cluster = await Promise.race([this.#followed.promise, untilAborted(signal)])
+    if (!cluster) return
+    await together(this.#startCheck, { run: (stop) => this.#runIn(cluster, stop) }).run(signal)
+  }
+
+  async #runIn(cluster: InstanceCluster, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
-    const stopped = untilAborted(signal)
-    const cluster = await Promise.race([this.#followed.promise, stopped])
     const sinceMs = clock.monotonicMs()
     // A second process with the id or the folder of a running node must not touch the catalog.
-    await Promise.race([cluster?.booted, stopped])
+    await Promise.race([cluster.booted, untilAborted(signal)])
     if (signal.aborted) return
     const { local } = this
     const withinMs = local ? BEGINS_WITHIN_MS.withMember : BEGINS_WITHIN_MS.without
@@ -284,7 +297,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       // If the others have recovered the catalog, the old members must not continue theirs.
       if (local?.keeper.hasData === true) await this.#catalogWatch.look()
       if (this.hasChangedCluster) return
-      local?.assertUnique()
+      this.#catalogWatch.assertUnique()
       await together(
         this.#memory,
         this.#catalogWatch,
@@ -308,13 +321,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     await this.#content.open()
     if (!this.local && this.#content.hasOwnCatalog) throw this.#content.ownCatalogRefusal()
     await this.local?.open()
-    const { own } = this.#catalogWatch
-    if (!own) return
-    const { config, folder } = this.#options
-    const answers = await this.neighbours.askEach()
-    const remembered = this.identity?.nodes ?? []
-    const problem = startProblemOf({ own, config, folder, remembered, answers })
-    if (problem !== undefined) throw invalidArgument(problem)
+    await this.#startCheck.assertMayStart()
   }
 
   get #rejecting(): readonly MisconfiguredNode[] {
@@ -363,20 +370,6 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       running: [...running, ...neighbours.withMembers],
       isLasting: this.#joinWatch?.state === 'no_majority' && !this.#isLeaving,
     })
-  }
-
-  /**
-   * Whether a member is running. It also asks the other nodes, because the node of a member that
-   * has moved answers before the other members know the new address.
-   */
-  async #isRunning(member: EtcdMember): Promise<boolean> {
-    const { certificate: tls } = this.#options
-    const { reports } = await this.neighbours.ask()
-    const isReported = reports.some(
-      ({ member: other }) =>
-        other?.memberId === formatMemberId(member.ID) && other.state !== 'removed',
-    )
-    return isReported || (await isRunningAt(member, { tls }))
   }
 }
 

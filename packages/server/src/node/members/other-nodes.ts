@@ -6,6 +6,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
+import { formatMemberId, isRunningAt, type EtcdMember } from '../../engines/etcd/index.ts'
 import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
@@ -26,6 +27,8 @@ export interface OtherNodesOptions {
 }
 
 export class OtherNodes {
+  /** The seeds to which this node must not connect before `StartCheck` has checked them. */
+  readonly heldSeeds: Set<string> = new Set()
   readonly #options: OtherNodesOptions
   /**
    * The last report of each node, by node id. The report of a silent node is kept as long as that
@@ -80,7 +83,7 @@ export class OtherNodes {
     const alive = this.alive.map(({ address }) => address)
     return alive.length === 0 || this.#areTunnelsClosed
       ? []
-      : [...new Set([...alive, ...this.seeds])]
+      : [...new Set([...alive, ...this.seeds.filter((seed) => !this.heldSeeds.has(seed))])]
   }
 
   /**
@@ -155,15 +158,17 @@ export class OtherNodes {
   }
 
   /**
-   * Asks each address separately before this node starts, because nodes of two clusters may have
-   * the same id.
+   * Whether a member is running. It also asks the other nodes, because the node of a member that
+   * has moved answers before the other members know the new address.
    */
-  async askEach(): Promise<ReadonlyMap<string, Round>> {
-    const { config, certificate } = this.#options
-    const rounds = [...new Set([...this.seeds, ...config.peers])].map(
-      async (address) => [address, await askNodes([address], { ...config, certificate })] as const,
+  async isRunning(member: EtcdMember): Promise<boolean> {
+    const { certificate: tls } = this.#options
+    const { reports } = await this.ask()
+    const isReported = reports.some(
+      ({ member: other }) =>
+        other?.memberId === formatMemberId(member.ID) && other.state !== 'removed',
     )
-    return new Map(await Promise.all(rounds))
+    return isReported || (await isRunningAt(member, { tls }))
   }
 
   /**

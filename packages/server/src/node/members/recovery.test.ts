@@ -7,6 +7,7 @@ const waiting = (node: string, revision: number) =>
 
 const ALONE: RecoveryFacts = {
   id: 'n1',
+  folder: '/data',
   own: member('starting', { revision: 50 }),
   hasMajority: false,
   voters: ['n1', 'n2', 'n3', 'n4', 'n5'],
@@ -22,7 +23,8 @@ test.each<[string, Partial<RecoveryFacts>]>([
     'Most members of the catalog run (n1, n2, n3)',
     { reports: [waiting('n2', 1), waiting('n3', 1)] },
   ],
-  ['discard their writes. One. Two. If', { rejecting: [{ message: 'One.' }, { message: 'Two.' }] }],
+  ['"rollcall members detach --data /data"', { rejecting: [{ message: 'One.' }] }],
+  ['Otherwise: One. Two. If', { rejecting: [{ message: 'One.' }, { message: 'Two.' }] }],
   ['has not finished joining', { voters: ['n2', 'n3'] }],
   ['recover there, with --server http://n2:1', { reports: [waiting('n2', 51)] }],
   [

@@ -5,11 +5,14 @@
  */
 
 import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
+import { toDetach } from './admission/duplicates.ts'
 import type { NodeReport } from './reports.ts'
 import type { MisconfiguredNode } from './admission/misconfigured-nodes.ts'
 
 export interface RecoveryFacts {
   readonly id: string
+  /** The data folder of the node. */
+  readonly folder: string
   /** The URL scheme of this node, which the other nodes most likely share. Default: `http`. */
   readonly scheme?: string
   /** The member of this node; undefined without `--raft`. */
@@ -44,7 +47,7 @@ function problemOf(facts: RecoveryFacts): string | undefined {
   }
   if (rejecting.length > 0) {
     const causes = rejecting.map(({ message }) => message).join(' ')
-    return `Other members of the catalog are not lost, and a recovery would discard their writes. ${causes} If such a node does not belong to this cluster, stop it first.`
+    return `Other members of the catalog are not lost, and a recovery would discard their writes. If this node runs on a copy of a data folder, for a drill or for staging, leave the other nodes and the secrets as they are: stop this node, ${toDetach(facts.folder)}, and start it again. Otherwise: ${causes} If such a node does not belong to this cluster, stop it first.`
   }
   const up = reports.filter(({ member }) => member && isUp(member))
   const running = voters.filter((name) => name === id || up.some(({ node }) => node === name))

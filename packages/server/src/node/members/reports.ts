@@ -5,7 +5,13 @@
  * @module
  */
 
-import { API_BASE, hasCode, type Cluster, type OwnMemberView } from '@rollcall/protocol'
+import {
+  API_BASE,
+  hasCode,
+  type Cluster,
+  type MemberList,
+  type OwnMemberView,
+} from '@rollcall/protocol'
 import type { ClusterIdentity } from '../../engines/etcd/index.ts'
 import { rejectionBy, rejectionIn } from '../../http/members/rejection.ts'
 import { requestNode } from '../../http/members/request-node.ts'
@@ -15,6 +21,9 @@ const ANSWER_WITHIN_MS = 2_000
 
 export interface NodeReport {
   readonly node: string
+  readonly zone: string
+  /** When the node started, in epoch milliseconds by its own clock. */
+  readonly startedAtMs: number
   /** The HTTP address at which the node answered. */
   readonly address: string
   /** The node's cluster, or undefined if it is in none. */
@@ -38,7 +47,7 @@ export interface Round {
   readonly silent: ReadonlyMap<string, string>
   /** The addresses of running nodes that share no cluster secret with this node, with the reason. */
   readonly rejecting: ReadonlyMap<string, string>
-  readonly ofOtherZones: readonly (NodeReport & { readonly zone: string })[]
+  readonly ofOtherZones: readonly NodeReport[]
 }
 
 export interface Asker {
@@ -52,17 +61,74 @@ export async function askNodes(addresses: readonly string[], asker: Asker): Prom
   const own: string[] = []
   const silent = new Map<string, string>()
   const rejecting = new Map<string, string>()
-  const ofOtherZones: Round['ofOtherZones'][number][] = []
+  const ofOtherZones: NodeReport[] = []
   const answers = await Promise.all(addresses.map((address) => answerAt(address, asker)))
   for (const { address, cluster, rejection } of answers) {
     if (rejection !== undefined) rejecting.set(address, rejection)
     if (typeof cluster === 'string') silent.set(address, cluster)
-    else if (cluster.zone !== asker.zone) {
-      ofOtherZones.push({ ...reportOf(address, cluster), zone: cluster.zone })
-    } else if (cluster.node === asker.id) own.push(address)
+    else if (cluster.zone !== asker.zone) ofOtherZones.push(reportOf(address, cluster))
+    else if (cluster.node === asker.id) own.push(address)
     else reports.set(cluster.node, reportOf(address, cluster))
   }
   return { reports: [...reports.values()], own, silent, rejecting, ofOtherZones }
+}
+
+/** The answers at some addresses, and at the addresses of the peers of those nodes. */
+export interface Survey {
+  /** One report for each address, since two nodes may have the same id. */
+  readonly nodes: readonly NodeReport[]
+  /** The addresses without a report. */
+  readonly silent: readonly string[]
+  /** The addresses of running nodes that share no cluster secret with this node. */
+  readonly rejecting: readonly string[]
+}
+
+/**
+ * Asks the addresses, and then the running peers of each node that is in the cluster with `token`.
+ * A data folder lacks the address of its own node, so a copy finds its original only in this way.
+ */
+export async function surveyNodes(
+  addresses: readonly string[],
+  asker: Pick<Asker, 'certificate'> & { readonly token: string },
+): Promise<Survey> {
+  const asked = new Set(addresses)
+  const askWithPeers = async (address: string): Promise<Answer[]> => {
+    const answer = await answerAt(address, asker)
+    const { cluster } = answer
+    if (typeof cluster === 'string' || cluster.catalog?.clusterToken !== asker.token)
+      return [answer]
+    const peers = (await peersAt(address, asker)).filter((peer) => !asked.has(peer))
+    for (const peer of peers) asked.add(peer)
+    return [answer, ...(await Promise.all(peers.map((peer) => answerAt(peer, asker))))]
+  }
+  const answers = (await Promise.all([...asked].map(askWithPeers))).flat()
+  return {
+    nodes: answers.flatMap(({ address, cluster }) =>
+      typeof cluster === 'string' ? [] : reportOf(address, cluster),
+    ),
+    silent: answers.flatMap(({ address, cluster }) => (typeof cluster === 'string' ? address : [])),
+    rejecting: answers.flatMap(({ address, rejection }) =>
+      rejection === undefined ? [] : address,
+    ),
+  }
+}
+
+/** Returns the addresses of the running peers of a node; none if the node does not answer. */
+async function peersAt(
+  address: string,
+  { certificate }: Pick<Asker, 'certificate'>,
+): Promise<string[]> {
+  try {
+    const request = { path: `${API_BASE}/cluster/members`, timeoutMs: ANSWER_WITHIN_MS } as const
+    const { body } = await requestNode({ address, certificate }, { method: 'GET', ...request })
+    const { members = [] } = (body ?? {}) as Partial<MemberList>
+    return members
+      .filter(({ self, planes }) => !self && planes.instances.state === 'alive')
+      .map(({ http }) => http.replace(/^https?:\/\//, ''))
+  } catch (error) {
+    if (!hasCode(error, 'unavailable')) throw error
+    return []
+  }
 }
 
 /**
@@ -81,7 +147,10 @@ interface Answer {
   readonly rejection: string | undefined
 }
 
-async function answerAt(address: string, { certificate }: Asker): Promise<Answer> {
+async function answerAt(
+  address: string,
+  { certificate }: Pick<Asker, 'certificate'>,
+): Promise<Answer> {
   try {
     const request = { path: `${API_BASE}/cluster`, timeoutMs: ANSWER_WITHIN_MS } as const
     const answer = await requestNode({ address, certificate }, { method: 'GET', ...request })
@@ -101,13 +170,15 @@ async function answerAt(address: string, { certificate }: Asker): Promise<Answer
   }
 }
 
-function reportOf(address: string, { node, catalog }: Cluster): NodeReport {
+function reportOf(address: string, { node, zone, startedAt, catalog }: Cluster): NodeReport {
   const { clusterToken: token, foundedAt: foundedAtMs, etcdMembers = [], member } = catalog ?? {}
   const identity =
     token === undefined || foundedAtMs === undefined ? undefined : { token, foundedAtMs }
   const members = identity ? etcdMembers.map(({ name }) => name).filter((name) => name !== '') : []
   return {
     node,
+    zone,
+    startedAtMs: startedAt,
     address,
     identity,
     members,

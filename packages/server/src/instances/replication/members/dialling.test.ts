@@ -15,14 +15,26 @@ import { receive } from '../receive.ts'
 import { Routes } from '../routes.ts'
 
 /** Node `n1` at `10.0.0.1:80`, the address in its own record, with a dialled seed. */
-function setUp({ seeds = ['seed:1'], own = '10.0.0.1:80' } = {}) {
+function setUp({
+  seeds = ['seed:1'],
+  own = '10.0.0.1:80',
+  held = new Set<string>(),
+  isStarted = true,
+} = {}) {
   const { plane } = setUpPlane()
   const { core } = plane
   neighboursOf(plane)
   const transport = notedTransport()
   const routes = new Routes({ node: 'n1', transport, metrics: createHandles() })
-  const dialling = new MemberDialler({ core, routes, transport, address: () => own, seeds })
-  for (const seed of seeds) transport.connect(seed)
+  const dialling = new MemberDialler({
+    core,
+    routes,
+    transport,
+    address: () => own,
+    seeds,
+    mayDial: (seed) => !held.has(seed),
+  })
+  if (isStarted) dialling.dialSeeds()
   const dropped: string[] = []
   return {
     dialling,
@@ -197,4 +209,24 @@ test('stops waiting when the record has the address of this node', () => {
 
 test('never stops dialling a seed, even if an earlier process of this node was there', () => {
   expect([...moveFrom('10.0.0.8:80', ['10.0.0.8:80'])]).toEqual(['10.0.0.8:80'])
+})
+
+test('dials a held seed when its node connects, and for good once it is released', () => {
+  const held = new Set(['a:1', 'b:1'])
+  const it = setUp({ seeds: [...held], held })
+  it.tick(0)
+  expect([...it.transport.wanted]).toEqual([])
+  it.dialling.dialBack({ node: 'a', zone: 'z', inc: 1, address: 'a:1', version: PEER_VERSION })
+  expect([...it.transport.wanted]).toEqual(['a:1'])
+
+  held.clear()
+  it.tick(250)
+  it.dialling.connected('a', new Set(['elsewhere:1']))
+  expect([...it.transport.wanted]).toEqual(['a:1', 'b:1'])
+})
+
+test('dials no seed before the start, even if its node connects', () => {
+  const { dialling, transport } = setUp({ isStarted: false })
+  dialling.dialBack({ node: 'a', zone: 'z', inc: 1, address: 'seed:1', version: PEER_VERSION })
+  expect([...transport.wanted]).toEqual([])
 })

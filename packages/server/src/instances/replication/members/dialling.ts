@@ -21,24 +21,41 @@ export interface DiallingOptions {
   /** The address of this node. */
   readonly address: () => string
   readonly seeds: readonly string[]
+  /** See `ReplicatorOptions`. */
+  readonly mayDial?: (seed: string) => boolean
 }
 
 export class MemberDialler {
   readonly #options: DiallingOptions
-  readonly #seeds: ReadonlySet<string>
+  /** The seeds that are being dialled. Until then, a seed is treated like any other address. */
+  readonly #seeds = new Set<string>()
   /** The members, with the plane time at which each became known. */
   readonly #known = new Map<string, number>()
   /** The addresses that were dialled for each node, other than seeds. */
   readonly #dialled = new Map<string, Set<string>>()
+  #isStarted = false
   #probe: { readonly address: string; readonly sinceMs: number } | undefined
 
   constructor(options: DiallingOptions) {
     this.#options = options
-    this.#seeds = new Set(options.seeds)
+  }
+
+  /** Starts to dial each seed that may be dialled by now. */
+  dialSeeds(): void {
+    const { seeds, mayDial, transport } = this.#options
+    this.#isStarted = true
+    for (const seed of seeds) {
+      if (this.#seeds.has(seed) || mayDial?.(seed) === false) continue
+      this.#seeds.add(seed)
+      for (const addresses of this.#dialled.values()) addresses.delete(seed)
+      transport.connect(seed)
+    }
   }
 
   /** Dials a node that has connected to this node, unless there is a channel to it. */
   dialBack({ node, address }: PeerIdentity): void {
+    // The boot waits for the answer of each seed, and would miss an answer before its start.
+    if (!this.#isStarted && this.#options.seeds.includes(address)) return
     if (this.#options.routes.links.get(node)?.connected !== true) this.#dial(node, address)
   }
 
@@ -57,6 +74,7 @@ export class MemberDialler {
   /** Dials new members, and calls `drop` for former members. */
   tick(nowMs: number, drop: (node: string) => void): void {
     const { node: self } = this.#options.core.options
+    this.dialSeeds()
     const present = new Set<string>()
     for (const { node, address } of members(this.#options.core)) {
       present.add(node)

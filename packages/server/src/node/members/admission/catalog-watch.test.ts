@@ -35,7 +35,7 @@ test('a node that follows its member into another cluster opens no tunnel before
   const members = [{ ID: '1', name: 'n1', peerURLs: [], isLearner: false }]
   await cluster.update(() => ({ token: 'own', foundedAtMs: 2, nodes: [], members }))
   const config = { id: 'n4', zone: 'default', join: [], peers: [] }
-  const parts = { config, cluster, clock: new FakeClock(), log: silentLog }
+  const parts = { config, folder, cluster, clock: new FakeClock(), log: silentLog }
   const neighbours = new OtherNodes({ ...parts, certificate: undefined })
   neighbours.follow({ members: () => [{ id: 'n1', address, state: 'alive' } as MemberStatus] })
   const unused = { any: new AnyMember([], parts.clock), hasOwnCatalog: () => false, onReached() {} }

@@ -1,27 +1,28 @@
 /**
  * Compares the cluster of this node with those that other nodes report, and acts on the ruling of
- * `rivals.ts`.
+ * `decideAdmission`.
  *
  * @module
  */
 
+import { invalidArgument } from '@rollcall/protocol'
 import type { Actor, ClockAndLog } from '@rollcall/runtime'
+import type { Config } from '../../../config/index.ts'
 import type { ClusterMemory } from '../cluster-memory.ts'
 import type { LocalMember } from '../local-member.ts'
 import type { OtherNodes } from '../other-nodes.ts'
 import type { ClusterRecord, RecordFile } from '../records.ts'
 import { mayHaveData } from '../reports.ts'
-import {
-  isOfOtherCluster,
-  judgeRivals,
-  type OwnCluster,
-  type RivalDecision,
-} from './other-catalogs.ts'
+import { decideAdmission } from './decide-admission.ts'
+import { copiedFolder } from './duplicates.ts'
+import { isOfOtherCluster, type AdmissionFacts, type Verdict } from './facts.ts'
 
 const LOOK_EVERY_MS = 1_000
 
 export interface CatalogWatchOptions extends ClockAndLog {
-  readonly config: { readonly id: string }
+  readonly config: Pick<Config, 'id' | 'zone' | 'join' | 'peers'>
+  /** The data folder of the node. */
+  readonly folder: string
   readonly cluster: RecordFile<ClusterRecord>
   readonly memory: ClusterMemory
   readonly neighbours: OtherNodes
@@ -33,14 +34,16 @@ export class CatalogWatch implements Actor {
   readonly #options: CatalogWatchOptions
   /** The tokens of the clusters that have already been reported in the log. */
   readonly #warned = new Set<string>()
-  #ruling: RivalDecision | undefined
+  readonly #startedAtMs: number
+  #ruling: Verdict | undefined
 
   constructor(options: CatalogWatchOptions) {
     this.#options = options
+    this.#startedAtMs = options.clock.wallMs()
   }
 
   /** Undefined while the catalog of this node is the valid one. */
-  get ruling(): RivalDecision | undefined {
+  get ruling(): Verdict | undefined {
     return this.#ruling
   }
 
@@ -59,8 +62,8 @@ export class CatalogWatch implements Actor {
     const { memory, neighbours, local, log } = this.#options
     const isCalm = memory.hasMajority && local?.hasLeader !== false && !this.#ruling
     if (!isCalm || neighbours.isOutdated) await neighbours.ask()
-    const { own } = this
-    const ruling = own && judgeRivals(own, neighbours.reports)
+    const { facts } = this
+    const ruling = facts && decideAdmission('running', facts)
     if (ruling?.kind === 'superseded') await local?.keeper.supersede()
     if (ruling?.kind === 'follow') {
       neighbours.closeTunnels()
@@ -71,15 +74,35 @@ export class CatalogWatch implements Actor {
     if (!ruling) this.#warn()
   }
 
-  /** The cluster of this node; undefined if it has none, or is changing to another one. */
-  get own(): OwnCluster | undefined {
-    const { config, cluster, memory, local } = this.#options
+  /**
+   * Throws `invalid_argument` if the last `look` has found this node's member on another node. The
+   * start check misses a node that starts at the same time, and a folder without `cluster.json`.
+   */
+  assertUnique(): void {
+    const { folder, local, neighbours } = this.#options
+    const verdict = copiedFolder({ folder, member: local?.view, nodes: neighbours.reports })
+    if (verdict?.kind === 'refuse') throw invalidArgument(verdict.reason)
+  }
+
+  /** Undefined if this node has no cluster, or is changing to another one. */
+  get facts(): AdmissionFacts | undefined {
+    const { config, folder, cluster, memory, neighbours, local } = this.#options
     const identity = cluster.value
     if (!identity || identity.hasStrayMember === true) return undefined
     const hasData = local?.keeper.hasData === true
     const data = hasData ? { recoveredAtMs: local.view.recoveredAt ?? 0 } : undefined
     const members = memory.members.map(({ name }) => name).filter((name) => name !== '')
-    return { id: config.id, identity, members, data }
+    return {
+      own: { id: config.id, identity, members, data },
+      member: local?.view,
+      startedAtMs: this.#startedAtMs,
+      hasMajority: memory.hasMajority,
+      config,
+      folder,
+      remembered: identity.nodes,
+      nodes: neighbours.reports,
+      silent: [],
+    }
   }
 
   #warn(): void {

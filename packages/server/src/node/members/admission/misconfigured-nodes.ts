@@ -7,7 +7,7 @@
 
 import type { ClusterRecord } from '../records.ts'
 import { mayHaveData, type Round } from '../reports.ts'
-import { isOfOtherCluster } from './other-catalogs.ts'
+import { isOfOtherCluster } from './facts.ts'
 
 export interface MisconfiguredNode {
   readonly cause: 'secret' | 'zone' | 'cluster'

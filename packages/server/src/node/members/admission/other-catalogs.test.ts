@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import type { NodeReport } from '../reports.ts'
-import { judgeRivals, type OwnCluster } from './other-catalogs.ts'
+import { decideAdmission } from './decide-admission.ts'
+import type { OwnCluster } from './facts.ts'
+import { factsWith } from '../testing/admission-facts.ts'
 import { member, report } from '../testing/reports.ts'
 
 const OLD = { token: 'b', foundedAtMs: 1_000 }
@@ -10,7 +12,9 @@ const data = { recoveredAtMs: 0 }
 
 const running = (node: string, more: Partial<NodeReport>) =>
   report(node, { member: member('running'), hasLeader: true, ...more })
-const kindOf = (own: OwnCluster, ...reports: NodeReport[]) => judgeRivals(own, reports)?.kind
+const verdictOf = (own: OwnCluster, reports: NodeReport[]) =>
+  decideAdmission('running', factsWith(reports, { own }))
+const kindOf = (own: OwnCluster, ...reports: NodeReport[]) => verdictOf(own, reports)?.kind
 
 test.each([
   ['a', 999, 'separate'],
@@ -40,7 +44,7 @@ test.each([YOUNG, { token: 'c', foundedAtMs: 1 }])(
 
 test('a node never leaves other members behind', () => {
   const own = { id: 'n1', identity: YOUNG, members: ['n1', 'm1'], data }
-  expect(judgeRivals(own, [running('n2', { identity: OLD, members: ALL })])).toMatchObject({
+  expect(verdictOf(own, [running('n2', { identity: OLD, members: ALL })])).toMatchObject({
     kind: 'displaced',
     reason: expect.stringContaining('--join n2:1'),
   })
@@ -108,7 +112,7 @@ test('a node does not yield to an older cluster of which it meets no data', () =
   const own = { id: 'n1', identity: YOUNG, members: ['n1'], data }
   const older = { identity: OLD, members: ['m1'] }
   expect(kindOf(own, report('m1', { ...older, member: member('empty') }))).toBeUndefined()
-  expect(judgeRivals(own, [running('m1', older)])).toMatchObject({
+  expect(verdictOf(own, [running('m1', older)])).toMatchObject({
     kind: 'separate',
     reason: expect.stringContaining('have founded separate clusters'),
   })

@@ -1,60 +1,44 @@
 /**
- * Decides what a node does when other nodes have a different catalog than its own. Pure.
+ * The cases of `decideAdmission` in which a running node meets the catalog of another cluster.
  *
- * That happens after a recovery, when a first node has lost its disk and founded a cluster again
- * before it met the others, and when `--peers` connects two clusters.
+ * That happens when a first node has lost its disk and founded a cluster again before it met the
+ * others, and when `--peers` connects two clusters.
  *
  * @module
  */
 
-import type { ClusterIdentity } from '../../../engines/etcd/index.ts'
 import { mayHaveData, type NodeReport } from '../reports.ts'
+import {
+  isOfOtherCluster,
+  isOlder,
+  peersIn,
+  type AdmissionFacts,
+  type ClusterReport,
+  type OwnCluster,
+  type Verdict,
+} from './facts.ts'
 
-export interface OwnCluster {
-  readonly id: string
-  readonly identity: ClusterIdentity
-  /** The nodes that have a member in this node's cluster. Empty if this node does not know them. */
-  readonly members: readonly string[]
-  /** Undefined if this node has no member with data. */
-  readonly data: { readonly recoveredAtMs: number } | undefined
+/** A working cluster has taken the place of this node's cluster, in which no other member remains. */
+export function replacedCluster(facts: AdmissionFacts): Verdict | undefined {
+  const { own } = facts
+  const reports = peersIn(facts)
+  const by = reports
+    .filter((other) => isOfOtherCluster(other, own))
+    .find((other) => other.hasLeader && mayFollow(own, { other, reports }))
+  return by && { kind: 'follow', by }
 }
 
-export type RivalDecision = { readonly reason?: string } &
-  /** The cluster was recovered without the member of this node, which has to join anew. */
-  (
-    | { readonly kind: 'superseded'; readonly by: NodeReport }
-    /**
-     * The node leaves its cluster for the other node's cluster. No node with a member stays behind.
-     */
-    | { readonly kind: 'follow'; readonly by: NodeReport & { readonly identity: ClusterIdentity } }
-    /** The node refuses writes, and if it is displaced also reads, until an operator has decided. */
-    | { readonly kind: 'separate' | 'displaced'; readonly by: NodeReport; readonly reason: string }
-  )
-
-/** Returns undefined if the catalog of this node is the valid one. */
-export function judgeRivals(
-  own: OwnCluster,
-  reports: readonly NodeReport[],
-): RivalDecision | undefined {
-  const recovered = reports.find((other) => supersedes(other, own))
-  if (recovered) return { kind: 'superseded', by: recovered }
-  const rivals = reports.filter((other) => isOfOtherCluster(other, own))
-  const successor = rivals.find((other) => other.hasLeader && mayFollow(own, { other, reports }))
-  if (successor) return { kind: 'follow', by: successor }
-  const by = rivals.find((other) => yieldsTo(own, { other, reports }))
+/** The catalog of another cluster takes precedence over the catalog of this node. */
+export function outrankedCatalog(facts: AdmissionFacts): Verdict | undefined {
+  const { own } = facts
+  const reports = peersIn(facts)
+  const by = reports
+    .filter((other) => isOfOtherCluster(other, own))
+    .find((other) => yieldsTo(own, { other, reports }))
   if (!by) return undefined
   return isClaimed(own, by)
-    ? { kind: 'displaced', by, reason: displaced(by) }
-    : { kind: 'separate', by, reason: separate(by) }
-}
-
-type Rival = NodeReport & { readonly identity: ClusterIdentity }
-
-export function isOfOtherCluster(
-  other: NodeReport,
-  own: Pick<OwnCluster, 'identity'>,
-): other is Rival {
-  return other.identity !== undefined && other.identity.token !== own.identity.token
+    ? { kind: 'displaced', reason: displaced(by) }
+    : { kind: 'separate', reason: separate(by) }
 }
 
 /**
@@ -67,14 +51,11 @@ function isClaimed(own: OwnCluster, other: NodeReport): boolean {
 }
 
 interface Meeting {
-  readonly other: Rival
+  readonly other: ClusterReport
   readonly reports: readonly NodeReport[]
 }
 
-/**
- * Whether this node's catalog must give way to the rival's. If the age of the clusters decides, at
- * most one of two nodes yields, even if both clusters were founded in the same millisecond.
- */
+/** Whether this node's catalog must give way to the other node's catalog. */
 function yieldsTo(own: OwnCluster, { other, reports }: Meeting): boolean {
   // A node without data of its own only repeats what it remembers.
   if (!mayHaveData(other)) return false
@@ -87,12 +68,7 @@ function yieldsTo(own: OwnCluster, { other, reports }: Meeting): boolean {
     const isFirst = !own.members.includes(other.node)
     return isFirst && isOwed && isMajority(holdersOf(other, reports), other)
   }
-  if (isClaimed(own, other)) return true
-  const { token, foundedAtMs } = own.identity
-  const { identity } = other
-  return identity.foundedAtMs === foundedAtMs
-    ? identity.token < token
-    : identity.foundedAtMs < foundedAtMs
+  return isClaimed(own, other) || isOlder(other.identity, own.identity)
 }
 
 /** Returns the other nodes that store the catalog of a cluster. */
@@ -113,12 +89,6 @@ function holdersOf(
 function isMajority(holders: readonly string[], { members }: Pick<OwnCluster, 'members'>): boolean {
   const count = members.filter((name) => holders.includes(name)).length
   return count > 1 && count > members.length / 2
-}
-
-function supersedes(other: NodeReport, { id, identity, data }: OwnCluster): boolean {
-  const isLater = data !== undefined && (other.member?.recoveredAt ?? 0) > data.recoveredAtMs
-  const isWithout = other.members.length > 0 && !other.members.includes(id)
-  return isLater && isWithout && other.identity?.token === identity.token
 }
 
 function mayFollow(own: OwnCluster, { other, reports }: Meeting): boolean {
