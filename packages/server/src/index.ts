@@ -26,6 +26,7 @@ export { RegistryNode } from './node/node.ts'
 export type { NodeOptions } from './node/node-options.ts'
 export {
   checkConfig,
+  detachCopy,
   printConfig,
   runServer,
   serverOptions,

@@ -1,6 +1,6 @@
 /**
- * The commands `rollcall server` and `rollcall config print`, and the checks of `rollcall doctor`
- * that need no node.
+ * The commands `rollcall server`, `rollcall config print` and `rollcall members detach`, and the
+ * checks of `rollcall doctor` that need no node.
  *
  * @module
  */
@@ -9,7 +9,14 @@ import { statSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol'
-import { isSystemError, start, systemClock, systemRandom, type Reloads } from '@rollcall/runtime'
+import {
+  isSystemError,
+  silentLog,
+  start,
+  systemClock,
+  systemRandom,
+  type Reloads,
+} from '@rollcall/runtime'
 import { networkAddresses } from '@rollcall/runtime/system'
 import {
   CONFIG_FILE_OPTION,
@@ -26,6 +33,7 @@ import {
 import { checkedOf, type CheckResults } from './node/checks/findings.ts'
 import { ConfigReload } from './node/config-reload.ts'
 import { findOwn } from './node/doctor.ts'
+import type { DetachedFolder } from './node/members/detach.ts'
 import { RegistryNode } from './node/node.ts'
 import { endsInTime } from './node/stop.ts'
 import { unusedOptions } from './node/unused-options.ts'
@@ -119,6 +127,14 @@ export async function printConfig({
 export async function checkConfig(sources: CommandSources): Promise<CheckResults> {
   const { config } = load(sources)
   return checkedOf(await findOwn({ config, folder: resolve(config.data), clock: systemClock }))
+}
+
+/** Separates a copy of a member's data folder from its cluster. No node may be using the folder. */
+export async function detachCopy(sources: CommandSources): Promise<DetachedFolder> {
+  const { config } = load(sources)
+  // Imported on demand, because the etcd drivers are large.
+  const { detachFolder } = await import('./node/members/detach.ts')
+  return await detachFolder({ config, clock: systemClock, random: systemRandom, log: silentLog })
 }
 
 /** An option of the server, for a command line. */

@@ -213,6 +213,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'members remove-zone': ['rollcall members remove-zone west'],
   'members transfer': ['rollcall members transfer node02'],
   'members recover': ['rollcall members recover --force'],
+  'members detach': ['rollcall members detach --data ./copy'],
   doctor: ['rollcall doctor', 'rollcall doctor --server http://10.0.0.5:7070,http://10.0.0.6:7070'],
   audit: [
     'rollcall audit',

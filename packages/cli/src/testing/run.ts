@@ -52,6 +52,7 @@ export const NO_ACCESS = {
   issueWith: notForThis,
   certifiedHostsOf: notForThis,
   describeNeed: notForThis,
+  detachCopy: notForThis,
 }
 
 /** Nothing listens there. The default server could be a registry of the developer. */

@@ -14,6 +14,7 @@ import type { CommandContext, Io } from '../../context.ts'
 import { patientlyUntil } from '../../errors.ts'
 import { sectionLines, tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
+import { addDetach } from './members-detach.ts'
 
 const HEADINGS = [
   'ID',
@@ -83,6 +84,7 @@ export function addMembers(program: Command, context: CommandContext): void {
     print({ leader }, `${leader} leads the catalog.`)
   })
   addRecover(list, context)
+  addDetach(list, context)
 }
 
 function zoneLines(zones: readonly ZoneView[], io: Io): string[] {
