@@ -10,6 +10,7 @@ import { RELEASES, type Release } from '../../../../scripts/programs/releases.ts
 import { branchOf, shuffled } from '../dice.ts'
 import type { Outfit } from './operated-cluster.ts'
 import type { Step } from './scene.ts'
+import { copyFolders } from './steps/copies.ts'
 import { emptyFirst, emptyFounder, emptyOne, startTwin } from './steps/disks.ts'
 import { upgradeEtcdDirectly, upgradeEtcdWithRepair } from './steps/etcd-upgrades.ts'
 import {
@@ -58,6 +59,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   'empty-first': emptyFirst,
   'empty-founder': emptyFounder,
   twin: startTwin,
+  'copy-folders': copyFolders,
   rename,
   'move-one': moveOne,
   'move-all': moveAll,
