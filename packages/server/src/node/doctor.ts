@@ -148,10 +148,11 @@ function findInCluster(
   const zones = cluster.zones()
   const status = catalog.status()
   const policies = ofNodes(instances, ({ metadata }) => metadata['sites'] ?? 'all')
-  const strangers = ofCatalog?.neighbours.strangers ?? []
-  const running = strangers.flatMap(({ id }) => id ?? [])
+  const misconfigured = ofCatalog?.neighbours.misconfigured ?? []
+  const running = misconfigured.flatMap(({ id }) => id ?? [])
   const lacksMajority = ofCatalog?.hasMajority === false
-  const hasPeers = hasOthers || strangers.length > 0 || members.some(({ isStopped }) => isStopped)
+  const hasPeers =
+    hasOthers || misconfigured.length > 0 || members.some(({ isStopped }) => isStopped)
   return {
     access: differentAccessRisks(ofNodes(instances, ({ metadata }) => publishedAccess(metadata))),
     memory: memory.fullest.level === 'ok' ? [] : [memory.describe()],
@@ -166,7 +167,7 @@ function findInCluster(
     }),
     ...((hasPeers || peers.length + zones.length > 0) && {
       peers: [
-        ...strangers.map(({ message }) => message),
+        ...misconfigured.map(({ message }) => message),
         ...peerRisks({ members, peers: zones.length > 0 ? [] : peers, running, lacksMajority }),
         ...zoneRisks(zones),
         ...(zones.length > 0 ? sitePolicyRisks(policies) : []),

@@ -24,7 +24,7 @@ import {
 import { RaftRelays } from '../../http/members/raft-relays.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
-import { Entrance } from './entrance.ts'
+import { MemberBootstrap } from './member-bootstrap.ts'
 import type { MemberContent } from './member-content.ts'
 import { MemberKeeper } from './member-keeper.ts'
 import type { OtherNodes } from './other-nodes.ts'
@@ -59,7 +59,7 @@ export class LocalMember {
   readonly keeper: MemberKeeper
   readonly #options: LocalMemberOptions
   readonly #own: RecordFile<MemberRecord>
-  readonly #entry: Entrance
+  readonly #entry: MemberBootstrap
   readonly #log: Logger
   #facts: MemberFacts | undefined
 
@@ -69,7 +69,7 @@ export class LocalMember {
     this.#options = options
     this.#own = memberFile(folder)
     this.#log = withoutRepeats(log, clock)
-    this.#entry = new Entrance({
+    this.#entry = new MemberBootstrap({
       ...options,
       candidate: { id: config.id, raft: settings.advertise },
       hasOwnCatalog: () => content.hasOwnCatalog,
@@ -99,20 +99,6 @@ export class LocalMember {
     if (node === config.id || !isTaken) return
     throw invalidArgument(
       `The data folder "${folder}" belongs to the node "${node}", and "${config.id}" is another member of its cluster; start this node with --id ${node}, or with the folder of "${config.id}".`,
-    )
-  }
-
-  /**
-   * Throws `invalid_argument` if another node runs with a copy of this data folder. That node's
-   * report must have been fetched before.
-   */
-  assertUnique(): void {
-    const { folder, neighbours } = this.#options
-    const { memberId } = this.view
-    const twin = neighbours.reports.find(({ member }) => memberId && member?.memberId === memberId)
-    if (!twin) return
-    throw invalidArgument(
-      `The data folder "${folder}" is a copy of the data folder of the running node "${twin.node}", and one member cannot run twice; start this node with an empty folder.`,
     )
   }
 

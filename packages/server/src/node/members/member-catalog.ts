@@ -325,7 +325,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   }
 
   get #rejecting(): readonly MisconfiguredNode[] {
-    return this.neighbours.strangers.filter(({ cause }) => cause === 'secret')
+    return this.neighbours.misconfigured.filter(({ cause }) => cause === 'secret')
   }
 
   get #members(): readonly EtcdMember[] {

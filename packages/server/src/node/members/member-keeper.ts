@@ -2,7 +2,7 @@
  * Keeps the member of this node running. No failure of the member makes the node exit.
  *
  * ```
- * no data ─────────────────────▶ join or found a cluster (`entrance.ts`)
+ * no data ─────────────────────▶ join or found a cluster (`member-bootstrap.ts`)
  * data ────────────────────────▶ restart it
  * a recovery was requested ────▶ restart it as the only member, with greater revisions
  * the others have recovered ───▶ save the data as a backup, set it aside, and join
@@ -20,7 +20,7 @@ import type { OwnMemberView } from '@rollcall/protocol'
 import { Backoff, withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtime'
 import { type MemberHistory, type MemberStart, type OwnMember } from '../../engines/etcd/index.ts'
 import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
-import type { Entrance } from './entrance.ts'
+import type { MemberBootstrap } from './member-bootstrap.ts'
 import { fileTime, givenUpPath } from './given-up.ts'
 import type { MemberContent } from './member-content.ts'
 import { MEMBER_FOLDER, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
@@ -32,7 +32,7 @@ export interface MemberKeeperOptions extends Surroundings {
   /** The data folder of the node. */
   readonly folder: string
   readonly member: OwnMember
-  readonly entry: Entrance
+  readonly entry: MemberBootstrap
   readonly content: MemberContent
   readonly memory: ClusterMemory
   readonly cluster: RecordFile<ClusterRecord>

@@ -99,7 +99,7 @@ export class OtherNodes {
   }
 
   /** The nodes that run but cannot work with this node, according to the last round. */
-  get strangers(): readonly MisconfiguredNode[] {
+  get misconfigured(): readonly MisconfiguredNode[] {
     const { config, cluster } = this.#options
     const round = this.#last
     if (!round) return []

@@ -24,7 +24,7 @@ import type { ClusterRecord, RecordFile } from './records.ts'
 
 const RETRY_AFTER_MS = 500
 
-export interface EntranceOptions extends ClockAndLog {
+export interface MemberBootstrapOptions extends ClockAndLog {
   readonly config: Pick<Config, 'id' | 'join' | 'peers'>
   readonly candidate: Candidate
   readonly cluster: RecordFile<ClusterRecord>
@@ -36,13 +36,13 @@ export interface EntranceOptions extends ClockAndLog {
   readonly certificate: NodeCertificate | undefined
 }
 
-export class Entrance {
-  readonly #options: EntranceOptions
+export class MemberBootstrap {
+  readonly #options: MemberBootstrapOptions
   readonly #log: Logger
   #waitsFor: string | undefined
   #founding: NonNullable<OwnMemberView['founding']> = 'undecided'
 
-  constructor(options: EntranceOptions) {
+  constructor(options: MemberBootstrapOptions) {
     this.#options = options
     this.#log = withoutRepeats(options.log, options.clock)
   }
