@@ -120,7 +120,8 @@ test.each<[string, string | undefined, NodeReport, Situation]>([
   ['a cluster that has a member for it', undefined, theirs('m1'), SINGLE],
   ['its emptied member', undefined, alone('m1'), { ...SINGLE, own: { members: ['m1'] } }],
   ['a cluster that it has met', undefined, alone('m1'), { ...SINGLE, remembered: ['m1:1'] }],
-])('a running node that reaches %s: %s', (_what, kind, node, situation) => {
+])('a running node that reaches %s: %s', (...row) => {
+  const [, kind, node, situation] = row
   expect(decideAdmission('contact', factsWith([node], situation))?.kind).toBe(kind)
 })
 
