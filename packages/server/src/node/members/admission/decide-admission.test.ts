@@ -39,6 +39,8 @@ test.each<[string, NodeReport[], Situation]>([
     [{ ...alone('m1'), ...younger }],
     { ...SINGLE, join: [], peers: ['m1:1'] },
   ],
+  ['--zone west', [ours('n2', west), ours('n3', west), theirs('m1')], {}],
+  ['which --peers names', [ours('n2'), alone('m1')], { peers: ['m1:1'] }],
 ])('refuses a start: %s', (text, nodes, start) => {
   expect(atStart(nodes, start)).toEqual({ kind: 'refuse', reason: expect.stringContaining(text) })
 })
@@ -82,6 +84,8 @@ test.each<[string, NodeReport[], Situation]>([
   ['an unlisted cluster uses its id', [theirs('n1', { address: 'n2:1' })], { join: [] }],
   ['two single nodes have met before', [alone('m1')], { ...SINGLE, remembered: ['m1:1'] }],
   ['it does not know its members', [alone('m1')], { ...SINGLE, own: { members: [] } }],
+  ['another node has no member', [ours('n4', { member: undefined })], {}],
+  ['it has no member', [ours('n2'), ours('n3')], { own: { members: ['n4'], data: undefined } }],
 ])('allows a start if %s', (_what, nodes, start) => {
   expect(atStart(nodes, start)).toBeUndefined()
 })

@@ -93,7 +93,8 @@ test('only a later recovery without the member supersedes it', () => {
   const own = { id: 'n2', identity: OLD, members: ALL, data: { recoveredAtMs: 5 } }
   const recovered = (recoveredAt: number, members: string[]) =>
     running('n1', { identity: OLD, members, member: member('running', { recoveredAt }) })
-  expect(kindOf(own, recovered(6, ['n1']))).toBe('superseded')
+  expect(kindOf(own, recovered(6, ['n1']), report('n4'))).toBe('superseded')
+  expect(kindOf(own)).toBeUndefined()
   expect(kindOf(own, recovered(6, ['n1', 'n2']))).toBeUndefined()
   // An operator has removed it since the last recovery.
   expect(kindOf(own, recovered(5, ['n1']))).toBeUndefined()
