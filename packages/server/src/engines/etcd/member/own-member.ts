@@ -5,10 +5,7 @@
  */
 
 import { randomUUID } from 'node:crypto'
-import { lookup } from 'node:dns/promises'
-import { once } from 'node:events'
 import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises'
-import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { isDiskFull, type RegistryError } from '@rollcall/protocol/errors'
 import {
@@ -20,16 +17,18 @@ import {
   type Logger,
 } from '@rollcall/runtime'
 import { diskSpace } from '../../../catalog/engine/disk-space.ts'
-import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
+import { shuttingDown } from '../../../catalog/engine/refusals.ts'
 import { Endpoint } from '../client/endpoint.ts'
 import { unlessFailed } from '../client/etcd-failure.ts'
 import { METHODS } from '../client/methods.ts'
 import { ClientSocket, METRICS_NAME } from './client-socket.ts'
 import { copyDatabase } from './database-copy.ts'
 import { etcdArguments, FILES, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
-import { EtcdProcess, type EtcdExit } from './etcd-process.ts'
+import { EtcdProcess } from './etcd-process.ts'
 import type { EtcdProgram } from './find-etcd.ts'
+import { freeAddress } from './free-address.ts'
 import { Maintenance, type DatabaseStatus } from './maintenance.ts'
+import { diskFull, exitProblem, noCluster } from './member-problems.ts'
 import { logLimitsOf, memberLimitOf } from './memory-settings.ts'
 import { memoryAt, type RaftTls } from './raft-api.ts'
 
@@ -214,7 +213,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   /** Resolves when the most recently started process has exited, with the reason and its remedy. */
   async ended(): Promise<RegistryError> {
     invariant(this.#process !== undefined, 'a member begins before it ends')
-    return this.#problemOf(await this.#process.ended)
+    return exitProblem(await this.#process.ended, this.#options.folder)
   }
 
   /** Maintains the database, and stops the process when `signal` aborts. */
@@ -255,7 +254,7 @@ export class OwnMember implements Actor, AsyncDisposable {
     const { process, answered } = launched
     try {
       if (await this.#isLate(launched, ANSWERS_WITHIN_MS)) throw noCluster()
-      if (!(await answered)) throw this.#problemOf(await process.ended)
+      if (!(await answered)) throw exitProblem(await process.ended, this.#options.folder)
       await act(this.#socket.privateUrl)
     } catch (error) {
       await this.stop()
@@ -328,53 +327,6 @@ export class OwnMember implements Actor, AsyncDisposable {
       await chmod(file, 0o600)
     }
   }
-
-  #problemOf(exit: EtcdExit): RegistryError {
-    const { reason, isRemoved } = exit
-    const { folder } = this.#options
-    if (isRemoved) {
-      return unavailable(
-        `The member of this node was removed from its cluster; to add it again, stop the node, delete the folder ${folder}, and start the node.`,
-        'member_removed',
-      )
-    }
-    if (exit.isDiskFull) return diskFull(folder)
-    return unavailable(
-      `The etcd of this node exited: ${reason.replace(/[.?]$/, '')}. If its data is damaged and the other members run, stop the node, delete the folder ${folder}, and start the node.`,
-      'member_failed',
-    )
-  }
-}
-
-/** Resolves the host to an IP address, which etcd requires. Rejects if etcd cannot listen there. */
-async function freeAddress(raft: string): Promise<string> {
-  const { hostname, port } = new URL(`tcp://${raft}`)
-  try {
-    const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ''))
-    const server = createServer((socket) => socket.destroy()).listen(Number(port), address)
-    await once(server, 'listening')
-    await once(server.close(), 'close')
-    return family === 6 ? `[${address}]:${port}` : `${address}:${port}`
-  } catch (error) {
-    if (!isSystemError(error)) throw error
-    throw unavailable(
-      error.code === 'EADDRINUSE'
-        ? `The raft address ${raft} is in use; stop the other process, or choose another port.`
-        : `This machine cannot listen at the raft address ${raft} (${error.code}); correct --raft.`,
-      'member_failed',
-    )
-  }
-}
-
-function diskFull(folder: string): RegistryError {
-  const message = `The etcd of this node has stopped because the disk of the folder ${folder} is full; free some space, or enlarge the disk. The node then starts etcd again by itself.`
-  return unavailable(message, 'disk_full')
-}
-
-function noCluster(): RegistryError {
-  const message =
-    'The etcd of this node does not reach its cluster; check that the other members run and that the raft ports are open.'
-  return unavailable(message, 'member_failed')
 }
 
 /** Resolves true when the member at `url` answers, or false when `signal` aborts. */
