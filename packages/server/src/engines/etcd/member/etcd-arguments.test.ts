@@ -22,7 +22,9 @@ test.each([
 )
 
 test.each([
-  ['3.5.16', []],
+  ['3.4.23', []],
+  ['3.5.13', []],
+  ['3.5.14', ['--experimental-snapshot-catchup-entries=2048']],
   ['3.6.18', ['--snapshot-catchup-entries=2048']],
 ])('limits the entries for lagging members only in a release that can (%s)', (version, passed) => {
   const memory = { nodeLimitBytes: 2 ** 29, machineBytes: 2 ** 30 }

@@ -79,7 +79,9 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
     'auto-compaction-retention': '1h',
     'quota-backend-bytes': String(quotaBytes),
     'snapshot-count': String(SNAPSHOT_ENTRIES),
-    ...(catchUpEntries && { 'snapshot-catchup-entries': String(catchUpEntries) }),
+    ...(catchUpEntries && {
+      [optionIn(version, 'snapshot-catchup-entries')]: String(catchUpEntries),
+    }),
     // Later releases enable this by default. Without it, a member that rejoins deposes the leader.
     ...(!isFrom(version, '3.5') && { 'pre-vote': 'true' }),
     logger: 'zap',
@@ -95,12 +97,16 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
  * not contain the address from which the member connects, which may be a NAT address.
  */
 function tlsOptions({ folder, version }: EtcdSettings): Readonly<Record<string, string>> {
-  const skip = 'peer-skip-client-san-verification'
   return {
     'peer-trusted-ca-file': join(folder, FILES.tls.ca),
     'peer-cert-file': join(folder, FILES.tls.cert),
     'peer-key-file': join(folder, FILES.tls.key),
     'peer-client-cert-auth': 'true',
-    [isFrom(version, '3.6') ? skip : `experimental-${skip}`]: 'true',
+    [optionIn(version, 'peer-skip-client-san-verification')]: 'true',
   }
+}
+
+/** Returns the name of an option that was experimental before etcd 3.6. */
+function optionIn(version: string, option: string): string {
+  return isFrom(version, '3.6') ? option : `experimental-${option}`
 }

@@ -17,7 +17,7 @@ export interface MemberMemory {
 /** etcd shortens its log after this many entries, and a restart loads as many into memory. */
 export const SNAPSHOT_ENTRIES = 1_000
 /**
- * How many entries the log keeps for lagging members. Before etcd 3.6, the number is always `most`.
+ * How many entries the log keeps for lagging members. Before etcd 3.5.14, it is always `most`.
  * With fewer than `least`, a member that pauses for a second would need a copy of the whole
  * database.
  */
@@ -42,7 +42,7 @@ export function memberLimitOf({ nodeLimitBytes, machineBytes }: MemberMemory): n
  * no option for that.
  */
 export function catchUpEntriesOf(memory: MemberMemory, version: string): number | undefined {
-  if (!isFrom(version, '3.6')) return undefined
+  if (!isFrom(version, '3.5.14')) return undefined
   const { least, most } = CATCH_UP_ENTRIES
   return Math.min(most, Math.max(least, Math.floor(memory.nodeLimitBytes / LIMIT_BYTES_PER_ENTRY)))
 }
