@@ -88,7 +88,7 @@ export const ConfigSchema = closedObject({
     description: 'Zone of this node, and of instances that register without a zone.',
     placeholder: 'ZONE',
     changing:
-      'Instances without a zone register again in the new zone; their old registrations expire.',
+      'New instances get the new zone. A registered instance keeps its zone, even if it registers again, until it is cancelled or expires.',
   }),
   peers: list({
     maxItems: PEERS_MAX,

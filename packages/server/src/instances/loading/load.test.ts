@@ -4,6 +4,7 @@ import { setUpPlane, type PlaneSetUp } from '../../testing/index.ts'
 import { REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { POLICY_ID, type StoredInstance } from '../record/record.ts'
 import { stampAt, type Origin } from '../record/stamp.ts'
+import { load } from './load.ts'
 
 const TTL_MS = 90_000
 const START_MS = 1_700_000_000_000
@@ -212,4 +213,14 @@ test('the time for which peers have served since the disk was written counts tow
   expect(ids()).toEqual(['c'])
   renew({ id: 'a' })
   expect(ids().sort()).toEqual(['a', 'c'])
+})
+
+test('after a zone is renamed, an instance keeps the old zone until it is cancelled', () => {
+  const it = setUp({ zone: 'renamed' })
+  load(it.plane.core, [stored('a')])
+
+  expect(it.register({ id: 'a' }).instance.zone).toBe('z1')
+  expect(it.register({ id: 'b' }).instance.zone).toBe('renamed')
+  it.plane.cancel(it.ref({ id: 'a' }))
+  expect(it.register({ id: 'a' }).instance.zone).toBe('renamed')
 })
