@@ -7,10 +7,14 @@
 import type { Socket } from 'node:net'
 import { systemClock } from '../index.ts'
 
+/** A lane with a limited bandwidth stops reading while it holds the data for this much time. */
+const BUFFER_MS = 50
+
 /** The state of the proxy that a lane uses. */
 export interface Cable {
   readonly isCut: boolean
   readonly delayMs: number
+  readonly bytesPerSecond: number
 }
 
 interface Ends {
@@ -31,6 +35,8 @@ export class TcpLane {
   readonly #onDone: () => void
   readonly #queue: { readonly item: Item; readonly dueMs: number }[] = []
   #isTimed = false
+  /** When the bandwidth will have sufficed for all data that was read so far. */
+  #sentAtMs = 0
 
   /** Starts to read. Calls `onDone` when all data was forwarded and no more can arrive. */
   constructor(cable: Cable, { from, to, drops }: Ends, onDone: () => void) {
@@ -56,12 +62,16 @@ export class TcpLane {
   /** Forwards what the proxy allows. Call this after each change of its state. */
   look(): void {
     this.#carry()
-    if (this.#cable.isCut || this.#to.writableNeedDrain) this.#from.pause()
+    const isFull = this.#sentAtMs > systemClock.monotonicMs() + BUFFER_MS
+    if (isFull || this.#cable.isCut || this.#to.writableNeedDrain) this.#from.pause()
     else this.#from.resume()
   }
 
   #add(item: Item): void {
-    this.#queue.push({ item, dueMs: systemClock.monotonicMs() + this.#cable.delayMs })
+    const { bytesPerSecond, delayMs } = this.#cable
+    const takesMs = typeof item === 'string' ? 0 : (1_000 * item.length) / bytesPerSecond
+    this.#sentAtMs = Math.max(this.#sentAtMs, systemClock.monotonicMs()) + takesMs
+    this.#queue.push({ item, dueMs: this.#sentAtMs + delayMs })
     this.look()
   }
 

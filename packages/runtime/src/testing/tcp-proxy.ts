@@ -17,6 +17,8 @@ export class TcpProxy implements Cable, AsyncDisposable {
   target: string | undefined
   /** The delay in each direction. */
   delayMs = 0
+  /** The bandwidth of each connection in each direction. */
+  bytesPerSecond: number = Number.POSITIVE_INFINITY
   /** Whether it is cut. */
   isCut = false
   /** Drops all answers, although the target handles the requests. */
