@@ -4,9 +4,11 @@
  * @module
  */
 
+import { hasCode } from '@rollcall/protocol/errors'
 import { checkRange, snapshotPages, takePage } from '../../catalog/engine/page.ts'
 import { RANGE_BYTES } from '../../catalog/engine/limits.ts'
 import type { KeyValue, Lease, Range, RangeQuery, Snapshot } from '../../catalog/engine.ts'
+import { ChunkSize, FIRST_CHUNK } from './chunk-size.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { isActive } from './commits/compare-request.ts'
 import { toEntry, toLogical, type ContentLocation } from './generation.ts'
@@ -14,11 +16,6 @@ import type { EtcdKeyValue, KeySpan, RangeRequest, RangeResponse } from './clien
 import { METHODS } from './client/methods.ts'
 import type { LocalState } from './local-state.ts'
 
-/** Size of the first chunk, before the size of the entries is known. */
-const FIRST_CHUNK = 32
-const CHUNK_MAX = 5_000
-/** Target size of one response. */
-const CHUNK_BYTES = RANGE_BYTES
 /** Longer than the timeout of a commit, because a chunk can contain megabytes. */
 const CHUNK_MS = 5_000
 /**
@@ -26,6 +23,8 @@ const CHUNK_MS = 5_000
  * early.
  */
 const NOW_MS = 1_000
+/** As the revision of a request, selects the newest revision. */
+const NEWEST = 0
 
 interface Found {
   readonly response: RangeResponse
@@ -108,7 +107,8 @@ export class Reader {
       limit: Math.min(FIRST_CHUNK, limit + 1),
     }))
     const { place, revision } = first
-    const entries = await collect(place, this.#chunksFrom(first, spanIn(place)), limit)
+    const chunks = this.#chunksOf({ ...spanIn(place), revision }, first.response)
+    const entries = await collect(place, chunks, limit)
     return { ...takePage(entries, limit), revision: toLogical(place.generation, revision) }
   }
 
@@ -117,20 +117,23 @@ export class Reader {
     span: KeySpan,
     { revision, keysOnly = false }: { readonly revision: number; readonly keysOnly?: boolean },
   ): AsyncGenerator<readonly EtcdKeyValue[]> {
-    const limit = keysOnly ? CHUNK_MAX : FIRST_CHUNK
-    const response = await this.#at({ ...span, revision, limit, keys_only: keysOnly })
-    yield* this.#chunksFrom({ response, revision }, span, keysOnly)
+    yield* this.#chunksOf({ ...span, revision, keys_only: keysOnly })
   }
 
   /**
    * Counts the revisions after the given etcd revision that wrote keys which still exist. Deletes
-   * and overwritten puts leave no trace, so they are not counted.
+   * and overwritten puts leave no trace, so they are not counted. The generation must be inactive.
    */
   async putsSince({ keyspace, generation }: ContentLocation, revision: number): Promise<number> {
     const span = keyspace.below(generation.number, '')
-    const request = { ...span, min_mod_revision: revision + 1, keys_only: true }
-    const { kvs } = await this.#options.client.read(METHODS.range, request, CHUNK_MS)
-    return new Set(kvs.map(({ mod_revision }) => mod_revision)).size
+    const revisions = new Set<number>()
+    // With a filter by revision, etcd would read the whole content for one response.
+    for await (const chunk of this.chunks(span, { revision: NEWEST, keysOnly: true })) {
+      for (const { mod_revision } of chunk) {
+        if (Number(mod_revision) > revision) revisions.add(Number(mod_revision))
+      }
+    }
+    return revisions.size
   }
 
   async snapshot(): Promise<Snapshot> {
@@ -165,24 +168,34 @@ export class Reader {
     }
   }
 
-  async *#chunksFrom(
-    { response, revision }: Pick<Found, 'response' | 'revision'>,
-    span: KeySpan,
-    keysOnly = false,
+  /** `first` is the first chunk, if the caller has already read it. */
+  async *#chunksOf(
+    request: RangeRequest,
+    first?: RangeResponse,
   ): AsyncGenerator<readonly EtcdKeyValue[]> {
-    let chunk = response
+    const size = new ChunkSize()
+    let chunk = first ?? (await this.#readChunk(request, size))
     for (;;) {
       if (chunk.kvs.length > 0) yield chunk.kvs
       const last = chunk.kvs.at(-1)
       if (!chunk.more || !last) return
       const key = Buffer.concat([last.key, Buffer.from([0])])
-      const limit = keysOnly ? CHUNK_MAX : nextChunk(chunk.kvs)
-      chunk = await this.#at({ ...span, key, revision, limit, keys_only: keysOnly })
+      size.received({ entries: chunk.kvs.length, bytes: bytesOf(chunk.kvs) })
+      chunk = await this.#readChunk({ ...request, key }, size)
     }
   }
 
-  async #at(request: RangeRequest): Promise<RangeResponse> {
-    return await this.#options.client.read(METHODS.range, request, CHUNK_MS)
+  async #readChunk(request: RangeRequest, size: ChunkSize): Promise<RangeResponse> {
+    const { client } = this.#options
+    for (;;) {
+      try {
+        return await client.read(METHODS.range, { ...request, limit: size.limit }, CHUNK_MS)
+      } catch (error) {
+        const isUnanswered =
+          hasCode(error, 'unavailable') && error.details['reason'] === 'no_answer'
+        if (!isUnanswered || !size.shrink()) throw error
+      }
+    }
   }
 }
 
@@ -205,10 +218,8 @@ async function collect(
   return entries
 }
 
-function nextChunk(kvs: readonly EtcdKeyValue[]): number {
-  const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
-  const fits = Math.floor((CHUNK_BYTES * kvs.length) / Math.max(1, bytes))
-  return Math.min(CHUNK_MAX, Math.max(FIRST_CHUNK, fits))
+function bytesOf(kvs: readonly EtcdKeyValue[]): number {
+  return kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
 }
 
 export function entryOf(place: ContentLocation, stored: EtcdKeyValue): KeyValue {
