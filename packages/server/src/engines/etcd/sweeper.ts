@@ -16,6 +16,11 @@ import { endLease } from './leases/lease-calls.ts'
 import { RestoreLock, type RestoreLockOptions } from './restore-lock.ts'
 
 const SLICE = 1_000
+/**
+ * The timeout for listing a slice. etcd counts all keys of the span, and reads the values of the
+ * slice, which can be a gigabyte.
+ */
+const LIST_MS = 30_000
 
 export interface SweeperOptions extends EtcdParts {
   readonly lock: RestoreLockOptions
@@ -87,7 +92,7 @@ export class Sweeper {
     const { client } = this.#options
     for (;;) {
       const some = { ...span, limit: SLICE, keys_only: true }
-      const { kvs, more } = await client.read(METHODS.range, some)
+      const { kvs, more } = await client.read(METHODS.range, some, LIST_MS)
       const first = kvs[0]
       const last = kvs.at(-1)
       if (!first || !last) return
@@ -110,11 +115,8 @@ export class Sweeper {
     for (const kind of ['content', 'leases'] as const) {
       let span = keyspace.everyGeneration(kind)
       for (;;) {
-        const { kvs } = await this.#options.client.read(METHODS.range, {
-          ...span,
-          limit: 1,
-          keys_only: true,
-        })
+        const first = { ...span, limit: 1, keys_only: true }
+        const { kvs } = await this.#options.client.read(METHODS.range, first, LIST_MS)
         const [found] = kvs
         if (!found) break
         const number = keyspace.generationOf(kind, found.key)
