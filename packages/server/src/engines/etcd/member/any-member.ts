@@ -15,6 +15,7 @@ const ANSWERS_WITHIN_MS = 3_000
 
 export class AnyMember implements Disposable {
   readonly #endpoints: readonly Endpoint[]
+  #isClosed = false
 
   /** `urls` are sockets, in the order in which they are tried. */
   constructor(urls: readonly string[], clock: Clock) {
@@ -31,7 +32,8 @@ export class AnyMember implements Disposable {
   ) => {
     let last = new EtcdFailure('no_answer', 'there is no member')
     for (const endpoint of this.#endpoints) {
-      if (endpoint.isMissing) continue
+      // gRPC throws at a call on a closed connection.
+      if (this.#isClosed || endpoint.isMissing) continue
       try {
         return await endpoint.call(method, request, { timeoutMs: ANSWERS_WITHIN_MS })
       } catch (error) {
@@ -43,6 +45,7 @@ export class AnyMember implements Disposable {
   };
 
   [Symbol.dispose](): void {
+    this.#isClosed = true
     for (const endpoint of this.#endpoints) endpoint.close()
   }
 }

@@ -15,7 +15,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { unavailable } from '../../../catalog/engine/refusals.ts'
 import { EtcdFailure } from '../client/etcd-failure.ts'
-import type { EtcdMember, RequestOp } from '../client/messages.ts'
+import type { EtcdMember } from '../client/messages.ts'
 import { formatMemberId } from '../member-probes.ts'
 import { METHODS, type Method } from '../client/methods.ts'
 import type { InitialMember } from './etcd-arguments.ts'
@@ -23,8 +23,8 @@ import type { InitialMember } from './etcd-arguments.ts'
 /** More voters make writes slower, and do not make the cluster safer. */
 const MEMBERS_MAX = 5
 /**
- * If a node's new member is still a learner and not running after this time, the node is considered
- * to have given up, and its member makes room for others.
+ * If a node's new member is still a learner and not running this long after the node last announced
+ * its join, the node is considered to have given up, and its member makes room for others.
  */
 const JOIN_WITHIN_S = 60
 
@@ -100,7 +100,7 @@ export class Membership {
    */
   async add({ id, raft }: Candidate): Promise<Admission> {
     const url = this.urlOf(raft)
-    await this.#send(METHODS.txn, { compare: [], success: [await this.#announceJoin(url)] })
+    await this.announceJoin(raft)
     const isEarlier = (member: EtcdMember) =>
       member.name === id || (isStarted(member) && member.peerURLs.includes(url))
     const listed = await this.list()
@@ -115,6 +115,21 @@ export class Membership {
     if (others.length >= MEMBERS_MAX) throw tooMany()
     const added = await this.#send(METHODS.memberAdd, { peerURLs: [url], isLearner: true })
     return admissionOf(added.member, { id, members: added.members })
+  }
+
+  /**
+   * Writes a leased key, which shows that the node at this address is starting its member. The node
+   * repeats the call while the member copies the catalog.
+   */
+  async announceJoin(raft: string): Promise<void> {
+    const { ID: lease } = await this.#send(METHODS.grant, { ID: 0, TTL: JOIN_WITHIN_S })
+    const put = { key: this.#joinKeyOf(this.urlOf(raft)), value: Buffer.from(''), lease }
+    await this.#send(METHODS.txn, { compare: [], success: [{ request_put: put }] })
+  }
+
+  /** Returns the size of the database of the member that answers. */
+  async databaseBytes(): Promise<number> {
+    return Number((await this.#send(METHODS.status, {})).dbSize)
   }
 
   /** Gives a learner a vote. Rejects with `not_in_sync` while it copies the catalog. */
@@ -181,15 +196,6 @@ export class Membership {
   ): Promise<readonly EtcdMember[]> {
     for (const { ID } of members.filter(isOld)) await this.#send(METHODS.memberRemove, { ID })
     return members.filter((member) => isOld(member) !== true)
-  }
-
-  /**
-   * Returns the put of a leased key, which shows that the node at this address is about to start
-   * its member.
-   */
-  async #announceJoin(url: string): Promise<RequestOp> {
-    const { ID: lease } = await this.#send(METHODS.grant, { ID: 0, TTL: JOIN_WITHIN_S })
-    return { request_put: { key: this.#joinKeyOf(url), value: Buffer.from(''), lease } }
   }
 
   #joinKeyOf(url: string): Buffer {

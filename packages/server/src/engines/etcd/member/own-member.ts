@@ -11,6 +11,7 @@ import { isDiskFull, type RegistryError } from '@rollcall/protocol/errors'
 import {
   invariant,
   isSystemError,
+  start as startActor,
   within,
   type Actor,
   type Clock,
@@ -28,16 +29,18 @@ import { EtcdProcess } from './etcd-process.ts'
 import type { EtcdProgram } from './find-etcd.ts'
 import { freeAddress } from './free-address.ts'
 import { Maintenance, type DatabaseStatus } from './maintenance.ts'
+import { describeActivity, type MemberActivity } from './member-activity.ts'
 import { diskFull, exitProblem, noCluster } from './member-problems.ts'
 import { logLimitsOf, memberLimitOf } from './memory-settings.ts'
-import { memoryAt, type RaftTls } from './raft-api.ts'
+import { partialCopyBytes, removePartialCopies } from './partial-copies.ts'
+import { logStateAt, memoryAt, type RaftTls } from './raft-api.ts'
+import { StartProgress, type StartProgressOptions } from './start-progress.ts'
 
 const ASK_EVERY_MS = 50
 const ANSWER_WITHIN_MS = 1_000
 const MEMORY_EVERY_MS = 5_000
 
 const QUOTA_BYTES = 8 * 1_024 ** 3
-const ANSWERS_WITHIN_MS = 60_000
 /** How long the start of a member with data waits for the majority that the member needs. */
 const MAJORITY_WITHIN_MS = 5_000
 /**
@@ -63,6 +66,7 @@ export interface OwnMemberOptions extends Pick<
   readonly tls?: RaftTls
   /** The maximum size of the database; 8 GiB by default. */
   readonly quotaBytes?: number
+  readonly membership?: StartProgressOptions['membership']
   readonly clock: Clock
   readonly log: Logger
 }
@@ -73,6 +77,8 @@ export interface OwnMemberStatus {
    * has removed the member. `failed`: the process could not start, or has exited.
    */
   readonly state: 'starting' | 'running' | 'removed' | 'failed'
+  /** The work that delays a start, if any. */
+  readonly activity?: MemberActivity | undefined
   readonly restarts: number
   /** The etcd version. Empty until a program has been found. */
   readonly version: string
@@ -89,6 +95,8 @@ interface Launched {
   readonly process: EtcdProcess
   /** Resolves to true when the member responds, or to false if the process exits first. */
   readonly answered: Promise<boolean>
+  /** Resolves if the member stops making progress before it responds. */
+  readonly stalled: Promise<void>
 }
 
 /** Runs one etcd process at a time. The caller decides whether and how to restart it. */
@@ -97,6 +105,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   readonly #socket: ClientSocket
   readonly #maintenance: Maintenance
   #process: EtcdProcess | undefined
+  #progress: StartProgress | undefined
   #state: OwnMemberStatus['state'] = 'starting'
   #memory: OwnMemberStatus['memory']
   #launches = 0
@@ -131,10 +140,21 @@ export class OwnMember implements Actor, AsyncDisposable {
     return this.#isClosed
   }
 
+  /** Describes the work that delays a start, if any. */
+  get progress(): string | undefined {
+    const { activity } = this.status()
+    return activity && describeActivity(activity)
+  }
+
   status(): OwnMemberStatus {
-    const restarts = Math.max(0, this.#launches - 1)
-    const database = this.#maintenance.status()
-    return { state: this.#state, restarts, version: this.#version, database, memory: this.#memory }
+    return {
+      state: this.#state,
+      activity: this.#progress?.activity,
+      restarts: Math.max(0, this.#launches - 1),
+      version: this.#version,
+      database: this.#maintenance.status(),
+      memory: this.#memory,
+    }
   }
 
   /**
@@ -170,7 +190,8 @@ export class OwnMember implements Actor, AsyncDisposable {
 
   /**
    * Starts the process, and resolves when the member answers and `prepare` has finished. Only then
-   * does `url` accept connections. Rejects with `unavailable` if the process exits first.
+   * does `url` accept connections. Rejects with `unavailable` if the process exits first, or
+   * makes no progress for a minute.
    *
    * A restarted member may not answer before a majority of its cluster runs. Without `prepare`,
    * this method therefore resolves after five seconds at the latest, so that the node can start.
@@ -251,9 +272,9 @@ export class OwnMember implements Actor, AsyncDisposable {
 
   /** Calls `act` when the member answers. Stops the process if either fails. */
   async #use(launched: Launched, act: Prepare): Promise<void> {
-    const { process, answered } = launched
+    const { process, answered, stalled } = launched
     try {
-      if (await this.#isLate(launched, ANSWERS_WITHIN_MS)) throw noCluster()
+      if ((await Promise.race([answered, stalled])) === undefined) throw noCluster()
       if (!(await answered)) throw exitProblem(await process.ended, this.#options.folder)
       await act(this.#socket.privateUrl)
     } catch (error) {
@@ -267,7 +288,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   }
 
   async #launch(start: MemberStart, folder = this.#options.folder): Promise<Launched> {
-    const { tls, quotaBytes = QUOTA_BYTES, clock, log } = this.#options
+    const { tls, quotaBytes = QUOTA_BYTES, log } = this.#options
     const { program, listen } = await this.check()
     await this.#createFolder(folder).catch((error: unknown) => {
       if (!isSystemError(error) || !isDiskFull(error.code)) throw error
@@ -275,6 +296,7 @@ export class OwnMember implements Actor, AsyncDisposable {
       this.#hasFoundDiskFull = true
       throw diskFull(this.#options.folder)
     })
+    await removePartialCopies(folder)
     if (this.#isClosed) throw shuttingDown()
     const { version, path } = program
     const hasTls = tls !== undefined
@@ -297,7 +319,24 @@ export class OwnMember implements Actor, AsyncDisposable {
       this.#socket.clear()
       ended.abort()
     })
-    return { process, answered: untilAnswers(this.#socket.privateUrl, clock, ended.signal) }
+    return { process, ...this.#followStart(folder, ended.signal) }
+  }
+
+  #followStart(folder: string, ended: AbortSignal): Pick<Launched, 'answered' | 'stalled'> {
+    const { sockets, clock } = this.#options
+    const progress = new StartProgress({
+      ...this.#options,
+      measure: async () => ({
+        partialBytes: await partialCopyBytes(folder),
+        log: await logStateAt({ url: `unix:${join(sockets, METRICS_NAME)}` }),
+      }),
+    })
+    this.#progress = progress
+    const answer = async (): Promise<boolean> => {
+      await using _following = startActor(progress)
+      return await untilAnswers(this.#socket.privateUrl, clock, ended)
+    }
+    return { answered: answer(), stalled: progress.stalled }
   }
 
   /**

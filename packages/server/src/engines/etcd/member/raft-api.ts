@@ -66,6 +66,29 @@ export async function revisionAt(request: RaftRequest): Promise<number | undefin
   return revision === undefined ? undefined : Number(revision)
 }
 
+/** How far a member has processed the raft log. */
+export interface LogState {
+  readonly committedIndex: number
+  readonly appliedIndex: number
+  readonly databaseBytes: number
+  /** The size of all complete messages from other members, including heartbeats. */
+  readonly messageBytes: number
+}
+
+/** Reads the state of the log from the metrics of a member; undefined if it does not answer. */
+export async function logStateAt(request: RaftRequest): Promise<LogState | undefined> {
+  const metrics = await bodyOf(request, '/metrics')
+  if (metrics === undefined) return undefined
+  const valueOf = (line: RegExp): number => Number(line.exec(metrics)?.[1] ?? 0)
+  const fromPeers = [...metrics.matchAll(/^etcd_network_peer_received_bytes_total\S* (\S+)$/gm)]
+  return {
+    messageBytes: fromPeers.reduce((sum, [, bytes]) => sum + Number(bytes), 0),
+    committedIndex: valueOf(/^etcd_server_proposals_committed_total (\S+)$/m),
+    appliedIndex: valueOf(/^etcd_server_proposals_applied_total (\S+)$/m),
+    databaseBytes: valueOf(/^etcd_mvcc_db_total_size_in_bytes (\S+)$/m),
+  }
+}
+
 /**
  * Returns the memory that a member has taken from the system, or undefined if it does not answer. Its
  * resident size would also count the mapped database, which the system can evict at any time.

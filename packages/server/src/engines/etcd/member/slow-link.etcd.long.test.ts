@@ -1,0 +1,82 @@
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { TcpProxy, until } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { METHODS } from '../client/methods.ts'
+import { spanOf } from '../keyspace.ts'
+import { Membership } from './membership.ts'
+import { partialCopyBytes } from './partial-copies.ts'
+import { isRunningAt } from './raft-api.ts'
+import { ask, FOUND, put, setUpMember, valueAt } from './testing/member-fixture.ts'
+
+const MIB = 1_024 ** 2
+const JOINS = spanOf('/rollcall/!join/')
+
+/** Starts a leader that has dropped the start of its log, and so has to send its database. */
+async function startLeader(): Promise<string> {
+  const { open } = await setUpMember()
+  const first = open()
+  await first.begin(FOUND)
+  for (let count = 0; count < 12; count += 1) await put(first.url, 'x'.repeat(MIB))
+  for (let count = 0; count < 22; count += 1) {
+    await Promise.all(Array.from({ length: 50 }, () => put(first.url, 'last')))
+  }
+  // A restart loads only the entries after the last snapshot.
+  await first.close()
+  const leader = open()
+  await leader.begin({ kind: 'restart' })
+  await until('the leader answers', () => valueAt(leader.url))
+  return leader.url
+}
+
+test('a member that copies over a slow link shows its progress, and keeps its place', async () => {
+  const url = await startLeader()
+  const membership = new Membership({
+    ask: (method, request) => ask(url, method, request),
+    prefix: '/rollcall',
+    scheme: 'http',
+    isRunning: (member) => isRunningAt(member, {}),
+  })
+  await using link = await TcpProxy.open()
+  const { open, raft, options } = await setUpMember({
+    name: 'n2',
+    advertise: link.address,
+    membership: () => membership,
+  })
+  link.target = raft
+  link.bytesPerSecond = 100_000
+  const { initialCluster } = await until('the learner is added', () =>
+    membership.add({ id: 'n2', raft: link.address }),
+  )
+  // The announcement expires, as after a minute.
+  await ask(url, METHODS.txn, { compare: [], success: [{ request_delete_range: JOINS }] })
+
+  const learner = open()
+  const begun = learner.begin({ kind: 'join', token: FOUND.token, initialCluster })
+  await until(
+    'it shows its progress',
+    () => learner.progress?.match(/MiB of about 1\d\.\d MiB/)?.[0],
+  )
+  await until('it has a partial copy', () => partialCopyBytes(options.folder))
+  const next = { id: 'n3', raft: (await setUpMember()).raft }
+  await expect(membership.add(next)).rejects.toMatchObject({
+    code: expect.stringMatching(/^(join_in_progress|unavailable)$/),
+  })
+
+  link.bytesPerSecond = Number.POSITIVE_INFINITY
+  await begun
+  expect(learner.progress).toBeUndefined()
+  await until('it has a vote', () => membership.promote('n2').then(() => true))
+  expect(await until('it serves reads', () => valueAt(learner.url))).toBe('last')
+})
+
+test('a start removes the partial copy that a killed member has left', async () => {
+  const { open, options } = await setUpMember()
+  const member = open()
+  await member.begin(FOUND)
+  await member.close()
+  const file = join(options.folder, 'etcd/member/snap/tmp123')
+  writeFileSync(file, 'partial')
+  await open().begin({ kind: 'restart' })
+  expect(existsSync(file)).toBe(false)
+})
