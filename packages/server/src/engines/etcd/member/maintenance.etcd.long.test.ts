@@ -162,6 +162,31 @@ test('a leader hands over before it defragments', async () => {
   expect((await ask(url, METHODS.status, {})).leader).toBe(ID)
 })
 
+test('members that do not tolerate empty entries get none', async () => {
+  const { url, maintain, overwrite } = await setUp()
+  const otherEntries = async () => {
+    const { raftIndex, header } = await ask(url, METHODS.status, {})
+    return Number(raftIndex) - Number(header?.revision)
+  }
+  await overwrite(1)
+  const before = await otherEntries()
+  let refusals = 0
+  maintain({
+    logLimits: () => ({ entries: 1_000, maxBytes: 1 }),
+    mayFill: () => {
+      refusals += 1
+      return Promise.resolve(false)
+    },
+  })
+  const exceed = async () => {
+    await overwrite(1)
+    return refusals > 1 || undefined
+  }
+  await until('the log has exceeded its budget twice', exceed, { everyMs: 250 })
+  // A new etcd appends a few entries itself.
+  expect(await otherEntries()).toBeLessThan(before + 10)
+})
+
 test('the node displaces large entries from the raft log', async () => {
   const memory = { nodeLimitBytes: 16 * MIB, machineBytes: 1_024 * MIB }
   const { member, url, overwrite } = await setUp({ memory })
@@ -176,8 +201,8 @@ test('the node displaces large entries from the raft log', async () => {
   const { index } = await position()
   await overwrite(8)
   const { revision } = await position()
-  // From 3.6 on, a node with little memory tells etcd to keep fewer entries.
-  const keptEntries = isAtLeast(etcdProgram(), '3.6') ? 2_000 : 6_000
+  // From 3.5.14 on, a node with little memory tells etcd to keep fewer entries.
+  const keptEntries = isAtLeast(etcdProgram(), '3.5.14') ? 2_000 : 6_000
   await until(
     'the log has moved on',
     async () => (await position()).index > index + keptEntries || undefined,

@@ -59,6 +59,8 @@ export interface MaintenanceOptions extends ClockAndLog {
    * raft log is left alone.
    */
   readonly logLimits?: (() => LogLimits) | undefined
+  /** Whether the members tolerate empty entries, given this member's version. By default, they do. */
+  readonly mayFill?: (version: string) => Promise<boolean>
 }
 
 export interface DatabaseStatus {
@@ -160,6 +162,7 @@ export class Maintenance implements Actor {
     const status = await this.#call(METHODS.status, {})
     let raftIndex = Number(status.raftIndex)
     if (!this.#logBudget.note({ raftIndex, usedBytes: Number(status.dbSizeInUse) }, limits)) return
+    if ((await this.#options.mayFill?.(status.version)) === false) return
     // The entries of clients and of other nodes count too.
     const endIndex = raftIndex + limits.entries
     for (let sent = 0; sent < limits.entries; sent += FILLERS_AT_ONCE) {
@@ -184,7 +187,11 @@ export class Maintenance implements Actor {
 
   async #look(): Promise<Seen> {
     const member = await this.#call(METHODS.status, {})
-    const { alarms } = await this.#call(METHODS.alarm, { action: ALARM_ACTION.get })
+    // The request is a filler, which harms some versions. Every alarm is also among the errors.
+    const { alarms } =
+      member.errors.length > 0
+        ? await this.#call(METHODS.alarm, { action: ALARM_ACTION.get })
+        : { alarms: [] }
     const { members } = await this.#call(METHODS.memberList, {})
     this.#seen = { member, members, alarms }
     return this.#seen

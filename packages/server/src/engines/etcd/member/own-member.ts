@@ -26,6 +26,7 @@ import { ClientSocket, METRICS_NAME } from './client-socket.ts'
 import { copyDatabase } from './database-copy.ts'
 import { etcdArguments, FILES, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
 import { EtcdProcess } from './etcd-process.ts'
+import { FillerCheck } from './filler-check.ts'
 import type { EtcdProgram } from './find-etcd.ts'
 import { freeAddress } from './free-address.ts'
 import { Maintenance, type DatabaseStatus } from './maintenance.ts'
@@ -121,10 +122,12 @@ export class OwnMember implements Actor, AsyncDisposable {
     const { quotaBytes = QUOTA_BYTES, memory, clock, log } = options
     const isRunning = () => this.#state === 'running'
     const logLimits = memory && (() => logLimitsOf(memory, this.#version))
+    const fillers = new FillerCheck(options)
     this.#maintenance = new Maintenance({
       url: this.url,
       quotaBytes,
       logLimits,
+      mayFill: (version) => fillers.allows(version),
       isRunning,
       clock,
       log,
