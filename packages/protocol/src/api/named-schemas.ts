@@ -19,6 +19,7 @@ export { Identity, SignInIssuers } from '../access/whoami.ts'
 export { RestoreAnswer, RestoreStatus, SubtreeChange } from '../cluster/backup.ts'
 export {
   CatalogAdmission,
+  CatalogCopy,
   CatalogMember,
   CatalogView,
   Cluster,

@@ -58,6 +58,15 @@ export type EtcdMemberView = Static<typeof EtcdMemberView>
 const OWN_MEMBER_STATES = ['empty', 'starting', 'running', 'failed', 'removed'] as const
 const FOUNDING_STATES = ['undecided', 'never', 'possible', 'claimed'] as const
 
+export const CatalogCopy = Type.Object(
+  {
+    receivedBytes: Field.Integer('How much of the database the member has.'),
+    totalBytes: Optional.Integer('The approximate size of the whole database, if it is known.'),
+  },
+  { description: 'Only while a starting member copies the catalog from the leader.' },
+)
+export type CatalogCopy = Static<typeof CatalogCopy>
+
 /** The etcd member of the node that answers. Nodes also read this view from each other. */
 export const OwnMemberView = Type.Object({
   state: Type.Enum([...OWN_MEMBER_STATES], {
@@ -65,6 +74,7 @@ export const OwnMemberView = Type.Object({
       '`empty`: the member has no data, and is waiting to join or found a cluster. `starting`: the member does not answer yet, for example because there is no majority.',
   }),
   reason: Optional.String('Why the member is not running, and what to do.'),
+  copy: Type.Optional(CatalogCopy),
   url: Field.String('The URL at which other members reach this member.'),
   memberId: Optional.String('Hexadecimal, as in etcdctl.'),
   revision: Optional.Integer(
@@ -182,6 +192,7 @@ export const Member = Type.Object({
         'Only for a node that has left the instance plane, and still has a vote in the catalog. Start it again, or remove it.',
     }),
   ),
+  catalogCopy: Type.Optional(CatalogCopy),
   planes: Type.Object({
     instances: Type.Object({
       state: Type.Enum([...MEMBER_STATES], {

@@ -25,6 +25,8 @@ export interface CatalogMembers {
    * Undefined while this node's member takes part in the catalog, and on a node without `--raft`.
    */
   readonly absence: Absence | undefined
+  /** The progress of the other nodes that copy the catalog, by id, as they last reported it. */
+  readonly copies?: ReadonlyMap<string, OwnMemberView['copy']>
   /** Whether only a node with the cluster secret may add members. */
   readonly isSecretRequired: boolean
   /**

@@ -117,6 +117,7 @@ export const TABLE = {
     identity: OPEN_PROPERTY,
     own: OPEN_PROPERTY,
     absence: OPEN_PROPERTY,
+    copies: OPEN_PROPERTY,
     isSecretRequired: OPEN_PROPERTY,
     add: operator.writes(({ id }) => id),
     promote: operator.writes(oneName),

@@ -67,6 +67,18 @@ test('members lists the nodes as the answering node sees them', async () => {
   })
 })
 
+test('members shows how much of the catalog a joining node has copied', async () => {
+  const leader = memberOf('n1')
+  leader.planes.catalog = { memberId: 'a', raft: 'n1:7071', role: 'leader', state: 'running' }
+  const catalogCopy = { receivedBytes: 2 ** 25, totalBytes: 2 ** 27 }
+  const members = [leader, memberOf('n2', { catalogCopy })]
+  await using registry = await standIn(() => ({ status: 200, body: { members } }))
+
+  const { out } = await run(['members', '--server', registry.url])
+
+  expect(out.at(-1)).toMatch(/copying 32.0 MiB of 128.0 MiB$/)
+})
+
 test('members reports on stderr that the catalog is not shared', async () => {
   const body = { members: MEMBERS, sharedCatalog: false }
   await using registry = await standIn(() => ({ status: 200, body }))

@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
-import { RegistryError, type Member, type ZoneView } from '@rollcall/protocol'
+import { byteText, RegistryError, type Member, type ZoneView } from '@rollcall/protocol'
 import { pause, systemClock } from '@rollcall/runtime'
 import { openCall, setAction, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
@@ -104,11 +104,17 @@ function zoneLines(zones: readonly ZoneView[], io: Io): string[] {
 function tableOf(members: readonly Member[]): [readonly string[], readonly (readonly string[])[]] {
   const rows = members.map(memberRow)
   if (members.every(({ planes }) => planes.catalog === null)) return [HEADINGS, rows]
-  const withCatalog = rows.map((row, at) => [...row, catalogText(members[at]?.planes.catalog)])
+  const withCatalog = rows.map((row, at) => [...row, catalogText(members[at])])
   return [[...HEADINGS, 'CATALOG'], withCatalog]
 }
 
-function catalogText(member: Member['planes']['catalog'] | undefined): string {
+function catalogText(node: Member | undefined): string {
+  if (node?.catalogCopy) {
+    const { receivedBytes, totalBytes } = node.catalogCopy
+    const total = totalBytes === undefined ? '' : ` of ${byteText(totalBytes)}`
+    return `copying ${byteText(receivedBytes)}${total}`
+  }
+  const member = node?.planes.catalog
   if (!member) return '-'
   return member.state === 'failed' ? 'failed' : member.role
 }

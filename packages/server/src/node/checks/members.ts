@@ -22,7 +22,7 @@ export interface MembersFacts {
   readonly members: readonly Pick<EngineMember, 'hasVote'>[]
   /** The member of this node; undefined without `--raft`. */
   readonly own:
-    | (Pick<OwnMemberStatus, 'state' | 'database' | 'memory'> & {
+    | (Pick<OwnMemberStatus, 'state' | 'activity' | 'database' | 'memory'> & {
         readonly problem?: string | undefined
       })
     | undefined
@@ -31,8 +31,11 @@ export interface MembersFacts {
 export function memberRisks({ members, own }: MembersFacts): string[] {
   const risks: string[] = []
   if (members.filter(({ hasVote }) => hasVote).length === 2) {
+    const remedy = members.some(({ hasVote }) => !hasVote)
+      ? 'a third member is joining, and "rollcall members" shows its progress'
+      : 'start a third node with --raft and --join'
     risks.push(
-      'The catalog has two voting members, and stops when either of them fails; start a third node with --raft and --join.',
+      `The catalog has two voting members, and stops when either of them fails; ${remedy}.`,
     )
   }
   if (own?.state === 'removed') {
@@ -40,7 +43,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
       'The member of this node was removed from the catalog; to add it again, stop the node, delete the folder "member" in its data folder, and start it.',
     )
   }
-  if (own?.state === 'failed') {
+  if (own?.state === 'failed' || own?.activity) {
     risks.push(own.problem ?? 'The etcd of this node is not running; the node will restart it.')
   }
   return [...risks, ...databaseRisks(own?.database), ...memoryRisks(own?.memory)]

@@ -47,6 +47,7 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
     get absence() {
       return catalog.absence
     },
+    copyOf: (id) => catalog.neighbours.reports.find(({ node }) => node === id)?.member?.copy,
     add: async (node): Promise<CatalogAdmission> => {
       const { memberId, initialCluster } = await membership.add(node)
       const addresses = initialCluster.flatMap(({ name, url }) => {

@@ -125,7 +125,13 @@ export class LocalMember {
   get view(): OwnMemberView {
     const { membership, settings } = this.#options
     const { state, problem: reason } = this.keeper
-    const view = { state, url: membership.urlOf(settings.advertise), ...(reason && { reason }) }
+    const { activity } = this.process.status()
+    const view = {
+      state,
+      url: membership.urlOf(settings.advertise),
+      ...(reason && { reason }),
+      ...(activity?.kind === 'copying' && { copy: activity.copy }),
+    }
     if (state === 'empty') return { ...view, ...this.#entry.intent }
     const { ID, base = 0, recoveredAtMs = 0 } = this.#own.value ?? {}
     const { revision } = this.#facts ?? {}

@@ -91,7 +91,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
   private constructor(options: MemberCatalogOptions, { settings, neighbours, ...parts }: Parts) {
     const { config, certificate, clock } = options
-    const process = settings && new OwnMember(settings)
+    const process = settings && new OwnMember({ ...settings, membership: () => this.membership })
     this.#options = options
     this.neighbours = neighbours
     this.#tunnel = parts.tunnel

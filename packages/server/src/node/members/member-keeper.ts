@@ -76,7 +76,9 @@ export class MemberKeeper {
 
   /** Why the member does not run, if the reason is known. */
   get problem(): string | undefined {
-    return this.state === 'running' ? undefined : (this.#options.entry.waitsFor ?? this.#problem)
+    const { member, entry } = this.#options
+    if (this.state === 'running') return undefined
+    return member.progress ?? entry.waitsFor ?? this.#problem
   }
 
   /** Reads what the folder contains. Call it before the node answers other nodes. */

@@ -150,9 +150,11 @@ export class OtherNodes {
     this.#forgetRemoved()
     for (const report of round.reports) this.#reports.set(report.node, report)
     const isOpen =
+      round.reports.some(({ member }) => member?.state === 'empty' || member?.copy !== undefined) ||
       round.reports.some(
         ({ identity, member }) => member !== undefined && identity === undefined,
-      ) || alive.some(({ id }) => !round.reports.some(({ node }) => node === id))
+      ) ||
+      alive.some(({ id }) => !round.reports.some(({ node }) => node === id))
     this.#settled = isOpen ? undefined : { alive: before, atMs: clock.monotonicMs() }
     return { ...round, own: round.own.filter((address) => !this.#foreign.has(address)) }
   }

@@ -219,6 +219,7 @@ function presentMember(member: ClusterNode, { catalog, catalogMembers }: Operati
   const ofCatalog = etcd ? presentCatalogMember(id, failingStopped(etcd, [member])) : null
   const http = address && `${member.scheme}://${address}`
   const stopped = member.isStopped ? { stopped: true as const } : {}
+  const catalogCopy = self ? catalogMembers?.own?.copy : catalogMembers?.copies?.get(id)
   return {
     id,
     http,
@@ -226,6 +227,7 @@ function presentMember(member: ClusterNode, { catalog, catalogMembers }: Operati
     incarnation,
     self,
     ...stopped,
+    ...(catalogCopy && state === 'alive' && { catalogCopy }),
     planes: { instances, catalog: ofCatalog },
   }
 }
