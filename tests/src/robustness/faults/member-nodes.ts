@@ -71,6 +71,22 @@ export class MemberNodes implements AsyncDisposable {
     await this.#eachPeer(at, (node, peerId) => node.raft.proxy.mend(peerId))
   }
 
+  /** Limits the bandwidth between the member of a node, or its replacement, and the other members. */
+  async throttle(at: number, bytesPerSecond: number): Promise<void> {
+    const others = this.#memberIds.toSpliced(at, 1)
+    for (const node of this.#nodes) {
+      await node.raft.proxy.throttle((peerId) => {
+        const isSlow = node === this.node(at) || !others.includes(peerId)
+        return isSlow ? bytesPerSecond : Number.POSITIVE_INFINITY
+      })
+    }
+  }
+
+  /** The catalog as a node reports it. */
+  async catalogAt(at: number): Promise<Cluster['catalog']> {
+    return (await clusterAt(this.node(at))).catalog
+  }
+
   /** Isolates a node from the other nodes, but not its member from theirs. */
   cutOff(at: number): void {
     for (const cable of this.#cablesOf(at)) cable.cut()

@@ -19,6 +19,7 @@ export class PeerProxy implements AsyncDisposable {
   readonly #sockets = new Set<Socket>()
   readonly #cables = new Map<string, Promise<TcpProxy>>()
   readonly #cutFrom = new Set<string>()
+  #bandwidthOf: (peerId: string) => number = () => Number.POSITIVE_INFINITY
   #isShut = false
 
   private constructor(port: number, target: string) {
@@ -64,6 +65,12 @@ export class PeerProxy implements AsyncDisposable {
     await this.#look(peerId)
   }
 
+  /** Limits the bytes per second on the connections that peers open, including future peers. */
+  async throttle(bandwidthOf: (peerId: string) => number): Promise<void> {
+    this.#bandwidthOf = bandwidthOf
+    for (const peerId of this.#cables.keys()) await this.#look(peerId)
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isShut = true
     this.unlisten()
@@ -73,6 +80,7 @@ export class PeerProxy implements AsyncDisposable {
 
   async #look(peerId: string): Promise<void> {
     const cable = await this.#cableOf(peerId)
+    cable.bytesPerSecond = this.#bandwidthOf(peerId)
     if (this.#cutFrom.has(peerId)) cable.cut()
     else cable.mend()
   }
@@ -93,7 +101,7 @@ export class PeerProxy implements AsyncDisposable {
       if (sender === undefined && !isWhole) return
       socket.off('data', listen)
       socket.pause()
-      // Connections without an id, such as probes, use a separate proxy without faults.
+      // Connections without an id, such as probes, use a separate proxy that is never cut.
       void this.#lead(socket, { sender: sender ?? '', head: Buffer.from(head, 'latin1') })
     }
     socket.on('data', listen)
@@ -102,6 +110,7 @@ export class PeerProxy implements AsyncDisposable {
   async #lead(socket: Socket, { sender, head }: { sender: string; head: Buffer }): Promise<void> {
     const cable = await this.#cableOf(sender)
     if (this.#isShut || socket.destroyed) return
+    cable.bytesPerSecond = this.#bandwidthOf(sender)
     const [host, port] = cable.address.split(':')
     const onward = connect({ host: host ?? '', port: Number(port), noDelay: true })
     this.#keep(onward)

@@ -10,6 +10,7 @@ import { HANG_UP, PAUSE_ALL, PAUSE_LEADER } from './fault.ts'
 import { hangUpOften } from './hang-up.ts'
 import { MemberNodes } from './member-nodes.ts'
 import { each, MEMBERS, type Begin, type Site } from './site.ts'
+import { replaceOverSlowLink } from './slow-link.ts'
 
 /** Starts three nodes, each with a member. */
 export async function startWithOwnMembers(): Promise<Site> {
@@ -86,6 +87,7 @@ export async function startWithOwnMembers(): Promise<Site> {
           await rejoin()
         }
       },
+      'replace member over a slow link': replaceOverSlowLink(nodes, wipe),
       'cut off node': (members) => {
         for (const at of members) nodes.cutOff(at)
         return Promise.resolve(() => each(members, (at) => nodes.mend(at)))
