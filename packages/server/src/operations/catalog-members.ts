@@ -25,10 +25,10 @@ export interface CatalogMembers {
    * Undefined while this node's member takes part in the catalog, and on a node without `--raft`.
    */
   readonly absence: Absence | undefined
-  /** The progress of the other nodes that copy the catalog, by id, as they last reported it. */
-  readonly copies?: ReadonlyMap<string, OwnMemberView['copy']>
   /** Whether only a node with the cluster secret may add members. */
   readonly isSecretRequired: boolean
+  /** Returns the progress that another node last reported, if its member copies the catalog. */
+  copyOf(id: string): OwnMemberView['copy']
   /**
    * Adds a member for a node without data. That node then starts the member. An earlier member of
    * the node is replaced. Rejects with `already_exists`, `join_in_progress`, `limit_exceeded` or

@@ -36,6 +36,7 @@ async function scene(t: TestNode): Promise<Cases> {
     'cluster.status': READ,
     'cluster.members': READ,
     'cluster.zones': READ,
+    'catalogMembers.copyOf': { ...READ, args: ['n4'] },
     'catalogMembers.add': { ...changing('n4'), args: [{ id: 'n4', raft: '10.0.0.4:7071' }] },
     'catalogMembers.promote': { ...changing('n4'), args: ['n4'] },
     'catalogMembers.remove': { ...changing('n4'), args: ['n4'] },

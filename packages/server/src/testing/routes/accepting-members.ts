@@ -6,6 +6,7 @@ export const ACCEPTING_MEMBERS: CatalogMembers = {
   own: undefined,
   absence: undefined,
   isSecretRequired: false,
+  copyOf: () => undefined,
   add: () => Promise.resolve({ memberId: '4', clusterToken: 't', initialCluster: [] }),
   promote: () => Promise.resolve(),
   remove: () => Promise.resolve(true),

@@ -219,7 +219,7 @@ function presentMember(member: ClusterNode, { catalog, catalogMembers }: Operati
   const ofCatalog = etcd ? presentCatalogMember(id, failingStopped(etcd, [member])) : null
   const http = address && `${member.scheme}://${address}`
   const stopped = member.isStopped ? { stopped: true as const } : {}
-  const catalogCopy = self ? catalogMembers?.own?.copy : catalogMembers?.copies?.get(id)
+  const catalogCopy = self ? catalogMembers?.own?.copy : catalogMembers?.copyOf(id)
   return {
     id,
     http,
