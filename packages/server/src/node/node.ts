@@ -238,10 +238,13 @@ export class RegistryNode implements Actor {
     return !signal.aborted
   }
 
-  #openCatalog(base: NodeParts, members: MemberCatalog | undefined): Promise<NodeCatalog> {
+  async #openCatalog(base: NodeParts, members: MemberCatalog | undefined): Promise<NodeCatalog> {
     gaugeDisk(base.metrics, base.folder)
     const nodes = (): Bridges | undefined => this.#bridges
-    return NodeCatalog.open({ ...base, members, readiness: this.#readiness, nodes })
+    const own = await NodeCatalog.open({ ...base, members, readiness: this.#readiness, nodes })
+    // A view from a damaged member had other values with the same revisions.
+    own.catalog.kv.onRestart(() => this.#answers.clear())
+    return own
   }
 
   async #serve(

@@ -47,6 +47,17 @@ test('requests share a value that is being made, and after a change the next one
   expect(made).toEqual(['a1', 'a3'])
 })
 
+test('clearing drops the stored values, and those that are being made', async () => {
+  const { cache, source, made, get } = setUp()
+  void get('a')
+  source.delay = Promise.resolve()
+  const pending = get('b')
+  cache.clear()
+  await pending
+  for (const id of 'abab') await get(id)
+  expect(made).toEqual(['a1', 'b1', 'a1', 'b1'])
+})
+
 test('a failure does not reach the requests that wait for the next value', async () => {
   const { source, get } = setUp()
   source.delay = Promise.reject(new Error('too long'))

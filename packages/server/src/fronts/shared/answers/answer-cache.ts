@@ -76,6 +76,7 @@ export class AnswerCache implements Actor, MemoryHolder {
   readonly #making = new Map<string, PendingValue>()
   readonly #clock: Clock
   #sweeps = 0
+  #clears = 0
 
   constructor(clock: Clock, maxBytes: number = MAX_BYTES) {
     this.#clock = clock
@@ -90,6 +91,12 @@ export class AnswerCache implements Actor, MemoryHolder {
   release(bytes: number): void {
     const goalBytes = Math.max(0, this.heldBytes - bytes)
     while (this.heldBytes > goalBytes) this.#entries.pop()
+  }
+
+  /** Drops all values, also those being computed. Call it if a version may now mean other content. */
+  clear(): void {
+    this.#entries.clear()
+    this.#clears += 1
   }
 
   /**
@@ -107,8 +114,9 @@ export class AnswerCache implements Actor, MemoryHolder {
     const making = this.#making.get(id)
     if (making) return this.#join(making, wanted, version) as Promise<Value>
     const made = stepwise(clock, wanted.make(this.#slotOf(id), before))
+    const clears = this.#clears
     const keep = (value: Value): Value => {
-      this.#store(id, value, version)
+      if (clears === this.#clears) this.#store(id, value, version)
       return value
     }
     if (!(made instanceof Promise)) return keep(made)
