@@ -807,6 +807,52 @@ tests:
       - eval_time: 30m
         alertname: RollcallCatalogFills
 
+  - name: RollcallMemberDamaged fires
+    interval: 1m
+    input_series:
+      - series: rollcall_member_damaged{job="rollcall", instance="n1"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemberDamaged
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: The database of the member on n1 is damaged.
+              description: The node has stopped its member, and uses the others. Check its disk. Then stop the node, move the folder "member" out of its data folder, and start the node.
+
+  - name: RollcallMemberDamaged is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_member_damaged{job="rollcall", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemberDamaged
+
+  - name: RollcallMembersDiffer fires
+    interval: 1m
+    input_series:
+      - series: rollcall_member_disputed{job="rollcall", instance="n1"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMembersDiffer
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: The database of the member on n1 differs from another member.
+              description: No majority shows which is damaged, so reads and backups may be wrong. Start all stopped members. If none is stopped, "rollcall doctor" says what to do.
+
+  - name: RollcallMembersDiffer is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_member_disputed{job="rollcall", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMembersDiffer
+
   - name: RollcallCatalogAlarm fires
     interval: 1m
     input_series:
@@ -818,7 +864,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: rollcall }
             exp_annotations:
-              summary: The database of rollcall is full or damaged.
+              summary: The database of rollcall is full.
               description: Writes fail. "rollcall doctor" says what to do.
 
   - name: RollcallCatalogAlarm is quiet

@@ -272,12 +272,28 @@ groups:
           summary: The database of {{ $labels.instance }} uses more than 80 % of its quota.
           description: 'Delete keys, or rewrite them less often: the database keeps an hour of history.'
 
+      - alert: RollcallMemberDamaged
+        expr: rollcall_member_damaged == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The database of the member on {{ $labels.instance }} is damaged.
+          description: The node has stopped its member, and uses the others. Check its disk. Then stop the node, move the folder "member" out of its data folder, and start the node.
+
+      - alert: RollcallMembersDiffer
+        expr: rollcall_member_disputed == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The database of the member on {{ $labels.instance }} differs from another member.
+          description: No majority shows which is damaged, so reads and backups may be wrong. Start all stopped members. If none is stopped, "rollcall doctor" says what to do.
+
       - alert: RollcallCatalogAlarm
         expr: max by (job) (rollcall_member_alarms) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: The database of {{ $labels.job }} is full or damaged.
+          summary: The database of {{ $labels.job }} is full.
           description: Writes fail. "rollcall doctor" says what to do.
 
   # For the job that scrapes /metrics/services.

@@ -82,6 +82,9 @@ export function gaugeMember(metrics: Metrics, catalog: Pick<MemberCatalog, 'own'
   metrics.memberQuota.collect(() => catalog.own?.database?.quotaBytes ?? 0)
   metrics.memberMemory.collect(() => catalog.own?.memory?.bytes ?? 0)
   metrics.memberMemoryLimit.collect(() => catalog.own?.memory?.limitBytes ?? 0)
+  metrics.memberDamaged.collect(() => Number(catalog.own?.integrity.damage !== undefined))
+  metrics.memberDisputed.collect(() => Number(catalog.own?.integrity.dispute !== undefined))
+  metrics.memberVerified.collect(() => (catalog.own?.integrity.verifiedAtMs ?? 0) / 1_000)
   metrics.memberAlarms.collect(() => catalog.own?.database?.alarms.length ?? 0)
 }
 

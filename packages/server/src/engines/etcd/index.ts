@@ -6,6 +6,9 @@
 
 export { EtcdEngine, openEtcdEngine, type EtcdEngineOptions } from './engine.ts'
 export type { EtcdAccess } from './client/etcd-client.ts'
+export { announceDamage } from './integrity/announce-damage.ts'
+export { compareHashes, type Comparison } from './integrity/compare-hashes.ts'
+export type { HashVerdict } from './integrity/hash-verdict.ts'
 export { AnyMember } from './member/any-member.ts'
 export { MemberLook, type MemberFacts } from './member/member-look.ts'
 export { isRunningAt } from './member/raft-api.ts'

@@ -2,6 +2,7 @@
  * The keys in etcd. All are below one prefix, so the etcd can be shared.
  *
  * ```
+ * <prefix>/!damaged             the last node whose member was damaged; a put ends all watches
  * <prefix>/!gen                 the active generation, and the base of its revisions
  * <prefix>/!lane/<node>         the last batch of a node
  * <prefix>/!lease/<gen>/<id>    the record of a lease with its ttl and phase; attached to the lease
@@ -24,6 +25,7 @@ const GENERATIONS_APART = 512
 export class Keyspace {
   /** All keys of the catalog. */
   readonly whole: KeySpan
+  readonly damaged: Buffer
   readonly generation: Buffer
   readonly recovered: Buffer
   readonly restore: Buffer
@@ -37,6 +39,7 @@ export class Keyspace {
   constructor(prefix: string) {
     this.#root = `${prefix}/`
     this.whole = spanOf(this.#root)
+    this.damaged = Buffer.from(`${this.#root}!damaged`)
     this.generation = Buffer.from(`${this.#root}!gen`)
     this.recovered = Buffer.from(`${this.#root}!recovered`)
     this.restore = Buffer.from(`${this.#root}!restore`)

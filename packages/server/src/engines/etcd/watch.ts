@@ -104,6 +104,8 @@ export class Watcher {
       delivered.record(etcdRevision, previous)
       previous = etcdRevision
       const revision = toLogical(generation, kv.mod_revision)
+      // The caller may have read the content from a damaged member, so it must read it again.
+      if (keyspace.damaged.equals(kv.key)) throw compacted(revision)
       let batch = batches.at(-1)
       if (batch?.revision !== revision) {
         // Omit a batch without changes if another one follows.

@@ -24,6 +24,7 @@ export interface MembersFacts {
   readonly own:
     | (Pick<OwnMemberStatus, 'state' | 'activity' | 'database' | 'memory'> & {
         readonly problem?: string | undefined
+        readonly integrity?: { readonly dispute: string | undefined }
       })
     | undefined
 }
@@ -46,6 +47,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
   if (own?.state === 'failed' || own?.activity) {
     risks.push(own.problem ?? 'The etcd of this node is not running; the node will restart it.')
   }
+  if (own?.integrity?.dispute !== undefined) risks.push(own.integrity.dispute)
   return [...risks, ...databaseRisks(own?.database), ...memoryRisks(own?.memory)]
 }
 

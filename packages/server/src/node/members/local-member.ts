@@ -10,9 +10,12 @@ import { hasCode, invalidArgument, type OwnMemberView } from '@rollcall/protocol
 import { together, withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
+  announceDamage,
+  compareHashes,
   hasStableName,
   MemberLook,
   formatMemberId,
+  type AnyMember,
   type OwnMember,
   type MemberHistory,
   stableName,
@@ -20,15 +23,23 @@ import {
   type MemberFacts,
   type Membership,
   type OwnMemberOptions,
+  type OwnMemberStatus,
 } from '../../engines/etcd/index.ts'
 import { RaftRelays } from '../../http/members/raft-relays.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
 import { MemberBootstrap } from './member-bootstrap.ts'
+import { IntegrityCheck, type IntegrityStatus } from './integrity-check.ts'
 import type { MemberContent } from './member-content.ts'
 import { MemberKeeper } from './member-keeper.ts'
 import type { OtherNodes } from './other-nodes.ts'
-import { memberFile, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
+import {
+  damageFile,
+  memberFile,
+  type ClusterRecord,
+  type MemberRecord,
+  type RecordFile,
+} from './records.ts'
 
 const LOOK_EVERY_MS = 1_000
 /**
@@ -43,6 +54,8 @@ export interface LocalMemberOptions extends Surroundings {
   readonly folder: string
   readonly settings: OwnMemberOptions
   readonly membership: Membership
+  /** Sends a request to this member, or else to another one. */
+  readonly ask: AnyMember['ask']
   /** Reads the history of the cluster that this node joins. */
   readonly history: () => Promise<MemberHistory>
   readonly content: MemberContent
@@ -54,12 +67,19 @@ export interface LocalMemberOptions extends Surroundings {
   readonly onEntered: () => void
 }
 
+export interface LocalMemberStatus extends OwnMemberStatus {
+  /** Why the member does not run, if the reason is known. */
+  readonly problem: string | undefined
+  readonly integrity: IntegrityStatus
+}
+
 export class LocalMember {
   readonly process: OwnMember
   readonly keeper: MemberKeeper
   readonly #options: LocalMemberOptions
   readonly #own: RecordFile<MemberRecord>
   readonly #entry: MemberBootstrap
+  readonly #integrity: IntegrityCheck
   readonly #log: Logger
   #facts: MemberFacts | undefined
 
@@ -75,11 +95,19 @@ export class LocalMember {
       hasOwnCatalog: () => content.hasOwnCatalog,
       member: process,
     })
+    this.#integrity = new IntegrityCheck({
+      ...options,
+      file: damageFile(folder),
+      member: process,
+      compare: (url, signal) => compareHashes({ ...settings, url, signal }),
+      announce: () => announceDamage(options.ask, config.etcdPrefix, config.id),
+    })
     this.keeper = new MemberKeeper({
       ...options,
       member: process,
       entry: this.#entry,
       own: this.#own,
+      integrity: this.#integrity,
       announce: () => this.#try(() => this.#announce()),
       onTried: () => {
         if (!this.keeper.isLearner || this.keeper.state !== 'running') options.onEntered()
@@ -111,6 +139,12 @@ export class LocalMember {
     const isStranded = own && !own.peerURLs.includes(view.url) && !members.some(hasStableName)
     if (this.hasLeader || !isStranded) return this.keeper.problem
     return `The other members know this member as ${own.peerURLs[0] ?? ''}, and members of release 0.2.0 can only change that address while most of them are unchanged. Run all nodes once with this release and with their earlier addresses and secret. If that is impossible, stop the others, and run "rollcall members recover".`
+  }
+
+  get status(): LocalMemberStatus {
+    const integrity = this.#integrity
+    const status = { ...this.process.status(), problem: this.keeper.problem, integrity }
+    return integrity.damage === undefined ? status : { ...status, state: 'failed' }
   }
 
   get hasLeader(): boolean {
@@ -147,6 +181,7 @@ export class LocalMember {
   async run(sinceMs: number, signal: AbortSignal): Promise<void> {
     await together(
       this.process,
+      this.#integrity,
       { run: (stop) => this.keeper.run(sinceMs, stop) },
       { run: (stop) => this.#watch(stop) },
     ).run(signal)
@@ -184,7 +219,7 @@ export class LocalMember {
   async #settle({ id: ID, members }: MemberFacts, look: MemberLook): Promise<void> {
     const { config, membership, onEntered } = this.#options
     const own = members.find((member) => member.ID === ID)
-    if (!own) return
+    if (!own || (own.isLearner && !this.#integrity.mayVote)) return
     if (own.isLearner) await membership.promote(config.id)
     // Other nodes need this id before the member has a name that is derived from it.
     await this.#own.update((before) => ({

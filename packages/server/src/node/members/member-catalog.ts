@@ -23,7 +23,6 @@ import {
   type EtcdEngineOptions,
   type EtcdMember,
   type OwnMemberOptions,
-  type OwnMemberStatus,
 } from '../../engines/etcd/index.ts'
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
 import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'
@@ -33,7 +32,7 @@ import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { ClusterMemory } from './cluster-memory.ts'
 import { isExpectedMember } from './expected-member.ts'
-import { LocalMember } from './local-member.ts'
+import { LocalMember, type LocalMemberStatus } from './local-member.ts'
 import { MemberContent } from './member-content.ts'
 import { memberSettings, type MemberSettingsOptions } from './member-settings.ts'
 import { OtherNodes } from './other-nodes.ts'
@@ -123,6 +122,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
           membership: this.membership,
           memory: this.#memory,
           content: this.#content,
+          ask: this.#any.ask,
           history: () => readHistory(this.#any.ask, config.etcdPrefix),
           onEntered: this.#entered.resolve,
         },
@@ -195,8 +195,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   }
 
   /** The member of this node; undefined without `--raft`. */
-  get own(): (OwnMemberStatus & { readonly problem: string | undefined }) | undefined {
-    return this.local && { ...this.local.process.status(), problem: this.local.keeper.problem }
+  get own(): LocalMemberStatus | undefined {
+    return this.local?.status
   }
 
   get absence(): Absence | undefined {

@@ -8,6 +8,7 @@
  * the others have recovered ───▶ save the data as a backup, set it aside, and join
  * data of a cluster that was left ▶ save it as a backup, and join
  * the disk is full ────────────▶ wait for space (`space-wait.ts`)
+ * the database is damaged ─────▶ stay without a member (`integrity-check.ts`)
  * removed ─────────────────────▶ stay without a member
  * ```
  *
@@ -22,6 +23,7 @@ import { type MemberHistory, type MemberStart, type OwnMember } from '../../engi
 import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
 import type { MemberBootstrap } from './member-bootstrap.ts'
 import { fileTime, givenUpPath } from './given-up.ts'
+import type { IntegrityCheck } from './integrity-check.ts'
 import type { MemberContent } from './member-content.ts'
 import { MEMBER_FOLDER, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
 import { SpaceWait } from './space-wait.ts'
@@ -34,6 +36,7 @@ export interface MemberKeeperOptions extends Surroundings {
   readonly member: OwnMember
   readonly entry: MemberBootstrap
   readonly content: MemberContent
+  readonly integrity: IntegrityCheck
   readonly memory: ClusterMemory
   readonly cluster: RecordFile<ClusterRecord>
   readonly own: RecordFile<MemberRecord>
@@ -71,11 +74,13 @@ export class MemberKeeper {
   }
 
   get state(): OwnMemberView['state'] {
+    if (this.#isDamaged) return 'failed'
     return this.hasData ? this.#options.member.status().state : 'empty'
   }
 
   /** Why the member does not run, if the reason is known. */
   get problem(): string | undefined {
+    if (this.#isDamaged) return this.#options.integrity.damage
     const { member, entry } = this.#options
     if (this.state === 'running') return undefined
     return member.progress ?? entry.waitsFor ?? this.#problem
@@ -84,7 +89,9 @@ export class MemberKeeper {
   /** Reads what the folder contains. Call it before the node answers other nodes. */
   async open(): Promise<void> {
     this.#hasData = await this.#options.member.hasData()
-    if (this.#hasData) await this.#options.own.read()
+    if (!this.#hasData) return
+    await this.#options.own.read()
+    await this.#options.integrity.open()
   }
 
   /** Makes the member the only member of its cluster. Writes that it has not received are lost. */
@@ -108,6 +115,7 @@ export class MemberKeeper {
   async run(sinceMs: number, signal: AbortSignal): Promise<void> {
     const { member, onTried, clock, random } = this.#options
     const backoff = new Backoff({ ...RESTART, random })
+    if (this.#isDamaged) onTried()
     do {
       if (this.#staysOut || this.#spaceWait.shouldWait()) continue
       const startedMs = clock.monotonicMs()
@@ -117,17 +125,22 @@ export class MemberKeeper {
       if (end === 'refused') throw this.#options.content.ownCatalogRefusal()
       this.#hasData = await member.hasData()
       if (this.#isInterrupted || clock.monotonicMs() - startedMs > RESTART.maxMs) backoff.reset()
-      if (!this.#isInterrupted) this.#report(end)
+      if (!this.#isInterrupted && !this.#isDamaged) this.#report(end)
       onTried()
     } while (await clock.sleep(this.#staysOut ? RESTART.firstMs : backoff.nextMs(), signal))
   }
 
+  get #isDamaged(): boolean {
+    return this.hasData && this.#options.integrity.damage !== undefined
+  }
+
   /**
-   * Whether a removed member stays out of the cluster. A member that was removed before it had a
-   * vote joins again, because it only made room for another member.
+   * Whether a damaged or removed member stays out of the cluster. A member that was removed before
+   * it had a vote joins again, because it only made room for another member.
    */
   get #staysOut(): boolean {
-    return this.state === 'removed' && !this.isLearner && !this.#isSuperseded
+    if (this.#isSuperseded) return false
+    return this.#isDamaged || (this.state === 'removed' && !this.isLearner)
   }
 
   /** Starts the member, and returns why it exited. */
@@ -166,11 +179,12 @@ export class MemberKeeper {
   }
 
   async #restart(): Promise<void> {
-    const { member, content, memory, cluster, own, announce } = this.#options
+    const { member, content, memory, cluster, own, integrity, announce } = this.#options
     if (own.value?.isRecovering !== true) {
       await announce()
       // If `cluster.json` is missing, the founding was interrupted, so prepare the cluster again.
-      await member.begin({ kind: 'restart' }, cluster.value ? undefined : this.#prepare)
+      const prepare = cluster.value ? undefined : this.#prepare
+      await member.begin({ kind: 'restart' }, prepare, integrity.verify)
       return
     }
     await member.begin({ kind: 'recover' }, async (url) => {
@@ -215,11 +229,12 @@ export class MemberKeeper {
   }
 
   /**
-   * Writes a backup of a superseded member, and returns false if that fails. The node joins anyway,
-   * because it also keeps the member's folder.
+   * Writes a backup of a superseded member, and returns false if that fails or the member is
+   * damaged. The node joins anyway, because it also keeps the member's folder.
    */
   async #saveSuperseded(file: string): Promise<boolean> {
     const { member, content, log } = this.#options
+    if (this.#isDamaged) return false
     try {
       await member.inspectCopy((url) => content.save(url, file))
       log.warn({ file }, 'saved the catalog that this node had apart from its cluster')
@@ -236,10 +251,11 @@ export class MemberKeeper {
   }
 
   async #deleteData(): Promise<void> {
-    const { folder, own } = this.#options
+    const { folder, own, integrity } = this.#options
     this.#hasData = false
     await rm(join(folder, MEMBER_FOLDER), { recursive: true, force: true })
     await own.read()
+    await integrity.open()
   }
 
   async #interrupt(): Promise<void> {

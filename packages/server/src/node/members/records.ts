@@ -3,6 +3,7 @@
  *
  * - `<data>/cluster.json`: a node with this file has its catalog in a cluster, not in its folder.
  * - `<data>/member/member.json` describes the etcd data beside it, and is deleted with that data.
+ * - `<data>/member/damaged.json` exists if that data is damaged, and keeps the member stopped.
  *
  * Files of release 0.2.0 may lack any optional field, and that release ignores those fields.
  *
@@ -57,6 +58,14 @@ const MemberRecord = Type.Partial(
 )
 export type MemberRecord = Readonly<Static<typeof MemberRecord>>
 
+const DamageRecord = Type.Object({
+  /** The members that agreed on another hash. */
+  others: Type.Array(Type.String()),
+  /** Whether all nodes were told to read the catalog again. */
+  isAnnounced: Type.Boolean(),
+})
+export type DamageRecord = Readonly<Static<typeof DamageRecord>>
+
 export function clusterFile(folder: string): RecordFile<ClusterRecord> {
   const remedy = 'delete it, and start the node with --join and the address of another node'
   return new RecordFile(join(folder, 'cluster.json'), ClusterRecord, remedy)
@@ -64,6 +73,10 @@ export function clusterFile(folder: string): RecordFile<ClusterRecord> {
 
 export function memberFile(folder: string): RecordFile<MemberRecord> {
   return new RecordFile(join(folder, MEMBER_FOLDER, 'member.json'), MemberRecord, 'delete it')
+}
+
+export function damageFile(folder: string): RecordFile<DamageRecord> {
+  return new RecordFile(join(folder, MEMBER_FOLDER, 'damaged.json'), DamageRecord, 'delete it')
 }
 
 /** A JSON file that is replaced as a whole, and its content in memory. */

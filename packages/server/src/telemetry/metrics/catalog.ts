@@ -67,9 +67,23 @@ export const CATALOG_METRICS = {
     name: 'rollcall_member_quota_bytes',
     help: 'Maximum size of the database of the etcd of this node. Beyond it, the catalog rejects writes.',
   }),
+  memberDamaged: gauge({
+    name: 'rollcall_member_damaged',
+    unit: '0 or 1',
+    help: '1 if this node has stopped its etcd, because its database differs from the majority of the members.',
+  }),
+  memberDisputed: gauge({
+    name: 'rollcall_member_disputed',
+    unit: '0 or 1',
+    help: '1 if the database of the etcd of this node differs from another member, and no majority shows which is damaged.',
+  }),
+  memberVerified: gauge({
+    name: 'rollcall_member_verified_timestamp_seconds',
+    help: 'When the database of the etcd of this node last agreed with a majority of the members; 0 if it has not since the node started.',
+  }),
   memberAlarms: gauge({
     name: 'rollcall_member_alarms',
-    help: 'Alarms of all members of the catalog: for a full database, or for damaged data.',
+    help: 'Alarms of all members of the catalog. etcd raises one when a database is full.',
   }),
   catalogRefusals: splitCounter({
     name: 'rollcall_catalog_refusals_total',

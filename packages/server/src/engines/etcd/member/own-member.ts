@@ -114,6 +114,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   #hasFoundDiskFull = false
   #version = ''
   #isClosed = false
+  #verify: Prepare | undefined
 
   /** Does not start etcd; see `begin`. */
   constructor(options: OwnMemberOptions) {
@@ -198,8 +199,10 @@ export class OwnMember implements Actor, AsyncDisposable {
    *
    * A restarted member may not answer before a majority of its cluster runs. Without `prepare`,
    * this method therefore resolves after five seconds at the latest, so that the node can start.
+   * `verify` runs last before `url` accepts connections, however late. If it rejects, etcd stops.
    */
-  async begin(start: MemberStart, prepare?: Prepare): Promise<void> {
+  async begin(start: MemberStart, prepare?: Prepare, verify?: Prepare): Promise<void> {
+    this.#verify = verify
     const launched = await this.#launch(start)
     const mayWait = start.kind === 'restart' && !prepare
     if (mayWait && (await this.#isLate(launched, MAJORITY_WITHIN_MS))) {
@@ -355,7 +358,8 @@ export class OwnMember implements Actor, AsyncDisposable {
   }
 
   async #publish(process: EtcdProcess): Promise<void> {
-    await this.#socket.publish()
+    await this.#verify?.(this.#socket.privateUrl)
+    if (this.#process === process) await this.#socket.publish()
     if (this.#process === process && this.#state === 'starting') this.#state = 'running'
   }
 

@@ -6,8 +6,8 @@
  */
 
 import { once } from 'node:events'
-import { get as getPlain, type Agent, type IncomingMessage } from 'node:http'
-import { get as getSecure } from 'node:https'
+import { request as requestPlain, type Agent, type IncomingMessage } from 'node:http'
+import { request as requestSecure } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { tryOr } from '@rollcall/runtime'
 import type { EtcdMember } from '../client/messages.ts'
@@ -30,6 +30,8 @@ export interface RaftRequest {
   readonly agent?: Agent
   /** Aborts the request. By default, the request times out after two seconds. */
   readonly signal?: AbortSignal
+  /** etcd expects the parameters of some GET requests in the body. */
+  readonly body?: string
 }
 
 /** etcd omits empty fields. */
@@ -106,17 +108,22 @@ export async function memoryAt(request: RaftRequest): Promise<number | undefined
  */
 export async function bodyOf(request: RaftRequest, path: string): Promise<string | undefined> {
   const { url, tls, agent = false, signal = AbortSignal.timeout(ANSWER_WITHIN_MS) } = request
+  const plain = {
+    agent,
+    signal,
+    headers: { 'content-length': Buffer.byteLength(request.body ?? '') },
+  }
   try {
     // Only the CA matters, not the server name: every node has the secret from which the CA is
     // derived.
-    const secure = { agent, signal, ...tls, checkServerIdentity: () => undefined }
+    const secure = { ...plain, ...tls, checkServerIdentity: () => undefined }
     const sent = url.startsWith('unix:')
-      ? getPlain({ agent, signal, socketPath: url.slice('unix:'.length), path })
+      ? requestPlain({ ...plain, socketPath: url.slice('unix:'.length), path })
       : url.startsWith('https:')
-        ? getSecure(url + path, secure)
-        : getPlain(url + path, { agent, signal })
+        ? requestSecure(url + path, secure)
+        : requestPlain(url + path, plain)
     // A failure after the headers also ends the response, so it is handled below.
-    sent.on('error', () => {})
+    sent.on('error', () => {}).end(request.body)
     const [answer] = (await once(sent, 'response')) as [IncomingMessage]
     const body = await text(answer)
     return answer.statusCode === 200 ? body : undefined
