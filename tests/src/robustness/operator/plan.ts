@@ -11,6 +11,7 @@ import { branchOf, shuffled } from '../dice.ts'
 import type { Outfit } from './operated-cluster.ts'
 import type { Step } from './scene.ts'
 import { copyFolders } from './steps/copies.ts'
+import { damageOne } from './steps/damaged-database.ts'
 import { emptyFirst, emptyFounder, emptyOne, startTwin } from './steps/disks.ts'
 import { upgradeEtcdDirectly, upgradeEtcdWithRepair } from './steps/etcd-upgrades.ts'
 import {
@@ -55,6 +56,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   'return-last': returnLast,
   'stop-majority': stopMajority,
   'take-raft-port': takeRaftPort,
+  'damage-one': damageOne,
   'empty-one': emptyOne,
   'empty-first': emptyFirst,
   'empty-founder': emptyFounder,
