@@ -32,6 +32,13 @@ test('does not confirm a renewal without a majority', async () => {
   expect(await engine.leases.keepAlive([lease.id])).toEqual([lease])
 })
 
+test('confirms a renewal whose read has failed at three members during an election', async () => {
+  const { engine, proxy, lease, isRead } = await setUp()
+  let failures = 0
+  proxy.decide = (call) => (isRead(call) && (failures += 1) <= 3 ? NO_ANSWER : 'pass')
+  expect(await engine.leases.keepAlive([lease.id])).toEqual([lease])
+})
+
 test('reports a lease as ended even if a member that lags behind has renewed it', async () => {
   const { engine, lease, record, url } = await setUp()
   await askEtcd(url, 'kv/deleterange', { key: Buffer.from(record).toString('base64') })

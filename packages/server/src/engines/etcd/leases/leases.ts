@@ -5,7 +5,7 @@
  * @module
  */
 
-import { unlessCode } from '@rollcall/protocol/errors'
+import { hasCode, unlessCode } from '@rollcall/protocol/errors'
 import { pause } from '@rollcall/runtime'
 import {
   checkLeaseId,
@@ -22,7 +22,7 @@ import { toLogical, type ContentLocation } from '../generation.ts'
 import type { EtcdParts } from '../local-state.ts'
 import type { KeepAliveAnswer } from './keep-alive-stream.ts'
 import { etcdLease } from '../keyspace.ts'
-import { LeaseReader } from './lease-reader.ts'
+import { LeaseReader, type LeaseReading } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
 import { METHODS } from '../client/methods.ts'
 import { endLease, readLeaseTime } from './lease-calls.ts'
@@ -129,7 +129,7 @@ export class EtcdLeases implements Leases {
     const sentMs = clock.monotonicMs()
     for (let tries = 0; tries < TRIES; tries += 1) {
       const renewal = await this.renew(lease)
-      const record = await this.#reader.read(keyspace.lease(generation.number, id))
+      const record = await this.#readRecord(keyspace.lease(generation.number, id))
       if (!record) return undefined
       switch (renewalStep(renewal, record)) {
         case 'confirm':
@@ -149,6 +149,16 @@ export class EtcdLeases implements Leases {
       }
     }
     throw unavailable('etcd is changing its leader; try again now.', 'no_leader')
+  }
+
+  /** Tries twice, since the attempts of one read can all fall into the same election. */
+  async #readRecord(key: Buffer): Promise<LeaseReading | undefined> {
+    try {
+      return await this.#reader.read(key)
+    } catch (error) {
+      if (!hasCode(error, 'unavailable')) throw error
+      return await this.#reader.read(key)
+    }
   }
 
   async #place(): Promise<ContentLocation> {
