@@ -14,12 +14,7 @@ const DATABASE_BYTES = 60_000_000
 const VALUE_BYTES = 400_000
 /** Longer than a node waits for a member that receives nothing. */
 const COPY_TAKES_S = 80
-/**
- * The link is repaired when the member has this share of the database. Under the load of the
- * traffic, etcd may not catch up over the slow link afterwards, and would send another copy.
- */
-const COPIED_SHARE = 0.9
-const COPIES_WITHIN_MS = 2 * COPY_TAKES_S * 1_000
+const JOINS_WITHIN_MS = 3 * COPY_TAKES_S * 1_000
 
 /** Returns the fault. `wipe` kills a node and deletes its data. */
 export function replaceOverSlowLink(nodes: MemberNodes, wipe: Begin): Begin {
@@ -29,7 +24,7 @@ export function replaceOverSlowLink(nodes: MemberNodes, wipe: Begin): Begin {
     await nodes.throttle(at, databaseBytes / COPY_TAKES_S)
     return async () => {
       await nodes.node(at).start()
-      await untilCopied(nodes, at, COPIED_SHARE * databaseBytes)
+      await untilRunning(nodes, at)
       await nodes.throttle(at, Number.POSITIVE_INFINITY)
       await nodes.untilComplete()
     }
@@ -48,11 +43,11 @@ async function growDatabase(nodes: MemberNodes, at: number): Promise<number> {
   return await until('the database is large', grow, { everyMs: 1 })
 }
 
-async function untilCopied(nodes: MemberNodes, at: number, bytes: number): Promise<void> {
-  const hasCopied = async (): Promise<true> => {
-    const { state, copy, reason } = (await nodes.catalogAt(at))?.member ?? {}
-    if (state === 'running' || (copy && copy.receivedBytes >= bytes)) return true
+async function untilRunning(nodes: MemberNodes, at: number): Promise<void> {
+  const isRunning = async (): Promise<true> => {
+    const { state, reason } = (await nodes.catalogAt(at))?.member ?? {}
+    if (state === 'running') return true
     throw new Error(reason ?? 'The node gives no reason.')
   }
-  await until('the member has copied the database', hasCopied, { withinMs: COPIES_WITHIN_MS })
+  await until('the member has caught up', isRunning, { withinMs: JOINS_WITHIN_MS })
 }
