@@ -6,7 +6,6 @@
  * @module
  */
 
-import { writeSync } from 'node:fs'
 import { silentLog, start, systemClock, systemRandom } from '@rollcall/runtime'
 import { openLmdbEngine } from '../index.ts'
 
@@ -37,7 +36,9 @@ async function count(writer: number): Promise<void> {
         { kind: 'put', key: `right/${writer}`, value },
       ],
     })
-    // A synchronous write, so that the line is complete after the kill.
-    writeSync(1, `${writer} ${number} ${revision} ${succeeded}\n`)
+    // Wait while the pipe is full. `writeSync` would throw then, and end this process.
+    await new Promise((resolve) => {
+      process.stdout.write(`${writer} ${number} ${revision} ${succeeded}\n`, resolve)
+    })
   }
 }
