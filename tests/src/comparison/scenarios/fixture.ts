@@ -41,6 +41,7 @@ export class Fixture {
     const { name, body, query } = call
     await this.#write('PUT /services/web/instances/a', { addresses: ['http://10.0.0.1:80'] })
     await this.#write('PUT /kv/a', 'v')
+    if (/^GET .*\/kv-(?:retention|history)/.test(name)) await this.#untilHistoryTrimmed()
     const path = { ...call.path }
     if (path['name'] === GROUP || name.endsWith('/groups'))
       path['name'] = await this.#createGroup(name)
@@ -108,6 +109,11 @@ export class Fixture {
       line,
       ({ body }) => typeof valueAt(body, 'coordinator') === 'string',
     )
+  }
+
+  /** A write deletes surplus versions in the background. A change of any rule waits for that. */
+  async #untilHistoryTrimmed(): Promise<void> {
+    await this.#write('DELETE /kv-retention?prefix=unused/', undefined)
   }
 
   /** A node adds a registered machine to a namespace in the background, after a second or two. */
