@@ -127,7 +127,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   const options = withSharedParts(given)
   const { limits, log, peers = [] } = options
   const urgent = new UrgentRoutes(peers.map(({ path }) => path))
-  const isUrgent = urgent.has.bind(urgent)
+  const classOf = urgent.classOf.bind(urgent)
   const stuckAfterMs = Math.min(limits.waitMaxMs + STUCK_AFTER_WAIT_MS, TIMER_MAX_MS)
   const fastPath = new FastPath({ ...options, compile, compress })
   const accept = fastPath.accept.bind(fastPath)
@@ -157,7 +157,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     },
     serverFactory: (listener) =>
       createHttpServer(
-        { ...options, stuckAfterMs, accept, isUrgent, peers, answerWireError },
+        { ...options, stuckAfterMs, accept, classOf, peers, answerWireError },
         listener,
       ),
     // Replaces the framework's handler, which would send a second answer.

@@ -46,7 +46,7 @@ export interface HttpServerOptions extends Omit<TlsConnectionsOptions, 'catchUp'
   readonly room: ConnectionRoom
   readonly requestBodies: Pick<RequestBodies, 'count'>
   readonly order: Pick<ServiceOrder, 'accepted' | 'hasTime' | 'queue' | 'lastTurnMs'>
-  readonly isUrgent: FastConnectionOptions['isUrgent']
+  readonly classOf: FastConnectionOptions['classOf']
   readonly unread: FastConnectionOptions['unread']
   /**
    * A connection without traffic for this long is closed, since its client no longer reads. The

@@ -7,7 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { URGENT } from '../../http/order/urgent-routes.ts'
+import { RENEWAL } from '../../http/order/urgent-routes.ts'
 import { bufferOf, type LeaseSummary } from '../../operations/index.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -33,7 +33,7 @@ export function addLeaseRoutes(api: FastifyInstance): void {
     return sendJson(reply.header('x-lease-id', id), String(id))
   })
 
-  api.post<IdRoute>('/lease/keepalive/:id', { config: URGENT }, async (request, reply) => {
+  api.post<IdRoute>('/lease/keepalive/:id', { config: RENEWAL }, async (request, reply) => {
     const { keyedLeases } = request.operations.catalog
     const id = idOf(request)
     const fields = new FormFields(request)

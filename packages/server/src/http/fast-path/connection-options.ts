@@ -7,7 +7,7 @@
 import type { Socket } from 'node:net'
 import type { Clock, Later } from '@rollcall/runtime'
 import type { CatchUp } from '../order/catch-up.ts'
-import type { ServiceOrder } from '../order/service-order.ts'
+import type { RequestClass, ServiceOrder } from '../order/service-order.ts'
 import type { FastWaiting } from '../waiting.ts'
 import type { LongWire, SlowReading } from './long-wire.ts'
 import type { PlainHead } from './plain-head.ts'
@@ -39,7 +39,7 @@ export interface FastConnectionOptions extends Pick<SlowReading, 'unread'> {
   readonly acceptTls?: (socket: Socket) => void
   readonly catchUp: CatchUp
   readonly order: Pick<ServiceOrder, 'hasTime' | 'queue' | 'lastTurnMs'>
-  /** Whether these bytes begin with an urgent request. */
-  readonly isUrgent: (bytes: Buffer) => boolean
+  /** Classifies the request with which these bytes begin. */
+  readonly classOf: (bytes: Buffer) => RequestClass
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
 }

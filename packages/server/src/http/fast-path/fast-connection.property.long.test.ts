@@ -179,7 +179,15 @@ test(
       stuckAfterMs: 0,
       sinceStallMs: () => Infinity,
     }
-    const options = { ...limits, node: 'a', peers: [], isUrgent: () => false, clock, log, accept }
+    const options = {
+      ...limits,
+      node: 'a',
+      peers: [],
+      classOf: () => 'ordinary' as const,
+      clock,
+      log,
+      accept,
+    }
     const both = watch(createHttpServer({ ...options, answerWireError() {} }, answer), seen)
     const alone = watch(createServer({ requireHostHeader: false }, answer), seen)
     const property = fc.asyncProperty(

@@ -214,11 +214,11 @@ export class FastConnection {
   }
 
   #queue(bytes: Buffer): void {
-    const { order, isUrgent, clock } = this.#options
+    const { order, classOf, clock } = this.#options
     this.#isBusy = true
     this.#held = bytes
     this.#queuedMs = clock.monotonicMs()
-    order.queue(this.#takeQueued, isUrgent(bytes) ? 'urgent' : 'ordinary', this.#openedMs)
+    order.queue(this.#takeQueued, classOf(bytes), this.#openedMs)
   }
 
   readonly #takeQueued = (): void => {

@@ -39,11 +39,8 @@ test('probes and the heartbeats of every protocol are urgent, and other requests
     'OPTIONS /',
     'POST /registry/v1/heartbeats',
     'POST /registry/v1/services/web/instances/a/heartbeat?env=prod',
-    'POST /registry/v1/leases/7/keepalive',
-    'POST /registry/v1/leases/keepalive',
     'PUT /v1/agent/check/pass/service:a/b?note=x',
     'PUT /v1/agent/check/update/a',
-    'PUT /v1/session/renew/a',
     'GET /v1/status/leader',
     'PUT /eureka/apps/WEB/a?status=UP',
     'PUT /eureka/v2/apps/WEB/a/',
@@ -51,9 +48,14 @@ test('probes and the heartbeats of every protocol are urgent, and other requests
     ...[...NACOS_PROBES].map((path) => `GET ${path}`),
     'POST /discovery/renew',
     'POST /api/renew',
-    'POST /lease/keepalive/7',
     'POST /registry/machine',
     'POST /api/v1/agent/report',
+  ]
+  const renewal = [
+    'POST /registry/v1/leases/7/keepalive',
+    'POST /registry/v1/leases/keepalive',
+    'PUT /v1/session/renew/a',
+    'POST /lease/keepalive/7',
   ]
   const ordinary = [
     'GET /',
@@ -66,13 +68,13 @@ test('probes and the heartbeats of every protocol are urgent, and other requests
     'POST /nacos/v1/ns/instance',
     'POST /discovery/register',
   ]
-  const found = []
-  for (const line of [...urgent, ...ordinary]) {
+  const found: Record<string, string[]> = { urgent: [], renewal: [], ordinary: [] }
+  for (const line of [...urgent, ...renewal, ...ordinary]) {
     await using wire = await t.connect()
     wire.send(request(line))
-    if ((await t.next()).kind === 'urgent') found.push(line)
+    found[(await t.next()).kind]?.push(line)
   }
-  expect(found).toEqual(urgent)
+  expect(found).toEqual({ urgent, renewal, ordinary })
 })
 
 test('queues each of several requests in one packet, and answers them in order', async () => {

@@ -189,3 +189,49 @@ test('a turn serves urgent requests for 100 ms, so that the timers of the node r
   await turns(2)
   expect(count('renewals')).toBe(25)
 })
+
+/** 50 clients renew in a loop. A renewal takes 1 ms in its round, and 4 ms for etcd in the next turn. */
+function setUpRenewals(acceptMs: number) {
+  const { clock, order, work, turns, count } = setUp()
+  let pending = 50
+  const renew = () => {
+    work('renewal', 1)()
+    pending += 1
+  }
+  const answer = () => {
+    clock.stall(4 * pending)
+    for (; pending > 0; pending -= 1) order.queue(() => renew(), 'renewal')
+  }
+  const answerAndAccept = () => {
+    answer()
+    order.accepted()
+    work('accept', acceptMs)()
+  }
+  return { order, work, turns, count, answer, answerAndAccept }
+}
+
+test('renewals on open connections leave one turn each to the clients of a failed node', async () => {
+  const { turns, count, answerAndAccept } = setUpRenewals(1)
+  await turns(200, answerAndAccept)
+  expect([count('accept'), count('renewal')]).toEqual([200, 200])
+})
+
+test('renewals wait at most 250 ms for new connections', async () => {
+  const { turns, count, answerAndAccept } = setUpRenewals(100)
+  await turns(10, answerAndAccept)
+  expect(count('renewal')).toBe(40)
+})
+
+test('renewals do not wait if no connection arrives', async () => {
+  const { turns, count, answer } = setUpRenewals(1)
+  await turns(4, answer)
+  expect(count('renewal')).toBe(200)
+})
+
+test('a heartbeat does not wait with the renewals', async () => {
+  const { order, work, turns, count, answerAndAccept } = setUpRenewals(1)
+  await turns(2, answerAndAccept)
+  order.queue(work('heartbeat', 0.1), 'urgent')
+  await turns(1, answerAndAccept)
+  expect([count('heartbeat'), order.waiting]).toEqual([1, 50])
+})

@@ -26,13 +26,28 @@ const LEAD = 3
 const PAUSE_MAX_MS = 10 * SLICE_MS
 /** A longer round of urgent requests would keep the node from sending its own heartbeats to its peers. */
 const URGENT_ROUND_MS = 10 * SLICE_MS
+/** The longest pause after a slice of renewals. It must outlast their calls to etcd. */
+const RENEWAL_PAUSE_MAX_MS = 25 * SLICE_MS
 
 type Act = () => void
+
+export type RequestClass = 'urgent' | 'renewal' | 'ordinary'
+
+/** The time after a round of work that is left to new connections, for as long as they arrive. */
+interface AcceptPause {
+  readonly earliestEndMs: number
+  /** The pause also lasts until the number of accepted connections has reached this. */
+  readonly accepts: number
+  readonly latestEndMs: number
+}
+
+const NO_PAUSE: AcceptPause = { earliestEndMs: -Infinity, accepts: 0, latestEndMs: -Infinity }
 
 export class ServiceOrder {
   /** A wrapper of the given clock. Its timers of the kind `spare` are scheduled by this class. */
   readonly clock: Clock
   readonly #urgent = new Set<Act>()
+  readonly #renewals = new Set<Act>()
   readonly #ordinary = new OrdinaryQueue()
   readonly #spare = new Set<Act>()
   /** When this turn began its work. Undefined until the turn has work. */
@@ -41,16 +56,13 @@ export class ServiceOrder {
   #hasAccepted = false
   /** Whether the turn before this one has accepted a connection. */
   #hadAccepted = false
-  /**
-   * While connections arrive: the time at which urgent requests are next served, and the time at
-   * which all other work is.
-   */
-  #urgentDueMs = Number.NEGATIVE_INFINITY
-  #sliceDueMs = Number.NEGATIVE_INFINITY
-  /** The number of connections to accept before the next slice. See `leaveTurnToConnection`. */
+  #afterUrgent: AcceptPause = NO_PAUSE
+  #afterRenewals: AcceptPause = NO_PAUSE
+  #afterSlice: AcceptPause = NO_PAUSE
+  /** The number of connections that have been accepted. */
+  #accepts = 0
+  /** The calls of `leaveTurnToConnection` since the last slice began. */
   #acceptsOwed = 0
-  /** When the next slice is served even if those connections have not been accepted. */
-  #sliceLatestMs = Number.NEGATIVE_INFINITY
   /** When spare work is next served although requests wait. */
   #spareDueMs = Number.NEGATIVE_INFINITY
 
@@ -66,7 +78,7 @@ export class ServiceOrder {
 
   /** The number of queued requests. */
   get waiting(): number {
-    return this.#urgent.size + this.#ordinary.size
+    return this.#urgent.size + this.#renewals.size + this.#ordinary.size
   }
 
   /** When the last complete turn began its work. Data that is read now had not arrived by then. */
@@ -77,7 +89,7 @@ export class ServiceOrder {
   /** Call this for each new connection. */
   accepted(): void {
     this.#hasAccepted = true
-    this.#acceptsOwed -= 1
+    this.#accepts += 1
     this.#begin()
   }
 
@@ -102,8 +114,9 @@ export class ServiceOrder {
    * Calls `serve` when the request is due. The requests of one class and connection keep their order.
    * `openedMs` is the time at which that connection was accepted; by default it counts as new.
    */
-  queue(serve: Act, kind: 'urgent' | 'ordinary', openedMs = Number.POSITIVE_INFINITY): void {
+  queue(serve: Act, kind: RequestClass, openedMs = Number.POSITIVE_INFINITY): void {
     if (kind === 'urgent') this.#urgent.add(serve)
+    else if (kind === 'renewal') this.#renewals.add(serve)
     else this.#ordinary.add(serve, openedMs, this.clock.monotonicMs())
     this.#begin()
   }
@@ -133,12 +146,14 @@ export class ServiceOrder {
 
   async #end(): Promise<void> {
     const nowMs = this.clock.monotonicMs()
-    const isDue = (dueMs: number): boolean => !this.#hadAccepted || nowMs >= dueMs
+    const isOver = ({ earliestEndMs, accepts, latestEndMs }: AcceptPause): boolean =>
+      !this.#hadAccepted || nowMs >= (this.#accepts < accepts ? latestEndMs : earliestEndMs)
     this.#hadAccepted = this.#hasAccepted
     this.#hasAccepted = false
-    if (this.#urgent.size > 0 && isDue(this.#urgentDueMs)) await this.#serveUrgent()
-    const sliceDueMs = this.#acceptsOwed > 0 ? this.#sliceLatestMs : this.#sliceDueMs
-    if (this.#ordinary.size + this.#spare.size > 0 && isDue(sliceDueMs)) await this.#serveSlice()
+    if (this.#urgent.size > 0 && isOver(this.#afterUrgent)) await this.#serveUrgent()
+    if (this.#renewals.size > 0 && isOver(this.#afterRenewals)) await this.#serveRenewals()
+    if (this.#ordinary.size + this.#spare.size > 0 && isOver(this.#afterSlice))
+      await this.#serveSlice()
     this.#lastTurnMs = this.#begunMs ?? nowMs
     this.#begunMs = undefined
     if (this.waiting + this.#spare.size > 0) this.#begin()
@@ -146,15 +161,34 @@ export class ServiceOrder {
 
   async #serveUrgent(): Promise<void> {
     const startMs = this.clock.monotonicMs()
+    await this.#serveRound(this.#urgent, startMs + URGENT_ROUND_MS)
+    this.#afterUrgent = this.#pauseAfter(startMs, 0, SLICE_MS)
+  }
+
+  /**
+   * A renewal spends most of its time in later turns, on its calls to etcd. They would use up a pause
+   * that is measured only in time, so each renewal leaves one turn to a new connection.
+   */
+  async #serveRenewals(): Promise<void> {
+    const startMs = this.clock.monotonicMs()
+    const roundMs = this.#isAccepting ? SLICE_MS : URGENT_ROUND_MS
+    const served = await this.#serveRound(this.#renewals, startMs + roundMs)
+    this.#afterRenewals = this.#pauseAfter(startMs, served, RENEWAL_PAUSE_MAX_MS)
+  }
+
+  /** Returns the number of requests that it has served. */
+  async #serveRound(queue: Set<Act>, untilMs: number): Promise<number> {
+    let served = 0
     // A connection may queue its next request at once, which must not prolong this round.
-    for (const act of Array.from(this.#urgent)) {
-      this.#urgent.delete(act)
+    for (const act of Array.from(queue)) {
+      queue.delete(act)
+      served += 1
       await run(act)
-      if (this.clock.monotonicMs() - startMs >= URGENT_ROUND_MS) break
+      if (this.clock.monotonicMs() >= untilMs) break
     }
     // Their answers would otherwise wait for the end of the next turn.
     writeBatch()
-    this.#urgentDueMs = this.#dueAfter(startMs, SLICE_MS)
+    return served
   }
 
   /** Serves ordinary requests for a slice, or one piece of spare work. */
@@ -172,8 +206,15 @@ export class ServiceOrder {
         if (this.clock.monotonicMs() - startMs >= SLICE_MS) break
       }
     }
-    this.#sliceDueMs = this.#dueAfter(startMs, PAUSE_MAX_MS)
-    this.#sliceLatestMs = this.clock.monotonicMs() + PAUSE_MAX_MS
+    this.#afterSlice = this.#pauseAfter(startMs, this.#acceptsOwed, PAUSE_MAX_MS)
+  }
+
+  #pauseAfter(startMs: number, acceptsOwed: number, pauseMaxMs: number): AcceptPause {
+    return {
+      earliestEndMs: this.#dueAfter(startMs, pauseMaxMs),
+      accepts: this.#accepts + acceptsOwed,
+      latestEndMs: this.clock.monotonicMs() + pauseMaxMs,
+    }
   }
 
   /**

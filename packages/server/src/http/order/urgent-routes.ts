@@ -5,15 +5,20 @@
  */
 
 import type { FastifyInstance } from 'fastify'
+import type { RequestClass } from './service-order.ts'
 
-/** The `config` of a route for probes, or for calls that keep something alive. */
+/** The `config` of a route for probes, or for calls that keep an instance alive. */
 export const URGENT = { isUrgent: true } as const
+/** The `config` of a route that renews leases or sessions. */
+export const RENEWAL = { isRenewal: true } as const
 
 /** No urgent route has a longer path. */
 const LINE_MAX_BYTES = 4_096
 
 export class UrgentRoutes {
   readonly #lines: string[]
+  readonly #renewalLines: string[] = []
+  /** Its only group captures a renewal. */
   #pattern: RegExp | undefined
 
   /** `peerPaths` are the paths at which other nodes connect. */
@@ -24,16 +29,22 @@ export class UrgentRoutes {
   /** Includes the urgent routes that are declared from now on. */
   collect(app: FastifyInstance): void {
     app.addHook('onRoute', ({ method, url, config }) => {
-      if (config?.isUrgent !== true) return
-      for (const one of [method].flat()) this.#lines.push(`${one} ${sourceOf(url)}`)
+      const lines = [method].flat().map((one) => `${one} ${sourceOf(url)}`)
+      if (config?.isUrgent === true) this.#lines.push(...lines)
+      if (config?.isRenewal === true) this.#renewalLines.push(...lines)
     })
   }
 
-  /** Whether `bytes` begin with an urgent request. Call it only after all routes are declared. */
-  has(bytes: Buffer): boolean {
-    this.#pattern ??= new RegExp(`^(?:${this.#lines.join('|')})[? ]`)
+  /** Classifies the request with which `bytes` begin. Call it only after all routes are declared. */
+  classOf(bytes: Buffer): RequestClass {
+    this.#pattern ??= new RegExp(
+      `^(?:(${this.#renewalLines.join('|')})|${this.#lines.join('|')})[? ]`,
+    )
     const end = bytes.indexOf('\r')
-    return end > 0 && end <= LINE_MAX_BYTES && this.#pattern.test(bytes.toString('latin1', 0, end))
+    if (end <= 0 || end > LINE_MAX_BYTES) return 'ordinary'
+    const match = this.#pattern.exec(bytes.toString('latin1', 0, end))
+    if (!match) return 'ordinary'
+    return match[1] === undefined ? 'urgent' : 'renewal'
   }
 }
 
@@ -44,5 +55,6 @@ function sourceOf(url: string): string {
 declare module 'fastify' {
   interface FastifyContextConfig {
     isUrgent?: boolean
+    isRenewal?: boolean
   }
 }

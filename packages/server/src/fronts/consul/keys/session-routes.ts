@@ -7,7 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { URGENT } from '../../../http/order/urgent-routes.ts'
+import { RENEWAL } from '../../../http/order/urgent-routes.ts'
 import {
   declareFrequent,
   sendPlain,
@@ -63,7 +63,7 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
   declareFrequent<NamedRoute>(api, {
     method: 'PUT',
     url,
-    config: URGENT,
+    config: RENEWAL,
     takes: 'bytes',
     handle: renew,
   })

@@ -12,7 +12,7 @@ import {
   type LeaseList,
 } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import { URGENT } from '../../../http/order/urgent-routes.ts'
+import { RENEWAL } from '../../../http/order/urgent-routes.ts'
 import { leaseNotFound, type LeaseSummary, type NativeLeases } from '../../../operations/index.ts'
 import { frequentRoute, NO_CONTENT, route, WithStatus } from '../../shared/declared-routes.ts'
 import type { Routes } from '../../shared/front.ts'
@@ -44,7 +44,7 @@ export const leaseRoutes: Routes = async (app, { limits }) => {
   })
 
   frequentRoute(app, 'POST /leases/{id}/keepalive', {
-    config: URGENT,
+    config: RENEWAL,
     errorHandler: goneFirst(async ({ params, operations: { catalog } }) => {
       await catalog.readable({ consistency: 'linearizable' })
       await catalog.leases.get(idOf(params as { id: string }))
@@ -59,7 +59,7 @@ export const leaseRoutes: Routes = async (app, { limits }) => {
   })
 
   frequentRoute(app, 'POST /leases/keepalive', {
-    config: URGENT,
+    config: RENEWAL,
     handle: async ({ operations, body: { ids } }) => {
       checkLimit('leases in one request', LIMITS.keepAliveMax, ids.length)
       return catalogAnswer(operations, await operations.catalog.leases.keepAlive(ids))
