@@ -8,15 +8,7 @@
 import { statSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
-import { RegistryError } from '@rollcall/protocol'
-import {
-  isSystemError,
-  silentLog,
-  start,
-  systemClock,
-  systemRandom,
-  type Reloads,
-} from '@rollcall/runtime'
+import { silentLog, start, systemClock, systemRandom, type Reloads } from '@rollcall/runtime'
 import { networkAddresses } from '@rollcall/runtime/system'
 import {
   CONFIG_FILE_OPTION,
@@ -33,6 +25,7 @@ import {
 import { checkedOf, type CheckResults } from './node/checks/findings.ts'
 import { ConfigReload } from './node/config-reload.ts'
 import { findOwn } from './node/doctor.ts'
+import { expectedCauseOf } from './node/expected-cause.ts'
 import type { DetachedFolder } from './node/members/detach.ts'
 import { RegistryNode } from './node/node.ts'
 import { endsInTime } from './node/stop.ts'
@@ -99,19 +92,11 @@ export async function runServer(options: RunServerOptions): Promise<number> {
     if (await endsInTime(run(), limit)) return 0
     log.error({ withinMs: limit.withinMs }, 'the node did not stop in time')
   } catch (error) {
-    if (isExpected(error)) throw error
+    const cause = expectedCauseOf(error)
+    if (cause) throw cause
     log.error({ err: error }, 'the process failed; this is a bug')
   }
   return 1
-}
-
-/**
- * Whether an error is an expected failure and not a bug. Actors that run together reject with an
- * `AggregateError`.
- */
-function isExpected(error: unknown): boolean {
-  if (error instanceof AggregateError) return error.errors.every(isExpected)
-  return error instanceof RegistryError || isSystemError(error)
 }
 
 /** Prints the effective configuration with the origin of each value; secrets are masked. */
