@@ -7,7 +7,8 @@ const container = (mib: number) => ({ nodeLimitBytes: (mib / 2) * MIB, machineBy
 test.for([
   [256, '3.6.18', 2_000],
   [2_048, '3.6.18', 5_096],
-  [8_192, '3.7.0', 6_000],
+  [8_192, '3.7.0', 17_384],
+  [65_536, '3.7.0', 21_000],
   [256, '3.5.14', 2_000],
   [256, '3.5.13', 6_000],
 ] as const)('in a container of %d MiB, etcd %s keeps %d entries', ([mib, version, entries]) => {

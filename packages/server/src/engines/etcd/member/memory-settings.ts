@@ -17,11 +17,13 @@ export interface MemberMemory {
 /** etcd shortens its log after this many entries, and a restart loads as many into memory. */
 export const SNAPSHOT_ENTRIES = 1_000
 /**
- * How many entries the log keeps for lagging members. Before etcd 3.5.14, it is always `most`.
- * With fewer than `least`, a member that pauses for a second would need a copy of the whole
- * database.
+ * How many entries the log keeps for lagging members. With fewer than `least`, a member that pauses
+ * for a second would need a copy of the whole database. With more than `most`, flushing the log with
+ * empty entries would take too long.
  */
-const CATCH_UP_ENTRIES = { least: 1_000, most: 5_000 } as const
+const CATCH_UP_ENTRIES = { least: 1_000, most: 20_000 } as const
+/** Before etcd 3.5.14, that number is fixed. */
+const FIXED_CATCH_UP_ENTRIES = 5_000
 const LIMIT_BYTES_PER_ENTRY = 256 * 1_024
 /**
  * The raft log's limit, as a fraction of the node's memory limit. In a container, this is half of
@@ -54,7 +56,7 @@ export interface LogLimits {
 }
 
 export function logLimitsOf(memory: MemberMemory, version: string): LogLimits {
-  const catchUpEntries = catchUpEntriesOf(memory, version) ?? CATCH_UP_ENTRIES.most
+  const catchUpEntries = catchUpEntriesOf(memory, version) ?? FIXED_CATCH_UP_ENTRIES
   return { entries: catchUpEntries + SNAPSHOT_ENTRIES, maxBytes: LOG_SHARE * memory.nodeLimitBytes }
 }
 
