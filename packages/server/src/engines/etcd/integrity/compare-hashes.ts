@@ -6,7 +6,6 @@
  * @module
  */
 
-import { join } from 'node:path'
 import { LinkedSignal, tryJson, type Clock } from '@rollcall/runtime'
 import { Type } from 'typebox'
 import { Value } from 'typebox/value'
@@ -14,7 +13,7 @@ import { unlessFailed } from '../client/etcd-failure.ts'
 import type { EtcdMember, MemberStatus } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 import { AnyMember } from '../member/any-member.ts'
-import { PEER_NAME } from '../member/client-socket.ts'
+import { PEER_NAME, socketUrl } from '../member/client-socket.ts'
 import { bodyOf, membersAt, type RaftRequest, type RaftTls } from '../member/raft-api.ts'
 import { judgeHashes, type DatabaseHash, type HashVerdict, type NamedHash } from './hash-verdict.ts'
 
@@ -151,5 +150,5 @@ async function hashAt(source: HashSource, revision: number): Promise<DatabaseHas
 }
 
 function peerUrlOf({ sockets }: CompareOptions): string {
-  return `unix:${join(sockets, PEER_NAME)}`
+  return socketUrl(sockets, PEER_NAME)
 }

@@ -18,6 +18,10 @@ const PUBLIC_NAME = 'etcd.sock'
 export const PEER_NAME = 'peer:1'
 export const METRICS_NAME = 'metrics:1'
 
+export function socketUrl(folder: string, name: string): string {
+  return `unix:${join(folder, name)}`
+}
+
 export class ClientSocket {
   readonly folder: string
 
@@ -27,12 +31,12 @@ export class ClientSocket {
 
   /** The public socket, which accepts connections after `publish`. */
   get url(): string {
-    return `unix:${join(this.folder, PUBLIC_NAME)}`
+    return socketUrl(this.folder, PUBLIC_NAME)
   }
 
   /** The private socket, which accepts connections before `publish`. */
   get privateUrl(): string {
-    return `unix:${join(this.folder, PRIVATE_NAME)}`
+    return socketUrl(this.folder, PRIVATE_NAME)
   }
 
   /**

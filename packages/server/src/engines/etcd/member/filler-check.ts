@@ -5,9 +5,8 @@
  * @module
  */
 
-import { join } from 'node:path'
 import type { Clock } from '@rollcall/runtime'
-import { PEER_NAME } from './client-socket.ts'
+import { PEER_NAME, socketUrl } from './client-socket.ts'
 import { membersAt, type RaftTls } from './raft-api.ts'
 import { askRunning } from './version-facts.ts'
 
@@ -42,7 +41,7 @@ export class FillerCheck {
   async allows(ownVersion: string): Promise<boolean> {
     const { sockets, tls, clock } = this.#options
     if (clock.monotonicMs() - this.#askedAtMs >= ASK_AGAIN_AFTER_MS) {
-      const members = await membersAt({ url: `unix:${join(sockets, PEER_NAME)}` })
+      const members = await membersAt({ url: socketUrl(sockets, PEER_NAME) })
       if (!members) return false
       const urls = members.flatMap(({ peerURLs }) => peerURLs)
       this.#versions = (await askRunning(urls, tls)).map(({ version }) => version)

@@ -4,14 +4,13 @@
  * @module
  */
 
-import { join } from 'node:path'
 import type { Clock } from '@rollcall/runtime'
 import { unlessFailed } from '../client/etcd-failure.ts'
 import type { EtcdMember } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
 import { NO_LEADER } from '../health.ts'
 import { AnyMember } from './any-member.ts'
-import { METRICS_NAME, PEER_NAME } from './client-socket.ts'
+import { METRICS_NAME, PEER_NAME, socketUrl } from './client-socket.ts'
 import { readHistory, type MemberHistory } from './cluster-identity.ts'
 import { membersAt, revisionAt } from './raft-api.ts'
 
@@ -45,7 +44,7 @@ export class MemberLook implements Disposable {
 
   async facts(): Promise<MemberFacts> {
     const { sockets } = this.#options
-    const at = (name: string) => ({ url: `unix:${join(sockets, name)}` })
+    const at = (name: string) => ({ url: socketUrl(sockets, name) })
     const status = await unlessFailed(this.#member.ask(METHODS.status, {}))
     return {
       id: status?.header?.member_id,

@@ -22,7 +22,7 @@ import { shuttingDown } from '../../../catalog/engine/refusals.ts'
 import { Endpoint } from '../client/endpoint.ts'
 import { unlessFailed } from '../client/etcd-failure.ts'
 import { METHODS } from '../client/methods.ts'
-import { ClientSocket, METRICS_NAME } from './client-socket.ts'
+import { ClientSocket, METRICS_NAME, socketUrl } from './client-socket.ts'
 import { copyDatabase } from './database-copy.ts'
 import { etcdArguments, FILES, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
 import { EtcdProcess } from './etcd-process.ts'
@@ -271,7 +271,7 @@ export class OwnMember implements Actor, AsyncDisposable {
     const { memory, sockets, clock } = this.#options
     if (!memory) return
     do {
-      const bytes = await memoryAt({ url: `unix:${join(sockets, METRICS_NAME)}` })
+      const bytes = await memoryAt({ url: socketUrl(sockets, METRICS_NAME) })
       this.#memory = bytes === undefined ? undefined : { bytes, limitBytes: memberLimitOf(memory) }
     } while (await clock.sleep(this.#memory ? MEMORY_EVERY_MS : ANSWER_WITHIN_MS, signal))
   }
@@ -334,7 +334,7 @@ export class OwnMember implements Actor, AsyncDisposable {
       ...this.#options,
       measure: async () => ({
         partialBytes: await partialCopyBytes(folder),
-        log: await logStateAt({ url: `unix:${join(sockets, METRICS_NAME)}` }),
+        log: await logStateAt({ url: socketUrl(sockets, METRICS_NAME) }),
       }),
     })
     this.#progress = progress
