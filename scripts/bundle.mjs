@@ -46,6 +46,12 @@ const __filename = pathOfBundle(import.meta.url)
 const __dirname = dirnameOfBundle(__filename)
 `.trim()
 
+/**
+ * The libraries of the SDK require only built-in modules. They cannot use `COMMONJS_NAMES`, since
+ * `import.meta` is empty once a program has been bundled as CommonJS.
+ */
+const REQUIRE_BUILT_IN = 'const require = (name) => globalThis.process.getBuiltinModule(name)'
+
 /** Node.js 20 adds these symbols to its own realm only, and Jest runs tests in another one. */
 const DISPOSE_SYMBOLS = `
 Symbol.dispose ??= Symbol.for('nodejs.dispose');
@@ -119,7 +125,7 @@ async function bundle() {
   // Alone, because it would otherwise load everything that the command shares with the server.
   const sdk = {
     ...node,
-    banner: { js: `${COMMONJS_NAMES};\n${DISPOSE_SYMBOLS}` },
+    banner: { js: `${REQUIRE_BUILT_IN};\n${DISPOSE_SYMBOLS}` },
     entryPoints: { index: `packages/client/src/${SDKS.index}.ts` },
   }
   const builds = await Promise.all([
