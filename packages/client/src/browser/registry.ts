@@ -7,7 +7,12 @@
 import { systemRandom } from '@rollcall/runtime'
 import { DEFAULT_TIMEOUT_MS } from '../client-parts.ts'
 import type { Filters } from '../http/paths.ts'
-import { checkConnectOptions, type CommonConnectOptions } from '../registry/check-options.ts'
+import {
+  COMMON_CONNECT_OPTIONS,
+  connectOptionsOf,
+  type CommonConnectOptions,
+  type ServerList,
+} from '../registry/connect-options.ts'
 import { consoleLog } from '../registry/console-log.ts'
 import { plainAttempt } from '../registry/http-attempt.ts'
 import type { Service } from '../registry/service.ts'
@@ -21,7 +26,7 @@ export interface ConnectOptions extends CommonConnectOptions {
    * `/` or `.` are relative to the page, such as `/registry` behind a proxy with this prefix.
    * Default: `/`, the origin of the page.
    */
-  readonly server?: string | readonly string[]
+  readonly server?: ServerList
 }
 
 /** Discovers services. Use `client` for all other calls: keys, leases, namespaces, resources. */
@@ -51,8 +56,8 @@ export class Registry implements AsyncDisposable {
 }
 
 /** Creates a `Registry` and returns immediately. The first call opens a connection. */
-export function connect(options: ConnectOptions = {}): Registry {
-  checkConnectOptions(options)
+export function connect(given: ConnectOptions | ServerList = {}): Registry {
+  const options = connectOptionsOf<ConnectOptions>(given, COMMON_CONNECT_OPTIONS)
   const {
     server,
     zone,
@@ -61,7 +66,7 @@ export function connect(options: ConnectOptions = {}): Registry {
     log = consoleLog,
     ...rest
   } = options
-  const servers = server === undefined ? {} : { servers: [server].flat() }
+  const servers = server === undefined ? {} : { servers: [server].flat().map(String) }
   return new Registry({
     client: new RollcallClient({ ...rest, ...servers, timeoutMs, log }),
     clock: browserClock,

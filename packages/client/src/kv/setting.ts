@@ -6,6 +6,7 @@
 
 import { invalidArgument, isRegistryError, parseJsonText, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, messageOf, type ClockAndLog } from '@rollcall/runtime'
+import { callListener } from '../call-listener.ts'
 import type { KvPutEvent, KvWatchEvent } from './kv-watch.ts'
 import type { Kv } from './kv.ts'
 
@@ -23,6 +24,8 @@ export interface SettingOptions<T> {
    * Receives the parsed JSON and synchronously returns the value. Throw an error to reject an edit.
    */
   readonly parse?: (json: unknown) => T
+  /** Closes the setting. If it has no value yet, the call rejects with the signal's reason. */
+  readonly signal?: AbortSignal
 }
 
 export interface SettingParts extends ClockAndLog {
@@ -58,7 +61,8 @@ export class Setting<T = unknown> implements Disposable {
     this.key = key
     this.#parts = parts
     this.#options = options
-    this.#stop = new LinkedSignal(parts.closing)
+    this.#stop = new LinkedSignal(parts.closing, options.signal)
+    this.#stop.signal.addEventListener('abort', () => this.#stop.release())
     this.#value = options.default
   }
 
@@ -129,7 +133,7 @@ export class Setting<T = unknown> implements Disposable {
       'unavailable',
       `No registry server returned the key "${this.key}" within ${timeoutMs} ms.`,
     )
-    using limit = new LinkedSignal()
+    using limit = new LinkedSignal(this.#options.signal)
     limit.limit(clock, timeoutMs, late)
     const read = new Promise<void>((resolve, reject) => {
       this.#follow(resolve).catch((error: unknown) => {
@@ -253,9 +257,6 @@ export class Setting<T = unknown> implements Disposable {
       const facts = { key: this.key, reason: messageOf(error) }
       this.#parts.log.error(facts, 'a listener of a setting threw an error')
     }
-    for (const listener of Array.from(listeners)) {
-      // Covers listeners that throw, and async ones that reject.
-      new Promise((resolve) => resolve(listener(fact))).catch(report)
-    }
+    for (const listener of Array.from(listeners)) callListener(listener, fact, report)
   }
 }

@@ -8,7 +8,7 @@ import type { Logger } from '@rollcall/runtime'
 import type { Backups } from '../backups/backups.ts'
 import type { CommonClient } from '../common-client.ts'
 import type { Sentinel } from '../sentinel.ts'
-import { _, checkCalls, only, type Table } from './unknown-options.ts'
+import { _, checkCalls, only, VALUE, type Table } from './unknown-options.ts'
 
 type Client = CommonClient & { readonly backups: Backups; readonly sentinel: Sentinel }
 
@@ -64,7 +64,7 @@ const KEYS = [...BY_PREFIX.names, 'keysOnly', 'contains', 'valueContains', 'deta
 
 const KV: Table<Client['kv']> = {
   get: [_, READ],
-  put: [_, _, only(...COMPARED.names, 'lease')],
+  put: [_, VALUE, only(...COMPARED.names, 'lease')],
   delete: [_, COMPARED],
   deletePrefix: [_, WRITE],
   list: [only(...KEYS, ...PAGE, 'separator')],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { checkOptions } from './check-options.ts'
 
-const known = ['port', 'address', 'metadata', 'ttlMs', 'token', 'zone']
+const known = { names: ['port', 'address', 'metadata', 'ttlMs', 'token', 'zone'] }
 
 test('accepts known options', () => {
   checkOptions('register()', { port: 1, ttlMs: undefined }, known)

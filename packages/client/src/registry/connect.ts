@@ -10,38 +10,48 @@ import { present, serverUrl } from '@rollcall/protocol'
 import { systemClock, systemRandom } from '@rollcall/runtime'
 import { DEFAULT_SERVER, DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
 import { TLS_OPTIONS, type TlsOptions } from '../http/tls-options.ts'
+import { only, type KnownOf } from '../options/unknown-options.ts'
 import { thisHost } from '../self-registration/host.ts'
 import { cancelAtExit } from './cancel-at-exit.ts'
-import { checkConnectOptions, type CommonConnectOptions } from './check-options.ts'
+import {
+  COMMON_CONNECT_OPTIONS,
+  connectOptionsOf,
+  type CommonConnectOptions,
+  type ServerList,
+} from './connect-options.ts'
 import { consoleLog } from './console-log.ts'
 import { Registry } from './registry.ts'
 import { signOffAtSignals } from './sign-off.ts'
 
 /**
  * The options of `connect`. An absent option falls back to its environment variable, such as
- * `ROLLCALL_SERVER`. `timeoutMs`, `spillBelow` and `log` have no variable.
+ * `ROLLCALL_SERVER`. `observer`, `timeoutMs`, `spillBelow` and `log` have no variable.
  */
 export interface ConnectOptions extends CommonConnectOptions, TlsOptions {
   /**
    * One or several servers, as URLs or `HOST:PORT`. If a server fails, the client uses the next.
    * Default: port 7070 of this machine.
    */
-  readonly server?: string | readonly string[]
+  readonly server?: ServerList
   /** The path of a file with the token. The token in the file can be replaced without a restart. */
   readonly tokenFile?: string
 }
 
+const OPTIONS: KnownOf<ConnectOptions> = only(
+  ...COMMON_CONNECT_OPTIONS.names,
+  'tokenFile',
+  ...TLS_OPTIONS,
+)
+
 /**
- * Creates a `Registry` and returns immediately. The first call opens a connection. A string or an
- * array as the argument is short for the option `server`.
+ * Creates a `Registry` and returns immediately. The first call opens a connection. A string, a URL
+ * or an array as the argument is short for the option `server`.
  *
  * When the process receives SIGTERM or SIGINT, the SDK cancels its registrations, and hands over
  * its locks, leaderships and shards.
  */
-export function connect(given: ConnectOptions | string | readonly string[] = {}): Registry {
-  const isServer = typeof given === 'string' || Array.isArray(given)
-  const options = (isServer ? { server: given } : given) as ConnectOptions
-  checkConnectOptions(options, ['tokenFile', ...TLS_OPTIONS])
+export function connect(given: ConnectOptions | ServerList = {}): Registry {
+  const options = connectOptionsOf<ConnectOptions>(given, OPTIONS)
   const { timeoutMs = DEFAULT_TIMEOUT_MS, log = consoleLog } = options
   const server = options.server ?? setting('SERVER')
   const token = options.token ?? (options.tokenFile === undefined ? setting('TOKEN') : undefined)
@@ -55,6 +65,7 @@ export function connect(given: ConnectOptions | string | readonly string[] = {})
   }
   const servers = [server ?? []]
     .flat()
+    .map(String)
     .flatMap((texts) => texts.split(',').map((text) => serverUrl(text.trim(), tls)))
   const access = {
     log,
@@ -66,7 +77,7 @@ export function connect(given: ConnectOptions | string | readonly string[] = {})
   const client = new RollcallClient({
     ...access,
     timeoutMs,
-    ...present({ consumer, env }),
+    ...present({ consumer, env, observer: options.observer }),
   })
   return new Registry({
     client,

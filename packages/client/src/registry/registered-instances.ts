@@ -15,6 +15,7 @@ import {
 import { start, within, type RunningActor } from '@rollcall/runtime'
 import { unlessAbsent } from '../catalog/catalog-calls.ts'
 import { defined, type Where } from '../http/paths.ts'
+import { only, type KnownOf } from '../options/unknown-options.ts'
 import type { Body, PendingCancel } from '../registrar/registrar-state.ts'
 import { idsWithPort } from '../self-registration/defaults.ts'
 import type { Host } from '../self-registration/host.ts'
@@ -49,7 +50,7 @@ export interface RegisterOptions extends UpdateOptions, PersistentOptions, Where
   readonly id?: string
 }
 
-const UPDATE_OPTIONS = [
+const UPDATE_OPTIONS: KnownOf<UpdateOptions> = only(
   'version',
   'weight',
   'tags',
@@ -58,9 +59,9 @@ const UPDATE_OPTIONS = [
   'statusReason',
   'ttlMs',
   'hostname',
-] as const satisfies readonly (keyof UpdateOptions)[]
+)
 
-const OPTIONS = [
+const OPTIONS: KnownOf<RegisterOptions> = only(
   'port',
   'address',
   'id',
@@ -69,8 +70,8 @@ const OPTIONS = [
   'persistent',
   'checks',
   'removeAfterDownMs',
-  ...UPDATE_OPTIONS,
-] as const satisfies readonly (keyof RegisterOptions)[]
+  ...UPDATE_OPTIONS.names,
+)
 
 export interface RegisteredInstancesOptions extends IdClaimsOptions {
   /** How long a call waits for a server. */

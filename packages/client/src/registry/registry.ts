@@ -31,7 +31,7 @@ import type { SignOff } from './sign-off.ts'
  */
 const SIGN_OFF_WAIT_MS = 2_000
 
-const OF_SETTING: KnownOf<SettingOptions<unknown>> = only('default', 'parse')
+const OF_SETTING: KnownOf<SettingOptions<unknown>> = only('default', 'parse', 'signal')
 
 export interface RegistryParts extends Where, RegisteredInstancesOptions {
   readonly spillBelow?: number | undefined

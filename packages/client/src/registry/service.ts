@@ -13,6 +13,7 @@ import {
   type SiteChoice,
 } from '@rollcall/protocol'
 import { isError, LinkedSignal, messageOf, type ClockAndLog } from '@rollcall/runtime'
+import { callListener } from '../call-listener.ts'
 import { shortReason } from '../http/unanswered.ts'
 import { zoneAndIdOf } from '../services/missing-instances.ts'
 import type { Balancer } from './balancer.ts'
@@ -22,6 +23,8 @@ import type { ServiceEvent, SharedWatches } from './shared-watches.ts'
 const ATTEMPTS_MAX = 3
 /** These statuses mean that the instance or the route to it is broken, not the request. */
 const BROKEN_STATUS = new Set([502, 503, 504])
+/** Listeners of these events expect an error. Other misnamed listeners work as those of `change`. */
+const ERROR_EVENTS = new Set(['error', 'problem'])
 
 /** An instance that was chosen for a request. */
 export interface Picked {
@@ -127,7 +130,13 @@ export class Service {
    * Calls `listener` with all instances, first with the current ones and then after each change.
    * Returns a function that removes the listener.
    */
-  on(_event: 'change', listener: ChangeListener): () => void {
+  on(event: 'change', listener: ChangeListener): () => void
+  on(event: string, listener: ChangeListener): () => void {
+    if (event !== 'change') {
+      const reason = `A service has only the event "change", not "${event}". Its errors go to the log.`
+      this.#options.log.warn({ service: this.name, reason }, 'a listener has an unknown event')
+      if (ERROR_EVENTS.has(event)) return () => {}
+    }
     this.#listeners.add(listener)
     const isListed = this.#isListed
     const following = this.#follow().then(() => {
@@ -221,11 +230,9 @@ export class Service {
   }
 
   #call(listener: ChangeListener): void {
-    try {
-      listener([...this.#instances.values()])
-    } catch (error) {
+    callListener(listener, [...this.#instances.values()], (error) => {
       this.#report(error, 'a listener for changes of a service threw an error')
-    }
+    })
   }
 
   #report(error: unknown, message: string): void {

@@ -6,6 +6,7 @@
 
 import type { Random } from '@rollcall/runtime'
 import type { Filters } from '../http/paths.ts'
+import { only, type KnownOf } from '../options/unknown-options.ts'
 import { Balancer } from './balancer.ts'
 import { checkName, checkOptions } from './check-options.ts'
 import { Service, type ServiceOptions } from './service.ts'
@@ -19,13 +20,7 @@ export interface ServicesOptions extends Omit<ServiceOptions, 'watches' | 'balan
   readonly spillBelow?: number | undefined
 }
 
-const FILTERS = [
-  'zone',
-  'status',
-  'tag',
-  'version',
-  'metadata',
-] as const satisfies readonly (keyof Filters)[]
+const FILTERS: KnownOf<Filters> = only('zone', 'status', 'tag', 'version', 'metadata')
 
 export class Services {
   readonly #options: ServicesOptions

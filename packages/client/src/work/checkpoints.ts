@@ -8,6 +8,7 @@
 import type { JoinedMember } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted } from '@rollcall/runtime'
 import { bytesOf, type Value } from '../catalog/values.ts'
+import { warnUnlessValue } from '../options/unknown-options.ts'
 import { mayPass } from '../http/problems.ts'
 import { retryBackoff, type WorkParts } from './retries.ts'
 import type { AssignedShard } from './shard-runs.ts'
@@ -53,6 +54,7 @@ export class Checkpoints {
 
   /** Resolves when this data, or the data of a later call, is stored. */
   async save({ id, token }: AssignedShard, value: Value): Promise<void> {
+    warnUnlessValue(value, { call: 'shard.save()', log: this.#parts.log })
     // A copy, since the caller may use its buffer again.
     const data = Uint8Array.from(bytesOf(value))
     const queue = this.#queues.get(id) ?? { ended: Promise.resolve() }
