@@ -68,6 +68,7 @@ export type {
   KvPutOptions,
   KvRetention,
   KvSyntax,
+  KvSyntaxOptions,
   KvVersionValue,
   ListedKey,
 } from './kv/kv.ts'

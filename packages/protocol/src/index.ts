@@ -217,6 +217,7 @@ export {
   flagsToRestore,
   KEY_FORMATS,
   keyFormatOf,
+  syntaxRuleOf,
   typeFlagsOf,
   type KeyFormat,
   type SyntaxFault,

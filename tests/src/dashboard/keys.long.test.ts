@@ -216,6 +216,23 @@ test('below a rule of syntax, a broken value cannot be saved, also if the rule i
   expect(String(await bytesOf('nacos/public/G/strict'))).toBe('a: 1\nxa: 2\nb: 3')
 })
 
+test('the editor warns about a tag, which only a strict rule refuses', async () => {
+  const key = 'nacos/public/G/tagged'
+  await publish('tagged', 'a: 1', 'yaml')
+  await client.kv.syntax.set(key, { strict: true })
+  const tab = await open(`key?name=${key}`)
+  await edit(tab, 'a: 1\nb: !Ref Bucket')
+  await sees(tab, 'A strict syntax rule refuses such values below')
+  expect(await tab.locator('dialog .actions button').allInnerTexts()).toEqual(['Back to line 2'])
+  await press(tab, 'Back to line 2')
+  await sees(tab, 'Valid YAML, but Spring Boot would refuse line 2')
+  expect(await flawsOf(tab, 'warning')).toEqual([])
+
+  await client.kv.syntax.set(key, { strict: false })
+  await save(tab)
+  expect(String(await bytesOf(key))).toBe('a: 1\nb: !Ref Bucket')
+})
+
 test('the list has the format, the size and the last change of each key', async () => {
   await publish('listed', 'a = 1', 'toml')
   const tab = await open('keys?name=nacos/public/G/')

@@ -101,7 +101,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'kv retention set': ['rollcall kv retention set config/ --versions 20'],
   'kv retention list': ['rollcall kv retention list'],
   'kv retention delete': ['rollcall kv retention delete config/'],
-  'kv syntax set': ['rollcall kv syntax set nacos/prod/'],
+  'kv syntax set': [
+    'rollcall kv syntax set config/',
+    'rollcall kv syntax set nacos/prod/ --strict',
+  ],
   'kv syntax list': ['rollcall kv syntax list'],
   'kv syntax delete': ['rollcall kv syntax delete nacos/prod/'],
   'kv diff': [

@@ -301,6 +301,14 @@ export class KvRetention {
   }
 }
 
+export interface KvSyntaxOptions {
+  /**
+   * Whether the rule also rejects the YAML and properties that Spring Boot does not load, such as
+   * custom tags. By default, an existing rule keeps its setting, and a new rule is not strict.
+   */
+  readonly strict?: boolean | undefined
+}
+
 /**
  * Syntax rules, which make the registry reject malformed values below a prefix. Changing a rule
  * needs the right to write all keys below its prefix.
@@ -320,8 +328,11 @@ export class KvSyntax {
    * Adds a syntax rule. From now on, writing a value below the prefix fails with `invalid_argument`
    * if the value is not valid in its format.
    */
-  async set(prefix: string): Promise<void> {
-    await this.#calls.send('PUT /kv-syntax', { query: { prefix } })
+  async set(prefix: string, { strict }: KvSyntaxOptions = {}): Promise<void> {
+    const setting = strict ? '1' : '0'
+    await this.#calls.send('PUT /kv-syntax', {
+      query: { prefix, strict: strict === undefined ? undefined : setting },
+    })
   }
 
   async delete(prefix: string): Promise<Deleted> {

@@ -192,7 +192,11 @@ const SENTINEL: Table<Client['sentinel']> = {
 export function checkGroupsOfCalls(client: Client, log: Logger | undefined): void {
   checkCalls(client.kv, KV, { path: 'kv.', log })
   checkCalls(client.kv.retention, { list: [READ] }, { path: 'kv.retention.', log })
-  checkCalls(client.kv.syntax, { list: [READ] }, { path: 'kv.syntax.', log })
+  checkCalls(
+    client.kv.syntax,
+    { list: [READ], set: [_, only('strict')] },
+    { path: 'kv.syntax.', log },
+  )
   checkCalls(client.leases, LEASES, { path: 'leases.', log })
   checkCalls(client.holders, HOLDERS, { path: 'holders.', log })
   checkCalls(client.elections, ELECTIONS, { path: 'elections.', log })

@@ -8,8 +8,6 @@ import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
 import { syntaxFaultOf } from '@rollcall/protocol/syntax'
 
 export interface ValueEdit {
-  /** The name of the key. The YAML of a Nacos configuration cannot have Maven's placeholders. */
-  readonly key?: string | undefined
   /** The format of the key. If undefined, the format is guessed from `before` and `after`. */
   readonly format: KeyFormat | undefined
   readonly before: string
@@ -21,9 +19,10 @@ export interface SyntaxVerdict {
   readonly fault?: SyntaxFault | undefined
 }
 
+/** The check is strict, so that the editor can warn about what only Spring Boot refuses. */
 export function checked(edited: ValueEdit): SyntaxVerdict {
   const format = edited.format ?? guessedFormat(edited)
-  return format ? { format, fault: syntaxFaultOf(format, edited.after, edited.key) } : {}
+  return format ? { format, fault: syntaxFaultOf(format, edited.after, { isStrict: true }) } : {}
 }
 
 function guessedFormat({ before, after }: ValueEdit): KeyFormat | undefined {

@@ -6,7 +6,7 @@ const KEY = { from: 'a/k', to: 'b/k', isPrefix: false }
 
 /** Returns the advised commands without `rollcall kv`. */
 function adviceOf(rules: Partial<PrefixRules>, transfer: Partial<Transfer> = {}): string[] {
-  const all = { syntax: [], retention: [], defaults: [], ...rules }
+  const all = { syntax: { prefixes: [] }, retention: [], defaults: [], ...rules }
   return leftRuleNotes({ ...FOLDER, ...transfer }, all).flatMap((note) =>
     note.replace(/.*run: rollcall kv /, '').split(' && rollcall kv '),
   )
@@ -31,7 +31,20 @@ test.for<[string[], Partial<Transfer>, string[]]>([
   [['a/'], KEY, ['b/k']],
   [['a/k2'], KEY, []],
 ])('the syntax rules %j and the transfer %j need rules for %j', ([syntax, transfer, prefixes]) => {
-  expect(adviceOf({ syntax }, transfer)).toEqual(prefixes.map((prefix) => `syntax set ${prefix}`))
+  expect(adviceOf({ syntax: { prefixes: syntax } }, transfer)).toEqual(
+    prefixes.map((prefix) => `syntax set ${prefix}`),
+  )
+})
+
+test.for<[string[], string[], string[]]>([
+  [['a/'], ['a/x/'], ['b/ --strict']],
+  [['a/'], ['b/'], ['b/ --strict']],
+  [['a/x/'], ['a/'], ['b/', 'b/x/ --strict']],
+  [['b/'], ['a/'], []],
+  [[''], [], []],
+])('the strict rules %j and the other rules %j need %j', ([strictPrefixes, others, advice]) => {
+  const syntax = { prefixes: [...strictPrefixes, ...others], strictPrefixes }
+  expect(adviceOf({ syntax })).toEqual(advice.map((one) => `syntax set ${one}`))
 })
 
 test.for<[Record<string, number>, string[]]>([

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { shellWord } from '@rollcall/protocol'
+import { shellWord, syntaxRuleOf, type KvSyntax } from '@rollcall/protocol'
 
 interface RetentionRule {
   readonly prefix: string
@@ -15,7 +15,7 @@ interface RetentionRule {
 
 export interface PrefixRules {
   /** The prefixes under which nodes refuse values with syntax errors. */
-  readonly syntax: readonly string[]
+  readonly syntax: KvSyntax
   readonly retention: readonly RetentionRule[]
   /** The retention of keys that no rule covers. */
   readonly defaults: readonly RetentionRule[]
@@ -39,14 +39,21 @@ export function leftRuleNotes(transfer: Transfer, rules: PrefixRules): string[] 
 }
 
 function syntaxNote(transfer: Transfer, { syntax }: PrefixRules): string[] {
-  const added: string[] = []
-  const isChecked = (name: string, prefixes: readonly string[]): boolean =>
-    prefixes.some((prefix) => name.startsWith(prefix))
-  for (const [old, next] of namesOf(transfer, syntax)) {
-    if (isChecked(old, syntax) && !isChecked(next, [...syntax, ...added])) added.push(next)
+  const prefixes = [...syntax.prefixes]
+  const strictPrefixes = [...(syntax.strictPrefixes ?? [])]
+  const commands: string[] = []
+  for (const [old, next] of namesOf(transfer, syntax.prefixes)) {
+    const source = syntaxRuleOf(syntax, old)
+    const target = syntaxRuleOf({ prefixes, strictPrefixes }, next)
+    if (source?.isStrict && !target?.isStrict) {
+      strictPrefixes.push(next)
+      commands.push(`rollcall kv syntax set ${shellWord(next)} --strict`)
+    } else if (source && !target) {
+      prefixes.push(next)
+      commands.push(`rollcall kv syntax set ${shellWord(next)}`)
+    }
   }
-  if (added.length === 0) return []
-  const commands = added.map((prefix) => `rollcall kv syntax set ${shellWord(prefix)}`)
+  if (commands.length === 0) return []
   return [
     `A syntax rule covers the source, but stays with the old name. To refuse broken values under the new name too, run: ${commands.join(' && ')}`,
   ]

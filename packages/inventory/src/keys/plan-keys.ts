@@ -14,6 +14,7 @@ import {
   nacosNameWarning,
   RegistryError,
   rightsOf,
+  syntaxRuleOf,
   unlessCode,
   type Identity,
 } from '@rollcall/protocol'
@@ -131,7 +132,7 @@ async function ruleNotes(
   const { rules = [], defaults = [] } = retention ?? {}
   return leftRuleNotes(
     { kind, from: source.name, to: target.name, isPrefix: source.isPrefix },
-    { syntax: syntax?.prefixes ?? [], retention: rules, defaults },
+    { syntax: syntax ?? { prefixes: [] }, retention: rules, defaults },
   )
 }
 
@@ -275,16 +276,16 @@ async function syntaxProblems({ kv }: KeyClient, writes: readonly KeyPair[]): Pr
     return format ? { key, format, value: wanted.value } : []
   })
   if (files.length === 0) return []
-  const { prefixes } = await kv.syntax.list().catch((error: unknown) => {
+  const rules = await kv.syntax.list().catch((error: unknown) => {
     // Earlier releases have no such rules.
     if (hasCode(error, 'route_not_found')) return { prefixes: [] }
     throw error
   })
-  const checked = files.filter(({ key }) => prefixes.some((prefix) => key.startsWith(prefix)))
+  const checked = files.filter(({ key }) => syntaxRuleOf(rules, key))
   if (checked.length === 0) return []
   const { syntaxFaultOf, syntaxRefusal } = await import('@rollcall/protocol/syntax')
   return checked.flatMap(({ key, format, value }) => {
-    const fault = syntaxFaultOf(format, value, key)
+    const fault = syntaxFaultOf(format, value, syntaxRuleOf(rules, key))
     return fault ? syntaxRefusal(key, format, fault).message : []
   })
 }

@@ -198,7 +198,12 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, even 
     description:
       'From then on, a write of a [malformed value](keys.md#rules-of-syntax) returns `invalid_argument` with `details: {key, format, line, column}`. At most 256 prefixes have a rule.',
     needs: 'write keys',
-    query: OF_RULE,
+    query: {
+      ...OF_RULE,
+      strict: switchFor(
+        'also refuse the YAML and properties that [Spring Boot does not load](keys.md#yaml-and-spring-boot). 0: accept them. By default, an existing rule keeps its setting, and a new rule is not strict',
+      ),
+    },
     answers: { 204: null },
     example: { query: 'prefix=config/' },
   },

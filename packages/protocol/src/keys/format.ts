@@ -5,7 +5,7 @@
  */
 
 import { NACOS_PREFIX, NACOS_TYPES, nacosTypeOf } from '../nacos/config.ts'
-import type { KvHistory, KvVersion } from './kv.ts'
+import type { KvHistory, KvSyntax, KvVersion } from './kv.ts'
 
 /** The formats with their display names. */
 export const KEY_FORMATS = {
@@ -49,6 +49,23 @@ export function flagsToRestore(
   return flags === presentFlags ? undefined : flags
 }
 
+export interface SyntaxRule {
+  readonly prefix: string
+  /** Whether the rule also refuses the YAML and properties that only Spring Boot cannot load. */
+  readonly isStrict: boolean
+}
+
+/** Returns the rule that decides for a key. All rules that cover a key apply, so a strict one wins. */
+export function syntaxRuleOf(
+  { prefixes, strictPrefixes = [] }: KvSyntax,
+  key: string,
+): SyntaxRule | undefined {
+  const covers = (prefix: string): boolean => key.startsWith(prefix)
+  const strictPrefix = strictPrefixes.find(covers)
+  const prefix = strictPrefix ?? prefixes.find(covers)
+  return prefix === undefined ? undefined : { prefix, isStrict: strictPrefix !== undefined }
+}
+
 /** Lines and columns count from 1. */
 export interface SyntaxFault {
   readonly line: number
@@ -58,9 +75,13 @@ export interface SyntaxFault {
    * value.
    */
   readonly reason: string
+  /** Set if the value is valid for other programs, so that only a strict rule refuses it. */
+  readonly isSpringOnly?: true
 }
 
 /** Returns words such as `not valid JSON in line 1, column 2: expected a value`. */
-export function faultText(format: KeyFormat, { line, column, reason }: SyntaxFault): string {
-  return `not valid ${KEY_FORMATS[format]} in line ${line}, column ${column}: ${reason}`
+export function faultText(format: KeyFormat, fault: SyntaxFault): string {
+  const { line, column, reason } = fault
+  const reader = fault.isSpringOnly ? ' for Spring Boot' : ''
+  return `not valid ${KEY_FORMATS[format]}${reader} in line ${line}, column ${column}: ${reason}`
 }

@@ -158,5 +158,9 @@ export const KvSyntax = Type.Object({
   prefixes: Type.Array(Type.String(), {
     description: 'The prefixes below which malformed values are rejected.',
   }),
+  strictPrefixes: Optional.Array(
+    Type.String(),
+    'Those of `prefixes` whose rule is strict. Absent if there are none.',
+  ),
 })
 export type KvSyntax = Static<typeof KvSyntax>

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { keyFormatOf, type KeyFormat } from './format.ts'
+import { keyFormatOf, syntaxRuleOf, type KeyFormat } from './format.ts'
 import { syntaxFaultOf, syntaxRefusal } from './syntax.ts'
 
+const STRICT = { isStrict: true }
 const latin1 = (text: string) => Buffer.from(text, 'latin1')
 const utf16 = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le')
 
@@ -128,21 +129,63 @@ test.each([
   expect(syntaxFaultOf(format, value)?.reason).toMatch(/^(?!.*hunter2)/s)
 })
 
-test("Maven's placeholder needs quotes only in the YAML of a Nacos configuration", () => {
-  const value = 'version: @project.version@'
-  expect(syntaxFaultOf('yaml', value, 'config/app.yml')).toBeUndefined()
-  expect(syntaxFaultOf('yaml', value, 'nacos/dev/G/app')).toMatchObject({
-    column: 10,
-    reason: expect.stringContaining('Maven does not fill in'),
-  })
-  expect(syntaxFaultOf('yaml', 'version: "@project.version@"', 'nacos/dev/G/app')).toBeUndefined()
-  expect(syntaxFaultOf('properties', value, 'nacos/dev/G/app')).toBeUndefined()
-  expect(syntaxFaultOf('toml', 'version = @project.version@')).toBeDefined()
+test.each([
+  ['yaml', 'bucket: !Ref Bucket'],
+  ['yaml', 'rules:\n- !SHARDING\n  tables: {}'],
+  ['yaml', 'a: 1\n\t\nb:\t2'],
+  ['yaml', 'version: @project.version@'],
+  ['yaml', '1: @project.version@\n"1": b'],
+  ['yaml', 'hosts: [${HOST}, http://a?b, ::1]'],
+  ['yaml', 'pages:\n- 404: a\n  on: b'],
+  ['yaml', 'on: a\nyes: b'],
+  ['yaml', 'a: "\\/"'],
+  ['yaml', 'a: &b.c 1'],
+  ['yaml', 'a: 1\n...\nb: 2'],
+  ['yaml', `a: ${'['.repeat(60)}${']'.repeat(60)}`],
+  ['properties', '# \\users'],
+  ['properties', '\uFEFF# C:\\users'],
+] as const)('%s: only a strict rule refuses %j', (format, value) => {
+  expect(syntaxFaultOf(format, value)).toBeUndefined()
+  expect(syntaxFaultOf(format, value, STRICT)).toMatchObject({ isSpringOnly: true })
 })
 
-test('in properties, a comment cannot follow a byte-order mark', () => {
+test.each([
+  ['yaml', '1: a\n"1": b'],
+  ['yaml', 'a:\n|\n b'],
+  ['properties', '\\# C:\\users'],
+  ['json', '{}'],
+] as const)('%s: every rule accepts %j', (format, value) => {
+  expect(syntaxFaultOf(format, value)).toBeUndefined()
+  expect(syntaxFaultOf(format, value, STRICT)).toBeUndefined()
+})
+
+test.each([
+  ['yaml', 'a: !Ref b\npassword: !Qaz2wsx'],
+  ['yaml', 'a: !Ref b\na: 2'],
+  ['properties', '# \\users\na=\\users'],
+  ['toml', '\nversion = @project.version@'],
+] as const)('%s: every rule reports the second line of %j', (format, value) => {
+  expect(syntaxFaultOf(format, value)).toMatchObject({ line: 2 })
+  expect(syntaxFaultOf(format, value, STRICT)).toEqual(syntaxFaultOf(format, value))
+})
+
+test('the refusal of a tag names the strict rule, and advises no quotes', () => {
+  const fault = syntaxFaultOf('yaml', 'a: !Ref b', STRICT)
+  const message = fault && syntaxRefusal('a.yml', 'yaml', fault).message
+  expect(message).toMatch(/for Spring Boot in line 1, column 4: .* strict syntax rule/)
+  expect(message).not.toContain('quotes')
+})
+
+test('of the rules that cover a key, a strict one decides', () => {
+  const rules = { prefixes: ['', 'a/', 'a/b/'], strictPrefixes: ['a/'] }
+  expect(syntaxRuleOf(rules, 'a/b/c')).toEqual({ prefix: 'a/', isStrict: true })
+  expect(syntaxRuleOf(rules, 'b')).toEqual({ prefix: '', isStrict: false })
+  expect(syntaxRuleOf({ prefixes: ['a/'] }, 'b')).toBeUndefined()
+})
+
+test('for Spring, a comment in properties cannot follow a byte-order mark', () => {
   for (const value of ['\uFEFF# C:\\users', Buffer.from('\uFEFF# C:\\users')])
-    expect(syntaxFaultOf('properties', value)).toMatchObject({ line: 1, column: 6 })
+    expect(syntaxFaultOf('properties', value, STRICT)).toMatchObject({ line: 1, column: 6 })
 })
 
 test('a reason is short and whole', () => {

@@ -14,6 +14,7 @@ const KEY = 'nacos/public/G/a.yaml'
 const NAME = { dataId: 'a.yaml', group: 'G', tenant: '' }
 const FORM = { 'content-type': 'application/x-www-form-urlencoded' }
 const [GOOD, BROKEN] = ['a: 1\n', 'a: 1\na: 2\n']
+const TAGGED = 'bucket: !Ref Bucket\n'
 const base64 = (text: string) => Buffer.from(text).toString('base64')
 const md5 = (text: string) => createHash('md5').update(text).digest('hex')
 const put = (key: string, value: string, more = {}) => ({
@@ -59,6 +60,28 @@ test.each(Object.entries(WRITES))('a rule refuses a broken value from %s', async
   expect(stored(t)).toBeUndefined()
   await write(t, GOOD)
   expect(stored(t)).toBe(GOOD)
+})
+
+test.each(Object.entries(WRITES))('only a strict rule refuses a tag from %s', async (_, write) => {
+  await using t = await setUpApp({ fronts: 'all' })
+  await t.api('PUT /kv-syntax?prefix=nacos/public/')
+  await t.api('PUT /kv-syntax?prefix=nacos/&strict=1')
+  expect((await write(t, TAGGED)).text).toContain('for Spring Boot in line 1, column 9')
+  expect(stored(t)).toBeUndefined()
+  await t.api('DELETE /kv-syntax?prefix=nacos/')
+  await write(t, TAGGED)
+  expect(stored(t)).toBe(TAGGED)
+})
+
+test('a rule stays strict until a call says otherwise, and a backup has the setting', async () => {
+  await using t = await setUpApp()
+  const rules = async () => (await t.api('GET /kv-syntax')).body
+  for (const query of ['a/&strict=1', 'a/', 'b/']) await t.api(`PUT /kv-syntax?prefix=${query}`)
+  const body = (await t.api('GET /backup')).bytes
+  await t.api('PUT /kv-syntax?prefix=a/&strict=0')
+  expect(await rules()).toEqual({ prefixes: ['a/', 'b/'] })
+  await settled(t, t.api('POST /restore', { body }))
+  expect(await rules()).toEqual({ prefixes: ['a/', 'b/'], strictPrefixes: ['a/'] })
 })
 
 test('the type that a configuration has after the write decides', async () => {

@@ -17,7 +17,7 @@ export interface Sample {
 export interface Verdicts extends Sample {
   /** Why Spring refuses the file, or undefined if it loads the file. */
   readonly spring: string | undefined
-  /** Why Rollcall refuses the file as a Nacos configuration. */
+  /** Why a strict rule refuses the file. */
   readonly rollcall: string | undefined
 }
 
@@ -36,7 +36,7 @@ export async function verdictsOf(samples: readonly Sample[]): Promise<Verdicts[]
   return samples.map((sample, index) => ({
     ...sample,
     spring: lines[index] === 'loaded' ? undefined : lines[index],
-    rollcall: syntaxFaultOf(sample.format, Buffer.from(sample.content), 'nacos/dev/G/app')?.reason,
+    rollcall: syntaxFaultOf(sample.format, Buffer.from(sample.content), { isStrict: true })?.reason,
   }))
 }
 

@@ -26,7 +26,7 @@ test('a new rule names the stored values that are broken, and refuses further on
   expect((await kv('put', 'c/a.yml', 'a: 1\na: 2')).code).toBe(0)
 })
 
-test("a Nacos configuration cannot have Maven's placeholder without quotes, but another key can", async () => {
+test("only a strict rule refuses Maven's placeholder without quotes", async () => {
   await using r = await openRegistry()
   const kv = (...words: string[]) => r.run(['kv', ...words])
   const value = 'version: @project.version@'
@@ -35,7 +35,7 @@ test("a Nacos configuration cannot have Maven's placeholder without quotes, but 
   )
   await kv('put', 'nacos/dev/G/old.yml', value)
   await kv('syntax', 'set', 'c/')
-  expect(await kv('syntax', 'set', 'nacos/')).toMatchObject({ code: 0, err: [reason] })
+  expect(await kv('syntax', 'set', 'nacos/', '--strict')).toMatchObject({ code: 0, err: [reason] })
 
   expect((await kv('put', 'c/a.yml', value)).code).toBe(0)
   expect(await kv('put', 'nacos/dev/G/a.yml', value)).toMatchObject({ code: 2, err: [reason] })
@@ -44,4 +44,21 @@ test("a Nacos configuration cannot have Maven's placeholder without quotes, but 
     err: [reason],
   })
   expect((await kv('get', 'nacos/dev/G/old.yml')).code).toBe(0)
+})
+
+test('a rollback to a value with a tag passes, unless a strict rule covers the key', async () => {
+  await using r = await openRegistry()
+  const kv = (...words: string[]) => r.run(['kv', ...words])
+  for (const value of ['a: !Ref b', 'a: 1']) await kv('put', 'nacos/dev/G/a.yml', value)
+  await kv('syntax', 'set', 'nacos/', '--strict')
+  await kv('syntax', 'set', 'nacos/')
+  expect((await kv('syntax', 'set', 'nacos/dev/', '--no-strict')).out).toEqual([
+    expect.stringContaining('The rule of "nacos/" is strict'),
+  ])
+  expect((await kv('syntax', 'list')).out).toEqual(['nacos/  (strict)', 'nacos/dev/'])
+  expect((await kv('rollback', 'nacos/dev/G/a.yml')).code).toBe(2)
+
+  await kv('syntax', 'set', 'nacos/', '--no-strict')
+  expect((await kv('rollback', 'nacos/dev/G/a.yml')).code).toBe(0)
+  expect((await kv('copy', '--prefix', 'nacos/dev/', 'nacos/prod/')).code).toBe(0)
 })

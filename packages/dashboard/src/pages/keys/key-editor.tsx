@@ -46,7 +46,7 @@ export function KeyEditor(props: EditorProps): ReactNode {
   const isConfig = name.startsWith(NACOS_PREFIX)
   const newFlags = isConfig ? nacosFlagsOf(name, type) : undefined
   const flags = newFlags ?? read?.flags
-  const code = useCode({ text, isEditing }, keyFormatOf(name, flags), name)
+  const code = useCode({ text, isEditing }, keyFormatOf(name, flags))
   const { view } = code
   const hasEnded = useRef(false)
   const isChanged = (): boolean => type !== undefined || (view?.text ?? text) !== text
@@ -112,7 +112,7 @@ function Bar({
 }: Code & { readonly onCancel: (() => void) | undefined }): ReactNode {
   return (
     <div className="actions">
-      <p role="status" className={fault ? 'fault' : 'soft'}>
+      <p role="status" className={fault ? 'fault' : 'soft'} data-warning={fault?.isSpringOnly}>
         {format && (fault ? faultSentence(format, fault) : `Valid ${KEY_FORMATS[format]}`)}
       </p>
       {fault && (

@@ -9,9 +9,11 @@ import { useState, type ReactNode } from 'react'
 import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import {
   faultText,
+  KEY_FORMATS,
   keyFormatOf,
   nacosNameWarning,
   nacosTypeOf,
+  syntaxRuleOf,
   type KeyFormat,
   type SyntaxFault,
 } from '@rollcall/protocol'
@@ -52,7 +54,9 @@ interface Verdict {
 }
 
 export function faultSentence(format: KeyFormat, fault: SyntaxFault): string {
-  return `This is ${faultText(format, fault)}.`
+  return fault.isSpringOnly
+    ? `Valid ${KEY_FORMATS[format]}, but Spring Boot would refuse line ${fault.line}: ${fault.reason}.`
+    : `This is ${faultText(format, fault)}.`
 }
 
 export function Review({ draft: first, edit }: ReviewProps): ReactNode {
@@ -177,19 +181,18 @@ async function verdictOf({ key, value, read, newFlags }: KeyDraft): Promise<Verd
   const [before = '', after] = [read?.entry && editableText(read.entry.value), editableText(value)]
   if (after === undefined) return {}
   try {
-    const { format, fault } = await checkSyntax({ key, format: known, before, after })
+    const { format, fault } = await checkSyntax({ format: known, before, after })
     if (!format || !fault) return {}
     // The node enforces syntax rules only for a known format, never for a guessed format.
-    const rule = known && (await api().kv.syntax.list()).prefixes.find((one) => key.startsWith(one))
-    const advice =
-      rule === undefined
-        ? 'You can save it all the same.'
-        : `The node refuses broken values${rule && ` below ${quoted(rule)}`}.`
-    return {
-      message: `${faultSentence(format, fault)} ${advice}`,
-      place: fault,
-      isRefused: rule !== undefined,
-    }
+    const rule = known && syntaxRuleOf(await api().kv.syntax.list(), key)
+    const isRefused = rule !== undefined && (rule.isStrict || !fault.isSpringOnly)
+    const refusal = fault.isSpringOnly
+      ? 'A strict syntax rule refuses such values'
+      : 'The node refuses broken values'
+    const advice = isRefused
+      ? `${refusal}${rule.prefix && ` below ${quoted(rule.prefix)}`}.`
+      : 'You can save it all the same.'
+    return { message: `${faultSentence(format, fault)} ${advice}`, place: fault, isRefused }
   } catch (error) {
     return { message: (error as Error).message }
   }

@@ -11,7 +11,7 @@ import type { TextFault } from '../../text/json-text.ts'
 const COMMENT_START = /(?:[ \t\f]*\\\n)*([ \t\f]*)\\?([#!])/y
 /** A character or an escape. A backslash at the end of a line continues the line. */
 const CHARACTER = /(?:\\\n[ \t\f]*)*(\\u[\da-fA-F]{4}|\\?[^\n])?/y
-const REASON = '\\u needs four hexadecimal digits, and a backslash is \\\\'
+export const ESCAPE_REASON = '\\u needs four hexadecimal digits, and a backslash is \\\\'
 
 /** `#---` separates documents. A padded separator has trailing white space. */
 type CommentKind = 'comment' | 'separator' | 'padded separator'
@@ -90,7 +90,7 @@ class Reader {
     CHARACTER.lastIndex = this.offset
     const [read = '', character = ''] = CHARACTER.exec(this.#text) ?? []
     this.offset += read.length
-    if (character === '\\u') this.fault ??= { offset: this.offset - 2, reason: REASON }
+    if (character === '\\u') this.fault ??= { offset: this.offset - 2, reason: ESCAPE_REASON }
     return character
   }
 }

@@ -6,13 +6,11 @@
  */
 
 import type { TextFault } from '../../text/json-text.ts'
+import { INDENTATION_REASON, TAB_REASON, TAG_REASON } from '../yaml-reasons.ts'
 import type { YamlNode, YamlScalar } from './yaml-tree.ts'
 
 type Rule = readonly [pattern: RegExp, reason: string]
 
-export const TAB_REASON = 'a tab is not allowed here, so delete it or use spaces'
-export const INDENTATION_REASON = 'the indentation is wrong, or the value needs quotes'
-export const TAG_REASON = 'a value that starts with ! needs quotes, since Spring knows no such tag'
 const FLOW_REASON =
   'between brackets or braces, a value that contains ? or starts with : needs quotes'
 

@@ -6,7 +6,6 @@
  */
 
 import type { TextFault } from '../../text/json-text.ts'
-import { TAG_REASON } from './yaml-layout.ts'
 import { scalarTypeOf, scalarValueOf, typeOfTag } from './yaml-scalars.ts'
 import type { YamlMapping, YamlNode, YamlPair, YamlSequence } from './yaml-tree.ts'
 
@@ -166,7 +165,11 @@ class Values {
     if (!tag) this.faults.push({ offset: start, reason: 'the value needs quotes' })
     else if (KNOWN_TYPE.test(typeOfTag(tag.name)))
       this.faults.push({ offset: tag.offset, reason: 'the value does not fit its tag' })
-    else this.faults.push({ offset: tag.offset, reason: TAG_REASON })
+    else
+      this.faults.push({
+        offset: tag.offset,
+        reason: '! starts a tag, and Spring does not know this tag',
+      })
   }
 
   #refuse({ start }: YamlNode, reason: string): void {

@@ -32,15 +32,22 @@ export class KvSyntax {
     return [...this.#core.tables.syntax.prefixes].sort(compareKeys)
   }
 
+  /** Returns the prefixes whose rule is strict, sorted. */
+  strictPrefixes(): string[] {
+    return [...this.#core.tables.syntax.strictPrefixes].sort(compareKeys)
+  }
+
   /**
    * Adds a syntax rule, so that later writes below the prefix are validated. Existing values are
-   * not affected.
+   * not affected. Without `isStrict`, an existing rule keeps its setting, so a client that does not
+   * know the option cannot weaken a rule.
    */
-  async set(prefix: string): Promise<WriteOutcome> {
-    const { prefixes } = await this.#rulesFor(prefix)
+  async set(prefix: string, isStrict?: boolean): Promise<WriteOutcome> {
+    const { prefixes, strictPrefixes } = await this.#rulesFor(prefix)
     if (!prefixes.has(prefix))
       checkLimit('rules of syntax', KV_LIMITS.syntaxRules, prefixes.size + 1)
-    return await this.#core.write([putRecord(SYNTAX_PREFIX + prefix, {})])
+    const strict = isStrict ?? strictPrefixes.has(prefix)
+    return await this.#core.write([putRecord(SYNTAX_PREFIX + prefix, strict ? { strict } : {})])
   }
 
   /** Removes a syntax rule. `deleted` is false if the prefix had no rule. */
@@ -88,11 +95,12 @@ export class KvSyntax {
       const held = kv.get(stored)
       return written.get(userKey(stored)) ?? (held && marks.flagsOf(userKey(stored), held))
     }
-    const values = branch.flatMap((one) =>
-      one.kind === 'put' && isCovered(one, syntax)
-        ? { key: userKey(one.key), flags: flagsOf(one.key), value: one.value }
-        : [],
-    )
+    const values = branch.flatMap((one) => {
+      if (one.kind !== 'put' || !isCovered(one, syntax)) return []
+      const key = userKey(one.key)
+      const isStrict = syntax.coversStrictly(key)
+      return { key, flags: flagsOf(one.key), value: one.value, isStrict }
+    })
     try {
       await this.#core.options.checkSyntax?.(values)
       return undefined
@@ -101,7 +109,7 @@ export class KvSyntax {
     }
   }
 
-  async #rulesFor(prefix: string): Promise<{ readonly prefixes: ReadonlySet<string> }> {
+  async #rulesFor(prefix: string): Promise<SyntaxTable> {
     checkText('prefix', prefix, KV_LIMITS.keyBytes)
     await this.#core.readable({ consistency: 'linearizable' })
     return this.#core.tables.syntax

@@ -7,9 +7,9 @@ export type Refusal = Pick<RegistryError, 'message' | 'details'>
 
 /** Returns why the first invalid value is refused. A key without a known format passes. */
 export function firstRefusal(values: readonly CheckedValue[]): Refusal | undefined {
-  for (const { key, flags, value } of values) {
+  for (const { key, flags, value, isStrict } of values) {
     const format = keyFormatOf(key, flags)
-    const fault = format && syntaxFaultOf(format, value, key)
+    const fault = format && syntaxFaultOf(format, value, { isStrict })
     if (!fault) continue
     const { message, details } = syntaxRefusal(key, format, fault)
     return { message, details }

@@ -7,7 +7,7 @@ import { SyntaxChecks } from './syntax-checks.ts'
 
 const MIB = 1_024 * 1_024
 const json = (key: string, bytes: number, text = '1') => [
-  { key: `${key}.json`, flags: undefined, value: Buffer.from(text.padEnd(bytes)) },
+  { key: `${key}.json`, flags: undefined, isStrict: false, value: Buffer.from(text.padEnd(bytes)) },
 ]
 
 /** Answers when the test says so. `tests/src/node/settings.long.test.ts` has the real thread. */
@@ -44,7 +44,9 @@ test('short values and those without a format need no thread', async () => {
   const { check, threads } = setUp()
   expect(await check(json('a', 1_018))).toBe('valid')
   expect(await check(json('a', 9, '{'))).toMatchObject({ details: { key: 'a.json', line: 1 } })
-  expect(await check([{ key: 'a', flags: undefined, value: Buffer.alloc(MIB) }])).toBe('valid')
+  expect(
+    await check([{ key: 'a', flags: undefined, isStrict: false, value: Buffer.alloc(MIB) }]),
+  ).toBe('valid')
   expect(threads).toEqual([])
   void check(json('a', 1_019))
   expect(threads).toHaveLength(1)

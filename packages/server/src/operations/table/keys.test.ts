@@ -20,7 +20,7 @@ const NEW_BYTES = sizeOfKey('pay/n', OLD)
 
 async function scene({ planes: { catalog } }: TestNode): Promise<Cases> {
   const { id: lease } = await catalog.leases.grant({ ttlMs: 60_000, owner: 'other' })
-  await catalog.kvSyntax.set('shop/')
+  await catalog.kvSyntax.set('shop/', true)
   const { revision } = await catalog.kv.put('pay/b', OLD)
   await catalog.txn(...txn({ then: [put('pay/a'), put('pay/c')] }))
   await catalog.kv.delete('pay/c')
@@ -85,6 +85,10 @@ async function scene({ planes: { catalog } }: TestNode): Promise<Cases> {
     'catalog.kvHistory.forget': { ...ofOperator, args: ['pay/'] },
     'catalog.kvSyntax.set': { ...OF_PREFIX, cost: { writes: 1, memory: 'data' } },
     'catalog.kvSyntax.prefixes': [
+      { args: [], needs: 'read keys any', as: 'read keys shop/a', returns: ['shop/'] },
+      { args: [], as: 'read keys other/', returns: [] },
+    ],
+    'catalog.kvSyntax.strictPrefixes': [
       { args: [], needs: 'read keys any', as: 'read keys shop/a', returns: ['shop/'] },
       { args: [], as: 'read keys other/', returns: [] },
     ],

@@ -98,6 +98,9 @@ export const keysAndLeases = {
     prefixes: keys.reads(someName, ({ planes, may }) =>
       planes.catalog.kvSyntax.prefixes().filter((prefix) => may(someBelow(prefix))),
     ),
+    strictPrefixes: keys.reads(someName, ({ planes, may }) =>
+      planes.catalog.kvSyntax.strictPrefixes().filter((prefix) => may(someBelow(prefix))),
+    ),
     set: keys.writes(allBelow),
     delete: keys.removes(allBelow),
   },

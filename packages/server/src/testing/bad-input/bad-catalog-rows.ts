@@ -204,6 +204,7 @@ export const CATALOG_ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${BASE}/kv-syntax`]: badFreshness(`GET ${BASE}/kv-syntax`),
   [`PUT ${BASE}/kv-syntax`]: [
     bad('no prefix', `PUT ${BASE}/kv-syntax`),
+    bad('an unknown strictness', `PUT ${BASE}/kv-syntax?prefix=a&strict=very`),
     bad('a long prefix', `PUT ${BASE}/kv-syntax?prefix=${'a'.repeat(1_901)}`, 'limit_exceeded'),
   ],
   [`DELETE ${BASE}/kv-syntax`]: [bad('no prefix', `DELETE ${BASE}/kv-syntax`)],

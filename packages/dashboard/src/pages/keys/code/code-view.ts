@@ -146,6 +146,7 @@ export class CodeView {
   mark(found: SyntaxFault | undefined): void {
     const marks = found
       ? Decoration.line({
+          class: found.isSpringOnly ? 'cm-warning' : '',
           attributes: { 'data-fault': `Column ${found.column}: ${found.reason}` },
         }).range(this.#positionOf({ line: found.line }))
       : []

@@ -46,6 +46,11 @@ const frame = EditorView.theme({
     font: '500 0.78rem / 1.6 Inter, system-ui, sans-serif',
     color: ink('gone'),
   },
+  '.cm-line.cm-warning': {
+    background: tint('starting', 8),
+    boxShadow: `inset 3px 0 ${colour('starting')}`,
+  },
+  '.cm-line.cm-warning::after': { color: 'inherit' },
   '.cm-panels': { color: 'inherit', background: colour('page'), borderColor: colour('line') },
   '.cm-panel.cm-search, .cm-panel.cm-search :is(input, button, label)': {
     font: '0.8rem Inter, system-ui, sans-serif',

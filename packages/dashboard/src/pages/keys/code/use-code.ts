@@ -20,11 +20,7 @@ export interface Code extends SyntaxVerdict {
 const PAUSE_MS = 400
 const UNLOADED = 'The node did not send the editor. Reload the tab.'
 
-export function useCode(
-  { text, isEditing }: CodeViewState,
-  format: KeyFormat | undefined,
-  key?: string,
-): Code {
+export function useCode({ text, isEditing }: CodeViewState, format: KeyFormat | undefined): Code {
   const host = useRef<HTMLDivElement>(null)
   const [view, setView] = useState<CodeView>()
   const [error, setError] = useState<Error>()
@@ -49,7 +45,7 @@ export function useCode(
       // Do not report a syntax error before the user has typed anything.
       if (after === '') setChecked({})
       else
-        checkSyntax({ key, format, before: text, after }, outdated.signal).then(setChecked, () =>
+        checkSyntax({ format, before: text, after }, outdated.signal).then(setChecked, () =>
           // The review checks again, and reports a failure.
           setChecked({}),
         )
@@ -59,6 +55,6 @@ export function useCode(
       clearTimeout(timer)
       outdated.abort()
     }
-  }, [view, text, isEditing, format, key, edits])
+  }, [view, text, isEditing, format, edits])
   return { host, view, error, ...checked }
 }

@@ -36,12 +36,15 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
     return { deleted: Number(written.deleted) }
   })
 
-  readRoute(app, 'GET /kv-syntax', ({ operations }) => ({
-    prefixes: operations.catalog.kvSyntax.prefixes(),
-  }))
+  readRoute(app, 'GET /kv-syntax', ({ operations }) => {
+    const prefixes = operations.catalog.kvSyntax.prefixes()
+    const strictPrefixes = operations.catalog.kvSyntax.strictPrefixes()
+    return { prefixes, ...(strictPrefixes.length > 0 && { strictPrefixes }) }
+  })
 
   route(app, 'PUT /kv-syntax', async ({ operations, query }, reply) => {
-    tellWritten(reply, await operations.catalog.kvSyntax.set(query.prefix))
+    const isStrict = query.strict === undefined ? undefined : query.strict === '1'
+    tellWritten(reply, await operations.catalog.kvSyntax.set(query.prefix, isStrict))
     return NO_CONTENT
   })
 

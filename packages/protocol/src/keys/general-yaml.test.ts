@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest'
+import { lineAndColumnAt } from '../text/json-text.ts'
+import { generalYamlFaultOf } from './general-yaml.ts'
+
+test.each([
+  'a: !include a.yaml',
+  'a: !Join ["", [!Ref b, !GetAZs ""]]',
+  'a: !If\n- b\n- c',
+  'a: !vault |\n  0123',
+  'a: !reset null\nb: !reset\n  null\nc: !reset []',
+  '--- !!com.example.Pool\nsize: 1',
+  '!Ref a: 1\n!Ref b: 2',
+  'a: !!str\nb: !\nc:',
+  'a: [${B:${C}}, @d.e@]',
+])('%j is valid', (text) => {
+  expect(generalYamlFaultOf(text)).toBeUndefined()
+})
+
+test.each([
+  ['password: !Qaz2wsx', '1:11 a value that starts with ! needs quotes; if it is a tag'],
+  ['a: !Ref b\nc: !Qaz # why\nd: !Wsx', '2:4 a value that starts with !'],
+  ['a: # new!\n  &b !Qaz\nc: 1', '2:6 a value that starts with !'],
+  ['- !Qaz\n- b', '1:3 a value that starts with !'],
+  ['!Qaz', '1:1 a value that starts with !'],
+  ['a: !!Qaz', '1:4 a value that starts with !'],
+  ['a: !QAZ@WSX@#', '1:4 a value that starts with !'],
+  ['a: !!int b', '1:11 the value does not fit its tag'],
+  ['- !SHARDING\n  a: 1\n  a: 2', '3:3 the key is repeated'],
+  ['a: [', '1:5 unexpected end'],
+])('%j is refused', (text, expected) => {
+  const { offset = 0, reason } = generalYamlFaultOf(text) ?? {}
+  const { line, column } = lineAndColumnAt(text, offset)
+  expect(`${line}:${column} ${reason}`.slice(0, expected.length)).toBe(expected)
+})
