@@ -41,6 +41,9 @@ function writeAccess(tokenOfAnn: string): Promise<void> {
 
 const stored = async () => String((await client.kv.get('app.yaml'))?.value)
 
+const shownIn = (tab: Page, name: string, element: string) =>
+  tab.getByRole('region', { name }).locator(element).allInnerTexts()
+
 async function signIn(tab: Page, token: string): Promise<void> {
   await tab.getByLabel('Token').fill(token)
   await press(tab, 'Sign in')
@@ -68,8 +71,8 @@ test('changes of different lines are merged, also if they arrive during the revi
 
   await press(bob, 'Save')
   await sees(bob, 'Both changes are merged')
-  await bob.locator('dialog ins').waitFor()
-  expect(await bob.locator('dialog :is(ins, del) mark').allInnerTexts()).toEqual(['1', '2'])
+  await expect.poll(() => shownIn(bob, 'Their change', 'mark'), POLL).toEqual(['a', 'b'])
+  expect(await shownIn(bob, 'Your change', 'mark')).toEqual(['1', '2'])
   await press(bob, 'Save')
 
   await expect.poll(stored, POLL).toBe('host: b\nport: 2\nlimit: 10\n')
@@ -93,6 +96,22 @@ test.each([
   await press(bob, 'Save')
 
   await expect.poll(stored, POLL).toBe(expected)
+})
+
+test('a new filter of a route that a colleague has deleted is a conflict', async () => {
+  const route = (id: string) => `- id: ${id}\n  filters:\n  - StripPrefix=1\n`
+  const around = (middle: string) => `routes:\n${route('cart')}${middle}${route('order')}`
+  await client.kv.put('app.yaml', around(route('coupon')))
+  const bob = await openAs('bob')
+  await edit(bob, around(`${route('coupon')}  - Retry=3\n`))
+  await client.kv.put('app.yaml', around(''))
+
+  await press(bob, 'Save')
+  await sees(bob, 'so nothing was saved')
+
+  expect(await shownIn(bob, 'Their change', 'del')).toContain('- id: coupon')
+  expect(await shownIn(bob, 'The conflict', 'ins')).toContain('  - Retry=3')
+  expect(await stored()).toBe(around(''))
 })
 
 test('a draft and its open dialog return after signing in again, but not for another person', async () => {

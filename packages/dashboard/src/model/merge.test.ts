@@ -13,9 +13,6 @@ function merged(...texts: [base: string, mine: string, theirs: string]) {
 test.each([
   ['abcde', 'Abcde', 'abcdE', 'AbcdE'],
   ['abc', 'aBc', 'abC', 'aBC'],
-  ['abc', 'abxc', 'abC', 'abxC'],
-  ['abc', 'aBc', 'abxc', 'aBxc'],
-  ['abc', 'aBc', 'axbc', 'axBc'],
   ['abc', 'ac', 'abcx', 'acx'],
   ['abc', 'aBc', 'aBcx', 'aBcx'],
   ['abc', 'axbc', 'axbc', 'axbc'],
@@ -30,9 +27,38 @@ test.each([
   ['ab', 'axb', 'ayb', ['axb', 'ayb']],
   ['abcd', 'ad', 'aBcd', ['ad', 'aBcd']],
   ['abcd', 'ad', 'abxcd', ['ad', 'abxcd']],
+  ['abcd', 'abcxd', 'ad', ['abcxd', 'ad']],
+  ['abcd', 'axbcd', 'ad', ['axbcd', 'ad']],
+  ['abc', 'abxc', 'abC', ['abxc', 'abC']],
+  ['abc', 'aBc', 'abxc', ['aBc', 'abxc']],
+  ['ab', 'bc', 'aB', ['bc', 'aB']],
 ])('%s, changed to %s and to %s, overlaps: %j', (...row) => {
   const [base, mine, theirs, expected] = row
   expect(merged(base, mine, theirs)).toEqual(expected)
+})
+
+test.each([
+  ['first', (id: string, more = '') => `- id: ${id}\n  filters:\n  - Strip=1\n${more}`],
+  ['last', (id: string, more = '') => `- filters:\n${more}  - Strip=1\n  id: ${id}\n`],
+])('a new filter of a deleted route is a conflict, if the id comes %s', (_, route) => {
+  const around = (middle: string) => route('cart') + middle + route('order')
+  const [mine, theirs] = [around(route('coupon', '  - Retry=3\n')), around('')]
+  expect(merge(around(route('coupon')), mine, theirs)).toEqual({
+    withMine: mine,
+    withTheirs: theirs,
+  })
+})
+
+test.each(['cache:\n  port: 1', '  db:\n  port: 1', '# db:\n  port: 1'])(
+  'a new value is a conflict if the line above gets another name: %j',
+  (theirs) => {
+    const mine = 'db:\n  port: 2'
+    expect(merge('db:\n  port: 1', mine, theirs)).toEqual({ withMine: mine, withTheirs: theirs })
+  },
+)
+
+test('gives up if a change could belong to either of two equal sections', () => {
+  expect(merged('abc', 'aBc', 'abcabc')).toEqual([])
 })
 
 test('keeps line ends, and gives up on a text that was rewritten', () => {

@@ -5,6 +5,7 @@
  */
 
 import { diffArrays } from 'diff'
+import { diff3Merge, type MergeRegion } from 'node-diff3'
 
 /**
  * The result of a merge. Both texts contain all changes that do not overlap, so the texts are equal
@@ -16,71 +17,90 @@ export interface MergedTexts {
   readonly withTheirs: string
 }
 
-/** Replaces the lines of the base from `from` up to, but not including, `to`. */
-interface Edit {
-  readonly from: number
-  to: number
-  readonly lines: string[]
+/** Some lines of the result. The two versions differ only in a conflict. */
+interface Block {
+  readonly mine: readonly string[]
+  readonly theirs: readonly string[]
+  readonly isConflict: boolean
 }
 
-/** The maximum edit distance. The time of the diff grows with the square of this number. */
+/** The maximum edit distance. The time of a merge grows with it, and `node-diff3` has no limit. */
 const CHANGED_LINES_MAX = 2_000
+/** The start of a line up to its value, such as `  port:`, or else its indentation. */
+const NAME = /^(?:[^:=>]*[:=>]|\s*)/
 
-/** Returns undefined if a text differs from the base in too many lines. */
+/**
+ * Returns undefined if a text differs from the base in too many lines, or if it is unclear where a
+ * change belongs.
+ */
 export function merge(base: string, mine: string, theirs: string): MergedTexts | undefined {
-  const lines = base.split('\n')
-  const myEdits = editsOf(lines, mine.split('\n'))
-  const theirEdits = editsOf(lines, theirs.split('\n'))
-  if (!myEdits || !theirEdits) return undefined
-  const preferring = (winners: readonly Edit[], others: readonly Edit[]): string => {
-    const kept = others.filter((other) => !winners.some((winner) => overlap(winner, other)))
-    return applied(lines, [...winners, ...kept])
-  }
-  return { withMine: preferring(myEdits, theirEdits), withTheirs: preferring(theirEdits, myEdits) }
+  const baseLines = base.split('\n')
+  const myLines = mine.split('\n')
+  const theirLines = theirs.split('\n')
+  if (!isSimilar(baseLines, myLines) || !isSimilar(baseLines, theirLines)) return undefined
+  // If two sections start with the same lines and one is deleted, a diff cannot tell whose lines
+  // remain, so an edit of the deleted section could land in the other. A merge from the end makes
+  // the opposite guess, and finds that conflict.
+  const forward = diff3Merge(myLines, baseLines, theirLines).flatMap(blocksOf)
+  const backward = reversed(
+    diff3Merge(myLines.toReversed(), baseLines.toReversed(), theirLines.toReversed()).flatMap(
+      blocksOf,
+    ),
+  )
+  if (conflictsIn(backward) > conflictsIn(forward)) return textsOf(backward)
+  const texts = textsOf(forward)
+  return conflictsIn(forward) > 0 || texts.withMine === textsOf(backward).withMine
+    ? texts
+    : undefined
 }
 
-function editsOf(base: string[], changed: string[]): Edit[] | undefined {
-  const parts = diffArrays(base, changed, { maxEditLength: CHANGED_LINES_MAX })
-  if (!parts) return undefined
-  const edits: Edit[] = []
-  let at = 0
-  for (const { added, removed, value } of parts) {
-    if (added || removed) {
-      if (edits.at(-1)?.to !== at) edits.push({ from: at, to: at, lines: [] })
-      const edit = edits.at(-1) as Edit
-      if (added) edit.lines.push(...value)
-      else edit.to += value.length
-    }
-    if (!added) at += value.length
-  }
-  return edits.flatMap(lineByLine)
+function isSimilar(base: string[], changed: string[]): boolean {
+  return diffArrays(base, changed, { maxEditLength: CHANGED_LINES_MAX }) !== undefined
 }
 
 /**
- * If an edit replaces a block with the same number of lines, splits it into one edit for each line.
- * Two edits then overlap only on the lines that both change.
+ * Like Git, the library reports changes of neighbouring lines as one conflict. If both people have
+ * changed only values there, each line is merged separately.
  */
-function lineByLine(edit: Edit): Edit[] {
-  const { from, to, lines } = edit
-  if (lines.length !== to - from) return [edit]
-  return lines.map((line, at) => ({ from: from + at, to: from + at + 1, lines: [line] }))
+function blocksOf({ ok, conflict }: MergeRegion<string>): Block[] {
+  if (ok) return [{ mine: ok, theirs: ok, isConflict: false }]
+  const { a: mine, o: base, b: theirs } = conflict
+  if (base.length < 2 || !changesOnlyValues(base, mine) || !changesOnlyValues(base, theirs))
+    return [{ mine, theirs, isConflict: true }]
+  return base
+    .flatMap((line, at) => diff3Merge(mine.slice(at, at + 1), [line], theirs.slice(at, at + 1)))
+    .flatMap(blocksOf)
 }
 
-/**
- * Edits of neighbouring lines do not overlap. Two insertions at the same position do, because their
- * order is undefined.
- */
-function overlap(left: Edit, right: Edit): boolean {
-  const isSamePlace = left.from === right.from && left.to === right.to
-  return isSamePlace || (left.from < right.to && right.from < left.to)
+/** Whether no line was added, deleted, moved, renamed or indented. */
+function changesOnlyValues(base: readonly string[], changed: readonly string[]): boolean {
+  const hasNewValue = (line: string, at: number): boolean =>
+    nameOf(line) === nameOf(base[at] as string) && !base.includes(line)
+  return (
+    changed.length === base.length &&
+    changed.every((line, at) => line === base[at] || hasNewValue(line, at))
+  )
 }
 
-function applied(base: readonly string[], edits: readonly Edit[]): string {
-  const parts: (readonly string[])[] = []
-  let at = 0
-  for (const { from, to, lines } of edits.toSorted((a, b) => a.from - b.from || a.to - b.to)) {
-    parts.push(base.slice(at, from), lines)
-    at = to
+function nameOf(line: string): string | undefined {
+  return NAME.exec(line)?.[0]
+}
+
+function reversed(blocks: readonly Block[]): Block[] {
+  return blocks.toReversed().map(({ mine, theirs, isConflict }) => ({
+    mine: mine.toReversed(),
+    theirs: theirs.toReversed(),
+    isConflict,
+  }))
+}
+
+function conflictsIn(blocks: readonly Block[]): number {
+  return blocks.filter(({ isConflict }) => isConflict).length
+}
+
+function textsOf(blocks: readonly Block[]): MergedTexts {
+  return {
+    withMine: blocks.flatMap(({ mine }) => mine).join('\n'),
+    withTheirs: blocks.flatMap(({ theirs }) => theirs).join('\n'),
   }
-  return [...parts, base.slice(at)].flat().join('\n')
 }

@@ -10,6 +10,7 @@ import { focus } from '../../parts/dom.ts'
 import { Failure } from '../../parts/page.tsx'
 import { ValueDifference } from './key-difference.tsx'
 import type { Concurrent, KeyDraft } from './key-draft.ts'
+import { Changed } from './key-parts.tsx'
 
 interface ConflictProps {
   readonly draft: KeyDraft
@@ -22,11 +23,10 @@ interface ConflictProps {
 
 export const CONCURRENT: Readonly<Record<Concurrent['kind'], string>> = {
   merged:
-    'Another client has changed other lines of this key. Both changes are merged, and the difference starts from the present value.',
+    'Another client has changed other lines of this key. Both changes are merged. Check that they fit together before you save.',
   overlapping:
-    'Another client has changed the same lines, so nothing was saved. Their version is marked with −, and yours with +. All other changes are merged.',
-  replaced:
-    'Another client has changed this key, so nothing was saved. Its present value is marked with −.',
+    'Another client has changed the same lines or lines next to yours, so nothing was saved. All other changes are merged.',
+  replaced: 'Another client has changed this key, so nothing was saved.',
   created: 'This key exists already, so nothing was saved. Its present value is marked with −.',
   deleted: 'Another client has deleted this key, so nothing was saved.',
 }
@@ -42,7 +42,9 @@ export function Conflict({ draft, concurrent, onDecide, onBack }: ConflictProps)
   return (
     <div className="key-form">
       <Failure error={{ message: CONCURRENT[concurrent.kind] }} />
-      <ValueDifference before={withTheirs ?? draft.read?.entry?.value} after={draft.value} />
+      <WithTheirChange draft={draft} title="The conflict: their version (−) and yours (+)">
+        <ValueDifference before={withTheirs ?? draft.read?.entry?.value} after={draft.value} />
+      </WithTheirChange>
       {/* The last button has the place of "Save", where a repeated click must do no harm. */}
       <div className="actions">
         <button onClick={() => decide(draft.value)}>
@@ -54,5 +56,38 @@ export function Conflict({ draft, concurrent, onDecide, onBack }: ConflictProps)
         </button>
       </div>
     </div>
+  )
+}
+
+interface TheirChangeProps {
+  readonly draft: KeyDraft
+  /** The heading of `children`, which they need only below the other client's change. */
+  readonly title: string
+  readonly children: ReactNode
+}
+
+/** Shows what other clients have changed since the edit began, if anything, and then `children`. */
+export function WithTheirChange({ draft, title, children }: TheirChangeProps): ReactNode {
+  const { original, read, concurrent } = draft
+  if (!concurrent || !original || !read?.entry) return children
+  const { changed } = read.history
+  return (
+    <>
+      <section aria-label="Their change">
+        <h3>
+          Their change{' '}
+          {changed && (
+            <small>
+              <Changed {...changed} />
+            </small>
+          )}
+        </h3>
+        <ValueDifference before={original} after={read.entry.value} />
+      </section>
+      <section aria-label={title}>
+        <h3>{title}</h3>
+        {children}
+      </section>
+    </>
   )
 }

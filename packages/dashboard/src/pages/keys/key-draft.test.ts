@@ -35,7 +35,17 @@ test('an edit is merged with a concurrent change of another line', () => {
     key,
     read,
     value: config(81, 'debug'),
+    original: config(80, 'info'),
     concurrent: { kind: 'merged' },
+  })
+})
+
+test('after a second concurrent change, the draft still knows where the edit began', () => {
+  const first = rebased(DRAFT, readAt(2, config(80, 'debug')), 'edit')
+
+  expect(rebased(first, readAt(3, config(80, 'warn')), 'edit')).toMatchObject({
+    original: config(80, 'info'),
+    value: config(81, 'warn'),
   })
 })
 
@@ -45,6 +55,7 @@ test('a rollback keeps its whole version, and reports that it replaces a concurr
   expect(rebased(DRAFT, read, 'rollback')).toEqual({
     ...DRAFT,
     read,
+    original: config(80, 'info'),
     concurrent: { kind: 'replaced' },
   })
 })
@@ -61,5 +72,5 @@ test.each([
   { kind: 'deleted', draft: DRAFT, read: readAt(0) },
   { kind: 'replaced', draft: DRAFT, read: readAt(2, Uint8Array.of(0xff)) },
 ])('keeps the edit if a key was $kind and there is no text to merge', ({ kind, draft, read }) => {
-  expect(rebased(draft, read, 'edit')).toEqual({ ...draft, read, concurrent: { kind } })
+  expect(rebased(draft, read, 'edit')).toMatchObject({ ...draft, read, concurrent: { kind } })
 })

@@ -20,11 +20,13 @@ export interface KeyDraft {
   readonly newFlags?: string | undefined
   /** Set if another client has changed the key. Says how that change relates to this draft. */
   readonly concurrent?: Concurrent | undefined
+  /** The value at which the edit began. Set once another client has changed that value. */
+  readonly original?: Uint8Array | undefined
 }
 
 /**
  * - `merged`: `value` contains the other change.
- * - `overlapping`: both have changed the same lines. `value` has my version of them, and `withTheirs` the other.
+ * - `overlapping`: both have changed the same place. `value` has my version of it, and `withTheirs` the other.
  * - `created`, `deleted`, `replaced`: the other change cannot be merged, so `value` would undo it.
  */
 export type Concurrent =
@@ -44,13 +46,14 @@ export function rebased(draft: KeyDraft, latest: KeyRead, work: 'edit' | 'rollba
   const [base, mine, theirs] = [before.value, draft.value, now.value].map(editableText)
   const isText = base !== undefined && mine !== undefined && theirs !== undefined
   const merged = isText && work === 'edit' ? merge(base, mine, theirs) : undefined
-  if (!merged) return { ...next, concurrent: { kind: 'replaced' } }
+  const original = draft.original ?? before.value
+  if (!merged) return { ...next, original, concurrent: { kind: 'replaced' } }
   const encoder = new TextEncoder()
   const concurrent: Concurrent =
     merged.withMine === merged.withTheirs
       ? { kind: 'merged' }
       : { kind: 'overlapping', withTheirs: encoder.encode(merged.withTheirs) }
-  return { ...next, value: encoder.encode(merged.withMine), concurrent }
+  return { ...next, original, value: encoder.encode(merged.withMine), concurrent }
 }
 
 /** Writes the draft. Returns false if the key has changed since it was read. */

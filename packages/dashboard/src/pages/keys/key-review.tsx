@@ -32,7 +32,7 @@ import { heldSentence, useHolder } from '../coordination/sessions.tsx'
 import { checkSyntax } from './code/check-syntax.ts'
 import type { Place } from './code/code-view.ts'
 import { UndoWarning } from './history-offer.tsx'
-import { CONCURRENT, Conflict } from './key-conflict.tsx'
+import { CONCURRENT, Conflict, WithTheirChange } from './key-conflict.tsx'
 import { ValueDifference } from './key-difference.tsx'
 import { rebased, write, type KeyDraft } from './key-draft.ts'
 
@@ -117,7 +117,9 @@ function SaveForm({ draft, edit, onChange }: SaveFormProps): ReactNode {
       {draft.concurrent && <Failure error={{ message: CONCURRENT.merged }} />}
       <Failure error={message ? { message } : undefined} />
       {foreseen ? (
-        <ValueDifference before={read?.entry?.value} after={value} />
+        <WithTheirChange draft={draft} title="Your change, on top of theirs">
+          <ValueDifference before={read?.entry?.value} after={value} />
+        </WithTheirChange>
       ) : (
         <Progress>Checking the syntax</Progress>
       )}
