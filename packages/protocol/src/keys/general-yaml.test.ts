@@ -5,6 +5,7 @@ import { generalYamlFaultOf } from './general-yaml.ts'
 test.each([
   'a: !include a.yaml',
   'a: !Join ["", [!Ref b, !GetAZs ""]]',
+  'a: !GetAZs\nb: !Ref c',
   'a: !If\n- b\n- c',
   'a: !vault |\n  0123',
   'a: !reset null\nb: !reset\n  null\nc: !reset []',
@@ -18,9 +19,10 @@ test.each([
 
 test.each([
   ['password: !Qaz2wsx', '1:11 a value that starts with ! needs quotes; if it is a tag'],
-  ['a: !Ref b\nc: !Qaz # why\nd: !Wsx', '2:4 a value that starts with !'],
+  ['a: !Ref b\nc: !Qaz2 # why\nd: !Wsx3', '2:4 a value that starts with !'],
   ['a: # new!\n  &b !Qaz\nc: 1', '2:6 a value that starts with !'],
   ['- !Qaz\n- b', '1:3 a value that starts with !'],
+  ['a: !Ref b\nc: !!Qaz', '2:4 a value that starts with !'],
   ['!Qaz', '1:1 a value that starts with !'],
   ['a: !!Qaz', '1:4 a value that starts with !'],
   ['a: !QAZ@WSX@#', '1:4 a value that starts with !'],

@@ -9,22 +9,22 @@ import { DEFAULT_SCHEMA, loadAll, Type, YAMLException, type EventType, type Stat
 import type { TextFault } from '../text/json-text.ts'
 import { parserReasonOf, TAG_REASON } from './yaml-reasons.ts'
 
+interface CustomTag {
+  readonly name: string
+  /** The offset of its node. White space, comments and an anchor may precede the tag. */
+  readonly start: number
+  readonly hasValue: boolean
+}
+
+const KINDS = ['scalar', 'sequence', 'mapping'] as const
 /** `@name@` and `${name}`, whose characters have another meaning in YAML. */
 const PLACEHOLDER = /@[\w.-]+@|\$\{(?:[^{}\n]|\{[^{}\n]*\})*\}/g
-/** What the parser returns for a custom tag without a value. */
-const NO_VALUE = Symbol('no value')
-const WITH_ANY_TAG = DEFAULT_SCHEMA.extend(
-  (['scalar', 'sequence', 'mapping'] as const).map(
-    (kind) => new Type('', { kind, multi: true, construct: (value: unknown) => value ?? NO_VALUE }),
-  ),
-)
+/** A tag such as `!GetAZs`. Most passwords also have a digit or a sign. */
+const WORD_TAG = /^![a-z_]+$/i
 const COMMENT = /#.*/g
 const LONE_TAG_REASON = `${TAG_REASON}; if it is a tag, add a value after it, such as ""`
 
-/**
- * Returns the first fault that stops the parser, or else the first custom tag without a value. Such
- * a tag is usually a password that lacks its quotes, as in `password: !Qaz2wsx`.
- */
+/** Returns the first fault that stops the parser, or else a value that parses as a tag by mistake. */
 export function generalYamlFaultOf(text: string): TextFault | undefined {
   const filled = text.replaceAll(PLACEHOLDER, (found) => found.replaceAll(/[@{}]/g, '_'))
   try {
@@ -38,21 +38,37 @@ export function generalYamlFaultOf(text: string): TextFault | undefined {
   }
 }
 
-/** Parses the text, and returns the offset of the first custom tag without a value. */
+/**
+ * Parses the text, and returns the offset of the first custom tag without a value. Such a tag is
+ * usually a password that lacks its quotes, as in `password: !Qaz2wsx`. A plain word counts as a real
+ * tag if the text also has custom tags with values.
+ */
 function loneTagIn(text: string): number | undefined {
   const starts: number[] = []
-  let found: number | undefined
-  const listener = (event: EventType, { position, kind, result }: State): void => {
+  const tags: CustomTag[] = []
+  let name: string | undefined
+  // The parser calls this for a custom tag, just before it closes the node.
+  const construct = (value: unknown, tag?: string): unknown => {
+    name = tag
+    return value
+  }
+  const listener = (event: EventType, { position, kind }: State): void => {
     if (event === 'open') {
       starts.push(position)
       return
     }
-    const start = starts.pop()
-    // An explicit `null` has a kind, and counts as a value.
-    if (result === NO_VALUE && !kind) found ??= start
+    const start = starts.pop() as number
+    // Only an empty node has no kind.
+    if (name !== undefined) tags.push({ name, start, hasValue: Boolean(kind) })
+    name = undefined
   }
-  loadAll(text, () => {}, { schema: WITH_ANY_TAG, listener })
-  return found === undefined ? undefined : tagAfter(text, found)
+  const schema = DEFAULT_SCHEMA.extend(
+    KINDS.map((kind) => new Type('', { kind, multi: true, construct })),
+  )
+  loadAll(text, () => {}, { schema, listener })
+  const usesTags = tags.some(({ hasValue }) => hasValue)
+  const lone = tags.find((tag) => !tag.hasValue && !(usesTags && WORD_TAG.test(tag.name)))
+  return lone && tagAfter(text, lone.start)
 }
 
 function tagAfter(text: string, start: number): number {
