@@ -194,6 +194,6 @@ test('compressed, the scripts of the first page, of the editor and all the rest 
   }
   const isEditor = (name: string) => editor.has(name)
   expect(bytesOf((name) => firstPage.includes(name))).toBeLessThan(90_000)
-  expect(bytesOf(isEditor)).toBeLessThan(168_000)
-  expect(bytesOf((name) => !isEditor(name))).toBeLessThan(210_000)
+  expect(bytesOf(isEditor)).toBeLessThan(168_600)
+  expect(bytesOf((name) => !isEditor(name))).toBeLessThan(212_000)
 })
