@@ -42,7 +42,7 @@ export function Conflict({ draft, concurrent, onDecide, onBack }: ConflictProps)
   return (
     <div className="key-form">
       <Failure error={{ message: CONCURRENT[concurrent.kind] }} />
-      <WithTheirChange draft={draft} title="The conflict: their version (−) and yours (+)">
+      <WithTheirChange draft={draft} title="The conflict: theirs (−) and yours (+)">
         <ValueDifference before={withTheirs ?? draft.read?.entry?.value} after={draft.value} />
       </WithTheirChange>
       {/* The last button has the place of "Save", where a repeated click must do no harm. */}

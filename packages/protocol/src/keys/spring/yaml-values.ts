@@ -168,7 +168,7 @@ class Values {
     else
       this.faults.push({
         offset: tag.offset,
-        reason: '! starts a tag, and Spring does not know this tag',
+        reason: 'the tag that starts with ! is unknown to Spring',
       })
   }
 
