@@ -38,12 +38,12 @@ test.each([
 })
 
 test.each([
-  ['first', (id: string, more = '') => `- id: ${id}\n  filters:\n  - Strip=1\n${more}`],
-  ['last', (id: string, more = '') => `- filters:\n${more}  - Strip=1\n  id: ${id}\n`],
+  ['first', (id: string, more: string) => `- id: ${id}\n  filters:\n  - Strip=1\n${more}`],
+  ['last', (id: string, more: string) => `- filters:\n${more}  - Strip=1\n  id: ${id}\n`],
 ])('a new filter of a deleted route is a conflict, if the id comes %s', (_, route) => {
-  const around = (middle: string) => route('cart') + middle + route('order')
+  const around = (middle: string) => route('cart', '') + middle + route('order', '')
   const [mine, theirs] = [around(route('coupon', '  - Retry=3\n')), around('')]
-  expect(merge(around(route('coupon')), mine, theirs)).toEqual({
+  expect(merge(around(route('coupon', '')), mine, theirs)).toEqual({
     withMine: mine,
     withTheirs: theirs,
   })
