@@ -12,7 +12,7 @@ test.each([
   '--- !!com.example.Pool\nsize: 1',
   '!Ref a: 1\n!Ref b: 2',
   'a: !!str\nb: !\nc:',
-  'a: [${B:${C}}, @d.e@]',
+  'a: [${B:${HOST}}, @d.e@]',
 ])('%j is valid', (text) => {
   expect(generalYamlFaultOf(text)).toBeUndefined()
 })
