@@ -12,7 +12,7 @@ import { setIn, type Environment, type Logger } from '@rollcall/runtime'
 import { readInputFile } from '@rollcall/runtime/user-files'
 import { authoritiesIn, serverCheckIn, withScheme } from './consul-variables.ts'
 import type { EndpointOptions, Server } from './endpoint.ts'
-import type { Account } from './nacos-login.ts'
+import type { Account } from './nacos/nacos-login.ts'
 
 const CREDENTIALS_MAX_BYTES = 4_096
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'

@@ -7,9 +7,9 @@
 
 import { NACOS_BEAT_KEYS, NACOS_WEIGHT_MAX, withNacosGroup } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
-import { notUnderstood, type Answer } from './endpoint.ts'
+import { notUnderstood, type Answer } from '../endpoint.ts'
 import { partsOf, type NacosEntries, type CatalogPlace } from './nacos-catalog.ts'
-import { objectOf, stringIn, type SideEntry } from './side.ts'
+import { objectOf, stringIn, type SideEntry } from '../side.ts'
 
 /** The codes with which API v1 and v3 answer a heartbeat for an unknown instance. */
 const UNKNOWN: ReadonlySet<unknown> = new Set([20_404, 21_003])

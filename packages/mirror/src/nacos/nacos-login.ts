@@ -5,8 +5,8 @@
  */
 
 import { tryJson, type Clock } from '@rollcall/runtime'
-import { isAbsent, notUnderstood, type Endpoint } from './endpoint.ts'
-import { objectOf, stringIn } from './side.ts'
+import { isAbsent, notUnderstood, type Endpoint } from '../endpoint.ts'
+import { objectOf, stringIn } from '../side.ts'
 
 export interface Account {
   readonly username: string

@@ -1,7 +1,7 @@
 import type { HttpRequest, Sender } from '@rollcall/client/http'
 import { systemClock, type Clock } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
-import { Endpoint } from './endpoint.ts'
+import { Endpoint } from '../endpoint.ts'
 import { NacosLogin } from './nacos-login.ts'
 import { NacosSide } from './nacos-side.ts'
 

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { isRateLimit } from './endpoint.ts'
-import type { KeyRule } from './metadata-keys.ts'
+import { isRateLimit } from '../endpoint.ts'
+import type { KeyRule } from '../metadata-keys.ts'
 import {
   readAnyList,
   readClientLists,
@@ -15,7 +15,7 @@ import {
 } from './nacos-catalog.ts'
 import { NacosCopies } from './nacos-copies.ts'
 import type { NacosLogin } from './nacos-login.ts'
-import { stringIn, type SideEntry, type KnownCopy, type SideReading, type Side } from './side.ts'
+import { stringIn, type SideEntry, type KnownCopy, type SideReading, type Side } from '../side.ts'
 
 /**
  * If at least this many addresses were listed and all of them disappear at once, the mirror assumes

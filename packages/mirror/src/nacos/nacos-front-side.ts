@@ -5,13 +5,13 @@
  * @module
  */
 
-import { isRateLimit, type Endpoint } from './endpoint.ts'
-import type { KeyRule } from './metadata-keys.ts'
+import { isRateLimit, type Endpoint } from '../endpoint.ts'
+import type { KeyRule } from '../metadata-keys.ts'
 import { partsOf, readAdminList, type NacosHost } from './nacos-catalog.ts'
 import { NacosCopies } from './nacos-copies.ts'
 import type { NacosOptions } from './nacos-side.ts'
-import { readNodes } from './rollcall-nodes.ts'
-import type { SideEntry, KnownCopy, SideReading, Side } from './side.ts'
+import { readNodes } from '../rollcall-nodes.ts'
+import type { SideEntry, KnownCopy, SideReading, Side } from '../side.ts'
 
 export interface FrontOptions extends Omit<NacosOptions, 'wants' | 'login'> {
   /** The endpoint for the native API of the same nodes. */

@@ -16,8 +16,8 @@ import {
   type GroupAndName,
 } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
-import { isAbsent, notUnderstood, type Answer, type Endpoint } from './endpoint.ts'
-import { metadataOf, objectOf, stringIn, type SideEntry } from './side.ts'
+import { isAbsent, notUnderstood, type Answer, type Endpoint } from '../endpoint.ts'
+import { metadataOf, objectOf, stringIn, type SideEntry } from '../side.ts'
 
 const ONE_PAGE = { pageNo: '1', pageSize: '1000000' }
 const READS_AT_ONCE = 8
