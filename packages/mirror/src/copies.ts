@@ -77,7 +77,7 @@ export function dueCopiesOf(reading: SideReading, route: CopyRoute): DueCopies {
 /** Returns the copies that the target of a route lists. */
 export function listedOf({ writable }: SideReading, route: CopyRoute): ReadonlyMap<string, Copy> {
   const make = (one: SideEntry): Copy | false => {
-    if (!route.wants(one.service) || labelIn(one) !== labelOf(route)) return false
+    if (!isCopyOf(one, route)) return false
     if (route.hasOnlyAddresses) return withState({ ...one, id: copyIdOf(one, route) })
     // The id counts too, since a real client may have taken over the metadata of a copy.
     return isCopyId(one.id) && withState(one)
@@ -87,6 +87,11 @@ export function listedOf({ writable }: SideReading, route: CopyRoute): ReadonlyM
     getOrAdd(LISTED, route, () => new WeakMap()),
     make,
   )
+}
+
+/** Whether an entry of the target has the fingerprint of the route, and one of its services. */
+export function isCopyOf(entry: SideEntry, route: Omit<CopyRoute, 'keyRule'>): boolean {
+  return route.wants(entry.service) && labelIn(entry) === labelOf(route)
 }
 
 /**
@@ -162,7 +167,7 @@ function copyIdOf({ service, place, id }: EntryId, route: CopyRoute): string {
   return copyId(id, hashOf([labelOf(route), service.toLowerCase(), place, id]))
 }
 
-function labelOf({ name, isToRollcall }: CopyRoute): string {
+function labelOf({ name, isToRollcall }: Pick<CopyRoute, 'name' | 'isToRollcall'>): string {
   return `${isToRollcall ? 'from' : 'to'}-${name}`
 }
 

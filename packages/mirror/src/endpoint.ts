@@ -13,13 +13,7 @@ import {
   type HttpResponse,
   type Sender,
 } from '@rollcall/client/http'
-import {
-  HEADERS,
-  invalidArgument,
-  isRegistryError,
-  NO_CONSUMER,
-  RegistryError,
-} from '@rollcall/protocol'
+import { HEADERS, isRegistryError, NO_CONSUMER, RegistryError } from '@rollcall/protocol'
 import { fieldOf, LinkedSignal, reasonOf, tryJson, type Clock } from '@rollcall/runtime'
 
 const ANSWER_MAX_BYTES = 256 * 1_024 * 1_024
@@ -129,7 +123,9 @@ export class Endpoint {
 
   /** Throws `invalid_argument` unless the answer is a success. */
   check(answer: Answer): void {
-    if (answer.status >= 300) throw invalidArgument(this.#failureOf(answer))
+    const { status } = answer
+    if (status < 300) return
+    throw new RegistryError('invalid_argument', this.#failureOf(answer), { details: { status } })
   }
 
   /** Returns the error for an answer after which the side cannot be used. */
@@ -287,9 +283,9 @@ export function notUnderstood({ url }: Answer, advice?: string): RegistryError {
   return new RegistryError('unavailable', withAdvice(sentence, advice))
 }
 
-/** Whether the server lacks the route, as an earlier release may. */
-export function isAbsent({ status }: Answer): boolean {
-  return status === 404 || status === 501
+/** Whether the server lacks the route, as another release may, or has turned it off. */
+export function isAbsent({ status }: { readonly status?: unknown }): boolean {
+  return status === 404 || status === 410 || status === 501
 }
 
 function withAdvice(sentence: string, advice: string | undefined): string {

@@ -99,6 +99,13 @@ export class MirrorLog {
     this.#condition(`The copies follow the list of ${side} again.`, begin)
   }
 
+  disagrees(side: string, disagreement: string | undefined): void {
+    const begin =
+      disagreement &&
+      `The servers of ${side} list different copies. ${disagreement} Check that they form one cluster and reach each other.`
+    this.#condition(`The servers of ${side} no longer list different copies.`, begin)
+  }
+
   note(sentence: string): void {
     this.#say('info', sentence)
   }

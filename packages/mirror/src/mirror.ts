@@ -118,6 +118,7 @@ export class Mirror {
         readings.set(named, reading)
         report.reads(named.name, undefined)
         report.gaps(named.name, reading)
+        report.disagrees(named.name, reading.disagreement)
         const isLacking = [...expected].some(reading.hides)
         if (outgoing) report.doubts(named.name, isLacking ? reading.doubt : undefined)
       } catch (error) {

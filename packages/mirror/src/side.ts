@@ -55,6 +55,8 @@ export interface SideReading {
   readonly isCertain?: (copy: SideEntry) => boolean
   /** Why the reading hides services, as a sentence. */
   readonly doubt?: string | undefined
+  /** Which servers of the side lack copies that its other servers list, as sentences. */
+  readonly disagreement?: string | undefined
   /** Why single services cannot be read, by their names. The reading hides them. */
   readonly unreadable?: ReadonlyMap<string, string>
   /**

@@ -7,6 +7,7 @@
 import { invalidArgument, NACOS_PUBLIC, nacosServiceName, storedName } from '@rollcall/protocol'
 import type { Address, System } from './addresses.ts'
 import { ConsulSide } from './consul-side.ts'
+import { isCopyOf } from './copies.ts'
 import type { NamedSide } from './direction.ts'
 import type { Endpoint } from './endpoint.ts'
 import { EurekaSide } from './eureka-side.ts'
@@ -18,7 +19,7 @@ import { NacosLogin } from './nacos/nacos-login.ts'
 import { NacosSide } from './nacos/nacos-side.ts'
 import { refusalToRead } from './refused-services.ts'
 import { readNodes } from './rollcall-nodes.ts'
-import type { Side } from './side.ts'
+import type { Side, SideEntry } from './side.ts'
 
 export interface SidesOptions extends KubernetesOptions {
   readonly own: Address
@@ -67,13 +68,19 @@ function plainSides(system: System, options: SidesOptions): Pair {
 }
 
 async function nacosSides(options: SidesOptions): Promise<Pair[]> {
-  const { own, other, connect, ttlMs, wants, clock } = options
+  const { own, other, connect, name, only, ttlMs, wants, clock, report } = options
   const namespaces = [...new Set(options.namespace ?? [NACOS_PUBLIC])]
   const groups = options.group && [...new Set(options.group)]
   const login = other.account && new NacosLogin(other.account, clock)
   const front = connect(own)
   const native = options.native()
-  const nacos = connect({ ...other, token: () => login?.token })
+  const address = { ...other, token: () => login?.token }
+  const targets = only === 'to-rollcall' ? [] : other.servers
+  const nacos = {
+    endpoint: connect(address),
+    servers: new Map(targets.map((one) => [one.url, connect({ ...address, servers: [one] })])),
+    isCopy: (host: SideEntry) => isCopyOf(host, { name, wants, isToRollcall: false }),
+  }
   if (namespaces.length > 1 && namespaces.includes(NACOS_PUBLIC)) {
     const { env } = await readNodes(native)
     if (env !== NACOS_PUBLIC && namespaces.includes(env)) {
@@ -97,7 +104,7 @@ async function nacosSides(options: SidesOptions): Promise<Pair[]> {
       },
       other: {
         name: named('Nacos'),
-        side: new NacosSide({ ...place, endpoint: nacos, wants, login }),
+        side: new NacosSide({ ...place, ...nacos, wants, login, clock, report }),
       },
     }
   })

@@ -8,6 +8,7 @@
 
 import { eachOf } from '@rollcall/client/http'
 import {
+  isRegistryError,
   NACOS_BEAT_KEYS,
   NACOS_DEFAULT_GROUP,
   NACOS_SEPARATOR,
@@ -26,7 +27,9 @@ const READS_AT_ONCE = 8
  * has its own timing.
  */
 const TIMES: ReadonlySet<string> = new Set(Object.values(NACOS_BEAT_KEYS))
-const WITHOUT_LIST = 'With --group, the mirror needs only the Nacos client API.'
+const ADMIN_LIST_PATH = '/v3/admin/ns/service/list'
+const WITHOUT_LIST = 'With --group, the mirror needs only the client API of a Nacos before 3.2.'
+const WITHOUT_V1 = 'This Nacos has no v1 API, so even --group needs a user in --credentials.'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -51,9 +54,39 @@ export interface CatalogPlace {
   readonly namespace: string
 }
 
+export interface CatalogSelection {
+  /** The Nacos groups to mirror. Undefined means all. */
+  readonly groups: readonly string[] | undefined
+  readonly wants: (service: string) => boolean
+}
+
+/** Reads with the API that the server has. `known` is the API of its last answer. */
+export async function readCatalog(
+  options: CatalogPlace & CatalogSelection,
+  known: NacosEntries['version'] | undefined,
+): Promise<NacosEntries> {
+  const { endpoint, groups, wants } = options
+  if (!groups) return readAnyList(options, known)
+  if (known !== 'v3') {
+    try {
+      return await readClientLists(options, { groups, wants })
+    } catch (error) {
+      if (!isRegistryError(error) || !isAbsent(error.details)) throw error
+    }
+  }
+  // The v3 client API has no list of services.
+  const answer = await askForAll(options, ADMIN_LIST_PATH)
+  if (answer.status !== 200) {
+    throw endpoint.unavailable(answer, answer.status === 403 ? WITHOUT_V1 : undefined)
+  }
+  const list = adminListIn(answer)
+  const hosts = list.hosts.filter(({ service }) => groups.includes(partsOf(service).group))
+  return { ...list, hosts }
+}
+
 /** Reads the admin list of Nacos 3, which Rollcall also serves. */
 export async function readAdminList(place: CatalogPlace): Promise<NacosEntries> {
-  const answer = await askForAll(place, '/v3/admin/ns/service/list')
+  const answer = await askForAll(place, ADMIN_LIST_PATH)
   if (answer.status !== 200) throw place.endpoint.unavailable(answer)
   return adminListIn(answer)
 }
@@ -62,13 +95,13 @@ export async function readAdminList(place: CatalogPlace): Promise<NacosEntries> 
  * Reads the admin list of Nacos 3, or else the console list of Nacos 1 and 2, which Nacos 3
  * disables by default.
  */
-export async function readAnyList(
+async function readAnyList(
   place: CatalogPlace,
-  known?: NacosEntries,
+  known: NacosEntries['version'] | undefined,
 ): Promise<NacosEntries> {
   const { endpoint } = place
-  if (known?.version !== 'v1') {
-    const answer = await askForAll(place, '/v3/admin/ns/service/list')
+  if (known !== 'v1') {
+    const answer = await askForAll(place, ADMIN_LIST_PATH)
     if (answer.status === 200) return adminListIn(answer)
     if (!isAbsent(answer)) throw endpoint.unavailable(answer, WITHOUT_LIST)
   }
@@ -80,7 +113,7 @@ export async function readAnyList(
 }
 
 /** Reads with the client API, which returns one service at a time and omits disabled instances. */
-export async function readClientLists(
+async function readClientLists(
   { endpoint, namespace: namespaceId }: CatalogPlace,
   { groups, wants }: { groups: readonly string[]; wants: (service: string) => boolean },
 ): Promise<NacosEntries> {

@@ -16,6 +16,7 @@ const UNKNOWN: ReadonlySet<unknown> = new Set([20_404, 21_003])
 const PATHS = { v1: '/v1/ns/instance', v3: '/v3/client/ns/instance' } as const
 
 export interface CopiesOptions extends CatalogPlace {
+  readonly version: NacosEntries['version']
   readonly ttlMs: number
   /**
    * Whether to send the id of a copy. Rollcall stores a copy under its own id, whereas Nacos knows
@@ -25,8 +26,6 @@ export interface CopiesOptions extends CatalogPlace {
 }
 
 export class NacosCopies {
-  /** The API version that the last reading used. */
-  version: NacosEntries['version'] = 'v3'
   readonly #options: CopiesOptions
 
   constructor(options: CopiesOptions) {
@@ -34,7 +33,7 @@ export class NacosCopies {
   }
 
   async put(copy: SideEntry): Promise<void> {
-    const { endpoint, ttlMs } = this.#options
+    const { endpoint, version, ttlMs } = this.#options
     const form = this.#parametersOf(copy, {
       weight: String(Math.min(Number(copy.fields['weight']), NACOS_WEIGHT_MAX)),
       enabled: String(copy.status !== 'disabled'),
@@ -45,7 +44,7 @@ export class NacosCopies {
         [NACOS_BEAT_KEYS.delete]: String(ttlMs),
       }),
     })
-    endpoint.check(await endpoint.send('POST', PATHS[this.version], form))
+    endpoint.check(await endpoint.send('POST', PATHS[version], form))
   }
 
   /**
@@ -53,8 +52,8 @@ export class NacosCopies {
    * unknown instance, enabled and without a fingerprint.
    */
   async renew(copy: SideEntry): Promise<boolean> {
-    const { endpoint } = this.#options
-    const answer: Answer = await (this.version === 'v3'
+    const { endpoint, version } = this.#options
+    const answer: Answer = await (version === 'v3'
       ? endpoint.send('POST', PATHS.v3, this.#parametersOf(copy, { heartBeat: 'true' }))
       : endpoint.send('PUT', `${PATHS.v1}/beat?${this.#parametersOf(copy).toString()}`))
     const { code } = objectOf(tryJson(answer.text))
@@ -66,8 +65,8 @@ export class NacosCopies {
 
   /** Deregisters a copy. Nacos does not report whether the instance existed. */
   async remove(copy: SideEntry): Promise<void> {
-    const { endpoint } = this.#options
-    const path = `${PATHS[this.version]}?${this.#parametersOf(copy).toString()}`
+    const { endpoint, version } = this.#options
+    const path = `${PATHS[version]}?${this.#parametersOf(copy).toString()}`
     endpoint.check(await endpoint.send('DELETE', path))
   }
 
@@ -75,12 +74,12 @@ export class NacosCopies {
     { service, id, fields }: SideEntry,
     more: Record<string, string> = {},
   ): URLSearchParams {
-    const { namespace, sendsIds } = this.#options
+    const { namespace, version, sendsIds } = this.#options
     const { group, name } = partsOf(service)
     return new URLSearchParams({
       namespaceId: namespace,
       groupName: group,
-      serviceName: this.version === 'v3' ? name : withNacosGroup({ group, name }),
+      serviceName: version === 'v3' ? name : withNacosGroup({ group, name }),
       ip: stringIn(fields['ip']),
       port: stringIn(fields['port']),
       clusterName: stringIn(fields['clusterName']),

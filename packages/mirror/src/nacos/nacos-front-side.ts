@@ -13,7 +13,10 @@ import type { NacosOptions } from './nacos-side.ts'
 import { readNodes } from '../rollcall-nodes.ts'
 import type { SideEntry, KnownCopy, SideReading, Side } from '../side.ts'
 
-export interface FrontOptions extends Omit<NacosOptions, 'wants' | 'login'> {
+export interface FrontOptions extends Pick<
+  NacosOptions,
+  'endpoint' | 'namespace' | 'groups' | 'ttlMs'
+> {
   /** The endpoint for the native API of the same nodes. */
   readonly native: Endpoint
 }
@@ -27,7 +30,7 @@ export class NacosFrontSide implements Side {
 
   constructor(options: FrontOptions) {
     this.#options = options
-    this.#copies = new NacosCopies({ ...options, sendsIds: true })
+    this.#copies = new NacosCopies({ ...options, version: 'v3', sendsIds: true })
   }
 
   async read(): Promise<SideReading> {

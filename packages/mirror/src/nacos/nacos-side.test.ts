@@ -34,7 +34,16 @@ function setUp() {
     signal: new AbortController().signal,
   })
   const place = { endpoint, namespace: 'public', groups: ['SHOP'] }
-  return { nacos, side: new NacosSide({ ...place, ttlMs: 9_000, wants: () => true, login }) }
+  const checks = {
+    servers: new Map(),
+    isCopy: () => false,
+    clock: systemClock,
+    report: { once: () => {} },
+  }
+  return {
+    nacos,
+    side: new NacosSide({ ...place, ...checks, ttlMs: 9_000, wants: () => true, login }),
+  }
 }
 
 test('logs in again after a failed reading, since Nacos may have lost its tokens', async () => {

@@ -5,17 +5,18 @@
  * @module
  */
 
-import { isRateLimit } from '../endpoint.ts'
+import { isRateLimit, type Endpoint } from '../endpoint.ts'
 import type { KeyRule } from '../metadata-keys.ts'
-import {
-  readAnyList,
-  readClientLists,
-  type NacosEntries,
-  type CatalogPlace,
-} from './nacos-catalog.ts'
-import { NacosCopies } from './nacos-copies.ts'
-import type { NacosLogin } from './nacos-login.ts'
 import { stringIn, type SideEntry, type KnownCopy, type SideReading, type Side } from '../side.ts'
+import { ClusterWriter } from './cluster-writer.ts'
+import {
+  readCatalog,
+  type CatalogPlace,
+  type CatalogSelection,
+  type NacosEntries,
+} from './nacos-catalog.ts'
+import type { NacosLogin } from './nacos-login.ts'
+import { NacosServers, type ServersOptions } from './nacos-servers.ts'
 
 /**
  * If at least this many addresses were listed and all of them disappear at once, the mirror assumes
@@ -23,11 +24,8 @@ import { stringIn, type SideEntry, type KnownCopy, type SideReading, type Side }
  */
 const RESTART_MIN_ADDRESSES = 3
 
-export interface NacosOptions extends CatalogPlace {
+export interface NacosOptions extends CatalogPlace, CatalogSelection, Omit<ServersOptions, 'read'> {
   readonly ttlMs: number
-  /** The Nacos groups to mirror. Undefined means all. */
-  readonly groups: readonly string[] | undefined
-  readonly wants: (service: string) => boolean
   readonly login?: NacosLogin | undefined
 }
 
@@ -35,7 +33,8 @@ export class NacosSide implements Side {
   readonly keyRule: KeyRule = {}
   readonly hasOnlyAddresses = true
   readonly #options: NacosOptions
-  readonly #copies: NacosCopies
+  readonly #servers: NacosServers
+  readonly #copies: ClusterWriter
   /** The disabled copies, by their ids, if the lists omit them. */
   readonly #unlisted = new Map<string, SideEntry>()
   #last: NacosEntries | undefined
@@ -43,14 +42,21 @@ export class NacosSide implements Side {
 
   constructor(options: NacosOptions) {
     this.#options = options
-    this.#copies = new NacosCopies({ ...options, sendsIds: false })
+    this.#servers = new NacosServers({
+      ...options,
+      read: (endpoint, known) => this.#readAt(endpoint, known),
+    })
+    this.#copies = new ClusterWriter(options, this.#servers)
   }
 
   async read(): Promise<SideReading> {
     const catalog = await this.#readCatalog()
-    if (!this.#last || mayHaveRestarted(this.#last, catalog)) this.#epoch += 1
+    if (!this.#last || mayHaveRestarted(this.#last, catalog)) {
+      this.#epoch += 1
+      this.#copies.reset(catalog.version)
+    }
     this.#last = catalog
-    this.#copies.version = catalog.version
+    if (catalog.version === 'v3') this.#unlisted.clear()
     const { hosts, unreadable = new Map<string, string>() } = catalog
     return {
       entries: hosts.map((one) => ({ ...one, place: `${one.place} ${clusterOf(one)}` })),
@@ -59,6 +65,7 @@ export class NacosSide implements Side {
       epoch: this.#epoch,
       hides: (service) => unreadable.has(service),
       unreadable,
+      disagreement: this.#servers.check(catalog),
     }
   }
 
@@ -83,19 +90,24 @@ export class NacosSide implements Side {
   }
 
   async #readCatalog(): Promise<NacosEntries> {
-    const options = this.#options
-    const { endpoint, login, groups, wants } = options
+    const { endpoint, login } = this.#options
     try {
-      await login?.renew(endpoint)
-      return await (groups
-        ? readClientLists(options, { groups, wants })
-        : readAnyList(options, this.#last))
+      return await this.#readAt(endpoint, this.#last?.version)
     } catch (error) {
       if (isRateLimit(error)) throw error
       this.#last = undefined
       login?.distrust()
       throw error
     }
+  }
+
+  async #readAt(
+    endpoint: Endpoint,
+    known: NacosEntries['version'] | undefined,
+  ): Promise<NacosEntries> {
+    const options = this.#options
+    await options.login?.renew(options.endpoint)
+    return readCatalog({ ...options, endpoint }, known)
   }
 }
 
@@ -107,7 +119,7 @@ function mayHaveRestarted(before: NacosEntries, now: NacosEntries): boolean {
   const addresses = new Set(before.hosts.map(({ id }) => id))
   const isLost =
     addresses.size >= RESTART_MIN_ADDRESSES && !now.hosts.some(({ id }) => addresses.has(id))
-  return isLost || before.url !== now.url
+  return isLost || before.url !== now.url || before.version !== now.version
 }
 
 function isAt({ service, id }: SideEntry): (other: SideEntry) => boolean {

@@ -100,7 +100,7 @@ function withMirrorOptions(command: Command): Command {
     )
     .option(
       '--group <NAME,…>',
-      'only these Nacos groups; the mirror then needs only the client API of Nacos',
+      'only these Nacos groups; before Nacos 3.2, the mirror then needs only the client API',
       names,
     )
     .option('--export <NAME,…>', 'the services to copy into Kubernetes; * matches any text', names)
