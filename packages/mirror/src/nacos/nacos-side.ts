@@ -9,6 +9,7 @@ import { isRateLimit, type Endpoint } from '../endpoint.ts'
 import type { KeyRule } from '../metadata-keys.ts'
 import { stringIn, type SideEntry, type KnownCopy, type SideReading, type Side } from '../side.ts'
 import { ClusterWriter } from './cluster-writer.ts'
+import { emptySelectionWarnings } from './empty-selection.ts'
 import {
   readCatalog,
   type CatalogPlace,
@@ -51,6 +52,10 @@ export class NacosSide implements Side {
 
   async read(): Promise<SideReading> {
     const catalog = await this.#readCatalog()
+    if (this.#epoch === 0) {
+      const warnings = await emptySelectionWarnings(this.#options, catalog.hosts)
+      for (const warning of warnings) this.#options.report.once(warning)
+    }
     if (!this.#last || mayHaveRestarted(this.#last, catalog)) {
       this.#epoch += 1
       this.#copies.reset(catalog.version)

@@ -78,3 +78,13 @@ test('reads only the lists of clients with --group, and prints no wrong password
   expect(refused).toMatchObject({ code: 1, err: [expect.stringMatching(/403.*login has failed/)] })
   expect(refused.err.join()).not.toContain('n0t-it')
 })
+
+test('a dry run warns of a namespace in which Nacos lists nothing', async () => {
+  await using r = await openRegistry({ fronts: ['nacos'] })
+  await using nacos = await openNacos([])
+
+  expect(await r.run([...nacos.words(), '--dry-run'])).toMatchObject({
+    code: 0,
+    err: [expect.stringContaining('nothing to copy in the namespace "dev"')],
+  })
+})
