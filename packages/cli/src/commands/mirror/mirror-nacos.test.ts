@@ -88,3 +88,19 @@ test('a dry run warns of a namespace in which Nacos lists nothing', async () => 
     err: [expect.stringContaining('nothing to copy in the namespace "dev"')],
   })
 })
+
+test.each([
+  [['--ttl', '10m'], true],
+  [['--ttl', '3m'], false],
+  [['--ttl', '10m', '--only', 'to-rollcall'], false],
+])('warns that Nacos shortens %j: %s', async (options, isWarned) => {
+  await using r = await openRegistry({ fronts: ['nacos'] })
+  await using nacos = await openNacos([host('10.0.0.1')])
+
+  const running = r.begin([...nacos.words(), ...options])
+  await until('the copy', () => running.out[0])
+  running.stop()
+  await running.code
+
+  expect(running.err.join().includes('nacos.naming.client.expired.time=')).toBe(isWarned)
+})

@@ -28,6 +28,8 @@ const INTERVAL_MS = 3_000
 const INTERVAL_MIN_MS = 100
 const INTERVAL_MAX_MS = 30_000
 const TTL_MS = 300_000
+/** The default of `nacos.naming.client.expired.time`, which overrides the ttl of an instance. */
+const NACOS_EXPIRY_MS = 180_000
 const KEEP_MS = 300_000
 
 interface Flags extends ClientFlags, MirrorFlags {
@@ -120,7 +122,10 @@ function withMirrorOptions(command: Command): Command {
       durationOption('--interval', 'pause between two reads of the registries (default: 3s)'),
     )
     .addOption(
-      durationOption('--ttl', 'how long copies stay up while no mirror runs (default: 5m)'),
+      durationOption(
+        '--ttl',
+        'how long copies stay up while no mirror runs; Nacos normally limits it to 3m (default: 5m)',
+      ),
     )
     .addOption(
       durationOption(
@@ -191,6 +196,12 @@ function warnAboutUnused(system: string, flags: Flags, { env, warn }: CommandCon
     if (name in flags && !systems.includes(system)) warn(`--${name} has no effect with ${system}.`)
   }
   const once = flags.dryRun ? '--dry-run' : flags.remove && '--remove'
+  const { ttl = 0, only } = flags
+  if (system === 'nacos' && !once && only !== 'to-rollcall' && ttl > NACOS_EXPIRY_MS) {
+    warn(
+      `Nacos 2 and 3 remove the copies 3 minutes after the mirror stops. For this --ttl, set nacos.naming.client.expired.time=${ttl} on all Nacos servers.`,
+    )
+  }
   if (once && flags.readyFile !== undefined) warn(`--ready-file has no effect with ${once}.`)
   for (const name of ['interval', 'ttl', 'keep'] as const) {
     if (once && flags[name] !== undefined) warn(`--${name} has no effect with ${once}.`)

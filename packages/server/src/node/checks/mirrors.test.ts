@@ -69,3 +69,12 @@ test.each([
   await t.report('more', {}, name)
   expect(await t.risks()).toHaveLength(risks)
 })
+
+test('finds a silent Nacos mirror a minute before Nacos removes its copies', async () => {
+  await using t = await setUp()
+  await t.report('shop', { metadata: { system: 'nacos', name: 'nacos' } })
+  await t.clock.advance(120_000)
+  expect(await t.risks()).toEqual([])
+  await t.clock.advance(1)
+  expect(await t.risks()).toEqual([expect.stringContaining('It no longer reports')])
+})

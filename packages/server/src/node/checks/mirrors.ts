@@ -13,11 +13,14 @@ import { wallMsOf, type ShownInstance } from '../../instances/index.ts'
  * problem, and shorter than the default ttl of the mirror's copies.
  */
 export const MIRROR_SILENT_MS = 180_000
+/** Nacos removes copies after 3 minutes without a heartbeat, whatever their ttl. */
+const NACOS_SILENT_MS = 120_000
 
 export function mirrorRisks(mirrors: readonly ShownInstance[], nowMs: number): string[] {
   return mirrors.flatMap((mirror) => {
     const { metadata, status, statusReason } = mirror.record.content
-    const isSilent = nowMs - reportedAtMsOf(mirror) > MIRROR_SILENT_MS
+    const silentMs = metadata[MIRROR_KEYS.system] === 'nacos' ? NACOS_SILENT_MS : MIRROR_SILENT_MS
+    const isSilent = nowMs - reportedAtMsOf(mirror) > silentMs
     if (status === 'up' && !isSilent) return []
     if (mirrors.some((other) => replaces(other, mirror))) return []
     const command = JSON.stringify(`${nameOf(mirror)} ${metadata[MIRROR_KEYS.scope] ?? ''}`.trim())
