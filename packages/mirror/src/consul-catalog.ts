@@ -7,15 +7,9 @@
 
 import { eachOf } from '@rollcall/client/http'
 import { invalidArgument, isRegistryError } from '@rollcall/protocol'
+import { portsOf } from './consul-ports.ts'
 import { isRateLimit, notUnderstood, segmentOf, type Endpoint } from './endpoint.ts'
-import {
-  metadataOf,
-  objectOf,
-  stringIn,
-  type SideEntry,
-  type Question,
-  type SideReading,
-} from './side.ts'
+import { objectOf, stringIn, type SideEntry, type Question, type SideReading } from './side.ts'
 
 export const READS_AT_ONCE = 8
 export const SERVICES_PATH = '/v1/catalog/services'
@@ -132,7 +126,8 @@ export class ConsulCatalog {
 export function entryOf(item: unknown): SideEntry {
   const { Node, Service, Checks } = objectOf(item)
   const node = objectOf(Node)
-  const { ID, Service: name, Address, Meta, Tags, Port, Weights, ...rest } = objectOf(Service)
+  const { ID, Service: name, Address, Tags, Weights, ...rest } = objectOf(Service)
+  const { port, metadata, notice } = portsOf(Service)
   const address = stringIn(Address) || stringIn(node['Address'])
   const statuses = [Checks ?? []].flat().map((check) => objectOf(check)['Status'])
   const isCritical = statuses.some((status) => status !== 'passing' && status !== 'warning')
@@ -142,10 +137,11 @@ export function entryOf(item: unknown): SideEntry {
     // Rollcall would refuse another address for a known id, so it gets a new copy.
     place: `${stringIn(node['Node'])} ${address}`,
     status: isCritical ? 'critical' : statuses.includes('warning') ? 'warning' : 'passing',
-    metadata: metadataOf(Meta),
+    metadata,
+    notice,
     fields: {
       Address: address,
-      Port,
+      Port: port,
       Tags,
       // Rollcall allows a weight of 0, which Consul refuses.
       Weights: objectOf(Weights)['Passing'] === 0 ? undefined : Weights,

@@ -44,11 +44,12 @@ export class MirrorLog {
     return this.#problems.values().next().value
   }
 
-  step({ action, copy: { service, id, status, renamed } }: CopyStep, side: string): void {
+  step({ action, copy: { service, id, status, renamed, notice } }: CopyStep, side: string): void {
     if (action === 'renew') return
     for (const [key, name] of action === 'remove' ? [] : (renamed ?? [])) {
       this.once(`In ${side}, the key ${JSON.stringify(key)} of metadata becomes "${name}".`)
     }
+    if (notice !== undefined && action !== 'remove') this.once(notice)
     const state = action === 'remove' ? '' : ` ${status}`
     const line = `${side}: ${action} ${service} ${id}${state}`
     this.#output.out({ side, action, service, id, status }, line)

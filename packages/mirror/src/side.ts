@@ -26,6 +26,8 @@ export interface SideEntry extends EntryId {
   readonly metadata: Readonly<Record<string, string>>
   /** The other fields of a registration, without those that change by themselves. */
   readonly fields: Readonly<Record<string, unknown>>
+  /** A warning about the copy of this entry. It is printed once, when the copy is written. */
+  readonly notice?: string | undefined
 }
 
 export interface SideReading {
