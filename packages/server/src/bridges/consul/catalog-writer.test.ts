@@ -203,3 +203,13 @@ test('a node moves and gets a check in one write', async () => {
   await t.a.put('catalog/register', { ...EXT, Address: A, Check: { Name: 'ping' } })
   expect(t.audited().filter(({ operation }) => operation === 'persistent.register')).toHaveLength(1)
 })
+
+test('with SkipNodeUpdate, a service can be registered before its node has an address', async () => {
+  await using t = await setUp()
+  const early = { Node: 'ext', Service }
+  expect((await t.a.put('catalog/register', early)).status).toBe(400)
+  expect((await t.a.put('catalog/register', { ...early, SkipNodeUpdate: true })).status).toBe(200)
+  expect(t.records()).toEqual([{ id: 'orders', node: 'ext', via: 'catalog' }])
+  await t.a.put('catalog/register', EXT)
+  expect(t.records()).toEqual([{ id: 'orders', ...OF_EXT }])
+})

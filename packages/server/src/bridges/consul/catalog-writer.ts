@@ -23,7 +23,7 @@ import type { CallerOperations } from './service-rights.ts'
 
 export interface CatalogEntry extends Pick<ServiceRegistration, 'from'> {
   readonly node: NodeFields
-  /** Whether a node that exists keeps its address and metadata. */
+  /** Whether a node that exists keeps its address and metadata. A new node then needs no address. */
   readonly keepsNode: boolean
   readonly service?: Pick<ServiceRegistration, 'service' | 'facts'> & {
     readonly kept: Omit<Registration, keyof NodeFields>
@@ -82,7 +82,7 @@ export class CatalogWriter {
   }
 
   #nodeFor({ node, keepsNode }: CatalogEntry, known: IndexedRegistration | undefined): NodeFields {
-    if (!known && node.nodeAddress === undefined) {
+    if (!known && !keepsNode && node.nodeAddress === undefined) {
       throw invalidArgument('Must provide the Address of the node.', { field: 'Address' })
     }
     if (!known) return node
