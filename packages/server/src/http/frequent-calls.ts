@@ -36,8 +36,8 @@ export interface LongBody {
 export interface PlainAnswer<Value = unknown> {
   readonly status: number
   /**
-   * The headers by lowercase name. They include `content-type` if there is a body, and never
-   * `content-length`.
+   * The headers by name, which is lowercase for the standard headers. They include `content-type`
+   * if there is a body, and never `content-length`.
    */
   readonly headers: Readonly<Record<string, string | number>>
   readonly body?: string | Buffer

@@ -14,8 +14,8 @@ import type { FastifyReply } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { INTERNAL, retryHeader } from '../../http/problem.ts'
 import { isOverLimit } from '../../security/index.ts'
-import { JSON_HEADERS, JSON_TYPE } from '../shared/json-type.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
+import { indexHeaders, JSON_HEADERS, JSON_TYPE } from './headers.ts'
 
 const TEXT_HEADERS = {
   'content-type': 'text/plain; charset=utf-8',
@@ -39,9 +39,8 @@ export function textAnswer(status: number, body: string): PlainAnswer {
   return { status, headers: TEXT_HEADERS, body }
 }
 
-/** The headers of a read that can block, without a content type. `index` is a safe integer above 0. */
-export function indexHeaders(index: number): PlainAnswer['headers'] {
-  return { 'x-consul-index': index, 'x-consul-knownleader': 'true', 'x-consul-lastcontact': 0 }
+export function jsonAnswer(value: unknown): PlainAnswer {
+  return { status: 200, headers: JSON_HEADERS, body: JSON.stringify(value) }
 }
 
 /** Returns the answer to a read that can block. */

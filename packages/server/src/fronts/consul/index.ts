@@ -13,6 +13,7 @@ import { addAgentReads } from './registrations/agent-reads.ts'
 import { addAgentRoutes } from './registrations/agent-routes.ts'
 import { sendFailure } from './answers.ts'
 import { addCatalogWrites } from './registrations/catalog-writes.ts'
+import { keepHeaderSpelling } from './headers.ts'
 import { addKvRoutes } from './keys/kv-routes.ts'
 import { addListRoutes } from './lists/list-routes.ts'
 import type { ConsulOptions } from './options.ts'
@@ -41,6 +42,7 @@ export const consulRoutes = below<ConsulOptions>('/v1', (api, options) => {
 
 function addHooks(api: FastifyInstance, { clock }: ConsulOptions): void {
   redirectOddSlashes(api)
+  keepHeaderSpelling(api)
   indentOnRequest(api, clock)
   api.addHook('onRoute', ({ config }) => {
     if (config?.frequent) config.frequent.needsHooks = (url) => isPretty(url) || hasOddSlashes(url)

@@ -7,7 +7,7 @@
 import { Readable } from 'node:stream'
 import { Slices, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { JSON_TYPE } from '../shared/json-type.ts'
+import { JSON_TYPE } from './headers.ts'
 
 /** Matches the `pretty` parameter with any value, since Consul ignores the value. */
 const PRETTY = /^[^?]*\?(?:.*&)?pretty(?:[=&]|$)/

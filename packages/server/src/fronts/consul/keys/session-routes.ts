@@ -21,13 +21,12 @@ import {
   type Operations,
   type Session,
 } from '../../../operations/index.ts'
-import { jsonAnswer } from '../../shared/json-type.ts'
 import { collected, jsonListPieces } from '../../shared/answers/long-text.ts'
 import { mustShareCatalog } from '../../shared/separate-catalogs.ts'
 import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { viewerOf } from '../../shared/readers.ts'
 import { agentOf, ownNodeName } from '../agent.ts'
-import { indexedAnswer, textAnswer, unsupported, YES } from '../answers.ts'
+import { indexedAnswer, jsonAnswer, textAnswer, unsupported, YES } from '../answers.ts'
 import { declareRead } from './catalog-reads.ts'
 import { textIn } from '../registrations/check-body.ts'
 import { BodyFields, jsonIn } from '../fields.ts'

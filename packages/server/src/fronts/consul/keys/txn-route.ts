@@ -16,13 +16,13 @@ import {
 } from '../../../operations/index.ts'
 import { decodeBase64 } from '../../shared/base64.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
-import { JSON_TYPE } from '../../shared/json-type.ts'
 import { jsonListPieces } from '../../shared/answers/long-text.ts'
 import { checkShared } from '../../shared/separate-catalogs.ts'
 import { ownAnswer } from '../../shared/answers/shared-body.ts'
 import { unsupported } from '../answers.ts'
 import { fresh } from './catalog-reads.ts'
 import { BodyFields, jsonIn } from '../fields.ts'
+import { JSON_TYPE, LEADER_HEADERS } from '../headers.ts'
 import { keyJson, NO_BYTES, unsignedOf } from './kv-shapes.ts'
 import type { ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'
@@ -52,8 +52,7 @@ async function run(request: PlainRequest, clock: Clock): Promise<PlainAnswer> {
   if (isRead) await fresh(catalog, query)
   const { failures, results } = await catalog.marked.apply(steps)
   const errors = failures.map((one) => ({ OpIndex: one.at, What: whatOf(one, steps[one.at]) }))
-  const leader = isRead && { 'x-consul-knownleader': 'true', 'x-consul-lastcontact': 0 }
-  const headers = { 'content-type': JSON_TYPE, ...leader }
+  const headers = { 'content-type': JSON_TYPE, ...(isRead && LEADER_HEADERS) }
   const end = `${isRead ? READ_FIELDS : ''}}`
   if (errors.length > 0) {
     return {

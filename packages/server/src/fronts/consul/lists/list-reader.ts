@@ -9,6 +9,7 @@ import { andThen, type Clock, type Later } from '@rollcall/runtime'
 import { checkComplete, type Operations } from '../../../operations/index.ts'
 import { withHeader } from '../../shared/answers/shared-body.ts'
 import type { BlockingResult, BlockingRead } from '../blocking.ts'
+import { CONSUL_HEADERS } from '../headers.ts'
 import { place, type ListState, type ContentPosition } from './content-index.ts'
 import type { Edition } from './edition.ts'
 import type { ListCache, ListRequest } from './list-cache.ts'
@@ -75,7 +76,7 @@ export class ListReader implements BlockingRead {
       answer: () => {
         const answer = edition.body.answer(takesGzip)
         const isOwn = index !== edition.state.index
-        return isOwn ? withHeader(answer, 'x-consul-index', index) : answer
+        return isOwn ? withHeader(answer, CONSUL_HEADERS.index, index) : answer
       },
     }
   }

@@ -19,14 +19,14 @@ import {
 import { digestOf } from '../../../security/index.ts'
 import { fixedInstance } from '../../../operations/index.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
-import { JSON_HEADERS, jsonAnswer } from '../../shared/json-type.ts'
 import { jsonListPieces } from '../../shared/answers/long-text.ts'
 import { ownAnswer } from '../../shared/answers/shared-body.ts'
 import type { WithId } from './agent-routes.ts'
 import { agentOf } from '../agent.ts'
-import { textAnswer, unsupported } from '../answers.ts'
+import { jsonAnswer, textAnswer, unsupported } from '../answers.ts'
 import { consulEntryOf, type ConsulCheck, type ConsulEntry } from '../entry.ts'
 import { compileFilter } from '../filter.ts'
+import { CONSUL_HEADERS, JSON_HEADERS } from '../headers.ts'
 import type { ConsulOptions } from '../options.ts'
 import { Query } from '../query.ts'
 import { CHECK_SHAPE, SERVICE_SHAPE } from '../filter-shapes.ts'
@@ -103,7 +103,7 @@ function showService(read: Read): PlainAnswer {
   if (!service) return textAnswer(404, `unknown service ID: ${id}`)
   const hash = digestOf(service).slice(0, 16)
   const answer = jsonAnswer({ ...service, ContentHash: hash })
-  return { ...answer, headers: { ...answer.headers, 'x-consul-contenthash': hash } }
+  return { ...answer, headers: { ...answer.headers, [CONSUL_HEADERS.contentHash]: hash } }
 }
 
 function healthById(read: Read): PlainAnswer {
@@ -133,7 +133,7 @@ function healthAnswer(read: Read, found: readonly Aggregated[], asJson: PlainAns
   const isText =
     query.text('format') === 'text' || request.headers.accept?.startsWith('text/plain') === true
   const answer = isText ? textAnswer(status, reason) : asJson
-  return { ...answer, status, headers: { ...answer.headers, 'x-consul-reason': reason } }
+  return { ...answer, status, headers: { ...answer.headers, [CONSUL_HEADERS.reason]: reason } }
 }
 
 function healthOf(entry: ConsulEntry): Health {
