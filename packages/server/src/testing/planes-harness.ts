@@ -51,6 +51,8 @@ export interface PlanesSetUp extends Pick<PlaneSetUp, 'node' | 'zone' | 'sites'>
   readonly log?: Logger
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string
+  /** The revision of the empty catalog. Default: 0. */
+  readonly startRevision?: number
   readonly catalogMembers?: Planes['catalogMembers']
   readonly persistent?: Partial<Omit<PersistentOptions, 'catalog'>>
   /** The resolver of the node. By default, it has none. */
@@ -97,7 +99,12 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
   const metrics = createMetrics({ ofProcess: false })
   let memory: MemoryRoom | undefined
   const nodes = (): CatalogNodes => ({ memory, hasEarlierRelease: () => hasEarlierRelease(plane) })
-  const catalog = await setUpCatalog({ rootName, nodes, hasPrincipals: !!accessFile })
+  const catalog = await setUpCatalog({
+    rootName,
+    startRevision: setUp.startRevision ?? 0,
+    nodes,
+    hasPrincipals: !!accessFile,
+  })
   const served = (await setUp.catalogOf?.(catalog)) ?? catalog.catalog
   const harness = setUpPlane({
     definitions: served.definitions,

@@ -10,6 +10,7 @@ import type { PlainRequest } from '../../http/frequent-calls.ts'
 import { isDefaultDatacenter } from '../shared/servers.ts'
 import { unsupported } from './answers.ts'
 import { durationMsOf } from './durations.ts'
+import { sentIndexIn, type SentIndex } from './sent-index.ts'
 
 const WAIT_DEFAULT_MS = 300_000
 const WAIT_MAX_MS = 600_000
@@ -23,9 +24,9 @@ type Asking = Pick<PlainRequest, 'url' | 'operations'>
  */
 type Sites = 'own' | 'linked'
 
-export class Query {
-  /** The index that the client has; 0 if the request does not block. */
+export class Query implements SentIndex {
   readonly index: number
+  readonly tolerance: number
   readonly waitMs: number
   /** The site that `dc` names: a linked site or this node's own site. */
   readonly site: string | undefined
@@ -38,7 +39,9 @@ export class Query {
   constructor({ url, operations }: Asking, sites: Sites = 'own') {
     const at = url.indexOf('?')
     this.#values = at === -1 ? undefined : new URLSearchParams(url.slice(at + 1))
-    this.index = indexIn(this.text('index'))
+    const { index, tolerance } = sentIndexIn(this.text('index'))
+    this.index = index
+    this.tolerance = tolerance
     const wait = this.text('wait')
     const waitMs = wait === '' ? 0 : durationMsOf('wait', wait)
     this.waitMs = waitMs === 0 ? WAIT_DEFAULT_MS : Math.min(waitMs, WAIT_MAX_MS)
@@ -105,13 +108,4 @@ export function checkDatacenter(
   throw invalidArgument(
     `Only lists of instances cross data centres. "${name}" has its own keys, sessions and registrations; send this request to one of its nodes.`,
   )
-}
-
-/**
- * Parses the `index` parameter. Rollcall never issues an index above 2^53, so the exact value of
- * such an index does not matter.
- */
-function indexIn(text: string): number {
-  if (/^\d{0,20}$/.test(text)) return Math.min(Number(text), Number.MAX_SAFE_INTEGER)
-  throw invalidArgument('Invalid index; send the value of "X-Consul-Index".', { field: 'index' })
 }

@@ -17,6 +17,7 @@ import { lookUpsOf } from '../../shared/readers.ts'
 import { answerBlocking, type BlockingRead, type BlockingResult } from '../blocking.ts'
 import type { ConsulOptions, NamedRoute } from '../options.ts'
 import { Query } from '../query.ts'
+import type { SentIndex } from '../sent-index.ts'
 
 const CUT_OFF_LOOK_MS = 2_000
 
@@ -94,7 +95,7 @@ async function readChanged(
   const watched: BlockingRead = {
     read: () => {
       if (failures.length > 0) throw failures[0]
-      return readingOf(catalog, read, query.index)
+      return readingOf(catalog, read, query)
     },
     listen: (wake) => {
       const stop = read.listen(wake)
@@ -112,10 +113,20 @@ async function readChanged(
   return answer
 }
 
-function readingOf(catalog: Catalog, read: CatalogRead, known: number): BlockingResult {
+function readingOf(catalog: Catalog, read: CatalogRead, sent: SentIndex): BlockingResult {
   const index = read.index()
+  return { since: compareRevision(catalog, index, sent), answer: () => read.answer(index) }
+}
+
+function compareRevision(
+  catalog: Catalog,
+  index: number,
+  sent: SentIndex,
+): BlockingResult['since'] {
+  if (index > sent.index + sent.tolerance) return 'changed'
+  // A rounded index stands for many revisions, so the client may have missed the last change.
+  if (sent.tolerance > 0) return 'unplaced'
   // An empty catalog may be at revision 0, and an index is at least 1.
-  const isAhead = known > Math.max(index, catalog.readNow()?.revision ?? 0)
-  const unchanged = isAhead ? 'unplaced' : 'same'
-  return { since: index > known ? 'changed' : unchanged, answer: () => read.answer(index) }
+  const isAhead = sent.index > Math.max(index, catalog.readNow()?.revision ?? 0)
+  return isAhead ? 'unplaced' : 'same'
 }

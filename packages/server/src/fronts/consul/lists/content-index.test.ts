@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { place, listStateOf, type ListState } from './content-index.ts'
+import { sentIndexIn } from '../sent-index.ts'
+import { place, listStateOf, unrounded, type ListState } from './content-index.ts'
 
 const NOW_MS = Date.UTC(2_027, 0)
 
@@ -49,4 +50,24 @@ test('a change during a wait counts although the hashes are equal', () => {
 test('the greatest index gets the index of the node', () => {
   const state = listStateOf('a', NOW_MS)
   expect(place(Number.MAX_SAFE_INTEGER, state)).toEqual({ since: 'unplaced', index: state.index })
+})
+
+test('any node restores an index of 14 digits if it has the same list, and otherwise exceeds it', () => {
+  const wallMs = fc.integer({ min: NOW_MS, max: Date.UTC(2_080, 0) })
+  fc.assert(
+    fc.property(wallMs, wallMs, (firstMs, secondMs) => {
+      const { index } = listStateOf('a', firstMs)
+      const sent = sentIndexIn(index.toExponential(13))
+      expect(unrounded(sent, listStateOf('a', secondMs))).toBe(index)
+      const other = listStateOf('b', secondMs)
+      expect(place(unrounded(sent, other), other).index).toBeGreaterThan(index)
+    }),
+  )
+})
+
+test('an index is restored up to its tolerance, also across the end of a tick', () => {
+  const index = 1_000 * 2 ** 22
+  const restored = (by: number) =>
+    unrounded({ index, tolerance: 5 }, { digest: '', index: index + by })
+  expect([-6, -5, 0, 5, 6].map((by) => restored(by) - index)).toEqual([5, -5, 0, 5, 5])
 })

@@ -8,6 +8,7 @@
 
 import { hash } from 'node:crypto'
 import type { BlockingResult } from '../blocking.ts'
+import type { SentIndex } from '../sent-index.ts'
 
 const HASHES = 2 ** 22
 const TICKS = 2 ** 31
@@ -58,6 +59,16 @@ export function place(
   // over.
   const next = tickOf(asked) + 1 < TICKS ? indexOf(tickOf(asked) + 1, index) : index
   return { since: hasChanged ? 'changed' : 'unplaced', index: next }
+}
+
+/**
+ * Restores the digits that a client has rounded off. Returns the index within the tolerance that has
+ * the list's hash. If there is none, the client has another list, and the result is the greatest
+ * index that it may have received.
+ */
+export function unrounded({ index, tolerance }: SentIndex, state: ListState): number {
+  const nearest = state.index + Math.round((index - state.index) / HASHES) * HASHES
+  return Math.abs(nearest - index) <= tolerance ? nearest : index + tolerance
 }
 
 function tickOf(index: number): number {

@@ -10,7 +10,7 @@ import { checkComplete, type Operations } from '../../../operations/index.ts'
 import { withHeader } from '../../shared/answers/shared-body.ts'
 import type { BlockingResult, BlockingRead } from '../blocking.ts'
 import { CONSUL_HEADERS } from '../headers.ts'
-import { place, type ListState, type ContentPosition } from './content-index.ts'
+import { place, unrounded, type ListState, type ContentPosition } from './content-index.ts'
 import type { Edition } from './edition.ts'
 import type { ListCache, ListRequest } from './list-cache.ts'
 import type { Query } from '../query.ts'
@@ -104,7 +104,8 @@ export class ListReader implements BlockingRead {
 
   #place(): ContentPosition {
     const { state } = this.#got.edition
-    return place(this.#asked.query.index, state, this.#known && this.#known.digest !== state.digest)
+    const index = unrounded(this.#asked.query, this.#known ?? state)
+    return place(index, state, this.#known && this.#known.digest !== state.digest)
   }
 
   #update(): void {
