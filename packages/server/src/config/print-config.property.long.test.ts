@@ -63,6 +63,7 @@ function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   if (key === 'backupEvery') return fc.stringMatching(/^[1-9][0-9]{0,5}[smhd]$/)
   if (key === 'stopDelay') return fc.stringMatching(/^(0|[0-9]{1,3}m?s)$/)
   if (key === 'rootName') return fc.stringMatching(/^[a-z0-9-]{1,64}$/)
+  if (key === 'consulInt32Folder') return fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/)
   if (key === 'sentinel.queryUrl') return fc.webUrl()
   if (secret) return fc.stringMatching(/^[!-~]{5,40}$/)
   if (kind === 'boolean') return fc.boolean()

@@ -190,6 +190,15 @@ export const ConfigSchema = closedObject({
     changing:
       'Clients of Nacos 2 and later can connect only if this port is the port in their configuration plus 1000.',
   }),
+  consulInt32Folder: optionalText({
+    pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$',
+    description:
+      'Name of a virtual folder in which Consul clients can read all keys with 32-bit indexes, as Micronaut needs. With `int32`, a read of `int32/config/orders` returns the key `config/orders`. Use the same name on all nodes.',
+    placeholder: 'NAME',
+    form: 'a name such as int32: 1 to 64 of A-Z a-z 0-9 . _ - that starts with a letter or digit',
+    changing:
+      'Clients that read the old folder find no keys. If a real folder has the new name, `/v1/kv/NAME/` no longer reads or writes its keys.',
+  }),
   machines: MachinesSchema,
   sentinel: SentinelSchema,
   limits: LimitsSchema,

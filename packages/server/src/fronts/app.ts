@@ -93,6 +93,8 @@ export interface AppOptions extends NodeParts {
   /** The protocols besides the native one. Default: all. */
   readonly fronts?: readonly ForeignFront[] | undefined
   readonly consul: ConsulCalls
+  /** The virtual folder in which Consul clients read keys with 32-bit indexes. */
+  readonly consulInt32Folder?: string | undefined
   /** The time since this process was last paused. */
   readonly sinceStallMs: () => number
   /**

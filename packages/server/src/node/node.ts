@@ -362,6 +362,7 @@ export class RegistryNode implements Actor {
       peers,
       operationsOf,
       consul,
+      consulInt32Folder: config.consulInt32Folder,
       sinceStallMs: () => instances.sinceStallMs(),
     }
     const app = await createApp(options)

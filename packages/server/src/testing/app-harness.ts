@@ -44,6 +44,7 @@ export interface AppSetUp extends PlanesSetUp {
   readonly certificate?: AppOptions['certificate']
   readonly tls?: AppOptions['tls']
   readonly peers?: AppOptions['peers']
+  readonly consulInt32Folder?: string
   readonly trafficPlans?: AppOptions['trafficPlans']
   /** Lets a test observe the operations of each request. */
   readonly observe?: (operations: Operations) => Operations
@@ -137,6 +138,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     sinceStallMs: () => plane.sinceStallMs(),
     certificate,
     tls: setUp.tls,
+    consulInt32Folder: setUp.consulInt32Folder,
     trafficPlans: setUp.trafficPlans,
     ...(peers && { peers }),
     admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken }),

@@ -7,6 +7,8 @@ export interface ConsulOptions extends Pick<
   'version' | 'readiness' | 'answers' | 'waits' | 'clock'
 > {
   readonly consul: ConsulCalls
+  /** The virtual folder in which Consul clients read keys with 32-bit indexes. */
+  readonly consulInt32Folder?: string | undefined
   readonly limits: { readonly catalogBodyMaxBytes: number; readonly waitMaxMs: number }
 }
 

@@ -10,7 +10,10 @@ import { consulRoutes } from '../../../fronts/consul/index.ts'
 import type { ConsulOptions } from '../../../fronts/consul/options.ts'
 import type { Operations } from '../../../operations/index.ts'
 
-export interface FrontParts extends Omit<ConsulOptions, 'version' | 'limits'> {
+export interface FrontParts extends Omit<
+  ConsulOptions,
+  'version' | 'limits' | 'consulInt32Folder'
+> {
   /** The token of a request is the name of its principal. */
   readonly operationsAs: (principal: string, address: string) => Operations
 }

@@ -24,7 +24,9 @@ const CUT_OFF_LOOK_MS = 2_000
 export interface CatalogRead {
   /** The keys that a blocking query waits for. */
   readonly watched?: WatchTargets
-  /** The revision of the last change of the result. */
+  /** See `KeyView.wraps`. */
+  readonly wraps?: boolean
+  /** The index of the last change of the result. */
   index(): number
   /** Returns the answer. A list may be newer than `index`, and then carries its own index. */
   answer(index: number): PlainAnswer | Promise<PlainAnswer>
@@ -115,7 +117,9 @@ async function readChanged(
 
 function readingOf(catalog: Catalog, read: CatalogRead, sent: SentIndex): BlockingResult {
   const index = read.index()
-  return { since: compareRevision(catalog, index, sent), answer: () => read.answer(index) }
+  const answer = (): Later<PlainAnswer> => read.answer(index)
+  if (read.wraps === true) return { since: index === sent.index ? 'same' : 'changed', answer }
+  return { since: compareRevision(catalog, index, sent), answer }
 }
 
 function compareRevision(

@@ -27,6 +27,7 @@ import { SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { indexedAnswer, NO, textAnswer, YES } from '../answers.ts'
 import { indexHeaders } from '../headers.ts'
 import { declareRead, type CatalogRead } from './catalog-reads.ts'
+import { viewOf, type KeyView } from './key-view.ts'
 import { keyJson, missingKey, NO_BYTES, unsignedOf } from './kv-shapes.ts'
 import type { ConsulOptions, NamedRoute } from '../options.ts'
 import { Query } from '../query.ts'
@@ -47,6 +48,15 @@ interface Asked {
   readonly request: PlainRequest<NamedRoute>
   readonly key: string
   readonly query: Query
+  readonly view: KeyView
+}
+
+interface KeyList {
+  readonly prefix: string
+  /** Undefined for a list with values. */
+  readonly separator: string | undefined
+  readonly index: number
+  readonly view: KeyView
 }
 
 export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void {
@@ -54,7 +64,9 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
     url: PATH,
     readOf: (request, query) => {
       const read = query.has('keys') || query.has('recurse') ? listRead : keyRead
-      return read(options.answers, { request, key: request.params['*'] ?? '', query })
+      const path = request.params['*'] ?? ''
+      const view = viewOf(path, options.consulInt32Folder)
+      return read(options.answers, { request, key: path.slice(view.prefix.length), query, view })
     },
   })
   declareFrequent<NamedRoute>(api, {
@@ -64,21 +76,25 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
     // As in Consul, a value that is sent compressed is stored compressed.
     config: { streamsBody: true },
     takes: 'bytes',
-    handle: put,
+    handle: (request) => put(request, options),
   })
-  api.delete<NamedRoute>(PATH, async (request, reply) => sendPlain(reply, await remove(request)))
+  api.delete<NamedRoute>(PATH, async (request, reply) =>
+    sendPlain(reply, await remove(request, options)),
+  )
 }
 
-function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogRead {
+function keyRead(answers: AnswerCache, { request, key, query, view }: Asked): CatalogRead {
   if (key === '') throw missingKey()
   const { catalog } = request.operations
   const { marked } = catalog
   return {
     watched: { keys: [key] },
-    index: () => marked.changedAt(key),
+    wraps: view.wraps,
+    index: () => view.indexOf(marked.changedAt(key)),
     answer: (index) => {
-      const entry = marked.get(key)
-      if (!entry) return notFound(index)
+      const stored = marked.get(key)
+      if (!stored) return notFound(index)
+      const entry = view.present(stored, index)
       if (query.has('raw')) {
         const body = bufferOf(entry.value)
         return { status: 200, headers: { ...RAW_HEADERS, ...indexHeaders(index) }, body }
@@ -86,47 +102,45 @@ function keyRead(answers: AnswerCache, { request, key, query }: Asked): CatalogR
       if (entry.value.length < SHARED_MIN_BYTES) return indexedAnswer(index, `[${keyJson(entry)}]`)
       const make = (slot: Slot): Steps<SharedBody> =>
         atOnce(new SharedBody(slot, indexedAnswer(index, ''), piecesOf(`[${keyJson(entry)}]`)))
-      return answers.answer({ id: `consul key ${key}`, version: () => index, make }, request)
+      return answers.answer({ id: `consul key ${entry.key}`, version: () => index, make }, request)
     },
     listen: (wake) => listenBelow(catalog, key, wake),
   }
 }
 
-function listRead(answers: AnswerCache, { request, key: prefix, query }: Asked): CatalogRead {
+function listRead(answers: AnswerCache, { request, key: prefix, query, view }: Asked): CatalogRead {
   const { catalog, caller } = request.operations
   const { marked } = catalog
   // Consul also accepts the misspelling.
   const given = query.text('separator') || query.text('seperator')
   const separator = query.has('keys') ? given : undefined
-  const id = `consul keys ${caller.rights.digest}${JSON.stringify([prefix, separator])}`
+  const id = `consul keys ${caller.rights.digest}${JSON.stringify([view.prefix + prefix, separator])}`
   // Finding the index visits all keys of the list, so the list's watchers share that result too.
   const indexed: CacheRecipe<SizedValue & { readonly index: number }> = {
     id: `${id} index`,
     version: () => catalog.readNow()?.revision,
-    make: () => atOnce({ index: marked.changedBelow(prefix), heldBytes: 0 }),
+    make: () => atOnce({ index: view.indexOf(marked.changedBelow(prefix)), heldBytes: 0 }),
   }
   const index = (): number => (answers.get(indexed) as { readonly index: number }).index
   const make = (slot: Slot): Steps<SharedBody> =>
-    listBody(slot, marked, { prefix, separator, index: index() })
+    listBody(slot, marked, { prefix, separator, index: index(), view })
   return {
     watched: { prefixes: [prefix] },
+    wraps: view.wraps,
     index,
     answer: () => answers.answer({ id, version: index, make }, request),
     listen: (wake) => listenBelow(catalog, marked.watchedFor(prefix), wake),
   }
 }
 
-/** `separator` is undefined for a list with values. */
-function* listBody(
-  slot: Slot,
-  marked: Catalog['marked'],
-  list: { readonly prefix: string; readonly separator: string | undefined; readonly index: number },
-): Steps<SharedBody> {
-  const { prefix, separator, index } = list
+function* listBody(slot: Slot, marked: Catalog['marked'], list: KeyList): Steps<SharedBody> {
+  const { prefix, separator, index, view } = list
   const text = yield* collected(
     separator === undefined
-      ? jsonListPieces(marked.list(prefix), keyJson)
-      : jsonListPieces(marked.names(prefix, separator), (name) => JSON.stringify(name)),
+      ? jsonListPieces(marked.list(prefix), (entry) => keyJson(view.present(entry, index)))
+      : jsonListPieces(marked.names(prefix, separator), (name) =>
+          JSON.stringify(view.prefix + name),
+        ),
   )
   const pieces = text.pieces()
   const isFound = lengthOf(pieces) > '[]'.length || (separator !== undefined && prefix === '')
@@ -142,10 +156,24 @@ function notFound(index: number): PlainAnswer {
   return { status: 404, headers: indexHeaders(index) }
 }
 
-async function put(request: PlainRequest<NamedRoute>): Promise<PlainAnswer> {
+/** Returns the key or prefix of a write. Throws `invalid_argument` if it is in the virtual folder. */
+function writtenKey({ params }: PlainRequest<NamedRoute>, options: ConsulOptions): string {
+  const key = params['*'] ?? ''
+  const { prefix } = viewOf(key, options.consulInt32Folder)
+  if (prefix === '') return key
+  throw invalidArgument(
+    `"${prefix}" is a read-only view of all keys; write the key without this prefix.`,
+    { field: 'key' },
+  )
+}
+
+async function put(
+  request: PlainRequest<NamedRoute>,
+  options: ConsulOptions,
+): Promise<PlainAnswer> {
   const { catalog } = request.operations
   const query = new Query(request)
-  const key = request.params['*'] ?? ''
+  const key = writtenKey(request, options)
   if (key === '') throw missingKey()
   const condition = oneOf(query, ['cas', 'acquire', 'release'])
   const value = Buffer.isBuffer(request.body) ? request.body : NO_BYTES
@@ -163,10 +191,13 @@ async function put(request: PlainRequest<NamedRoute>): Promise<PlainAnswer> {
   return tried(catalog, { kind: condition, key, value, flags, session })
 }
 
-async function remove(request: PlainRequest<NamedRoute>): Promise<PlainAnswer> {
+async function remove(
+  request: PlainRequest<NamedRoute>,
+  options: ConsulOptions,
+): Promise<PlainAnswer> {
   const { catalog } = request.operations
   const query = new Query(request)
-  const key = request.params['*'] ?? ''
+  const key = writtenKey(request, options)
   const how = oneOf(query, ['recurse', 'cas'])
   if (how === 'recurse') {
     if (key === '') return tried(catalog, { kind: 'deletePrefix', key })
