@@ -24,6 +24,7 @@ export interface Answer {
 export type Ask = (line: string, body?: unknown) => Promise<Answer>
 
 export interface Pair extends AsyncDisposable {
+  readonly urls: { readonly consul: string; readonly rollcall: string }
   readonly consul: Ask
   readonly rollcall: Ask
   /** Resolves with the answers of Consul and of Rollcall, in this order. */
@@ -34,10 +35,14 @@ export async function startPair(): Promise<Pair> {
   await using started = new Leftovers()
   // By default, the catalog of Consul gets a new output of a check only after minutes.
   const settings = { check_update_interval: '0s' }
-  const consul = askerOf(started.use(await startConsul('any', settings)).url)
-  const rollcall = askerOf(started.use(await startServer({})).url)
+  const urls = {
+    consul: started.use(await startConsul('any', settings)).url,
+    rollcall: started.use(await startServer({})).url,
+  }
+  const [consul, rollcall] = [askerOf(urls.consul), askerOf(urls.rollcall)]
   const running = started.move()
   return {
+    urls,
     consul,
     rollcall,
     both: (line, body) => Promise.all([consul(line, body), rollcall(line, body)]),

@@ -38,7 +38,7 @@ const SHARED_MIN_BYTES = 512
 
 /** A browser must not run a value as a page. */
 const RAW_HEADERS = {
-  'content-type': 'text/plain',
+  'content-type': 'text/plain; charset=utf-8',
   'x-content-type-options': 'nosniff',
   'content-security-policy': 'sandbox',
 }

@@ -45,7 +45,23 @@ const ENTRY_STEPS = 8
 const STATUSES = { maintenance: 503, critical: 503, warning: 429, passing: 200 } as const
 type Aggregated = keyof typeof STATUSES
 
-interface Health extends Pick<ConsulEntry, 'Service' | 'Checks'> {
+/** Unlike an error, a health status has no charset in Consul. */
+const STATUS_TEXT_HEADERS = { 'content-type': 'text/plain', 'x-content-type-options': 'nosniff' }
+/** In the health of an agent's service, Consul sends these empty fields instead of `{}`. */
+const EMPTY_DEFINITION = {
+  Interval: '0s',
+  Timeout: '0s',
+  DeregisterCriticalServiceAfter: '0s',
+  HTTP: '',
+  Header: null,
+  Method: '',
+  Body: '',
+  TLSSkipVerify: false,
+  TCP: '',
+}
+
+interface Health extends Pick<ConsulEntry, 'Service'> {
+  readonly Checks: readonly object[]
   readonly AggregatedStatus: Aggregated
 }
 
@@ -132,7 +148,7 @@ function healthAnswer(read: Read, found: readonly Aggregated[], asJson: PlainAns
   const { query, request } = read
   const isText =
     query.text('format') === 'text' || request.headers.accept?.startsWith('text/plain') === true
-  const answer = isText ? textAnswer(status, reason) : asJson
+  const answer = isText ? { headers: STATUS_TEXT_HEADERS, body: reason } : asJson
   return { ...answer, status, headers: { ...answer.headers, [CONSUL_HEADERS.reason]: reason } }
 }
 
@@ -141,7 +157,8 @@ function healthOf(entry: ConsulEntry): Health {
   const found = checks.map(({ CheckID, Status }) =>
     isMadeByAgent(CheckID) ? 'maintenance' : Status,
   )
-  return { AggregatedStatus: worstOf(found), Service: entry.Service, Checks: checks }
+  const Checks = checks.map((check) => ({ ...check, Definition: EMPTY_DEFINITION }))
+  return { AggregatedStatus: worstOf(found), Service: entry.Service, Checks }
 }
 
 function worstOf(found: readonly Aggregated[]): Aggregated {
