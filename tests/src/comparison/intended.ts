@@ -37,8 +37,27 @@ const SINGULAR_IN_TIMELINE: IntendedDifference = {
   new: (old) => old.replace(' 1 were up', ' 1 was up'),
 }
 
+const CONSUL_TYPES: IntendedDifference = {
+  reason:
+    'Consul sends JSON and a health status without a charset, and APISIX parses no other JSON.',
+  call: /consul| \/v1\/|^zones: write a key$|^keys and locks: (?:release|delete), [^>]*$/i,
+  place: 'headers.content-type',
+  old: /^"(?:application\/json|text\/plain); charset=utf-8"$/,
+  new: (old) => old.replace('; charset=utf-8', ''),
+}
+
+const CONSUL_RAW_TYPE: IntendedDifference = {
+  reason: 'Consul sends a raw value with a charset. Without it, some clients decode it as Latin-1.',
+  call: /\/v1\/kv\/.*raw|> Consul raw key$/,
+  place: 'headers.content-type',
+  old: 'text/plain',
+  new: 'text/plain; charset=utf-8',
+}
+
 export const INTENDED: readonly IntendedDifference[] = [
   ...MACHINE_ROUTES,
   DISCOVERY_FIELD,
   SINGULAR_IN_TIMELINE,
+  CONSUL_TYPES,
+  CONSUL_RAW_TYPE,
 ]
