@@ -79,3 +79,4 @@ export {
   type TrafficState,
 } from './traffic.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
+export { weightKeyIn, wholeWeight, withOperatorWeight, withRegisteredWeight } from './weight-key.ts'

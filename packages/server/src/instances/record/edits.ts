@@ -7,7 +7,7 @@
  * @module
  */
 
-import { isObject } from '@rollcall/protocol'
+import { isObject, withOperatorWeight, withRegisteredWeight } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { overlayWithout } from './overlay.ts'
 import { exactWeightOf, WEIGHT_KEY, weighted, type WeightFacts } from './weight.ts'
@@ -48,7 +48,7 @@ export function asRegistered(facts: Edited): WeightFacts {
 export function metadataWithWeight(facts: Edited): WeightFacts['metadata'] {
   const { weight, isWeightKeyNewer } = clientValuesOf(facts)
   if (weight === undefined || isWeightKeyNewer === true) return facts.metadata
-  return { ...facts.metadata, weight: String(facts.weight) }
+  return withOperatorWeight(facts.metadata, facts.weight)
 }
 
 /**
@@ -57,8 +57,7 @@ export function metadataWithWeight(facts: Edited): WeightFacts['metadata'] {
  * passed on too.
  */
 export function metadataWithAnyWeight(facts: Edited): WeightFacts['metadata'] {
-  const metadata = metadataWithWeight(facts)
-  return facts.weight === 1 ? metadata : { weight: String(facts.weight), ...metadata }
+  return withRegisteredWeight(metadataWithWeight(facts), facts.weight)
 }
 
 export function withValues(facts: WeightFacts, values: Values): WeightFacts {

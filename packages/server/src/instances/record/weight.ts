@@ -5,6 +5,8 @@
  * @module
  */
 
+import { wholeWeight } from '@rollcall/protocol'
+
 export const WEIGHT_KEY = 'rollcall.weight'
 
 export interface WeightFacts {
@@ -28,9 +30,4 @@ export function weighted(exact: number, metadata: WeightFacts['metadata']): Weig
   if (metadata[WEIGHT_KEY] === undefined) return { weight, metadata }
   const { [WEIGHT_KEY]: _earlier, ...others } = metadata
   return { weight, metadata: others }
-}
-
-/** Rounds a weight, but never down to 0, since 0 takes an instance out of the traffic. */
-function wholeWeight(exact: number): number {
-  return exact === 0 ? 0 : Math.max(1, Math.round(exact))
 }
