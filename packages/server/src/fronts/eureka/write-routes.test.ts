@@ -231,6 +231,22 @@ describe('an override', () => {
     expect(await nativeStatus()).toBe('down')
   })
 
+  test('UP outlasts a repeated OUT_OF_SERVICE, but not a failure', async () => {
+    await register(t, { status: 'OUT_OF_SERVICE' })
+    await t.ask(`PUT ${A}/status?value=UP`)
+    await register(t, { status: 'OUT_OF_SERVICE', lastDirtyTimestamp: 2_000 })
+    expect(await instanceAt(t)).toMatchObject({ status: 'UP', overriddenStatus: 'UP' })
+    await register(t, { status: 'DOWN', lastDirtyTimestamp: 3_000 })
+    expect(await nativeStatus()).toBe('down')
+  })
+
+  test('UP ends when the client changes to OUT_OF_SERVICE', async () => {
+    await register(t, { status: 'STARTING' })
+    await t.ask(`PUT ${A}/status?value=UP`)
+    await register(t, { status: 'OUT_OF_SERVICE' })
+    expect(await nativeStatus()).toBe('out_of_service')
+  })
+
   test('needs a status and an instance', async () => {
     expect(await statusOf(`PUT ${A}/status?value=UP`)).toBe(404)
     await register(t)

@@ -99,10 +99,14 @@ function register(request: Request): PlainAnswer {
   const ref = own
     ? instanceKeyOf(own)
     : { env: instances.place.env, service: serviceOf(app, fields.vipAddress), id: storedId(id) }
+  const staysDisabled =
+    facts.status === 'out_of_service' && own?.record.content.status === facts.status
   const { instance } = instances.register({ ref, facts, protocol: 'eureka' })
   const before = statusOverride(instance.record)
-  // As in Eureka, an override cannot keep an instance up if its client reports a problem.
-  if (before === 'up' && facts.status !== 'up') instances.set(ref, { statusOverride: null })
+  // As in Eureka, an override cannot keep an instance up if its client reports a problem. A client
+  // that starts out of service and waits for the override only repeats its status.
+  if (before === 'up' && facts.status !== 'up' && !staysDisabled)
+    instances.set(ref, { statusOverride: null })
   else if (!before && override && override !== 'up')
     instances.set(ref, { statusOverride: override, protocol: 'eureka' })
   return REGISTERED
