@@ -34,10 +34,17 @@ export async function send(url: string, { line, body }: Call, accept: Type): Pro
   if (method !== 'GET' || status !== 200) {
     return { status, type: undefined, body: status === 400 || status < 300 ? text : undefined }
   }
-  if (path === 'apps/delta') text = text.replace(/(versions__delta\W+)\d+/, '$10')
+  if (path === 'apps/delta') text = withoutVersion(text)
   text = text.replaceAll(/(actionType\W+)MODIFIED/g, '$1ADDED')
   const shown = accept === 'application/json' ? plainJson(text) : plainXml(text)
-  return { status, type: headers.get('content-type')?.split(';')[0], body: shown }
+  return { status, type: headers.get('content-type') ?? undefined, body: shown }
+}
+
+/** Eureka's version is a small counter, so a version that does not fit an `int` stays a difference. */
+function withoutVersion(text: string): string {
+  return text.replace(/(?<=versions__delta\W{1,3})\d+/, (digits) =>
+    Number(digits) < 2 ** 31 ? '0' : digits,
+  )
 }
 
 function plainJson(text: string): unknown {

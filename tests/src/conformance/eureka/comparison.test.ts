@@ -61,6 +61,37 @@ test('reads the same from XML, and from an instance of Amazon without an id', as
   }
 })
 
+test.each([JSON_TYPE, XML_TYPE, '*/*'])(
+  'sends every header that Eureka sends for %s',
+  async (accept) => {
+    const ofTransport = /^(?:date|connection|keep-alive|content-length|transfer-encoding|vary)$/
+    await both(registration('HEADERS', 'h', { vipAddress: 'headers' }))
+    for (const path of ['apps', 'apps/delta', 'apps/HEADERS', 'instances/h', 'vips/headers']) {
+      const headersAt = async (url: string) => {
+        const answer = await fetch(`${url}/eureka/${path}`, { headers: { accept } })
+        await answer.arrayBuffer()
+        return Object.fromEntries([...answer.headers].filter(([name]) => !ofTransport.test(name)))
+      }
+      expect({ path, ...(await headersAt(ours.url)) }).toMatchObject(await headersAt(real.url))
+    }
+  },
+)
+
+test('both keep the override UP while a client repeats OUT_OF_SERVICE, until it deregisters', async () => {
+  const disabled = registration('WAITS', 'w', { status: 'OUT_OF_SERVICE' })
+  const steps: readonly (readonly [string, ...Call[]])[] = [
+    ['UP', disabled, { line: 'PUT apps/WAITS/w/status?value=UP' }, disabled],
+    ['UP', { line: 'PUT apps/WAITS/w?status=OUT_OF_SERVICE' }],
+    ['OUT_OF_SERVICE', { line: 'DELETE apps/WAITS/w' }, disabled],
+  ]
+  for (const [status, ...calls] of steps) {
+    for (const call of calls) await both(call)
+    const instance = { status, overriddenStatus: status === 'UP' ? 'UP' : 'UNKNOWN' }
+    const answers = await both({ line: 'GET apps/WAITS/w' })
+    expect(answers).toMatchObject([{ body: { instance } }, { body: { instance } }])
+  }
+})
+
 /** Registrations and lines, then a field, and its value in the original and in Rollcall. */
 const DIFFERENCES: readonly (readonly [readonly (object | string)[], string, string, string])[] = [
   [[{}, 'PUT /status?value=DOWN', 'DELETE /status'], 'status', 'UNKNOWN', 'UP'],

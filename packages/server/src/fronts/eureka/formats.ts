@@ -5,24 +5,29 @@
  */
 
 import type { IncomingHttpHeaders } from 'node:http'
+import { weightKeyIn } from '@rollcall/protocol'
+import type { PresentedRow } from './rows.ts'
 import { xmlOf, xmlText } from './xml.ts'
 
 /** The texts before and after the content. */
 export type Frame = readonly [string, string]
 
 export interface Format {
+  /** Identifies the format in cache keys. */
+  readonly name: string
   readonly type: string
   /** The text between two instances, and between two applications. */
   readonly separator: string
   readonly endOfApp: string
   startOfApp(name: string): string
-  instance(shown: object): string
+  instance(shown: PresentedRow): string
   /** Returns the frame of a document with a single application or instance. */
   root(name: 'application' | 'instance'): Frame
   list(version: number, hash: string): Frame
 }
 
 const JSON_FORMAT: Format = {
+  name: 'json',
   type: 'application/json',
   separator: ',',
   endOfApp: ']}',
@@ -35,7 +40,22 @@ const JSON_FORMAT: Format = {
   ],
 }
 
+/**
+ * JSON in which every instance has a numeric `weight` in its metadata. APISIX rejects a whole service
+ * if one weight is a string, and counts a missing weight as 100 instead of 1.
+ */
+const APISIX_FORMAT: Format = {
+  ...JSON_FORMAT,
+  name: 'apisix',
+  instance(shown) {
+    const { '@class': _emptyMap, ...pairs } = shown.metadata
+    const metadata = Object.assign(pairs, { weight: weightKeyIn(pairs) ?? 1 })
+    return JSON.stringify(Object.assign({}, shown, { metadata }))
+  },
+}
+
 const XML_FORMAT: Format = {
+  name: 'xml',
   type: 'application/xml',
   separator: '',
   endOfApp: '</application>',
@@ -50,4 +70,14 @@ const XML_FORMAT: Format = {
 
 export function formatFor({ accept }: IncomingHttpHeaders): Format {
   return accept?.includes('json') === true ? JSON_FORMAT : XML_FORMAT
+}
+
+/**
+ * Returns the format for the list of all applications, which is the only list that APISIX reads. Its
+ * requests name only its HTTP library. Other clients, such as Kratos, fail on a number in metadata.
+ */
+export function formatOfWholeList(headers: IncomingHttpHeaders): Format {
+  const format = formatFor(headers)
+  const isApisix = headers['user-agent']?.startsWith('lua-resty-http/') === true
+  return isApisix && format === JSON_FORMAT ? APISIX_FORMAT : format
 }

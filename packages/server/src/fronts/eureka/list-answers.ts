@@ -20,6 +20,8 @@ export interface List {
   /** Identifies the rows that the caller may see. */
   readonly view: string
   readonly key: ListKey
+  /** Default: the format that the request accepts. */
+  readonly format?: Format
   /** Changes whenever the answer may change. */
   readonly state: number
   /** Captures the current state at once, and then selects its rows, grouped by application. */
@@ -63,7 +65,7 @@ export function listAnswer(
   list: List,
   request: Pick<PlainRequest, 'headers'>,
 ): Later<PlainAnswer> {
-  const format = formatFor(request.headers)
+  const format = list.format ?? formatFor(request.headers)
   const wanted: CacheRecipe<SharedBody> = {
     id: list.key.for(list.view, format),
     version: () => list.state,

@@ -18,7 +18,7 @@ export class ListKey {
     if (view !== this.#view || format !== this.#format) {
       this.#view = view
       this.#format = format
-      this.#key = `eureka ${format.type} ${view} ${this.#name}`
+      this.#key = `eureka ${format.name} ${view} ${this.#name}`
     }
     return this.#key
   }

@@ -21,7 +21,7 @@ import {
   type App,
   type RowChange,
 } from './directory.ts'
-import { formatFor } from './formats.ts'
+import { formatFor, formatOfWholeList } from './formats.ts'
 import { listAnswer, type List } from './list-answers.ts'
 import { ListKey } from './list-key.ts'
 import { presentEurekaRow, type Row } from './rows.ts'
@@ -146,6 +146,7 @@ export class EurekaReads implements Disposable {
     const list: List = {
       view: view.id,
       key: new ListKey('apps'),
+      format: formatOfWholeList(request.headers),
       state,
       rows: () => rowsOf([...apps.values()], view.sees),
       hash: () => this.#hashFor(view),
@@ -169,8 +170,9 @@ export class EurekaReads implements Disposable {
       rows: () => rowsOfDelta([...this.#directory.recent.values()], view.sees),
       hash: () => this.#hashFor(view),
       // Use the checksum as the version. Some clients skip a delta with the same version as their
-      // last delta, which may have come from another node.
-      frame: (format, { crc, hash }) => format.list(crc, hash),
+      // last delta, which may have come from another node. Eureka's version is a small counter,
+      // so keep ours within a signed 32-bit integer.
+      frame: (format, { crc, hash }) => format.list(crc >>> 1, hash),
     }
     return listAnswer(this.#options.answers, list, { headers })
   }

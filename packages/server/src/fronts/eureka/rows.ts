@@ -7,7 +7,6 @@
 import { inBrackets, originalName, type HostAndPort } from '@rollcall/protocol'
 import {
   metadataWithAnyWeight,
-  metadataWithWeight,
   statusOverride,
   wallMsOf,
   type ShownInstance,
@@ -49,6 +48,12 @@ export interface Row {
   readonly secureVipAddress: string | undefined
 }
 
+/** The JSON form of a row. */
+export interface PresentedRow {
+  [field: string]: unknown
+  readonly metadata: Pairs
+}
+
 const CENTER_CLASS = 'com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo'
 const AMAZON_CLASS = 'com.netflix.appinfo.AmazonInfo'
 const NO_PAIRS = { '@class': 'java.util.Collections$EmptyMap' }
@@ -59,16 +64,16 @@ const UNUSABLE_KEY = /^(?:@class)?$|\p{Surrogate}/u
  * Returns the JSON form of a row, with the fields in Eureka's order. A renewal does not count as a
  * change, so lists do not contain the renewal time.
  */
-export function presentEurekaRow(row: Row, renewedAtMs?: number): object {
+export function presentEurekaRow(row: Row, renewedAtMs?: number): PresentedRow {
   const { record, target } = row
   const { content } = record
   const fields = target ? fieldsFor(row, target) : (storedFields(content.foreign) ?? { ipAddr: '' })
   const { dataCenterInfo: center, leaseInfo: lease } = fields
   const override = statusOverride(record)
   // Spring's weighted balancer reads the key `weight`.
-  const metadata = target ? metadataWithAnyWeight(content) : metadataWithWeight(content)
+  const metadata = metadataWithAnyWeight(content)
   const updatedAtMs = Math.max(wallMsOf(content.contentVersion), row.removedAtMs)
-  const shown: Record<string, unknown> = {
+  const shown: PresentedRow = {
     instanceId: row.id === row.ownId ? fields.instanceId : row.id,
     hostName: target ? hostNameOf(target) : content.hostname,
     app: row.app,

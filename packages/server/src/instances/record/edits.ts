@@ -51,11 +51,7 @@ export function metadataWithWeight(facts: Edited): WeightFacts['metadata'] {
   return withOperatorWeight(facts.metadata, facts.weight)
 }
 
-/**
- * Like `metadataWithWeight`, for an instance that registered through a different protocol than the
- * reader uses. Its client could not know about the key `weight`, so the client's own weight is
- * passed on too.
- */
+/** Like `metadataWithWeight`, but also passes on the weight that the client has registered. */
 export function metadataWithAnyWeight(facts: Edited): WeightFacts['metadata'] {
   return withRegisteredWeight(metadataWithWeight(facts), facts.weight)
 }
