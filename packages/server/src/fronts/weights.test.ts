@@ -44,11 +44,20 @@ test("an operator's weight replaces the metadata of a Eureka client until it is 
   expect(await t.weights()).toEqual(['5', '5'])
 })
 
-test('a Consul client reads its own registration as it has sent it', async () => {
+test('a weight from Consul is in the metadata only in the list that balancers read', async () => {
   await using t = await setUp()
   const body = { Name: 'orders', ID: 'a', Address: '10.0.0.1', Port: 80, Weights: { Passing: 3 } }
   await t.ask('PUT /v1/agent/service/register', { body })
-  expect(await t.weights()).toEqual(['3', undefined])
+  expect(await t.weights()).toEqual(['3', '3'])
+  const unchanged = [
+    await t.ask('GET /v1/agent/service/a'),
+    await t.ask('GET /v1/catalog/service/orders'),
+    await t.ask('GET /v1/health/service/orders', { headers: { via: '1.1 rollcall-mirror' } }),
+  ]
+  for (const { text } of unchanged) {
+    expect(text).toContain('"Passing":3')
+    expect(text).not.toContain('"weight"')
+  }
 })
 
 test("a Eureka client's new value for the metadata weight wins, until the operator sets a weight again", async () => {

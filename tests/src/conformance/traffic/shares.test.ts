@@ -114,10 +114,11 @@ async function operate(verb: string, host: 'old' | 'new', ...args: string[]): Pr
 }
 
 /** Waits until the instance `old` gets this share of the calls of a client, and `new` the rest. */
-async function expectShareOfOld(client: Client, share: number): Promise<void> {
+async function expectShareOfOld(client: Client, share: number, service = 'orders'): Promise<void> {
+  const url = URLS[client].replace('orders', service)
   const check = async () => {
     // curl repeats the request for each number, and does not send the fragment.
-    const text = await site.on('r1').get(`${URLS[client]}#[1-${CALLS}]`, ['--write-out', '\n'])
+    const text = await site.on('r1').get(`${url}#[1-${CALLS}]`, ['--write-out', '\n'])
     const [old, others] = ['old', 'new'].map(
       (host) => text.split('\n').filter((line) => line === host).length,
     ) as [number, number]
@@ -164,4 +165,28 @@ describe('after a drain', () => {
   })
 
   test.each(CLIENTS)('%s skips the instance', (client) => expectShareOfOld(client, 0))
+})
+
+describe('two Consul registrations with the weight 30, of which one is lowered to 10', () => {
+  test('the command promises a quarter', async () => {
+    for (const host of ['old', 'new'] as const) {
+      const Weights = { Passing: 30, Warning: 1 }
+      const body = { Name: 'pay', ID: host, Address: site.on(host).address, Port: 8080, Weights }
+      const options = ['--request', 'PUT', '--data', JSON.stringify(body)]
+      await site.on(host).get(`${SERVER}/v1/agent/service/register`, options)
+    }
+    const command = rollcall(
+      'weight',
+      'pay',
+      `old:${site.on('old').address}`,
+      '10',
+      '--server',
+      SERVER,
+    )
+    expect(await site.on('r1').output(command)).toContain('It gets 25% of the traffic.')
+  })
+
+  test.each(['eureka', 'consul', 'nacos', 'sdk'] as const)('%s follows the weights', (client) =>
+    expectShareOfOld(client, 0.25, 'pay'),
+  )
 })

@@ -165,7 +165,8 @@ function nodeOf(registration: Registration, datacenter: string): ConsulNode {
 function serviceOf({ service, record }: ShownInstance, registration: Registration): ConsulService {
   const { content } = record
   const { tags, weight } = content
-  // Spring's weighted balancer ignores `Weights`, and reads the key `weight`.
+  // Tools compare a registration with what they have sent, so only `healthRow` adds the weight that
+  // a Consul client has registered.
   const metadata = hasRegistration(content)
     ? metadataWithWeight(content)
     : metadataWithAnyWeight(content)

@@ -7,6 +7,7 @@
  */
 
 import { hash } from 'node:crypto'
+import { withRegisteredWeight } from '@rollcall/protocol'
 import { NODE_ID, type NodeFields } from '../../../bridges/consul/index.ts'
 import { wallMsOf, type ShownInstance } from '../../../operations/index.ts'
 import {
@@ -93,11 +94,19 @@ export class InstanceRows {
     return this.entry.Service.ID === NODE_ID
   }
 
-  get health(): ListRow {
+  /**
+   * Returns the row of `/v1/health/service`. Spring's balancer reads this list and ignores `Weights`,
+   * so `Meta` has the weight too. A mirror must not copy that key to a registry whose own instances
+   * lack it.
+   */
+  healthRow(isForMirror: boolean = false): ListRow {
     const { Node, Service, Checks } = this.entry
+    const Meta = isForMirror
+      ? Service.Meta
+      : withRegisteredWeight(Service.Meta, Service.Weights.Passing)
     return this.#row(Service.ID, {
       Node: joined(Node, NODE_INDEXES),
-      Service: this.service,
+      Service: Object.assign(this.service, { Meta }),
       Checks: Checks.map((check) => this.#indexed(check)),
     })
   }

@@ -32,6 +32,7 @@ export interface Selection {
   readonly filter: string
   readonly near: string
   readonly scope: SiteScope
+  readonly isForMirror?: true | undefined
   /** Whether an instance's data centre is named after its site. */
   readonly hasSiteNames: boolean
   /**
@@ -47,7 +48,7 @@ interface Kind {
   readonly shape: Shape
   /** Whether the list also includes Consul nodes without a service. */
   readonly hasNodes?: true
-  rowsOf(one: InstanceRows, filter: Filter, name: string): ListRow[]
+  rowsOf(one: InstanceRows, filter: Filter, selection: Selection): ListRow[]
   /** Returns the text before and after the items. Default: an array. */
   frame?(heads: readonly string[]): Frame
 }
@@ -74,7 +75,8 @@ const KINDS = {
   '/health/service': {
     names: 'service',
     shape: HEALTH_SHAPE,
-    rowsOf: (one, filter) => (filter.matches(one.entry) ? [one.health] : []),
+    rowsOf: (one, filter, { isForMirror }) =>
+      filter.matches(one.entry) ? [one.healthRow(isForMirror)] : [],
   },
   '/health/checks': {
     names: 'service',
@@ -92,7 +94,7 @@ const KINDS = {
     names: 'state',
     hasNodes: true,
     shape: CHECK_SHAPE,
-    rowsOf: (one, filter, state) =>
+    rowsOf: (one, filter, { name: state }) =>
       checksOf(
         one,
         (check) => (state === 'any' || check.Status === state) && filter.matches(check),
@@ -194,7 +196,7 @@ export class ListForm {
       (!isPassing || Checks.every(({ Status }) => Status === 'passing')) &&
       tags.every((tag) => Service.Tags.some((own) => own.toLowerCase() === tag.toLowerCase())) &&
       nodeMeta.every((pair) => hasPair(Node.Meta ?? {}, pair))
-    return isSelected ? this.#kind.rowsOf(one, this.#filter, name) : []
+    return isSelected ? this.#kind.rowsOf(one, this.#filter, this.#selection) : []
   }
 
   rowsOfAgent(): ListRow[] {

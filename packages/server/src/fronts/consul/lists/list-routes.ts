@@ -109,6 +109,7 @@ function askedIn(request: PlainRequest<NamedRoute>, path: ListPath): ListQuery {
     filter: query.text('filter'),
     near: query.text('near'),
     scope: site === undefined ? scopeOf(request, path) : { site },
+    isForMirror: isMirror(request) || undefined,
     hasSiteNames: site !== undefined || hasSiteNames(operations),
     agent: names === 'node' && isHere ? agentNamed(request, name) : undefined,
   }
