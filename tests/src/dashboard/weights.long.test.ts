@@ -85,3 +85,15 @@ test('the graph and the list agree about dependencies that fail in part, or have
   await sees(list, '1 service has failures.')
   await sees(list, '1 in reserve, weight 0')
 })
+
+test('the dialog shows the effect on different scales before it saves a weight', async () => {
+  for (const id of ['c-1', 'c-2', 'c-3'])
+    await register('cart', id, { metadata: { weight: '100' } })
+  const tab = await open('instance?service=cart&id=c-1')
+  expect(await act(tab, 'Change weight', { Weight: '50' })).toMatch(
+    /Nothing is saved yet.* to 50 \(96.2%\).* to 50 \(20%\)/,
+  )
+  expect(await client.instance({ service: 'cart', id: 'c-1' })).toMatchObject({ weight: 1 })
+  await tab.getByRole('dialog').getByRole('button', { name: 'Change weight' }).click()
+  await sees(tab, 'c-1 now has the weight 50.')
+})

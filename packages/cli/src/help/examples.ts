@@ -55,7 +55,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   dependencies: ['rollcall dependencies orders'],
   drain: ['rollcall drain orders o-1', 'rollcall drain --machine pay-7'],
   undrain: ['rollcall undrain orders o-1', 'rollcall undrain --machine pay-7'],
-  weight: ['rollcall weight orders o-1 0.1', 'rollcall weight orders o-1 --reset'],
+  weight: [
+    'rollcall weight orders o-1 0.1',
+    'rollcall weight orders o-1 --factor 0.5',
+    'rollcall weight orders o-1 --reset',
+  ],
   protection: ['rollcall protection orders end'],
   cancel: ['rollcall cancel orders o-1', 'rollcall deregister orders o-1 --env staging'],
   mirror: [

@@ -49,6 +49,8 @@ const LATER: readonly RegExp[] = [
   /^sentinel fetch --(store|keep|max-size|single|group|every|backfill|ttl)$/,
   // It needs a terminal: `backup.long.test.ts`.
   /^restore --yes$/,
+  // It needs a terminal: `weight.long.test.ts`.
+  /^weight --yes$/,
   /^doctor --(ignore|data|config)$/,
   // `tests/src/security/sign-in.long.test.ts`.
   /^login --(issuer|device|port)$/,

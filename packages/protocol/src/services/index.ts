@@ -80,3 +80,9 @@ export {
 } from './traffic.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
 export { weightKeyIn, wholeWeight, withOperatorWeight, withRegisteredWeight } from './weight-key.ts'
+export {
+  multipliedWeight,
+  scaleWarningOf,
+  weightPatchesOf,
+  type WeightChange,
+} from './weight-scales.ts'

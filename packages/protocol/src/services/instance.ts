@@ -161,6 +161,9 @@ export const Instance = Type.Object(
     exactWeight: Optional.Number(
       'The exact weight. Only present if it is fractional; `weight` is then rounded.',
     ),
+    keepsWeightKey: Optional.Boolean(
+      "True if the metadata key `weight` was set after an operator's weight, which therefore does not replace it for Eureka, Consul and bilibili clients; otherwise absent.",
+    ),
     tags: Type.Array(Type.String()),
     metadata: Type.Record(Type.String(), Type.String()),
     status: Type.Enum([...INSTANCE_STATUSES], {

@@ -61,6 +61,8 @@ test.for([
   ['web a 1e3', 'must be a number from 0 to 1000000, not "1e3"'],
   ['web a 1000001', 'must be a number'],
   ['web a 1 --reset', 'not both'],
+  ['web a 1 --factor 2', 'without a weight'],
+  ['web a --factor half', 'The factor must be a number'],
   ['web c 1', '"c"'],
 ])('refuses weight %s', async ([line, says]) => {
   await using it = await setUp()
@@ -94,4 +96,50 @@ test('the command and explain name the consumers that will not follow a weight',
   expect((await it.out('explain web b')).join()).not.toContain('Consul')
   await it.line('undrain web a')
   expect((await it.line('weight web a 1')).err).toEqual([])
+})
+
+/** Three instances have the weight 1 and the metadata `weight=100`. */
+async function setUpScales() {
+  const it = await setUp()
+  for (const id of ['a', 'b', 'c'])
+    it.t.register({ service: 'pay', id }, { metadata: { weight: '100' } })
+  return it
+}
+
+test.for([
+  { line: '50', answer: false, questions: 1, weight: 1 },
+  { line: '50', answer: true, questions: 1, weight: 50 },
+  { line: '50 --yes', answer: false, questions: 0, weight: 50 },
+  { line: '200', answer: false, questions: 0, weight: 200 },
+])('in a terminal, asks before a change with opposite effects: %j', async (row) => {
+  await using it = await setUpScales()
+  let questions = 0
+  const confirm = async () => {
+    questions += 1
+    return row.answer
+  }
+  const { err } = await it.run(`weight pay a ${row.line}`.split(' '), { confirm })
+  expect(err[0]).toContain('on different scales')
+  expect(questions).toBe(row.questions)
+  expect((await it.t.api('GET /services/pay/instances/a')).body['weight']).toBe(row.weight)
+})
+
+test('a script gets the warning about scales, and is not stopped', async () => {
+  await using it = await setUpScales()
+  const { code, err } = await it.line('weight pay a 50')
+  expect(err.join()).toMatch(/to 50 \(96.2%\).* to 50 \(20%\)/)
+  expect(code).toBe(0)
+})
+
+test('--factor changes both scales, and --reset restores both', async () => {
+  await using it = await setUpScales()
+  const keysAfter = async (options: string) => {
+    await it.line(`weight pay a ${options}`)
+    const { text } = await it.t.ask('GET /v1/health/service/pay')
+    return text.match(/(?<="weight":")\d+/g)
+  }
+  expect(await keysAfter('--factor 0.5')).toEqual(['50', '100', '100'])
+  expect((await it.out('weight pay a')).join()).toContain('It gets 20% of the traffic.')
+  expect(await keysAfter('--factor 0.5')).toEqual(['25', '100', '100'])
+  expect(await keysAfter('--reset')).toEqual(['100', '100', '100'])
 })

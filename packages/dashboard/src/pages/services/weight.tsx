@@ -6,7 +6,9 @@
 
 import type { ReactNode } from 'react'
 import {
+  LISTED_CALLERS_MAX,
   originalName,
+  scaleWarningOf,
   shareText,
   type Instance,
   type Need,
@@ -75,16 +77,42 @@ export function weightPlans(instance: Instance): Plan[] {
     const weight = weightOf(await api().patch(instance, patch))
     return `${id} now has the weight ${weight}. ${await warningOf(instance)}`.trim()
   }
+  let warnedWeight: number | undefined
   const change: Plan = {
     label: 'Change weight',
     effect: `Clients divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new weight as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
     fields: [{ label: 'Weight', kind: 'fraction', value: weightOf(instance) }],
-    run: ([text]) =>
-      set({ [Number.isInteger(Number(text)) ? 'weight' : 'exactWeight']: Number(text) }),
+    async run([text]) {
+      const weight = Number(text)
+      const scales = weight === warnedWeight ? undefined : await scalesTextOf(instance, weight)
+      if (scales === undefined)
+        return set({ [Number.isInteger(weight) ? 'weight' : 'exactWeight']: weight })
+      warnedWeight = weight
+      throw new Error(
+        `Nothing is saved yet. ${scales} To save ${weight} anyway, press "Change weight" again.`,
+      )
+    },
   }
   if (own === undefined) return [change]
   const effect = `${id} gets the weight of its client again, which is ${own}.`
   return [change, { label: 'Reset weight', effect, run: () => set({ resetWeight: true }) }]
+}
+
+/** Returns the effect of a weight on each scale, or undefined if all clients use one scale. */
+async function scalesTextOf(instance: Instance, weight: number): Promise<string | undefined> {
+  const { service, env } = instance
+  const [view, usage] = await Promise.all([
+    api().service(service, { env }),
+    api()
+      .consumers(service, { env, limit: LISTED_CALLERS_MAX })
+      .catch(() => undefined),
+  ])
+  const warning = scaleWarningOf(
+    instance,
+    { weight },
+    { ...view, consumers: usage?.consumers ?? [] },
+  )
+  return warning && withOriginalNames(warning.text)
 }
 
 /**

@@ -63,10 +63,13 @@ export function presentInstance(shown: ShownInstance): Instance {
   }
 }
 
-function presentClientValues({ record }: ShownInstance): Pick<Instance, 'clientValues'> {
-  const { weight, metadata } = clientValuesOf(record.content)
+function presentClientValues({
+  record,
+}: ShownInstance): Pick<Instance, 'clientValues' | 'keepsWeightKey'> {
+  const { weight, metadata, isWeightKeyNewer } = clientValuesOf(record.content)
   const status = statusOverride(record) && record.content.status
   const clientValues = present({ status, weight, metadata })
+  if (isWeightKeyNewer === true) return { clientValues, keepsWeightKey: true }
   return Object.keys(clientValues).length > 0 ? { clientValues } : {}
 }
 
