@@ -54,10 +54,31 @@ const CONSUL_RAW_TYPE: IntendedDifference = {
   new: 'text/plain; charset=utf-8',
 }
 
+const CONSUL_WEIGHT_IN_META: IntendedDifference = {
+  reason:
+    "Spring's balancer needs the weights of all instances, or a lowered weight raises the share.",
+  call: /^(?:lifecycle: consul-|weights: Consul ).* > Consul health/,
+  place: /^body\[\d\]\.Service\.Meta\.weight$/,
+  old: undefined,
+  new: /^"(?:2|3|10)"$/,
+  triedWith: ['Spring Cloud Consul'],
+}
+
+const NUMBERS_FOR_APISIX: readonly IntendedDifference[] = [5, 10].map((weight) => ({
+  reason: 'APISIX answers 503 for a service in which a weight is a string.',
+  call: /^weights: APISIX/,
+  place: /\.metadata\.weight$/,
+  old: String(weight),
+  new: weight,
+  triedWith: ["APISIX's Eureka discovery"],
+}))
+
 export const INTENDED: readonly IntendedDifference[] = [
   ...MACHINE_ROUTES,
   DISCOVERY_FIELD,
   SINGULAR_IN_TIMELINE,
   CONSUL_TYPES,
   CONSUL_RAW_TYPE,
+  CONSUL_WEIGHT_IN_META,
+  ...NUMBERS_FOR_APISIX,
 ]

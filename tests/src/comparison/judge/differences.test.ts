@@ -31,6 +31,21 @@ test.each<[string, Json, Json, unknown[]]>([
   expect(differences({ body: old }, { body: current })).toEqual([expected])
 })
 
+test.each(['metadata', 'Meta', 'ServiceMeta', 'NodeMeta', 'properties', 'labels'])(
+  'reports a new entry in %s, also in XML and if the map was omitted',
+  (name) => {
+    const places = (old: Json, current: Json) =>
+      differences({ body: old }, { body: current }).map(([place]) => place)
+    expect(places({ [name]: {} }, { [name]: { a: '1' } })).toEqual([`body.${name}.a`])
+    expect(places({ [name]: [{}] }, { [name]: [{ a: [] }] })).toEqual([`body.${name}[0].a`])
+    expect(places({}, { [name]: { a: '1' }, [`${name}Count`]: 1 })).toEqual([`body.${name}`])
+  },
+)
+
+test.each(['tags', 'Tags', 'ServiceTags'])('reports a first entry in %s', (name) => {
+  expect(differences({ body: {} }, { body: { [name]: ['a'] } })).toHaveLength(1)
+})
+
 test('reports a removed header', () => {
   expect(differences({ headers: { etag: '1' } }, {})).toEqual([['headers.etag', '1', undefined]])
 })

@@ -21,10 +21,16 @@ export type Transcript = ReadonlyMap<string, Answer>
 
 type Change = Omit<Difference, 'call'>
 
-/** Objects whose keys are data of the user. A further key in them is no new field of the API. */
-const USER_MAPS = /\.(?:metadata|Meta|ServiceMeta|properties)(?:\[0\])?$/
+/** The maps and lists that contain users' own data. An entry in them is not a field of the API. */
+const USER_DATA =
+  /\.(?:metadata|(?:Service|Node)?Meta|properties|labels|tags|(?:Service)?Tags)(?:$|[.[])/
 
-/** Returns every difference except new fields and new headers. */
+/** Whether a place is in users' own data, such as metadata or tags. */
+export function isInUserData(place: string): boolean {
+  return USER_DATA.test(place)
+}
+
+/** Returns every difference except new headers, and new fields outside of users' own data. */
 export function differencesOf(old: Transcript, current: Transcript): Difference[] {
   const calls = new Set([...old.keys(), ...current.keys()])
   return [...calls].flatMap((call) =>
@@ -52,6 +58,8 @@ function compareValues(place: string, old: Json | undefined, current: Json | und
 }
 
 function compareObjects(place: string, old: JsonObject, current: JsonObject): Change[] {
-  const fields = Object.keys(USER_MAPS.test(place) ? { ...old, ...current } : old)
+  const fields = Object.keys({ ...old, ...current }).filter(
+    (field) => Object.hasOwn(old, field) || isInUserData(`${place}.${field}`),
+  )
   return fields.flatMap((field) => compareValues(`${place}.${field}`, old[field], current[field]))
 }

@@ -22,6 +22,13 @@ test.each<Partial<IntendedDifference>>([
   expect(explain([FOUND], [entry])).toEqual({ unexplained: [FOUND], unused: [entry] })
 })
 
+test("a reason alone does not excuse a change in users' own data", () => {
+  const found = { ...FOUND, place: 'body.metadata.weight', old: undefined, new: '10' }
+  const entry = { ...ENTRY, ...found }
+  expect(explain([found], [entry]).unexplained).toEqual([found])
+  expect(explain([found], [{ ...entry, triedWith: ['APISIX'] }]).unexplained).toEqual([])
+})
+
 test('a rewording covers no further change of the text', () => {
   const entry = { ...ENTRY, old: /asked/, new: (old: string) => old.replace('asked', 'read') }
   const reworded = { ...FOUND, old: 'up, asked', new: 'up, read' }

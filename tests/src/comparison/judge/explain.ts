@@ -6,7 +6,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import type { Json } from './answer.ts'
-import type { Difference } from './differences.ts'
+import { isInUserData, type Difference } from './differences.ts'
 
 /** An exact value, undefined for a missing one, or a pattern for the JSON text of the value. */
 type Expected = Json | undefined | RegExp
@@ -19,6 +19,11 @@ export interface IntendedDifference {
   readonly old: Expected
   /** For a reworded text, a function that turns the old text into exactly the new one. */
   readonly new: Expected | ((old: string) => string)
+  /**
+   * The real clients that still work with the new answer. Without them, an entry covers no
+   * difference in users' own data, to which programs give meanings that the API does not define.
+   */
+  readonly triedWith?: readonly [string, ...string[]]
 }
 
 export interface Verdict {
@@ -39,6 +44,7 @@ export function explain(
 }
 
 function covers(entry: IntendedDifference, found: Difference): boolean {
+  if (isInUserData(found.place) && !entry.triedWith) return false
   return (
     matchesText(entry.call, found.call) &&
     matchesText(entry.place, found.place) &&

@@ -6,6 +6,7 @@ import { DNS } from './dns.ts'
 import { KEYS } from './keys.ts'
 import { LIFECYCLE } from './lifecycle.ts'
 import { ROUTE_SCENARIOS } from './routes.ts'
+import { WEIGHTS } from './weights.ts'
 import { WORKER_GROUPS } from './worker-groups.ts'
 import { ZONES } from './zones.ts'
 
@@ -17,6 +18,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ACCESS,
   CROSSING,
   LIFECYCLE,
+  WEIGHTS,
   KEYS,
   WORKER_GROUPS,
   ZONES,

@@ -30,7 +30,8 @@ export const CROSSING: Scenario = {
   },
 }
 
-function clientOf(node: Subject, label: string): Client {
+/** Returns a client for the crossing tests' calls, which records each answer. */
+export function clientOf(node: Subject, label: string): Client {
   return async (line, call) => {
     const { status, headers, body } = await node.recordValid(label, { line, ...call })
     return { status: Number(status), headers, text: JSON.stringify(body) }
