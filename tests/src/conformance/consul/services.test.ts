@@ -38,6 +38,16 @@ function comparable({ status, body }: Answer): unknown {
   }) as unknown
 }
 
+/** Adds the key that Rollcall adds to the health list for Spring's balancer. */
+function withWeightsInMeta(answer: Answer): Answer {
+  const rows = answer.body as { Service: { Meta: Json | null; Weights: { Passing: number } } }[]
+  for (const { Service } of rows) {
+    const { Passing } = Service.Weights
+    if (Passing !== 1) Service.Meta = { weight: String(Passing), ...Service.Meta }
+  }
+  return answer
+}
+
 /** Consul lists itself as a service. */
 function isOther(item: unknown): boolean {
   return (item as Json)['Service'] !== 'consul'
@@ -72,7 +82,7 @@ test(`answers seeded calls for services, the catalog and health as Consul does (
       const actual = await pair.rollcall(line.replace('/bench?', `/${AGENT}?`))
       expect([expected.status, comparable(actual)], `${story}\n${line}\n`).toEqual([
         200,
-        comparable(expected),
+        comparable(line.includes('/health/service/') ? withWeightsInMeta(expected) : expected),
       ])
       const before = earlier.get(line) ?? { index: 0, body: undefined }
       const hasChanged = !isDeepStrictEqual(before.body, actual.body)
