@@ -13,7 +13,7 @@ const HUNDRED = { metadata: { weight: '100' } }
 const EDITED = { ...HUNDRED, weight: 5, clientValues: { weight: 1 } }
 
 function instanceWith(facts: Facts): WeightedInstance {
-  return { id: 'a', zone: 'z', status: 'up', weight: 1, metadata: {}, ...facts }
+  return { id: 'a', zone: 'z', protocol: 'native', status: 'up', weight: 1, metadata: {}, ...facts }
 }
 
 function warningOf(facts: Facts, change: WeightChange, ofOthers: Facts = facts) {
