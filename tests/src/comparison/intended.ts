@@ -29,6 +29,21 @@ const DISCOVERY_FIELD: IntendedDifference = {
   new: (old) => old.replace('removeAfterDownMs', '$&, discovery'),
 }
 
+const STRICT_SYNTAX: readonly IntendedDifference[] = [
+  { place: 'status', old: 400, new: 204 },
+  {
+    place: /^body\.(?:detail|details\.reason)$/,
+    old: /are: prefix/,
+    new: /are: prefix, strict|one of 0, 1/,
+  },
+  { place: 'body.details.field', old: 'query', new: 'query.strict' },
+  { place: 'body.details.unknown', old: 'strict', new: undefined },
+].map((difference) => ({
+  reason: 'The parameter `strict` of a syntax rule is new.',
+  call: /PUT \/registry\/v1\/kv-syntax\S* \[query (?:strict|unknown)=/,
+  ...difference,
+}))
+
 const SINGULAR_IN_TIMELINE: IntendedDifference = {
   reason: 'A sentence of the timeline uses the singular for one instance.',
   call: /\/timeline/,
@@ -76,6 +91,7 @@ const NUMBERS_FOR_APISIX: readonly IntendedDifference[] = [5, 10].map((weight) =
 export const INTENDED: readonly IntendedDifference[] = [
   ...MACHINE_ROUTES,
   DISCOVERY_FIELD,
+  ...STRICT_SYNTAX,
   SINGULAR_IN_TIMELINE,
   CONSUL_TYPES,
   CONSUL_RAW_TYPE,
