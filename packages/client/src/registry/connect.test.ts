@@ -36,13 +36,22 @@ test.for([
   expect(far.seen.map((request) => request.path)).toEqual(Array(5).fill('/prefix/registry/v1/kv/a'))
 })
 
+test('warns of options that were not awaited', async () => {
+  const { log, reasons } = recordingLog()
+  await connect(Object.assign(Promise.resolve({}), { log })).close()
+  expect(reasons).toEqual([
+    'connect() takes an object of options, not an instance of Promise. It has: server, token, env, zone, consumer, observer, spillBelow, timeoutMs, log, tokenFile, ca, clientCert, clientKey.',
+  ])
+})
+
 test.for([
-  [7070, 'a number'],
-  [Promise.resolve({}), 'an instance of Promise'],
-] as const)('warns that %s is ignored', async ([given, type]) => {
-  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-  await connect(given as never).close()
-  expect(warn.mock.calls).toEqual([[expect.stringContaining(`of options, not ${type}.`)]])
+  [{ spillBelow: -0.1 }, '"spillBelow" must be a share from 0 to 1, not -0.1.'],
+  [{ spillBelow: 1.1 }, '"spillBelow" must be a share from 0 to 1, not 1.1.'],
+  [{ timeoutMs: 0 }, '"timeoutMs" must be a positive number, not 0.'],
+  [{ timeoutMs: Infinity }, '"timeoutMs" must be a positive number'],
+  [{ observe: true }, 'connect() has no option "observe". Did you mean "observer"?'],
+] as const)('refuses %j', ([options, message]) => {
+  expect(() => connect(options as never)).toThrow(message)
 })
 
 test('an observer is not a consumer, even with a name', async () => {
