@@ -15,7 +15,10 @@ import type { ServerModule } from './server-module.ts'
 export interface Io {
   /** Prints one line of results. */
   readonly out: (line: string) => void
-  /** Writes bytes unchanged; resolves when the output accepts more. */
+  /**
+   * Writes bytes unchanged to a file or a pipe. A terminal gets them as UTF-8 text with escaped
+   * control characters. Resolves when the output accepts more.
+   */
   readonly bytes: (bytes: Uint8Array) => Promise<void>
   /** Whether the output is a terminal, not a file or a pipe. */
   readonly isTerminal: boolean

@@ -74,3 +74,11 @@ export function plainText(text: string): string {
 export function plainCell(text: string): string {
   return text.replaceAll(UNSAFE, unicodeEscape)
 }
+
+/** Like `plainText`, for the content of a file or a key. Also keeps tabs and CRLF line endings. */
+export function plainContent(text: string): string {
+  return text.replaceAll(UNSAFE, (character, offset: number) => {
+    const isLayout = character === '\n' || character === '\t' || text.startsWith('\r\n', offset)
+    return isLayout ? character : unicodeEscape(character)
+  })
+}

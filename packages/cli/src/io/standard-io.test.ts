@@ -6,8 +6,8 @@ import { expect, test } from 'vitest'
 import { until } from '@rollcall/runtime/testing'
 import { confirm, standardIo } from './standard-io.ts'
 
-function setUp() {
-  const stdout = Object.assign(new PassThrough(), { fd: -1 })
+function setUp({ isTTY = false } = {}) {
+  const stdout = Object.assign(new PassThrough(), { fd: -1, isTTY })
   const stderr = Object.assign(new PassThrough(), { fd: -1 })
   const failures: Error[] = []
   const fail = (error: Error) => failures.push(error)
@@ -27,6 +27,17 @@ test('writes lines and escapes control characters', () => {
 
   expect(textOf(stdout)).toBe('a\nb\\u001b[2J\n')
   expect(textOf(stderr)).toBe('c\\u0007\n')
+})
+
+test('escapes control characters in bytes for a terminal, and keeps the layout', async () => {
+  const { stdout, io, textOf } = setUp({ isTTY: true })
+
+  await io.bytes(Buffer.from('北京\t1\r\n\u001b]0;title\u0007\u009b2J\rover\u202e\n'))
+  await io.bytes(Uint8Array.of(0x9b))
+
+  expect(textOf(stdout)).toBe(
+    '北京\t1\r\n\\u001b]0;title\\u0007\\u009b2J\\u000dover\\u202e\n\ufffd',
+  )
 })
 
 test('writes bytes unchanged, and stops when the reader is gone', async () => {

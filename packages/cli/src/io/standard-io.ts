@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { tryOr } from '@rollcall/runtime'
 import type { Io } from '../context.ts'
-import { plainText } from './output.ts'
+import { plainContent, plainText } from './output.ts'
 
 const WAITING_LINES_MAX = 1_000
 
@@ -51,7 +51,8 @@ export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardI
     },
     async bytes(bytes) {
       const { signal } = outputGone
-      if (signal.aborted || stdout.write(bytes)) return
+      const output = isTerminal ? plainContent(new TextDecoder().decode(bytes)) : bytes
+      if (signal.aborted || stdout.write(output)) return
       // The abort only means that the reader has closed the pipe.
       await once(stdout, 'drain', { signal }).catch((error: unknown) => {
         if (!signal.aborted) throw error
@@ -99,7 +100,7 @@ export async function confirm(
   question: string,
   signal: AbortSignal,
 ): Promise<boolean> {
-  stderr.write(`${question} [y/N] `)
+  stderr.write(`${plainText(question)} [y/N] `)
   // The terminal edits the line, and turns Ctrl-C into a signal.
   const lines = createInterface({ input: stdin, terminal: false, signal })
   try {

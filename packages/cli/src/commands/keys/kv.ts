@@ -82,7 +82,9 @@ export function addKv(program: Command, context: CommandContext): void {
 function addGet(kv: Command, context: CommandContext): void {
   const command = kv
     .command('get')
-    .description('print the value of a key, byte for byte')
+    .description(
+      'print the value of a key, byte for byte; in a terminal, control characters are escaped',
+    )
     .argument('<key>')
   setRead(command, context, async ({ client, freshness, json }: Read, key: string) => {
     const entry = await client.kv.get(key, freshness)

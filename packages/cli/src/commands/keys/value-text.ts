@@ -23,7 +23,7 @@ export function valueText(value: Uint8Array): string {
 }
 
 /**
- * Prints a value byte for byte. In a terminal, adds a missing final newline, so that the prompt
+ * Prints a value. In a terminal, adds a missing final newline, so that the prompt
  * starts on a new line.
  */
 export async function printValue(value: Uint8Array, io: Io): Promise<void> {
