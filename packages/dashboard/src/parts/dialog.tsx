@@ -7,6 +7,7 @@
 
 import { useLayoutEffect, useRef, type ReactNode } from 'react'
 import { Store } from '../live/store.ts'
+import { isComposing } from './dom.ts'
 import { mayDiscard, useDraft } from './drafts.ts'
 import { route } from './route.ts'
 
@@ -58,7 +59,7 @@ function Modal({ opened }: { readonly opened: Opened }): ReactNode {
   useLayoutEffect(() => {
     // Handle Escape here, because a browser lets a page prevent only one `cancel` event in a row.
     const onKey = (event: KeyboardEvent): void => {
-      if (event.key !== 'Escape' || event.isComposing || !isUnsaved()) return
+      if (event.key !== 'Escape' || isComposing(event) || !isUnsaved()) return
       event.preventDefault()
       if (mayDiscard()) closeDialog()
     }

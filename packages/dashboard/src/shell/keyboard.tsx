@@ -6,6 +6,7 @@
 
 import { outcome } from '../parts/action.tsx'
 import { closeDialog, openDialog } from '../parts/dialog.tsx'
+import { isComposing } from '../parts/dom.ts'
 import { Facts } from '../parts/page.tsx'
 import { openSearch } from './search.tsx'
 
@@ -21,6 +22,7 @@ const KEYS = {
 
 export function listenToKeys(): void {
   addEventListener('keydown', (event) => {
+    if (isComposing(event)) return
     if (!event.ctrlKey && !event.metaKey && !event.altKey && handle(event)) event.preventDefault()
   })
 }
