@@ -36,7 +36,7 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
     /(Ren|N)ame it with --map .*, or drop it with --map "?(.*?)="?(?=\.|$)/g,
     'To omit it, write $2 into “Omitted columns”',
   ],
-  [/: --encoding \S+\.$/g, ' under “Encoding”.'],
+  [/(?<=whose sample is right): .*/g, '.'],
   [/--map\b( COLUMN=\w*)?/g, '“Columns”'],
   [/--update\b/g, '“Update”'],
   [/--place\b/g, '“Place”'],

@@ -4,7 +4,13 @@
  * @module
  */
 
-import { decodeText, invalidArgument, parseJsonText, type RegistryError } from '@rollcall/protocol'
+import {
+  decodeText,
+  encodingWarning,
+  invalidArgument,
+  parseJsonText,
+  type RegistryError,
+} from '@rollcall/protocol'
 import { FORMATS, type Format, type Rows } from '../row.ts'
 import { listIn, numbered, readList, readObjects } from './read-objects.ts'
 import { readTable, type TableOptions } from './read-table.ts'
@@ -32,7 +38,14 @@ const SNIFFED_CHARACTERS = 64 * 1_024
  */
 export function readRows(bytes: Uint8Array, options: ReadRowsOptions): Rows {
   const { name, encoding } = options
-  const raw = decodeText(bytes, { name, encoding, option: '--encoding', keepsLineEnds: true })
+  const decoding = { name, encoding, option: '--encoding', keepsLineEnds: true }
+  const rows = parseRows(decodeText(bytes, decoding), options)
+  const warning = encodingWarning(bytes, decoding)
+  return warning === undefined ? rows : { ...rows, notes: [warning, ...rows.notes] }
+}
+
+function parseRows(raw: string, options: ReadRowsOptions): Rows {
+  const { name } = options
   // An empty file is more often a failed export than an empty inventory.
   if (raw.trim() === '') throw invalidArgument(`${name} is empty.`)
   const format = options.format ?? formatOfName(options.fileName) ?? formatOfContent(raw, options)

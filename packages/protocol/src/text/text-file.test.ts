@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { decodeText } from './text-file.ts'
+import { decodeText, encodingWarning } from './text-file.ts'
 
 const name = 'The file'
 const TEXT = 'site\nKöln €\n'
@@ -32,4 +32,16 @@ test.each([
   ['a\nb\n\xc3', 'in line 3'],
 ])('%j is refused with its cause', (start, message) => {
   expect(() => decodeText(Buffer.from(start, 'latin1'), { name })).toThrow(message)
+})
+
+test('samples appear only where the user can name an encoding', () => {
+  const gbk = Buffer.from('b1b1bea9', 'hex')
+  const options = { name, option: '--encoding' }
+  const advice = '"北京" (Chinese, GBK) needs --encoding gb18030'
+  expect(() => decodeText(gbk, options)).toThrow(advice)
+  expect(() => decodeText(gbk, { name })).toThrow(/Save it as UTF-8\.$/)
+  expect(encodingWarning(gbk, { ...options, encoding: 'windows-1252' })).toContain(advice)
+  expect(
+    encodingWarning(Buffer.from('\ufeff北京'), { ...options, encoding: 'gbk' }),
+  ).toBeUndefined()
 })

@@ -5,13 +5,17 @@
  */
 
 import { invalidArgument } from '../errors.ts'
+import { betterEncoding, likelyEncodings, type LikelyEncoding } from './likely-encodings.ts'
 
 export interface TextOptions {
   /** The subject that starts an error message, such as `The file "a.csv"`. */
   readonly name: string
   /** A label of the Encoding Standard, such as `windows-1252`. A byte-order mark wins over it. */
   readonly encoding?: string | undefined
-  /** The option with which the user can name an encoding, such as `--encoding`. */
+  /**
+   * The option with which the user can name an encoding, such as `--encoding`. Only with this option
+   * does an error quote samples of the file, so omit it for files with secrets.
+   */
   readonly option?: string | undefined
   /**
    * Keeps the line ends, for a format whose values may contain them. By default, each becomes `\n`.
@@ -61,6 +65,19 @@ export function decodeText(bytes: Uint8Array, options: TextOptions): string {
   return options.keepsLineEnds === true ? text : withPlainLineEnds(text)
 }
 
+/** Returns a warning if `decodeText` has accepted a file that probably has another encoding. */
+export function encodingWarning(
+  bytes: Uint8Array,
+  { name, encoding = 'utf-8', option }: TextOptions & { readonly option: string },
+): string | undefined {
+  if (startOf(bytes, MARKS) ?? unmarkedUtf16(bytes)) return undefined
+  const better = betterEncoding(bytes, encoding)
+  return (
+    better &&
+    `${name} is read as ${encoding.toUpperCase()}, but seems to have another encoding: ${choiceText(better, option)}.`
+  )
+}
+
 /** As `decodeText`. Text outside the blocks is a comment, and may have any encoding. */
 export function decodePem(bytes: Uint8Array, name: string): string {
   const withoutComments = (text: string): string =>
@@ -83,11 +100,23 @@ function damaged(
     if (line === 0) return text
   } else line = lineOfFault(bytes, encoding)
   const option = shown === undefined ? options.option : undefined
-  const other = option === undefined ? '' : `, or name its encoding: ${option} windows-1252`
+  const fault = `${name} is not valid ${encoding.toUpperCase()} in line ${line}.`
+  if (option === undefined) {
+    throw invalidArgument(
+      `${fault} It may have another encoding, such as Windows-1252. Save it as UTF-8.`,
+      { line },
+    )
+  }
+  const likely = likelyEncodings(bytes)
+  const choices = likely.map((one) => choiceText(one, option)).join('; ')
   throw invalidArgument(
-    `${name} is not valid ${encoding.toUpperCase()} in line ${line}. It may have another encoding, such as Windows-1252. Save it as UTF-8${other}.`,
-    { line },
+    `${fault} Save it as UTF-8, or choose the encoding whose sample is right: ${choices || `use ${option}`}.`,
+    { line, encodings: likely.map((one) => one.encoding) },
   )
+}
+
+function choiceText({ encoding, language, sample }: LikelyEncoding, option: string): string {
+  return `"${sample}" (${language}) needs ${option} ${encoding}`
 }
 
 function withPlainLineEnds(text: string): string {

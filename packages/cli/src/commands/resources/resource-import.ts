@@ -63,7 +63,10 @@ export function addResourceImport(resource: Command, context: CommandContext): v
         'the input format; default: detected from the file name and content',
       ).choices(FORMATS),
     )
-    .option('--encoding <NAME>', 'the encoding of a file that is not Unicode, such as windows-1252')
+    .option(
+      '--encoding <NAME>',
+      'the encoding of a file that is not Unicode, such as gbk or windows-1252',
+    )
     .option('--delimiter <CHARACTER>', 'the character between CSV cells (default: detected)')
     .option('--map <COLUMN=PROPERTY>', 'rename a column; COLUMN= drops it (repeatable)', withColumn)
     .option('--update', 'update existing resources; only the columns in the file change')

@@ -4,8 +4,9 @@
  * @module
  */
 
-import type { ReactNode } from 'react'
+import { useMemo, type ReactNode } from 'react'
 import { FORMATS, type Rows } from '@rollcall/inventory'
+import { likelyEncodings } from '@rollcall/protocol'
 import type { Choices } from '../../model/import-choices.ts'
 import {
   Checkbox,
@@ -60,6 +61,25 @@ export function FileOptions({
         <TextField label="Omitted columns" placeholder="#3, Notes" {...field('omitted')} />
       )}
     </>
+  )
+}
+
+interface EncodingSamplesProps {
+  readonly bytes: Uint8Array
+  readonly onChoose: (encoding: string) => void
+}
+
+/** A button for each likely encoding of a file, with a sample of the decoded text. */
+export function EncodingSamples({ bytes, onChoose }: EncodingSamplesProps): ReactNode {
+  const likely = useMemo(() => likelyEncodings(bytes), [bytes])
+  return (
+    <div className="actions">
+      {likely.map(({ encoding, language, sample }) => (
+        <button key={encoding} className="sample" onClick={() => onChoose(encoding)}>
+          <bdi>{sample}</bdi> <small>{language}</small>
+        </button>
+      ))}
+    </div>
   )
 }
 

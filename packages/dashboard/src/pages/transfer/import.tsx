@@ -6,7 +6,7 @@
 
 import { useMemo, useState, type ReactNode } from 'react'
 import { knownProperties, planImport, readRows, type Format, type Rows } from '@rollcall/inventory'
-import type { NamespaceTree } from '@rollcall/protocol'
+import { hasCode, type NamespaceTree } from '@rollcall/protocol'
 import { readTypes } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
@@ -18,7 +18,7 @@ import { Failure, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { count, quoted } from '../../parts/text.tsx'
 import { TypeChoice } from '../../parts/type-choice.tsx'
-import { Columns, Options, FileOptions } from './import-fields.tsx'
+import { Columns, EncodingSamples, Options, FileOptions } from './import-fields.tsx'
 import { ImportPreview } from './import-preview.tsx'
 import { useFile } from './preview.tsx'
 
@@ -95,6 +95,9 @@ function Source({
         {file && <FileOptions value={how} rows={rows} onChange={setHow} />}
       </div>
       <Failure error={error ?? refusal} />
+      {file && isEncodingError(refusal?.cause) && (
+        <EncodingSamples bytes={file.bytes} onChoose={(encoding) => setHow({ ...how, encoding })} />
+      )}
       {file && read && rows && known && type && (
         <Steps
           key={JSON.stringify([type, rows.columns])}
@@ -125,8 +128,12 @@ function attempt(read: ReadFile | undefined): Read<Rows> {
   try {
     return { value: read?.() }
   } catch (thrown) {
-    return { error: new Error(inWordsOfPage((thrown as Error).message)) }
+    return { error: new Error(inWordsOfPage((thrown as Error).message), { cause: thrown }) }
   }
+}
+
+function isEncodingError(error: unknown): boolean {
+  return hasCode(error, 'invalid_argument') && 'encodings' in error.details
 }
 
 interface StepsProps {
