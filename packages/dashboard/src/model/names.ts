@@ -1,10 +1,10 @@
 /**
- * Unescapes names inside sentences. Names that come from other protocols may be stored escaped.
+ * The names that pages display. Names that come from other protocols may be stored escaped.
  *
  * @module
  */
 
-import { originalName } from '@rollcall/protocol'
+import { originalName, type Resource } from '@rollcall/protocol'
 
 const WORD = /[\w.:/-]+/g
 const PUNCTUATION = /[.:]$/
@@ -16,4 +16,9 @@ export function withOriginalNames(sentence: string): string {
     if (whole !== word || !PUNCTUATION.test(word)) return whole
     return originalName(word.slice(0, -1)) + word.slice(-1)
   })
+}
+
+/** Returns the name under which the pages show a resource. */
+export function nameOf({ id, properties: { hostname, name } }: Resource): string {
+  return hostname || name || id
 }

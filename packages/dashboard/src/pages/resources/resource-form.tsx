@@ -1,49 +1,18 @@
 /**
- * The forms that add and edit a resource.
+ * The buttons that open the forms of a resource.
  *
  * @module
  */
 
-import { useState, type ReactNode } from 'react'
-import type { FieldFault, NamespaceTree, Resource } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import type { Resource } from '@rollcall/protocol'
 import { readTree, readTypes, undescribed } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
-import { useMay, writing } from '../../live/identity.ts'
-import {
-  checkFields,
-  draftOf,
-  fieldsOf,
-  patchOf,
-  propertiesOf,
-  type TypeDescription,
-  type ResourceDraft,
-  type Pair,
-  type PropertyField,
-} from '../../model/resource-fields.ts'
-import { leavesOf, MACHINE } from '../../model/tree.ts'
-import { Form, LoadedAction } from '../../parts/action.tsx'
-import { focus } from '../../parts/dom.ts'
-import {
-  optionsOf,
-  Suggestions,
-  TextField,
-  TextInput,
-  VERBATIM,
-  type ControlledProps,
-} from '../../parts/fields.tsx'
-import { quoted, some } from '../../parts/text.tsx'
-import { TypeChoice } from '../../parts/type-choice.tsx'
+import { writing } from '../../live/identity.ts'
+import { LoadedAction } from '../../parts/action.tsx'
+import type { Adding } from './resource-dialogs.tsx'
 
-interface Adding {
-  readonly ns: string
-  readonly type?: string | undefined
-  readonly template?: boolean
-  readonly label?: string
-}
-
-export function nameOf({ id, properties: { hostname, name } }: Resource): string {
-  return hostname || name || id
-}
+export { nameOf } from '../../model/names.ts'
 
 /** The button that adds a resource to a leaf at or below `ns`, or a template to `ns` itself. */
 export function AddResource(adding: Adding): ReactNode {
@@ -55,78 +24,10 @@ export function AddResource(adding: Adding): ReactNode {
       load={async () => {
         const [tree, types] = await Promise.all([readTree(ns), readTypes()])
         if (!tree) throw new Error('This namespace does not exist.')
+        const { AddForm } = await import('./resource-dialogs.tsx')
         return <AddForm {...adding} {...{ label, tree, types }} />
       }}
     />
-  )
-}
-
-function AddForm({
-  tree,
-  types,
-  label,
-  template = false,
-  type: first = template ? 'alarm' : MACHINE,
-}: Adding & {
-  readonly tree: NamespaceTree
-  readonly types: readonly TypeDescription[]
-  readonly label: string
-}): ReactNode {
-  const isFixed = template || tree.kind === 'leaf'
-  const [type, setType] = useState(first)
-  const [ns, setNs] = useState(isFixed ? tree.path : '')
-  const [draft, setDraft] = useState<ResourceDraft>({ values: new Map(), pairs: [['', '']] })
-  const described = types.find((one) => one.type === type) ?? undescribed(type)
-  const fields = fieldsOf(described, Object.fromEntries(draft.values))
-  return (
-    <Form
-      label={label}
-      effect={
-        template
-          ? 'Namespaces that are created here from now on get a copy of this template.'
-          : `This adds one resource to ${isFixed ? ns : 'the namespace that you choose'}.`
-      }
-      run={async (_, attempt) => {
-        const properties = propertiesOf(draft, fields)
-        checkFields(described, properties)
-        if (ns === '' && !isFixed) {
-          const { placeMachine } = await import('../transfer/with-inventory.ts')
-          return `Added ${quoted(properties['hostname'] ?? '')} to ${some(await placeMachine(properties))}.`
-        }
-        const added = await api().resources.add({ type, ns, template }, { properties }, attempt)
-        return `Added ${quoted(nameOf(added))} to ${added.ns || 'the root'}.`
-      }}
-    >
-      <div className="pairs">
-        <TypeChoice types={types} value={type} onChange={setType} />
-        {!isFixed && <Leaf tree={tree} isOptional={type === MACHINE} value={ns} onChange={setNs} />}
-      </div>
-      <Properties fields={fields} value={draft} onChange={setDraft} />
-    </Form>
-  )
-}
-
-function Leaf({
-  tree,
-  isOptional,
-  ...field
-}: ControlledProps<string> & {
-  readonly tree: NamespaceTree
-  readonly isOptional: boolean
-}): ReactNode {
-  const may = useMay()
-  const paths = leavesOf(tree).flatMap(({ path }) => (may(writing('namespaces', path)) ? path : []))
-  const placeholder = isOptional ? 'by the hostname patterns' : undefined
-  return (
-    <TextField
-      label="Namespace"
-      required={!isOptional}
-      list="leaves"
-      placeholder={placeholder}
-      {...field}
-    >
-      <Suggestions id="leaves" of={paths} />
-    </TextField>
   )
 }
 
@@ -136,149 +37,11 @@ export function EditResource({ resource }: { readonly resource: Resource }): Rea
     <LoadedAction
       needs={writing('namespaces', ns)}
       label="Edit"
-      load={async () => (
-        <EditForm
-          resource={resource}
-          described={(await api().types.get(type)) ?? undescribed(type)}
-        />
-      )}
-    />
-  )
-}
-
-function EditForm({
-  resource,
-  described,
-}: {
-  readonly resource: Resource
-  readonly described: TypeDescription
-}): ReactNode {
-  const { properties: before, revision: ifRevision } = resource
-  const [draft, setDraft] = useState(() => draftOf(before, fieldsOf(described)))
-  const fields = fieldsOf(described, Object.fromEntries(draft.values))
-  const name = quoted(nameOf(resource))
-  return (
-    <Form
-      label="Edit"
-      effect={`This changes ${name}, unless another client changes it first.`}
-      run={async (_, attempt) => {
-        const after = propertiesOf(draft, fields, before)
-        checkFields(described, after, before)
-        const patch = patchOf(before, after)
-        if (Object.keys(patch).length === 0) return `Nothing has changed in ${name}.`
-        await api().resources.merge(resource, patch, { ifRevision, ...attempt })
-        return `Saved ${name}.`
+      load={async () => {
+        const described = (await api().types.get(type)) ?? undescribed(type)
+        const { EditForm } = await import('./resource-dialogs.tsx')
+        return <EditForm {...{ resource, described }} />
       }}
-    >
-      <Properties fields={fields} faults={resource.incomplete} value={draft} onChange={setDraft} />
-    </Form>
-  )
-}
-
-interface PropertiesProps extends ControlledProps<ResourceDraft> {
-  readonly fields: readonly PropertyField[]
-  /** The faults of the stored resource. */
-  readonly faults?: readonly FieldFault[] | undefined
-}
-
-function Properties({ fields, faults = [], value: draft, onChange }: PropertiesProps): ReactNode {
-  const { values, pairs } = draft
-  return (
-    <>
-      <div className="pairs">
-        {fields.map((field) => (
-          <Value
-            key={field.name}
-            field={field}
-            mayStayEmpty={faults.some(({ property }) => property === field.name)}
-            value={values.get(field.name) ?? ''}
-            onChange={(value) =>
-              onChange({ pairs, values: new Map(values).set(field.name, value) })
-            }
-          />
-        ))}
-      </div>
-      <fieldset>
-        <legend>{fields.length > 0 ? 'Further properties' : 'Properties'}</legend>
-        <Pairs value={pairs} onChange={(next) => onChange({ values, pairs: next })} />
-      </fieldset>
-    </>
-  )
-}
-
-interface ValueProps extends ControlledProps<string> {
-  readonly field: PropertyField
-  /**
-   * True if a required field may stay empty, so that an incomplete resource can be fixed in steps.
-   */
-  readonly mayStayEmpty: boolean
-}
-
-function Value({ field, mayStayEmpty, value, onChange }: ValueProps): ReactNode {
-  const { name, isRequired, hint, example, choices } = field
-  // Use a textarea for a multi-line value, because an input would drop the line endings.
-  const [Text] = useState<'textarea' | 'input'>(/[\r\n]/.test(value) ? 'textarea' : 'input')
-  const common = {
-    value,
-    required: isRequired && !mayStayEmpty,
-    onChange: ({ target }: { readonly target: { readonly value: string } }) =>
-      onChange(target.value),
-  }
-  return (
-    <label>
-      <span>
-        <bdi>{name}</bdi> {!isRequired && <span className="soft">(optional)</span>}
-        {isRequired && mayStayEmpty && value === '' && <span className="reason">(missing)</span>}
-      </span>
-      {choices ? (
-        <select {...common}>{optionsOf(new Set(['', ...choices, value]))}</select>
-      ) : (
-        <Text {...common} {...VERBATIM} placeholder={example} />
-      )}
-      {hint && <small>{hint}</small>}
-    </label>
-  )
-}
-
-function Pairs({ value: pairs, onChange }: ControlledProps<readonly Pair[]>): ReactNode {
-  const [added, setAdded] = useState<number>()
-  return (
-    <>
-      {pairs.map(([name, value], at) => (
-        <div key={at} className="pair">
-          <TextInput
-            aria-label={`Name ${at + 1}`}
-            placeholder="name"
-            ref={at === added ? focus : undefined}
-            value={name}
-            onChange={(typed) => onChange(pairs.with(at, [typed, value]))}
-          />
-          <textarea
-            {...VERBATIM}
-            aria-label={`Value ${at + 1}`}
-            placeholder="value"
-            rows={Math.min(value.split('\n').length, 6)}
-            value={value}
-            onChange={({ target }) => onChange(pairs.with(at, [name, target.value]))}
-          />
-          <button
-            type="button"
-            aria-label={`Remove ${name || at + 1}`}
-            onClick={() => onChange(pairs.toSpliced(at, 1))}
-          >
-            Remove
-          </button>
-        </div>
-      ))}
-      <button
-        type="button"
-        onClick={() => {
-          setAdded(pairs.length)
-          onChange([...pairs, ['', '']])
-        }}
-      >
-        Add a property
-      </button>
-    </>
+    />
   )
 }
