@@ -257,6 +257,7 @@ export {
   IS_MISSING,
   isFieldRequired,
 } from './resources/field-faults.ts'
+export { propertyDoubt, propertyWarnings } from './resources/property-doubts.ts'
 export {
   KIND_WORDS,
   Namespace,
@@ -350,6 +351,14 @@ export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from '.
 export { parseJsonText, withFlagsAsText } from './text/json-text.ts'
 export { isObject, mismatchOf } from './text/mismatch.ts'
 export { likelyEncodings } from './text/likely-encodings.ts'
+export {
+  doubtText,
+  keyDoubt,
+  paddingDoubt,
+  trimmedName,
+  visiblyQuoted,
+  type TextDoubt,
+} from './text/pasted-text.ts'
 export { certificateBlocks, decodePem, decodeText, encodingWarning } from './text/text-file.ts'
 export { byteCountOf, byteText, durationMsOf, tokenDateMsOf, tokenDateText } from './text/times.ts'
 export * from './services/index.ts'

@@ -1,38 +1,53 @@
-import { useState, type ReactNode } from 'react'
+import { Fragment, useState, type ReactNode } from 'react'
+import { propertyDoubt } from '@rollcall/protocol'
 import type { Pair } from '../model/resource-fields.ts'
+import { Correction } from './correction.tsx'
 import { focus } from './dom.ts'
 import { TextInput, VERBATIM, type ControlledProps } from './fields.tsx'
 
+interface PairsProps extends ControlledProps<readonly Pair[]> {
+  /** The resource type, if the pairs are properties of a resource. */
+  readonly type?: string
+}
+
 /** An editable list of names and values. */
-export function Pairs({ value: pairs, onChange }: ControlledProps<readonly Pair[]>): ReactNode {
+export function Pairs({ type, value: pairs, onChange }: PairsProps): ReactNode {
   const [added, setAdded] = useState<number>()
   return (
     <>
       {pairs.map(([name, value], at) => (
-        <div key={at} className="pair">
-          <TextInput
-            aria-label={`Name ${at + 1}`}
-            placeholder="name"
-            ref={at === added ? focus : undefined}
-            value={name}
-            onChange={(typed) => onChange(pairs.with(at, [typed, value]))}
-          />
-          <textarea
-            {...VERBATIM}
-            aria-label={`Value ${at + 1}`}
-            placeholder="value"
-            rows={Math.min(value.split('\n').length, 6)}
+        <Fragment key={at}>
+          <div className="pair">
+            <TextInput
+              aria-label={`Name ${at + 1}`}
+              placeholder="name"
+              ref={at === added ? focus : undefined}
+              value={name}
+              onChange={(typed) => onChange(pairs.with(at, [typed, value]))}
+            />
+            <textarea
+              {...VERBATIM}
+              aria-label={`Value ${at + 1}`}
+              placeholder="value"
+              rows={Math.min(value.split('\n').length, 6)}
+              value={value}
+              onChange={({ target }) => onChange(pairs.with(at, [name, target.value]))}
+            />
+            <button
+              type="button"
+              aria-label={`Remove ${name || at + 1}`}
+              onClick={() => onChange(pairs.toSpliced(at, 1))}
+            >
+              Remove
+            </button>
+          </div>
+          <Correction
+            subject={name || 'The value'}
+            check={(text) => propertyDoubt(type, name, text)}
             value={value}
-            onChange={({ target }) => onChange(pairs.with(at, [name, target.value]))}
+            onChange={(corrected) => onChange(pairs.with(at, [name, corrected]))}
           />
-          <button
-            type="button"
-            aria-label={`Remove ${name || at + 1}`}
-            onClick={() => onChange(pairs.toSpliced(at, 1))}
-          >
-            Remove
-          </button>
-        </div>
+        </Fragment>
       ))}
       <button
         type="button"

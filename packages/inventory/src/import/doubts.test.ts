@@ -12,7 +12,7 @@ test.each([
   ['ip', '10.0.0', 'is not an IP address'],
   ['ip', '10.0.0.1, 10.0.0.1.5', 'is not an IP address'],
   ['ip', '10.0.0.1:22', 'is not an IP address'],
-  ['ip', '10。0。0。1', 'is not an IP address'],
+  ['ip', '10。0。0。1', 'Did you mean "10.0.0.1"?'],
   ['ip', '192,168,100,200', 'is not an IP address'],
   ['ip', '2001:db8:::1', 'is not an IP address'],
   ['ip', '010.000.000.001', 'has leading zeros'],

@@ -6,7 +6,14 @@
  * @module
  */
 
-import { isLoopback, PORT_MAX } from '@rollcall/protocol'
+import {
+  isLoopback,
+  PORT_MAX,
+  propertyDoubt,
+  trimmedName,
+  visiblyQuoted,
+  type TextDoubt,
+} from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import { groupBy } from './match.ts'
 import { problemText } from './problems.ts'
@@ -15,11 +22,10 @@ import { MACHINE, propertyOf } from './properties.ts'
 /** Checks a value of a column. Returns what is wrong with the value, or undefined. */
 type Check = (value: string) => string | undefined
 
-interface Doubt {
+interface Doubt extends TextDoubt {
   readonly row: number
   readonly column: string
   readonly value: string
-  readonly reason: string
 }
 
 const NOTES_MAX = 20
@@ -34,8 +40,6 @@ const HOSTNAME = /^(?:[\p{L}\p{N}_](?:[\p{L}\p{M}\p{N}_-]{0,61}[\p{L}\p{M}\p{N}_
 const CELL_ERROR = /^(?:#(?:N\/A|REF!|VALUE!|DIV\/0!|NAME\?|NUM!|NULL!|SPILL!|#{3,})|Err:\d{3})$/
 /** How a spreadsheet saves a number of twelve digits or more. */
 const ROUNDED_NUMBER = /^\d(?:[.,]\d+)?E\+(?:1[1-9]|[2-9]\d)$/
-/** Invisible characters, except for joiners, which Persian and emoji need. */
-const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\ufeff]/
 const LIST_SEPARATOR = /[\s,;]+/
 
 /**
@@ -56,7 +60,9 @@ export function doubtsAbout(type: string, rows: readonly Row[]): string[] {
       if (value === '' || value.length > VALUE_MAX_LENGTH) continue
       if (!checks.has(column)) checks.set(column, checkOf(type, column))
       const reason = textFault(value) ?? checks.get(column)?.(value)
-      if (reason !== undefined) doubts.push({ row: number, column, value, reason })
+      const doubt =
+        propertyDoubt(type, column, value) ?? (reason === undefined ? undefined : { reason })
+      if (doubt) doubts.push({ row: number, column, value, ...doubt })
     }
   }
   const groups = groupBy(doubts, ({ column, reason }) => `${column}\n${reason}`)
@@ -69,10 +75,14 @@ export function doubtsAbout(type: string, rows: readonly Row[]): string[] {
 }
 
 function noteOf(same: readonly [Doubt, ...Doubt[]]): string {
-  const [{ column, value, reason }] = same
+  const [{ column, value, reason, suggestion }] = same
+  const question = suggestion === undefined ? '' : ` Did you mean ${quoted(suggestion)}?`
   const subject =
     same.length === 1 ? `${column} ${quoted(value)}` : `${column}, such as ${quoted(value)},`
-  return problemText({ rows: same.map(({ row }) => row), message: `${subject} ${reason}.` })
+  return problemText({
+    rows: same.map(({ row }) => row),
+    message: `${subject} ${reason}.${question}`,
+  })
 }
 
 function checkOf(type: string, column: string): Check | undefined {
@@ -93,7 +103,7 @@ function textFault(value: string): string | undefined {
   if (CELL_ERROR.test(value)) return 'is an error message of a spreadsheet'
   if (ROUNDED_NUMBER.test(value)) return 'is a long number that a spreadsheet has rounded'
   if (value.includes('\ufffd')) return 'has lost characters through a wrong encoding'
-  return INVISIBLE.test(value) ? 'contains an invisible character' : undefined
+  return trimmedName(value) === value.trim() ? undefined : 'contains an invisible character'
 }
 
 function ipFault(value: string): string | undefined {
@@ -154,7 +164,5 @@ function itemsOf(list: string): string[] {
 
 function quoted(value: string): string {
   const start = value.length > VALUE_SHOWN_LENGTH ? `${value.slice(0, VALUE_SHOWN_LENGTH)}…` : value
-  const visible = (hidden: string): string =>
-    `<U+${hidden.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}>`
-  return JSON.stringify(start.replaceAll(new RegExp(INVISIBLE, 'g'), visible))
+  return visiblyQuoted(start)
 }

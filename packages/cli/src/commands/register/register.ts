@@ -12,7 +12,9 @@ import {
   checkPorts,
   invalidArgument,
   LIMITS,
+  originalName,
   present,
+  propertyWarnings,
   storedName,
   type Check,
   type InstanceStatus,
@@ -124,6 +126,15 @@ async function register(
   const ofNodes = checksOfNodes(flags, checks, program)
   const isHere = port !== undefined || program.length > 0
   const body = bodyOf({ ...(isHere && { hostname }), ...flags })
+  const names = {
+    service: originalName(at.service),
+    id: originalName(at.id ?? ''),
+    hostname: body.hostname ?? '',
+    version: body.version ?? '',
+  }
+  for (const texts of [names, body.metadata ?? {}, ...(body.tags ?? []).map((tag) => ({ tag }))]) {
+    for (const warning of propertyWarnings(undefined, texts)) context.warn(warning)
+  }
   const wanted = { ...at, body, port, checks }
   await using connection = await connect(flags, context)
   // Loaded late, like the rest of the SDK.

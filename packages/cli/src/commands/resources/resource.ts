@@ -10,6 +10,7 @@ import {
   faultsText,
   invalidArgument,
   present,
+  propertyWarnings,
   RegistryError,
   type Resource,
 } from '@rollcall/protocol'
@@ -115,6 +116,7 @@ function addAdd(resource: Command, context: CommandContext): void {
       await using call = await openCall(flags, context)
       const resource = { properties, ...present({ id: flags.id }) }
       const added = await call.client.resources.add(resourcePlaceOf(type, flags), resource)
+      for (const warning of propertyWarnings(type, properties)) context.warn(warning)
       if (added.incomplete) {
         context.warn(
           `The ${type} is stored, but not sent to lodastack's services: ${faultsText(added.incomplete)}. "rollcall resource types ${type}" lists its fields.`,
@@ -155,6 +157,7 @@ function addSet(resource: Command, context: CommandContext): void {
     const { resources } = call.client
     const options = present({ ifRevision })
     const rows = await resources.merge(atOf(type, id, flags), properties, options)
+    for (const warning of propertyWarnings(type, set)) context.warn(warning)
     show(rows, call)
   })
 }

@@ -5,7 +5,13 @@
  */
 
 import { useState, type ReactNode } from 'react'
-import type { FieldFault, NamespaceTree, Resource } from '@rollcall/protocol'
+import {
+  propertyDoubt,
+  propertyWarnings,
+  type FieldFault,
+  type NamespaceTree,
+  type Resource,
+} from '@rollcall/protocol'
 import { undescribed } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
@@ -22,6 +28,7 @@ import {
 } from '../../model/resource-fields.ts'
 import { leavesOf, MACHINE } from '../../model/tree.ts'
 import { Form } from '../../parts/action.tsx'
+import { Correction } from '../../parts/correction.tsx'
 import {
   optionsOf,
   Suggestions,
@@ -32,6 +39,7 @@ import {
 import { Pairs } from '../../parts/pairs.tsx'
 import { quoted, some } from '../../parts/text.tsx'
 import { TypeChoice } from '../../parts/type-choice.tsx'
+import { useWarnings } from '../../parts/use-warnings.ts'
 
 export interface Adding {
   readonly ns: string
@@ -55,6 +63,7 @@ export function AddForm({
   const [type, setType] = useState(first)
   const [ns, setNs] = useState(isFixed ? tree.path : '')
   const [draft, setDraft] = useState<ResourceDraft>({ values: new Map(), pairs: [['', '']] })
+  const warnOnce = useWarnings(label)
   const described = types.find((one) => one.type === type) ?? undescribed(type)
   const fields = fieldsOf(described, Object.fromEntries(draft.values))
   return (
@@ -68,6 +77,7 @@ export function AddForm({
       run={async (_, attempt) => {
         const properties = propertiesOf(draft, fields)
         checkFields(described, properties)
+        warnOnce(propertyWarnings(type, properties))
         if (ns === '' && !isFixed) {
           const { placeMachine } = await import('../transfer/with-inventory.ts')
           return `Added ${quoted(properties['hostname'] ?? '')} to ${some(await placeMachine(properties))}.`
@@ -80,7 +90,7 @@ export function AddForm({
         <TypeChoice types={types} value={type} onChange={setType} />
         {!isFixed && <Leaf tree={tree} isOptional={type === MACHINE} value={ns} onChange={setNs} />}
       </div>
-      <Properties fields={fields} value={draft} onChange={setDraft} />
+      <Properties type={type} fields={fields} value={draft} onChange={setDraft} />
     </Form>
   )
 }
@@ -116,9 +126,10 @@ export function EditForm({
   readonly resource: Resource
   readonly described: TypeDescription
 }): ReactNode {
-  const { properties: before, revision: ifRevision } = resource
+  const { type, properties: before, revision: ifRevision } = resource
   const [draft, setDraft] = useState(() => draftOf(before, fieldsOf(described)))
   const fields = fieldsOf(described, Object.fromEntries(draft.values))
+  const warnOnce = useWarnings('Edit')
   const name = quoted(nameOf(resource))
   return (
     <Form
@@ -127,24 +138,38 @@ export function EditForm({
       run={async (_, attempt) => {
         const after = propertiesOf(draft, fields, before)
         checkFields(described, after, before)
+        warnOnce(propertyWarnings(type, after, before))
         const patch = patchOf(before, after)
         if (Object.keys(patch).length === 0) return `Nothing has changed in ${name}.`
         await api().resources.merge(resource, patch, { ifRevision, ...attempt })
         return `Saved ${name}.`
       }}
     >
-      <Properties fields={fields} faults={resource.incomplete} value={draft} onChange={setDraft} />
+      <Properties
+        type={type}
+        fields={fields}
+        faults={resource.incomplete}
+        value={draft}
+        onChange={setDraft}
+      />
     </Form>
   )
 }
 
 interface PropertiesProps extends ControlledProps<ResourceDraft> {
+  readonly type: string
   readonly fields: readonly PropertyField[]
   /** The faults of the stored resource. */
   readonly faults?: readonly FieldFault[] | undefined
 }
 
-function Properties({ fields, faults = [], value: draft, onChange }: PropertiesProps): ReactNode {
+function Properties({
+  type,
+  fields,
+  faults = [],
+  value: draft,
+  onChange,
+}: PropertiesProps): ReactNode {
   const { values, pairs } = draft
   return (
     <>
@@ -152,6 +177,7 @@ function Properties({ fields, faults = [], value: draft, onChange }: PropertiesP
         {fields.map((field) => (
           <Value
             key={field.name}
+            type={type}
             field={field}
             mayStayEmpty={faults.some(({ property }) => property === field.name)}
             value={values.get(field.name) ?? ''}
@@ -163,13 +189,14 @@ function Properties({ fields, faults = [], value: draft, onChange }: PropertiesP
       </div>
       <fieldset>
         <legend>{fields.length > 0 ? 'Further properties' : 'Properties'}</legend>
-        <Pairs value={pairs} onChange={(next) => onChange({ values, pairs: next })} />
+        <Pairs type={type} value={pairs} onChange={(next) => onChange({ values, pairs: next })} />
       </fieldset>
     </>
   )
 }
 
 interface ValueProps extends ControlledProps<string> {
+  readonly type: string
   readonly field: PropertyField
   /**
    * True if a required field may stay empty, so that an incomplete resource can be fixed in steps.
@@ -177,7 +204,7 @@ interface ValueProps extends ControlledProps<string> {
   readonly mayStayEmpty: boolean
 }
 
-function Value({ field, mayStayEmpty, value, onChange }: ValueProps): ReactNode {
+function Value({ type, field, mayStayEmpty, value, onChange }: ValueProps): ReactNode {
   const { name, isRequired, hint, example, choices } = field
   // Use a textarea for a multi-line value, because an input would drop the line endings.
   const [Text] = useState<'textarea' | 'input'>(/[\r\n]/.test(value) ? 'textarea' : 'input')
@@ -188,17 +215,24 @@ function Value({ field, mayStayEmpty, value, onChange }: ValueProps): ReactNode 
       onChange(target.value),
   }
   return (
-    <label>
-      <span>
-        <bdi>{name}</bdi> {!isRequired && <span className="soft">(optional)</span>}
-        {isRequired && mayStayEmpty && value === '' && <span className="reason">(missing)</span>}
-      </span>
-      {choices ? (
-        <select {...common}>{optionsOf(new Set(['', ...choices, value]))}</select>
-      ) : (
-        <Text {...common} {...VERBATIM} placeholder={example} />
-      )}
-      {hint && <small>{hint}</small>}
-    </label>
+    <div>
+      <label>
+        <span>
+          <bdi>{name}</bdi> {!isRequired && <span className="soft">(optional)</span>}
+          {isRequired && mayStayEmpty && value === '' && <span className="reason">(missing)</span>}
+        </span>
+        {choices ? (
+          <select {...common}>{optionsOf(new Set(['', ...choices, value]))}</select>
+        ) : (
+          <Text {...common} {...VERBATIM} placeholder={example} />
+        )}
+        {hint && <small>{hint}</small>}
+      </label>
+      <Correction
+        subject={name}
+        check={(text) => propertyDoubt(type, name, text)}
+        {...{ value, onChange }}
+      />
+    </div>
   )
 }
