@@ -222,6 +222,7 @@ export {
   type KeyFormat,
   type SyntaxFault,
 } from './keys/format.ts'
+export { lookAlikesIn, lookAlikeWarning } from './keys/look-alikes.ts'
 export {
   NACOS_HISTORY,
   NACOS_PREFIX,

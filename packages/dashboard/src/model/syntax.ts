@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
+import { lookAlikeWarning, type KeyFormat, type SyntaxFault } from '@rollcall/protocol'
 import { syntaxFaultOf } from '@rollcall/protocol/syntax'
 
 export interface ValueEdit {
@@ -17,12 +17,16 @@ export interface ValueEdit {
 export interface SyntaxVerdict {
   readonly format?: KeyFormat
   readonly fault?: SyntaxFault | undefined
+  /** The first character that only looks like syntax. It never prevents a save. */
+  readonly lookAlike?: SyntaxFault | undefined
 }
 
 /** The check is strict, so that the editor can warn about what only Spring Boot refuses. */
 export function checked(edited: ValueEdit): SyntaxVerdict {
   const format = edited.format ?? guessedFormat(edited)
-  return format ? { format, fault: syntaxFaultOf(format, edited.after, { isStrict: true }) } : {}
+  if (!format) return {}
+  const fault = syntaxFaultOf(format, edited.after, { isStrict: true })
+  return { format, fault, lookAlike: lookAlikeWarning(format, edited.after) }
 }
 
 function guessedFormat({ before, after }: ValueEdit): KeyFormat | undefined {

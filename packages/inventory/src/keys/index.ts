@@ -14,5 +14,6 @@ export {
 } from './key-file.ts'
 export { typeChange, type KeyPair } from './key-pairs.ts'
 export type { KeySelection } from './key-selection.ts'
+export { keyWarnings } from './key-warnings.ts'
 export { planKeys, type KeyPlan, type KeyRequest } from './plan-keys.ts'
 export { checkKeys, writeKeys, type KeysWritten } from './write-keys.ts'

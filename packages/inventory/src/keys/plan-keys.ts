@@ -21,6 +21,7 @@ import {
 import { asFolder, commonFolder, keyFault, omitted, type FileKey } from './key-file.ts'
 import { pairOf, renamed, type KeyPair } from './key-pairs.ts'
 import { selecting, type KeySelection } from './key-selection.ts'
+import { keyWarnings } from './key-warnings.ts'
 import { leftRuleNotes } from './left-rules.ts'
 import { readKeys, type KeyClient, type Place } from './read-keys.ts'
 
@@ -99,6 +100,7 @@ export async function planKeys(
       (name) =>
         `Your rights do not cover all of ${quoted(name)}. Keys that you may not read are omitted.`,
     ),
+    ...keyWarnings(writes.flatMap(({ wanted }) => wanted ?? [])),
     ...unservedNotes(writes, identity?.env),
     ...(writes.length > 0 ? await ruleNotes(client, request, sides) : []),
   ]

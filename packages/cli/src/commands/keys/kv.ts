@@ -19,7 +19,7 @@ import {
   RegistryError,
   signerText,
 } from '@rollcall/protocol'
-import { planKeys, writeKeys } from '@rollcall/inventory/keys'
+import { keyWarnings, planKeys, writeKeys } from '@rollcall/inventory/keys'
 import { openCall, setRead, type Call, type Read } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
@@ -116,6 +116,7 @@ function addPut(kv: Command, context: CommandContext): void {
       const done = answer.created ? 'Created' : 'Changed'
       call.print(answer, `${done} ${key} at revision ${answer.modRevision}.`)
       note()
+      for (const warning of keyWarnings([{ key, value }])) call.warn(warning)
       await warnOfNacosName(call, key)
     },
   )

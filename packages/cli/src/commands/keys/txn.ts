@@ -14,6 +14,7 @@ import {
   LIMITS,
   parseJsonText,
 } from '@rollcall/protocol'
+import { keyWarnings } from '@rollcall/inventory/keys'
 import { openCall } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
@@ -58,6 +59,8 @@ export function addTxn(program: Command, context: CommandContext): void {
     const ifDone = await noteOf(txn.then)
     const ifNot = await noteOf(txn.otherwise)
     const answer = await call.client.txn(txn)
+    const puts = operations.flatMap((operation) => ('put' in operation ? operation.put : []))
+    for (const warning of keyWarnings(puts)) call.warn(warning)
     call.print({ ...answer, results: answer.results.map(wireOf) }, () => answerLines(answer))
     if (answer.succeeded) return ifDone()
     ifNot()

@@ -21,7 +21,7 @@ import { SelectField, submitting } from '../../parts/fields.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { useCode, type Code } from './code/use-code.ts'
 import { rebased } from './key-draft.ts'
-import { faultSentence, Review } from './key-review.tsx'
+import { verdictText, Review } from './key-review.tsx'
 
 interface EditorProps {
   readonly name: string
@@ -108,16 +108,25 @@ function Bar({
   view,
   format,
   fault,
+  lookAlike,
   onCancel,
 }: Code & { readonly onCancel: (() => void) | undefined }): ReactNode {
+  const place = fault ?? lookAlike
+  const isWarning = fault ? fault.isSpringOnly : lookAlike && true
   return (
     <div className="actions">
-      <p role="status" className={fault ? 'fault' : 'soft'} data-warning={fault?.isSpringOnly}>
-        {format && (fault ? faultSentence(format, fault) : `Valid ${KEY_FORMATS[format]}`)}
+      <p role="status" className={place ? 'fault' : 'soft'} data-warning={isWarning}>
+        {format &&
+          (place ? verdictText(format, { fault, lookAlike }) : `Valid ${KEY_FORMATS[format]}`)}
       </p>
-      {fault && (
-        <button type="button" onClick={() => view?.focus(fault)}>
-          Go to line {fault.line}
+      {format && lookAlike && onCancel && (
+        <button type="button" onClick={() => view?.replaceLookAlikes(format)}>
+          Replace look-alikes
+        </button>
+      )}
+      {place && (
+        <button type="button" onClick={() => view?.focus(place)}>
+          Go to line {place.line}
         </button>
       )}
       <button type="button" onClick={() => view?.find()}>

@@ -8,8 +8,10 @@
 import { useState, type ReactNode } from 'react'
 import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import {
+  doubtText,
   faultText,
   KEY_FORMATS,
+  keyDoubt,
   keyFormatOf,
   nacosNameWarning,
   nacosTypeOf,
@@ -17,6 +19,7 @@ import {
   type KeyFormat,
   type SyntaxFault,
 } from '@rollcall/protocol'
+import type { SyntaxVerdict } from '../../model/syntax.ts'
 import { readKey } from './read-key.ts'
 import { api } from '../../live/connection.ts'
 import { status } from '../../live/roll.ts'
@@ -53,7 +56,17 @@ interface Verdict {
   readonly isRefused?: boolean
 }
 
-export function faultSentence(format: KeyFormat, fault: SyntaxFault): string {
+/** Describes the syntax error and the look-alikes of a value. */
+export function verdictText(format: KeyFormat, { fault, lookAlike }: SyntaxVerdict): string {
+  const sentences = [
+    fault && faultSentence(format, fault),
+    lookAlike && `In line ${lookAlike.line}, ${lookAlike.reason}.`,
+    lookAlike && !fault && 'Programs may read other settings than you intend.',
+  ]
+  return sentences.filter(Boolean).join(' ')
+}
+
+function faultSentence(format: KeyFormat, fault: SyntaxFault): string {
   return fault.isSpringOnly
     ? `Valid ${KEY_FORMATS[format]}, but Spring Boot would refuse line ${fault.line}: ${fault.reason}.`
     : `This is ${faultText(format, fault)}.`
@@ -159,6 +172,7 @@ interface EffectProps {
 function Effect({ name, entry, type }: EffectProps): ReactNode {
   const holder = useHolder(entry)
   const env = status.useOnly((node) => node?.env)
+  const doubt = keyDoubt(name)
   const message = holder
     ? `${heldSentence(holder)} It keeps the lock, but its client may rely on the value.`
     : nacosNameWarning(name, { env })
@@ -170,6 +184,7 @@ function Effect({ name, entry, type }: EffectProps): ReactNode {
           : `This creates ${quoted(name)}, if it does not exist.`}
         {type && ` It gets the type ${type}.`}
       </p>
+      <Failure error={doubt && { message: doubtText('The key', name, doubt) }} />
       <Failure error={message ? { message } : undefined} />
     </>
   )
@@ -183,8 +198,10 @@ async function verdictOf({ key, value, read, newFlags }: KeyDraft): Promise<Verd
   const [before = '', after] = [read?.entry && editableText(read.entry.value), editableText(value)]
   if (after === undefined) return {}
   try {
-    const { format, fault } = await checkSyntax({ format: known, before, after })
-    if (!format || !fault) return {}
+    const { format, fault, lookAlike } = await checkSyntax({ format: known, before, after })
+    if (!format) return {}
+    const text = verdictText(format, { fault, lookAlike })
+    if (!fault) return lookAlike ? { message: text, place: lookAlike } : {}
     // The node enforces syntax rules only for a known format, never for a guessed format.
     const rule = known && syntaxRuleOf(await api().kv.syntax.list(), key)
     const isRefused = rule !== undefined && (rule.isStrict || !fault.isSpringOnly)
@@ -194,7 +211,7 @@ async function verdictOf({ key, value, read, newFlags }: KeyDraft): Promise<Verd
     const advice = isRefused
       ? `${refusal}${rule.prefix && ` below ${quoted(rule.prefix)}`}.`
       : 'You can save it all the same.'
-    return { message: `${faultSentence(format, fault)} ${advice}`, place: fault, isRefused }
+    return { message: `${text} ${advice}`, place: fault, isRefused }
   } catch (error) {
     return { message: (error as Error).message }
   }

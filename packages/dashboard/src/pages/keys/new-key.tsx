@@ -4,10 +4,11 @@
  * @module
  */
 
-import { useState, type ReactNode } from 'react'
-import { NACOS_DEFAULT_GROUP, NACOS_PREFIX, NACOS_PUBLIC } from '@rollcall/protocol'
+import { useState, type ComponentProps, type ReactNode } from 'react'
+import { keyDoubt, NACOS_DEFAULT_GROUP, NACOS_PREFIX, NACOS_PUBLIC } from '@rollcall/protocol'
 import { status } from '../../live/roll.ts'
 import { foldersAbove } from '../../model/key-text.ts'
+import { Correction } from '../../parts/correction.tsx'
 import { TextField } from '../../parts/fields.tsx'
 import { Page } from '../../parts/page.tsx'
 import { refine, to } from '../../parts/route.ts'
@@ -47,9 +48,21 @@ export function NewKeyPage({ start }: { readonly start: string }): ReactNode {
   )
 }
 
+function NameField(
+  field: ComponentProps<typeof TextField> & { readonly label: string },
+): ReactNode {
+  const { label, value, onChange } = field
+  return (
+    <div className="name-field">
+      <TextField {...field} />
+      <Correction subject={label} check={keyDoubt} {...{ value, onChange }} />
+    </div>
+  )
+}
+
 function usePlainName(start: string): Named {
   const [name, setName] = useState(start)
-  return [name, <TextField label="Key" required value={name} onChange={setName} />]
+  return [name, <NameField label="Key" required value={name} onChange={setName} />]
 }
 
 /** Asks for the three names under which Nacos clients read a configuration. */
@@ -65,9 +78,9 @@ function useConfigName(start: string): Named {
   return [
     `${NACOS_PREFIX}${namespace}/${config.group}/${config.dataId}`,
     <>
-      <TextField label="Namespace" {...NO_SLASH} {...field('namespace')} />
-      <TextField label="Group" {...NO_SLASH} {...field('group')} />
-      <TextField label="Data id" required {...field('dataId')} />
+      <NameField label="Namespace" {...NO_SLASH} {...field('namespace')} />
+      <NameField label="Group" {...NO_SLASH} {...field('group')} />
+      <NameField label="Data id" required {...field('dataId')} />
     </>,
   ]
 }

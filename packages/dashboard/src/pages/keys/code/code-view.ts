@@ -31,6 +31,7 @@ import {
 } from '@codemirror/view'
 import type { KeyFormat, SyntaxFault } from '@rollcall/protocol'
 import { stateOf, textOf } from '../../../model/exact-text.ts'
+import { lookAlikeMarks, markingLookAlikes, replacingLookAlikes } from './look-alike-marks.ts'
 import { theme } from './theme.ts'
 
 export interface CodeViewState {
@@ -96,6 +97,7 @@ const BASICS: Extension = [
   EditorView.lineWrapping,
   typeOverSelection,
   fault,
+  lookAlikeMarks,
   theme,
 ]
 
@@ -151,6 +153,16 @@ export class CodeView {
         }).range(this.#positionOf({ line: found.line }))
       : []
     this.#view.dispatch({ effects: setFault.of(Decoration.set(marks)) })
+  }
+
+  /** Marks the characters that only look like the syntax of `format`. Undefined removes the marks. */
+  markLookAlikes(format: KeyFormat | undefined): void {
+    this.#view.dispatch(markingLookAlikes(this.#view.state.doc, format))
+  }
+
+  replaceLookAlikes(format: KeyFormat): void {
+    this.#view.dispatch(replacingLookAlikes(this.#view.state.doc, format))
+    this.#view.focus()
   }
 
   /** Focuses the editor, and moves the cursor to `place` if it is given. */

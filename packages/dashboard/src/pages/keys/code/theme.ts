@@ -33,6 +33,7 @@ const frame = EditorView.theme({
   '.cm-lineNumbers .cm-gutterElement': { padding: '0 0.6rem' },
   '.cm-activeLine, .cm-activeLineGutter': { background: tint('accent', 7) },
   '.cm-specialChar': { color: ink('gone') },
+  '.cm-lookAlike': { background: tint('held', 20), outline: `1px solid ${colour('held')}` },
   '.cm-trailingSpace': { background: tint('edge', 30) },
   '.cm-searchMatch': { background: tint('starting', 22) },
   '.cm-searchMatch-selected': { outline: `1px solid ${colour('held')}` },

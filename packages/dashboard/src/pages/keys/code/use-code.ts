@@ -38,6 +38,7 @@ export function useCode({ text, isEditing }: CodeViewState, format: KeyFormat | 
   const shownFormat = format ?? checked.format
   useLayoutEffect(() => view?.highlight(shownFormat), [view, shownFormat])
   useLayoutEffect(() => view?.mark(checked.fault), [view, checked])
+  useLayoutEffect(() => view?.markLookAlikes(checked.lookAlike && checked.format), [view, checked])
   useEffect(() => {
     if (!view) return undefined
     const outdated = new AbortController()
