@@ -18,7 +18,7 @@ import { api } from '../../live/connection.ts'
 import { useRollOf } from '../../live/roll.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import { checksOf, isOnLoopback, ON_LOOPBACK, shownStateOf, upCountOf } from '../../model/health.ts'
-import { Action } from '../../parts/action.tsx'
+import { Action, LoadedAction } from '../../parts/action.tsx'
 import { SetByOperator, Silence } from '../../parts/instance.tsx'
 import { CommandCard, Facts, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
@@ -200,6 +200,14 @@ function Metadata({ metadata, clientValues }: Instance): ReactNode {
   )
 }
 
+function EditMetadata({ instance }: { readonly instance: Instance }): ReactNode {
+  const load = async (): Promise<ReactNode> => {
+    const { MetadataForm } = await import('./metadata-form.tsx')
+    return <MetadataForm instance={instance} />
+  }
+  return <LoadedAction needs={needOf(instance)} label="Edit metadata" load={load} />
+}
+
 function Actions({
   instance,
   upCount,
@@ -243,6 +251,7 @@ function Actions({
       {weightPlans(instance).map((plan) => (
         <Action key={plan.label} needs={needs} {...plan} />
       ))}
+      <EditMetadata instance={instance} />
       <Action
         needs={needs}
         label={persistent ? 'Cancel registration' : 'Delete'}
