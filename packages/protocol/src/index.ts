@@ -258,6 +258,7 @@ export {
   IS_MISSING,
   isFieldRequired,
 } from './resources/field-faults.ts'
+export { namespaceDoubt } from './resources/namespace-spelling.ts'
 export { propertyDoubt, propertyWarnings } from './resources/property-doubts.ts'
 export {
   KIND_WORDS,

@@ -25,6 +25,8 @@ export interface Field {
   readonly isRequired?: boolean
   /** Default: one line of text. A list gives the choices. */
   readonly kind?: 'number' | 'fraction' | readonly string[]
+  /** A component that renders the field instead of the plain label and input. */
+  readonly View?: (field: Field) => ReactNode
 }
 
 /**
@@ -133,11 +135,8 @@ export function Form(plan: Plan): ReactNode {
       <p>{effect}</p>
       <Failure error={warning ? { message: warning } : undefined} />
       <div className={fields.length > 3 ? 'pairs' : undefined}>
-        {fields.map((field) => (
-          <label key={field.label}>
-            {field.label}
-            <Input {...field} />
-          </label>
+        {fields.map(({ View = PlainField, ...field }) => (
+          <View key={field.label} {...field} />
         ))}
       </div>
       {children}
@@ -151,6 +150,15 @@ export function Form(plan: Plan): ReactNode {
         </button>
       </div>
     </form>
+  )
+}
+
+function PlainField(field: Field): ReactNode {
+  return (
+    <label>
+      {field.label}
+      <Input {...field} />
+    </label>
   )
 }
 

@@ -1,6 +1,7 @@
 import { useEffect, useState, type ReactNode } from 'react'
 import type { TextDoubt } from '@rollcall/protocol'
-import type { ControlledProps } from './fields.tsx'
+import type { Field } from './action.tsx'
+import { TextField, type ControlledProps } from './fields.tsx'
 import { quoted } from './text.tsx'
 
 interface CorrectionProps extends ControlledProps<string> {
@@ -47,4 +48,20 @@ export function Correction({ subject, check, value, onChange }: CorrectionProps)
       )}
     </div>
   )
+}
+
+/** Returns a `View` for a text field of an action, which offers corrections. */
+export function checkedField(
+  subject: string,
+  check: CorrectionProps['check'],
+): (field: Field) => ReactNode {
+  return function CheckedField({ label, value: first = '', example, isRequired }) {
+    const [value, onChange] = useState(String(first))
+    return (
+      <div>
+        <TextField required={isRequired} placeholder={example} {...{ label, value, onChange }} />
+        <Correction {...{ subject, check, value, onChange }} />
+      </div>
+    )
+  }
 }

@@ -6,8 +6,12 @@
 
 import { Option, type Command } from 'commander'
 import {
+  doubtText,
+  hasCode,
   invalidArgument,
   KIND_WORDS,
+  namespaceDoubt,
+  paddingDoubt,
   present,
   RegistryError,
   type Namespace,
@@ -123,11 +127,14 @@ function addCreate(ns: Command, context: CommandContext): void {
     const { parent, name } = splitPath(path)
     await using call = await openCall(flags, context)
     const { kind, match, comment } = flags
-    const created = await call.client.namespaces.create(parent, {
-      name,
-      kind: KINDS[kind],
-      ...present({ match, comment }),
-    })
+    const created = await call.client.namespaces
+      .create(parent, {
+        name,
+        kind: KINDS[kind],
+        ...present({ match, comment }),
+      })
+      .catch(suggestingName(name))
+    warnOfPadding(call, match)
     const done = `Created ${created.path} (${KIND_WORDS[created.kind]}) at revision ${created.revision}.`
     call.print(created, done)
   })
@@ -182,10 +189,29 @@ function addMove(ns: Command, context: CommandContext): void {
 }
 
 async function change(call: Call, path: string, patch: NamespacePatch): Promise<void> {
-  const changed = await call.client.namespaces.change(pathOf(path), patch)
+  const changed = await call.client.namespaces
+    .change(pathOf(path), patch)
+    .catch(suggestingName(patch.name))
+  warnOfPadding(call, patch.match)
   const isElsewhere = changed.path !== pathOf(path)
   const done = isElsewhere ? `Moved ${pathOf(path)} to ${changed.path}` : `Changed ${changed.path}`
   call.print(changed, `${done} at revision ${changed.revision}.`)
+}
+
+/** Returns an error handler that adds the valid spelling if the node has refused the name. */
+function suggestingName(name = ''): (error: unknown) => never {
+  return (error) => {
+    const doubt = namespaceDoubt(name)
+    if (doubt?.suggestion === undefined || !hasCode(error, 'invalid_argument')) throw error
+    const reason = `must be a name of lowercase letters of any script, digits and dashes, such as "${doubt.suggestion}", not "${name}"`
+    throw invalidArgument(`The name ${reason}.`, { ...error.details, reason })
+  }
+}
+
+function warnOfPadding({ warn }: Call, pattern: string | null | undefined): void {
+  if (!pattern) return
+  const doubt = paddingDoubt(pattern)
+  if (doubt) warn(doubtText('The hostname pattern', pattern, doubt))
 }
 
 function addDelete(ns: Command, context: CommandContext): void {

@@ -4,17 +4,23 @@
  * @module
  */
 
-import { KIND_WORDS, type NamespaceTree } from '@rollcall/protocol'
+import { KIND_WORDS, namespaceDoubt, paddingDoubt, type NamespaceTree } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import type { Subtree } from '../../live/catalog.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { api } from '../../live/connection.ts'
 import { everyBelow, MACHINE, parentOf } from '../../model/tree.ts'
 import { Action, ask, type Field } from '../../parts/action.tsx'
+import { checkedField } from '../../parts/correction.tsx'
 import { to } from '../../parts/route.ts'
 import { count } from '../../parts/text.tsx'
 
-const MATCH: Field = { label: 'Hostname pattern (optional)', example: '^web-[0-9]+$' }
+const NAME: Field = { label: 'Name', View: checkedField('This name', namespaceDoubt) }
+const MATCH: Field = {
+  label: 'Hostname pattern (optional)',
+  example: '^web-[0-9]+$',
+  View: checkedField('The pattern', paddingDoubt),
+}
 const KINDS =
   'A leaf contains resources, such as machines. A branch contains namespaces and templates.'
 /** The leaf for machines that match no pattern. */
@@ -65,7 +71,7 @@ function Add({ tree }: { readonly tree: NamespaceTree }): ReactNode {
       label="Add namespace"
       effect={`${effect} ${KINDS} New machines whose hostname matches the pattern of a leaf are placed there.`}
       fields={[
-        { label: 'Name', isRequired: true },
+        { ...NAME, isRequired: true },
         { label: 'Kind', kind: [KIND_WORDS.leaf, KIND_WORDS.inner] },
         MATCH,
         { label: 'Comment (optional)' },
@@ -132,7 +138,7 @@ function askToMove(tree: Subtree): void {
     effect: `This moves ${path} with ${below} below it, and all their resources. Clients then need the new paths.`,
     fields: [
       { label: 'Parent (empty for the root)', value: parentOf(path) },
-      { label: 'Name', value: name },
+      { ...NAME, value: name },
     ],
     async run([parent = '', renamed = ''], attempt) {
       const moved = await api().namespaces.change(
