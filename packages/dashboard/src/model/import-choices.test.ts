@@ -5,7 +5,7 @@ import { inWordsOfPage, planLines, omitting, optionsOf } from './import-choices.
 test('every combination of choices is a valid request, and a removal stays in its namespace', () => {
   for (let bits = 0; bits < 8; bits += 1) {
     const [update, place, prune] = [(bits & 1) > 0, (bits & 2) > 0, (bits & 4) > 0]
-    const options = optionsOf('shop', { update, place, prune, key: '' })
+    const options = optionsOf('shop', { update, place, prune, createNamespaces: true, key: '' })
     expect(() => checkImportOptions({ type: 'machine', ...options })).not.toThrow()
     expect(options.ns).toBe(place && !prune ? undefined : 'shop')
   }
@@ -15,6 +15,7 @@ test('a preview has problems and removals first, and both values of a change', (
   const at = { ns: 'pool', id: 'i' }
   const lines = planLines({
     type: 'machine',
+    namespaces: [{ path: 'shop/db', kind: 'leaf' }],
     adds: [{ ...at, row: 2, name: 'a', properties: { hostname: 'a', u: '07' } }],
     updates: [{ ...at, row: 3, name: 'b', changes: { ip: { from: '', to: null } } }],
     moves: [{ row: 3, name: 'b', id: 'i', from: 'pool', to: 'web' }],
@@ -30,6 +31,7 @@ test('a preview has problems and removals first, and both values of a change', (
     ['problem', [4, 6], '', 'It differs; use “Update”.'],
     ['incomplete', [5], 'd', 'port is missing'],
     ['remove', [], 'c'],
+    ['create', [], 'db', 'leaf'],
     ['move', [3], 'b', 'pool → web'],
     ['change', [3], 'b', 'ip: “” → none'],
     ['add', [2], 'a', 'hostname=a  u=07'],

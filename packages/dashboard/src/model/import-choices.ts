@@ -5,18 +5,20 @@
  */
 
 import type { ImportPlan, ImportRequest, PropertyChanges } from '@rollcall/inventory'
-import { faultsText } from '@rollcall/protocol'
+import { faultsText, KIND_WORDS } from '@rollcall/protocol'
 import { pairsOf } from './filter.ts'
+import { parentOf } from './tree.ts'
 
 export interface Choices {
   readonly update: boolean
   readonly place: boolean
+  readonly createNamespaces?: boolean
   readonly prune: boolean
   /** The property that identifies a resource. If empty, the id is used, then the primary key. */
   readonly key: string
 }
 
-export const KINDS = ['problem', 'incomplete', 'remove', 'move', 'change', 'add'] as const
+export const KINDS = ['problem', 'incomplete', 'remove', 'create', 'move', 'change', 'add'] as const
 export type ChangeKind = (typeof KINDS)[number]
 
 export interface PlanLine {
@@ -39,6 +41,7 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
   [/(?<=whose sample is right): .*/g, '.'],
   [/--map\b( COLUMN=\w*)?/g, '“Columns”'],
   [/--update\b/g, '“Update”'],
+  [/--create-namespaces\b/g, '“Create”'],
   [/--place\b/g, '“Place”'],
   [/--prune(?![\w-])/g, '“Remove”'],
   [/--key\b( PROPERTY)?/g, '“Identify by”'],
@@ -61,13 +64,14 @@ export function omitting(list: string): Record<string, string> {
 /** Returns the import options. Removals have no limit, because the preview shows them first. */
 export function optionsOf(
   ns: string,
-  { update, place, prune, key }: Choices,
+  { update, place, createNamespaces, prune, key }: Choices,
 ): Omit<ImportRequest, 'type' | 'rows'> {
   return {
     update,
     place,
     prune,
     ...((prune || (!place && ns !== '')) && { ns }),
+    ...(createNamespaces && !place && { createNamespaces }),
     ...(key !== '' && { key }),
     ...(prune && { pruneMax: Number.MAX_SAFE_INTEGER }),
   }
@@ -90,6 +94,13 @@ export function planLines(plan: Omit<ImportPlan, 'work'>): PlanLine[] {
     })),
     ...plan.incomplete.map((one) => line('incomplete', one, [faultsText(one.faults)])),
     ...plan.removals.map((one) => line('remove', one, [])),
+    ...plan.namespaces.map(({ path, kind }) =>
+      line(
+        'create',
+        { name: path.slice(path.lastIndexOf('/') + 1), ns: parentOf(path) || 'the root' },
+        [KIND_WORDS[kind]],
+      ),
+    ),
     ...plan.moves.map((one) => line('move', { ...one, ns: one.from }, [`${one.from} → ${one.to}`])),
     ...plan.updates.map((one) => line('change', one, changesOf(one.changes))),
     ...plan.adds.map((one) => line('add', one, [pairsOf(one.properties).join('  ')])),

@@ -4,9 +4,10 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import { RegistryError, unlessCode } from '@rollcall/protocol/errors'
+import { checkBatches } from './check.ts'
 import type { ImportClient, ImportOptions, ImportPlan, ImportStep } from './plan.ts'
-import { refusalOf } from './problems.ts'
+import { joinProblems, refusalOf } from './problems.ts'
 
 export interface ImportResult {
   /** The id of the resource of each row, in the order of the file. */
@@ -27,6 +28,7 @@ export async function applyImport(
 ): Promise<ImportResult> {
   const refusal = refusalOf(plan.problems)
   if (refusal) throw refusal
+  if (plan.namespaces.length > 0) await createNamespaces(client, plan, { onProgress, signal })
   const { type, work } = plan
   const options = signal && { signal }
   if (work.replaces !== undefined) {
@@ -55,6 +57,28 @@ export async function applyImport(
     onProgress?.({ phase: 'writing', done, total })
   }
   return { ids: [...ids.values()].flatMap((id) => id ?? []), revision }
+}
+
+/** Creates the namespaces, and then checks the rows again, now in their real namespaces. */
+async function createNamespaces(
+  client: ImportClient,
+  { type, namespaces, work }: ImportPlan,
+  { onProgress, signal }: ImportOptions,
+): Promise<void> {
+  for (const [at, { path, kind }] of namespaces.entries()) {
+    const names = path.split('/')
+    const name = names.pop() ?? ''
+    await unlessCode('already_exists', () =>
+      client.namespaces.create(names.join('/'), { name, kind }, signal && { signal }),
+    )
+    onProgress?.({ phase: 'creating', done: at + 1, total: namespaces.length })
+  }
+  // A replacement is one transaction, and also removes the copies of templates.
+  if (work.replaces !== undefined) return
+  const checking = { client, type, primaryKey: work.primaryKey, hasRoute: true, onProgress, signal }
+  const problems = joinProblems(await checkBatches(work.batches, checking))
+  const refusal = refusalOf(problems, 'only its namespaces were created')
+  if (refusal) throw refusal
 }
 
 function withRow(error: unknown, batch: readonly ImportStep[]): unknown {

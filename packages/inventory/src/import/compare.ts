@@ -9,7 +9,7 @@ import type { Row } from '../row.ts'
 import { Difference, type DifferenceRules } from './difference.ts'
 import { matchRows, type PlacedRow, type Match } from './match.ts'
 import type { ImportProblem, ImportRequest } from './plan.ts'
-import { MACHINE, changesOf, propertyOf } from './properties.ts'
+import { MACHINE, POOL, changesOf, propertyOf } from './properties.ts'
 
 /** What the registry contains. */
 export interface Stock {
@@ -27,7 +27,6 @@ export interface Comparison {
   readonly problems: readonly ImportProblem[]
 }
 
-const POOL = 'pool'
 /**
  * Without `pruneMax`, a prune may remove `count` resources or `share` of its scope, whichever is
  * more.
@@ -59,6 +58,11 @@ export function compare(request: ImportRequest, stock: Stock): Comparison {
   return { difference, ids, problems }
 }
 
+/** Returns the path that a row names, as the registry spells it. */
+export function namespaceOf({ ns }: Row): string | undefined {
+  return ns?.normalize().replace(/^\/|\/$/g, '')
+}
+
 function entriesOf(request: ImportRequest, stock: Stock, difference: Difference): PlacedRow[] {
   const { ns, key, place } = request
   const isTwin = twinFinder(stock.rules)
@@ -74,7 +78,7 @@ function entriesOf(request: ImportRequest, stock: Stock, difference: Difference)
     if (place === true || stock.isLeaf) {
       return isTwin(row) ? [] : [{ row, targetNs: place === true ? undefined : ns }]
     }
-    const targetNs = row.ns?.normalize().replace(/^\/|\/$/g, '')
+    const targetNs = namespaceOf(row)
     if (targetNs === undefined || isAtOrBelow(targetNs, ns ?? '')) return [{ row, targetNs }]
     difference.refuse(
       row,

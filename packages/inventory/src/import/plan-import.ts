@@ -8,8 +8,9 @@
 import { faultsText, invalidArgument, LIMITS, type Resource } from '@rollcall/protocol'
 import { batchesOf } from './batches.ts'
 import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
-import { compare } from './compare.ts'
+import { compare, namespaceOf } from './compare.ts'
 import { doubtsAbout } from './doubts.ts'
+import { planNamespaces } from './plan-namespaces.ts'
 import type { ImportClient, ImportPlan, ImportRequest, IncompleteRow } from './plan.ts'
 import { joinProblems } from './problems.ts'
 import { MACHINE, MAINTAINED, propertyOf } from './properties.ts'
@@ -40,21 +41,33 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
   if (place === true && !hasRoute) {
     throw invalidArgument('--place needs a node of version 0.3 or later; upgrade it, or use --ns.')
   }
+  const mayCreate = request.createNamespaces === true
+  if (mayCreate && !hasRoute) {
+    throw invalidArgument('--create-namespaces needs a node of version 0.3 or later; upgrade it.')
+  }
   const top = ns === undefined ? undefined : await client.namespaces.get(ns, { ...read, depth: 0 })
+  const isNew = mayCreate && ns !== undefined && !top
+  // For a namespace that does not exist, the read throws.
+  const existing = isNew
+    ? []
+    : await readExisting(client, request, place === true && top ? '' : (ns ?? ''))
+  const isLeaf = isNew
+    ? !rows.rows.some((row) => namespaceOf(row)?.startsWith(`${ns}/`))
+    : top?.kind === 'leaf'
   const rules = { type, columns: rows.columns, primaryKey, key, update: request.update === true }
   const { difference, ids, problems } = compare(request, {
     rules: { ...rules, fields: described?.fields ?? [], comparesRevisions: hasRoute },
-    // For a namespace that does not exist, this throws.
-    existing: await readExisting(client, request, place === true && top ? '' : (ns ?? '')),
-    isLeaf: top?.kind === 'leaf' || request.replace === true,
+    existing,
+    isLeaf: isLeaf || request.replace === true,
     placements: place === true ? await readPlacements(client, request, primaryKey) : new Map(),
   })
   const { adds, updates, moves, removals, incomplete, steps } = difference
   const batches = batchesOf(steps, primaryKey)
   const checking = { client, type, primaryKey, hasRoute, signal, onProgress }
   const refused = await checkBatches(batches, checking)
+  const tree = await planNamespaces({ steps, refused, existing, mayCreate }, checking)
   const reported = new Set(problems.flatMap((problem) => problem.rows))
-  const others = refused.filter(
+  const others = tree.problems.filter(
     ({ code, rows: [row = 0] }) => code !== 'already_exists' || !reported.has(row),
   )
   const all = joinProblems([...problems, ...others])
@@ -62,16 +75,22 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
     ...steps.flatMap(({ row }) => row ?? []),
     ...all.flatMap((one) => one.rows),
   ])
-  const notes = [...rows.notes, ...doubtsAbout(type, rows.rows), ...notesOn(incomplete)]
+  const notes = [
+    ...rows.notes,
+    ...doubtsAbout(type, rows.rows),
+    ...notesOn(incomplete),
+    ...tree.notes,
+  ]
   if (!hasRoute && refused.length >= PROBED_PROBLEMS_MAX) {
     notes.push(`With a node of version 0.2, the check ends after ${PROBED_PROBLEMS_MAX} problems.`)
   }
   if (!hasRoute && request.replace !== true && steps.length > adds.length) {
     notes.push('A node of version 0.2 does not detect changes that others make during the import.')
   }
-  const work = { batches, ids, replaces: request.replace === true ? ns : undefined }
+  const work = { primaryKey, batches, ids, replaces: request.replace === true ? ns : undefined }
   const unchanged = rows.rows.length - busy.size
-  return { type, adds, updates, moves, removals, unchanged, incomplete, problems: all, notes, work }
+  const changes = { namespaces: tree.namespaces, adds, updates, moves, removals }
+  return { type, ...changes, unchanged, incomplete, problems: all, notes, work }
 }
 
 function notesOn(incomplete: readonly IncompleteRow[]): string[] {
@@ -97,6 +116,11 @@ export function checkImportOptions(options: Omit<ImportRequest, 'rows'>): void {
   }
   if (place === true && ns !== undefined && prune !== true) {
     throw invalidArgument('--place chooses the namespaces; omit --ns, which only limits --prune.')
+  }
+  if (place === true && options.createNamespaces === true) {
+    throw invalidArgument(
+      '--place chooses among the existing namespaces; omit --create-namespaces.',
+    )
   }
   if (pruneMax !== undefined && prune !== true) throw invalidArgument('--prune-max needs --prune.')
 }

@@ -5,11 +5,11 @@
  */
 
 import type { RollcallClient } from '@rollcall/client/browser'
-import type { ErrorCode, FieldFault, ResourceOperation } from '@rollcall/protocol'
+import type { ErrorCode, FieldFault, NamespaceKind, ResourceOperation } from '@rollcall/protocol'
 import type { Rows } from '../row.ts'
 
 /** The SDK client, for either browsers or Node.js. */
-export type ImportClient = Pick<RollcallClient, 'namespaces' | 'resources' | 'types'>
+export type ImportClient = Pick<RollcallClient, 'namespaces' | 'resources' | 'types' | 'whoami'>
 
 export type Properties = Readonly<Record<string, string>>
 
@@ -30,6 +30,8 @@ export interface ImportRequest extends ImportOptions {
    * limits `prune`.
    */
   readonly place?: boolean | undefined
+  /** Creates the missing namespaces of the rows. Otherwise such a row is a problem. */
+  readonly createNamespaces?: boolean | undefined
   /** Removes the resources that the file lacks. */
   readonly prune?: boolean | undefined
   /**
@@ -47,11 +49,11 @@ export interface ImportOptions {
 }
 
 /**
- * The progress of an import. It counts resources while reading, hostnames while placing, and
- * operations while checking and writing.
+ * The progress of an import. It counts resources while reading, hostnames while placing,
+ * namespaces while creating, and operations while checking and writing.
  */
 export interface ImportProgress {
-  readonly phase: 'reading' | 'placing' | 'checking' | 'writing'
+  readonly phase: 'reading' | 'placing' | 'checking' | 'creating' | 'writing'
   readonly done: number
   /** Unknown while reading. */
   readonly total: number | undefined
@@ -87,6 +89,11 @@ export interface PlannedMove {
   readonly to: string
 }
 
+export interface PlannedNamespace {
+  readonly path: string
+  readonly kind: NamespaceKind
+}
+
 export interface PlannedRemoval {
   readonly ns: string
   readonly name: string
@@ -119,6 +126,8 @@ export interface ImportStep {
 
 export interface ImportPlan {
   readonly type: string
+  /** The namespaces to create, parents first. */
+  readonly namespaces: readonly PlannedNamespace[]
   readonly adds: readonly PlannedAdd[]
   readonly updates: readonly PlannedUpdate[]
   /** A resource that moves and changes is in `updates` too. */
@@ -134,6 +143,7 @@ export interface ImportPlan {
   readonly notes: readonly string[]
   /** The data that `applyImport` needs. */
   readonly work: {
+    readonly primaryKey: string | undefined
     readonly batches: readonly (readonly ImportStep[])[]
     /**
      * The resource id for each row number, in file order. Undefined for a resource yet to be added.

@@ -31,13 +31,16 @@ export function problemText({ rows, message }: Pick<ImportProblem, 'rows' | 'mes
 }
 
 /** Returns one error for the problems, with the code of the first; undefined if there are none. */
-export function refusalOf(problems: readonly ImportProblem[]): RegistryError | undefined {
+export function refusalOf(
+  problems: readonly ImportProblem[],
+  outcome = 'nothing was written',
+): RegistryError | undefined {
   const [first] = problems
   if (!first) return undefined
   const { length: count } = problems
   const shown = problems.slice(0, PROBLEMS_SHOWN)
   const lines = [
-    `The file has ${countText(count, 'problem')}, so nothing was written.`,
+    `The file has ${countText(count, 'problem')}, so ${outcome}.`,
     ...shown.map(problemText),
     ...(count > shown.length
       ? [`And ${count - shown.length} more; --dry-run --json lists all.`]

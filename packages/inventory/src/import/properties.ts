@@ -7,6 +7,8 @@
 import type { Properties, PropertyChanges } from './plan.ts'
 
 export const MACHINE = 'machine'
+/** The leaf for machines that match no hostname pattern. */
+export const POOL = 'pool'
 /** The registry sets or removes these properties of a machine. */
 export const MAINTAINED: readonly string[] = ['status', 'deadSince', 'sleep']
 /** The statuses that the registry derives from heartbeats. */

@@ -5,7 +5,7 @@
  */
 
 import type { ImportPlan, ImportProgress, PropertyChanges } from '@rollcall/inventory'
-import { countText, faultsText } from '@rollcall/protocol'
+import { countText, faultsText, KIND_WORDS } from '@rollcall/protocol'
 import { propertiesText } from '../../options/properties.ts'
 
 const SHOWN_OF_EACH_KIND = 20
@@ -21,6 +21,7 @@ const PHASES: Readonly<Record<ImportProgress['phase'], readonly [string, string]
   reading: ['Read', 'stored resources'],
   placing: ['Placed', 'machines'],
   checking: ['Checked', 'writes'],
+  creating: ['Created', 'namespaces'],
   writing: ['Made', 'writes'],
 }
 
@@ -31,11 +32,14 @@ export function summaryText(plan: ImportPlan, tense: keyof typeof VERBS): string
     length === 0 ? '' : `, ${verbs[at]} ${length}`,
   )
   const unchanged = plan.unchanged === 0 ? '' : `; ${plan.unchanged} unchanged`
-  return `${add} ${countText(plan.adds.length, 'resource')}${others.join('')}${unchanged}.`
+  const namespaces =
+    plan.namespaces.length === 0 ? '' : `${countText(plan.namespaces.length, 'namespace')} and `
+  return `${add} ${namespaces}${countText(plan.adds.length, 'resource')}${others.join('')}${unchanged}.`
 }
 
 export function previewLines(plan: ImportPlan): string[] {
   return [
+    ...firstLines('create', plan.namespaces, ({ path, kind }) => `${KIND_WORDS[kind]} ${path}`),
     ...firstLines(
       'add',
       plan.adds,

@@ -28,6 +28,7 @@ interface Flags extends ClientFlags {
   readonly update?: true
   readonly key?: string
   readonly place?: true
+  readonly createNamespaces?: true
   readonly prune?: true
   readonly pruneMax?: number
   readonly replace?: true
@@ -78,6 +79,7 @@ export function addResourceImport(resource: Command, context: CommandContext): v
       '--place',
       'put machines into the leaves whose hostname pattern matches, else into pool',
     )
+    .option('--create-namespaces', 'create the missing namespaces that the rows or --ns name')
     .option(
       '--prune',
       'remove the resources that are not in the file, from --ns or from the namespaces in the file',
@@ -98,9 +100,9 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   const inventory = await import('@rollcall/inventory')
   const { format, encoding, delimiter, map: columns } = flags
   const file = filePath(flags.file)
-  const { key, update, place, prune, pruneMax, replace } = flags
+  const { key, update, place, prune, pruneMax, replace, createNamespaces } = flags
   const ns = flags.ns === undefined ? undefined : pathOf(flags.ns)
-  const options = { type, ns, key, update, place, prune, pruneMax, replace }
+  const options = { type, ns, key, update, place, prune, pruneMax, replace, createNamespaces }
   inventory.checkImportOptions(options)
   const { bytes, name } = await readInput(file, INPUT_MAX_BYTES, context)
   await using call = await openCall(flags, context)
@@ -123,7 +125,7 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   }
   const refusal = inventory.refusalOf(plan.problems)
   const { adds, updates, moves, removals, unchanged, incomplete, problems } = plan
-  const preview = { adds, updates, moves, removals, unchanged, problems }
+  const preview = { adds, updates, moves, removals, unchanged, problems, ...newNamespaces(plan) }
   call.print({ ...preview, ...(incomplete.length > 0 && { incomplete }) }, () => previewLines(plan))
   if (refusal) throw refusal
 }
@@ -133,7 +135,7 @@ async function write(plan: ImportPlan, call: Call): Promise<void> {
   const print = progressPrinter(call)
   let written: ImportProgress | undefined
   const onProgress = (progress: ImportProgress): void => {
-    written = progress
+    if (progress.phase === 'writing') written = progress
     print(progress)
   }
   try {
@@ -155,7 +157,7 @@ function printResult(plan: ImportPlan, { ids, revision }: ImportResult, { print 
   const { type, adds, updates, moves, removals, unchanged, work } = plan
   if (work.replaces !== undefined) {
     const sentence = `${pathText(work.replaces)} has ${countText(ids.length, 'resource')} of type ${type} at revision ${revision}.`
-    return print({ ids, revision }, sentence)
+    return print({ ids, revision, ...newNamespaces(plan) }, sentence)
   }
   const counts = {
     added: adds.length,
@@ -164,7 +166,14 @@ function printResult(plan: ImportPlan, { ids, revision }: ImportResult, { print 
     removed: removals.length,
     unchanged,
   }
-  print({ ids, ...present({ revision }), ...counts }, summaryText(plan, 'done'))
+  print(
+    { ids, ...present({ revision }), ...counts, ...newNamespaces(plan) },
+    summaryText(plan, 'done'),
+  )
+}
+
+function newNamespaces({ namespaces }: ImportPlan): Partial<Pick<ImportPlan, 'namespaces'>> {
+  return namespaces.length > 0 ? { namespaces } : {}
 }
 
 function progressPrinter({ io, json }: Call): (progress: ImportProgress) => void {

@@ -137,12 +137,16 @@ interface OptionsProps extends ControlledProps<Choices> {
   readonly ns: string
   readonly properties: readonly string[]
   readonly mayPlace: boolean
+  readonly isBranch: boolean
 }
 
 export function Options(props: OptionsProps): ReactNode {
-  const { ns, properties, mayPlace, value: choices, onChange } = props
-  const box = (name: 'update' | 'place' | 'prune', verb: string, rest: string): ReactNode => (
-    <Checkbox value={choices[name]} onChange={(isOn) => onChange({ ...choices, [name]: isOn })}>
+  const { ns, properties, mayPlace, isBranch, value: choices, onChange } = props
+  const box = (name: Exclude<keyof Choices, 'key'>, verb: string, rest: string): ReactNode => (
+    <Checkbox
+      value={choices[name] ?? false}
+      onChange={(isOn) => onChange({ ...choices, [name]: isOn })}
+    >
       <b>{verb}</b> {rest}
     </Checkbox>
   )
@@ -150,6 +154,9 @@ export function Options(props: OptionsProps): ReactNode {
     <>
       {box('update', 'Update', 'resources that exist, and keep their ids')}
       {mayPlace && box('place', 'Place', 'machines by the hostname patterns of the whole tree')}
+      {isBranch &&
+        !choices.place &&
+        box('createNamespaces', 'Create', 'the missing namespaces that the rows name')}
       {box(
         'prune',
         'Remove',

@@ -27,6 +27,7 @@ const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   reading: 'Reading the resources that exist',
   placing: 'Applying the hostname patterns',
   checking: 'Checking the changes',
+  creating: 'Creating the namespaces',
   writing: 'Writing the changes',
 }
 const ROWS_SHOWN = 100
@@ -93,9 +94,13 @@ function optionsOf({ signal, onProgress }: Work): ImportOptions {
   return { signal, onProgress: (state) => onProgress({ ...state, text: PHASES[state.phase] }) }
 }
 
-function sumsOf({ adds, updates, moves, removals }: ImportPlan, words: readonly string[]): string {
+function sumsOf(
+  { namespaces, adds, updates, moves, removals }: ImportPlan,
+  words: readonly string[],
+): string {
   return [adds, updates, moves, removals]
     .flatMap(({ length }, at) => (length > 0 ? `${number(length)} ${words[at]}` : []))
+    .concat(namespaces.length > 0 ? count(namespaces.length, 'new namespace') : [])
     .join(', ')
 }
 

@@ -151,7 +151,8 @@ interface StepsProps {
 
 function Steps(props: StepsProps): ReactNode {
   const { tree, type, primaryKey, known, read, rows, fileName, source } = props
-  const mayPlace = type === MACHINE && tree.kind === 'inner'
+  const isBranch = tree.kind === 'inner'
+  const mayPlace = type === MACHINE && isBranch
   const [mapping, setMapping] = useState<ReadonlyMap<string, string>>(new Map())
   const [choices, setChoices] = useState<Choices>({
     update: false,
@@ -159,6 +160,11 @@ function Steps(props: StepsProps): ReactNode {
     prune: false,
     key: '',
   })
+  const remap = (next: ReadonlyMap<string, string>): void => {
+    setMapping(next)
+    // Placing by hostname would ignore the column that the user has just chosen for the namespace.
+    if (namesNamespace(next) && !namesNamespace(mapping)) setChoices({ ...choices, place: false })
+  }
   const properties = rows.columns.flatMap((column) => (mapping.get(column) ?? column).trim() || [])
   const columns = Object.fromEntries(Array.from(mapping, ([from, name]) => [from, name.trim()]))
   const options = optionsOf(tree.path, {
@@ -172,9 +178,14 @@ function Steps(props: StepsProps): ReactNode {
         {quoted(fileName)} has {count(rows.rows.length, 'row')}. Each column becomes a property.
         Clear a name to omit its column.
       </p>
-      <Columns {...{ rows, known, primaryKey }} value={mapping} onChange={setMapping} />
+      <Columns {...{ rows, known, primaryKey }} value={mapping} onChange={remap} />
       <h2>Options</h2>
-      <Options {...{ properties, mayPlace }} ns={tree.path} value={choices} onChange={setChoices} />
+      <Options
+        {...{ properties, mayPlace, isBranch }}
+        ns={tree.path}
+        value={choices}
+        onChange={setChoices}
+      />
       <ImportPreview
         key={JSON.stringify([source, columns, options])}
         doneHref={to('namespaces', { ns: options.ns ?? '', type })}
@@ -184,4 +195,8 @@ function Steps(props: StepsProps): ReactNode {
       />
     </>
   )
+}
+
+function namesNamespace(mapping: ReadonlyMap<string, string>): boolean {
+  return [...mapping.values()].includes('ns')
 }
