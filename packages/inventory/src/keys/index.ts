@@ -9,6 +9,7 @@ export {
   commonFolder,
   demandNoProblems,
   exportKeys,
+  isZip,
   parseKeyFile,
   type FileKey,
 } from './key-file.ts'

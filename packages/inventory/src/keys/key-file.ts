@@ -206,3 +206,8 @@ export function commonFolder(keys: readonly Pick<FileKey, 'key'>[]): string {
   }
   return folder
 }
+
+/** Whether a file is a zip archive, such as a Nacos export. */
+export function isZip(bytes: Uint8Array): boolean {
+  return String.fromCharCode(...bytes.subarray(0, 2)) === 'PK'
+}

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { readNacosExport } from '../../nacos-export/index.ts'
+import { readNacosExport } from '@rollcall/inventory/nacos-export'
 import { openRegistry } from '../../testing/registry.ts'
 import { zipOf, type ZipEntry } from '../../testing/zip.ts'
 
@@ -134,7 +134,10 @@ test.each<[ZipEntry[] | Buffer, RegExp]>([
   [[{ ...ORDERS, sizeBytes: 2 ** 28 + 1 }], /268435457 unpacked bytes, and the limit/],
   [[{ ...ORDERS, sizeBytes: 2 ** 20 + 1 }], /orders.yaml": It has 1048577 bytes, and the limit/],
   [[ORDERS, { name: '.metadata.yml', sizeBytes: 2 ** 25 }], /metadata.yml" has 33554432 bytes/],
-  [[{ ...ORDERS, content: Buffer.alloc(2 ** 21), sizeBytes: 9 }], /damaged .*too many bytes/],
+  [
+    [{ ...ORDERS, content: Buffer.alloc(2 ** 21), sizeBytes: 9 }],
+    /damaged .*invalid uncompressed size/,
+  ],
   [[{ ...ORDERS, checksum: 1 }], /damaged .*wrong checksum/],
   [zipOf([ORDERS]).subarray(0, 60), /damaged or incomplete/],
   [[{ ...ORDERS, flags: 1 }], /uses a password/],

@@ -5,13 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import { parseKeyFile, planKeys } from '@rollcall/inventory/keys'
+import { isZip, parseKeyFile, planKeys } from '@rollcall/inventory/keys'
 import { countText, invalidArgument, present } from '@rollcall/protocol'
+import type { NacosExport } from '@rollcall/inventory/nacos-export'
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { readInput, type Input } from '../../io/input-file.ts'
-import type { NacosExport } from '../../nacos-export/index.ts'
 import { carryOut, outcomeOf } from './kv-copy.ts'
 
 interface Flags extends ClientFlags {
@@ -73,10 +73,6 @@ export function addKvImport(kv: Command, context: CommandContext): void {
   })
 }
 
-function isZip(bytes: Uint8Array): boolean {
-  return String.fromCharCode(...bytes.subarray(0, 2)) === 'PK'
-}
-
 function readKeyFile(
   { bytes, name }: Input,
   { prefix = '', stripPrefix = '', namespace }: Flags,
@@ -101,6 +97,6 @@ async function readArchive(
     throw invalidArgument('A Nacos export has no prefix to strip. Use --namespace.')
   }
   const { env = '' } = namespace === '' ? {} : await client.whoami()
-  const { readNacosExport } = await import('../../nacos-export/index.ts')
+  const { readNacosExport } = await import('@rollcall/inventory/nacos-export')
   return readNacosExport(bytes, { name, namespace, env })
 }

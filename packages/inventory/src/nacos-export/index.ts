@@ -4,8 +4,6 @@
  * @module
  */
 
-import { demandNoProblems, type FileKey } from '@rollcall/inventory/keys'
-import { isUtf8 } from 'node:buffer'
 import {
   decodeText,
   invalidArgument,
@@ -15,6 +13,7 @@ import {
   nacosKey,
 } from '@rollcall/protocol'
 import { decodeYaml, YamlReader } from '@rollcall/protocol/yaml'
+import { demandNoProblems, type FileKey } from '../keys/key-file.ts'
 import {
   isOfTheSystem,
   layoutOf,
@@ -23,7 +22,7 @@ import {
   type Configuration,
   type SkippedFile,
 } from './layout.ts'
-import { filesIn, type ZippedFile } from './zip.ts'
+import { filesIn, isUtf8, type ZippedFile } from './zip.ts'
 
 const METADATA_MAX_BYTES = 16 * 1_024 * 1_024
 const SKIPPED_SHOWN = 20
@@ -127,7 +126,7 @@ async function keyOf(
     // Clients of Nacos read UTF-8. An editor may have saved the file as UTF-16.
     const value = isUtf8(content)
       ? content
-      : Buffer.from(decodeText(content, { name: 'It', keepsLineEnds: true }))
+      : new TextEncoder().encode(decodeText(content, { name: 'It', keepsLineEnds: true }))
     if (value.length > LIMITS.kvValueMaxBytes) return tooLarge(value.length)
     return { key, value, flags: nacosFlagsOf(key, configuration.type) }
   } catch (error) {
