@@ -46,7 +46,7 @@ export function rootOf(paths: readonly string[], name: string): string {
   const [first, second] = roots
   if (second === undefined) return first ?? wrapperOf(paths, name)
   throw invalidArgument(
-    `${name} contains several exports, such as ${JSON.stringify(first)} and ${JSON.stringify(second)}. Pack and import each export separately, with its --namespace.`,
+    `${name} contains several exports, such as ${JSON.stringify(first)} and ${JSON.stringify(second)}. Pack and import each export separately, into its own namespace.`,
   )
 }
 

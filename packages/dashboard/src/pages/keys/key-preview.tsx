@@ -26,6 +26,7 @@ import { KindTable, Preview, type PlanProps, type Work } from '../transfer/previ
 import { ValueDifference } from './key-difference.tsx'
 import { ComparedTasks } from './key-selection.tsx'
 
+export type PreparedRequest = readonly [KeyRequest, warnings?: readonly string[]]
 type Kind = KeyRequest['kind']
 type States = Readonly<Partial<Record<KeyPair['state'], string>>>
 
@@ -55,11 +56,11 @@ export function KeyPreview({
    * with Overwrite turned on.
    */
   readonly isReady?: boolean
-  readonly read: () => readonly [KeyRequest, warnings?: readonly string[]]
+  readonly read: () => PreparedRequest | Promise<PreparedRequest>
 }): ReactNode {
   const [overwrites, setOverwrites] = useState(isReady)
   const makePlan = async ({ signal }: Work): Promise<KeyPlan> => {
-    const [request, warnings = []] = read()
+    const [request, warnings = []] = await read()
     const plan = await planKeys(api(), { ...request, skipsChanged: !overwrites }, signal)
     const problems = [...plan.problems]
     if (problems.length === 0)

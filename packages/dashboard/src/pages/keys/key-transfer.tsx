@@ -5,12 +5,8 @@
  */
 
 import { useState, type ReactNode } from 'react'
-import {
-  exportKeys,
-  parseKeyFile,
-  type KeyRequest,
-  type KeySelection,
-} from '@rollcall/inventory/keys'
+import { exportKeys, isZip, parseKeyFile, type KeySelection } from '@rollcall/inventory/keys'
+import { NACOS_PREFIX, NACOS_PUBLIC } from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
 import { outcome } from '../../parts/action.tsx'
 import { saveFile } from '../../parts/dom.ts'
@@ -20,7 +16,7 @@ import { to, type Params } from '../../parts/route.ts'
 import { count, quoted, size, some } from '../../parts/text.tsx'
 import { useFile } from '../transfer/preview.tsx'
 import { Above } from './key-parts.tsx'
-import { KeyPreview } from './key-preview.tsx'
+import { KeyPreview, type PreparedRequest } from './key-preview.tsx'
 import { selectionIn } from './key-selection.tsx'
 import { isFolder, KeyTasks, useTasks, type Task } from './key-tasks.tsx'
 
@@ -33,7 +29,8 @@ const LEADS: Readonly<Record<Task, string>> = {
   copy: 'A copy keeps types and flags. Nothing changes before you have seen the preview.',
   move: 'A move keeps types and flags. The history stays with the old name.',
   compare: 'The preview shows how the target differs, and writes nothing.',
-  import: 'Reads a file exported from Rollcall or Consul. The preview shows what would change.',
+  import:
+    'Reads a file exported from Rollcall, Consul or Nacos. The preview shows what would change.',
   export: 'Downloads the keys that you may read, in Consul’s export format.',
   delete: 'The preview counts and lists the keys. Nothing is deleted before you confirm it.',
 }
@@ -108,28 +105,42 @@ function Import({ name }: Named): ReactNode {
   const [{ value: file, error }, fileField] = useFile('rollcall kv import')
   const [from, fromField] = useText('Replace this folder of the file', name)
   const [target, targetField] = useText('With the folder', name)
-  const read = (): [KeyRequest, readonly string[]] => {
+  const openNamespace = name.startsWith(NACOS_PREFIX) ? name.split('/')[1] : undefined
+  const [namespace, namespaceField] = useText('Nacos namespace', openNamespace || NACOS_PUBLIC)
+  const isArchive = file !== undefined && isZip(file.bytes)
+  const read = async (): Promise<PreparedRequest> => {
     if (!file) throw new Error('Choose a file first.')
-    if (/\.zip$/i.test(file.name)) throw new Error('Use rollcall kv import for a Nacos export.')
-    const folders = { from, to: target }
-    const { keys, warnings } = parseKeyFile(file.bytes, `The file "${file.name}"`, folders)
+    const subject = `The file "${file.name}"`
+    if (isArchive) return await readArchive(file.bytes, subject, namespace)
+    const { keys, warnings } = parseKeyFile(file.bytes, subject, { from, to: target })
     return [{ kind: 'import', keys }, warnings]
   }
   return (
     <>
       <div className="pairs">
         {fileField}
-        {fromField}
-        {targetField}
+        {isArchive ? namespaceField : fromField}
+        {!isArchive && targetField}
       </div>
       <Failure error={error} />
       <KeyPreview
         kind="import"
-        version={JSON.stringify([file?.serial, from, target])}
+        version={JSON.stringify([file?.serial, from, target, namespace])}
         read={read}
       />
     </>
   )
+}
+
+async function readArchive(
+  bytes: Uint8Array,
+  name: string,
+  namespace: string,
+): Promise<PreparedRequest> {
+  const { readNacosExport } = await import('@rollcall/inventory/nacos-export')
+  const { env = '' } = await api().whoami()
+  const { keys, warnings } = await readNacosExport(bytes, { name, namespace, env })
+  return [{ kind: 'import', keys }, warnings.map((text) => text.replace('; --json lists all', ''))]
 }
 
 function Export({ name, only }: Selected): ReactNode {
