@@ -112,6 +112,13 @@ export function toInstance({
   return to('instance', { env, service, zone, id })
 }
 
+export function toResource(
+  at: Required<Pick<Params, 'type' | 'ns' | 'id'>> & { readonly template?: boolean },
+): string {
+  const { type, ns, id, template } = at
+  return to('resource', { type, ns, id, template: template ? '1' : '' })
+}
+
 /** Changes the URL parameters of the current page without adding a history entry. */
 export function refine(changes: Params): void {
   const { page, params, visit } = route.value

@@ -14,10 +14,6 @@ import { GroupPage, GroupsPage } from '../pages/coordination/groups.tsx'
 import { InstancePage } from '../pages/services/instance.tsx'
 import { LeadersPage } from '../pages/coordination/leaders.tsx'
 import { LeasePage, LeasesPage } from '../pages/coordination/leases.tsx'
-import { MachinePage } from '../pages/machines/machine.tsx'
-import { MachinesPage } from '../pages/machines/machines.tsx'
-import { NamespacesPage } from '../pages/resources/namespaces.tsx'
-import { ResourcePage } from '../pages/resources/resources.tsx'
 import { ServicePage } from '../pages/services/service.tsx'
 import { ServicesPage } from '../pages/services/services.tsx'
 import { SessionPage } from '../pages/coordination/sessions.tsx'
@@ -38,6 +34,16 @@ const AuditPage = onDemand(async () => (await import('../pages/access/index.ts')
 const PrincipalPage = onDemand(async () => (await import('../pages/access/index.ts')).PrincipalPage)
 const PrincipalsPage = onDemand(
   async () => (await import('../pages/access/index.ts')).PrincipalsPage,
+)
+const MachinePage = onDemand(async () => (await import('../pages/resources/index.ts')).MachinePage)
+const MachinesPage = onDemand(
+  async () => (await import('../pages/resources/index.ts')).MachinesPage,
+)
+const NamespacesPage = onDemand(
+  async () => (await import('../pages/resources/index.ts')).NamespacesPage,
+)
+const ResourcePage = onDemand(
+  async () => (await import('../pages/resources/index.ts')).ResourcePage,
 )
 const ImportPage = onDemand(
   async () => (await import('../pages/transfer/with-inventory.ts')).ImportPage,

@@ -15,11 +15,10 @@ import { useRead } from '../live/use-read.ts'
 import { machinesOf } from '../model/machines.ts'
 import { everyBelow } from '../model/tree.ts'
 import { nameOf } from '../pages/resources/resource-form.tsx'
-import { toResource } from '../pages/resources/resources.tsx'
 import { closeDialog, openDialog } from '../parts/dialog.tsx'
 import { submitting } from '../parts/fields.tsx'
 import { Failure } from '../parts/page.tsx'
-import { to, toInstance } from '../parts/route.ts'
+import { to, toInstance, toResource } from '../parts/route.ts'
 
 interface Hit {
   readonly name: string

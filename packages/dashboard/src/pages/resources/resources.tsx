@@ -13,16 +13,12 @@ import { useRead, type ListRead } from '../../live/use-read.ts'
 import { pairsOf, type Texts } from '../../model/filter.ts'
 import { Action } from '../../parts/action.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
-import { to, type Params } from '../../parts/route.ts'
+import { to, toResource, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { quoted } from '../../parts/text.tsx'
 import { EditResource, nameOf } from './resource-form.tsx'
 
 type Placed = Resource & { readonly template?: boolean }
-
-export function toResource({ type, ns, id, template }: Placed): string {
-  return to('resource', { type, ns, id, template: template ? '1' : '' })
-}
 
 export function textsOfResource({ type, ns, properties, incomplete }: Resource): Texts {
   return [`${incomplete ? 'incomplete ' : ''}${type} in ${ns}`, ...pairsOf(properties)]
