@@ -26,6 +26,7 @@ export {
   type NewResource,
   type RegisterBody,
   type RegistrationItem,
+  type MachineCounts,
   type MachineDrain,
   type MachineView,
   type RegistrationResult,

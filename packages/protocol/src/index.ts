@@ -368,6 +368,8 @@ export { closedObject } from './schemas.ts'
 export type {
   DrainedInstance,
   DrainResult,
+  MachineCount,
+  MachineCounts,
   MachineDoubt,
   MachineDrain,
   MachineGap,

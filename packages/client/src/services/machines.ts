@@ -1,4 +1,4 @@
-import type { Instance, MachineDrain, MachineView } from '@rollcall/protocol'
+import type { Instance, MachineCounts, MachineDrain, MachineView } from '@rollcall/protocol'
 import type { Calls } from '../http/calls.ts'
 
 /**
@@ -15,6 +15,11 @@ export class Machines {
   /** Reads the instances that run on a machine, and those that may run on it. */
   async get(host: string): Promise<MachineView> {
     return (await this.#calls.send('GET /machine', { query: { host } })).body
+  }
+
+  /** Counts the instances of all known machines. Machines without instances are omitted. */
+  async counts(): Promise<MachineCounts> {
+    return (await this.#calls.send('GET /machine/counts', {})).body
   }
 
   /** Returns the name of the machine on which an instance runs, if the registry can tell. */

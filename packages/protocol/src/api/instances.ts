@@ -10,7 +10,7 @@ import {
   RegistrationsBody,
 } from '../services/batches.ts'
 import { Instance, Name, PatchBody, RegisterBody, Session } from '../services/instance.ts'
-import { MachineDrain, MachineName, MachineView } from '../services/machine.ts'
+import { MachineCounts, MachineDrain, MachineName, MachineView } from '../services/machine.ts'
 import { switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
@@ -127,6 +127,14 @@ After \`instance_not_found\`, register again; the node returns this code even if
     query: MACHINE,
     answers: { 200: MachineView },
     example: ON_MACHINE,
+  },
+  'GET /machine/counts': {
+    id: 'countMachineInstances',
+    summary: 'For each machine, how many instances run on it and how many of them are up',
+    description:
+      'The answer has the machines that the inventory or an agent knows, and that have at least one instance. Uncertain instances are not counted. The node reads all instances for each request.',
+    needs: 'read services',
+    answers: { 200: MachineCounts },
   },
   'POST /machine/drain': {
     id: 'drainMachine',

@@ -193,6 +193,8 @@ export {
   DrainCounts,
   DrainedInstance,
   DrainResult,
+  MachineCount,
+  MachineCounts,
   MachineDrain,
   MachineName,
   MachineView,

@@ -49,6 +49,19 @@ export const MachineView = Type.Object({
 })
 export type MachineView = Static<typeof MachineView>
 
+export const MachineCount = Type.Object({
+  name: Type.String({ description: 'The hostname in the inventory or of the agent.' }),
+  instances: Type.Integer({ description: 'The number of instances that run on the machine.' }),
+  up: Type.Integer({ description: 'The number of those instances that get traffic.' }),
+})
+export type MachineCount = Static<typeof MachineCount>
+
+export const MachineCounts = Type.Object({
+  gaps: MACHINE.gaps,
+  machines: Type.Array(MachineCount, { description: 'In no particular order.' }),
+})
+export type MachineCounts = Static<typeof MachineCounts>
+
 export const MachineName = Type.Object({
   name: Type.Optional(Type.String({ description: 'Absent if the machine is unknown.' })),
 })

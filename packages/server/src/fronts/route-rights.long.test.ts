@@ -51,6 +51,7 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     '/registry/v1/heartbeats',
     '/registry/v1/instances',
     '/registry/v1/machine',
+    '/registry/v1/machine/counts',
     '/registry/v1/machine/drain',
     '/registry/v1/machine/undrain',
     // The list of all envs, which shows only its own.

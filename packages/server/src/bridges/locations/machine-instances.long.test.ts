@@ -60,6 +60,8 @@ test.each<[Partial<FactsRequest>, verdict: string, machine: string | undefined]>
     s.register('web', 'a', facts)
     expect(verdictsOf(await s.get('pay-7'))).toBe(verdict)
     expect((await s.api('GET /services/web/instances/a/machine')).body).toEqual({ name })
+    const machines = name === 'pay-7' || name === 'pay-9' ? [{ name, instances: 1, up: 1 }] : []
+    expect((await s.api('GET /machine/counts')).body).toEqual({ gaps: [], machines })
   },
 )
 
@@ -149,6 +151,7 @@ test('a drain stays at its site, although another site has the same names and ad
   ])
   expect(await machines.survey('far')).toMatchObject({ instances: [{ id: 'far' }], gaps: ['site'] })
   expect((await machines.survey('10.0.0.1')).instances).toEqual([])
+  expect((await machines.counts()).machines).toEqual([{ name: 'pay-7', instances: 1, up: 1 }])
   const machineOf = (id: string) => machines.machineOf({ env: 'default', service: 'web', id })
   expect([await machineOf('far'), await machineOf('by-ip')]).toEqual(['far', undefined])
 })

@@ -5,18 +5,27 @@
  */
 
 import { createHash } from 'node:crypto'
-import { isReserved, type MachineDoubt, type MachineGap } from '@rollcall/protocol'
-import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import {
+  isReserved,
+  trafficStateOf,
+  type MachineCount,
+  type MachineCounts,
+  type MachineDoubt,
+  type MachineGap,
+} from '@rollcall/protocol'
+import { getOrAdd, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import {
   fixedInstance,
   instanceKeyOf,
   MachineDrains,
   machineMarkOf,
+  trafficFactsOf,
   type InstanceKey,
   type InstancePlane,
   type InstanceRef,
   type RecordedInstance,
+  type ServiceKey,
   type ShownInstance,
 } from '../../instances/index.ts'
 import type { SecondFamilyOf } from './address-index.ts'
@@ -84,6 +93,35 @@ export class MachineInstances {
     return (machines.find(({ isListed }) => isListed) ?? machines[0])?.name
   }
 
+  /** Counts the instances that `survey` returns for each listed machine, in one pass. */
+  async counts(viewer?: MachineViewer): Promise<MachineCounts> {
+    return stepwise(this.#options.clock, this.#counts(viewer))
+  }
+
+  *#counts(viewer: MachineViewer | undefined): Steps<MachineCounts> {
+    const gaps = this.#gaps(viewer)
+    const directory = yield* this.#directory(viewer)
+    const counts = new Map<string, MachineCount>()
+    for (const key of this.#options.instances.serviceKeys()) {
+      yield 1
+      if (!isSurveyed(key, viewer)) continue
+      for (const entry of this.drains.recordsOf(key)) {
+        yield 1
+        if (entry.homeZone || !entry.isShown()) continue
+        const clues = this.#cluesOf(entry)
+        const machine = clues.hosts
+          .map((host) => directory.find(host))
+          .find((one) => one.isListed && runsOn(clues, one, directory) === true)
+        if (!machine) continue
+        const { name } = machine
+        const count = getOrAdd(counts, machine.key, () => ({ name, instances: 0, up: 0 }))
+        count.instances += 1
+        if (trafficStateOf(trafficFactsOf(entry)) === 'up') count.up += 1
+      }
+    }
+    return { gaps, machines: [...counts.values()] }
+  }
+
   *#survey(name: string, viewer: MachineViewer | undefined): Steps<MachineSurvey> {
     const gaps = this.#gaps(viewer)
     const directory = yield* this.#directory(viewer)
@@ -93,7 +131,7 @@ export class MachineInstances {
     const remote = noFindings()
     for (const key of this.#options.instances.serviceKeys()) {
       yield 1
-      if (isReserved(key.env) || isReserved(key.service) || viewer?.mayRead(key) === false) continue
+      if (!isSurveyed(key, viewer)) continue
       for (const entry of this.drains.recordsOf(key)) {
         const clues = this.#cluesOf(entry)
         if (!entry.homeZone)
@@ -144,6 +182,10 @@ interface Judgement {
   readonly verdict: boolean | MachineDoubt
   /** The hashes of all names under which the machine may have been drained. */
   readonly hashes: ReadonlySet<string>
+}
+
+function isSurveyed(key: ServiceKey, viewer: MachineViewer | undefined): boolean {
+  return !isReserved(key.env) && !isReserved(key.service) && viewer?.mayRead(key) !== false
 }
 
 function noFindings(): Findings {

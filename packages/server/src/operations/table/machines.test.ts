@@ -37,6 +37,15 @@ async function scene(t: TestNode): Promise<Cases> {
       as: ['read services pay', PAY],
       returns: { instances: [{ id: 'a' }, { id: 'b' }], gaps: ['rights'] },
     },
+    'machineInstances.counts': [
+      {
+        args: [],
+        needs: 'read services any',
+        as: ['read services pay', PAY],
+        returns: { machines: [{ name: 'both.x', instances: 2, up: 1 }], gaps: ['rights'] },
+      },
+      { args: [], as: ['read services pay'], returns: { machines: [] } },
+    ],
     'machineInstances.machineOf': [
       { args: [key], needs: 'read services pay in default', returns: '10.0.0.2' },
       { args: [key], as: ['read services pay', PAY], returns: 'both.x' },

@@ -105,6 +105,9 @@ export const machineInstances = {
   survey: services.reads(someName, (scope, name) =>
     scope.planes.machineInstances.survey(name, machineViewerOf(scope)),
   ),
+  counts: services.reads(someName, (scope) =>
+    scope.planes.machineInstances.counts(machineViewerOf(scope)),
+  ),
   machineOf: services.reads(service, (scope, ref) =>
     scope.planes.machineInstances.machineOf(ref, machineViewerOf(scope)),
   ),

@@ -318,6 +318,7 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${INSTANCE}`]: strayPlaces('GET'),
   [`GET ${INSTANCE}/machine`]: strayPlaces('GET', '/machine'),
   [`GET ${BASE}/machine`]: [bad('a long host', `GET ${BASE}/machine?host=${'x'.repeat(256)}`)],
+  [`GET ${BASE}/machine/counts`]: [bad('a host', `GET ${BASE}/machine/counts?host=a`)],
   [`POST ${BASE}/machine/drain`]: [
     bad('an empty host', `POST ${BASE}/machine/drain?host=`),
     bad('a shared address', `POST ${BASE}/machine/drain?host=127.0.0.1`),

@@ -6,9 +6,11 @@
 
 import { present } from '@rollcall/protocol'
 import { drainMachine, MACHINE_LIST_MAX, undrainMachine } from '../../../operations/index.ts'
+import { joinInSlices, jsonListPieces } from '../../shared/answers/long-text.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
 import { route } from '../../shared/declared-routes.ts'
 import type { Routes } from '../../shared/front.ts'
+import { JSON_TYPE } from '../../shared/json-type.ts'
 import { at } from './instance-routes.ts'
 
 const WRITE_SOME = { area: 'services', may: 'write', name: '', below: 'some' } as const
@@ -29,6 +31,13 @@ export const machineInstanceRoutes: Routes = async (app, { clock }) => {
       drained: drained.slice(0, MACHINE_LIST_MAX),
       more: [instances, uncertain, drained].some(({ length }) => length > MACHINE_LIST_MAX),
     }
+  })
+
+  route(app, 'GET /machine/counts', async ({ operations }, reply) => {
+    const { gaps, machines } = await operations.machineInstances.counts()
+    const start = `{"gaps":${JSON.stringify(gaps)},"machines":[`
+    const pieces = jsonListPieces(machines, (machine) => JSON.stringify(machine), [start, ']}'])
+    return reply.type(JSON_TYPE).send(await joinInSlices(clock, pieces))
   })
 
   route(app, 'POST /machine/drain', ({ operations, query }) => {
