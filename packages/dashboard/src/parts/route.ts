@@ -44,6 +44,8 @@ export type Params = Readonly<
       | 'ns'
       | 'type'
       | 'template'
+      | 'columns'
+      | 'sort'
       | 'q'
       | 'tag'
       | 'version'

@@ -14,6 +14,10 @@ import { number } from './text.tsx'
 
 export interface Column<Row> {
   readonly title: string
+  /** Shown instead of the title, such as a button that sorts. */
+  readonly heading?: ReactNode
+  /** Set if the rows are sorted by this column. */
+  readonly sorted?: 'ascending' | 'descending' | undefined
   readonly cell: (row: Row) => ReactNode
   /** A second line in small type. */
   readonly note?: (row: Row) => ReactNode
@@ -67,9 +71,9 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
                 <Tick selection={props.selection} rows={value} label="Select all" />
               </td>
             )}
-            {props.columns.map(({ title, width, look }) => (
-              <th key={title} className={look} style={{ width }}>
-                {title}
+            {props.columns.map(({ title, heading = title, sorted, width, look }) => (
+              <th key={title} className={look} style={{ width }} aria-sort={sorted}>
+                {heading}
               </th>
             ))}
           </tr>
