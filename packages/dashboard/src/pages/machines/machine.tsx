@@ -199,7 +199,7 @@ function About({
     <Card title="The machine">
       <Facts
         of={{
-          Status: machine?.status && <MachineState machine={machine} />,
+          Status: machine?.status && <MachineState status={machine.status} />,
           Address: machine?.addresses.join(' ') || undefined,
           System: agent?.metadata['os'],
           Agent: agent ? <a href={toInstance(agent)}>registered</a> : 'none',

@@ -10,22 +10,30 @@ import { roll, useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { SCAN_MAX, useList } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
+import { inNaturalOrder } from '../../model/inventory/natural-order.ts'
+import { parseFilter } from '../../model/inventory/row-filter.ts'
+import { propertyNamesOf } from '../../model/inventory/rows.ts'
 import {
   machinesOf,
   rankOfMachine,
   textsOfMachine,
   withFailures,
   type ListedMachine,
-  type InventoryMachine,
 } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
 import { CommandCard, Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
-import { Command, count, number, some } from '../../parts/text.tsx'
+import { Command, count, number, quoted, some } from '../../parts/text.tsx'
 import { AddResource } from '../resources/resource-form.tsx'
-import { Transfer } from '../transfer/transfer.tsx'
+import { readAll, Transfer, type ExportPart } from '../transfer/transfer.tsx'
+import {
+  CountGaps,
+  InstancesUp,
+  useInstanceCounts,
+  type InstanceCounts,
+} from './instance-counts.tsx'
 
 const type = 'machine'
 const STATES = new Map<string | undefined, RollState>([
@@ -33,22 +41,27 @@ const STATES = new Map<string | undefined, RollState>([
   ['dead', 'gone'],
 ])
 
-const COLUMNS: readonly Column<ListedMachine>[] = [
+const columnsOf = (counts: InstanceCounts | undefined): readonly Column<ListedMachine>[] => [
   {
     title: 'Machine',
     cell: ({ hostname }) => <a href={to('machine', { name: hostname })}>{hostname}</a>,
   },
   {
     title: 'Status',
-    width: 'clamp(12rem, 20vw, 24rem)',
+    width: 'clamp(7rem, 15vw, 24rem)',
     cell: (machine) => (
       <>
-        <MachineState machine={machine} />
+        <MachineState status={machine.status} />
         {machine.failing.length > 0 && (
           <small className="reason">failing: {some(machine.failing)}</small>
         )}
       </>
     ),
+  },
+  {
+    title: 'Instances',
+    width: '7rem',
+    cell: ({ hostname }) => <InstancesUp counts={counts} hostname={hostname} />,
   },
   { title: 'Address', look: 'wide', cell: ({ addresses }) => <code>{addresses.join(' ')}</code> },
   {
@@ -64,12 +77,9 @@ const COLUMNS: readonly Column<ListedMachine>[] = [
   },
 ]
 
-export function MachineState({
-  machine: { status },
-}: {
-  readonly machine: InventoryMachine
-}): ReactNode {
-  return status && <State state={STATES.get(status) ?? 'out_of_service'}>{status}</State>
+export function MachineState({ status }: { readonly status: string | undefined }): ReactNode {
+  if (!status) return <span className="soft">unknown</span>
+  return <State state={STATES.get(status) ?? 'out_of_service'}>{status}</State>
 }
 
 export function MachinesPage({ q = '' }: Params): ReactNode {
@@ -87,15 +97,20 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
   )
   const known = useMemo(
     () =>
-      value &&
-      machinesOf([...value, ...(hits ?? [])]).sort((left, right) =>
-        left.hostname < right.hostname ? -1 : 1,
-      ),
+      value && inNaturalOrder(machinesOf([...value, ...(hits ?? [])]), ({ hostname }) => hostname),
     [value, hits],
   )
   const services = roll.use()
-  const machines = known && withFailures(known, services?.values() ?? [])
-  const rows = machines && byRank(machines.filter(matcher(q, textsOfMachine)), rankOfMachine)
+  const machines = useMemo(
+    () => known && withFailures(known, services?.values() ?? []),
+    [known, services],
+  )
+  const rows = useMemo(
+    () => machines && byRank(filterMachines(machines, q), rankOfMachine),
+    [machines, q],
+  )
+  const counts = useInstanceCounts()
+  const columns = useMemo(() => columnsOf(counts.value), [counts.value])
   return (
     <Page
       title="Machines"
@@ -104,7 +119,8 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
         <>
           <Filter label="Filter machines" />
           <AddResource ns="" label="Add machine" />
-          <Transfer ns="" types={[type]} />
+          <Transfer ns="" types={[type]} part={q ? filteredPart(q) : undefined} />
+          <a href={to('namespaces', { type, q })}>Select and edit</a>
         </>
       }
       aside={
@@ -114,15 +130,35 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
         </CommandCard>
       }
     >
+      <CountGaps {...counts} />
       <Table
         label="Machines"
         rows={{ value: rows, error, more }}
-        columns={COLUMNS}
+        columns={columns}
         keyOf={({ hostname }) => hostname}
         empty="No machine matches."
       />
     </Page>
   )
+}
+
+function filterMachines(machines: readonly ListedMachine[], typed: string): ListedMachine[] {
+  const names = typed ? propertyNamesOf(machines.flatMap(({ resources }) => resources)) : []
+  const { words, meetsConditions } = parseFilter(typed, names)
+  return machines
+    .filter(({ resources }) => resources.some(meetsConditions))
+    .filter(matcher(words.join(' '), textsOfMachine))
+}
+
+function filteredPart(typed: string): ExportPart {
+  return {
+    text: `the machines that match the filter ${quoted(typed)}`,
+    async read() {
+      const all = machinesOf(await readAll(api().resources.every({ type })))
+      const machines = withFailures(all, roll.value?.values() ?? [])
+      return filterMachines(machines, typed).flatMap(({ resources }) => resources)
+    },
+  }
 }
 
 function Lead({

@@ -6,32 +6,52 @@
 
 import type { SearchQuery } from '@rollcall/client/browser'
 import { KIND_WORDS, type NamespaceTree, type Resource, type SearchMode } from '@rollcall/protocol'
-import { Fragment, type ReactNode } from 'react'
+import { Fragment, useLayoutEffect, type ReactNode } from 'react'
 import { readTree, type Subtree } from '../../live/catalog.ts'
 import { useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { useFiltered, useList, useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
+import { filterRows, parseFilter } from '../../model/inventory/row-filter.ts'
+import { propertyNamesOf } from '../../model/inventory/rows.ts'
 import { countsOf, everyBelow, leavesOf, templatesOf } from '../../model/tree.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Choice, Facts, Filter, Page } from '../../parts/page.tsx'
-import { to, toResource, type Params } from '../../parts/route.ts'
-import { count, number } from '../../parts/text.tsx'
+import { refine, to, toResource, type Params } from '../../parts/route.ts'
+import { count, number, quoted } from '../../parts/text.tsx'
+import { SideTree } from './compact-tree.tsx'
 import { NamespaceActions } from './namespace-actions.tsx'
 import { Tree, useBranches } from './namespace-tree.tsx'
 import { AddResource } from './resource-form.tsx'
+import { everyRow, ResourceTable } from './resource-table.tsx'
 import { Resources, textsOfResource } from './resources.tsx'
-import { Transfer } from '../transfer/transfer.tsx'
+import { readAll, Transfer, type ExportPart } from '../transfer/transfer.tsx'
 
 const MODES: readonly SearchMode[] = ['contains', 'exact', 'prefix', 'regex']
 
-export function NamespacesPage({ ns = '', q, mode = 'contains', ...params }: Params): ReactNode {
+/** What the page lists. Without a type, the filter searches namespaces and all types. */
+interface View {
+  readonly ns: string
+  readonly type: string | undefined
+  readonly template: boolean
+  readonly q: string
+  readonly mode: SearchMode
+}
+
+export function NamespacesPage({ ns = '', q = '', ...params }: Params): ReactNode {
   const { value: tree, error } = useRead(
     async () => (await readTree(ns)) ?? null,
     [useVersion('namespaces')],
   )
   const template = params.template !== undefined
-  const type = params.type ?? (tree?.kind === 'leaf' ? countsOf(tree)[0]?.[0] : undefined)
+  const types = tree ? countsOf(tree).map(([name]) => name) : []
+  const type = params.type ?? (tree?.kind === 'leaf' && !q ? types[0] : undefined)
+  // Put a leaf's first type into the URL, so that its table stays while the user filters or empties it.
+  useLayoutEffect(() => {
+    if (type && !params.type) refine({ type })
+  }, [type, params.type])
+  const mode = MODES.find((one) => one === params.mode) ?? 'contains'
+  const view = { ns, type, template, q, mode }
   const parts = ns.split('/')
   const above = parts.map((_, at) => (
     <Fragment key={at}>
@@ -53,7 +73,8 @@ export function NamespacesPage({ ns = '', q, mode = 'contains', ...params }: Par
             <AddResource ns={ns} type={type} template={template} />
             <Transfer
               ns={ns}
-              types={[...new Set([type ?? [], countsOf(tree).map(([name]) => name)].flat())]}
+              types={type && q ? [type] : [...new Set([type ?? [], types].flat())]}
+              part={q ? filteredPart(view) : undefined}
             />
             <NamespaceActions tree={tree} />
             <AuditLink area="namespaces" name={ns} />
@@ -61,30 +82,62 @@ export function NamespacesPage({ ns = '', q, mode = 'contains', ...params }: Par
         )
       }
     >
-      {tree && (
-        <>
-          <Facts
-            of={{
-              Comment: tree.comment || undefined,
-              'Hostname pattern': tree.match && (
-                <>
-                  <code>{tree.match}</code>
-                  <small>New machines whose hostname matches are placed here.</small>
-                </>
-              ),
-            }}
-          />
-          <div className="actions">
-            <Filter label="Filter or search" />
-            <Choice label="Kind of search" param="mode" value={mode} options={MODES} />
-          </div>
-          {!q && <Content tree={tree} type={type} template={template} />}
-          {q && mode === 'contains' && <Matches tree={tree} typed={q} />}
-          {q && mode !== 'contains' && <Hits ns={ns} value={q} mode={mode as SearchMode} />}
-        </>
-      )}
+      <div className="beside-tree">
+        {(type || template || tree?.kind === 'leaf') && <SideTree type={type} current={ns} />}
+        {tree && <Content {...view} tree={tree} />}
+      </div>
     </Page>
   )
+}
+
+/** The export reads the resources again, since the page may list only the first matches. */
+function filteredPart(view: View): ExportPart {
+  const { q, mode } = view
+  return {
+    text: `the resources of one type that match the filter ${quoted(q)}`,
+    async read(type) {
+      const rows = await readAll(everyRow({ ...view, type }))
+      if (mode !== 'contains') return rows
+      if (view.type) return filterRows(rows, parseFilter(q, propertyNamesOf(rows)))
+      const matches = matcher(q, textsOfResource)
+      return rows.filter((row) => matches(row) || row.id.includes(q))
+    },
+  }
+}
+
+function Content(props: View & { readonly tree: Subtree }): ReactNode {
+  const { tree, mode } = props
+  return (
+    <div className="content">
+      <Facts
+        of={{
+          Comment: tree.comment || undefined,
+          'Hostname pattern': tree.match && (
+            <>
+              <code>{tree.match}</code>
+              <small>New machines whose hostname matches are placed here.</small>
+            </>
+          ),
+        }}
+      />
+      <div className="actions">
+        <Filter label="Filter or search" />
+        <Choice label="Kind of search" param="mode" value={mode} options={MODES} />
+      </div>
+      <Tabs {...props} />
+      <List {...props} />
+    </div>
+  )
+}
+
+function List({ tree, ns, type, template, q, mode }: View & { readonly tree: Subtree }): ReactNode {
+  const branches = useBranches(tree, '')
+  const isLeaf = tree.kind === 'leaf'
+  if (type && !template) return <ResourceTable {...{ type, ns, q, mode, isLeaf }} />
+  if (q && mode === 'contains') return <Matches tree={tree} typed={q} />
+  if (q) return <Hits ns={ns} value={q} mode={mode} />
+  if (template) return <Templates tree={tree} />
+  return !isLeaf && <Tree branches={branches} />
 }
 
 /**
@@ -145,22 +198,20 @@ function Hits(query: SearchQuery): ReactNode {
   return <Resources rows={useList(() => api().everyHit(query), versions)} />
 }
 
-/** What a namespace shows without a search: its tree, its templates, or the resources of a type. */
-function Content({
-  tree,
-  type,
-  template,
-}: {
-  readonly tree: Subtree
-  readonly type: string | undefined
-  readonly template: boolean
-}): ReactNode {
-  const { path: ns, kind } = tree
-  const branches = useBranches(tree, '')
-  const rows = useList(() => {
-    if (template) return everyResource([tree], { ns, template })
-    return type ? api().resources.every({ type, ns }) : []
-  }, [type, template, tree])
+function Templates({ tree }: { readonly tree: Subtree }): ReactNode {
+  const rows = useList(() => everyResource([tree], { ns: tree.path, template: true }), [tree])
+  return (
+    <>
+      <p className="soft">Each new namespace below gets a copy of the templates.</p>
+      <Resources rows={rows} template />
+    </>
+  )
+}
+
+/** The tab of a type keeps the filter, so that a search leads to a table of its matches. */
+function Tabs({ tree, ns, type, template, q, mode }: View & { readonly tree: Subtree }): ReactNode {
+  const { kind } = tree
+  const filter = { q, mode: mode === 'contains' ? '' : mode }
   const tab = (text: string, sum: number | undefined, params: Params): ReactNode => (
     <a
       key={to('namespaces', params)}
@@ -172,16 +223,11 @@ function Content({
   )
   const ifWhole = (sum: number): number | undefined => (tree.isWhole ? sum : undefined)
   return (
-    <>
-      <div className="tabs">
-        {kind === 'inner' && tab('Namespaces', ifWhole(everyBelow(tree).length - 1), {})}
-        {countsOf(tree).map(([name, sum]) => tab(name, ifWhole(sum), { type: name }))}
-        {kind === 'inner' && tab('Templates', templatesOf(tree), { template: '1' })}
-      </div>
-      {template && <p className="soft">Each new namespace below gets a copy of the templates.</p>}
-      {(template || type) && <Resources rows={rows} template={template} />}
-      {!template && !type && kind === 'inner' && <Tree branches={branches} />}
-    </>
+    <div className="tabs">
+      {kind === 'inner' && tab('Namespaces', ifWhole(everyBelow(tree).length - 1), {})}
+      {countsOf(tree).map(([name, sum]) => tab(name, ifWhole(sum), { type: name, ...filter }))}
+      {kind === 'inner' && tab('Templates', templatesOf(tree), { template: '1' })}
+    </div>
   )
 }
 

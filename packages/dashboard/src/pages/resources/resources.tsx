@@ -5,17 +5,19 @@
  */
 
 import { faultsText, type Resource } from '@rollcall/protocol'
-import type { ReactNode } from 'react'
-import { writing } from '../../live/identity.ts'
+import { useState, type ReactNode } from 'react'
+import { useMay, writing } from '../../live/identity.ts'
 import { useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { useRead, type ListRead } from '../../live/use-read.ts'
 import { pairsOf, type Texts } from '../../model/filter.ts'
-import { Action } from '../../parts/action.tsx'
+import { Action, Form } from '../../parts/action.tsx'
+import { openDialog } from '../../parts/dialog.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
 import { to, toResource, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { quoted } from '../../parts/text.tsx'
+import { LeafPicker } from './compact-tree.tsx'
 import { EditResource, nameOf } from './resource-form.tsx'
 
 type Placed = Resource & { readonly template?: boolean }
@@ -106,24 +108,14 @@ export function ResourcePage({ type = '', ns = '', id = '', ...params }: Params)
 }
 
 function Actions(resource: Placed): ReactNode {
-  const { type, ns, id, template } = resource
+  const { ns, template } = resource
+  const mayMove = useMay()(writing('namespaces', ns)) && !template
+  const move = (): void => openDialog('Move', <MoveForm {...resource} />, { savesNothing: true })
   const name = quoted(nameOf(resource))
   return (
     <>
       <EditResource resource={resource} />
-      {!template && (
-        <Action
-          needs={writing('namespaces', ns)}
-          label="Move"
-          effect={`This moves ${name} from ${ns} to another namespace with resources (a leaf). It keeps its id.`}
-          fields={[{ label: 'Namespace', value: ns }]}
-          run={async ([target = ''], attempt) => {
-            await api().resources.move(type, { from: ns, to: target, ids: [id] }, attempt)
-            location.assign(toResource({ ...resource, ns: target }))
-            return `Moved ${name} to ${target}.`
-          }}
-        />
-      )}
+      {mayMove && <button onClick={move}>Move</button>}
       <Action
         needs={writing('namespaces', ns)}
         label="Delete"
@@ -133,5 +125,25 @@ function Actions(resource: Placed): ReactNode {
         next={to('namespaces', { ns })}
       />
     </>
+  )
+}
+
+function MoveForm(resource: Resource): ReactNode {
+  const { type, ns, id } = resource
+  const name = quoted(nameOf(resource))
+  const [target, setTarget] = useState('')
+  return (
+    <Form
+      label="Move"
+      effect={`This moves ${name} from ${ns} to another leaf. It keeps its id.`}
+      run={async (_, attempt) => {
+        if (target === '') throw new Error('Choose the target leaf.')
+        await api().resources.move(type, { from: ns, to: target, ids: [id] }, attempt)
+        location.assign(toResource({ ...resource, ns: target }))
+        return `Moved ${name} to ${target}.`
+      }}
+    >
+      <LeafPicker type={type} current={ns} value={target} onChange={setTarget} />
+    </Form>
   )
 }

@@ -6,6 +6,8 @@
 
 import type { ReactNode } from 'react'
 import type { Format } from '@rollcall/inventory'
+import type { Resource } from '@rollcall/protocol'
+import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { ask } from '../../parts/action.tsx'
 import { saveFile } from '../../parts/dom.ts'
@@ -22,17 +24,23 @@ const FORMATS: ReadonlyMap<string, readonly [Format | 'ansible', ending: string]
   ['Ansible inventory', ['ansible', 'ansible.yaml']],
 ] as const)
 
-/**
- * The Import and Export buttons. `types` lists the types that can be exported. The first type is
- * the default for both export and import.
- */
-export function Transfer({
-  ns,
-  types,
-}: {
+/** The resources that an export is limited to. */
+export interface ExportPart {
+  /** Completes the sentence "This downloads …". */
+  readonly text: string
+  readonly read: (type: string) => Promise<readonly Resource[]>
+}
+
+interface TransferProps {
   readonly ns: string
+  /** The types that can be exported. The first is the default for both export and import. */
   readonly types: readonly string[]
-}): ReactNode {
+  readonly part?: ExportPart | undefined
+}
+
+/** The Import and Export buttons. */
+export function Transfer(props: TransferProps): ReactNode {
+  const { ns, types } = props
   const mayImport = useMay()(writing('namespaces', ns, { below: 'some' }))
   return (
     <>
@@ -41,16 +49,26 @@ export function Transfer({
           Import
         </button>
       )}
-      {types.length > 0 && <button onClick={() => askToExport(ns, types)}>Export</button>}
+      {types.length > 0 && <button onClick={() => askToExport(props)}>Export</button>}
     </>
   )
 }
 
-function askToExport(ns: string, types: readonly string[]): void {
+export async function readAll(every: AsyncIterable<Resource>): Promise<Resource[]> {
+  const resources: Resource[] = []
+  for await (const resource of every) resources.push(resource)
+  return resources
+}
+
+export function askToExport({ ns, types, part }: TransferProps): void {
+  const { text, read } = part ?? {
+    text: `the resources of one type in ${ns || 'the whole tree'} that you may read`,
+    read: (type: string) => readAll(api().resources.every({ type, ns })),
+  }
   ask(
     {
       label: 'Export',
-      effect: `This downloads the resources of one type in ${ns || 'the whole tree'} that you may read.`,
+      effect: `This downloads ${text}.`,
       fields: [
         { label: 'Type', kind: types },
         { label: 'Format', kind: [...FORMATS.keys()] },
@@ -59,9 +77,10 @@ function askToExport(ns: string, types: readonly string[]): void {
       async run([type = '', chosen = '']) {
         const [format, ending] = FORMATS.get(chosen) ?? ['csv', 'csv']
         const { exportResources } = await import('./with-inventory.ts')
-        const { file, count: sum } = await exportResources({ type, ns }, format)
+        const resources = await read(type)
+        const file = await exportResources(type, resources, format)
         saveFile(file, `${[type, ...ns.split('/')].filter(Boolean).join('-')}.${ending}`)
-        return `Exported ${count(sum, 'resource')} (${size(file.size)}).`
+        return `Exported ${count(resources.length, 'resource')} (${size(file.size)}).`
       },
     },
     { savesNothing: true },

@@ -14,14 +14,12 @@ import { MACHINE } from '../../model/tree.ts'
 export { ImportPage } from './import.tsx'
 
 export async function exportResources(
-  place: { readonly type: string; readonly ns: string },
+  type: string,
+  resources: readonly Resource[],
   format: Format | 'ansible',
-): Promise<{ readonly file: Blob; readonly count: number }> {
-  const resources: Resource[] = []
-  for await (const resource of api().resources.every(place)) resources.push(resource)
-  const primaryKey = (await api().types.get(place.type))?.primaryKey
-  const text = writeResources(resources, { format, ...(primaryKey && { primaryKey }) })
-  return { file: new Blob([text]), count: resources.length }
+): Promise<Blob> {
+  const primaryKey = (await api().types.get(type))?.primaryKey
+  return new Blob([writeResources(resources, { format, ...(primaryKey && { primaryKey }) })])
 }
 
 /** Adds a machine to the leaves whose rules match, and returns their paths. */

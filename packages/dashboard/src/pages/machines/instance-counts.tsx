@@ -1,0 +1,79 @@
+/**
+ * How many instances of each machine are up.
+ *
+ * @module
+ */
+
+import { foldName, MACHINE_GAP_TEXTS, type MachineCount, type MachineGap } from '@rollcall/protocol'
+import { useRef, useState, type ReactNode } from 'react'
+import { api } from '../../live/connection.ts'
+import { readingSome, useMay } from '../../live/identity.ts'
+import { roll, useVersion } from '../../live/roll.ts'
+import { useRead, type Read } from '../../live/use-read.ts'
+import { to } from '../../parts/route.ts'
+import { number } from '../../parts/text.tsx'
+
+export interface InstanceCounts {
+  readonly gaps: readonly MachineGap[]
+  readonly of: (hostname: string) => MachineCount | undefined
+}
+
+/** The node scans all instances for each read, so a page rests much longer than the read took. */
+const REST_FACTOR = 20
+const REST_MIN_MS = 1_000
+const REST_MAX_MS = 30_000
+
+const GAP_TEXTS: typeof MACHINE_GAP_TEXTS = {
+  ...MACHINE_GAP_TEXTS,
+  rights: 'The counts have only the instances that you may read.',
+}
+
+/** Reads the counts, and reads them again after services or machines have changed. */
+export function useInstanceCounts(isWanted = true): Read<InstanceCounts | undefined> {
+  const isRead = useMay()(readingSome('services')) && isWanted
+  const latest = [roll.useOnly((all) => isRead && all), useVersion('namespaces')]
+  const versions = useRef(latest)
+  const [isResting, setResting] = useState(false)
+  if (!isResting) versions.current = latest
+  return useRead(async () => {
+    if (!isRead) return undefined
+    const sinceMs = performance.now()
+    setResting(true)
+    try {
+      return await readCounts()
+    } finally {
+      const restMs = Math.max(REST_MIN_MS, REST_FACTOR * (performance.now() - sinceMs))
+      setTimeout(() => setResting(false), Math.min(restMs, REST_MAX_MS))
+    }
+  }, versions.current)
+}
+
+async function readCounts(): Promise<InstanceCounts> {
+  const { gaps, machines } = await api().machines.counts()
+  const keyOf = (hostname: string): string => foldName(hostname.replace(/\.$/, ''))
+  const counts = new Map(machines.map((machine) => [keyOf(machine.name), machine]))
+  return { gaps, of: (hostname) => counts.get(keyOf(hostname)) }
+}
+
+export function InstancesUp(props: {
+  readonly counts: InstanceCounts | undefined
+  readonly hostname: string
+}): ReactNode {
+  const { counts, hostname } = props
+  const found = counts?.of(hostname)
+  if (!found) return <span className="soft">{counts?.gaps.length === 0 ? 'none' : '–'}</span>
+  return (
+    <a
+      href={to('machine', { name: hostname })}
+      className={found.up < found.instances ? 'reason' : undefined}
+    >
+      {number(found.up)} of {number(found.instances)} up
+    </a>
+  )
+}
+
+/** Says why the counts are missing or may be too low. */
+export function CountGaps({ value, error }: Read<InstanceCounts | undefined>): ReactNode {
+  if (error) return <small>The instances could not be counted. {error.message}</small>
+  return value?.gaps.map((gap) => <small key={gap}>{GAP_TEXTS[gap]}</small>)
+}

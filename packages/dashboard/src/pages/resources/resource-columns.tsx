@@ -1,0 +1,119 @@
+/**
+ * The content of each column in a table of resources, and the dialog that chooses the columns.
+ *
+ * @module
+ */
+
+import { faultsText, type Resource } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import {
+  ID,
+  INSTANCES,
+  NAME,
+  NAMESPACE,
+  offeredColumns,
+  propertyIn,
+  shownColumns,
+  STATUS,
+  type TableShape,
+} from '../../model/inventory/columns.ts'
+import { propertyOf } from '../../model/inventory/rows.ts'
+import { MACHINE } from '../../model/tree.ts'
+import { closeDialog } from '../../parts/dialog.tsx'
+import { Checkbox } from '../../parts/fields.tsx'
+import { refine, route, toResource } from '../../parts/route.ts'
+import { InstancesUp, type InstanceCounts } from '../machines/instance-counts.tsx'
+import { MachineState } from '../machines/machines.tsx'
+import { nameOf } from './resource-form.tsx'
+
+export interface ColumnContent {
+  readonly title: string
+  /** The text by which the column is sorted. */
+  readonly valueOf: (row: Resource) => string
+  readonly cell: (row: Resource) => ReactNode
+}
+
+export function contentOf(
+  column: string,
+  { type, nameProperty }: TableShape,
+  counts?: InstanceCounts,
+): ColumnContent {
+  if (column === NAME) return nameColumn(nameProperty)
+  if (column === NAMESPACE) return textColumn('Namespace', ({ ns }) => ns)
+  if (column === ID) return textColumn('Id', ({ id }) => id)
+  if (column === INSTANCES) {
+    return {
+      title: 'Instances',
+      valueOf(row) {
+        const found = counts?.of(nameOf(row))
+        // The integer part sorts by the instances that are up. Of those, 1 of 3 precedes 1 of 1.
+        return found ? (found.up + 1 / (found.instances + 1)).toFixed(9) : ''
+      },
+      cell: (row) => <InstancesUp counts={counts} hostname={nameOf(row)} />,
+    }
+  }
+  const name = propertyIn(column)
+  const plain = textColumn(name, (row) => propertyOf(row, name) ?? '')
+  if (type !== MACHINE || column !== STATUS) return plain
+  return { ...plain, cell: (row) => <MachineState status={plain.valueOf(row)} /> }
+}
+
+function nameColumn(property: string | undefined): ColumnContent {
+  const valueOf = (row: Resource): string => (property && propertyOf(row, property)) || nameOf(row)
+  return {
+    title: property ?? 'Name',
+    valueOf,
+    cell: (row) => (
+      <>
+        <a href={toResource(row)}>{valueOf(row)}</a>
+        {row.incomplete && (
+          <small className="reason">Incomplete: {faultsText(row.incomplete)}</small>
+        )}
+      </>
+    ),
+  }
+}
+
+function textColumn(title: string, valueOf: ColumnContent['valueOf']): ColumnContent {
+  return {
+    title,
+    valueOf,
+    cell: (row) => (
+      <bdi className="clipped" title={valueOf(row)}>
+        {valueOf(row)}
+      </bdi>
+    ),
+  }
+}
+
+export function ColumnChoice({ shape }: { readonly shape: TableShape }): ReactNode {
+  const shown = shownColumns(shape, route.use().params.columns)
+  const offered = [...new Set([...offeredColumns(shape), ...shown])].filter((one) => one !== NAME)
+  const choose = (column: string, isShown: boolean): void => {
+    const others = shown.filter((one) => one !== column)
+    refine({ columns: (isShown ? [...others, column] : others).join() })
+  }
+  return (
+    <>
+      <p>A column that you add comes last. The address of the page keeps your choice.</p>
+      <div className="pairs">
+        {offered.map((column) => (
+          <Checkbox
+            key={column}
+            value={shown.includes(column)}
+            onChange={(isShown) => choose(column, isShown)}
+          >
+            {contentOf(column, shape).title}
+          </Checkbox>
+        ))}
+      </div>
+      <div className="actions">
+        <button onClick={() => refine({ columns: NAME })}>None</button>
+        <button onClick={() => refine({ columns: '' })}>Default</button>
+        <button className="primary" onClick={closeDialog}>
+          Done
+        </button>
+      </div>
+    </>
+  )
+}

@@ -1,0 +1,242 @@
+/**
+ * Daily tasks with the table of resources, in Chromium against a real node.
+ *
+ * @module
+ */
+
+import { createHash } from 'node:crypto'
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { RollcallClient } from '@rollcall/client'
+import type { Resource } from '@rollcall/protocol'
+import { temporaryFolder } from '@rollcall/runtime/testing'
+import type { Page } from 'playwright-core'
+import { afterAll, expect, test } from 'vitest'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
+import { startServer } from '../support/spawn-server.ts'
+import { act, flawsOf, openTab, press, sees } from '../support/tab.ts'
+
+const ROOT_TOKEN = 'secret-of-the-test'
+const POLL = { timeout: 60_000 }
+const type = 'machine'
+const folder = await temporaryFolder()
+const file = join(folder.path, 'access.json')
+const team = [
+  { area: 'namespaces', prefix: 'team/', may: 'write' },
+  { area: 'namespaces', prefix: 'shared', may: 'read' },
+  { area: 'services', prefix: 'team-', may: 'read' },
+]
+const tokens = [`sha256:${createHash('sha256').update('team').digest('hex')}`]
+const principals = { team: { tokens, policies: ['team'] } }
+await writeFile(file, JSON.stringify({ principals, policies: { team } }))
+const args = ['--token', ROOT_TOKEN, '--access', file]
+const [server, browser] = await Promise.all([startServer({ args }), launchChromium()])
+const context = await browser.newContext()
+const client = new RollcallClient({ servers: [server.url], token: ROOT_TOKEN, observer: true })
+afterAll(async () => {
+  for (const part of [client, browser, server, folder]) await part[Symbol.asyncDispose]()
+})
+
+async function open(page: string, token = ROOT_TOKEN): Promise<Page> {
+  const tab = await openTab(context, `${server.url}/ui/#${page}`)
+  await tab.getByLabel('Token').fill(token)
+  await press(tab, 'Sign in')
+  await tab.getByRole('table').waitFor()
+  return tab
+}
+
+/** Creates a leaf with machines, whose ids are their hostnames. */
+async function leaf(ns: string, machines: Record<string, Resource['properties']> = {}) {
+  const [name = '', parent = ''] = ns.split('/').reverse()
+  await client.namespaces.create(parent, { name, kind: 'leaf' })
+  const additions = Object.entries(machines).map(([id, more]) => ({
+    add: { ns, id, properties: { hostname: id, ...more } },
+  }))
+  if (additions.length > 0) await client.resources.batch(type, additions)
+}
+
+function many(prefix: string, length: number): Record<string, Resource['properties']> {
+  const entryAt = (at: number) => [`${prefix}-${at}`, { rack: `r${at % 30}` }] as const
+  return Object.fromEntries(Array.from({ length }, (_, at) => entryAt(at)))
+}
+
+async function stored(ns: string, property: string): Promise<(string | undefined)[]> {
+  const values = []
+  for await (const row of client.resources.every({ type, ns }))
+    values.push(row.properties[property])
+  return values
+}
+
+async function lists(tab: Page, names: readonly string[]): Promise<void> {
+  await expect.poll(() => tab.locator('.tick + td > a').allInnerTexts(), POLL).toEqual(names)
+}
+
+async function moveTo(tab: Page, target: string): Promise<void> {
+  await press(tab, 'Move')
+  await tab.getByRole('radio', { name: target, exact: true }).check()
+}
+
+async function setProperty(tab: Page, name: string, value: string): Promise<void> {
+  await press(tab, 'Set a property')
+  await tab.getByLabel('Property', { exact: true }).fill(name)
+  await tab.getByLabel('Value').fill(value)
+}
+
+async function exported(tab: Page): Promise<string[]> {
+  const [download] = await Promise.all([tab.waitForEvent('download'), act(tab, 'Export')])
+  const lines = (await readFile(await download.path(), 'utf8')).trim().split('\n')
+  return lines.slice(1).map((line) => line.split(',')[0] ?? '')
+}
+
+function register(service: string, hostname: string, status: 'up' | 'down' = 'up') {
+  return client.register(
+    { service, id: 'a' },
+    { addresses: [], hostname, status, ttlMs: 3_600_000 },
+  )
+}
+
+test('all machines of a rack, and no others, move to a picked leaf and get an owner', async () => {
+  await leaf('机房')
+  await leaf('机房/北京', many('bj', 900))
+  await leaf('机房/上海', many('sh', 300))
+  await leaf('机房/订单')
+  const tab = await open('machines')
+  await tab.getByLabel('Filter machines').fill('rack=r2 机房')
+  expect(await exported(tab)).toHaveLength(40)
+  await tab.getByRole('link', { name: 'Select and edit' }).click()
+  await tab.getByLabel('Select all').check()
+  await moveTo(tab, '机房/订单')
+  await sees(tab, '40 to move')
+  expect(await flawsOf(tab, 'move')).toEqual([])
+  expect(await stored('机房/订单', 'rack')).toEqual([])
+  await press(tab, 'Move')
+  await sees(tab, 'Moved 40 resources to 机房/订单.')
+  await setProperty(tab, 'owner', '张伟')
+  await sees(tab, '40 to change')
+  await press(tab, 'Set a property')
+  await sees(tab, 'Set owner on 40 resources.')
+  expect(await stored('机房/订单', 'owner')).toEqual(Array.from({ length: 40 }, () => '张伟'))
+  expect(new Set(await stored('机房/订单', 'rack'))).toEqual(new Set(['r2']))
+  await tab.getByRole('listitem').filter({ hasText: '订单40' }).getByRole('link').click()
+  await tab.getByRole('heading', { name: '订单' }).waitFor()
+  expect(await tab.getByLabel('Filter or search').inputValue()).toBe('rack=r2 机房')
+})
+
+test('a link keeps the filter, columns and order, and an export follows the filter', async () => {
+  await leaf('view', {
+    'v-10': { ip: '10.0.0.9', os: 'linux' },
+    'v-2': { ip: '10.0.0.10', os: 'linux', status: 'offline' },
+    'v-3': { ip: '9.0.0.1', os: 'bsd' },
+  })
+  await register('web', 'V-2')
+  const tab = await open('namespaces?ns=view')
+  await lists(tab, ['v-2', 'v-3', 'v-10'])
+  await tab.getByRole('row', { name: 'v-2 offline 1 of 1 up' }).waitFor()
+  await register('db', '10.0.0.10', 'down')
+  await sees(tab, '1 of 2 up')
+  expect(await flawsOf(tab, 'table')).toEqual([])
+  await press(tab, 'ip')
+  await lists(tab, ['v-3', 'v-10', 'v-2'])
+  await press(tab, 'Columns')
+  await tab.getByLabel('os', { exact: true }).uncheck()
+  await press(tab, 'Done')
+  await tab.getByLabel('Filter or search').fill('os=linux')
+  await tab.reload()
+  await lists(tab, ['v-10', 'v-2'])
+  expect(await tab.locator('th').allTextContents()).toEqual([
+    'hostname',
+    'status',
+    'Instances',
+    'ip',
+  ])
+  expect(await exported(tab)).toEqual(['v-10', 'v-2'])
+  await tab.getByLabel('Select all').check()
+  await tab.getByLabel('Kind of search').selectOption('regex')
+  await tab.getByLabel('Filter or search').fill('^v-.$')
+  await lists(tab, ['v-3', 'v-2'])
+  expect(await exported(tab)).toEqual(['v-2'])
+  expect(await act(tab, 'Delete')).toContain('→ Deleted 1 resource.')
+  expect(await stored('view', 'hostname')).toEqual(['v-10', 'v-3'])
+})
+
+test('the edits of a colleague stay, and their rows are named and remain selected', async () => {
+  const ns = 'race'
+  await leaf(ns, many('c', 4))
+  const tab = await open(`namespaces?ns=${ns}`)
+  await tab.getByLabel('Select all').check()
+  await setProperty(tab, 'owner', 'me')
+  await sees(tab, '4 to change')
+  await client.resources.delete({ type, ns, id: 'c-3' })
+  // This edit comes between the last check and the write.
+  await tab.route('**/batch', async (call) => {
+    await client.resources.merge({ type, ns, id: 'c-1' }, { owner: 'colleague' })
+    await call.continue()
+  })
+  await press(tab, 'Set a property')
+  await sees(tab, 'Set owner on 2 resources. Remaining: c-1, c-3.')
+  await sees(tab, 'c-1 in race Another client has changed it')
+  await sees(tab, 'c-3 in race Another client has moved or deleted it')
+  expect(await stored(ns, 'owner')).toEqual(['me', 'colleague', 'me'])
+  await tab.getByRole('cell', { name: 'colleague' }).waitFor()
+  await press(tab, 'Set a property')
+  await tab.getByLabel('Property', { exact: true }).fill('owner')
+  await tab.getByLabel('Remove it instead').check()
+  await press(tab, 'Remove the property')
+  await sees(tab, 'Removed owner from 1 resource.')
+  expect(await stored(ns, 'owner')).toEqual(['me', undefined, 'me'])
+})
+
+test('if a later batch fails, repeating the action finishes the remaining rows', async () => {
+  await leaf('half', many('h', 502))
+  const tab = await open('namespaces?ns=half')
+  await tab.getByLabel('Select all').check()
+  await tab.route('**/batch', (call) =>
+    call.request().postData()?.includes('h-501') ? call.abort() : call.continue(),
+  )
+  expect(await act(tab, 'Delete')).toContain('Deleted 500 resources. Remaining: h-500, h-501.')
+  await sees(tab, 'may or may not be saved')
+  await tab.unrouteAll({ behavior: 'wait' })
+  expect(await act(tab, 'Delete')).toContain('Deleted 2 resources.')
+  expect(await stored('half', 'hostname')).toEqual([])
+})
+
+test('a team sees and changes only its part, and the preview names the other rows', async () => {
+  await leaf('team')
+  await leaf('team/old', many('t', 2))
+  await leaf('team/new', many('t', 1))
+  await leaf('shared', many('s', 1))
+  await leaf('secret', many('x', 1))
+  for (const service of ['team-web', 'hr']) await register(service, 't-1')
+  const tab = await open('namespaces?type=machine', 'team')
+  await lists(tab, ['s-0', 't-0', 't-0', 't-1'])
+  await sees(tab, '1 of 1 up')
+  await sees(tab, 'only the instances that you may read')
+  await tab.getByLabel('Select s-0').check()
+  const buttons = tab.getByRole('group', { name: 'Selection' }).getByRole('button')
+  await expect.poll(() => buttons.allInnerTexts(), POLL).toEqual(['Export', 'Clear'])
+  await tab.getByLabel('Select all').check()
+  await moveTo(tab, 'team/new')
+  expect(await tab.getByRole('radio', { name: 'shared' }).isDisabled()).toBe(true)
+  expect(await tab.getByText('secret').count()).toBe(0)
+  await sees(tab, '1 to move. 1 without a change. 2 will be skipped.')
+  await sees(tab, 'You may not write shared.')
+  await sees(tab, /t-0 in team\/old .* already exists/)
+  await press(tab, 'Move')
+  await sees(tab, 'Moved 1 resource to team/new. Remaining: s-0, t-0.')
+  expect(await stored('team/old', 'hostname')).toEqual(['t-0'])
+  await tab.getByRole('link', { name: 't-1' }).click()
+  await sees(tab, 'Revision')
+  await moveTo(tab, 'team/old')
+  await press(tab, 'Move')
+  await sees(tab, /Moved .*t-1.* to team\/old/)
+})
+
+test('a change does not make a collect incomplete', async () => {
+  const properties = { name: 'cpu', measurement_type: 'CPU' }
+  await client.resources.add({ type: 'collect', ns: 'pool' }, { properties })
+  const tab = await open('namespaces?ns=pool&type=collect')
+  await tab.getByLabel('Select cpu').check()
+  await setProperty(tab, 'interval', '5分钟')
+  await sees(tab, 'It would be incomplete: interval must be a number of seconds')
+  await sees(tab, '0 to change')
+})
