@@ -15,20 +15,14 @@ import { serviceOf } from '../instances/workload.ts'
 import type { Row, Scenario } from '../suite/scenario.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'
+import { measureInventory } from './inventory.ts'
+import { medianOf, rowOf, WHEN_SHOWN } from './timing.ts'
 
 const WORKLOAD = { prefix: 'bench', services: 5_000, ttlMs: 3_600_000 }
 const VIEWERS = 200
 const FRAMES = 600
 const REST_MS = 15_000
 const never = new AbortController().signal
-
-/** In the page: resolves with the time of the first frame after an element has appeared. */
-const WHEN_SHOWN = `
-window.whenShown = (selector) => new Promise((resolve) => {
-  const look = () => document.querySelector(selector) ? setTimeout(() => resolve(performance.now())) : requestAnimationFrame(look)
-  look()
-})
-window.firstScreen = whenShown('td .square')`
 
 /** In the page: scrolls by 1,800 px a second, and counts the frames that came late. */
 const SCROLL = `(async () => {
@@ -44,6 +38,7 @@ const SCROLL = `(async () => {
 
 export const dashboardScenarios: readonly Scenario[] = [
   { name: 'dashboard', about: '5,000 services with 100,000 instances', run: measure },
+  { name: 'inventory', about: 'a table of 10,000 machines', run: measureInventory },
 ]
 
 async function measure(): Promise<Row[]> {
@@ -93,7 +88,7 @@ async function measureTabs(node: OurNode): Promise<Row[]> {
 
 async function open(browser: Browser, { url }: OurNode): Promise<Page> {
   const tab = await browser.newPage({ viewport: { width: 1_440, height: 900 } })
-  await tab.addInitScript(WHEN_SHOWN)
+  await tab.addInitScript(`${WHEN_SHOWN}; window.firstScreen = whenShown('td .square')`)
   // The start of the processes of the browser is not part of the page.
   await systemClock.sleep(2_000, never)
   await tab.goto(`${url}/ui/`)
@@ -146,16 +141,4 @@ async function restingCpu({ pid }: OurNode): Promise<number> {
     shares.push(100 * used().process)
   }
   return Math.min(...shares)
-}
-
-function medianOf(what: string, timesMs: readonly number[]): Row {
-  const median = timesMs.toSorted((left, right) => left - right)[timesMs.length >> 1] ?? Number.NaN
-  return {
-    ...rowOf(`${what}, median of ${timesMs.length}`, median, ' ms'),
-    details: { timesMs: timesMs.map(Math.round).join(', ') },
-  }
-}
-
-function rowOf(what: string, value: number, unit: string): Row {
-  return { measure: what, ours: { value, unit }, details: {} }
 }
