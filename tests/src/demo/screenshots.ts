@@ -7,6 +7,7 @@ const PICTURES = [
   { name: 'service', page: 'service?service=orders', shows: 'text=not here?' },
   { name: 'consumers', page: 'service?service=orders&tab=consumers', shows: 'li.broken' },
   { name: 'machine', page: 'machine?name=web-3', shows: 'text=shop/web' },
+  { name: 'inventory', page: 'namespaces?ns=shop&type=machine', shows: 'td >> text=/\\d up/' },
   { name: 'group', page: 'group?name=metric-fetchers', shows: 'td .leaving' },
   { name: 'namespaces', page: 'namespaces', shows: 'text=^web- >> visible=true' },
   { name: 'sentinel', page: 'application?name=checkout&since=7d', shows: '.chart' },
