@@ -16,7 +16,6 @@ import {
   type SentinelHistory,
   type SentinelMetrics,
   type SentinelPoint,
-  type SentinelResources,
 } from '@rollcall/protocol'
 import { pause, systemClock } from '@rollcall/runtime'
 import { setAction, type Call } from '../../action.ts'
@@ -24,8 +23,8 @@ import type { CommandContext, Io } from '../../context.ts'
 import { ifOlder, patientlyUntil } from '../../errors.ts'
 import { jsonLine, sectionLines, tableLines, timeText } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
-import { numberOption } from '../../options/numbers.ts'
 import { demandKnown } from './sentinel-delivery.ts'
+import { isEmpty, listing, NO_SUCH_RESOURCE, printListing } from './sentinel-listing.ts'
 
 interface Flags {
   readonly search?: string
@@ -37,7 +36,6 @@ interface Flags {
 type Query = Parameters<Sentinel['metricsHistory']>[1]
 
 const CALLS = ['PASSED', 'BLOCKED', 'FAILED', 'RESPONSE MS']
-const MISSING_SHOWN = 10
 /** How long to wait for complete sums. It is enough for a node to read a full metrics folder. */
 const WAIT_MS = 300_000
 /**
@@ -62,11 +60,9 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
     if (answer.total === 0) demandKnown(await client.sentinel.get(app))
     const rows = answer.resources.map(({ resource, machines }) => [resource, String(machines)])
     if (json) io.out(jsonLine(answer))
-    else print(answer, tableLines(['RESOURCE', 'MACHINES'], rows, io), context)
+    else printListing(answer, tableLines(['RESOURCE', 'MACHINES'], rows, io), context)
     if (!json && isEmpty(answer)) {
-      context.warn(
-        'No healthy machine has such a resource. A machine knows a resource after its first call.',
-      )
+      context.warn(NO_SUCH_RESOURCE)
     }
   })
   const metrics = listing(sentinel, 'metrics')
@@ -90,7 +86,7 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
     const [first, rows] =
       resource === undefined ? ['RESOURCE', sumsOf(answer)] : ['TIME', secondsOf(answer)]
     if (call.json) io.out(jsonLine(answer))
-    else print(answer, tableLines([first, ...CALLS], rows, io), context)
+    else printListing(answer, tableLines([first, ...CALLS], rows, io), context)
     if (!call.json && isEmpty(answer)) {
       call.warn(
         `No such calls in the last five minutes. For the names, see: rollcall sentinel resources ${shellWord(app)}`,
@@ -109,7 +105,7 @@ async function showHistory(call: Call<Flags>, app: string): Promise<void> {
   if (isWithoutCalls) demandKnown(await sentinel.get(app))
   if (call.json) return io.out(jsonLine(answer))
   const lines = resource === undefined ? resourceLines(answer, io) : stepLines(answer, io)
-  print({ ...answer, missing: [] }, lines, call)
+  printListing({ ...answer, missing: [] }, lines, call)
   if (isWithoutCalls) {
     const advice = await adviceWithoutCalls(call, answer)
     warn(`No such calls are stored since ${timeText(answer.from)}. ${advice}`)
@@ -200,42 +196,6 @@ function stepLines({ points, changes }: SentinelHistory, io: Io): string[] {
   const head = ['TIME', ...CALLS, ...(changes.length === 0 ? [] : ['CHANGE'])]
   const cells = rows.map((row) => [timeText(row.at), ...row.cells])
   return tableLines(head, cells, io)
-}
-
-function listing(sentinel: Command, name: string): Command {
-  return sentinel
-    .command(name)
-    .argument('<app>')
-    .option('--search <TEXT>', 'only resources with TEXT in their name')
-    .addOption(numberOption('--limit <COUNT>', 'how many resources to show'))
-}
-
-function isEmpty({ total, missing }: SentinelResources | SentinelMetrics): boolean {
-  return total === 0 && missing.length === 0
-}
-
-/** Prints the table, and warns about the resources and machines that it omits. */
-function print(
-  {
-    resources,
-    total,
-    missing,
-  }: Omit<SentinelResources, 'resources'> & { resources: readonly unknown[] },
-  table: readonly string[],
-  { io, warn }: CommandContext,
-): void {
-  for (const line of table) io.out(line)
-  if (total > resources.length) {
-    warn(
-      `Shows ${resources.length} of ${countText(total, 'resource')}. Use --search, or a greater --limit.`,
-    )
-  }
-  for (const { machine, reason } of missing.slice(0, MISSING_SHOWN)) {
-    warn(`${machine} is missing: ${reason}`)
-  }
-  if (missing.length > MISSING_SHOWN) {
-    warn(`${countText(missing.length, 'machine')} are missing; --json lists all.`)
-  }
 }
 
 function sumsOf({ resources }: SentinelMetrics | SentinelHistory): string[][] {

@@ -13,9 +13,9 @@
  */
 
 import type { SentinelMetrics, SentinelPoint } from '@rollcall/protocol'
-import { compareText, getOrAdd } from '@rollcall/runtime'
+import { getOrAdd } from '@rollcall/runtime'
 import { loggedName, secondOf } from '@rollcall/sentinel'
-import type { Shares, Topic } from '../../calls/node-shares.ts'
+import type { Topic } from '../../calls/node-shares.ts'
 import type { CalledMachine } from '../callers.ts'
 import { Kept } from '../kept.ts'
 import { WINDOW_MS, KEEP_MS, MetricFeed } from './metric-feed.ts'
@@ -27,8 +27,9 @@ import {
   SHARE_WITHIN_MS,
   sumsByName,
   VIEWED_APPS,
-  type NodeCoverage,
+  withoutOverlap,
   type ResourceQuery,
+  type SumCoverage,
   type TrafficOptions,
 } from './share.ts'
 import { addPoint, Sums, type Point, type Window } from './sums.ts'
@@ -42,7 +43,7 @@ export interface MetricQuery extends ResourceQuery {
 type TotalsQuestion = Window & Omit<MetricQuery, 'limit'> & { readonly app: string }
 type PointsQuestion = Window & { readonly app: string; readonly resources: readonly string[] }
 
-interface PointsShare extends MetricCoverage {
+interface PointsShare extends SumCoverage {
   /** The points of each resource, in the order of the resources in the question. */
   readonly points: readonly (readonly Point[])[]
 }
@@ -122,28 +123,6 @@ export class SentinelMetricSums {
   }
 }
 
-/**
- * While nodes disagree about the members, two nodes may sum the same machine. This keeps only one
- * of their shares, preferably that of a node that divides the machines as this node does.
- */
-function withoutOverlap(
-  { answers }: Shares<PointsShare>,
-  machines: readonly CalledMachine[],
-): Map<string, PointsShare> {
-  const callerOf = new Map(machines.map(({ id, node }) => [id, node]))
-  const disagrees = ([node, { summed }]: [string, PointsShare]) =>
-    Number(summed.some((id) => (callerOf.get(id) ?? node) !== node))
-  const shares = [...answers].sort((a, b) => disagrees(a) - disagrees(b) || compareText(a[0], b[0]))
-  const taken = new Set<string>()
-  const kept = new Map<string, PointsShare>()
-  for (const [node, share] of shares) {
-    if (share.summed.some((id) => taken.has(id))) continue
-    for (const id of share.summed) taken.add(id)
-    kept.set(node, share)
-  }
-  return kept
-}
-
 function sumOf(points: readonly Point[]): SentinelPoint[] {
   const sums = new Map<number, Point>()
   for (const point of points) addPoint(sums, point)
@@ -153,11 +132,6 @@ function sumOf(points: readonly Point[]): SentinelPoint[] {
       const responseMs = ended === 0 ? 0 : Math.round((100 * totalMs) / ended) / 100
       return { at, passed, blocked, failed, responseMs }
     })
-}
-
-interface MetricCoverage extends NodeCoverage {
-  /** The machines whose calls are in the sums, including machines that are no longer healthy. */
-  readonly summed: readonly string[]
 }
 
 const APP_POINTS_MAX = 400_000
@@ -198,7 +172,7 @@ class AppMetrics {
     return this.#polls.refresh(machines)
   }
 
-  coverage(fromMs: number): MetricCoverage {
+  coverage(fromMs: number): SumCoverage {
     const problems = this.#polls.problems()
     for (const [id, problem] of problems) {
       problems.set(id, problem ?? this.#feeds.get(id)?.loss(fromMs))

@@ -34,6 +34,11 @@ export interface NodeCoverage {
   readonly missing: SentinelMetrics['missing']
 }
 
+export interface SumCoverage extends NodeCoverage {
+  /** The machines whose calls are in the sums, including machines that are no longer healthy. */
+  readonly summed: readonly string[]
+}
+
 /** How long a node waits for the share of another node, which first waits for its machines. */
 export const SHARE_WITHIN_MS = WAIT_MS + 1_500
 
@@ -85,6 +90,28 @@ export function missingOf(
           reason: failures.get(node) ?? 'another node is taking it over',
         },
     )
+}
+
+/**
+ * While nodes disagree about the members, two nodes may sum the same machine. This keeps only one
+ * of their shares, preferably that of a node that divides the machines as this node does.
+ */
+export function withoutOverlap<Share extends SumCoverage>(
+  { answers }: Shares<Share>,
+  machines: readonly CalledMachine[],
+): Map<string, Share> {
+  const callerOf = new Map(machines.map(({ id, node }) => [id, node]))
+  const disagrees = ([node, { summed }]: [string, Share]) =>
+    Number(summed.some((id) => (callerOf.get(id) ?? node) !== node))
+  const shares = [...answers].sort((a, b) => disagrees(a) - disagrees(b) || compareText(a[0], b[0]))
+  const taken = new Set<string>()
+  const kept = new Map<string, Share>()
+  for (const [node, share] of shares) {
+    if (share.summed.some((id) => taken.has(id))) continue
+    for (const id of share.summed) taken.add(id)
+    kept.set(node, share)
+  }
+  return kept
 }
 
 /** The limits of the cache in which a node keeps the data of recently requested applications. */
