@@ -13,6 +13,7 @@
 
 export * from './common-exports.ts'
 export type {
+  SentinelActivity,
   SentinelAdoption,
   SentinelRemoval,
   SentinelApp,
@@ -43,5 +44,11 @@ export { connect, type ConnectOptions } from './registry/connect.ts'
 export type { Registered, RegisterOptions, UpdateOptions } from './registry/registered-instances.ts'
 export type { Registry } from './registry/registry.ts'
 export { ownAddress } from './self-registration/own-address.ts'
-export type { Sentinel, SentinelQuery, SentinelRulesAt, SentinelWriteOptions } from './sentinel.ts'
+export type {
+  Sentinel,
+  SentinelActivityQuery,
+  SentinelQuery,
+  SentinelRulesAt,
+  SentinelWriteOptions,
+} from './sentinel.ts'
 export type { OwnShard, WorkMember, WorkOptions, WorkShard } from './work/work.ts'

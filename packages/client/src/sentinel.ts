@@ -6,6 +6,7 @@
 
 import {
   storedName,
+  type SentinelActivity,
   type SentinelAdoptBody,
   type SentinelAdoption,
   type SentinelApp,
@@ -18,6 +19,7 @@ import {
   type SentinelRuleKind,
   type SentinelRules,
   type SentinelRulesHistory,
+  type SentinelSortField,
 } from '@rollcall/protocol'
 import type { ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
 import type { Calls } from './http/calls.ts'
@@ -43,6 +45,19 @@ export interface SentinelQuery {
   readonly limit?: number
   /** Aborts the call, which then throws the signal's reason. */
   readonly signal?: AbortSignal
+}
+
+export interface SentinelActivityQuery extends SentinelQuery {
+  /** Default: `list`. */
+  readonly view?: 'list' | 'tree'
+  /** Only this machine, as `IP:PORT`. Default: the sum over all healthy machines. */
+  readonly machine?: string
+  /** Only this resource. A list then also has its figures on each machine. */
+  readonly resource?: string
+  /** Default: `minutePassed`. */
+  readonly sort?: SentinelSortField
+  /** Default: `asc` for `resource`, and `desc` for the other fields. */
+  readonly order?: 'asc' | 'desc'
 }
 
 /**
@@ -163,6 +178,17 @@ export class Sentinel {
     const { search, limit, signal } = query
     const request = { params: { app: storedName(app) }, query: { search, limit }, signal }
     return (await this.#calls.send('GET /sentinel/apps/{app}/resources', request)).body
+  }
+
+  /**
+   * Reads the current rates, threads and response time of each resource. Throws `route_not_found`
+   * on a node before 0.7.0.
+   */
+  async activity(app: string, options: SentinelActivityQuery = {}): Promise<SentinelActivity> {
+    const { view, machine, search, resource, sort, order, limit, signal } = options
+    const query = { view, machine, search, resource, sort, order, limit }
+    const request = { params: { app: storedName(app) }, query, signal }
+    return (await this.#calls.send('GET /sentinel/apps/{app}/activity', request)).body
   }
 
   /** Reads the call counts for each second of the last five minutes, summed over the machines. */

@@ -304,6 +304,13 @@ export {
   type SentinelField,
   type SentinelFields,
 } from './sentinel/fields.ts'
+export {
+  SENTINEL_SORT_FIELDS,
+  SentinelActivity,
+  type SentinelFigures,
+  type SentinelSortField,
+} from './sentinel/activity.ts'
+export { sentinelNameWarnings } from './sentinel/name-warnings.ts'
 export { readSentinelRules } from './sentinel/rules.ts'
 export {
   isGatewayKind,

@@ -93,11 +93,15 @@ export function knownResourcesOf(text: string): KnownResources | undefined {
   for (const node of nodes as (Readonly<Record<string, unknown>> | null)[]) {
     const { resource, timestamp } = node ?? {}
     if (typeof resource !== 'string') return undefined
-    if (resource.length <= LIMITS.sentinelResourceMaxLength && !PSEUDO.has(resource))
-      names.add(resource)
+    if (isResourceName(resource)) names.add(resource)
     if (Number.isSafeInteger(timestamp)) nowMs = timestamp as number
   }
   return { names, nowMs }
+}
+
+/** False for the figures of the whole process, and for names that are too long for a rule. */
+export function isResourceName(name: string): boolean {
+  return name.length <= LIMITS.sentinelResourceMaxLength && !PSEUDO.has(name)
 }
 
 /** Whether a client has replaced characters that it could not encode. */

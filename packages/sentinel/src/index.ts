@@ -16,6 +16,7 @@ export {
   isGarbled,
   knownResourcesOf,
   loggedName,
+  metricPageOf,
   NOT_SENTINEL,
   secondOf,
   type MetricLine,
@@ -46,5 +47,6 @@ export {
   type Count,
   type Resolution,
 } from './series.ts'
+export { statisticsOf, type Counters, type Statistic } from './statistics.ts'
 export { WaitingResources, type SavedCalls } from './waiting-resources.ts'
 export { SeriesStore, type StoreAnswer, type StoreSettings } from './series-store.ts'

@@ -21,6 +21,14 @@ const MACHINE_ROUTES: readonly IntendedDifference[] = [
   ...difference,
 }))
 
+const SENTINEL_ACTIVITY_ROUTE: IntendedDifference = {
+  reason: 'The route for the current activity of Sentinel resources is new.',
+  call: /\/sentinel\/apps\/\{app\}\/activity/,
+  place: 'status',
+  old: 404,
+  new: /^(?:200|4\d\d)$/,
+}
+
 const DISCOVERY_FIELD: IntendedDifference = {
   reason: 'The list of the valid fields of a registration has the new field `discovery`.',
   call: /PUT \/registry\/v1\/services\/\{service\}\/instances\/\{id\}/,
@@ -90,6 +98,7 @@ const NUMBERS_FOR_APISIX: readonly IntendedDifference[] = [5, 10].map((weight) =
 
 export const INTENDED: readonly IntendedDifference[] = [
   ...MACHINE_ROUTES,
+  SENTINEL_ACTIVITY_ROUTE,
   DISCOVERY_FIELD,
   ...STRICT_SYNTAX,
   SINGULAR_IN_TIMELINE,

@@ -184,6 +184,7 @@ const SENTINEL: Table<Client['sentinel']> = {
   removeMachine: [_, _, only('signal')],
   removeUnhealthy: [_, only('signal')],
   resources: [_, only('search', 'limit', 'signal')],
+  activity: [_, only('view', 'machine', 'search', 'resource', 'sort', 'order', 'limit', 'signal')],
   metrics: [_, only('search', 'limit', 'resource', 'signal')],
   metricsHistory: [_, only('sinceMs', 'search', 'limit', 'resource', 'signal')],
 }

@@ -134,6 +134,7 @@ export {
   TransferAnswer,
   TransferBody,
 } from '../resources/resource.ts'
+export { SentinelActivity } from '../sentinel/activity.ts'
 export {
   SentinelAdoptBody,
   SentinelAdoption,

@@ -1,6 +1,7 @@
 import { Type, type TInteger, type TOptional } from 'typebox'
 import { LIMITS } from '../limits.ts'
 import { Optional } from '../schemas.ts'
+import { SENTINEL_SORT_FIELDS, SentinelActivity } from '../sentinel/activity.ts'
 import {
   SENTINEL_RULE_KINDS,
   SentinelAdoptBody,
@@ -123,6 +124,45 @@ export const SENTINEL_ROUTES = {
     query: { search, limit: limitOf('1,000', '10,000') },
     answers: { 200: SentinelResources },
     example: { path: shop, query: 'search=pay' },
+  },
+  'GET /sentinel/apps/{app}/activity': {
+    id: 'getSentinelActivity',
+    summary:
+      'The current rates, threads and response time of each resource, as a list or call tree',
+    description:
+      '[sentinel.md](sentinel.md#current-activity) explains the figures. The request returns `instance_not_found` if `machine` is not a healthy machine of the application.',
+    needs: 'read sentinel',
+    params,
+    query: {
+      view: Type.Optional(
+        Type.Enum(['list', 'tree'], {
+          description:
+            'Default: `list`. A tree also has the ancestors and descendants of each match.',
+        }),
+      ),
+      machine: Optional.String({
+        minLength: 1,
+        maxLength: 128,
+        description: 'Only this machine, as `IP:PORT`. Default: the sum over all healthy machines.',
+      }),
+      search,
+      resource: CHARTS.resource,
+      sort: Type.Optional(
+        Type.Enum([...SENTINEL_SORT_FIELDS], {
+          description:
+            'The field that orders the rows, or the siblings in a tree. Default: `minutePassed`.',
+        }),
+      ),
+      order: Type.Optional(
+        Type.Enum(['asc', 'desc'], {
+          description: 'Default: `asc` for `resource`, and `desc` for the other fields.',
+        }),
+      ),
+      limit: limitOf('1,000', '10,000'),
+    },
+    answers: { 200: SentinelActivity },
+    errors: ['instance_not_found'],
+    example: { path: shop, query: 'sort=blockedQps' },
   },
   'GET /sentinel/apps/{app}/metrics': {
     id: 'getSentinelMetrics',

@@ -40,7 +40,7 @@ const IfRevision = Optional.Integer({
   maximum: Number.MAX_SAFE_INTEGER,
   description: 'Write only if the rules have this revision; 0: only if none are stored.',
 })
-const MachineId = Field.String('`IP:PORT`.')
+export const MachineId = Field.String('`IP:PORT`.')
 
 export const SentinelRules = Type.Object({
   app: Type.String(),
@@ -161,7 +161,7 @@ export const SentinelApp = Type.Object({
 })
 export type SentinelApp = Static<typeof SentinelApp>
 
-const Missing = Type.Array(Type.Object({ machine: MachineId, reason: Type.String() }), {
+export const Missing = Type.Array(Type.Object({ machine: MachineId, reason: Type.String() }), {
   description: 'Healthy machines whose data is missing from this answer.',
 })
 

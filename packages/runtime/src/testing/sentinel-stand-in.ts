@@ -46,6 +46,8 @@ export class SentinelStandIn implements AsyncDisposable {
   readonly commands: string[] = []
   seconds: readonly SentinelSecond[] = []
   resources: readonly string[] = []
+  /** The caller of a resource in the tree, which precedes it in `resources`. Default: the entrance. */
+  readonly parents = new Map<string, string>()
   behavior: SentinelBehavior = 'answer'
   hasParamModule = true
   hasGatewayAdapter = false
@@ -117,8 +119,41 @@ export class SentinelStandIn implements AsyncDisposable {
     }
     if (name === 'metric') return [200, this.#metric(params)]
     if (name !== 'clusterNode' && name !== 'jsonTree') return [400, `Unknown command \`${name}\``]
+    return [200, JSON.stringify(name === 'jsonTree' ? this.#tree() : this.#counters())]
+  }
+
+  /** Has the totals of the last minute and the threads, but no QPS counters. */
+  #counters(): { readonly resource: string }[] {
     const timestamp = this.now()
-    return [200, JSON.stringify(this.resources.map((resource) => ({ resource, timestamp })))]
+    const idle = {
+      timestamp,
+      threadNum: 0,
+      oneMinutePass: 0,
+      oneMinuteBlock: 0,
+      oneMinuteException: 0,
+    }
+    const rows = new Map(this.resources.map((resource) => [resource, { resource, ...idle }]))
+    for (const { at, resource, passed, blocked = 0, failed = 0, responseMs = 0 } of this.seconds) {
+      const row = rows.get(resource)
+      if (!row || at > timestamp || at <= timestamp - 60_000) continue
+      row.threadNum = Math.round((passed * responseMs) / 1_000)
+      row.oneMinutePass += passed
+      row.oneMinuteBlock += blocked
+      row.oneMinuteException += failed
+    }
+    return [...rows.values()]
+  }
+
+  #tree(): object[] {
+    return [
+      { id: 'root', resource: 'machine-root' },
+      { id: 'entrance', parentId: 'root', resource: 'sentinel_web_context' },
+      ...this.#counters().map((row) => ({
+        ...row,
+        id: row.resource,
+        parentId: this.parents.get(row.resource) ?? 'entrance',
+      })),
+    ]
   }
 
   #metric(params: URLSearchParams): string {

@@ -48,7 +48,7 @@ export interface Planes {
   readonly overdue: Pick<OverdueHeartbeats, 'of' | 'all'>
   readonly shortfalls: Pick<Shortfalls, 'note'>
   readonly sentinel: SentinelDirectory
-  readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
+  readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics' | 'activity'>
   readonly sentinelHistory: Pick<SentinelHistories, 'read'>
   readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>
   readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>

@@ -179,6 +179,7 @@ describe('openapi.json', () => {
     'GET /registry/v1/agent-rules': ['200 304', false],
     'GET /registry/v1/search': ['200', false],
     'GET /registry/v1/sentinel/apps/{app}/resources': ['200', false],
+    'GET /registry/v1/sentinel/apps/{app}/activity': ['200', false],
     'GET /registry/v1/sentinel/apps/{app}/metrics': ['200', false],
     'GET /registry/v1/sentinel/apps/{app}/metrics/history': ['200', false],
     'GET /registry/v1/backup': ['200', false],

@@ -108,6 +108,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       sentinel: createDirectory({ instances: plane, catalog: catalog.catalog, clock }),
       machineReports: { report: () => expect.unreachable(), renew() {}, envs: () => [] },
       sentinelTraffic: {
+        activity: () => expect.unreachable(),
         resources: () => expect.unreachable(),
         metrics: () => expect.unreachable(),
       },

@@ -60,6 +60,7 @@ async function scene({ planes: { catalog }, sentinel }: TestNode): Promise<Cases
     },
     'sentinelTraffic.resources': { args: ['shop', { limit: 9 }], needs: READ },
     'sentinelTraffic.metrics': { args: ['shop', { limit: 9 }], needs: READ },
+    'sentinelTraffic.activity': { args: ['shop', { limit: 9 }], needs: READ },
     'sentinelHistory.read': { args: ['shop', { sinceMs: 60_000, limit: 9 }], needs: READ },
     'sentinelMachines.show': { args: ['shop'], needs: READ },
     'sentinelMachines.held': {

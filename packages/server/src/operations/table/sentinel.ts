@@ -64,6 +64,7 @@ export const sentinel = {
 export const sentinelTraffic = {
   resources: reads(oneName),
   metrics: reads(oneName),
+  activity: reads(oneName),
 } satisfies Rows<SentinelTraffic>
 
 export const sentinelHistory = { read: reads(oneName) } satisfies Rows<SentinelHistories>

@@ -12,8 +12,8 @@ import type { CalledMachine } from '../callers.ts'
 export interface PollsOptions {
   /** Updates the data of a machine. Returns the reason if it fails. */
   readonly fetch: (machine: CalledMachine) => Promise<string | undefined>
-  /** The maximum age at which fetched data is reused. */
-  readonly everyMs: number
+  /** Returns the maximum age at which fetched data is reused. */
+  readonly everyMs: () => number
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
 }
 
@@ -64,7 +64,7 @@ export class Polls {
    */
   problems(): Map<string, string | undefined> {
     const { clock, everyMs } = this.#options
-    const oldestMs = clock.monotonicMs() - everyMs - LATE_MS
+    const oldestMs = clock.monotonicMs() - everyMs() - LATE_MS
     const problemOf = ({ problem, fetchedMs }: Poll) =>
       problem ?? (fetchedMs < oldestMs ? 'it has not answered yet' : undefined)
     return new Map([...this.#polls].map(([id, poll]) => [id, problemOf(poll)]))
@@ -79,7 +79,7 @@ export class Polls {
       problem: undefined,
       hasHung: false,
     }
-    const pauseMs = poll.problem === undefined ? everyMs : RETRY_AFTER_MS
+    const pauseMs = Math.max(everyMs(), poll.problem === undefined ? 0 : RETRY_AFTER_MS)
     if (poll.running || nowMs - poll.startedMs < pauseMs) return poll
     poll.startedMs = nowMs
     poll.running = fetch(machine).then((problem) => {

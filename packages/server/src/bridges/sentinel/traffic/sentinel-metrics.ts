@@ -151,7 +151,7 @@ class AppMetrics {
     const fetch = (machine: CalledMachine) =>
       getOrAdd(this.#feeds, machine.id, newFeed).fetch(machine)
     this.#clock = clock
-    this.#polls = new Polls({ fetch, everyMs: FETCH_EVERY_MS, clock })
+    this.#polls = new Polls({ fetch, everyMs: () => FETCH_EVERY_MS, clock })
   }
 
   get size(): number {

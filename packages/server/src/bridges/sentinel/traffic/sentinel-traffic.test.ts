@@ -280,3 +280,94 @@ test('lists and searches the resources of all machines', async () => {
   const { resources } = await a.resources('shop', ALL)
   expect(resources).toEqual([{ resource: '/pay', machines: 2 }])
 })
+
+/** The three seconds from which the rates are computed at the start of a test. */
+const steady = (second: Omit<SentinelSecond, 'at'>) => [-5, -4, -3].map((at) => ({ ...second, at }))
+
+test('any node has the current activity of all machines, and of each', async () => {
+  const { a, b, log, machine } = await setUp('a', 'b', 'b')
+  log(0, pay(-6, 500), ...steady({ ...pay(0, 10), responseMs: 100 }), pay(-2, 500))
+  log(1, ...steady({ resource: '/cart', passed: 50 }))
+  log(1, ...steady({ ...pay(0, 30), blocked: 5, responseMs: 20 }))
+  const sum = {
+    resource: '/pay',
+    passedQps: 40,
+    blockedQps: 5,
+    responseMs: 40,
+    minutePassed: 1_120,
+  }
+  const all = await a.activity('shop', ALL)
+  expect(all).toMatchObject({ resources: [sum, { passedQps: 50 }], machines: 3, missing: [] })
+  expect(await b.activity('shop', ALL)).toEqual(all)
+  expect(await a.activity('shop', { limit: 1, sort: 'passedQps' })).toMatchObject({
+    resources: [{ resource: '/cart' }],
+    total: 2,
+  })
+  expect(await a.activity('shop', { ...ALL, resource: '/pay' })).toMatchObject({
+    resources: [sum],
+    byMachine: [
+      { machine: machine(1).id, passedQps: 30 },
+      { machine: machine(0).id, passedQps: 10 },
+      { machine: machine(2).id, passedQps: 0 },
+    ],
+  })
+  expect(machine(0).commands).toEqual(['clusterNode', 'metric'])
+})
+
+test('the activity of one machine calls only that machine, and follows its clock', async () => {
+  const { a, clock, log, machine } = await setUp('b', 'b')
+  machine(0).now = () => clock.wallMs() + 3_600_000
+  log(0, pay(3_597, 30), pay(3_598, 60))
+  const read = (id: string) => a.activity('shop', { ...ALL, machine: id })
+  for (const passedQps of [10, 30]) {
+    expect(await read(machine(0).id)).toMatchObject({ resources: [{ passedQps }], missing: [] })
+    await clock.advance(1_000)
+  }
+  expect(machine(1).commands).toEqual([])
+  await expect(read('nobody')).rejects.toMatchObject({ code: 'instance_not_found' })
+})
+
+test('a machine that refuses the tree is missing only from the tree', async () => {
+  const { a, log, machine } = await setUp('a', 'b', 'b')
+  for (const index of [0, 1, 2]) log(index, ...steady(pay(0, 10)))
+  machine(2).script = (name) => (name === 'jsonTree' ? [403, ''] : undefined)
+  expect(await a.activity('shop', { ...ALL, view: 'tree', search: 'pay' })).toMatchObject({
+    resources: [0, 1].map((depth) => ({ depth, passedQps: 20 })),
+    missing: [{ machine: machine(2).id, reason: expect.stringContaining('refuses /jsonTree') }],
+  })
+  expect(await a.activity('shop', ALL)).toMatchObject({
+    resources: [{ passedQps: 30 }],
+    missing: [],
+  })
+})
+
+test('the activity counts a machine once during a handover, and not after it has failed', async () => {
+  const { a, clock, links, views, log, machine } = await setUp('a', 'b')
+  log(0, pay(-9, 1))
+  log(1, pay(-9, 10))
+  const read = async () => {
+    await clock.advance(5_000)
+    const { resources, missing } = await a.activity('shop', ALL)
+    return [resources[0]?.minutePassed, ...missing.map(({ reason }) => reason)]
+  }
+  views.b = ['b', 'b']
+  expect(await read()).toEqual([1, 'another node is taking it over'])
+  views.b = ['a', 'b']
+  expect(await read()).toEqual([11])
+  machine(1).script = (name) => (name === 'metric' ? [400, ''] : undefined)
+  expect(await read()).toEqual([11, expect.stringContaining('rates may be too low')])
+  machine(1).script = () => [200, '<html>']
+  expect(await read()).toEqual([1, "the answer is not in Sentinel's format"])
+  links.silent.add('b')
+  expect(await read()).toEqual([1, 'The node b is not available.'])
+})
+
+test('machines with 6,000 resources each are complete, and are read less often', async () => {
+  const { a, clock, machine } = await setUp('a', 'a', 'a', 'a')
+  const resources = Array.from({ length: 6_000 }, (_, at) => `/orders/${at}`)
+  for (const index of [0, 1, 2, 3]) machine(index).resources = resources
+  expect(await a.activity('shop', ALL)).toMatchObject({ total: 6_000, machines: 4, missing: [] })
+  await clock.advance(1_000)
+  await a.activity('shop', ALL)
+  expect(machine(0).commands).toEqual(['clusterNode', 'metric'])
+})

@@ -45,6 +45,10 @@ export const appRoutes: Routes = async (app, { limits, clock }) => {
     operations.sentinelTraffic.resources(params.app, withLimit(query, RESOURCES)),
   )
 
+  route(app, 'GET /sentinel/apps/{app}/activity', ({ operations, params, query }) =>
+    operations.sentinelTraffic.activity(params.app, withLimit(query, RESOURCES)),
+  )
+
   route(app, 'GET /sentinel/apps/{app}/metrics', ({ operations, params, query }) =>
     operations.sentinelTraffic.metrics(params.app, withLimit(query, CHARTS)),
   )

@@ -1,0 +1,134 @@
+/**
+ * Computes the current figures of a machine's resources. The rates come from its metric log, since
+ * Sentinel's QPS counters report only 50 to 100 % of a steady load (ADR 65).
+ *
+ * @module
+ */
+
+import type { SentinelFigures } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
+import { loggedName, type Counters, type MetricLine, type Statistic } from '@rollcall/sentinel'
+
+/**
+ * Figures as integers that can be added across machines. The first five cover `RATE_SECONDS`.
+ * Nodes exchange this format.
+ */
+export type Tally = [
+  passed: number,
+  blocked: number,
+  failed: number,
+  ended: number,
+  totalMs: number,
+  threads: number,
+  minutePassed: number,
+  minuteBlocked: number,
+]
+
+/** The number of seconds over which rates and response times are averaged. */
+export const RATE_SECONDS = 3
+
+/** For each count of the log, Sentinel's counters of the last second and of the last minute. */
+const COUNTERS = {
+  passed: ['passQps', 'oneMinutePass'],
+  blocked: ['blockQps', 'oneMinuteBlock'],
+  failed: ['exceptionQps', 'oneMinuteException'],
+  ended: ['successQps', 'oneMinutePass'],
+} as const
+type Count = keyof typeof COUNTERS
+
+export function emptyTally(): Tally {
+  return [0, 0, 0, 0, 0, 0, 0, 0]
+}
+
+/** Adds the tally that starts at `offset` in `numbers` to `sum`. */
+export function addTally(sum: Tally, numbers: ArrayLike<number>, offset = 0): void {
+  for (let at = 0; at < sum.length; at += 1) sum[at] = (sum[at] ?? 0) + (numbers[offset + at] ?? 0)
+}
+
+export function figuresOf(tally: Tally): SentinelFigures {
+  const [passed, blocked, failed, ended, totalMs, threads, minutePassed, minuteBlocked] = tally
+  return {
+    passedQps: toTenths(passed / RATE_SECONDS),
+    blockedQps: toTenths(blocked / RATE_SECONDS),
+    failedQps: toTenths(failed / RATE_SECONDS),
+    threads,
+    responseMs: ended === 0 ? 0 : toTenths(totalMs / ended),
+    minutePassed,
+    minuteBlocked,
+  }
+}
+
+/**
+ * Returns the tally of each row. `lines` are the log of `RATE_SECONDS`. Without any line, the
+ * machine may be unable to write its log, so its QPS counters serve as an estimate.
+ */
+export function talliesOf(
+  rows: readonly Statistic[],
+  lines: readonly MetricLine[],
+): Map<Statistic, Tally> {
+  if (lines.length === 0) return new Map(rows.map((row) => [row, estimateOf(row.counters)]))
+  const logged = byLoggedName(lines)
+  const groups = [...byLoggedName(rows)]
+  return new Map(groups.flatMap(([name, group]) => divide(logged.get(name) ?? [], group)))
+}
+
+/**
+ * Divides the logged calls of one name among its rows, in proportion to their counters. A tree has
+ * a row for each entrance of a resource, which the log does not distinguish.
+ */
+function divide(lines: readonly MetricLine[], rows: readonly Statistic[]): [Statistic, Tally][] {
+  const partOf = (count: Count): ((counters: Counters) => number) => {
+    const calls = sumOf(lines, (line) => line[count])
+    for (const counter of COUNTERS[count]) {
+      const whole = sumOf(rows, ({ counters }) => counters[counter])
+      if (whole > 0) return (counters) => Math.round((calls * counters[counter]) / whole)
+    }
+    // This process has had no such call, so the lines are from a process that shares its log.
+    return () => 0
+  }
+  const passed = partOf('passed')
+  const blocked = partOf('blocked')
+  const failed = partOf('failed')
+  const ended = partOf('ended')
+  const allEnded = sumOf(lines, (line) => line.ended)
+  const meanMs = sumOf(lines, (line) => line.ended * line.responseMs) / Math.max(1, allEnded)
+  const parts = { passed, blocked, failed, ended }
+  return rows.map((row) => [
+    row,
+    tallyOf(row.counters, (count) => parts[count](row.counters), meanMs),
+  ])
+}
+
+function estimateOf(counters: Counters): Tally {
+  const callsOf = (count: Count): number => RATE_SECONDS * counters[COUNTERS[count][0]]
+  return tallyOf(counters, callsOf, counters.averageRt)
+}
+
+function tallyOf(counters: Counters, callsOf: (count: Count) => number, meanMs: number): Tally {
+  return [
+    callsOf('passed'),
+    callsOf('blocked'),
+    callsOf('failed'),
+    callsOf('ended'),
+    Math.round(callsOf('ended') * meanMs),
+    counters.threadNum,
+    counters.oneMinutePass,
+    counters.oneMinuteBlock,
+  ]
+}
+
+function byLoggedName<Item extends { readonly resource: string }>(
+  items: readonly Item[],
+): Map<string, Item[]> {
+  const groups = new Map<string, Item[]>()
+  for (const item of items) getOrAdd(groups, loggedName(item.resource), () => []).push(item)
+  return groups
+}
+
+function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
+  return items.reduce((sum, item) => sum + valueOf(item), 0)
+}
+
+function toTenths(value: number): number {
+  return Math.round(10 * value) / 10
+}
