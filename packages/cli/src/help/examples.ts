@@ -209,6 +209,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall sentinel fetch --remote-write http://prometheus:9090/api/v1/write',
   ],
   'sentinel resources': ['rollcall sentinel resources shop --search /orders'],
+  'sentinel activity': [
+    'rollcall sentinel activity shop --sort blockedQps',
+    'rollcall sentinel activity shop --resource checkout',
+    'rollcall sentinel activity shop --tree --machine 10.1.0.7:8719',
+  ],
   'sentinel metrics': [
     'rollcall sentinel metrics shop',
     'rollcall sentinel metrics shop --resource checkout',

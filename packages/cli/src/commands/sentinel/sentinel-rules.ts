@@ -34,6 +34,7 @@ import {
   type WaitFlags,
 } from './sentinel-delivery.ts'
 import { parseRules } from './sentinel-input.ts'
+import { warnOfNames } from './sentinel-warnings.ts'
 
 interface Flags extends WaitFlags {
   readonly ifRevision?: number
@@ -89,7 +90,6 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
     await using call = await openCall(flags, context)
     const { sentinel } = call.client
     const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
-    warnOfSpaces(written, context)
     await report(call, written)
   })
   const remove = add(
@@ -143,20 +143,6 @@ function versionIn({ app, kind, versions }: SentinelRulesHistory, revision: numb
   )
 }
 
-/**
- * Warns about a resource name with a leading or trailing space. That is not an error, since the
- * name may be an SQL statement.
- */
-function warnOfSpaces({ rules }: SentinelRules, { warn }: CommandContext): void {
-  const at = rules.findIndex(
-    ({ resource }) => typeof resource === 'string' && resource !== resource.trim(),
-  )
-  if (at < 0) return
-  warn(
-    `The resource ${JSON.stringify(rules[at]?.['resource'])} of rule ${at + 1} begins or ends with a space. Remove it, unless the name in the application has it too.`,
-  )
-}
-
 async function deleteRules(call: Call<Flags>, app: string, kind: SentinelRuleKind): Promise<void> {
   const { sentinel } = call.client
   const { ifRevision } = call.flags
@@ -197,6 +183,7 @@ async function report(call: Call<Flags>, written: SentinelRules): Promise<void> 
   const { wait: waitMs } = call.flags
   const stored = `Stored ${countText(rules.length, `${kind} rule`)} of ${shownName(app)} at revision ${revision}.`
   if (!json) io.out(revision === 0 ? deletionOf(written) : stored)
+  warnOfNames(written, call)
   if (waitMs === undefined) {
     if (json) io.out(jsonLine(written))
     // The write has succeeded, whatever happens to this read.

@@ -123,7 +123,7 @@ test('finds a machine, and adopts its rules once', async () => {
 
 test('warns of a space at the end of a resource', async () => {
   const { err } = await sentinel('rules set spaces flow', '[{"resource":"a ","count":1}]')
-  expect(err[0]).toContain('The resource "a " of rule 1 begins or ends with a space')
+  expect(err[0]).toContain('rule 1: The resource "a " begins or ends with a space')
 })
 
 test('says why a table is empty', async () => {
@@ -223,4 +223,49 @@ test('--wait fails for the rules of a gateway if no machine is one', async () =>
     text: expect.stringMatching(/current +the reason$/),
     err: [expect.stringContaining('No healthy machine of a is a gateway')],
   })
+})
+
+test('warns of mistyped callers, and stores them unchanged', async () => {
+  await using machine = await machineOf('typed')
+  const allowed = [{ resource: 'a', limitApp: 'gateway、admin' }]
+  const warned = { code: 0, err: [expect.stringContaining('Write "gateway,admin".')] }
+  machine.rules.set('authority', allowed)
+  expect(await sentinel('adopt typed')).toMatchObject(warned)
+  expect(await sentinel('rules set typed authority', JSON.stringify(allowed))).toMatchObject(warned)
+  expect((await rulesOf('typed authority')).rules).toEqual(allowed)
+
+  const limits = Array.from({ length: 11 }, (_, count) => ({
+    resource: 'a',
+    limitApp: 'b,c',
+    count,
+  }))
+  const { err } = await sentinel('rules set typed flow --json', JSON.stringify(limits))
+  expect(err.slice(9)).toEqual([
+    expect.stringMatching(/In flow rule 10: .* Write one rule for each caller/),
+    expect.stringContaining('the first 10 of 11 warnings'),
+  ])
+})
+
+test('shows the current activity as a list, as a tree and for each machine', async () => {
+  await using machine = await machineOf('active')
+  const nowMs = s.t.clock.wallMs()
+  machine.now = () => nowMs
+  machine.resources = ['pay', 'db']
+  machine.parents.set('db', 'pay')
+  machine.seconds = [{ at: nowMs - 4_000, resource: 'db', passed: 30, blocked: 6, responseMs: 100 }]
+  const rowsOf = async (options: string) =>
+    (await sentinel(`activity active${options}`)).out
+      .slice(1)
+      .map((row) => row.replaceAll(/(\S) +/g, '$1 '))
+  const [busy, idle] = ['10 2 0 3 100 30 6', '0 0 0 0 0 0 0']
+  expect(await rowsOf('')).toEqual([`db ${busy}`, `pay ${idle}`])
+  expect(await rowsOf(' --resource db')).toEqual([`${machine.id} ${busy}`])
+  expect(await rowsOf(' --tree')).toEqual([
+    `sentinel_web_context (entrance) ${idle}`,
+    `  pay ${idle}`,
+    `    db ${busy}`,
+  ])
+  for (const line of ['activity active --machine web-1', 'activity unknown']) {
+    expect((await sentinel(line)).code).toBe(3)
+  }
 })

@@ -21,6 +21,7 @@ import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
+import { addSentinelActivity } from './sentinel-activity.ts'
 import {
   demandKnown,
   machineLines,
@@ -32,6 +33,7 @@ import { addSentinelFetch } from './sentinel-fetch.ts'
 import { addSentinelMetrics } from './sentinel-metrics.ts'
 import { addSentinelRemove } from './sentinel-remove.ts'
 import { addSentinelRules } from './sentinel-rules.ts'
+import { warnOfNames } from './sentinel-warnings.ts'
 
 type Listed = SentinelAppList['apps'][number]
 
@@ -47,6 +49,7 @@ export function addSentinel(program: Command, context: CommandContext): void {
   addSentinelRules(sentinel, context)
   addSentinelAdopt(sentinel, context)
   addSentinelMetrics(sentinel, context)
+  addSentinelActivity(sentinel, context)
   addSentinelFetch(sentinel, context)
 }
 
@@ -133,6 +136,7 @@ function addSentinelAdopt(sentinel: Command, context: CommandContext): void {
       ...answer.skipped.map(({ kind, reason }) => `Skipped ${kind}: ${inCommandTerms(reason)}`),
     ]
     print(answer, () => lines)
+    for (const rules of answer.adopted) warnOfNames(rules, context)
     // A script must not go on to replace rules that it believes are stored.
     if (answer.skipped.some(({ failed }) => failed)) context.exitWith(EXIT.failed)
   })
