@@ -11,6 +11,11 @@ const PICTURES = [
   { name: 'group', page: 'group?name=metric-fetchers', shows: 'td .leaving' },
   { name: 'namespaces', page: 'namespaces', shows: 'text=^web- >> visible=true' },
   { name: 'sentinel', page: 'application?name=checkout&since=7d', shows: '.chart' },
+  {
+    name: 'sentinel-resources',
+    page: 'application?name=checkout&tab=resources&mode=tree',
+    shows: 'text=At most',
+  },
   { name: 'cluster', page: 'cluster', shows: 'text=Risks', isDark: true },
 ]
 

@@ -41,6 +41,7 @@ export async function runSentinelSample(
   }
   for (const machine of machines) {
     machine.resources = RESOURCES.map(({ resource }) => resource)
+    machine.parents.set('PaymentClient#charge', LIMIT.resource)
     machine.rules.set('flow', [LIMIT])
     machine.rules.set('system', [{ highestCpuUsage: 0.9 }])
   }

@@ -9,6 +9,7 @@ import {
   API_BASE,
   HEADERS,
   type Problem,
+  type SentinelActivity,
   type SentinelAdoptBody,
   type SentinelAdoption,
   type SentinelApp,
@@ -47,6 +48,10 @@ export function readApp(app: string): Promise<SentinelApp> {
 
 export function readResources(app: string, query: Query): Promise<SentinelResources> {
   return send('GET', `${appPath(app)}/resources${queryOf(query)}`)
+}
+
+export function readActivity(app: string, query: Query): Promise<SentinelActivity> {
+  return send('GET', `${appPath(app)}/activity${queryOf(query)}`)
 }
 
 export function readMetrics(app: string, query: Query): Promise<SentinelMetrics> {

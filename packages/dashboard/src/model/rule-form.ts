@@ -8,10 +8,12 @@
 import {
   appliesTo,
   SENTINEL_RULE_FIELDS,
+  sentinelNameWarnings,
   type SentinelField,
   type SentinelFields,
   type SentinelRule,
   type SentinelRuleKind,
+  type SentinelRules,
 } from '@rollcall/protocol'
 
 /** Texts by the `key` of their field. */
@@ -108,13 +110,24 @@ export function ruleForm(draft: RuleDraft): { fields: FormField[]; rule: Sentine
   return { rule: walk(SENTINEL_RULE_FIELDS[kind], draft.rule, ''), fields }
 }
 
-/** Replaces the rule at `index`, or appends the rule if `index` is negative. */
+/** Replaces the rule at `index` with `saved`, or appends `saved` if `index` is negative. */
 export function withRule(
   rules: readonly SentinelRule[],
   index: number,
-  rule: SentinelRule,
+  ...saved: readonly SentinelRule[]
 ): SentinelRule[] {
-  return index < 0 ? [...rules, rule] : rules.with(index, rule)
+  return index < 0 ? [...rules, ...saved] : rules.toSpliced(index, 1, ...saved)
+}
+
+/**
+ * Splits a flow rule that names several callers into one rule for each. A rule in cluster mode is
+ * not split, because each copy would need its own id at the token server.
+ */
+export function rulesPerCaller(kind: SentinelRuleKind, rule: SentinelRule): SentinelRule[] {
+  const warning = sentinelNameWarnings(kind, rule).find(({ field }) => field === 'limitApp')
+  const callers = warning?.corrections ?? []
+  if (callers.length < 2 || rule['clusterMode'] === true) return [rule]
+  return callers.map((limitApp) => ({ ...rule, limitApp }))
 }
 
 /**
@@ -141,10 +154,15 @@ export function laterIndex(
 }
 
 /**
- * Returns the index of the flow rule that limits all calls per second of a resource, or -1. To
- * raise the limit, that rule must be edited: adding a second rule would not raise it.
+ * Returns the index of the rule that the button of a resource edits, or -1. Adding a second rule
+ * would not relax the first. Among flow rules, it is the one that limits all calls per second.
  */
-export function limitIndex(rules: readonly SentinelRule[], resource: unknown): number {
+export function mainRuleIndex(
+  { kind, rules }: Pick<SentinelRules, 'kind' | 'rules'>,
+  resource: unknown,
+): number {
+  if (kind !== 'flow')
+    return rules.findIndex((rule) => rule['resource'] === resource && !rule['regex'])
   return rules.findIndex(
     ({ limitApp = 'default', grade = 1, strategy = 0, regex = false, ...rule }) =>
       rule['resource'] === resource && limitApp === 'default' && grade === 1 && !strategy && !regex,

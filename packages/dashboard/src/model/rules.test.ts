@@ -1,6 +1,13 @@
 import { readSentinelRules, type SentinelRule, type SentinelRuleKind } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { labelAt, laterIndex, limitIndex, ruleForm, withRule } from './rule-form.ts'
+import {
+  labelAt,
+  laterIndex,
+  mainRuleIndex,
+  ruleForm,
+  rulesPerCaller,
+  withRule,
+} from './rule-form.ts'
 import { ruleSentence, rulesText } from './rule-sentence.ts'
 
 const BY_ATTRIBUTE = 'Count each value of an attribute'
@@ -149,7 +156,25 @@ test('the limit of a resource is its rule for all calls a second', () => {
     resource: 'r',
     ...more,
   }))
-  expect([limitIndex(rules, 'r'), limitIndex(rules, 't')]).toEqual([5, -1])
+  expect(['r', 't'].map((name) => mainRuleIndex({ kind: 'flow', rules }, name))).toEqual([5, -1])
+})
+
+test('the other buttons of a resource edit its first rule of their kind', () => {
+  const rules = [
+    { resource: 's' },
+    { resource: 'r', regex: true },
+    { resource: 'r', limitApp: 'a' },
+  ]
+  expect(mainRuleIndex({ kind: 'authority', rules }, 'r')).toBe(2)
+})
+
+test('only a local flow rule is split by its callers', () => {
+  const rule = { resource: 'r ', limitApp: 'a、b' }
+  expect(rulesPerCaller('flow', rule)).toEqual(
+    ['a', 'b'].map((limitApp) => ({ ...rule, limitApp })),
+  )
+  expect(rulesPerCaller('authority', rule)).toEqual([rule])
+  expect(rulesPerCaller('flow', { ...rule, clusterMode: true })).toHaveLength(1)
 })
 
 test('a refused field is named as in the form', () => {

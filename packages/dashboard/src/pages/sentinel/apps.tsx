@@ -15,8 +15,9 @@ import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number, quoted, some } from '../../parts/text.tsx'
-import { Calls, Resources } from './calls.tsx'
+import { Calls } from './calls.tsx'
 import { Machines } from './machines.tsx'
+import { Resources } from './resources.tsx'
 import { Rules } from './rules.tsx'
 
 const LIST_MS = 5_000
@@ -124,7 +125,7 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
         ))}
       </div>
       {tab === 'calls' && <Calls {...part} {...{ resource, since, rulesVersion }} />}
-      {tab === 'resources' && <Resources {...part} />}
+      {tab === 'resources' && <Resources {...part} machines={value?.machines ?? []} />}
       {stored.value && tab === 'rules' && (
         <Rules {...part} hasGateway={value?.machines.some(({ gateway }) => gateway) ?? false} />
       )}

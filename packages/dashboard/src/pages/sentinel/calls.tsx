@@ -1,25 +1,20 @@
 /**
- * The resources of an application, and the charts of their calls.
+ * The charts of an application's calls.
  *
  * @module
  */
 
-import type { SentinelMetrics, SentinelResources } from '@rollcall/protocol'
+import type { SentinelMetrics } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
-import { useMay, writing } from '../../live/identity.ts'
-import { readKeptMetrics, readMetrics, readResources } from '../../live/sentinel.ts'
+import { readKeptMetrics, readMetrics } from '../../live/sentinel.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import { Failure } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'
-import { Table, type Column } from '../../parts/table.tsx'
-import { count, number, some } from '../../parts/text.tsx'
-import { CHARTS, ResourceCards, rulesOn, type CallsProps, type TabProps } from './cards.tsx'
-import { AddRule } from './editor.tsx'
+import { count, some } from '../../parts/text.tsx'
+import { CHARTS, ResourceCards, type CallsProps } from './cards.tsx'
 import { KeptCalls } from './kept-calls.tsx'
 
 const METRICS_MS = 2_000
-const RESOURCES_MS = 10_000
-const RESOURCES_MAX = 1_000
 /**
  * The value of the parameter `since` for each time range, and the range's label. The calls of the
  * first range are read from the machines.
@@ -90,50 +85,7 @@ function LiveCalls(props: CallsProps): ReactNode {
   )
 }
 
-export function Resources({ app, q, stored }: TabProps): ReactNode {
-  const { value, error } = useRead(
-    () => readResources(app, { search: q.trim(), limit: RESOURCES_MAX }),
-    [q, useEvery(RESOURCES_MS)],
-  )
-  const mayWrite = useMay()(writing('sentinel', app))
-  const columns: readonly Column<SentinelResources['resources'][number]>[] = [
-    {
-      title: 'Resource',
-      cell: ({ resource }) => <a href={to('application', { name: app, resource })}>{resource}</a>,
-    },
-    { title: 'Rules', look: 'wide', cell: ({ resource }) => rulesOn(resource, stored) },
-    {
-      title: 'Limit',
-      width: '6rem',
-      look: 'end',
-      cell: ({ resource }) => (
-        <div className="actions">
-          <AddRule {...{ app, resource }} kind="flow" label="Limit" />
-        </div>
-      ),
-    },
-  ]
-  return (
-    <>
-      <Missing missing={value?.missing ?? []} from="this list" />
-      <Table
-        label="Resources"
-        rows={{ value: value?.resources, error }}
-        columns={mayWrite ? columns : columns.slice(0, -1)}
-        keyOf={({ resource }) => resource}
-        empty={q ? 'No resource matches.' : 'A resource appears after its first call.'}
-      />
-      {value && value.total > value.resources.length && (
-        <p className="empty">
-          These are the first {number(value.resources.length)} of {number(value.total)}. The filter
-          finds the others.
-        </p>
-      )}
-    </>
-  )
-}
-
-function Missing({
+export function Missing({
   missing,
   from,
 }: Pick<SentinelMetrics, 'missing'> & { from: string }): ReactNode {

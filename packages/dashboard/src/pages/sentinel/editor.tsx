@@ -12,12 +12,11 @@ import { writing } from '../../live/identity.ts'
 import { adoptRules, putRules, readLatest, type RulesAt } from '../../live/sentinel.ts'
 import type { Attempt } from '../../model/attempts.ts'
 import {
-  itemsOf,
   labelAt,
   laterIndex,
-  limitIndex,
-  pathsOf,
+  mainRuleIndex,
   ruleForm,
+  rulesPerCaller,
   withRule,
   type FormField,
   type FormValues,
@@ -28,7 +27,9 @@ import { openDialog } from '../../parts/dialog.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { count } from '../../parts/text.tsx'
 import { RulesDifference } from './history.tsx'
-import { Items, Paths, RuleInputs } from './inputs.tsx'
+import { RuleInputs, RuleLists } from './inputs.tsx'
+import { NameWarnings } from './name-warnings.tsx'
+import { CurrentRates } from './rates.tsx'
 
 /** What a save replaces. */
 interface Target {
@@ -51,7 +52,7 @@ export function AddRule({
       label={label}
       load={async () => {
         const base = await readLatest(at)
-        const index = resource ? limitIndex(base.rules, resource) : -1
+        const index = resource ? mainRuleIndex(base, resource) : -1
         const rule = base.rules[index] ?? (resource ? { resource } : {})
         return <Editor first={{ base, index, rule }} />
       }}
@@ -69,18 +70,21 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
   const [target, setTarget] = useState(first)
   const [typed, setTyped] = useState<FormValues>({})
   const [lists, setLists] = useState<SentinelRule>({})
+  const [isSplit, setSplit] = useState(false)
   const { base, index, change } = target
   const { kind } = base
   const name = KIND_NAMES[kind]
   const { fields, rule: edited } = ruleForm({ kind, rule: target.rule, typed })
   const rule: SentinelRule = { ...edited, ...lists }
+  const saved = isSplit ? rulesPerCaller(kind, rule) : [rule]
+  const single = `${index < 0 ? 'adds' : 'changes'} one ${name}`
   const isLocal = kind !== 'authority' && kind !== 'api' && rule['clusterMode'] !== true
   const onType = (key: string, text: string): void => setTyped((all) => ({ ...all, [key]: text }))
   const moveTo = (later: SentinelRules, title: string): number => {
-    const isLimit =
+    const isMain =
       index < 0 && 'resource' in first.rule && rule['resource'] === first.rule['resource']
-    const at = isLimit
-      ? limitIndex(later.rules, rule['resource'])
+    const at = isMain
+      ? mainRuleIndex(later, rule['resource'])
       : laterIndex(base.rules, index, later.rules)
     const moved = { base: later, index: at, rule: later.rules[at] ?? target.rule }
     setTarget({ ...moved, change: { title, before: base.rules } })
@@ -88,36 +92,29 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
   }
   const save = async (attempt: Attempt): Promise<string> => {
     try {
-      await putRules(base, withRule(base.rules, index, rule), attempt)
+      await putRules(base, withRule(base.rules, index, ...saved), attempt)
+      if (saved.length > 1) return `Saved ${count(saved.length, name)}, one for each caller.`
       return `Saved the ${name}: ${ruleSentence(kind, rule)}.`
     } catch (thrown) {
       if (!hasCode(thrown, 'revision_conflict')) throw withLabel(thrown as Error, fields)
       const isGone = moveTo(await readLatest(base), 'Changed meanwhile:') < 0 && index >= 0
-      const next = isGone
-        ? 'This rule is gone, so Save now adds it'
-        : 'Save now applies your input to the changed rules'
-      throw new Error(
-        `Another client has changed the ${name}s as shown above, so nothing was saved. ${next}.`,
-        { cause: thrown },
-      )
+      throw new Error(conflictText(name, isGone), { cause: thrown })
     }
   }
   return (
     <Form
       label="Save"
-      effect={`This ${index < 0 ? 'adds' : 'changes'} one ${name} on all machines.${isLocal ? ' Each machine counts its own calls.' : ''}`}
+      effect={`This ${saved.length > 1 ? `saves ${count(saved.length, name)}` : single} on all machines.${isLocal ? ' Each machine counts its own calls.' : ''}`}
       run={(_, attempt) => save(attempt)}
     >
-      <RuleInputs fields={fields.filter(({ isRare }) => !isRare)} onType={onType} />
-      {kind === 'param' && (
-        <Items
-          value={itemsOf(rule)}
-          onChange={(paramFlowItemList) => setLists({ paramFlowItemList })}
-        />
-      )}
-      {kind === 'api' && (
-        <Paths value={pathsOf(rule)} onChange={(predicateItems) => setLists({ predicateItems })} />
-      )}
+      <RuleInputs fields={fields.filter(({ isRare }) => !isRare)} onType={onType}>
+        <CurrentRates app={base.app} {...{ kind, rule }} />
+      </RuleInputs>
+      <NameWarnings
+        {...{ kind, rule, fields, onType }}
+        split={{ value: isSplit, onChange: setSplit }}
+      />
+      <RuleLists kind={kind} value={rule} onChange={setLists} />
       {kind !== 'system' && !isGatewayKind(kind) && (
         <details open={first.rule['clusterMode'] === true || undefined}>
           <summary>More fields</summary>
@@ -131,6 +128,13 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
       {base.revision === 0 && <FirstSave base={base} onAdopted={moveTo} />}
     </Form>
   )
+}
+
+function conflictText(name: string, isGone: boolean): string {
+  const next = isGone
+    ? 'This rule is gone, so Save now adds it'
+    : 'Save now applies your input to the changed rules'
+  return `Another client has changed the ${name}s as shown above, so nothing was saved. ${next}.`
 }
 
 function withLabel(error: Error, fields: readonly FormField[]): Error {

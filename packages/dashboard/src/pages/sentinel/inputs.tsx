@@ -4,9 +4,16 @@
  * @module
  */
 
-import { SENTINEL_RULE_FIELDS } from '@rollcall/protocol'
-import { useId, type ReactNode } from 'react'
-import { NO_LIMIT, type FormField, type ParamItem, type PathItem } from '../../model/rule-form.ts'
+import { SENTINEL_RULE_FIELDS, type SentinelRule, type SentinelRuleKind } from '@rollcall/protocol'
+import { useId, type PropsWithChildren, type ReactNode } from 'react'
+import {
+  itemsOf,
+  NO_LIMIT,
+  pathsOf,
+  type FormField,
+  type ParamItem,
+  type PathItem,
+} from '../../model/rule-form.ts'
 import { Select, TextInput, type ControlledProps } from '../../parts/fields.tsx'
 
 const STRING = 'java.lang.String'
@@ -20,13 +27,43 @@ interface InputsProps {
   readonly onType: (key: string, text: string) => void
 }
 
-export function RuleInputs({ fields, onType }: InputsProps): ReactNode {
+/** Shows `children` below the rule's threshold, or at the end if the rule has no threshold. */
+export function RuleInputs({
+  fields,
+  onType,
+  children,
+}: PropsWithChildren<InputsProps>): ReactNode {
+  const inputs = fields.map((field) => <RuleInput key={field.key} {...{ field, onType }} />)
+  const at = fields.findIndex(({ path }) => path === 'count')
+  // The form has two columns, so the threshold's row ends after an even number of fields.
+  const end = at < 0 ? fields.length : at + 2 - (at % 2)
   return (
     <div className="pairs rule-form">
-      {fields.map((field) => (
-        <RuleInput key={field.key} {...{ field, onType }} />
-      ))}
+      {inputs.slice(0, end)}
+      {children}
+      {inputs.slice(end)}
     </div>
+  )
+}
+
+/** The inputs for the list within a rule, if its kind has one. `onChange` gets only that field. */
+export function RuleLists({
+  kind,
+  value: rule,
+  onChange,
+}: ControlledProps<SentinelRule> & { readonly kind: SentinelRuleKind }): ReactNode {
+  if (kind === 'api') {
+    return (
+      <Paths value={pathsOf(rule)} onChange={(predicateItems) => onChange({ predicateItems })} />
+    )
+  }
+  return (
+    kind === 'param' && (
+      <Items
+        value={itemsOf(rule)}
+        onChange={(paramFlowItemList) => onChange({ paramFlowItemList })}
+      />
+    )
   )
 }
 
@@ -62,10 +99,7 @@ function RuleInput({
 }
 
 /** The values of a parameter that have limits of their own. */
-export function Items({
-  value: items,
-  onChange,
-}: ControlledProps<readonly ParamItem[]>): ReactNode {
+function Items({ value: items, onChange }: ControlledProps<readonly ParamItem[]>): ReactNode {
   return (
     <fieldset className="items">
       <legend>Exceptions: a value, its Java type, and its own limit</legend>
@@ -110,7 +144,7 @@ export function Items({
 }
 
 /** The inputs for the paths of an API group. A new group starts with one empty path. */
-export function Paths({ value: given, onChange }: ControlledProps<readonly PathItem[]>): ReactNode {
+function Paths({ value: given, onChange }: ControlledProps<readonly PathItem[]>): ReactNode {
   const paths = given.length === 0 ? [{}] : given
   return (
     <fieldset className="items paths">

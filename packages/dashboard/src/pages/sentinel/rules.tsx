@@ -8,6 +8,7 @@ import { useState, type ReactNode } from 'react'
 import {
   isGatewayKind,
   SENTINEL_RULE_KINDS,
+  sentinelNameWarnings,
   type SentinelRule,
   type SentinelRuleKind,
   type SentinelRules,
@@ -122,7 +123,16 @@ function columnsOf(base: SentinelRules): Column<Row>[] {
         </a>
       ),
     },
-    { title: 'Effect', cell: ([, rule]) => ruleSentence(kind, rule) },
+    {
+      title: 'Effect',
+      cell: ([, rule]) => ruleSentence(kind, rule),
+      note: ([, rule]) =>
+        sentinelNameWarnings(kind, rule).map(({ field, message }) => (
+          <p key={field} className="caution">
+            {message}
+          </p>
+        )),
+    },
     {
       title: 'Change',
       width: 'min(10rem, 25vw)',

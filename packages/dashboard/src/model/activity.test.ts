@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest'
+import {
+  exceedsLimit,
+  figureText,
+  measuredResource,
+  orderOf,
+  sortAfterClick,
+  visibleRows,
+} from './activity.ts'
+
+test('only small figures have a decimal', () => {
+  expect([undefined, 0, 99.7, 1_234.7].map(figureText)).toEqual(['–', '0', '99.7', '1,235'])
+})
+
+test('a collapsed row hides its descendants and nothing else', () => {
+  const rows = [0, 1, 2, 3, 1, 2, 0].map((depth, at) => ({ resource: 'r', id: `${at}`, depth }))
+  expect(visibleRows(rows, new Set(['1', '2'])).map(({ id, isOpen }) => [id, isOpen])).toEqual([
+    ['0', true],
+    ['1', false],
+    ['4', true],
+    ['5', undefined],
+    ['6', undefined],
+  ])
+})
+
+test.each([
+  ['flow', {}, 'own'],
+  ['flow', { strategy: 1 }, 'related'],
+  ['flow', { regex: true }, ''],
+  ['authority', { strategy: 1 }, 'own'],
+  ['system', {}, ''],
+  ['api', {}, ''],
+] as const)('the %s rule %j measures %j', (kind, rule, measured) => {
+  expect(measuredResource(kind, { resource: 'own', refResource: 'related', ...rule })).toBe(
+    measured,
+  )
+})
+
+test.each([
+  [{}, false],
+  [{ count: 14 }, true],
+  [{ count: 15 }, false],
+  [{ count: 14, strategy: 1 }, false],
+  [{ count: 1, grade: 0 }, true],
+  [{ count: 2, grade: 0 }, false],
+  [{ count: 1, limitApp: 'web' }, false],
+  [{ count: 1, strategy: 2 }, false],
+  [{ count: 1, clusterMode: true }, false],
+])('compares the load of a machine with %j', (rule, expected) => {
+  expect(exceedsLimit(rule, { passedQps: 10, blockedQps: 5, threads: 2 })).toBe(expected)
+})
+
+test.each([
+  ['', 'threads', '-threads'],
+  ['', 'resource', 'resource'],
+  ['resource', 'resource', '-resource'],
+  ['-threads', 'threads', 'threads'],
+  ['constructor', 'minutePassed', 'minutePassed'],
+] as const)('sorted by %j, a click on %s sorts by %s', (param, clicked, next) => {
+  expect(sortAfterClick(orderOf(param), clicked)).toBe(next)
+})

@@ -1,0 +1,173 @@
+/**
+ * The resources of a Sentinel application and the forms of their rules in Chromium, with tokens
+ * that cover only this application.
+ */
+
+import { createHash } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { RollcallClient } from '@rollcall/client'
+import type { SentinelRuleKind } from '@rollcall/protocol'
+import { SentinelStandIn, temporaryFolder } from '@rollcall/runtime/testing'
+import type { Page } from 'playwright-core'
+import { afterAll, expect, test } from 'vitest'
+import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
+import { call } from '../support/http.ts'
+import { startServer } from '../support/spawn-server.ts'
+import { flawsOf, openTab, press, sees } from '../support/tab.ts'
+
+const ROOT_TOKEN = 'the-token-of-root'
+const POLL = { timeout: 30_000 }
+const ORDER = 'POST:/订单/<b>提交</b>'
+const STOCK = '库存服务#扣减'
+const CART = 'GET:/cart'
+/** The clocks of the machines stand still, so their figures do not depend on the test's speed. */
+const NOW_MS = 1_800_000_000_000
+
+const hashOf = (token: string) => `sha256:${createHash('sha256').update(token).digest('hex')}`
+const folder = await temporaryFolder()
+const access = join(folder.path, 'access.yaml')
+await writeFile(
+  access,
+  `principals:
+  writer: { tokens: ['${hashOf('writer')}'], policies: [write] }
+  reader: { tokens: ['${hashOf('reader')}'], policies: [read] }
+policies:
+  write: [{ area: sentinel, prefix: shop, may: write }]
+  read: [{ area: sentinel, prefix: shop, may: read }]`,
+)
+const config = join(folder.path, 'config.yaml')
+await writeFile(config, 'sentinel: { unhealthyAfterMs: 3600000 }')
+const [server, browser, first, second] = await Promise.all([
+  startServer({ args: ['--token', ROOT_TOKEN, '--access', access, '--config', config] }),
+  launchChromium(),
+  SentinelStandIn.open(),
+  SentinelStandIn.open(),
+])
+const client = new RollcallClient({ servers: [server.url], token: ROOT_TOKEN })
+afterAll(async () => {
+  for (const part of [client, browser, server, first, second, folder])
+    await part[Symbol.asyncDispose]()
+})
+for (const machine of [first, second]) {
+  machine.now = () => NOW_MS
+  machine.resources = [ORDER, STOCK, CART]
+  machine.parents.set(STOCK, ORDER)
+  const headers = { authorization: `Bearer ${ROOT_TOKEN}` }
+  await call(server.url + machine.heartbeat('shop'), { headers })
+}
+second.script = (name) => (name === 'jsonTree' ? [401, ''] : undefined)
+
+function load(machine: SentinelStandIn, orders: number): void {
+  machine.seconds = Array.from({ length: 60 }, (_, ago) => NOW_MS - 1_000 * ago).flatMap((at) => [
+    { at, resource: ORDER, passed: orders, responseMs: 100 },
+    { at, resource: STOCK, passed: 9, failed: 1 },
+    { at, resource: CART, passed: 2, blocked: 7 },
+  ])
+}
+
+async function open(token: string): Promise<Page> {
+  load(first, 30)
+  load(second, 10)
+  const context = await browser.newContext({ viewport: { width: 1_440, height: 800 } })
+  const tab = await openTab(context, `${server.url}/ui/#application?name=shop&tab=resources`)
+  await tab.getByLabel('Token').fill(token)
+  await press(tab, 'Sign in')
+  return tab
+}
+
+const rowOf = (tab: Page, hasText: string) => tab.locator('tr[data-index]', { hasText })
+const namesOf = (tab: Page) => expect.poll(() => tab.locator('.call-row > a').allInnerTexts(), POLL)
+const figuresOf = (tab: Page, resource: string) =>
+  expect.poll(
+    async () => (await rowOf(tab, resource).locator('td > span').allInnerTexts()).join(' '),
+    POLL,
+  )
+const stored = (kind: SentinelRuleKind) =>
+  expect.poll(async () => (await client.sentinel.rules({ app: 'shop', kind })).rules, POLL)
+
+async function fillRule(tab: Page, name: string, fields: Record<string, string>): Promise<void> {
+  await rowOf(tab, ORDER).getByRole('button', { name }).click()
+  for (const [label, text] of Object.entries(fields)) {
+    await tab.getByRole('dialog').getByLabel(label, { exact: true }).fill(text)
+  }
+}
+
+test('a reader sorts the live figures of all machines or one, and a link keeps the view', async () => {
+  const tab = await open('reader')
+  await figuresOf(tab, ORDER).toBe('40 0 0 4 100 2,400 0')
+  await namesOf(tab).toEqual([ORDER, STOCK, CART])
+  expect(await tab.locator('tbody button').count()).toBe(0)
+  await press(tab, 'Blocked/s')
+  await namesOf(tab).toEqual([CART, ORDER, STOCK])
+  await tab.getByLabel('Machine').selectOption(second.id)
+  await tab.reload()
+  await figuresOf(tab, ORDER).toBe('10 0 0 1 100 600 0')
+  await namesOf(tab).toEqual([CART, ORDER, STOCK])
+  await press(tab, 'Blocked/s')
+  await namesOf(tab).toEqual([ORDER, STOCK, CART])
+  load(second, 20)
+  await figuresOf(tab, ORDER).toMatch(/^20 /)
+})
+
+test('the call tree collapses and is filtered, and names the machine that refuses it', async () => {
+  const tab = await open('writer')
+  await tab.getByRole('link', { name: 'Call tree' }).click()
+  await tab.getByText(`Missing from this tree, wholly or in part: ${second.id}`).click()
+  await sees(tab, 'it refuses /jsonTree with status 401')
+  await figuresOf(tab, 'entrance').toMatch(/^32 7 /)
+  expect(await rowOf(tab, 'entrance').getByRole('button', { name: 'Limit' }).count()).toBe(0)
+  expect(await flawsOf(tab, 'tree')).toEqual([])
+  await press(tab, `Collapse ${ORDER}`)
+  await namesOf(tab).toEqual([ORDER, CART])
+  await press(tab, `Expand ${ORDER}`)
+  await namesOf(tab).toEqual([ORDER, STOCK, CART])
+  await press(tab, `Collapse ${ORDER}`)
+  await tab.getByLabel('Filter resources').fill('库存')
+  await namesOf(tab).toEqual([ORDER, STOCK])
+})
+
+test('a row adds each kind of rule, with the rates beside the limit and corrected callers', async () => {
+  const tab = await open('writer')
+  await fillRule(tab, 'Limit', { Limit: '25' })
+  await sees(tab, 'They exceed this limit on 1 machine.')
+  expect(await tab.locator('.rates tr', { hasText: first.id }).innerText()).toMatch(
+    /above the limit\s+30\s/,
+  )
+  await tab.getByLabel('Caller', { exact: true }).fill('gateway,admin')
+  await tab.getByLabel('Save as 2 rules').check()
+  expect(await flawsOf(tab, 'form')).toEqual([])
+  await press(tab, 'Save')
+  await stored('flow').toEqual(
+    ['gateway', 'admin'].map((limitApp) => ({ resource: ORDER, count: 25, limitApp })),
+  )
+
+  await fillRule(tab, 'Breaker', { 'Slow means above (ms)': '300', 'Stays open (s)': '10' })
+  await press(tab, 'Save')
+  await stored('degrade').toMatchObject([{ resource: ORDER, count: 300 }])
+  await fillRule(tab, 'Parameter', { Argument: '0', 'Limit for each value': '3' })
+  await press(tab, 'Save')
+  await stored('param').toMatchObject([{ resource: ORDER, count: 3 }])
+
+  await fillRule(tab, 'Authority', { Callers: 'gateway、admin' })
+  await press(tab, 'Save')
+  await stored('authority').toMatchObject([{ limitApp: 'gateway、admin' }])
+  await tab.getByRole('link', { name: 'Rules', exact: true }).click()
+  await sees(tab, 'this rule blocks "gateway" and "admin"')
+  await tab.getByRole('link', { name: 'Resources' }).click()
+  await fillRule(tab, 'Authority', {})
+  await tab.getByRole('button', { name: /^Use .*gateway,admin/ }).click()
+  await press(tab, 'Save')
+  await stored('authority').toEqual([{ resource: ORDER, limitApp: 'gateway,admin' }])
+})
+
+test('with a node of an earlier release, the tab still has the names and the forms', async () => {
+  const tab = await open('writer')
+  const json = { code: 'route_not_found', detail: 'There is no route.' }
+  await tab.route('**/activity?*', (route) => route.fulfill({ status: 404, json }))
+  await sees(tab, 'Upgrade it to see the rates')
+  await fillRule(tab, 'Limit', { Limit: '5' })
+  await tab.locator('.rates').waitFor({ state: 'detached' })
+  await press(tab, 'Save')
+  await stored('flow').toContainEqual({ resource: ORDER, count: 5 })
+})
