@@ -32,6 +32,8 @@ public class Shop {
     }
     InitExecutor.doInit();
     call("start", "anyone");
+    int rate = Integer.getInteger("shop.rate", 0);
+    if (rate > 0) SteadyShop.start(rate);
     var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line; (line = input.readLine()) != null; ) {
       String[] words = line.split("\t");

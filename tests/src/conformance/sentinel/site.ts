@@ -77,7 +77,9 @@ export class Site implements AsyncDisposable {
   }
 
   async startNodes(): Promise<void> {
-    const sources = ['Shop.java', 'WebShop.java'].map((name) => join(import.meta.dirname, name))
+    const sources = ['Shop.java', 'SteadyShop.java', 'WebShop.java'].map((name) =>
+      join(import.meta.dirname, name),
+    )
     const classPath = `${await classPathOf('old')}:${await classPathOf('spring')}`
     await run(['javac', '-cp', classPath, '-d', this.#folder.path, ...sources])
     const access = await this.file('access.yaml', ACCESS)
@@ -92,12 +94,16 @@ export class Site implements AsyncDisposable {
       await child.line('where it listens', (line) => line.startsWith('listening') || undefined)
     }
     await until('the catalog has three voters', async () => {
-      const url = `http://${this.#httpOf('n1')}/registry/v1/cluster`
-      const curl = ['curl', '-s', '--noproxy', '*', '--oauth2-bearer', TOKEN, url]
-      const text = await run(['nsenter', this.#desk.net, ...curl])
-      const { catalog } = JSON.parse(text) as Cluster
+      const { catalog } = await this.get<Cluster>('/cluster')
       return (catalog?.state === 'ok' && catalog.voters === NODES.length) || undefined
     })
+  }
+
+  /** Reads a native route. This takes far less CPU from the applications than a command does. */
+  async get<Answer>(path: string, node = 'n1'): Promise<Answer> {
+    const url = `http://${this.#httpOf(node)}/registry/v1${path}`
+    const curl = ['curl', '-s', '--noproxy', '*', '--oauth2-bearer', TOKEN, url]
+    return JSON.parse(await run(['nsenter', this.#desk.net, ...curl])) as Answer
   }
 
   async kill(node: string): Promise<void> {
@@ -203,7 +209,15 @@ export class Site implements AsyncDisposable {
       `csp.sentinel.log.dir=${join(this.#folder.path, machine.address)}`,
       ...settings,
     ].map((setting) => `-D${setting}`)
-    return this.#start(machine, ['java', '-Xmx128m', ...properties, '-cp', classPath, main])
+    return this.#start(machine, [
+      'java',
+      '-Xmx128m',
+      '-XX:TieredStopAtLevel=1',
+      ...properties,
+      '-cp',
+      classPath,
+      main,
+    ])
   }
 
   #start(plug: Plug, command: readonly string[]): Child {

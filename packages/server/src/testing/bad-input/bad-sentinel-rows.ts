@@ -33,6 +33,12 @@ const badTraffic = (end: string, limitMax: number): Row[] => [
 export const SENTINEL_ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${APPS}`]: badPages(`GET ${APPS}?`),
   [`GET ${APPS}/{app}/resources`]: badTraffic('resources', 10_000),
+  [`GET ${APPS}/{app}/activity`]: [
+    ...badTraffic('activity', 10_000),
+    ...['view=graph', 'sort=qps', 'order=up', 'machine='].map((query) =>
+      bad(query, `GET ${APPS}/shop/activity?${query}`),
+    ),
+  ],
   [`GET ${APPS}/{app}/metrics`]: badTraffic('metrics', 200),
   [`GET ${APPS}/{app}`]: [
     bad('a name that is not escaped', `GET ${APPS}/a%20b`),
