@@ -37,7 +37,7 @@ const near = (wanted: number, tolerance = 0.03): unknown =>
 function readAllMachines(node?: string): Promise<SentinelActivity> {
   return vi.waitFor(async () => {
     const answer = await read({}, node)
-    expect(answer.machines, JSON.stringify(answer.missing)).toBe(RELEASES.length)
+    expect(answer).toMatchObject({ machines: RELEASES.length })
     return answer
   }, PATIENTLY)
 }
@@ -98,7 +98,7 @@ test('the tree divides a resource among its entrances, and names the client that
       resources: [
         { depth: 0, resource: 'job' },
         { depth: 1, resource: 'db', passedQps: near(rate / 2) },
-        { depth: 0, resource: 'web' },
+        { depth: 0, resource: 'web', failedQps: near(30) },
         { depth: 1, resource: ORDER, passedQps: near(rate) },
         { depth: 2, resource: 'db', passedQps: near(rate) },
       ],
@@ -123,7 +123,7 @@ test('mistyped callers and their corrections have the effects that the warnings 
   ])
   const passed = { mistyped: 0, corrected: 20, joined: 20, split: 0 }
   for (const [resource, calls] of Object.entries(passed)) {
-    expect(await shop.passed(resource, 'admin'), resource).toBe(calls)
+    expect([resource, await shop.passed(resource, 'admin')]).toEqual([resource, calls])
   }
 })
 

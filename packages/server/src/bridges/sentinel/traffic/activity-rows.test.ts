@@ -110,3 +110,8 @@ test('a tree of 6,000 levels has short keys', () => {
   expect([...tallies.keys()].at(-1)?.length).toBeLessThan(30)
   expect(treeRows(tallies, {}, () => true).at(-1)?.depth).toBe(6_000)
 })
+
+test('keeps the logged failures of a client whose counters have no exceptions', () => {
+  const nodes = [{ resource: 'pay', oneMinutePass: 30 }]
+  expect(listOf(nodes, [line('pay', 30, { failed: 6 })])).toMatchObject([{ failedQps: 2 }])
+})

@@ -31,7 +31,8 @@ export const RATE_SECONDS = 3
 const COUNTERS = {
   passed: ['passQps', 'oneMinutePass'],
   blocked: ['blockQps', 'oneMinuteBlock'],
-  failed: ['exceptionQps', 'oneMinuteException'],
+  // Old clients count no exceptions in their tree.
+  failed: ['exceptionQps', 'oneMinuteException', 'oneMinutePass'],
   ended: ['successQps', 'oneMinutePass'],
 } as const
 type Count = keyof typeof COUNTERS
