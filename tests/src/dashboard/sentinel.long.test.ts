@@ -77,14 +77,11 @@ async function open(token: string): Promise<Page> {
 }
 
 const rowOf = (tab: Page, hasText: string) => tab.locator('tr[data-index]', { hasText })
-const namesOf = (tab: Page) => expect.poll(() => tab.locator('.call-row > a').allInnerTexts(), POLL)
-const figuresOf = (tab: Page, resource: string) =>
-  expect.poll(
-    async () => (await rowOf(tab, resource).locator('td > span').allInnerTexts()).join(' '),
-    POLL,
-  )
-const stored = (kind: SentinelRuleKind) =>
-  expect.poll(async () => (await client.sentinel.rules({ app: 'shop', kind })).rules, POLL)
+const namesOf = (tab: Page) => tab.locator('.call-row > a').allInnerTexts()
+const figuresOf = async (tab: Page, resource: string) =>
+  (await rowOf(tab, resource).locator('td > span').allInnerTexts()).join(' ')
+const stored = async (kind: SentinelRuleKind) =>
+  (await client.sentinel.rules({ app: 'shop', kind })).rules
 
 async function fillRule(tab: Page, name: string, fields: Record<string, string>): Promise<void> {
   await rowOf(tab, ORDER).getByRole('button', { name }).click()
@@ -95,19 +92,19 @@ async function fillRule(tab: Page, name: string, fields: Record<string, string>)
 
 test('a reader sorts the live figures of all machines or one, and a link keeps the view', async () => {
   const tab = await open('reader')
-  await figuresOf(tab, ORDER).toBe('40 0 0 4 100 2,400 0')
-  await namesOf(tab).toEqual([ORDER, STOCK, CART])
+  await expect.poll(() => figuresOf(tab, ORDER), POLL).toBe('40 0 0 4 100 2,400 0')
+  await expect.poll(() => namesOf(tab), POLL).toEqual([ORDER, STOCK, CART])
   expect(await tab.locator('tbody button').count()).toBe(0)
   await press(tab, 'Blocked/s')
-  await namesOf(tab).toEqual([CART, ORDER, STOCK])
+  await expect.poll(() => namesOf(tab), POLL).toEqual([CART, ORDER, STOCK])
   await tab.getByLabel('Machine').selectOption(second.id)
   await tab.reload()
-  await figuresOf(tab, ORDER).toBe('10 0 0 1 100 600 0')
-  await namesOf(tab).toEqual([CART, ORDER, STOCK])
+  await expect.poll(() => figuresOf(tab, ORDER), POLL).toBe('10 0 0 1 100 600 0')
+  await expect.poll(() => namesOf(tab), POLL).toEqual([CART, ORDER, STOCK])
   await press(tab, 'Blocked/s')
-  await namesOf(tab).toEqual([ORDER, STOCK, CART])
+  await expect.poll(() => namesOf(tab), POLL).toEqual([ORDER, STOCK, CART])
   load(second, 20)
-  await figuresOf(tab, ORDER).toMatch(/^20 /)
+  await expect.poll(() => figuresOf(tab, ORDER), POLL).toMatch(/^20 /)
 })
 
 test('the call tree collapses and is filtered, and names the machine that refuses it', async () => {
@@ -115,16 +112,16 @@ test('the call tree collapses and is filtered, and names the machine that refuse
   await tab.getByRole('link', { name: 'Call tree' }).click()
   await tab.getByText(`Missing from this tree, wholly or in part: ${second.id}`).click()
   await sees(tab, 'it refuses /jsonTree with status 401')
-  await figuresOf(tab, 'entrance').toMatch(/^32 7 /)
+  await expect.poll(() => figuresOf(tab, 'entrance'), POLL).toMatch(/^32 7 /)
   expect(await rowOf(tab, 'entrance').getByRole('button', { name: 'Limit' }).count()).toBe(0)
   expect(await flawsOf(tab, 'tree')).toEqual([])
   await press(tab, `Collapse ${ORDER}`)
-  await namesOf(tab).toEqual([ORDER, CART])
+  await expect.poll(() => namesOf(tab), POLL).toEqual([ORDER, CART])
   await press(tab, `Expand ${ORDER}`)
-  await namesOf(tab).toEqual([ORDER, STOCK, CART])
+  await expect.poll(() => namesOf(tab), POLL).toEqual([ORDER, STOCK, CART])
   await press(tab, `Collapse ${ORDER}`)
   await tab.getByLabel('Filter resources').fill('库存')
-  await namesOf(tab).toEqual([ORDER, STOCK])
+  await expect.poll(() => namesOf(tab), POLL).toEqual([ORDER, STOCK])
 })
 
 test('a row adds each kind of rule, with the rates beside the limit and corrected callers', async () => {
@@ -138,27 +135,29 @@ test('a row adds each kind of rule, with the rates beside the limit and correcte
   await tab.getByLabel('Save as 2 rules').check()
   expect(await flawsOf(tab, 'form')).toEqual([])
   await press(tab, 'Save')
-  await stored('flow').toEqual(
-    ['gateway', 'admin'].map((limitApp) => ({ resource: ORDER, count: 25, limitApp })),
-  )
+  await expect
+    .poll(() => stored('flow'), POLL)
+    .toEqual(['gateway', 'admin'].map((limitApp) => ({ resource: ORDER, count: 25, limitApp })))
 
   await fillRule(tab, 'Breaker', { 'Slow means above (ms)': '300', 'Stays open (s)': '10' })
   await press(tab, 'Save')
-  await stored('degrade').toMatchObject([{ resource: ORDER, count: 300 }])
+  await expect.poll(() => stored('degrade'), POLL).toMatchObject([{ resource: ORDER, count: 300 }])
   await fillRule(tab, 'Parameter', { Argument: '0', 'Limit for each value': '3' })
   await press(tab, 'Save')
-  await stored('param').toMatchObject([{ resource: ORDER, count: 3 }])
+  await expect.poll(() => stored('param'), POLL).toMatchObject([{ resource: ORDER, count: 3 }])
 
   await fillRule(tab, 'Authority', { Callers: 'gateway、admin' })
   await press(tab, 'Save')
-  await stored('authority').toMatchObject([{ limitApp: 'gateway、admin' }])
+  await expect.poll(() => stored('authority'), POLL).toMatchObject([{ limitApp: 'gateway、admin' }])
   await tab.getByRole('link', { name: 'Rules', exact: true }).click()
   await sees(tab, 'this rule blocks "gateway" and "admin"')
   await tab.getByRole('link', { name: 'Resources' }).click()
   await fillRule(tab, 'Authority', {})
   await tab.getByRole('button', { name: /^Use .*gateway,admin/ }).click()
   await press(tab, 'Save')
-  await stored('authority').toEqual([{ resource: ORDER, limitApp: 'gateway,admin' }])
+  await expect
+    .poll(() => stored('authority'), POLL)
+    .toEqual([{ resource: ORDER, limitApp: 'gateway,admin' }])
 })
 
 test('with a node of an earlier release, the tab still has the names and the forms', async () => {
@@ -169,5 +168,5 @@ test('with a node of an earlier release, the tab still has the names and the for
   await fillRule(tab, 'Limit', { Limit: '5' })
   await tab.locator('.rates').waitFor({ state: 'detached' })
   await press(tab, 'Save')
-  await stored('flow').toContainEqual({ resource: ORDER, count: 5 })
+  await expect.poll(() => stored('flow'), POLL).toContainEqual({ resource: ORDER, count: 5 })
 })
