@@ -5,14 +5,7 @@
  * @module
  */
 
-export {
-  commonFolder,
-  demandNoProblems,
-  exportKeys,
-  isZip,
-  parseKeyFile,
-  type FileKey,
-} from './key-file.ts'
+export { commonFolder, exportKeys, isZip, parseKeyFile } from './key-file.ts'
 export { typeChange, type KeyPair } from './key-pairs.ts'
 export type { KeySelection } from './key-selection.ts'
 export { keyWarnings } from './key-warnings.ts'
