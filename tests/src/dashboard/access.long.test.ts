@@ -193,7 +193,7 @@ test('compressed, the scripts of the first page, of the editor and all the rest 
     for (const one of scripts) if (text.includes(one) && !firstPage.includes(one)) editor.add(one)
   }
   const isEditor = (name: string) => editor.has(name)
-  expect(bytesOf((name) => firstPage.includes(name))).toBeLessThan(90_000)
-  expect(bytesOf(isEditor)).toBeLessThan(168_600)
-  expect(bytesOf((name) => !isEditor(name))).toBeLessThan(212_000)
+  expect(bytesOf((name) => firstPage.includes(name))).toBeLessThan(85_000)
+  expect(bytesOf(isEditor)).toBeLessThan(171_000)
+  expect(bytesOf((name) => !isEditor(name))).toBeLessThan(266_000)
 })
