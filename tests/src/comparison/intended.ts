@@ -21,13 +21,15 @@ const MACHINE_ROUTES: readonly IntendedDifference[] = [
   ...difference,
 }))
 
-const SENTINEL_ACTIVITY_ROUTE: IntendedDifference = {
+const SENTINEL_ACTIVITY_ROUTE: readonly IntendedDifference[] = [
+  { place: 'status', old: 404, new: /^(?:200|4\d\d)$/ },
+  { place: /^body\.(?:code|type|title)$/, old: /route.not.found/i, new: /instance.not.found/i },
+  { place: 'body.detail', old: /There is no route/, new: /has no healthy machine/ },
+].map((difference) => ({
   reason: 'The route for the current activity of Sentinel resources is new.',
   call: /\/sentinel\/apps\/\{app\}\/activity/,
-  place: 'status',
-  old: 404,
-  new: /^(?:200|4\d\d)$/,
-}
+  ...difference,
+}))
 
 const DISCOVERY_FIELD: IntendedDifference = {
   reason: 'The list of the valid fields of a registration has the new field `discovery`.',
@@ -48,7 +50,7 @@ const STRICT_SYNTAX: readonly IntendedDifference[] = [
   { place: 'body.details.unknown', old: 'strict', new: undefined },
 ].map((difference) => ({
   reason: 'The parameter `strict` of a syntax rule is new.',
-  call: /PUT \/registry\/v1\/kv-syntax\S* \[query (?:strict|unknown)=/,
+  call: /PUT \/registry\/v1\/kv-syntax\S* \[(?:query (?:strict|unknown)=|an unknown strictness)/,
   ...difference,
 }))
 
@@ -98,7 +100,7 @@ const NUMBERS_FOR_APISIX: readonly IntendedDifference[] = [5, 10].map((weight) =
 
 export const INTENDED: readonly IntendedDifference[] = [
   ...MACHINE_ROUTES,
-  SENTINEL_ACTIVITY_ROUTE,
+  ...SENTINEL_ACTIVITY_ROUTE,
   DISCOVERY_FIELD,
   ...STRICT_SYNTAX,
   SINGULAR_IN_TIMELINE,
