@@ -17,7 +17,7 @@ import type { CommandContext, Io } from '../../context.ts'
 import { ifOlder } from '../../errors.ts'
 import { jsonLine, tableLines } from '../../io/output.ts'
 import { demandKnown } from './sentinel-delivery.ts'
-import { isEmpty, listing, NO_SUCH_RESOURCE, printListing } from './sentinel-listing.ts'
+import { asListing, isEmpty, NO_SUCH_RESOURCE, printListing } from './sentinel-listing.ts'
 
 interface Flags {
   readonly search?: string
@@ -45,7 +45,7 @@ const explainOlderNode = ifOlder(
 
 export function addSentinelActivity(sentinel: Command, context: CommandContext): void {
   const sorting = new Option('--sort <FIELD>', 'the column to sort by; default: minutePassed')
-  const command = listing(sentinel, 'activity')
+  const command = asListing(sentinel.command('activity'))
     .description('show the current rates, threads and response time of each resource')
     .option('--machine <IP:PORT>', 'only this machine; default: the sum over all machines')
     .option('--resource <NAME>', 'only this resource; without --tree, a row for each machine')

@@ -15,9 +15,8 @@ const MISSING_SHOWN = 10
 export const NO_SUCH_RESOURCE =
   'No healthy machine has such a resource. A machine knows a resource after its first call.'
 
-export function listing(sentinel: Command, name: string): Command {
-  return sentinel
-    .command(name)
+export function asListing(command: Command): Command {
+  return command
     .argument('<app>')
     .option('--search <TEXT>', 'only resources with TEXT in their name')
     .addOption(numberOption('--limit <COUNT>', 'how many resources to show'))

@@ -24,7 +24,7 @@ import { ifOlder, patientlyUntil } from '../../errors.ts'
 import { jsonLine, sectionLines, tableLines, timeText } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
 import { demandKnown } from './sentinel-delivery.ts'
-import { isEmpty, listing, NO_SUCH_RESOURCE, printListing } from './sentinel-listing.ts'
+import { asListing, isEmpty, NO_SUCH_RESOURCE, printListing } from './sentinel-listing.ts'
 
 interface Flags {
   readonly search?: string
@@ -51,7 +51,7 @@ const explainNoHistory = ifOlder(
 
 export function addSentinelMetrics(sentinel: Command, context: CommandContext): void {
   const { io } = context
-  const resources = listing(sentinel, 'resources').description(
+  const resources = asListing(sentinel.command('resources')).description(
     'list the resources of an application',
   )
   setAction(resources, context, async ({ client, flags, json }: Call<Flags>, app: string) => {
@@ -65,7 +65,7 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
       context.warn(NO_SUCH_RESOURCE)
     }
   })
-  const metrics = listing(sentinel, 'metrics')
+  const metrics = asListing(sentinel.command('metrics'))
     .description('show the calls of the last five minutes or of --since, summed over the machines')
     .option(
       '--resource <NAME>',
@@ -155,7 +155,7 @@ async function wholeHistory(
   let answer = await ask()
   if (answer.source === 'none') {
     const message =
-      'The node has no source for --since. Run "rollcall sentinel fetch --store DIR" and start the node with --sentinel-store DIR, or use --remote-write URL and --sentinel-query URL.'
+      'The node has no source for --since. Run "rollcall sentinel fetch --store DIR" and start the node with --sentinel-store DIR, or use "rollcall sentinel fetch --remote-write URL" and --sentinel-query URL.'
     throw new RegistryError('precondition_failed', message)
   }
   if (answer.incomplete !== undefined) warn(`${answer.incomplete} Waiting for the complete sums.`)

@@ -17,6 +17,7 @@ import { TextInput, type ControlledProps } from '../../parts/fields.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { route, to } from '../../parts/route.ts'
 import { number } from '../../parts/text.tsx'
+import { indentOf } from './namespace-tree.tsx'
 
 interface TreeProps {
   /** The type of the resources to count. Default: all types. */
@@ -152,11 +153,7 @@ function Rows({ tree, typed, type, current, nameOf, onDescend }: RowsProps): Rea
         const isUnread = !tree.isWhole && namespace.kind === 'inner'
         const opens = isOpen !== undefined || (isUnread && namespace !== tree)
         return (
-          <li
-            key={namespace.id}
-            className="branch"
-            style={{ paddingLeft: `calc(${level} * var(--level))` }}
-          >
+          <li key={namespace.id} className="branch" style={indentOf(level)}>
             {opens && (
               <button
                 type="button"

@@ -76,7 +76,7 @@ function Name({ branch, toggle }: { readonly branch: Branch; readonly toggle: To
     else if (key === 'ArrowLeft') focusOn(parentOf(path))
   }
   return (
-    <div className="branch" style={{ paddingLeft: `calc(${level} * var(--level))` }}>
+    <div className="branch" style={indentOf(level)}>
       {isOpen !== undefined && (
         <button
           tabIndex={-1}
@@ -123,4 +123,8 @@ function Counts({ of }: { readonly of: NamespaceTree }): ReactNode {
       )}
     </div>
   )
+}
+
+export function indentOf(level: number): { readonly paddingLeft: string } {
+  return { paddingLeft: `calc(${level} * var(--level))` }
 }
