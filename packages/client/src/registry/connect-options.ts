@@ -7,12 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { Where } from '../http/paths.ts'
-import {
-  only,
-  warnAboutUnknown,
-  type KnownOf,
-  type OptionCheck,
-} from '../options/unknown-options.ts'
+import { only, type KnownOf, type OptionCheck } from '../options/unknown-options.ts'
 import { checkOptions } from './check-options.ts'
 
 export type ServerList = string | URL | readonly (string | URL)[]
@@ -62,8 +57,6 @@ export function connectOptionsOf<Options extends CommonConnectOptions>(
 ): Options {
   if (isServerList(given)) return { server: given } as Options
   checkOptions('connect()', given, known)
-  // A port number has no properties, so it passes that check.
-  warnAboutUnknown(given, { call: 'connect()', known, log: given.log })
   checkNumbers(given)
   return given
 }

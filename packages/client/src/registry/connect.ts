@@ -10,7 +10,7 @@ import { present, serverUrl } from '@rollcall/protocol'
 import { systemClock, systemRandom } from '@rollcall/runtime'
 import { DEFAULT_SERVER, DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
 import { TLS_OPTIONS, type TlsOptions } from '../http/tls-options.ts'
-import { only, type KnownOf } from '../options/unknown-options.ts'
+import { only, warnAboutUnknown, type KnownOf } from '../options/unknown-options.ts'
 import { thisHost } from '../self-registration/host.ts'
 import { cancelAtExit } from './cancel-at-exit.ts'
 import {
@@ -52,6 +52,8 @@ const OPTIONS: KnownOf<ConnectOptions> = only(
  */
 export function connect(given: ConnectOptions | ServerList = {}): Registry {
   const options = connectOptionsOf<ConnectOptions>(given, OPTIONS)
+  // A port number or a promise has no properties, so it has passed as empty options.
+  warnAboutUnknown(options, { call: 'connect()', known: OPTIONS, log: options.log })
   const { timeoutMs = DEFAULT_TIMEOUT_MS, log = consoleLog } = options
   const server = options.server ?? setting('SERVER')
   const token = options.token ?? (options.tokenFile === undefined ? setting('TOKEN') : undefined)
