@@ -103,3 +103,4 @@ export type {
   MemberAt,
   ShardListQuery,
 } from './work/groups.ts'
+export type { ServerList } from './registry/connect-options.ts'
