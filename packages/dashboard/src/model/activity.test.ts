@@ -1,12 +1,5 @@
 import { expect, test } from 'vitest'
-import {
-  exceedsLimit,
-  figureText,
-  measuredResource,
-  orderOf,
-  sortAfterClick,
-  visibleRows,
-} from './activity.ts'
+import { exceedsLimit, figureText, measuredResource, orderOf, visibleRows } from './activity.ts'
 
 test('only small figures have a decimal', () => {
   expect([undefined, 0, 99.7, 1_234.7].map(figureText)).toEqual(['–', '0', '99.7', '1,235'])
@@ -51,11 +44,10 @@ test.each([
 })
 
 test.each([
-  ['', 'threads', '-threads'],
-  ['', 'resource', 'resource'],
-  ['resource', 'resource', '-resource'],
-  ['-threads', 'threads', 'threads'],
-  ['constructor', 'minutePassed', 'minutePassed'],
-] as const)('sorted by %j, a click on %s sorts by %s', (param, clicked, next) => {
-  expect(sortAfterClick(orderOf(param), clicked)).toBe(next)
+  ['resource', 'resource', 'ascending'],
+  ['-threads', 'threads', 'descending'],
+  ['', 'minutePassed', 'descending'],
+  ['constructor', 'minutePassed', 'descending'],
+])('reads the order %j as %s, %s', (parameter, column, direction) => {
+  expect(orderOf(parameter)).toEqual({ column, direction })
 })

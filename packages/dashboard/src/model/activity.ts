@@ -12,6 +12,7 @@ import type {
   SentinelSortField,
 } from '@rollcall/protocol'
 import { resourceOf } from './rule-form.ts'
+import { parseSorting, type Sorting } from './sorting.ts'
 
 /** A resource or an entrance. It has no figures if it comes from a node before 0.7.0. */
 export interface ActivityRow extends Partial<SentinelActivity['resources'][number]> {
@@ -20,10 +21,7 @@ export interface ActivityRow extends Partial<SentinelActivity['resources'][numbe
   readonly isOpen?: boolean
 }
 
-export interface RowOrder {
-  readonly sort: SentinelSortField
-  readonly order: 'asc' | 'desc'
-}
+export type RowOrder = Sorting<SentinelSortField>
 
 export const FIGURE_TITLES: Readonly<Record<keyof SentinelFigures, string>> = {
   passedQps: 'Passed/s',
@@ -35,20 +33,11 @@ export const FIGURE_TITLES: Readonly<Record<keyof SentinelFigures, string>> = {
   minuteBlocked: 'Blocked in 1\u00A0min',
 }
 
-/** Reads the URL parameter `sort`: a field, with a leading `-` for descending order. */
-export function orderOf(param: string): RowOrder {
-  const isDescending = param.startsWith('-')
-  const sort = isDescending ? param.slice(1) : param
-  if (sort !== 'resource' && !Object.hasOwn(FIGURE_TITLES, sort)) {
-    return { sort: 'minutePassed', order: 'desc' }
-  }
-  return { sort: sort as SentinelSortField, order: isDescending ? 'desc' : 'asc' }
-}
-
-/** Returns the parameter `sort` after a click on a heading. Figures start with the highest. */
-export function sortAfterClick({ sort, order }: RowOrder, clicked: SentinelSortField): string {
-  const isDescending = clicked === sort ? order === 'asc' : clicked !== 'resource'
-  return isDescending ? `-${clicked}` : clicked
+/** Reads the URL parameter `sort`. By default, the busiest resource is first. */
+export function orderOf(parameter: string): RowOrder {
+  const sorting = parseSorting(parameter)
+  const isKnown = sorting.column === 'resource' || Object.hasOwn(FIGURE_TITLES, sorting.column)
+  return isKnown ? (sorting as RowOrder) : { column: 'minutePassed', direction: 'descending' }
 }
 
 /** Formats a figure. Only small values keep their decimal. */

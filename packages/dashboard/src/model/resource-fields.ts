@@ -47,14 +47,24 @@ export function fieldsOf(described: TypeDescription, values: Properties = {}): P
   return fields ?? fieldsOfSchema(described)
 }
 
+/** Describes the faults of a new resource, or those that a change adds. */
+export function addedFaultsText(
+  described: TypeDescription,
+  after: Properties,
+  before?: Properties,
+): string | undefined {
+  const faults = addedFaults(builtInOf(described) ?? [], after, before)
+  return faults.length > 0 ? faultsText(faults) : undefined
+}
+
 /** Throws if a new resource is incomplete, or if a change adds a fault. */
 export function checkFields(
   described: TypeDescription,
   after: Properties,
   before?: Properties,
 ): void {
-  const faults = addedFaults(builtInOf(described) ?? [], after, before)
-  if (faults.length > 0) throw new Error(`Nothing was saved: ${faultsText(faults)}.`)
+  const faults = addedFaultsText(described, after, before)
+  if (faults) throw new Error(`Nothing was saved: ${faults}.`)
 }
 
 /**

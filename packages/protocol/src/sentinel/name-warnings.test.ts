@@ -20,9 +20,13 @@ test.each([
   ['flow', { limitApp: 'a,b' }, 'does not limit "a" or "b". Write one rule for each caller.'],
   ['flow', { limitApp: 'ｗｅｂ－１,' }, 'does not limit "web-1". Write "web-1".'],
   ['flow', { limitApp: 'a\u00AD' }, 'reads "a<U+00AD>" as the exact name of one caller'],
-  ['param', { resource: 'a b\u3000' }, 'resource "a b\u3000" begins or ends with a space'],
-  ['flow', { refResource: 'a\u200B' }, 'related resource "a<U+200B>" has an invisible character'],
-  ['api', { apiName: ' a' }, 'API group " a" begins or ends with a space. Write "a",'],
+  ['param', { resource: 'a b\u3000' }, 'resource "a b<U+3000>" ends with whitespace'],
+  [
+    'flow',
+    { refResource: 'a\u200B' },
+    'related resource "a<U+200B>" contains an invisible character',
+  ],
+  ['api', { apiName: ' a' }, 'API group " a" starts with whitespace. Write "a",'],
 ] as const)('explains the %s rule %j', (kind, rule, message) => {
   expect(sentinelNameWarnings(kind, rule)).toMatchObject([
     { field: Object.keys(rule)[0], message: expect.stringContaining(message) },

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { paddingDoubt, trimmedName, visiblyQuoted as quote } from '../text/pasted-text.ts'
 import type { SentinelRule, SentinelRuleKind } from './sentinel.ts'
 
 export interface SentinelNameWarning {
@@ -16,7 +17,7 @@ export interface SentinelNameWarning {
 }
 
 const SEPARATORS = /[\s,，﹐、､﹑;；|｜]+/
-const INVISIBLE = /\p{Cf}/gu
+/** Full-width brackets are missing, because they are common in Chinese names. */
 const FULL_WIDTH = /[０-９Ａ-Ｚａ-ｚ－．＿]/g
 const NAME_FIELDS = { resource: 'resource', refResource: 'related resource', apiName: 'API group' }
 
@@ -32,11 +33,10 @@ function resourceWarnings(rule: SentinelRule): SentinelNameWarning[] {
   return Object.entries(NAME_FIELDS).flatMap(([field, noun]) => {
     const name = rule[field]
     if (typeof name !== 'string') return []
-    const corrected = name.replaceAll(INVISIBLE, '').trim()
-    if (corrected === name || corrected === '') return []
-    const fault =
-      name === name.trim() ? 'has an invisible character' : 'begins or ends with a space'
-    const message = `The ${noun} ${quote(name)} ${fault}. Write ${quote(corrected)}, unless the name in the application has it too.`
+    const doubt = paddingDoubt(name)
+    if (!doubt?.suggestion) return []
+    const { reason, suggestion: corrected } = doubt
+    const message = `The ${noun} ${quote(name)} ${reason}. Write ${quote(corrected)}, unless the name in the application has it too.`
     return [{ field, message, corrections: [corrected] }]
   })
 }
@@ -65,15 +65,6 @@ function callerWarnings(
 
 /** Returns the names that a person would read in the text. */
 function callersIn(text: string): string[] {
-  const plain = text
-    .replaceAll(INVISIBLE, '')
-    .replaceAll(FULL_WIDTH, (character) => character.normalize('NFKC'))
+  const plain = trimmedName(text).replaceAll(FULL_WIDTH, (character) => character.normalize('NFKC'))
   return [...new Set(plain.split(SEPARATORS).filter(Boolean))]
-}
-
-function quote(name: string): string {
-  return JSON.stringify(name).replaceAll(INVISIBLE, (character) => {
-    const code = Number(character.codePointAt(0)).toString(16)
-    return `<U+${code.toUpperCase().padStart(4, '0')}>`
-  })
 }

@@ -123,7 +123,7 @@ test('finds a machine, and adopts its rules once', async () => {
 
 test('warns of a space at the end of a resource', async () => {
   const { err } = await sentinel('rules set spaces flow', '[{"resource":"a ","count":1}]')
-  expect(err[0]).toContain('rule 1: The resource "a " begins or ends with a space')
+  expect(err[0]).toContain('rule 1: The resource "a " ends with whitespace')
 })
 
 test('says why a table is empty', async () => {

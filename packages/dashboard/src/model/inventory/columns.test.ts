@@ -4,7 +4,6 @@ import {
   offeredColumns,
   propertyIn,
   shownColumns,
-  sortAfterClick,
   sortingIn,
   widthOf,
 } from './columns.ts'
@@ -39,11 +38,9 @@ test.each(['_name', '-x', 'a,b', '%2c', '100%', '机房'])(
   },
 )
 
-test('a click sorts by a column, and the next click reverses the order', () => {
+test('sorts by the name unless the link names a column', () => {
   expect(sortingIn('-ip')).toEqual({ column: 'ip', direction: 'descending' })
-  const clicks = [undefined, 'ip', '-ip'].map((sort) => sortAfterClick(sortingIn(sort), 'ip'))
-  expect(clicks).toEqual(['ip', '-ip', 'ip'])
-  expect(sortAfterClick(sortingIn(undefined), '_name')).toBe('-_name')
+  expect(sortingIn(undefined)).toEqual({ column: '_name', direction: 'ascending' })
 })
 
 test('a column is as wide as its longest text, within limits', () => {

@@ -5,7 +5,7 @@
  */
 
 import { MACHINE } from '../tree.ts'
-import type { Direction } from './natural-order.ts'
+import { parseSorting, type Sorting } from '../sorting.ts'
 
 /** The ids of the columns that are not properties. */
 export const NAME = '_name'
@@ -21,11 +21,6 @@ const WIDTH_MIN = 6
 const WIDTH_MAX = 32
 /** From here on, most characters are twice as wide as a digit. */
 const WIDE = /[\u2E80-\uFFFF]/g
-
-export interface Sorting {
-  readonly column: string
-  readonly direction: Direction
-}
 
 export interface TableShape {
   readonly type: string
@@ -60,14 +55,7 @@ export function shownColumns(shape: TableShape, parameter: string | undefined): 
 }
 
 export function sortingIn(parameter: string | undefined): Sorting {
-  return parameter?.startsWith('-')
-    ? { column: parameter.slice(1), direction: 'descending' }
-    : { column: parameter || NAME, direction: 'ascending' }
-}
-
-/** Returns the URL parameter `sort` after a click on the heading of `column`. */
-export function sortAfterClick(current: Sorting, column: string): string {
-  return current.column === column && current.direction === 'ascending' ? `-${column}` : column
+  return parseSorting(parameter || NAME)
 }
 
 /** Estimates the width of a column with these texts, in the CSS unit `ch`. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-export type Direction = 'ascending' | 'descending'
+import type { Direction } from '../sorting.ts'
 
 interface SortKey {
   readonly text: string

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { doubtText, paddingDoubt, trimmedName } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import { MACHINE } from '../../model/tree.ts'
@@ -68,8 +69,9 @@ function SetProperty(props: ActionProps): ReactNode {
   const [typed, setTyped] = useState('')
   const [text, setText] = useState('')
   const [removes, setRemoves] = useState(false)
-  const name = props.names.includes(typed) ? typed : typed.trim()
+  const name = props.names.includes(typed) ? typed : trimmedName(typed)
   const value = removes ? null : text
+  const doubt = paddingDoubt(value ?? '')
   const isComplete = name !== '' && value !== ''
   return (
     <BulkForm
@@ -83,9 +85,7 @@ function SetProperty(props: ActionProps): ReactNode {
         <TextField label="Value" required disabled={removes} value={text} onChange={setText} />
       </div>
       <Suggestions id="properties" of={props.names} />
-      {value && value !== value.trim() && (
-        <p className="caution">The value starts or ends with a space, which is stored too.</p>
-      )}
+      {doubt && <p className="caution">{doubtText('The value', text, doubt)}</p>}
       <Checkbox value={removes} onChange={setRemoves}>
         Remove it instead
       </Checkbox>

@@ -9,7 +9,7 @@ import { useEffect, useMemo, useState, type ReactNode } from 'react'
 import { writePlan, type BulkResult } from '../../live/bulk-write.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { planChange, type BulkChange } from '../../model/inventory/bulk-plan.ts'
-import { checkFields, type TypeDescription } from '../../model/resource-fields.ts'
+import { addedFaultsText, type TypeDescription } from '../../model/resource-fields.ts'
 import { Form } from '../../parts/action.tsx'
 import { Progress } from '../../parts/page.tsx'
 import type { Selection } from '../../parts/selection.tsx'
@@ -80,12 +80,9 @@ function newFaultOf(
   described: TypeDescription,
 ): string | undefined {
   if (change.kind !== 'set') return undefined
-  try {
-    checkFields(described, { ...properties, [change.name]: change.value ?? '' }, properties)
-    return undefined
-  } catch (error) {
-    return (error as Error).message.replace('Nothing was saved', 'It would be incomplete')
-  }
+  const after = { ...properties, [change.name]: change.value ?? '' }
+  const faults = addedFaultsText(described, after, properties)
+  return faults && `It would be incomplete: ${faults}.`
 }
 
 function summaryOf(change: BulkChange, resources: string): string {

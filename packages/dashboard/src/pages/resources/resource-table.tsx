@@ -17,7 +17,6 @@ import {
   INSTANCES,
   NAME,
   shownColumns,
-  sortAfterClick,
   sortingIn,
   widthOf,
   type TableShape,
@@ -31,8 +30,9 @@ import {
   type WrittenRow,
 } from '../../model/inventory/rows.ts'
 import { openDialog } from '../../parts/dialog.tsx'
-import { refine, route, to } from '../../parts/route.ts'
+import { route, to } from '../../parts/route.ts'
 import { useSelection } from '../../parts/selection.tsx'
+import { sortHeading } from '../../parts/sort-heading.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number } from '../../parts/text.tsx'
 import { CountGaps, useInstanceCounts, type InstanceCounts } from '../machines/instance-counts.tsx'
@@ -162,10 +162,7 @@ function useColumns(
       const texts = column === INSTANCES ? [] : sample.map(valueOf)
       return {
         title: column,
-        heading: (
-          <button onClick={() => refine({ sort: sortAfterClick(sorting, column) })}>{title}</button>
-        ),
-        sorted: column === sorting.column ? sorting.direction : undefined,
+        ...sortHeading(title, sorting, { column, direction: 'ascending' }),
         width: `calc(${widthOf([title, ...texts])}ch + 2.25rem)`,
         cell,
       }

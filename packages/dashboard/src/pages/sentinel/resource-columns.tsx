@@ -7,14 +7,9 @@
 
 import type { SentinelFigures, SentinelRuleKind, SentinelSortField } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
-import {
-  FIGURE_TITLES,
-  figureText,
-  sortAfterClick,
-  type ActivityRow,
-  type RowOrder,
-} from '../../model/activity.ts'
-import { refine, to } from '../../parts/route.ts'
+import { FIGURE_TITLES, figureText, type ActivityRow, type RowOrder } from '../../model/activity.ts'
+import { to } from '../../parts/route.ts'
+import { sortHeading } from '../../parts/sort-heading.tsx'
 import type { Column } from '../../parts/table.tsx'
 import { rulesOn, type TabProps } from './cards.tsx'
 import { AddRule } from './editor.tsx'
@@ -58,14 +53,8 @@ function sortable(
   field: SentinelSortField,
   current: RowOrder,
 ): Omit<Column<ActivityRow>, 'cell'> {
-  const direction = current.order === 'asc' ? 'ascending' : 'descending'
-  return {
-    title,
-    heading: (
-      <button onClick={() => refine({ sort: sortAfterClick(current, field) })}>{title}</button>
-    ),
-    sorted: field === current.sort ? direction : undefined,
-  }
+  const direction = field === 'resource' ? 'ascending' : 'descending'
+  return { title, ...sortHeading(title, current, { column: field, direction }) }
 }
 
 function figureColumn(figure: keyof SentinelFigures, order: RowOrder): Column<ActivityRow> {

@@ -37,9 +37,10 @@ const VIEWS = [
 export function Resources({ app, q, stored, machines }: ResourcesProps): ReactNode {
   const { mode, id: machine = '', sort: wanted = '' } = route.use().params
   const view = mode === 'tree' ? mode : ''
-  const { sort, order } = orderOf(wanted)
+  const { column, direction } = orderOf(wanted)
+  const order = direction === 'ascending' ? 'asc' : 'desc'
   const { value, error } = useRead(
-    () => readListing(app, { view, machine, search: q.trim(), sort, order }),
+    () => readListing(app, { view, machine, search: q.trim(), sort: column, order }),
     [view, machine, q, wanted, useEvery(ACTIVITY_MS)],
   )
   const [collapsed, setCollapsed] = useState<ReadonlySet<string>>(new Set())
@@ -62,7 +63,7 @@ export function Resources({ app, q, stored, machines }: ResourcesProps): ReactNo
       <Table
         label="Resources"
         rows={{ value: value && visibleRows(value.resources, collapsed), error }}
-        columns={resourceColumns({ app, stored, mayWrite, onToggle, sort, order })}
+        columns={resourceColumns({ app, stored, mayWrite, onToggle, column, direction })}
         keyOf={({ id, resource }) => id ?? resource}
         empty={q ? 'No resource matches.' : none}
       />

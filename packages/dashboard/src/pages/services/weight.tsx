@@ -20,6 +20,7 @@ import type { ShownInstance } from '../../model/health.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { ask, type Plan } from '../../parts/action.tsx'
 import { SetByOperator } from '../../parts/instance.tsx'
+import { createWarnOnce } from '../../parts/use-warnings.ts'
 
 export interface InstanceWithShare {
   readonly instance: ShownInstance
@@ -77,20 +78,15 @@ export function weightPlans(instance: Instance): Plan[] {
     const weight = weightOf(await api().patch(instance, patch))
     return `${id} now has the weight ${weight}. ${await warningOf(instance)}`.trim()
   }
-  let warnedWeight: number | undefined
+  const warnOnce = createWarnOnce('Change weight')
   const change: Plan = {
     label: 'Change weight',
     effect: `Clients divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new weight as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
     fields: [{ label: 'Weight', kind: 'fraction', value: weightOf(instance) }],
     async run([text]) {
       const weight = Number(text)
-      const scales = weight === warnedWeight ? undefined : await scalesTextOf(instance, weight)
-      if (scales === undefined)
-        return set({ [Number.isInteger(weight) ? 'weight' : 'exactWeight']: weight })
-      warnedWeight = weight
-      throw new Error(
-        `Nothing is saved yet. ${scales} To save ${weight} anyway, press "Change weight" again.`,
-      )
+      warnOnce(await scaleWarningsOf(instance, weight))
+      return set({ [Number.isInteger(weight) ? 'weight' : 'exactWeight']: weight })
     },
   }
   if (own === undefined) return [change]
@@ -98,8 +94,8 @@ export function weightPlans(instance: Instance): Plan[] {
   return [change, { label: 'Reset weight', effect, run: () => set({ resetWeight: true }) }]
 }
 
-/** Returns the effect of a weight on each scale, or undefined if all clients use one scale. */
-async function scalesTextOf(instance: Instance, weight: number): Promise<string | undefined> {
+/** Returns the effect of a weight on each scale, or nothing if all clients use one scale. */
+async function scaleWarningsOf(instance: Instance, weight: number): Promise<string[]> {
   const { service, env } = instance
   const [view, usage] = await Promise.all([
     api().service(service, { env }),
@@ -112,7 +108,7 @@ async function scalesTextOf(instance: Instance, weight: number): Promise<string 
     { weight },
     { ...view, consumers: usage?.consumers ?? [] },
   )
-  return warning && withOriginalNames(warning.text)
+  return warning ? [withOriginalNames(warning.text)] : []
 }
 
 /**
