@@ -6,6 +6,7 @@ test('every combination of choices is a valid request, and a removal stays in it
   for (let bits = 0; bits < 8; bits += 1) {
     const [update, place, prune] = [(bits & 1) > 0, (bits & 2) > 0, (bits & 4) > 0]
     const options = optionsOf('shop', { update, place, prune, createNamespaces: true, key: '' })
+    expect(options.createNamespaces ?? false).toBe(!place)
     expect(() => checkImportOptions({ type: 'machine', ...options })).not.toThrow()
     expect(options.ns).toBe(place && !prune ? undefined : 'shop')
   }

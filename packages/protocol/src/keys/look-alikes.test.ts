@@ -4,6 +4,7 @@ import { lookAlikesIn, lookAlikeWarning } from './look-alikes.ts'
 
 test.each<[KeyFormat, string, string]>([
   ['yaml', 'a:\n\u00a0\u00a0b: 1', 'a:\n  b: 1'],
+  ['yaml', '\u00a0a: 1', ' a: 1'],
   ['yaml', 'a: &x # c\n \u00a0b: 1', 'a: &x # c\n  b: 1'],
   ['yaml', 'a:\n\u3000b: 北京\u3000', 'a:\n  b: 北京 '],
   ['yaml', 'server：\n  port：8080\n  名称： 订单，旧', 'server:\n  port: 8080\n  名称: 订单，旧'],
