@@ -114,7 +114,8 @@ export class GuideSite extends Lan<Host> {
   async #buildShop(): Promise<void> {
     const [classes, classPath] = [this.path('classes'), await classPathOf('current')]
     await mkdir(classes)
-    await run(['javac', '-cp', classPath, '-d', classes, join(import.meta.dirname, 'Shop.java')])
+    const sources = ['Shop.java', 'SteadyShop.java'].map((name) => join(import.meta.dirname, name))
+    await run(['javac', '-cp', classPath, '-d', classes, ...sources])
     // A line of a manifest continues after a space, and a second space separates the paths.
     const manifest = await this.file(
       'manifest',
