@@ -6,15 +6,12 @@
  * @module
  */
 
-import { instanceKeyText, type InstanceKey } from '../record/instance-key.ts'
-import { bucketOf, BUCKETS, recordHash, type Sum } from '../table/digest.ts'
+import type { InstanceKey } from '../record/instance-key.ts'
+import { bucketOf, BUCKETS, recordHash } from '../table/digest.ts'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
-import { UNKNOWN } from '../constants.ts'
 import { merge } from '../record/merge.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { EMPTY_RECORD } from '../record/record.ts'
 import {
-  BATCH_BYTES,
   PAGE_BUCKETS_MAX,
   PAGE_GROWTH,
   PAGE_RECORDS_MAX,
@@ -33,8 +30,7 @@ import type {
   PeerMemory,
   ShippedRecord,
 } from './wire/messages.ts'
-import { roughBytes } from './wire/shipped-codec.ts'
-import { shippedOf } from './outbox.ts'
+import { syncPageOf } from './sync-page.ts'
 import type { Reception } from './receive.ts'
 
 /** `failed`: the peer was lost, or did not answer in time. `unready`: the peer is booting. */
@@ -320,37 +316,9 @@ export class Syncs {
   }
 
   answerBuckets(node: string, message: BucketsMessage): void {
-    const { sync, page, buckets, wanted, held, withHideTimes } = message
-    const { core } = this.#port
-    const nowMs = core.time.lastMs
-    const theirs = new Map(held.map(({ key, hash }) => [instanceKeyText(key), hash]))
-    const records: ShippedRecord[] = []
-    const differing: Entry[] = []
-    let done = 0
-    let bytes = 0
-    const add = (record: ShippedRecord) => {
-      records.push(record)
-      bytes += roughBytes(record)
-    }
-    for (const bucket of wanted) {
-      if (records.length >= PAGE_RECORDS_MAX || bytes >= BATCH_BYTES) break
-      for (const entry of core.digest.entries(bucket, buckets)) {
-        const { life } = entry.record
-        if (!isAmong(entry, theirs)) {
-          differing.push(entry)
-          add(shippedOf(entry, entry.record, nowMs))
-        } else if (withHideTimes && entry.hideAtMs !== UNKNOWN) {
-          add(shippedOf(entry, { ...EMPTY_RECORD, life }, nowMs))
-        }
-      }
-      done += 1
-    }
+    const { answer, differing } = syncPageOf(this.#port.core, message)
     this.#port.differed(node, differing)
-    const left = wanted.slice(done)
-    const lacking = held
-      .filter(({ key }) => core.table.find(key) === undefined)
-      .map(({ key }) => key)
-    this.#port.send(node, { kind: 'buckets-answer', sync, page, records, lacking, left })
+    this.#port.send(node, answer)
   }
 }
 
@@ -363,10 +331,3 @@ function nextPageSize({ asked, askedMax }: Run, leftCount: number): number {
   return Math.min(PAGE_BUCKETS_MAX, Math.max(1, fitted) * PAGE_GROWTH)
 }
 
-/** True when `hashes` has the hash of the entry's record. Its keys are results of `instanceKeyText`. */
-function isAmong(entry: Entry, hashes: ReadonlyMap<string, Sum>): boolean {
-  const theirs = hashes.size === 0 ? undefined : hashes.get(instanceKeyText(instanceKeyOf(entry)))
-  if (!theirs) return false
-  const [a, b] = recordHash(entry)
-  return theirs[0] === a && theirs[1] === b
-}

@@ -15,7 +15,7 @@
 import type { InstanceKey } from '../record/instance-key.ts'
 import { instanceKeyOf, type Entry } from './entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
-import type { Origin, Stamp } from '../record/stamp.ts'
+import { hashKey, Lanes, type Sum } from '../record/hashing.ts'
 
 /**
  * The number of buckets. With a million records, a bucket has about 64 records, and all sums still
@@ -25,9 +25,6 @@ export const BUCKETS = 16_384
 
 /** Most syncs compare at most this many buckets. */
 const FEW = 1_024
-
-/** Two lanes of 32 bits. */
-export type Sum = readonly [number, number]
 
 export class Digest {
   readonly #sums = new Uint32Array(2 * BUCKETS)
@@ -174,14 +171,11 @@ function hashOf(entry: Entry): readonly [bucket: number, sum: Sum] {
 }
 
 export function hashRecord(
-  { env, service, zone, id }: InstanceKey,
+  key: InstanceKey,
   { life, content, override }: InstanceRecord,
 ): readonly [bucket: number, sum: Sum] {
-  let key = hashText(SEED, env)
-  key = hashText(key, service)
-  key = hashText(key, zone)
-  key = finish(hashText(key, id))
-  const lanes = new Lanes(key)
+  const keyHash = hashKey(key)
+  const lanes = new Lanes(keyHash)
   lanes.addStamp(life?.lifetime)
   lanes.addStamp(life?.lifeVersion)
   lanes.add((life?.cancelled === true ? 1 : 0) + (life?.evicted === true ? 2 : 0))
@@ -190,69 +184,5 @@ export function hashRecord(
   lanes.addStamp(isLife ? content?.lifetime : undefined)
   lanes.addStamp(isLife ? content?.contentVersion : undefined)
   lanes.addStamp(override?.over)
-  return [key % BUCKETS, [finish(lanes.a), finish(lanes.b)]]
-}
-
-/** The two halves of a hash while it is computed. */
-class Lanes {
-  a: number
-  b: number
-
-  constructor(key: number) {
-    this.a = key | 0
-    this.b = finish(key ^ OTHER_SEED) | 0
-  }
-
-  add(value: number): void {
-    this.a = mix(this.a, value)
-    this.b = mix(Math.imul(this.b, OTHER_SEED), value)
-  }
-
-  addStamp(stamp: Stamp | undefined): void {
-    const at = stamp?.at ?? 0
-    // The low word. The remainder operator would call the slow `fmod`.
-    this.add(at | 0)
-    this.add(Math.floor(at / WORD))
-    this.add(stamp ? originHash(stamp.by) : 0)
-  }
-}
-
-const SEED = 0x2f0b_4c47
-const OTHER_SEED = 0x1b87_3593
-const WORD = 4_294_967_296
-
-function hashText(seed: number, text: string): number {
-  let hash = mix(seed, text.length)
-  for (let at = 0; at < text.length; at += 1) {
-    hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193)
-  }
-  return hash
-}
-
-/** A cache, since a few origins created nearly all stamps. */
-const origins = new WeakMap<Origin, number>()
-
-function originHash(origin: Origin): number {
-  let hash = origins.get(origin)
-  if (hash === undefined) {
-    hash = finish(mix(hashText(SEED, origin.node), origin.inc % WORD))
-    origins.set(origin, hash)
-  }
-  return hash
-}
-
-/** One round of MurmurHash3 (Appleby, public domain). */
-function mix(hash: number, value: number): number {
-  let word = Math.imul(value | 0, 0xcc9e_2d51)
-  word = (word << 15) | (word >>> 17)
-  const mixed = hash ^ Math.imul(word, 0x1b87_3593)
-  return (Math.imul((mixed << 13) | (mixed >>> 19), 5) + 0xe654_6b64) | 0
-}
-
-function finish(hash: number): number {
-  let mixed = hash ^ (hash >>> 16)
-  mixed = Math.imul(mixed, 0x85eb_ca6b)
-  mixed ^= mixed >>> 13
-  mixed = Math.imul(mixed, 0xc2b2_ae35)
-  return (mixed ^ (mixed >>> 16)) >>> 0
+  return [keyHash % BUCKETS, lanes.finish()]
 }
