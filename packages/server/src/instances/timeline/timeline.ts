@@ -161,9 +161,11 @@ export class Timeline implements Actor {
     this.#pending = []
     for (let at = 0; at < pending.length; at += STEP) {
       let lines = ''
-      for (const { key, change } of pending.slice(at, at + STEP)) lines += encodeEvent(key, change)
+      for (const { key, change } of pending.slice(at, at + STEP)) {
+        lines += encodeEvent(key, change)
+        if (slices.isOver()) await slices.pause()
+      }
       await this.#append(Buffer.from(lines))
-      if (slices.isOver(STEP)) await slices.pause()
     }
   }
 

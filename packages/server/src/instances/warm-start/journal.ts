@@ -12,7 +12,13 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { isSystemError, unlessRefused, type Actor, type ClockAndLog } from '@rollcall/runtime'
+import {
+  isSystemError,
+  SLICE_MS,
+  unlessRefused,
+  type Actor,
+  type ClockAndLog,
+} from '@rollcall/runtime'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { tombstonesThatFit } from '../retention/shares.ts'
@@ -46,8 +52,10 @@ const LIMITS: JournalLimits = {
   waitingMax: 1_000_000,
 }
 const EVERY_MS = 50
-/** The length of the text that is encoded in one step, which takes a few milliseconds. */
-const STEP_LENGTH = 262_144
+/** The length of the text that is encoded without a look at the clock. */
+const CHUNK_LENGTH = 16_384
+/** An append takes several turns of the event loop, so small ones would fall behind a busy node. */
+const CHUNKS_PER_APPEND = 128
 
 /** The journal of one snapshot. */
 interface Part {
@@ -177,12 +185,13 @@ export class Journal implements Actor {
    */
   async #write(): Promise<void> {
     for (let isDue = this.#hasUnwritten; isDue;) {
-      // Choose the journals at the same time as the lines. A snapshot that begins later already
-      // contains the state in these lines.
+      if (this.#parts().every(({ ended }) => ended)) this.#changed.clear()
+      const chunks = await this.#takeChunks()
+      const lines = Buffer.concat(chunks)
+      // Choose the journals after the lines. A snapshot that begins later already contains the
+      // state in these lines.
       const parts = this.#parts().filter(({ ended }) => !ended)
-      if (parts.length === 0) this.#changed.clear()
-      const lines = this.#takeLines()
-      isDue = this.#hasUnwritten
+      isDue = chunks.length === CHUNKS_PER_APPEND
       for (const part of parts) await this.#append(part, lines)
     }
     const { longBytes } = this.#limits
@@ -191,16 +200,32 @@ export class Journal implements Actor {
     this.#options.onLong()
   }
 
-  #takeLines(): Buffer {
-    // Each write begins with the last stamp, after which the next process must start. Every process
+  async #takeChunks(): Promise<Buffer[]> {
+    const { clock } = this.#options
+    let sinceMs = clock.monotonicMs()
+    const entries = this.#changed.values()
+    const chunks = [this.#takeChunk(entries)]
+    while (this.#changed.size > 0 && chunks.length < CHUNKS_PER_APPEND) {
+      if (clock.monotonicMs() - sinceMs >= SLICE_MS) {
+        // `Slices` would let the journal wait behind requests and long lists.
+        await new Promise<void>((resolve) => void clock.after(0, resolve))
+        sinceMs = clock.monotonicMs()
+      }
+      chunks.push(this.#takeChunk(entries))
+    }
+    return chunks
+  }
+
+  #takeChunk(entries: Iterable<Entry>): Buffer {
+    // Each chunk begins with the last stamp, after which the next process must start. Every process
     // writes at least once, since a starting node registers itself.
     const { stamps, memory } = this.#options.core
     this.#hasNewMemory = false
     let lines = `${stamps.last}\n${encodeMemory(memory)}\n`
-    for (const entry of this.#changed) {
+    for (const entry of entries) {
       this.#changed.delete(entry)
       if (entry.service.name !== DISCOVERY_SERVICE) lines += `${encodeChange(storedOf(entry))}\n`
-      if (lines.length > STEP_LENGTH) break
+      if (lines.length > CHUNK_LENGTH) break
     }
     return Buffer.from(lines)
   }
