@@ -11,6 +11,7 @@ import type { Entry } from '../table/entry.ts'
 import type { HybridClock } from '../record/hybrid-clock.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { wallMsOf, type Stamp } from '../record/stamp.ts'
+import type { DiskCache } from './disk-cache.ts'
 
 /** The part of the memory that survives a restart. */
 export interface KeptMemory {
@@ -34,6 +35,8 @@ export class Memory implements KeptMemory {
   peersServedMs = 0
   /** True until the records on disk are in the table. */
   isLoading = false
+  /** The records on disk while the node copies its peers; undefined if there are none. */
+  diskCache: DiskCache | undefined
   /** True while a peer that this process has not met may have later records. */
   hasUnmetPeers = false
   /** Entries from disk that are too old for the digest. They stay on this node until it has met its peers. */

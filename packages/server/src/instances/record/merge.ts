@@ -20,6 +20,7 @@ export function merge(left: InstanceRecord, right: InstanceRecord): InstanceReco
   const content = greater(left.content, right.content, compareContents)
   const override = greater(left.override, right.override, compareOverrides)
   if (life === left.life && content === left.content && override === left.override) return left
+  if (life === right.life && content === right.content && override === right.override) return right
   return { life, content, override }
 }
 
@@ -54,6 +55,6 @@ function compareOverrides(left: Override, right: Override): number {
 
 function greater<T>(left: T | null, right: T | null, compare: (left: T, right: T) => number) {
   if (left === null) return right
-  if (right === null) return left
+  if (right === null || right === left) return left
   return compare(left, right) >= 0 ? left : right
 }

@@ -38,8 +38,10 @@ export class OriginPool {
       const fields = reader.fields(item, 2)
       const inc = reader.count(fields[1])
       if (fields[0] === '' && inc === 0) return CLIENT
+      const known = this.#byNode.get(fields[0] as string)?.get(inc)
+      if (known) return known
       const node = reader.name(fields[0])
-      return reader.isValid ? this.#take(node, inc) : CLIENT
+      return reader.isValid ? this.#add(node, inc) : CLIENT
     })
   }
 
@@ -48,9 +50,7 @@ export class OriginPool {
     return Math.max(0, ...(this.#byNode.get(node)?.keys() ?? []))
   }
 
-  #take(node: string, inc: number): Origin {
-    const known = this.#byNode.get(node)?.get(inc)
-    if (known) return known
+  #add(node: string, inc: number): Origin {
     if (this.#size >= this.#sizeMax) {
       this.#byNode.clear()
       this.#size = 0

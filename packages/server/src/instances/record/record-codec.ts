@@ -249,7 +249,7 @@ function readStamp(fields: readonly unknown[], at: number, source: RecordSource)
   return { at: source.reader.count(fields[at]), by: readOrigin(fields[at + 1], source) }
 }
 
-function readOrigin(index: unknown, { reader, origins }: RecordSource): Origin {
+export function readOrigin(index: unknown, { reader, origins }: RecordSource): Origin {
   const origin = origins[reader.count(index)]
   if (origin) return origin
   reader.refuse()

@@ -118,6 +118,12 @@ export class Inbox {
       case 'buckets-answer':
         syncs.bucketsAnswered(from, message)
         break
+      case 'copy':
+        syncs.answerCopy(from, message)
+        break
+      case 'copy-page':
+        syncs.copyAnswered(from, message)
+        break
     }
   }
 
@@ -169,5 +175,6 @@ export class Inbox {
 /** Returns the number of records that a message carries or compares. */
 function recordCountOf(message: DirectMessage): number {
   if (message.kind === 'buckets') return message.held.length
+  if (message.kind === 'copy-page') return message.items.length
   return 'records' in message ? message.records.length : 0
 }

@@ -20,7 +20,7 @@ import { mayBeNewRelease } from '../record/lifetime.ts'
 import { contentOf, isLive, POLICY_ID, withVersion, type InstanceRecord } from '../record/record.ts'
 import { noteForwarded } from '../liveness/grace.ts'
 import { compareStamps, stampAt, wallMsOf } from '../record/stamp.ts'
-import type { ShippedRecord } from './wire/messages.ts'
+import type { HideTime, ShippedRecord } from './wire/messages.ts'
 
 /**
  * Why a record of a peer was rejected. `future`: its stamp is too far ahead of the clock. `old`: no
@@ -218,8 +218,6 @@ function keepAsHome(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (entry.lastRenewalMs === UNKNOWN) entry.lastRenewalMs = nowMs
   watchDeadline(core, entry)
 }
-
-type HideTime = NonNullable<ShippedRecord['orphan']>
 
 /** Returns the hide time of the sender, if the home of the record is not alive. */
 function hideTimeOf(

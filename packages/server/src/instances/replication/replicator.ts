@@ -130,9 +130,8 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
       memory: () => this.#meetings.report(),
       direct: () => this.members.known(this.routes.direct(core.time.lastMs), core.time.lastMs),
       resendMs: (node) => routes.resendMs(node),
-      progressed: () => {
-        this.#progressed()
-      },
+      versionTo: (node) => routes.versionTo(node, core.time.lastMs),
+      progressed: () => this.#progressed(),
       ended: (sync) => {
         this.#synced(sync)
       },

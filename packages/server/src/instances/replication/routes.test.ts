@@ -112,3 +112,18 @@ test('reports the peers with a recent direct acknowledgement', () => {
   })
   expect(it.routes.direct(NOW_MS)).toEqual(['n2'])
 })
+
+test.for([
+  { ackAgeMs: 0, versions: [7, 6], expected: 7 },
+  { ackAgeMs: 3_000, versions: [7, 6], expected: 6 },
+  { ackAgeMs: 3_000, versions: [6, 7], expected: 6 },
+  { ackAgeMs: 0, versions: [], expected: 2 },
+])('a route has the earlier version of its node and its relay: %j', (row) => {
+  const { routes } = setUp({ n2: row, n3: { ackAgeMs: 0, direct: ['n2'] } })
+  for (const [at, version] of row.versions.entries()) {
+    const node = `n${at + 2}`
+    routes.linkTo(node, 0).peer = { node, zone: 'z1', inc: 1, address: '', version }
+  }
+  expect(routes.versionTo('n2', NOW_MS)).toBe(row.expected)
+  expect(routes.versionTo('unknown', NOW_MS)).toBe(2)
+})

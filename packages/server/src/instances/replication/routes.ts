@@ -8,6 +8,7 @@ import { getOrAdd } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
 import { RESEND_MS } from './constants.ts'
 import type { DirectMessage } from './wire/messages.ts'
+import { FIRST_PEER_VERSION } from './wire/peer-version.ts'
 import { PeerLink } from './peer-link.ts'
 import type { PeerIdentity, PeerTransport } from './peer-transport.ts'
 
@@ -58,10 +59,8 @@ export class Routes {
 
   /** Sends a message directly or through a relay. Tries the direct route when neither is known to work. */
   send(to: string, message: DirectMessage, nowMs: number): Route {
-    const link = this.links.get(to)
-    if (link?.isDirect(nowMs) === true) return this.sendDirect(to, message)
-    const relay = this.#relayTo(to, nowMs)
-    if (relay === undefined) return this.sendDirect(to, message)
+    const relay = this.#firstHop(to, nowMs)
+    if (relay === to) return this.sendDirect(to, message)
     const { node, transport, metrics } = this.#options
     metrics.peerMessagesSent.relay.inc()
     return transport.send(relay, { kind: 'relay', from: node, to, message }) ? 'relayed' : 'none'
@@ -86,6 +85,13 @@ export class Routes {
     return this.links.get(to)?.isDirect(nowMs) === true || this.canRelay(to, nowMs)
   }
 
+  /** Returns the latest version of messages that a node and its relay, if it needs one, can read. */
+  versionTo(to: string, nowMs: number): number {
+    const versionOf = (node: string): number =>
+      this.links.get(node)?.peer?.version ?? FIRST_PEER_VERSION
+    return Math.min(versionOf(to), versionOf(this.#firstHop(to, nowMs)))
+  }
+
   /** Returns how long to wait for an answer of a node before a message is sent again. */
   resendMs(to: string): number {
     return this.links.get(to)?.outbox.resendMs ?? RESEND_MS
@@ -99,6 +105,10 @@ export class Routes {
   /** Nodes that recently acknowledged a direct message. */
   direct(nowMs: number): string[] {
     return [...this.links.values()].filter((link) => link.isProved(nowMs)).map(({ node }) => node)
+  }
+
+  #firstHop(to: string, nowMs: number): string {
+    return this.links.get(to)?.isDirect(nowMs) === true ? to : (this.#relayTo(to, nowMs) ?? to)
   }
 
   #relayTo(to: string, nowMs: number): string | undefined {

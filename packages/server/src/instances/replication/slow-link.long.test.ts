@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
+import { DiskCache } from '../loading/disk-cache.ts'
 
 test('a new node copies and follows a deployment over 20 Mbit/s', () => {
   const { start, run, throttle } = testNodes()
@@ -47,6 +48,17 @@ test.for([400, 450, 500])(
     expect(copies.length).toBeLessThan(1.2 * 1_200)
   },
 )
+
+test('a copy over a slow link repeats few pages, and keeps the node waiting', () => {
+  const { second, run, queue, sent } = setUpLongSync()
+  Object.assign(second.plane.core.memory, { isLoading: true, diskCache: new DiskCache() })
+  while (second.boots.length === 0 && queue.nowMs < 600_000) run(1_000)
+  expect([second.boots, second.ids().length]).toEqual([['peers'], 1_200])
+  const items = sent.flatMap(({ message }) => (message.kind === 'copy-page' ? message.items : []))
+  const { length } = items.filter((item) => 'record' in item)
+  expect(length).toBeGreaterThanOrEqual(1_200)
+  expect(length).toBeLessThan(1.2 * 1_200)
+})
 
 test('a node whose only peer fails during a long sync marks its lists as incomplete', () => {
   const { first, second, run } = setUpLongSync()

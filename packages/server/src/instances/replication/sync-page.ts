@@ -13,11 +13,7 @@ import { recordHash } from '../table/digest.ts'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { BATCH_BYTES, PAGE_RECORDS_MAX } from './constants.ts'
 import { shippedOf } from './outbox.ts'
-import type {
-  BucketsAnswerMessage,
-  BucketsMessage,
-  ShippedRecord,
-} from './wire/messages.ts'
+import type { BucketsAnswerMessage, BucketsMessage, ShippedRecord } from './wire/messages.ts'
 import { roughBytes } from './wire/shipped-codec.ts'
 
 export interface SyncPage {

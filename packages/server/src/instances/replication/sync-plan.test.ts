@@ -6,6 +6,7 @@ import { COMPARE_EVERY_MS } from './constants.ts'
 import { Members } from './members/members.ts'
 import { PeerLink } from './peer-link.ts'
 import { beginSyncs } from './sync-plan.ts'
+import { PEER_VERSION } from './wire/peer-version.ts'
 import { Syncs } from './syncs.ts'
 import { Routes } from './routes.ts'
 
@@ -31,6 +32,7 @@ function setUp() {
     isBooting: () => false,
     memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
     direct: () => [],
+    versionTo: () => PEER_VERSION,
     resendMs: () => 0,
     progressed() {},
     ended() {},

@@ -15,6 +15,7 @@ import { isZoneMessage } from '../zones/messages.ts'
 import { encodeMessage, MessageDecoder } from './wire/message-codec.ts'
 import type { DirectMessage } from './wire/messages.ts'
 import { receive } from './receive.ts'
+import { PEER_VERSION } from './wire/peer-version.ts'
 import { Syncs, type EndedSync } from './syncs.ts'
 
 /** One of two connected nodes. */
@@ -49,6 +50,7 @@ function setUp(loses: (nth: number) => boolean = () => false) {
       isBooting: () => false,
       memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
       direct: () => ['n9'],
+      versionTo: () => PEER_VERSION,
       resendMs: () => 0,
       progressed() {},
       ended: (sync) => void ended.push(sync),

@@ -10,6 +10,7 @@ import { BUCKETS } from '../table/digest.ts'
 import { PAGE_BUCKETS_MAX, RESTING_MS, SYNC_DEAD_MS, SYNC_RETRY_MS } from './constants.ts'
 import type { DigestAnswerMessage, DirectMessage } from './wire/messages.ts'
 import { receive } from './receive.ts'
+import { COPY_PEER_VERSION, PEER_VERSION } from './wire/peer-version.ts'
 import { Syncs, type EndedSync } from './syncs.ts'
 
 /** Node `n1`. The test reads and answers its messages. */
@@ -21,6 +22,7 @@ function setUp({ isBooting = false, resendMs = 0 } = {}) {
   const told: string[] = []
   const ended: EndedSync[] = []
   const route = { isNewChange: false, isBooting, handOver() {} }
+  const channel = { version: PEER_VERSION }
   const syncs = new Syncs({
     core,
     send: (to, message) => void sent.push({ to, message }),
@@ -30,6 +32,7 @@ function setUp({ isBooting = false, resendMs = 0 } = {}) {
     isBooting: () => isBooting,
     memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
     direct: () => ['n3'],
+    versionTo: () => channel.version,
     resendMs: () => resendMs,
     progressed() {},
     ended: (sync) => void ended.push(sync),
@@ -46,6 +49,7 @@ function setUp({ isBooting = false, resendMs = 0 } = {}) {
     syncs,
     sent,
     told,
+    channel,
     ended,
     last,
     put(id: string, record = liveRecord()) {
@@ -298,4 +302,59 @@ test('drops all syncs with a new incarnation', () => {
   it.answer({ differing: [1] })
   expect(it.syncs.running).toBe(0)
   expect(it.sent).toHaveLength(1)
+})
+
+function setUpCopy(version = COPY_PEER_VERSION) {
+  const it = setUp({ isBooting: true })
+  it.channel.version = version
+  it.core.memory.isLoading = true
+  it.syncs.start('n2', true, true)
+  it.answer({ differing: [1] })
+  const page = (...ids: string[]) => {
+    const items = ids.map((id) => ({ key: keyOfId(id), record: liveRecord() }))
+    it.syncs.copyAnswered('n2', { ...it.last('copy'), kind: 'copy-page', items })
+  }
+  return { ...it, page, kinds: () => it.sent.map(({ message }) => message.kind) }
+}
+
+test('a new process copies the table of its first peer, and then compares the digests', () => {
+  const it = setUpCopy()
+  it.page('a')
+  it.page()
+  it.answer({ sync: 1, differing: [1] })
+  expect(it.kinds()).toEqual(['digest', 'copy', 'copy', 'digest'])
+  expect(it.ended).toEqual([])
+  it.answer()
+  expect(it.ids()).toEqual(['a'])
+  expect(it.ended).toMatchObject([{ outcome: 'repaired' }])
+})
+
+test('an interrupted copy continues as a digest sync', () => {
+  const it = setUpCopy()
+  it.pass(SYNC_DEAD_MS)
+  it.syncs.start('n2', true, true)
+  it.answer({ differing: [1] })
+  expect(it.last('buckets').wanted).toEqual([1])
+})
+
+test('does not repeat a request of a copy before its slowest page would have arrived', () => {
+  const it = setUpCopy()
+  it.pass(300)
+  it.page('a')
+  it.page('b')
+  it.pass(500)
+  expect(it.sent).toHaveLength(4)
+  it.pass(100)
+  expect(it.sent).toHaveLength(5)
+})
+
+test('sends no message of a copy to or through an earlier release', () => {
+  expect(setUpCopy(COPY_PEER_VERSION - 1).kinds()).toEqual(['digest', 'buckets'])
+  const it = setUpCopy()
+  const request = it.last('copy')
+  it.syncs.answerCopy('n3', request)
+  it.channel.version -= 1
+  it.syncs.answerCopy('n3', request)
+  it.pass(SYNC_RETRY_MS)
+  expect(it.kinds()).toEqual(['digest', 'copy', 'copy-page', 'digest'])
 })

@@ -1,7 +1,7 @@
 /**
  * Digest sync (anti-entropy): two nodes compare the sums of their buckets, and exchange the records
- * of buckets that differ, page by page. Only the requester keeps state. A booting node uses the same
- * sync with an empty table.
+ * of buckets that differ, page by page. Only the requester keeps state. In the first sync of a new
+ * process, a copy of the peer's table (`copy/`) precedes the comparison.
  *
  * @module
  */
@@ -24,12 +24,17 @@ import {
 import type {
   BucketsAnswerMessage,
   BucketsMessage,
+  CopyMessage,
+  CopyPageMessage,
   DigestAnswerMessage,
   DigestMessage,
   DirectMessage,
   PeerMemory,
   ShippedRecord,
 } from './wire/messages.ts'
+import { COPY_PEER_VERSION } from './wire/peer-version.ts'
+import { CopySource } from './copy/copy-source.ts'
+import { TableCopy } from './copy/table-copy.ts'
 import { syncPageOf } from './sync-page.ts'
 import type { Reception } from './receive.ts'
 
@@ -52,6 +57,8 @@ export interface SyncPort {
   direct(): readonly string[]
   /** How long to wait for an answer of a node. */
   resendMs(node: string): number
+  /** See `Routes.versionTo`. */
+  versionTo(node: string): number
   /** Called after each page of a sync, other than the last. */
   progressed(): void
   ended(sync: EndedSync): void
@@ -70,7 +77,7 @@ export interface EndedSync {
 }
 
 interface Run {
-  readonly id: number
+  id: number
   readonly node: string
   readonly startedAtMs: number
   readonly whole: boolean
@@ -80,6 +87,8 @@ interface Run {
    * The buckets that are still to be requested. Undefined until the peer has answered the digest.
    */
   todo: number[] | undefined
+  /** Set while the run copies the peer's table. */
+  copy: TableCopy | undefined
   buckets: number
   page: number
   asked: readonly number[]
@@ -98,10 +107,14 @@ export class Syncs {
   readonly #port: SyncPort
   /** The running syncs, at most one for each peer. */
   readonly #runs = new Map<string, Run>()
+  readonly #copySource: CopySource
   #lastId = 0
+  /** True until a peer has begun to send its records. A later copy would repeat them. */
+  #isFirst = true
 
   constructor(port: SyncPort) {
     this.#port = port
+    this.#copySource = new CopySource(port)
   }
 
   isRunning(node: string): boolean {
@@ -132,6 +145,7 @@ export class Syncs {
       whole,
       withHideTimes,
       todo: undefined,
+      copy: undefined,
       buckets: 0,
       page: 0,
       asked: [],
@@ -149,6 +163,7 @@ export class Syncs {
 
   /** Repeats requests without an answer, and ends syncs with silent peers. */
   tick(nowMs: number): void {
+    this.#copySource.tick(nowMs)
     for (const run of this.#runs.values()) {
       // On a slow link, a page that is sent twice delays the next page, which is then repeated too.
       const pageMs = Math.min(2 * run.fullPageMs, SYNC_RETRY_MAX_MS)
@@ -168,20 +183,41 @@ export class Syncs {
       this.#end(run, 'unready')
       return
     }
-    const { digest, time, isServing } = this.#port.core
+    const { digest, time, isServing, memory } = this.#port.core
+    const copies = this.#isFirst && memory.isLoading && this.#canCopy(node)
+    this.#isFirst = false
+    run.heardAtMs = time.lastMs
+    if (copies) {
+      this.#startCopy(run)
+      return
+    }
     const rested = (bucket: number) =>
       run.whole || digest.hasRested(bucket, { buckets, restingMs: RESTING_MS, nowMs: time.lastMs })
     run.buckets = buckets
     run.direct = direct
     run.memory = answer.memory
     run.todo = differing.filter(rested)
-    run.differed = run.todo.length > 0
+    run.differed ||= run.todo.length > 0
     // A new process has only copies of its peers' records, which came with their hide times.
     if (run.withHideTimes && isServing)
       run.todo = [...new Set([...run.todo, ...this.#orphaned(buckets)])]
-    run.heardAtMs = time.lastMs
     if (run.todo.length > 0) this.#askNextPage(run)
     else this.#finish(run)
+  }
+
+  copyAnswered(node: string, page: CopyPageMessage): void {
+    const run = this.#runs.get(node)
+    const records = run?.copy?.take(page)
+    if (!run || !records) return
+    const nowMs = this.#port.core.time.lastMs
+    // A page of summaries takes far less time than a page of records, which may follow it.
+    run.fullPageMs = Math.max(run.fullPageMs, nowMs - run.heardAtMs)
+    run.heardAtMs = nowMs
+    if (page.items.length === 0) run.copy = undefined
+    else run.differed = true
+    this.#ask(run)
+    for (const shipped of records) this.#port.receive(shipped, node)
+    this.#port.progressed()
   }
 
   bucketsAnswered(node: string, answer: BucketsAnswerMessage): void {
@@ -229,6 +265,19 @@ export class Syncs {
       this.#port.queueFor(node, entry)
   }
 
+  #canCopy(node: string): boolean {
+    return this.#port.versionTo(node) >= COPY_PEER_VERSION
+  }
+
+  #startCopy(run: Run): void {
+    const { stamps, memory } = this.#port.core
+    run.copy = new TableCopy(stamps.origin.inc, memory.diskCache)
+    // A late answer to the first digest must not count as the answer to the digest after the copy.
+    this.#lastId += 1
+    run.id = this.#lastId
+    this.#ask(run)
+  }
+
   #runOf(node: string, id: number): Run | undefined {
     const run = this.#runs.get(node)
     return run?.id === id ? run : undefined
@@ -246,7 +295,9 @@ export class Syncs {
   #ask(run: Run): void {
     const { core } = this.#port
     run.askedAtMs = core.time.lastMs
-    this.#port.send(run.node, run.todo ? this.#askBuckets(run, run.todo) : this.#askDigest(run))
+    if (!this.#canCopy(run.node)) run.copy = undefined
+    if (run.todo) this.#port.send(run.node, this.#askBuckets(run, run.todo))
+    else this.#port.send(run.node, run.copy?.request ?? this.#askDigest(run))
   }
 
   #askDigest({ id, whole, withHideTimes }: Run): DigestMessage {
@@ -315,6 +366,12 @@ export class Syncs {
     })
   }
 
+  answerCopy(node: string, request: CopyMessage): void {
+    // The answer may need another route than the request, through a node of an earlier release.
+    if (!this.#canCopy(node)) return
+    this.#port.send(node, this.#copySource.answer(node, request, this.#port.core.time.lastMs))
+  }
+
   answerBuckets(node: string, message: BucketsMessage): void {
     const { answer, differing } = syncPageOf(this.#port.core, message)
     this.#port.differed(node, differing)
@@ -330,4 +387,3 @@ function nextPageSize({ asked, askedMax }: Run, leftCount: number): number {
   const fitted = leftCount > 0 ? asked.length - leftCount : askedMax
   return Math.min(PAGE_BUCKETS_MAX, Math.max(1, fitted) * PAGE_GROWTH)
 }
-

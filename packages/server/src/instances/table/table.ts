@@ -93,7 +93,7 @@ export class Table {
     for (const { env, name } of this.services()) yield { env, service: name }
   }
 
-  *entries(): Iterable<Entry> {
+  *entries(): Generator<Entry, void> {
     for (const service of this.services()) yield* service.entries()
   }
 

@@ -13,6 +13,7 @@ import {
   type Actor,
   type Surroundings,
 } from '@rollcall/runtime'
+import { DiskCache } from '../loading/disk-cache.ts'
 import type { LoadTally } from '../loading/load.ts'
 import type { StoredInstance } from '../record/record.ts'
 import type { InstancePlane } from '../plane.ts'
@@ -42,6 +43,12 @@ export interface WarmStartOptions extends Surroundings {
   readonly timelineLimits?: SegmentLimits
 }
 
+/** What was read from disk, and waits for the end of the first syncs. */
+interface Staged extends Pick<StoredState, 'snapshot' | 'clock'> {
+  readonly journaled: Pick<StoredState['journaled'], 'size' | 'bytes'>
+  readonly steps: readonly (readonly StoredInstance[])[]
+}
+
 /** Time between the end of a write and the start of the next one. */
 const EVERY_MS = 30_000
 /**
@@ -68,7 +75,7 @@ export class WarmStart implements Actor {
   readonly #leadingFile: LeadingFile
   /** The value of `core.writes` at the start of the last write to disk. */
   #kept = 0
-  #read: StoredState | undefined
+  #read: Staged | undefined
   #timeline: Segments | undefined
   /** Rings when the next write should begin at once. */
   readonly #due = new Bell()
@@ -105,8 +112,22 @@ export class WarmStart implements Actor {
     await this.#leadingFile.read()
     if (stored && stored.clock > 0) plane.core.startAfter(stored.clock)
     Object.assign(plane.core.memory, stored?.memory)
-    this.#read = stored
+    this.#read = stored && (await this.#stage(stored, signal))
     if (!disk) this.#timeline = await Segments.inFolder(folder, timelineLimits)
+  }
+
+  /** Applies the journal to the snapshot, and puts the result into the cache for the first syncs. */
+  async #stage(stored: StoredState, signal: AbortSignal): Promise<Staged> {
+    const { plane, clock } = this.#options
+    const { memory } = plane.core
+    const steps: (readonly StoredInstance[])[] = []
+    for (const step of inSteps(restored(stored))) {
+      if (steps.length > 0 && !(await clock.sleep(0, signal))) break
+      for (const instance of step) (memory.diskCache ??= new DiskCache()).add(instance)
+      steps.push(step)
+    }
+    const { size, bytes } = stored.journaled
+    return { snapshot: stored.snapshot, clock: stored.clock, journaled: { size, bytes }, steps }
   }
 
   /**
@@ -117,6 +138,7 @@ export class WarmStart implements Actor {
     const { plane, log } = this.#options
     const stored = this.#read
     if (!stored) return NOTHING_LOADED
+    plane.core.memory.diskCache = undefined
     const hasCopies = plane.core.writes > 0
     const isChanged = hasCopies || stored.journaled.size > 0
     await using _ = start(plane)
@@ -135,7 +157,7 @@ export class WarmStart implements Actor {
   }
 
   /** Starts the journal and the timeline, since the table is complete. */
-  #open({ snapshot, journaled }: StoredState): void {
+  #open({ snapshot, journaled }: Staged): void {
     const { core, timeline } = this.#options.plane
     if (this.#timeline) timeline.begin(core, this.#timeline)
     this.journal.open(snapshot, journaled.bytes)
@@ -144,11 +166,11 @@ export class WarmStart implements Actor {
     core.neighbours.loaded()
   }
 
-  async #fill(stored: StoredState, signal: AbortSignal): Promise<LoadTally> {
+  async #fill(stored: Staged, signal: AbortSignal): Promise<LoadTally> {
     const { plane, clock } = this.#options
     const tally = { loaded: 0, refused: 0, leftOut: 0 }
     const downMs = Math.max(0, clock.wallMs() - wallMsOf({ at: stored.clock }))
-    for (const instances of inSteps(restored(stored))) {
+    for (const instances of stored.steps) {
       const { loaded, refused, leftOut } = plane.load(instances, downMs)
       tally.loaded += loaded
       tally.refused += refused

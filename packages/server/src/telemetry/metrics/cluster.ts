@@ -15,6 +15,8 @@ const MESSAGE_KINDS = [
   'digest-answer',
   'buckets',
   'buckets-answer',
+  'copy',
+  'copy-page',
   'relay',
   'zone-follow',
   'zone-page',

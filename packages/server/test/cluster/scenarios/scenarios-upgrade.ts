@@ -1,10 +1,11 @@
 /**
- * Clusters with nodes of the first release and of this one.
+ * Clusters with nodes of an earlier release and of this one.
  *
  * @module
  */
 
 import {
+  COPY_PEER_VERSION,
   FIRST_PEER_VERSION,
   PEER_VERSION,
 } from '../../../src/instances/replication/wire/peer-version.ts'
@@ -61,4 +62,36 @@ const half: Scenario = {
   },
 }
 
-export const UPGRADE_SCENARIOS: readonly Scenario[] = [rolling, half]
+/**
+ * Each node is killed and returns with its disk, while clients move, change and cancel. In half of the
+ * runs, A and C need a relay. The nodes in `older` have the messages of release 0.6.0.
+ */
+function restartsWithDisks(name: string, older: readonly string[]): Scenario {
+  return {
+    name,
+    nodes: FOUR,
+    endS: 130,
+    isMixed: true,
+    plan(world) {
+      for (const node of older) world.install(node, COPY_PEER_VERSION - 1)
+      const clients = crowd(world, { count: FEW, balanced: 0.5, followers: 0.3 })
+      world.startAll()
+      watch(world, { endS: 125 })
+      churn(world, clients, { fromS: 12, toS: 85, everyS: 2 })
+      if (world.chance(0.5)) world.at(between(world, 15, 60), () => world.cut(['A'], ['C']))
+      world.at(88, () => world.healAll())
+      for (const [turn, node] of FOUR.entries()) {
+        const atS = 15 + 18 * turn
+        world.at(atS, () => world.crash(node))
+        world.at(atS + between(world, 0.5, 14), () => world.start(node, true))
+      }
+    },
+  }
+}
+
+export const UPGRADE_SCENARIOS: readonly Scenario[] = [
+  rolling,
+  half,
+  restartsWithDisks('restarts', []),
+  restartsWithDisks('mixedRestarts', ['B', 'D']),
+]

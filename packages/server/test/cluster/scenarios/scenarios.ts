@@ -9,6 +9,7 @@ import {
   MessageDecoder,
 } from '../../../src/instances/replication/wire/message-codec.ts'
 import type { PeerMessage } from '../../../src/instances/replication/wire/messages.ts'
+import { COPY_PEER_VERSION } from '../../../src/instances/replication/wire/peer-version.ts'
 import { add, type Counts, type RunResult } from '../../totals.ts'
 import { violationsOf } from '../checks/checks.ts'
 import { explanationOf } from './exceptions.ts'
@@ -57,6 +58,9 @@ export function scenarioNamed(name: string): Scenario | undefined {
 function throughCodec(): (message: PeerMessage, version: number) => PeerMessage {
   const decoder = new MessageDecoder()
   return (message, version) => {
+    const { kind } = message.kind === 'relay' ? message.message : message
+    if (kind.startsWith('copy') && version < COPY_PEER_VERSION)
+      throw new Error(`a node of version ${version} cannot read the message ${kind}`)
     const decoded = decoder.decode(encodeMessage(message, version))
     if (!decoded)
       throw new Error(`the codec cannot read its own message: ${JSON.stringify(message)}`)

@@ -16,6 +16,8 @@ import type { Routes } from '../routes.ts'
 interface Differences {
   readonly received: Set<Entry>
   readonly sent: Set<Entry>
+  /** Counts the instances that did not fit into `sent`. One may count twice. */
+  sentUntracked: number
   /** Instances that have ended at the other node. */
   readonly removed: Set<Entry>
   /** Plane time of the sync. */
@@ -27,6 +29,9 @@ interface Differences {
  * queue is not enough, since it never empties while records change constantly.
  */
 const SETTLE_MS = 2_000
+
+/** An empty node lacks all instances, and enlarging a set of that size would stall this node. */
+const TRACKED_MAX = 50_000
 
 export interface RejoinLogOptions {
   readonly members: Members
@@ -62,9 +67,9 @@ export class RejoinLog {
     const differences = this.#differences.get(node)
     if (!differences) return
     for (const entry of entries) {
-      if (isLive(entry.record) && entry.service.name !== DISCOVERY_SERVICE) {
-        differences.sent.add(entry)
-      }
+      if (!isLive(entry.record) || entry.service.name === DISCOVERY_SERVICE) continue
+      if (differences.sent.size < TRACKED_MAX) differences.sent.add(entry)
+      else differences.sentUntracked += 1
     }
   }
 
@@ -83,13 +88,23 @@ export class RejoinLog {
       differences.syncedAtMs ??= nowMs
       if (outbox.size > 0 && nowMs - differences.syncedAtMs < SETTLE_MS) continue
       this.#differences.delete(node)
-      const { received, sent, removed } = differences
-      const facts = { received: received.size, sent: sent.size, removed: removed.size }
+      const { received, sent, sentUntracked, removed } = differences
+      const facts = {
+        received: received.size,
+        sent: sent.size + sentUntracked,
+        removed: removed.size,
+      }
       log.info({ member: node, ...facts }, 'synchronized with a lost node that is back')
     }
   }
 }
 
 function nothing(): Differences {
-  return { received: new Set(), sent: new Set(), removed: new Set(), syncedAtMs: undefined }
+  return {
+    received: new Set(),
+    sent: new Set(),
+    sentUntracked: 0,
+    removed: new Set(),
+    syncedAtMs: undefined,
+  }
 }

@@ -16,7 +16,7 @@ import type { PeerMessage, Beat, DirectMessage, PeerMemory } from './messages.ts
 import { NameWriter, readPlaces } from './name-lists.ts'
 import { PEER_VERSION, LEADING_PEER_VERSION, MEMORY_PEER_VERSION } from './peer-version.ts'
 import { ZONE_WRITERS } from '../../zones/codec.ts'
-import { shippedParts } from './shipped-codec.ts'
+import { copyItemParts, shippedParts } from './shipped-codec.ts'
 import { runsOf } from './sum-runs.ts'
 
 /** The size of the origin pool: enough for the number of nodes times their recent incarnations. */
@@ -86,6 +86,10 @@ const WRITERS: Writers & typeof ZONE_WRITERS = {
   'buckets-answer'({ sync, page, records, lacking, left }, names) {
     const shipped = records.map((record) => shippedParts(record, names))
     return [sync, page, shipped, lacking.map((key) => [names.place(key), key.id]), left]
+  },
+  copy: ({ inc, page, wantsSummaries, missing }) => [inc, page, Number(wantsSummaries), missing],
+  'copy-page'({ inc, page, items }, names) {
+    return [inc, page, items.map((item) => copyItemParts(item, names))]
   },
 }
 

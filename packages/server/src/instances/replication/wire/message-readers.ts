@@ -10,7 +10,7 @@ import { HOPS_MAX } from '../constants.ts'
 import type { Beat, DirectMessage, PeerMemory, PeerMessage } from './messages.ts'
 import type { PartReader } from '../../record/part-reader.ts'
 import { LAST_WALL_MS } from '../../record/record-check.ts'
-import { readKey, readShipped, type MessageParts } from './shipped-codec.ts'
+import { readCopyItem, readKey, readShipped, type MessageParts } from './shipped-codec.ts'
 import { LANE_MAX, readRuns } from './sum-runs.ts'
 
 /** Limit for lists of records, keys and renewals. */
@@ -146,6 +146,26 @@ const READERS: Readers = {
       records: reader.list(fields[3], RECORDS_MAX, (item) => readShipped(item, message)),
       lacking: reader.list(fields[4], RECORDS_MAX, readLacking),
       left: readIndexes(fields[5], BUCKETS, reader),
+    }
+  },
+  copy(part, { reader }) {
+    const fields = reader.fields(part, 5)
+    return {
+      kind: 'copy',
+      inc: reader.count(fields[1]),
+      page: reader.count(fields[2]),
+      wantsSummaries: reader.flag(fields[3]),
+      missing: readIndexes(fields[4], RECORDS_MAX, reader),
+    }
+  },
+  'copy-page'(part, message) {
+    const { reader } = message
+    const fields = reader.fields(part, 4)
+    return {
+      kind: 'copy-page',
+      inc: reader.count(fields[1]),
+      page: reader.count(fields[2]),
+      items: reader.list(fields[3], RECORDS_MAX, (item) => readCopyItem(item, message)),
     }
   },
 }

@@ -6,6 +6,7 @@
 
 import type { InstanceKey } from '../../record/instance-key.ts'
 import type { InstanceRecord } from '../../record/record.ts'
+import type { RecordSummary } from '../../record/summary.ts'
 import type { ZoneMessage } from '../../zones/messages.ts'
 
 /** A heartbeat of a node, possibly relayed by another node. */
@@ -26,11 +27,13 @@ export interface ShippedRecord {
    * The sender's hide state for a record whose home is lost. A receiver that already has the record
    * ignores it, unless the receiver is booting.
    */
-  readonly orphan?: {
-    /** Milliseconds until it is hidden; 0 or less when this time has passed. */
-    readonly hideInMs: number
-    readonly hidden: boolean
-  }
+  readonly orphan?: HideTime | undefined
+}
+
+export interface HideTime {
+  /** Milliseconds until the record is hidden; 0 or less when this time has passed. */
+  readonly hideInMs: number
+  readonly hidden: boolean
 }
 
 /** Changed records and heartbeats. Sent at once after a change, then at most every 5 ms, and at least every second. */
@@ -150,6 +153,30 @@ export interface BucketsAnswerMessage {
   readonly left: readonly number[]
 }
 
+/** Asks for the next page of the responder's table. */
+export interface CopyMessage {
+  readonly kind: 'copy'
+  /** The incarnation of the requester, which makes at most one copy. */
+  readonly inc: number
+  /** Starts at 1. */
+  readonly page: number
+  readonly wantsSummaries: boolean
+  /** Indexes of the summaries in the previous page for which the requester needs the records. */
+  readonly missing: readonly number[]
+}
+
+export type CopyItem =
+  | ShippedRecord
+  | { readonly summary: RecordSummary; readonly orphan: HideTime | undefined }
+
+/** Answers `copy`. A page without items ends the copy. */
+export interface CopyPageMessage {
+  readonly kind: 'copy-page'
+  readonly inc: number
+  readonly page: number
+  readonly items: readonly CopyItem[]
+}
+
 /** A message that a third node relays, since the sender cannot reach the receiver. */
 interface RelayMessage {
   readonly kind: 'relay'
@@ -167,6 +194,8 @@ export type DirectMessage =
   | DigestAnswerMessage
   | BucketsMessage
   | BucketsAnswerMessage
+  | CopyMessage
+  | CopyPageMessage
 
 export type MemberMessage = DirectMessage | RelayMessage
 

@@ -8,6 +8,7 @@
  * - 5: the answer to a digest has the memory of its node. A node names its protocol in the
  *   handshake of TLS. Cancels, overrides and the writes to other zones may name their principal.
  * - 6: a batch and the memory of a node may have the time of its leading clock.
+ * - 7: the messages of `../copy/`.
  *
  * @module
  */
@@ -18,7 +19,8 @@ export const MEMORY_PEER_VERSION = 5
 export const TLS_PEER_VERSION = 5
 export const PRINCIPALS_PEER_VERSION = 5
 export const LEADING_PEER_VERSION = 6
-export const PEER_VERSION = 6
+export const COPY_PEER_VERSION = 7
+export const PEER_VERSION = 7
 
 /**
  * Returns the version for a channel. `theirs` is the latest version of the peer, from its greeting.

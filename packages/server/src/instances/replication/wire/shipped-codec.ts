@@ -12,13 +12,15 @@ import {
   contentParts,
   lifeParts,
   overrideParts,
+  readOrigin,
   readRecord,
   wholeContentParts,
   type RecordSource,
 } from '../../record/record-codec.ts'
 import { POLICY_ID, withPrincipals, type Content } from '../../record/record.ts'
-import type { ShippedRecord } from './messages.ts'
+import type { CopyItem, HideTime, ShippedRecord } from './messages.ts'
 import type { NameWriter, ServicePlace } from './name-lists.ts'
+import { LANE_MAX } from './sum-runs.ts'
 
 /** The context for reading the parts of one message. */
 export interface MessageParts extends RecordSource {
@@ -62,7 +64,7 @@ export function shippedParts({ key, record, orphan }: ShippedRecord, names: Name
     life ? lifeParts(life, names) : OMITTED,
     content ? parts(content, names) : OMITTED,
     override ? overrideParts(override, names) : OMITTED,
-    orphan ? [orphan.hideInMs, orphan.hidden ? 1 : 0] : OMITTED,
+    hideTimeParts(orphan),
   ]
   if (names.takesPrincipals && (life?.principal ?? override?.principal) !== undefined)
     fields.push(life?.principal ?? OMITTED, override?.principal ?? OMITTED)
@@ -77,10 +79,41 @@ export function readShipped(part: unknown, message: MessageParts): ShippedRecord
   const principals = [readPrincipal(fields[6], message), readPrincipal(fields[7], message)] as const
   const record = withPrincipals(readRecord(fields.slice(2, 5), message), principals)
   if (reader.isValid && !check.isValid({ key, record })) reader.refuse()
-  if (fields[5] === OMITTED) return { key, record }
-  const orphan = reader.fields(fields[5], 2)
-  const hideInMs = reader.number(orphan[0])
-  return { key, record, orphan: { hideInMs, hidden: reader.flag(orphan[1]) } }
+  const orphan = readHideTime(fields[5], message)
+  return orphan ? { key, record, orphan } : { key, record }
+}
+
+export function copyItemParts(item: CopyItem, names: NameWriter): unknown[] {
+  if (!('summary' in item)) return shippedParts(item, names)
+  const { fingerprint, versionOffset, versionBy, home } = item.summary
+  const [first, second] = fingerprint
+  const hideTime = hideTimeParts(item.orphan)
+  return [first, second, versionOffset, names.origin(versionBy), names.origin(home), hideTime]
+}
+
+export function readCopyItem(part: unknown, message: MessageParts): CopyItem {
+  // The second field of a record is its id.
+  if (Array.isArray(part) && typeof part[1] === 'string') return readShipped(part, message)
+  const { reader } = message
+  const fields = reader.fields(part, 6)
+  if (!Number.isSafeInteger(fields[2])) reader.refuse()
+  const summary = {
+    fingerprint: [reader.count(fields[0], LANE_MAX), reader.count(fields[1], LANE_MAX)] as const,
+    versionOffset: fields[2] as number,
+    versionBy: readOrigin(fields[3], message),
+    home: readOrigin(fields[4], message),
+  }
+  return { summary, orphan: readHideTime(fields[5], message) }
+}
+
+function hideTimeParts(time: HideTime | undefined): unknown {
+  return time ? [time.hideInMs, Number(time.hidden)] : OMITTED
+}
+
+function readHideTime(part: unknown, { reader }: MessageParts): HideTime | undefined {
+  if (part === OMITTED) return undefined
+  const fields = reader.fields(part, 2)
+  return { hideInMs: reader.number(fields[0]), hidden: reader.flag(fields[1]) }
 }
 
 function readPrincipal(part: unknown, { reader }: MessageParts): string | undefined {
