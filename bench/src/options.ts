@@ -27,7 +27,7 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
   --command PATH   in clients, stalls, storm, guard and beside peers, measure another rollcall.js
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js;
                    in storm and guard, measure it in place of the last release
-  --alone          in the suite storm, measure no other server
+  --alone          in storm and cluster --only replacement, measure no other server
   --profile DIR    in storm and cluster --only replacement, write CPU profiles of the nodes there
   --quick          short and small, to see that it works
   --no-build       measure what was compiled last

@@ -1,77 +1,49 @@
 /**
- * A large cluster through the restart of one node and the replacement of another.
+ * A large cluster through the restart of one node and the replacement of another, in turns with a
+ * cluster of the last release.
  *
  * @module
  */
 
-import { atMost, isSelected, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
-import { runReplacement, type ReplacementResult, type Step } from './run.ts'
+import { baselineOf } from '../storm/contenders.ts'
+import { isSelected, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import { rowsOf, type Rounds } from './rows.ts'
+import { runReplacement } from './run.ts'
 
-interface Size {
-  readonly name: string
-  readonly instances: number
-  /** The targets. */
-  readonly heartbeatMaxMs: number
-  readonly replacementMaxS: number
-}
-
-const SIZES: readonly Size[] = [
-  { name: 'replacement-200k', instances: 200_000, heartbeatMaxMs: 250, replacementMaxS: 10 },
-  { name: 'replacement-million', instances: 1_000_000, heartbeatMaxMs: 1_000, replacementMaxS: 60 },
-]
+const SIZES = { 'replacement-200k': 200_000, 'replacement-million': 1_000_000 }
 const TTL_MS = 90_000
+/** Longer than the interval of renewals, so that all clients of the node move. */
+const ABSENT_MS = 35_000
 /** After the loss of their home, instances are hidden when a ttl and 5 s have passed. */
 const SETTLE_MS = TTL_MS + 10_000
-const QUICK = { instances: 20_000, settleMs: 0 }
-const INSTANCE_MAX_BYTES = 800
+const QUICK = { instances: 20_000, absentMs: 0, settleMs: 0 }
 
 export const replacement: Scenario = {
   name: 'replacement',
   about: 'three nodes with many instances, of which one restarts and one is replaced',
-  parts: SIZES.map(({ name }) => name),
+  parts: Object.keys(SIZES),
   async run(bench: Bench): Promise<Row[]> {
     const rows: Row[] = []
-    for (const size of SIZES.filter(({ name }) => isSelected(bench.only, name))) {
-      const { command, profile, note } = bench
-      const extent = bench.quick ? QUICK : { instances: size.instances, settleMs: SETTLE_MS }
-      const result = await runReplacement({ ...extent, ttlMs: TTL_MS, command, profile, note })
-      rows.push(...rowsOf({ ...size, ...extent }, result))
+    for (const [name, instances] of Object.entries(SIZES)) {
+      if (isSelected(bench.only, name)) rows.push(...rowsOf(await runRounds(bench, instances)))
     }
     return rows
   },
 }
 
-function rowsOf(size: Size, result: ReplacementResult): Row[] {
-  const { registration, restart, replacement: empty, harm, lateMaxMs } = result
-  const lacked = restart.lackedAtReady + empty.lackedAtReady
-  const rows: Row[] = [
-    stepRow('registered in bulk, until all nodes have all', registration),
-    {
-      measure: 'longest wait of a heartbeat meanwhile',
-      ...atMost(registration.waitMaxMs, size.heartbeatMaxMs, ' ms'),
-      details: { probeLateMaxMs: registration.probeLateMaxMs },
-    },
-    stepRow('a killed node has all instances again', restart),
-    stepRow('a node with an empty folder has all instances', empty, size.replacementMaxS),
-    {
-      measure: 'live memory per instance',
-      ...atMost(result.bytesPerInstance, INSTANCE_MAX_BYTES, ' B'),
-      details: {},
-    },
-    {
-      measure: 'instances hidden, evicted or missing at a ready node',
-      ...atMost(harm.hidden + harm.evicted + harm.missing + lacked, 0, ''),
-      details: { ...harm, lacked, lateMaxMs },
-    },
-    { measure: 'running nodes taken for lost', ...atMost(harm.falseLosses, 0, ''), details: {} },
-  ]
-  return rows.map((row) => Object.assign(row, { measure: `${size.instances}: ${row.measure}` }))
-}
-
-function stepRow(
-  measure: string,
-  { afterMs, waitMaxMs, probeLateMaxMs }: Step,
-  maxS?: number,
-): Row {
-  return { measure, ...atMost(afterMs / 1_000, maxS, ' s'), details: { waitMaxMs, probeLateMaxMs } }
+async function runRounds(bench: Bench, instances: number): Promise<Rounds> {
+  const { command, profile, note, quick } = bench
+  const extent = quick ? QUICK : { instances, absentMs: ABSENT_MS, settleMs: SETTLE_MS }
+  const plan = { ...extent, ttlMs: TTL_MS, countsBytes: true, note }
+  const baseline = bench.alone ? undefined : await baselineOf(bench)
+  const rounds: Rounds = { instances: plan.instances, ours: [], theirs: [], name: baseline?.name }
+  for (let round = 1; round <= bench.rounds; round += 1) {
+    note(`round ${round}`)
+    const settleMs = round === bench.rounds ? plan.settleMs : 0
+    rounds.ours.push(await runReplacement({ ...plan, settleMs, command, profile }))
+    if (!baseline) continue
+    note(`round ${round} of ${baseline.name}`)
+    rounds.theirs.push(await runReplacement({ ...plan, settleMs: 0, command: baseline.command }))
+  }
+  return rounds
 }

@@ -10,6 +10,8 @@ import { settledMemory } from '../suite/settled-memory.ts'
 import type { Leftovers } from '../tools/leftovers.ts'
 import { sampleOf } from '../tools/metrics.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'
+import { receivedBytes } from '../tools/received-bytes.ts'
+import { residentMiB } from '../tools/resident-memory.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
 
 export interface PeerPlan {
@@ -19,6 +21,15 @@ export interface PeerPlan {
   readonly command?: string
   /** The folder for the CPU profiles of the nodes that run at the end. */
   readonly profile?: string | undefined
+  /** Whether to measure what a starting node receives, which needs the program `ss`. */
+  readonly countsBytes?: boolean
+}
+
+export interface Started {
+  /** The instances that the node lacked when it first reported that it is ready. */
+  readonly lackedAtReady: number
+  readonly residentMiB: number
+  readonly receivedMiB: number
 }
 
 /** What must not happen, summed over all processes of the nodes. */
@@ -62,18 +73,27 @@ export class PeerNodes {
     await Promise.all(IDS.map((id) => this.#start(id)))
   }
 
-  /** Resolves when the new process has all instances. */
-  async killAndStart(id: Id, how: 'with its data' | 'empty'): Promise<{ lackedAtReady: number }> {
+  async kill(id: Id): Promise<void> {
     const node = this.#nodeOf(id)
     await this.#count(node)
     const outage = { fromMs: systemClock.wallMs(), toMs: Number.POSITIVE_INFINITY }
     getOrAdd(this.#outages, id, () => []).push(outage)
     await node.child.kill9()
-    await this.#start(id, how === 'empty' ? undefined : node.data)
-    outage.toMs = systemClock.wallMs()
+  }
+
+  /** Starts a killed node, and resolves when it has all instances. */
+  async startAgain(id: Id, how: 'with its data' | 'empty'): Promise<Started> {
+    await this.#start(id, how === 'empty' ? undefined : this.#nodeOf(id).data)
+    const outage = this.#outages.get(id)?.at(-1)
+    if (outage) outage.toMs = systemClock.wallMs()
     const lackedAtReady = await this.#lackedBy(id)
     await this.untilComplete(id)
-    return { lackedAtReady }
+    const bytes = this.#plan.countsBytes ? receivedBytes(this.#nodeOf(id).pid) : Number.NaN
+    return { lackedAtReady, residentMiB: this.residentMiB(id), receivedMiB: bytes / 2 ** 20 }
+  }
+
+  residentMiB(id: Id): number {
+    return residentMiB(this.#nodeOf(id).pid)
   }
 
   async untilComplete(id: Id): Promise<void> {

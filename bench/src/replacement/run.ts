@@ -11,10 +11,19 @@ import type { Fleet, FleetRenewals } from '../drivers/instances/fleet.ts'
 import type { Workload } from '../instances/workload.ts'
 import { Driver } from '../tools/driver.ts'
 import { Leftovers } from '../tools/leftovers.ts'
-import { IDS, PeerNodes, STEP_WITHIN_MS, type NodeHarm, type PeerPlan } from './peer-nodes.ts'
+import {
+  IDS,
+  PeerNodes,
+  STEP_WITHIN_MS,
+  type NodeHarm,
+  type PeerPlan,
+  type Started,
+} from './peer-nodes.ts'
 
 export interface ReplacementPlan extends PeerPlan {
   readonly ttlMs: number
+  /** How long the restarted node is down. Meanwhile, 1 % of the instances change. */
+  readonly absentMs: number
   /** How long the run goes on after the last replacement, to see whether a node hides instances. */
   readonly settleMs: number
   readonly note?: (line: string) => void
@@ -24,11 +33,6 @@ export interface Step extends ClusterWaits {
   readonly afterMs: number
 }
 
-interface NodeReturn extends Step {
-  /** The instances that the node lacked when it first reported that it is ready. */
-  readonly lackedAtReady: number
-}
-
 interface Harm extends NodeHarm {
   /** Renewals of instances that a ready node did not know. */
   readonly missing: number
@@ -36,8 +40,10 @@ interface Harm extends NodeHarm {
 
 export interface ReplacementResult {
   readonly registration: Step
-  readonly restart: NodeReturn
-  readonly replacement: NodeReturn
+  /** The resident memory of the restarted node before it was killed. */
+  readonly beforeMiB: number
+  readonly restart: Step & Started
+  readonly replacement: Step & Started
   /** The live heap of the node that has run throughout, at the end, less that at its start. */
   readonly bytesPerInstance: number
   readonly harm: Harm
@@ -46,6 +52,8 @@ export interface ReplacementResult {
 }
 
 const INSTANCES_PER_SERVICE = 10
+/** Time for the journal to get the last registrations. */
+const JOURNALED_MS = 1_000
 const never = new AbortController().signal
 
 export async function runReplacement(plan: ReplacementPlan): Promise<ReplacementResult> {
@@ -80,13 +88,18 @@ export async function runReplacement(plan: ReplacementPlan): Promise<Replacement
     for (const id of IDS) await nodes.untilComplete(id)
     return {}
   })
-  const restart = await step('restart', () => nodes.killAndStart('c', 'with its data'))
-  const replacement = await step('replacement', () => nodes.killAndStart('b', 'empty'))
+  await systemClock.sleep(JOURNALED_MS, never)
+  const beforeMiB = nodes.residentMiB('c')
+  await nodes.kill('c')
+  await Promise.all([ask(fleet, 'change'), systemClock.sleep(plan.absentMs, never)])
+  const restart = await step('restart', () => nodes.startAgain('c', 'with its data'))
+  await nodes.kill('b')
+  const replacement = await step('replacement', () => nodes.startAgain('b', 'empty'))
   await systemClock.sleep(plan.settleMs, never)
   const { missing, lateMaxMs } = await ask<FleetRenewals>(fleet, 'renewals')
   const harm = { ...(await nodes.harm()), missing }
   // Last, since the collection stalls the node for so long that its peers may take it for lost.
   const bytesPerInstance = ((await nodes.liveBytes()) - emptyBytes) / plan.instances
   if (plan.profile !== undefined) await nodes.stopAll()
-  return { registration, restart, replacement, bytesPerInstance, harm, lateMaxMs }
+  return { registration, beforeMiB, restart, replacement, bytesPerInstance, harm, lateMaxMs }
 }

@@ -1,6 +1,7 @@
 /**
  * Driver: registers instances in bulk at several nodes in turn, and keeps renewing them in bulk. A batch
- * moves to the next node when its node fails. It reports `registered` once, and `renewals` at each command.
+ * moves to the next node when its node fails. It reports `registered` once, and then answers the commands
+ * `renewals` and `change`.
  *
  * @module
  */
@@ -38,6 +39,7 @@ interface HeartbeatTally {
 }
 
 const BATCH_SIZE = 1_000
+const CHANGED_PER_BATCH = 10
 const RENEWALS_PER_TTL = 3
 const RETRY_AFTER_MS = 100
 
@@ -51,7 +53,10 @@ let lateMaxMs = 0
 
 await Promise.all(urls.map(() => registerBatches()))
 report('registered', { seconds: (systemClock.monotonicMs() - startMs) / 1_000 })
-for await (const _ of commands()) report('renewals', { missing, lateMaxMs } satisfies FleetRenewals)
+for await (const command of commands()) {
+  if (command === 'change') await changeSome()
+  report(command, { missing, lateMaxMs } satisfies FleetRenewals)
+}
 process.exit(0)
 
 async function registerBatches(): Promise<void> {
@@ -62,6 +67,15 @@ async function registerBatches(): Promise<void> {
     const answer = await send(batch, { method: 'PUT', path: '/instances', body })
     if (!answer.startsWith('{"refused":0,')) throw new Error(answer.slice(0, 1_000))
     void keepRenewing(batch)
+  }
+}
+
+/** Registers the first instances of each batch again, with another content. */
+async function changeSome(): Promise<void> {
+  const changed = { ...workload, ttlMs: workload.ttlMs + 1_000 }
+  for (let first = 0; first < count; first += BATCH_SIZE) {
+    const body = registrationsOf(changed, first, CHANGED_PER_BATCH)
+    await send({ first, node: 0 }, { method: 'PUT', path: '/instances', body })
   }
 }
 
