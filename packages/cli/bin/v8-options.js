@@ -12,15 +12,27 @@ import { channel } from 'node:diagnostics_channel'
 import { availableParallelism } from 'node:os'
 import { setFlagsFromString } from 'node:v8'
 
-/**
- * - Without the first, an idle node with a million instances runs full garbage collections, which
- *   delay heartbeats for seconds, to return memory that it soon needs again.
- * - Without the second, a young collection waits for helper threads, which is slower than a single
- *   thread if no core is free.
- */
-const OPTIONS = ['--no-memory-reducer', '--no-parallel-scavenge']
-const LISTENING = channel('rollcall.listening')
 const IS_NODE_20 = process.versions.node.startsWith('20.')
+const IS_NODE_24 = process.versions.node.startsWith('24.')
+const HAS_ONE_CORE = availableParallelism() === 1
+const ONE_MARKING_THREAD = '--concurrent-marking-max-worker-num=1'
+/** The options that V8 needs at its start. */
+const OPTIONS = [
+  // An idle node with a million instances would run full garbage collections, which delay
+  // heartbeats for seconds, to return memory that it soon needs again.
+  '--no-memory-reducer',
+  // A young collection would wait for helper threads, which is slower if no core is free.
+  '--no-parallel-scavenge',
+  // Node.js 24 would run no young collection while it marks the heap. The garbage of a long list
+  // would then exceed the heap's limit, and V8 would finish marking in a pause of seconds. Earlier
+  // versions have this setting by default, and Node.js 26 does not start with it.
+  ...(IS_NODE_24 ? ['--no-separate-gc-phases'] : []),
+  // The usual four marking threads would leave requests a fifth of a single core. Without any
+  // thread, marking falls behind on a busy node, and also ends in a long pause. Only Node.js 24
+  // keeps up without a thread, and then has the shortest delays.
+  ...(HAS_ONE_CORE && !IS_NODE_24 ? [ONE_MARKING_THREAD] : []),
+]
+const LISTENING = channel('rollcall.listening')
 
 /**
  * Node.js 20 optimizes the HTTP parser of the SDK, which is WebAssembly, after the first response,
@@ -70,11 +82,11 @@ function skipInterpreter() {
 }
 
 /**
- * By default, the heap may grow to four times its live size before the next full collection. And on a
- * single core, the four threads that mark the heap would leave requests a fifth of the time; without
- * them, V8 marks in short steps between requests.
+ * By default, the heap may grow to four times its live size before the next full collection. On a
+ * single core without `ONE_MARKING_THREAD`, V8 marks in short steps between requests.
  */
 function limitCollections() {
   setFlagsFromString('--heap-growing-percent=50')
-  if (availableParallelism() === 1) setFlagsFromString('--no-concurrent-marking')
+  if (HAS_ONE_CORE && !process.execArgv.includes(ONE_MARKING_THREAD))
+    setFlagsFromString('--no-concurrent-marking')
 }

@@ -71,11 +71,13 @@ test('a node runs without the memory reducer and parallel scavenges, unlike othe
   await until('the client has run', () => canRestart || isReducing(client) || undefined)
   await client.stop()
   await node.stop()
-  const restart = `${node.pid} --no-memory-reducer --no-parallel-scavenge`
-  expect([node.stdout.includes(restart), isReducing(node)]).toEqual([canRestart, false])
+  const restart = node.stdout.findIndex((line) =>
+    line.startsWith(`${node.pid} --no-memory-reducer --no-parallel-scavenge`),
+  )
+  expect([restart >= 0, isReducing(node)]).toEqual([canRestart, false])
   expect(client.stdout.join()).not.toContain('--no-memory-reducer')
   const helpersMs = node.stdout
-    .slice(Math.max(0, node.stdout.indexOf(restart)))
+    .slice(Math.max(0, restart))
     .flatMap((line) => /background\.scavenge\.parallel"?[=:]([\d.]+)/.exec(line)?.[1] ?? [])
   expect(helpersMs.length).toBeGreaterThan(0)
   // Without a restart, the first collection may precede the command.

@@ -1,0 +1,29 @@
+// @ts-check
+/**
+ * Fills a heap under the V8 options of a node, and prints the kind of each garbage collection.
+ *
+ * @module
+ */
+import { constants, PerformanceObserver } from 'node:perf_hooks'
+import { setImmediate } from 'node:timers/promises'
+import { setNodeOptions } from '../../../packages/cli/bin/v8-options.js'
+
+const KINDS = new Map([
+  [constants.NODE_PERFORMANCE_GC_MINOR, 'young'],
+  [constants.NODE_PERFORMANCE_GC_INCREMENTAL, 'marking'],
+  [constants.NODE_PERFORMANCE_GC_MAJOR, 'full'],
+])
+
+setNodeOptions()
+new PerformanceObserver((list) => {
+  for (const entry of list.getEntries()) {
+    const { detail } = /** @type {{ detail?: { kind: number } }} */ (entry)
+    console.log(KINDS.get(detail?.kind ?? 0))
+  }
+}).observe({ entryTypes: ['gc'] })
+
+const kept = []
+while (kept.length < 300) {
+  kept.push(Array.from({ length: 10_000 }, (_, at) => ({ at })))
+  await setImmediate()
+}
