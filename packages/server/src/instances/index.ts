@@ -96,7 +96,6 @@ export {
 } from './record/instance-key.ts'
 export { whereToAsk } from './zones/selection.ts'
 export { ZoneFile } from './zones/zone-file.ts'
-export { inEnvOrder } from './table/table.ts'
 export { principalText } from './reads/history.ts'
 export type { Cancellation } from './reads/cancels.ts'
 export { InstanceCounts } from './reads/census.ts'

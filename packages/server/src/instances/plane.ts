@@ -57,6 +57,7 @@ import {
 } from './writes/renew.ts'
 import { resume, tokenOf, type Resumption } from './changes/resume.ts'
 import { rollOf, type Roll } from './reads/roll.ts'
+import type { Scan } from './reads/scan.ts'
 import type { SiteScope } from './reads/sites.ts'
 import { protect, set } from './writes/set.ts'
 import { lookBack, type TimelineQuery } from './timeline/look-back.ts'
@@ -64,6 +65,7 @@ import { Timeline } from './timeline/timeline.ts'
 import {
   elsewhere,
   list,
+  serviceKeys,
   snapshot,
   statsOf,
   type ListQuery,
@@ -309,8 +311,8 @@ export class InstancePlane implements Actor {
   }
 
   /** All services with a record, including those without a visible instance. */
-  serviceKeys(): Iterable<ServiceKey> {
-    return this.core.table.serviceKeys()
+  serviceKeys(among?: ListQuery['among']): Scan<ServiceKey> {
+    return serviceKeys(this.core, among)
   }
 
   omittedAliases(): Iterable<OmittedAlias> {

@@ -78,6 +78,7 @@ export class AddressIndex {
     this.#changed = new Map()
     const slices = new Slices(this.#clock)
     for (const { env, service } of changed) {
+      if (slices.isOver()) await slices.pause()
       if (isReserved(env) || isReserved(service)) continue
       const key = { env, service }
       const id = serviceKeyText(key)
@@ -91,12 +92,12 @@ export class AddressIndex {
     }
   }
 
-  #begin(): ServiceKey[] {
+  #begin(): Iterable<ServiceKey> {
     this.#instances.subscribeAll((key) => {
       this.#changed?.set(serviceKeyText(key), key)
       if (this.#changed?.size === CHANGED_MAX) void this.current()
     })
-    return [...this.#instances.serviceKeys()]
+    return this.#instances.serviceKeys()
   }
 
   /**

@@ -11,7 +11,7 @@ import { isDefaultDatacenter, knowsSites } from '../shared/servers.ts'
 import { awaitBuilt, whenBuilt } from './building.ts'
 import { HostNames, type AddressType } from './host-names.ts'
 import { consulNode, MachineNames, type NodeNameOptions } from './machine-names.ts'
-import { fold, joinLabels, parseName, spells, type Name } from './names.ts'
+import { joinLabels, parseName, spells, type Name } from './names.ts'
 import {
   addressRecords,
   encodeRecord,
@@ -27,15 +27,8 @@ import {
 } from './records.ts'
 import { answerReverse, isReverse, type ReverseOptions } from './reverse-names.ts'
 import { ServiceRecords } from './service-names.ts'
-import { unlessRefused } from '../../security/index.ts'
 import type { LaterReply, Query, Reply } from './wire.ts'
-
-const PAUSE_MIN_MS = 1_000
-/**
- * The pause after a scan, as a multiple of the scan's duration. Scans thus take at most 1 % of the
- * time.
- */
-const PAUSE_PER_SCAN = 100
+import { ZoneNames } from './zone-names.ts'
 
 export interface AuthorityOptions extends NodeNameOptions {
   /** The domains to serve, in lowercase and without a trailing dot. */
@@ -79,7 +72,7 @@ export class Authority {
   readonly #hostNames: HostNames
   readonly #reverse: ReverseOptions
   readonly #own: RecordSet
-  readonly #zonesOf: (operations: Operations) => () => ReadonlySet<string>
+  readonly #zonesOf: (operations: Operations) => ZoneNames
 
   constructor(options: AuthorityOptions) {
     const { domains, ttl, rootName, clock, ownHost } = options
@@ -96,7 +89,7 @@ export class Authority {
       findOwn: (name, operations) => this.#findOwn(name.split('.'), operations),
     })
     this.#own = addressRecords([parseHost(ownHost) ?? []].flat(), ttl)
-    this.#zonesOf = oncePerRights((operations) => rescanned(clock, () => zonesOf(operations)))
+    this.#zonesOf = oncePerRights((operations) => new ZoneNames(operations.instances, clock))
   }
 
   /** Returns the function that answers a query; undefined if the name is in none of the domains. */
@@ -194,7 +187,7 @@ export class Authority {
   }
 
   #isZone({ zone = '' }: Name, operations: Operations): boolean {
-    return this.#zonesOf(operations)().has(fold(zone))
+    return this.#zonesOf(operations).has(zone)
   }
 
   #address(head: readonly string[]): Found {
@@ -242,26 +235,4 @@ function siteNamed({ zone, mayBeDatacenter }: Name, { instances }: Operations): 
   if (zone === undefined || !mayBeDatacenter) return undefined
   if (!knowsSites({ instances })) return undefined
   return instances.siteNames().find((site) => spells(zone, site))
-}
-
-/** Returns the folded names of the zones in which the caller can see an instance. */
-function zonesOf({ instances }: Operations): ReadonlySet<string> {
-  const zones = new Set([fold(instances.place.zone)])
-  for (const service of unlessRefused(() => instances.list({})) ?? []) {
-    for (const zone of service.zones.keys()) zones.add(fold(zone))
-  }
-  return zones
-}
-
-/** Caches the result of a scan that any query can ask for, to limit the time that is spent on scans. */
-function rescanned<T>(clock: Pick<Clock, 'monotonicMs'>, scan: () => T): () => T {
-  let last: { readonly result: T; readonly untilMs: number } | undefined
-  return () => {
-    const startMs = clock.monotonicMs()
-    if (last && startMs < last.untilMs) return last.result
-    const result = scan()
-    const endMs = clock.monotonicMs()
-    last = { result, untilMs: endMs + Math.max(PAUSE_MIN_MS, PAUSE_PER_SCAN * (endMs - startMs)) }
-    return result
-  }
 }

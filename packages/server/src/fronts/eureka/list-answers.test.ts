@@ -3,7 +3,7 @@ import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { setUpApp } from '../../testing/index.ts'
 import { CALLERS } from '../../security/index.ts'
-import { AnswerCache } from '../shared/answers/answer-cache.ts'
+import { AnswerCache, atOnce } from '../shared/answers/answer-cache.ts'
 import { Directory } from './directory.ts'
 import { listAnswer, type List } from './list-answers.ts'
 import { ListKey } from './list-key.ts'
@@ -30,7 +30,7 @@ test('a long list lets other work run, and has the state of its request or a lat
       key: new ListKey('apps'),
       state: directory.state,
       rows,
-      hash: () => `UP_${rowsNow().length}_`,
+      hash: () => atOnce(`UP_${rowsNow().length}_`),
       frame: (format, { hash }) => format.list(1, hash),
     }
     const headers = { accept: 'application/json', 'accept-encoding': 'gzip' }

@@ -27,10 +27,10 @@ export interface List {
   /** Captures the current state at once, and then selects its rows, grouped by application. */
   rows(): Steps<readonly Row[]>
   /**
-   * Returns the hash of the list. It is called together with `rows`, since the directory may change
-   * while the rows are encoded.
+   * Captures the current state at once, and then computes the hash of the list. It is called
+   * together with `rows`, since the directory may change between two steps.
    */
-  hash?(): string
+  hash?(): Steps<string>
   frame(format: Format, content: Content): Frame
 }
 
@@ -78,9 +78,10 @@ function* bodyOf(
   { list, format, slot }: { readonly list: List; readonly format: Format; readonly slot: Slot },
   before: SharedBody | undefined,
 ): Steps<SharedBody> {
-  const hash = list.hash?.() ?? ''
+  const hashing = list.hash?.()
   const rows = yield* list.rows()
   checkLimit('instances in a list of Eureka', ROWS_MAX, rows.length)
+  const hash = hashing ? yield* hashing : ''
   const runs = yield* runsOf(rows, format, before?.pieces ?? [])
   const [start, end] = list.frame(format, { rows, hash, crc: crcOf(runs) })
   const tail = (runs.length > 0 ? format.endOfApp : '') + end

@@ -149,7 +149,7 @@ export class EurekaReads implements Disposable {
       format: formatOfWholeList(request.headers),
       state,
       rows: () => rowsOf([...apps.values()], view.sees),
-      hash: () => this.#hashFor(view),
+      hash: () => hashOfApps([...apps.values()], view),
       frame: (format, { hash }) => format.list(1, hash),
     }
     return listAnswer(this.#options.answers, list, request)
@@ -168,7 +168,7 @@ export class EurekaReads implements Disposable {
       key: new ListKey('delta'),
       state: this.#directory.deltaState,
       rows: () => rowsOfDelta([...this.#directory.recent.values()], view.sees),
-      hash: () => this.#hashFor(view),
+      hash: () => hashOfApps([...this.#directory.apps.values()], view),
       // Use the checksum as the version. Some clients skip a delta with the same version as their
       // last delta, which may have come from another node. Eureka's version is a small counter,
       // so keep ours within a signed 32-bit integer.
@@ -232,7 +232,8 @@ export class EurekaReads implements Disposable {
     const { apps } = this.#directory
     const name = (params as Partial<Params>).app?.toUpperCase()
     const [row] = (name === undefined ? [...apps.values()] : [apps.get(name)])
-      .flatMap((app) => app?.rows.get(params.id) ?? [])
+      .map((app) => app?.rows.get(params.id))
+      .filter((found) => found !== undefined)
       .filter(view.sees)
       .sort((a, b) => a.record.content.registeredAtMs - b.record.content.registeredAtMs)
     if (!row) return NOT_FOUND
@@ -261,16 +262,17 @@ export class EurekaReads implements Disposable {
     if (hasCopy) checkComplete(operations.instances)
     else checkStarted(operations.instances)
   }
+}
 
-  #hashFor({ sees }: View): string {
-    const sums = STATUSES.map(() => 0)
-    for (const { shares } of this.#directory.apps.values()) {
-      for (const share of shares) {
-        if (sees(share)) share.counts.forEach((count, at) => (sums[at] = (sums[at] ?? 0) + count))
-      }
+function* hashOfApps(apps: readonly App[], { sees }: View): Steps<string> {
+  const sums = STATUSES.map(() => 0)
+  for (const { shares } of apps) {
+    for (const share of shares) {
+      if (sees(share)) share.counts.forEach((count, at) => (sums[at] = (sums[at] ?? 0) + count))
     }
-    return hashOf(sums)
+    yield 1
   }
+  return hashOf(sums)
 }
 
 function hashOfRows(rows: readonly Row[]): string {

@@ -63,9 +63,12 @@ function* similarServices(core: PlaneCore, asked: string): Iterable<Found> {
     yield { name: { env, service }, distance: 0 }
   }
   const matcher = new NameMatcher(asked)
-  for (const { env, name: service, shownCount } of core.table.services()) {
-    const distance = shownCount > 0 ? matcher.distanceTo(service) : undefined
-    if (distance !== undefined) yield { name: { env, service }, distance }
+  // This pass cannot pause, so it must not allocate an object for each service.
+  const similar = core.table
+    .serviceArray()
+    .filter(({ name, shownCount }) => shownCount > 0 && matcher.distanceTo(name) !== undefined)
+  for (const { env, name: service } of similar) {
+    yield { name: { env, service }, distance: matcher.distanceTo(service) ?? 0 }
   }
 }
 

@@ -11,6 +11,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import type { ProtectionState } from '../protection/protection.ts'
 import { tokenOf } from '../changes/resume.ts'
 import { inEnvOrder } from '../table/table.ts'
+import { Scan } from './scan.ts'
 import { siteChoiceOf, siteView, type SiteScope, type SiteView } from './sites.ts'
 
 /** One service. `instances` reads the live table: consume it before you await. */
@@ -88,8 +89,33 @@ export interface ListQuery {
   readonly among?: ((key: ServiceKey) => boolean) | undefined
 }
 
-/** Lists services with a visible instance, by env and name. Reads the live table: consume it before you await. */
-export function* list(core: PlaneCore, query: ListQuery): Iterable<ServiceSummary> {
+/**
+ * Lists services with a visible instance, by env and name. Each service is read when the scan
+ * reaches it. Services that are created after the first step are omitted.
+ */
+export function list(core: PlaneCore, query: ListQuery): Scan<ServiceSummary> {
+  return new Scan(summariesOf(core, query))
+}
+
+/**
+ * Lists all services with a record. With `among`, the envs are sorted, since their own order would
+ * reveal in which env a hidden service came first.
+ */
+export function serviceKeys({ table }: PlaneCore, among?: ListQuery['among']): Scan<ServiceKey> {
+  return new Scan(among ? keysAmong(inEnvOrder(table.serviceArray()), among) : table.serviceKeys())
+}
+
+function* keysAmong(
+  services: readonly ServiceTable[],
+  among: (key: ServiceKey) => boolean,
+): Iterable<ServiceKey | undefined> {
+  for (const { env, name } of services) {
+    const key = { env, service: name }
+    yield among(key) ? key : undefined
+  }
+}
+
+function* summariesOf(core: PlaneCore, query: ListQuery): Iterable<ServiceSummary | undefined> {
   const { env, prefix = '', after } = query
   const nowMs = core.time.nowMs()
   for (const service of core.table.inOrder(startOf(query))) {
@@ -97,10 +123,12 @@ export function* list(core: PlaneCore, query: ListQuery): Iterable<ServiceSummar
     if (env !== undefined && isPast(service, prefix)) break
     const isAfter = after === undefined || isLater(service, after)
     const count = query.isOwn ? service.ownCount : service.shownCount
-    if (!isAfter || !service.name.startsWith(prefix)) continue
-    if (count === 0 && !query.withEmpty) continue
-    if (query.among?.({ env: service.env, service: service.name }) === false) continue
-    yield summarize(core, service, nowMs)
+    const isListed =
+      isAfter &&
+      service.name.startsWith(prefix) &&
+      (count > 0 || query.withEmpty === true) &&
+      query.among?.({ env: service.env, service: service.name }) !== false
+    yield isListed ? summarize(core, service, nowMs) : undefined
   }
 }
 

@@ -11,18 +11,13 @@ import { ServiceTable, type Entry } from './entry.ts'
 import { NameIndex, shownForeign, type Aliases } from '../names/name-index.ts'
 import { isLive } from '../record/record.ts'
 
-interface Placed {
-  readonly text: string
-  readonly service: ServiceTable
-}
-
 export class Table {
   readonly names: NameIndex
   readonly ownCountChanges = new Listeners<[service: ServiceTable, difference: number]>()
   /** By env, then by name. Two look-ups are cheaper than building a joined key. */
   readonly #envs = new Map<string, Map<string, ServiceTable>>()
   /** A cache for lists, which is never changed in place. Undefined before the first list. */
-  #sorted: readonly Placed[] | undefined
+  #sorted: readonly ServiceTable[] | undefined
   /** The services that were added (true) or removed (false) since `#sorted` was built. */
   readonly #moved = new Map<ServiceTable, boolean>()
 
@@ -89,6 +84,13 @@ export class Table {
     for (const services of this.#envs.values()) yield* services.values()
   }
 
+  /** Returns the current services in a new array. Unlike a generator, it allocates nothing for each. */
+  serviceArray(): ServiceTable[] {
+    const all: ServiceTable[] = []
+    for (const services of this.#envs.values()) services.forEach((service) => all.push(service))
+    return all
+  }
+
   *serviceKeys(): Iterable<ServiceKey> {
     for (const { env, name } of this.services()) yield { env, service: name }
   }
@@ -100,9 +102,9 @@ export class Table {
   /** Services sorted by env and name, from the first key after `after`. */
   *inOrder(after = ''): Iterable<ServiceTable> {
     const sorted = this.#sort()
-    const first = countOfFirst(sorted, ({ text }) => text <= after)
+    const first = countOfFirst(sorted, (service) => sortKeyOf(service) <= after)
     for (let at = first; at < sorted.length; at += 1) {
-      const service = sorted[at]?.service
+      const service = sorted[at]
       if (service && this.service({ env: service.env, service: service.name }) === service) {
         yield service
       }
@@ -113,16 +115,16 @@ export class Table {
    * Returns the sorted list. New services are appended before sorting, since a list that is sorted
    * except for its end takes only one pass to sort.
    */
-  #sort(): readonly Placed[] {
+  #sort(): readonly ServiceTable[] {
     const moved = this.#moved
     if (this.#sorted && moved.size === 0) return this.#sorted
     const added = this.#sorted
       ? [...moved.keys()].filter((one) => moved.get(one))
-      : [...this.services()]
+      : this.serviceArray()
     this.#sorted = (this.#sorted ?? [])
-      .filter(({ service }) => !moved.has(service))
-      .concat(added.map((service) => ({ text: sortKeyOf(service), service })))
-      .sort((left, right) => (left.text < right.text ? -1 : 1))
+      .filter((service) => !moved.has(service))
+      .concat(added)
+      .sort((left, right) => compareText(left.env, right.env) || compareText(left.name, right.name))
     moved.clear()
     return this.#sorted
   }

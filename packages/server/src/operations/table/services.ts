@@ -7,7 +7,6 @@
 import { DISCOVERY_SERVICE, NODE_MAINTENANCE_KEY } from '@rollcall/protocol'
 import { aliasesOf, omittedAliasesOf, withoutAliases } from '../../bridges/index.ts'
 import {
-  inEnvOrder,
   type InstancePlane,
   type InstanceRef,
   type Patch,
@@ -170,10 +169,7 @@ export const instances = {
     ({ prefix = '', env }) => ({ name: prefix, env, below: 'some' }),
     (scope, query) => scope.planes.instances.list({ ...query, among: readableBy(scope) }),
   ),
-  // Sorted, since the plane's order of envs would reveal in which one a hidden service came first.
-  serviceKeys: reads(someName, (scope) =>
-    inEnvOrder([...scope.planes.instances.serviceKeys()].filter(readableBy(scope))),
-  ),
+  serviceKeys: reads(someName, (scope) => scope.planes.instances.serviceKeys(readableBy(scope))),
   subscribeAll: reads(someName, ({ planes, may }, listener) =>
     planes.instances.subscribeAll((key, entry) => {
       if (may(service(key))) listener(key, entry)

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { crc32 } from 'node:zlib'
 import { CONSUL_NODE_SERVICE, isLoopbackAddress, isReserved } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import { hasRegistration } from '../../../bridges/consul/index.ts'
@@ -20,6 +19,7 @@ import {
 import type { Need } from '../../../security/index.ts'
 import { LIST_KINDS, type Selection } from './list-forms.ts'
 import { nodeNameOf } from './instance-rows.ts'
+import { mentionsNode } from './mentions-node.ts'
 
 export type LiveRecord = ShownInstance['record']
 
@@ -52,13 +52,6 @@ type Members = Map<ShownInstance, LiveRecord | undefined>
 /** The measured memory use of each service and each member. */
 const SERVICE_BYTES = 250
 const MEMBER_BYTES = 50
-/** Used in place of the node hash if an instance's address depends on the caller. */
-const ANY_NODE = -1
-/**
- * Caches the hash of each record's Consul node name, since each list about one node scans all
- * instances once.
- */
-const NODES = new WeakMap<LiveRecord, number>()
 
 export class ListMembers {
   readonly #byService = new Map<string, Members>()
@@ -105,13 +98,14 @@ export class ListMembers {
   *changesIn(source: ListSource, admit: Admit): Steps<MemberChange[]> {
     const { instances: plane } = source.operations
     const { path, name, scope } = source.selection
-    const node = LIST_KINDS[path].names === 'node' ? hashOf(name.toLowerCase()) : undefined
+    const mayHaveRows = LIST_KINDS[path].names === 'node' ? mayBeOn(name.toLowerCase()) : () => true
     const since = this.#revision
     const services = this.#servicesToRead(source)
     this.#revision = plane.revision
     const changes: MemberChange[] = []
     for (const service of services) {
       yield admit(changes.length) ?? 1
+      if (service === undefined) continue
       const key = { env: plane.place.env, service }
       const isHidden = isReserved(service) && service !== CONSUL_NODE_SERVICE
       const revision = isHidden ? undefined : plane.revisionOf(key)
@@ -130,7 +124,7 @@ export class ListMembers {
         stayed += Number(isMember)
         if (isOtherSite || instance.revision > since) {
           const record = records[at] as LiveRecord
-          if (isMember || mayBeOn(node, instance, record)) changes.push({ instance, record })
+          if (isMember || mayHaveRows(instance, record)) changes.push({ instance, record })
         }
         if (at % 64 === 63) yield admit(changes.length) ?? 64
       }
@@ -141,10 +135,10 @@ export class ListMembers {
   }
 
   /**
-   * Returns the services that may have changed. For a new list, this also checks the caller's right
-   * to read the list.
+   * Returns the services that may have changed, and undefined for each service that a scan has
+   * skipped. For a new list, this also checks the caller's right to read the list.
    */
-  #servicesToRead({ operations, service }: ListSource): Iterable<string> {
+  #servicesToRead({ operations, service }: ListSource): Iterable<string | undefined> {
     const { instances } = operations
     const namesOf = (keys: Iterable<ServiceKey>): string[] =>
       [...keys].filter(({ env }) => env === instances.place.env).map((key) => key.service)
@@ -153,7 +147,14 @@ export class ListMembers {
     const changed = this.isNew ? undefined : instances.changedSince(this.#revision)
     if (changed) return new Set(namesOf(changed))
     operations.demand('instances.serviceKeys', [toList(operations)])
-    return new Set([...known, ...namesOf(instances.serviceKeys())])
+    return this.#allServices(instances.place.env, instances.serviceKeys().withGaps)
+  }
+
+  *#allServices(env: string, keys: Iterable<ServiceKey | undefined>): Iterable<string | undefined> {
+    yield* this.#byService.keys()
+    for (const key of keys) {
+      yield key?.env === env && !this.#byService.has(key.service) ? key.service : undefined
+    }
   }
 }
 
@@ -189,22 +190,14 @@ function instancesOf(
 }
 
 /**
- * A quick test of whether an instance may be on the Consul node with this hash. If it is not, the
- * instance has no row in that node's list.
+ * Returns a test of whether an instance may have a row in the list of the Consul node with this
+ * lowercase name. The node of an instance with loopback addresses depends on the caller.
  */
-function mayBeOn(node: number | undefined, instance: ShownInstance, record: LiveRecord): boolean {
-  if (node === undefined) return true
-  let own = NODES.get(record)
-  if (own === undefined) {
-    own = isLocal(record) ? ANY_NODE : hashOf(nodeNameOf(instance, record))
-    NODES.set(record, own)
-  }
-  return own === ANY_NODE || own === node
-}
-
-/** Returns a hash that fits into a V8 small integer, which needs no heap allocation. */
-function hashOf(name: string): number {
-  return crc32(name) >>> 2
+function mayBeOn(node: string): (instance: ShownInstance, record: LiveRecord) => boolean {
+  const mentions = mentionsNode(node)
+  return (instance, record) =>
+    mentions(instance.id, record.content) &&
+    (isLocal(record) || nodeNameOf(instance, record) === node)
 }
 
 function* addGone(

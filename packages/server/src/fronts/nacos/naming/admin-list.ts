@@ -25,7 +25,7 @@ export function addAdminList(api: FastifyInstance, clock: Clock): void {
     const services = instances.list({ env: envOf(sent.get('namespaceId'), instances.place.env) })
     // If this node lacked instances, a mirror would remove their copies.
     checkComplete(instances)
-    return reply.type(JSON_TYPE).send(streamOf(clock, piecesOf(operations, services)))
+    return reply.type(JSON_TYPE).send(streamOf(clock, piecesOf(operations, services.withGaps)))
   })
 }
 
@@ -33,13 +33,17 @@ export function addAdminList(api: FastifyInstance, clock: Clock): void {
  * Yields the JSON in pieces. Yields an empty string for each skipped item, so that the stream can
  * pause.
  */
-function* piecesOf(operations: Operations, services: Iterable<ServiceKey>): Iterable<string> {
+function* piecesOf(
+  operations: Operations,
+  services: Iterable<ServiceKey | undefined>,
+): Iterable<string> {
   const { instances } = operations
   const offer = offerTo(operations)
   let count = 0
   yield '{"code":0,"message":"success","data":{"pageNumber":1,"pagesAvailable":1,"pageItems":['
   for (const key of services) {
     yield ''
+    if (!key) continue
     const service = serviceAt(instances, key)
     if (!service) continue
     const clusters = new Map<string, string[]>()

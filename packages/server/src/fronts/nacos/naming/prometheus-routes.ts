@@ -38,7 +38,7 @@ export function addPrometheusRoutes(api: FastifyInstance, clock: Clock): void {
       checkStarted(operations.instances)
       // List the services before the stream starts, so that an error can still be sent as the
       // answer.
-      const hosts = hostsOf(operations, instances.list({ env }), name)
+      const hosts = hostsOf(operations, instances.list({ env }).withGaps, name)
       return reply.type(JSON_TYPE).send(streamOf(clock, jsonListPieces(hosts, targetOf)))
     })
   }
@@ -50,14 +50,14 @@ export function addPrometheusRoutes(api: FastifyInstance, clock: Clock): void {
  */
 function* hostsOf(
   operations: Operations,
-  services: Iterable<ServiceKey>,
+  services: Iterable<ServiceKey | undefined>,
   name: string | undefined,
 ): Iterable<NacosHost | undefined> {
   const { instances } = operations
   const offer = offerTo(operations)
   for (const key of services) {
     yield undefined
-    if (key.env === SENTINEL_ENV) continue
+    if (!key || key.env === SENTINEL_ENV) continue
     const service = serviceAt(instances, key)
     if (!service || service.name !== (name ?? service.name)) continue
     for (const one of instances.snapshot(key).instances) yield hostOf(service, one, offer)

@@ -69,18 +69,19 @@ export function serviceNames(
       const last = answers.last(id) as ServiceNamePage | undefined
       return last?.dependsOnInstances ? `change ${instances.revision}` : instances.listRevision
     },
-    make: () => collect(instances, services, { group, from, size }),
+    make: () => collect(instances, services.withGaps, { group, from, size }),
   })
 }
 
 function* collect(
   instances: Instances,
-  services: Iterable<ServiceKey>,
+  services: Iterable<ServiceKey | undefined>,
   { group, from, size }: PageQuery,
 ): Steps<ServiceNamePage> {
   const page = { count: 0, names: [] as string[], dependsOnInstances: false, heldBytes: 0 }
   for (const key of services) {
     yield 1
+    if (!key) continue
     page.dependsOnInstances ||= isShortened(key.service)
     const service = serviceAt(instances, key)
     if (service?.group !== group) continue

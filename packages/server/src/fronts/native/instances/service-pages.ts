@@ -25,6 +25,9 @@ import { presentProtection } from '../../shared/answers/present-instance.ts'
 import { instanceFilter, type InstanceFilter } from '../../shared/requests/instance-filter.ts'
 import { foreignCursor, pageSizeOf } from '../cursors.ts'
 
+/** The number of steps that a listed service counts as in a time slice. */
+const SERVICE_STEPS = 4
+
 type Counts = Pick<ServiceSummary, 'instanceCount' | 'upCount' | 'zones'>
 
 /** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
@@ -43,7 +46,9 @@ export function* servicePageOf(
   const after = cursor === undefined ? undefined : parseCursor(cursor, env)
   const filter = instanceFilter(query)
   const services: ServiceList['services'] = []
-  for (const summary of instances.list({ env, prefix, after })) {
+  for (const summary of instances.list({ env, prefix, after }).withGaps) {
+    yield summary ? SERVICE_STEPS : 1
+    if (!summary) continue
     const counts =
       filter.key === '' ? summary : yield* countsOf(instances.snapshot(summary).instances, filter)
     if (counts.instanceCount === 0) continue

@@ -87,7 +87,9 @@ async function find(
 ): Promise<Instance[]> {
   const found: Instance[] = []
   const slices = new Slices(clock)
-  for (const key of instances.serviceKeys()) {
+  for (const key of instances.serviceKeys().withGaps) {
+    if (slices.isOver()) await slices.pause()
+    if (!key) continue
     for (const shown of instances.snapshot(key).instances) {
       if (isSought(shown)) found.push(presentInstance(shown))
       if (found.length === limit) return found

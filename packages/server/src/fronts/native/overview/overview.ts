@@ -76,7 +76,7 @@ export class Overview {
     const { operations, clock } = this.#options
     const viewer = new Viewer({
       raw,
-      services: this.#ifReadable('services', () => operations.instances.serviceKeys()),
+      services: this.#ifReadable('services', () => operations.instances.serviceKeys().withGaps),
       rolls: this.#rolls,
       status: () => this.#status,
       clock,

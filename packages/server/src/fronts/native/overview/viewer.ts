@@ -57,7 +57,8 @@ const SERVICE_STEPS = 32
 
 export interface ViewerOptions {
   readonly raw: ServerResponse
-  readonly services: Iterable<ServiceKey>
+  /** The initial list, with undefined for each service that the viewer may not read. */
+  readonly services: Iterable<ServiceKey | undefined>
   readonly rolls: Rolls
   /** Returns the node's status as JSON. */
   readonly status: () => string
@@ -67,34 +68,40 @@ export interface ViewerOptions {
 export class Viewer {
   readonly news = new News()
   readonly #options: ViewerOptions
-  /**
-   * How many services of the initial list are still to be sent; undefined before the first page.
-   */
-  #left: number | undefined
+  /** The rest of the initial list; undefined once its last page has been sent. */
+  #initial: Iterator<ServiceKey | undefined> | undefined
   #isQueued = false
   #status = ''
   #sentAtMs = 0
 
   constructor(options: ViewerOptions) {
     this.#options = options
-    for (const key of options.services) this.news.services.set(serviceKeyText(key), key)
+    this.#initial = options.services[Symbol.iterator]()
     options.raw.on('drain', () => this.#sendSoon())
   }
 
+  /** Sends the next events, unless the viewer is already waiting for its turn or for its client. */
   send(): void {
     const { raw, status, clock } = this.#options
-    if (raw.writableNeedDrain || raw.writableEnded || raw.destroyed) return
+    if (this.#isQueued || raw.writableNeedDrain || raw.writableEnded || raw.destroyed) return
     const frames: Buffer[] = []
     if (status() !== this.#status) frames.push(frameOf('status', (this.#status = status())))
     const catalog = this.news.takeCatalog()
     if (catalog) frames.push(frame('catalog', catalog))
-    if (this.#left === undefined || this.news.services.size > 0) frames.push(this.#page())
-    if (frames.length === 0) {
-      if (clock.monotonicMs() - this.#sentAtMs < PING_MS) return
+    const page = this.#hasServices ? this.#page() : undefined
+    if (page) frames.push(page)
+    if (frames.length === 0 && clock.monotonicMs() - this.#sentAtMs >= PING_MS) {
       frames.push(frame('ping', { t: clock.wallMs() }))
     }
-    this.#sentAtMs = clock.monotonicMs()
-    if (raw.write(Buffer.concat(frames)) && this.news.services.size > 0) this.#sendSoon()
+    if (frames.length > 0) {
+      this.#sentAtMs = clock.monotonicMs()
+      raw.write(Buffer.concat(frames))
+    }
+    if (this.#hasServices && !raw.writableNeedDrain) this.#sendSoon()
+  }
+
+  get #hasServices(): boolean {
+    return this.#initial !== undefined || this.news.services.size > 0
   }
 
   /**
@@ -110,17 +117,33 @@ export class Viewer {
     })
   }
 
-  #page(): Buffer {
-    const { services } = this.news
-    this.#left ??= services.size
+  /** Returns undefined if the time slice has passed only services that the viewer may not read. */
+  #page(): Buffer | undefined {
     const slices = new Slices(this.#options.clock)
     let page = ''
+    for (const key of this.#takeServices()) {
+      if (key) page += (page && ',') + this.#options.rolls.get(key)
+      if (page.length >= PAGE_LENGTH || slices.isOver(key ? SERVICE_STEPS : 1)) break
+    }
+    const more = this.#initial !== undefined
+    if (more && page === '') return undefined
+    return frameOf('services', `{"services":[${page}],"more":${more}}`)
+  }
+
+  /** Yields the rest of the initial list, and then the changed services. */
+  *#takeServices(): Iterable<ServiceKey | undefined> {
+    const { services } = this.news
+    while (this.#initial) {
+      const next = this.#initial.next()
+      if (next.done === true) this.#initial = undefined
+      else {
+        if (next.value) services.delete(serviceKeyText(next.value))
+        yield next.value
+      }
+    }
     for (const [text, key] of services) {
       services.delete(text)
-      this.#left -= 1
-      page += (page && ',') + this.#options.rolls.get(key)
-      if (page.length >= PAGE_LENGTH || slices.isOver(SERVICE_STEPS)) break
+      yield key
     }
-    return frameOf('services', `{"services":[${page}],"more":${this.#left > 0}}`)
   }
 }

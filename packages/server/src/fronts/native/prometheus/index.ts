@@ -18,6 +18,7 @@ import {
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { lookUpsOf } from '../../shared/readers.ts'
+import { listOf } from '../../shared/requests/instance-filter.ts'
 import { sorted } from '../../shared/answers/sorted.ts'
 import type { Routes } from '../../shared/front.ts'
 import { targetGroupOf, type Subject } from './groups.ts'
@@ -44,8 +45,7 @@ export const prometheusRoutes: Routes = async (app, options) => {
     const services = query.kind === 'machines' ? undefined : servicesOf(reading)
     if (services) note(lookUpsOf(request, 'prometheus'), reading, services)
     checkReading(reading)
-    const machines = services ? [] : await machinesOf(reading)
-    const lists = services?.map((key) => () => instancesOf(reading, key)) ?? [() => machines]
+    const lists = services ? listsOf(reading, services) : [await machinesOf(reading)]
     const chunks = Readable.from(encode(lists, reading, clock), { objectMode: false })
     void reply.type(JSON_TYPE).send(chunks)
     return SENT
@@ -55,11 +55,11 @@ export const prometheusRoutes: Routes = async (app, options) => {
 function note(
   lookUps: LookUps,
   { operations, query }: TargetsRequest,
-  services: readonly ServiceKey[],
+  services: Iterable<ServiceKey | undefined>,
 ): void {
   const { env = operations.instances.place.env, prefix, service } = query
-  if (service === undefined) lookUps.all(env === '*' ? undefined : env, prefix)
-  else for (const key of services) lookUps.service(key)
+  if (listOf(service).length === 0) lookUps.all(env === '*' ? undefined : env, prefix)
+  else for (const key of services) if (key) lookUps.service(key)
 }
 
 function checkReading({
@@ -77,20 +77,30 @@ function checkReading({
   if (query.ns !== undefined) catalog.namespaces.get(query.ns)
 }
 
+async function* listsOf(
+  reading: TargetsRequest,
+  services: Iterable<ServiceKey | undefined>,
+): AsyncIterable<Subject[]> {
+  for (const key of services) {
+    if (key) yield await instancesOf(reading, key)
+    if (reading.slices.isOver()) await reading.slices.pause()
+  }
+}
+
 /**
  * Encodes the targets as JSON. Each list is read only when it is reached, and encoding proceeds at
  * the speed of the client.
  */
 async function* encode(
-  lists: readonly (() => Promise<Subject[]> | Subject[])[],
+  lists: AsyncIterable<Subject[]> | Iterable<Subject[]>,
   { operations, query, slices }: TargetsRequest,
   clock: Clock,
 ): AsyncGenerator<string> {
   const fits = filterOf(query)
   let text = '['
   let separator = ''
-  for (const list of lists) {
-    for (const subject of await stepwise(clock, sorted(await list(), byPlace))) {
+  for await (const list of lists) {
+    for (const subject of await stepwise(clock, sorted(list, byPlace))) {
       if (slices.isOver()) await slices.pause()
       if (!fits(subject)) continue
       const addresses = operations.locations.offered(subject, operations.caller.address)

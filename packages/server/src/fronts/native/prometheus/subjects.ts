@@ -45,8 +45,14 @@ const NO_ENV = ''
 
 type TargetsQuery = QueryOf<'GET /prometheus/targets'>
 
-/** Returns the services by env and name. Throws `forbidden`. */
-export function servicesOf({ operations: { instances }, query }: TargetsRequest): ServiceKey[] {
+/**
+ * Returns the services by env and name, and undefined for each service that a scan has skipped. If
+ * the query names its services, the result can be read more than once. Throws `forbidden`.
+ */
+export function servicesOf({
+  operations: { instances },
+  query,
+}: TargetsRequest): Iterable<ServiceKey | undefined> {
   const { env = instances.place.env, prefix = '' } = query
   const names = [...new Set(listOf(query.service))].sort()
   if (names.length > 0 && env !== '*') {
@@ -60,8 +66,14 @@ export function servicesOf({ operations: { instances }, query }: TargetsRequest)
       instances.elsewhere({ env: NO_ENV, service }).map((found) => ({ env: found.env, service })),
     )
   }
-  const isWanted = ({ service }: ServiceKey): boolean => isReserved(prefix) || !isReserved(service)
-  return [...instances.list({ env: env === '*' ? undefined : env, prefix })].filter(isWanted)
+  const { withGaps } = instances.list({ env: env === '*' ? undefined : env, prefix })
+  return isReserved(prefix) ? withGaps : withoutReserved(withGaps)
+}
+
+function* withoutReserved(
+  services: Iterable<ServiceKey | undefined>,
+): Iterable<ServiceKey | undefined> {
+  for (const key of services) yield key && isReserved(key.service) ? undefined : key
 }
 
 export async function instancesOf(reading: TargetsRequest, key: ServiceKey): Promise<Subject[]> {

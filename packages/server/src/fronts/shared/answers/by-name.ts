@@ -6,7 +6,7 @@
  */
 
 import type { Readable } from 'node:stream'
-import { appendTo, type Clock } from '@rollcall/runtime'
+import type { Clock } from '@rollcall/runtime'
 import {
   SENTINEL_ENV,
   type Instances,
@@ -34,20 +34,16 @@ export interface ByName {
  */
 export function streamByName(instances: Instances, byName: ByName): Readable {
   // List the services before the stream starts, so that an error can still be sent as the answer.
-  const services = instances.list({})
+  const services = instances.list({}).withGaps
   return streamOf(byName.clock, piecesOf(instances, services, byName))
 }
 
 function* piecesOf(
   instances: Instances,
-  services: Iterable<ServiceKey>,
+  services: Iterable<ServiceKey | undefined>,
   { before, after, encode, scope }: ByName,
 ): Iterable<string> {
-  const named = new Map<string, ServiceKey[]>()
-  for (const { env, service } of services) {
-    if (env !== SENTINEL_ENV) appendTo(named, service, { env, service })
-    yield ''
-  }
+  const sentNames = new Set<string>()
   // When the current service last changed, read as its list begins. A later time could cover a
   // change that is missing from the list.
   let latest = 0n
@@ -60,7 +56,14 @@ function* piecesOf(
   }
   let separator = ''
   yield `${before}{`
-  for (const [name, keys] of named) {
+  for (const first of services) {
+    yield ''
+    if (!first || first.env === SENTINEL_ENV || sentNames.has(first.service)) continue
+    const name = first.service
+    sentNames.add(name)
+    const keys = [first, ...instances.elsewhere(first)]
+      .filter(({ env }) => env !== SENTINEL_ENV)
+      .map(({ env }) => ({ env, service: name }))
     yield `${separator}${nameAsJson(name)}:`
     yield* jsonListPieces(inServices(keys), (shown) => encode(shown, latest))
     separator = ','
