@@ -26,7 +26,8 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
   --seconds N      the length of a turn in the suites clients, dns, eureka, consul and nacos (1)
   --command PATH   in clients, stalls, storm, guard and beside peers, measure another rollcall.js
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js;
-                   in storm and guard, measure it in place of the last release
+                   in storm, guard and replacement, measure it in place of the last release;
+                   in stalls and stalls-million, measure it too, in alternating rounds
   --alone          in storm and cluster --only replacement, measure no other server
   --profile DIR    in storm and cluster --only replacement, write CPU profiles of the nodes there
   --quick          short and small, to see that it works

@@ -31,6 +31,7 @@ import { temporaryFolder } from '../tools/temporary-folder.ts'
 import { fill, workloadOf, type Size } from './fill.ts'
 import { largeRequests, withHeader, type LargeRequest } from './large-requests.ts'
 import { Probe } from './probe.ts'
+import { worstOfRounds } from './rounds.ts'
 
 interface Plan extends Size {
   readonly delayMaxMs: number
@@ -88,8 +89,26 @@ function scenarioOf(plan: Plan): Scenario {
     name: 'stalls',
     about: `the longest delay of a heartbeat, while ${CHANGES_PER_SECOND} instances change a second`,
     parts: [...largeRequests({ ...plan, ...QUICK }).map(({ name }) => name), 'access'],
-    run: (bench) => measure(bench, bench.quick ? { ...plan, ...QUICK } : plan),
+    run(bench) {
+      const sized = bench.quick ? { ...plan, ...QUICK } : plan
+      return bench.baseline === undefined
+        ? measure(bench, sized)
+        : compare(bench, bench.baseline, sized)
+    },
   }
+}
+
+/** Each round fills a new node of each command, and sends each request once. */
+async function compare(bench: Bench, baseline: string, plan: Plan): Promise<Row[]> {
+  const once = { ...plan, readings: { gzip: 1, identity: 0 } }
+  const [ours, theirs]: [Row[], Row[]] = [[], []]
+  for (let round = 1; round <= bench.rounds; round += 1) {
+    bench.note(`round ${round}: Rollcall`)
+    ours.push(...(await measure(bench, once)))
+    bench.note(`round ${round}: baseline`)
+    theirs.push(...(await measure({ ...bench, command: baseline }, once)))
+  }
+  return worstOfRounds(ours, theirs)
 }
 
 async function measure(bench: Bench, plan: Plan): Promise<Row[]> {
@@ -128,6 +147,7 @@ async function readRow(run: Run, large: LargeRequest): Promise<Row> {
   const all: (Delays & { readonly result: Read })[] = []
   const notes: string[] = []
   for (const [encoding, count] of Object.entries(plan.readings)) {
+    if (count === 0) continue
     const reading = { ...large, request: withHeader(request, ['Accept-Encoding', encoding]) }
     for (let n = 0; n < count; n += 1) {
       const read = (): Promise<Read> => {
