@@ -122,7 +122,8 @@ export class AddressIndex {
   #put({ key, ips }: Followed, place: string, after: readonly string[]): void {
     for (const ip of ips.get(place) ?? []) this.#count(ip, key, -1)
     for (const ip of after) this.#count(ip, key, 1)
-    if (after.length > 0) ips.set(place, after)
+    // An array that has grown has room for 17 items. A copy has no spare room.
+    if (after.length > 0) ips.set(place, after.slice())
     else ips.delete(place)
   }
 
