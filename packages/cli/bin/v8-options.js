@@ -30,7 +30,7 @@ const OPTIONS = [
   // The usual four marking threads would leave requests a fifth of a single core. Without any
   // thread, marking falls behind on a busy node, and also ends in a long pause. Only Node.js 24
   // keeps up without a thread, and then has the shortest delays.
-  ...(HAS_ONE_CORE && !IS_NODE_24 ? [ONE_MARKING_THREAD] : []),
+  ...(HAS_ONE_CORE ? [IS_NODE_24 ? '--no-concurrent-marking' : ONE_MARKING_THREAD] : []),
 ]
 const LISTENING = channel('rollcall.listening')
 

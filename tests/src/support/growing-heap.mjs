@@ -18,7 +18,7 @@ setNodeOptions()
 new PerformanceObserver((list) => {
   for (const entry of list.getEntries()) {
     const { detail } = /** @type {{ detail?: { kind: number } }} */ (entry)
-    console.log(KINDS.get(detail?.kind ?? 0))
+    process.stdout.write(`${KINDS.get(detail?.kind ?? 0)}\n`)
   }
 }).observe({ entryTypes: ['gc'] })
 

@@ -69,14 +69,34 @@ export function ownMemoryFacts({ raft }: Pick<Config, 'raft'>): MemoryFacts {
   }
 }
 
-let collectGarbage: (() => void) | undefined
+type CollectGarbage = (options?: { readonly type: 'minor' }) => void
+
+let collectGarbage: CollectGarbage | undefined
 
 /** Returns V8's `gc()`, which exists only in the contexts that are created while its option is set. */
-function exposeGc(): () => void {
+function exposeGc(): CollectGarbage {
   setFlagsFromString('--expose-gc')
-  const gc = runInNewContext('gc') as () => void
+  const gc = runInNewContext('gc') as CollectGarbage
   setFlagsFromString('--no-expose-gc')
   return gc
+}
+
+/**
+ * Runs an ordinary incremental collection. `measureMemory` marks each context separately, and without
+ * marking threads it never finishes while the node is busy.
+ */
+async function collectWithoutThreads(): Promise<void> {
+  let onEnd = (): void => {}
+  const ended = new Promise<void>((resolve) => (onEnd = resolve))
+  using _following = OWN_HEAP.onCollection((event) => {
+    if (event === 'ended') onEnd()
+  })
+  collectGarbage ??= exposeGc()
+  // After a young collection, V8 decides whether to start marking. With this option, it always does.
+  setFlagsFromString('--stress-incremental-marking')
+  collectGarbage({ type: 'minor' })
+  setFlagsFromString('--no-stress-incremental-marking')
+  await ended
 }
 
 export const OWN_HEAP: Heap = {
@@ -86,9 +106,9 @@ export const OWN_HEAP: Heap = {
     return old.reduce((sum, space) => sum + space.space_used_size, buffersBytes)
   },
   async collect() {
-    // This is the only call that starts an incremental collection. `gc()` would pause a large node
-    // for seconds.
-    await measureMemory({ execution: 'eager' })
+    // Both collections are incremental. A full `gc()` would pause a large node for seconds.
+    if (process.execArgv.includes('--no-concurrent-marking')) await collectWithoutThreads()
+    else await measureMemory({ execution: 'eager' })
   },
   collectInPause() {
     collectGarbage ??= exposeGc()

@@ -16,7 +16,7 @@ export interface Heap {
   /** The size of the old generation and of the buffers outside the heap, including garbage. */
   usedBytes(): number
   /**
-   * Runs a full collection in the background. If a collection is already running, finishes it in
+   * Runs a full collection in the background. If a collection is already running, may finish it in
    * one pause.
    */
   collect(): Promise<void>
@@ -191,6 +191,8 @@ export class LiveMemory {
       return
     }
     this.#busyUntilMs = 0
+    // V8 now sweeps in the background. Starting another collection would finish that in one pause.
+    this.#restedAtMs = Math.max(this.#restedAtMs, this.#clock.monotonicMs() + REST_MIN_MS)
     this.#measuredAtMs = this.#startedAtMs
     // Working memory that was freed during the collection may have survived it.
     this.#least = this.#current(this.#working.peakBytes)

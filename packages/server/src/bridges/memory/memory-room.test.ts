@@ -178,6 +178,16 @@ test.for([
   },
 )
 
+test('requests no routine collection right after one that V8 has started', async () => {
+  await using t = setUp()
+  t.heap.liveBytes = 41 * MIB
+  t.heap.collectByItself()
+  await t.refusedAfter(1_900)
+  expect(t.heap.collections).toBe(0)
+  await t.refusedAfter(300)
+  expect(t.heap.collections).toBe(1)
+})
+
 test('a fast leak is refused without waiting for the rest between collections', async () => {
   await using t = setUp()
   t.heap.liveBytes = 41 * MIB
