@@ -11,6 +11,7 @@ import {
   type OverviewEvent,
 } from '@rollcall/client/browser'
 import type { ServiceRoll } from '@rollcall/protocol'
+import { PacedChanges } from './paced-changes.ts'
 
 export type HubEvent =
   | Exclude<OverviewEvent, { kind: 'services' }>
@@ -58,6 +59,9 @@ class SharedStream {
   readonly #ports = new Set<MessagePort>()
   readonly #stop = new AbortController()
   readonly #services = new Map<string, ServiceRoll>()
+  readonly #changes = new PacedChanges<ServiceRoll>(this.#services, (services) =>
+    this.#send({ kind: 'services', services, isAll: false }),
+  )
   #hasAll = false
   /** The last status or disconnection event, which is replayed to each tab that joins. */
   #condition: HubEvent | undefined
@@ -67,6 +71,7 @@ class SharedStream {
     this.#stop.signal.addEventListener('abort', () => streams.delete(access.token))
     this.#follow(access).catch((error: unknown) => {
       this.#stop.abort()
+      this.#changes.clear()
       this.#send({
         kind: 'refused',
         needsToken: hasCode(error, 'unauthenticated'),
@@ -91,13 +96,14 @@ class SharedStream {
       if (event.kind === 'services') {
         const { services, more } = event.data
         merge(this.#services, services)
-        if (!more)
-          this.#send(this.#hasAll ? { kind: 'services', services, isAll: false } : this.#all())
+        if (!more && this.#hasAll) this.#changes.add(services)
+        else if (!more) this.#send(this.#all())
         this.#hasAll = !more
         continue
       }
       if (event.kind === 'disconnected') {
         this.#services.clear()
+        this.#changes.clear()
         this.#hasAll = false
       }
       if (event.kind !== 'catalog') this.#condition = event
