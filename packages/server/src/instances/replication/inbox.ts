@@ -142,7 +142,11 @@ export class Inbox {
     link.direct = new Set(message.direct)
     link.clockOffsetMs = message.wallMs - core.options.clock.wallMs()
     core.leading.hear(message.wallMs)
-    if (message.records.length === 0 && link.outbox.size === 0) this.#compare(link, message)
+    // The digest of an overtaken batch may lack the changes of the batch that overtook it.
+    const isOvertaken = message.seq < link.heardSeq
+    link.heardSeq = message.seq
+    if (!isOvertaken && message.records.length === 0 && link.outbox.size === 0)
+      this.#compare(link, message)
   }
 
   /** Compares the digests. Without pending changes they should be equal. */

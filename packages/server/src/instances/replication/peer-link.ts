@@ -34,6 +34,8 @@ export class PeerLink {
   isBooting = false
   /** The number of consecutive comparisons in which the digests differed although no change was queued. */
   mismatches = 0
+  /** The number of the peer's batch that arrived last. */
+  heardSeq = 0
   digestEqual: boolean | undefined
   comparedAtMs = UNKNOWN
   /** The peer's wall clock minus this node's wall clock, measured at the peer's last batch. */
