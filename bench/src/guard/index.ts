@@ -126,7 +126,12 @@ function storm(bench: Bench, protocol: Protocol): Promise<Row[]> {
   const plan = stormOf(bench, protocol, APPLICATIONS)
   const measure = `${protocol}, ${plan.applications} applications: all have started after`
   const names = { scenario: `storm-${protocol}`, measure }
-  return inTurns(bench, names, async (contender) => (await runStorm(contender, plan)).afterMs)
+  return inTurns(bench, names, async (contender) => {
+    const { afterMs, failed } = await runStorm(contender, plan)
+    if (failed > 0)
+      throw new Error(`${contender.name} has lost the connection of ${failed} requests.`)
+    return afterMs
+  })
 }
 
 function waiters(bench: Bench): Promise<Row[]> {

@@ -20,6 +20,8 @@ export interface Target {
   /** Consul's agent is made for one machine, so its server gets what the agents of all would send. */
   readonly registersInCatalog?: boolean | undefined
   requests: number
+  /** The requests whose connection was lost. */
+  failed: number
 }
 
 /** Decodes an answer. That happens after a measurement, so that it delays no request. */

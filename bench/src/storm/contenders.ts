@@ -4,16 +4,16 @@
  * @module
  */
 
-import { freeNacosPorts } from '@rollcall/runtime/testing'
+import { freeNacosPorts, type Core } from '@rollcall/runtime/testing'
 import type { Server } from '../clients/contest.ts'
 import { realConsul } from '../peers/consul.ts'
-import { ourNode } from '../suite/measures.ts'
 import { MEASURED_CORE, type Bench } from '../suite/scenario.ts'
 import { commandOf, LAST_RELEASE, type Release } from '../../../scripts/programs/releases.ts'
+import { startOurNode } from '../tools/our-node.ts'
 import { RNACOS_ADVICE, rnacosName, startRnacos } from '../tools/rnacos.ts'
 import type { Aim, Protocol } from './protocols.ts'
 
-/** An empty server on the measured core. */
+/** An empty server. */
 interface StormServer extends Server, Omit<Aim, 'protocol'>, AsyncDisposable {
   /** What a load balancer asks it for. */
   readonly probePath: string
@@ -24,19 +24,27 @@ export interface Contender {
   readonly start: () => Promise<StormServer>
 }
 
-/** Returns our node first. */
-export async function contendersOf(bench: Bench, protocol: Protocol): Promise<Contender[]> {
-  if (bench.alone) return [ourContender(bench)]
-  return [ourContender(bench), await releaseContender(bench), ...(await peersOf(bench, protocol))]
+/** Returns our node first. Consul always runs on the measured core. */
+export async function contendersOf(
+  bench: Bench,
+  protocol: Protocol,
+  core: Core = MEASURED_CORE,
+): Promise<Contender[]> {
+  if (bench.alone) return [ourContender(bench, core)]
+  return [
+    ourContender(bench, core),
+    await releaseContender(bench, core),
+    ...(await peersOf(bench, protocol, core)),
+  ]
 }
 
-export function ourContender(bench: Bench): Contender {
-  return { name: 'Rollcall', start: () => startNode(bench) }
+export function ourContender(bench: Bench, core: Core = MEASURED_CORE): Contender {
+  return { name: 'Rollcall', start: () => startNode(bench, core) }
 }
 
-async function releaseContender(bench: Bench): Promise<Contender> {
+async function releaseContender(bench: Bench, core: Core): Promise<Contender> {
   const { name, command } = await baselineOf(bench)
-  return { name, start: () => startNode({ ...bench, command, profile: undefined }) }
+  return { name, start: () => startNode({ ...bench, command, profile: undefined }, core) }
 }
 
 /** Returns the release that a change must not fall behind, or the `--baseline`. */
@@ -48,7 +56,7 @@ export async function baselineOf(
   return { name: release, command: await commandOf(release, bench.note) }
 }
 
-async function peersOf(bench: Bench, protocol: Protocol): Promise<Contender[]> {
+async function peersOf(bench: Bench, protocol: Protocol, core: Core): Promise<Contender[]> {
   if (protocol === 'native') return []
   if (protocol === 'consul') {
     const asked = { grpcPort: 0, probePath: '/v1/status/leader', registersInCatalog: true }
@@ -60,13 +68,15 @@ async function peersOf(bench: Bench, protocol: Protocol): Promise<Contender[]> {
     return []
   }
   const asked = { probePath: '/health' }
-  return [{ name, start: async () => ({ ...(await startRnacos(MEASURED_CORE)), ...asked }) }]
+  return [{ name, start: async () => ({ ...(await startRnacos(core)), ...asked }) }]
 }
 
-async function startNode(bench: Bench): Promise<StormServer> {
-  const { profile } = bench
+async function startNode(bench: Bench, core: Core): Promise<StormServer> {
+  const { command, profile } = bench
   const { http, grpc } = await freeNacosPorts()
-  const node = await ourNode(bench, {
+  const node = await startOurNode({
+    core,
+    command,
     collects: false,
     http: `127.0.0.1:${http}`,
     args: ['--nacos-grpc', `127.0.0.1:${grpc}`],

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { systemClock } from '@rollcall/runtime'
 import { filled } from '../clients/requests.ts'
 import { occurrences } from '../peers/duel.ts'
-import { HEALTH_EVERY_MS, NacosConnection, payload } from '../peers/nacos-connection.ts'
+import { HEALTH_EVERY_MS, payload } from '../peers/nacos-connection.ts'
 import { instanceFields, naming, QUERY_FIELDS, serviceOf } from '../peers/nacos-requests.ts'
 import {
   LIST_PAUSE_MS,
@@ -22,6 +22,8 @@ import {
   type OnAnswer,
   type Target,
 } from './application.ts'
+import { NacosSession } from './nacos-session.ts'
+import { retried } from './retried.ts'
 
 type Module = 'naming' | 'config'
 
@@ -46,8 +48,7 @@ const LIST = payload('ServiceListRequest', naming('', { pageNo: 1, pageSize: 2 *
 export class NacosApplication implements Application {
   readonly #target: Target
   readonly #address: string
-  readonly #connections: Partial<Record<Module, NacosConnection>> = {}
-  readonly #setUps: Partial<Record<Module, Promise<void>>> = {}
+  readonly #sessions: Partial<Record<Module, NacosSession>> = {}
   #stopChecks: (() => void) | undefined
   #onAnswer: OnAnswer | undefined
 
@@ -58,69 +59,66 @@ export class NacosApplication implements Application {
 
   async register(instance: number, build: string): Promise<void> {
     const fields = instanceFields(this.#address, filled(build, instance))
-    await this.#call('naming', payload('InstanceRequest', naming(serviceOf(instance), fields)))
+    await this.#session('naming').keep(
+      payload('InstanceRequest', naming(serviceOf(instance), fields)),
+    )
   }
 
   /** An instance lives as long as its connection. */
   heartbeat(): Promise<void> {
-    return this.#connection('naming').check()
+    return this.#session('naming').check()
   }
 
   async putSettings(): Promise<void> {
-    await this.#call('config', PUBLISH)
+    await this.#session('config').call(PUBLISH)
   }
 
   async readSettings(): Promise<() => number> {
-    const answer = await this.#call('config', READ_SETTINGS)
-    void this.#call('config', LISTEN)
+    const answer = await this.#session('config').call(READ_SETTINGS)
+    void retried(this.#target, () => this.#session('config').keep(LISTEN))
     return () => occurrences(String(answer), SETTING_VALUE)
   }
 
   async readService(service: number): Promise<Decode> {
     const query = payload('ServiceQueryRequest', naming(serviceOf(service), QUERY_FIELDS))
-    const answer = await this.#call('naming', query)
+    const answer = await this.#session('naming').call(query)
     return () => String(answer)
   }
 
   async watchService(service: number, onAnswer: OnAnswer): Promise<void> {
     this.#onAnswer = onAnswer
     const subscription = naming(serviceOf(service), { subscribe: true, clusters: '' })
-    const answer = await this.#call('naming', payload('SubscribeServiceRequest', subscription))
+    const answer = await this.#session('naming').keep(
+      payload('SubscribeServiceRequest', subscription),
+    )
     onAnswer(() => String(answer))
   }
 
   async watchList(): Promise<void> {
-    for (; ; await sleep(LIST_PAUSE_MS)) await this.#call('naming', LIST)
+    for (; ; await sleep(LIST_PAUSE_MS)) await this.#session('naming').call(LIST)
   }
 
   close(): void {
     this.#stopChecks?.()
-    for (const connection of Object.values(this.#connections)) connection.close()
-  }
-
-  async #call(module: Module, message: Buffer): Promise<Buffer> {
-    const connection = this.#connection(module)
-    await (this.#setUps[module] ??= connection.setUp(module, (list) => {
-      this.#onAnswer?.(() => String(list))
-    }))
-    if (!this.#stopChecks) this.#keepChecking()
-    return await connection.call(message)
+    for (const session of Object.values(this.#sessions)) session.close()
   }
 
   #keepChecking(): void {
     this.#stopChecks = systemClock.after(HEALTH_EVERY_MS, () => {
-      for (const connection of Object.values(this.#connections)) void connection.check()
+      for (const session of Object.values(this.#sessions))
+        void retried(this.#target, () => session.check())
       this.#keepChecking()
     })
   }
 
-  #connection(module: Module): NacosConnection {
-    return (this.#connections[module] ??= new NacosConnection({
-      port: this.#target.grpcPort,
-      localAddress: this.#address,
-      onCall: () => (this.#target.requests += 1),
-      onFailure: (error) => {
-        throw error
+  #session(module: Module): NacosSession {
+    return (this.#sessions[module] ??= new NacosSession({
+      target: this.#target,
+      address: this.#address,
+      module,
+      onList: (list) => this.#onAnswer?.(() => String(list)),
+      onSetUp: () => {
+        if (!this.#stopChecks) this.#keepChecking()
       },
     }))
   }

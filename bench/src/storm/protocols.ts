@@ -20,7 +20,7 @@ export type Protocol = keyof typeof APPLICATIONS
 export const PROTOCOLS = Object.keys(APPLICATIONS) as readonly Protocol[]
 
 /** The input of the drivers of a storm. */
-export interface Aim extends Omit<Target, 'requests'> {
+export interface Aim extends Omit<Target, 'requests' | 'failed'> {
   readonly protocol: Protocol
 }
 

@@ -6,18 +6,20 @@
 
 import { untilIdle } from '../clients/contest.ts'
 import type { Started, Storm } from '../drivers/storm/storm-applications.ts'
-import type { Probing, WaitsMs } from '../drivers/storm/storm-probes.ts'
+import type { Probed, Probing, WaitsMs } from '../drivers/storm/storm-probes.ts'
 import type { Waiting } from '../drivers/storm/storm-waiters.ts'
 import { DRIVER_CORE, type Bench } from '../suite/scenario.ts'
 import { cpuSeconds } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
 import type { Contender } from './contenders.ts'
+import { mainThreadCpuMs } from './main-thread-time.ts'
 import type { Protocol } from './protocols.ts'
 
 export interface StormRun extends Started {
   readonly waitsMs: WaitsMs
   /** Until all have started. */
   readonly cpuMs: number
+  readonly mainCpuMs: number
   readonly loadCpuMs: number
   /** The time until each watch has every instance. NaN unless all have started. */
   readonly watchesAfterMs: number
@@ -50,7 +52,7 @@ export function waitersOf({ quick }: Bench, protocol: Protocol): Plan<Waiting> {
   return { protocol, waiters: WAITERS * (quick ? QUICK_SHARE : 1), instances: WATCHED_INSTANCES }
 }
 
-/** Rejects if a request fails or an answer is wrong. */
+/** Rejects if a request is refused or an answer is wrong. */
 export async function runStorm({ start }: Contender, plan: Plan<Storm>): Promise<StormRun> {
   await using server = await start()
   const { url, grpcPort, registersInCatalog, probePath, pid } = server
@@ -62,13 +64,16 @@ export async function runStorm({ start }: Contender, plan: Plan<Storm>): Promise
   await probes.report('ready', STEP_WITHIN_MS)
   await untilIdle(pid, QUIET_MS)
   const [serverCpuMs, loadCpuMs] = [cpuMsFromNow(pid), cpuMsFromNow(load.child.pid)]
+  const mainBeforeMs = mainThreadCpuMs(pid)
   probes.send('start')
   load.send('start')
   const started = await load.report<Started>('started', STEP_WITHIN_MS)
-  const used = { cpuMs: serverCpuMs(), loadCpuMs: loadCpuMs() }
+  const mainCpuMs = mainThreadCpuMs(pid) - mainBeforeMs
+  const used = { cpuMs: serverCpuMs(), mainCpuMs, loadCpuMs: loadCpuMs() }
   probes.send('stop')
-  const waitsMs = await probes.report<WaitsMs>('waits', STEP_WITHIN_MS)
-  const run = { ...started, ...used, waitsMs, watchesAfterMs: Number.NaN }
+  const probed = await probes.report<Probed>('waits', STEP_WITHIN_MS)
+  const failed = started.failed + probed.failed
+  const run = { ...started, ...used, ...probed, failed, watchesAfterMs: Number.NaN }
   if (started.started < plan.applications) return run
   load.send('check')
   return { ...run, watchesAfterMs: await load.report<number>('checked', STEP_WITHIN_MS) }

@@ -5,6 +5,7 @@
  */
 
 import { connect, type Socket } from 'node:net'
+import { ConnectionLost } from './connection-lost.ts'
 import { EventReader } from './event-reader.ts'
 import { ResponseReader, type HttpAnswer } from './response-reader.ts'
 
@@ -95,10 +96,10 @@ export class Connection {
     }
     socket.on('error', fail)
     socket.on('end', () => {
-      fail(new Error('The node closed the connection.'))
+      fail(new ConnectionLost('The node closed the connection.'))
     })
     socket.on('close', () => {
-      fail(new Error('The connection was lost.'))
+      fail(new ConnectionLost('The connection was lost.'))
     })
     return socket
   }

@@ -6,6 +6,7 @@
  */
 
 import { connect, type Socket } from 'node:net'
+import { ConnectionLost } from './connection-lost.ts'
 
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
 const HEAD_BYTES = 9
@@ -50,7 +51,7 @@ export class GrpcConnection {
     this.#socket = connect({ port, host: '127.0.0.1', localAddress, noDelay: true })
     this.#socket.on('error', onFailure)
     this.#socket.on('end', () => {
-      onFailure(new Error('The server has closed a connection.'))
+      onFailure(new ConnectionLost('The server has closed a connection.'))
     })
     this.#socket.on('data', (bytes: Buffer) => {
       this.#read(bytes)
@@ -132,7 +133,9 @@ export class GrpcConnection {
     else if (type === TYPE.settings && !isAck) this.#write(frame([type, FLAG.ack, 0], Buffer.of()))
     else if (type === TYPE.ping && !isAck) this.#write(frame([type, FLAG.ack, 0], body))
     else if (type === TYPE.goAway || (type === TYPE.reset && this.#streams.has(id))) {
-      this.#socket.destroy(new Error(`The server sent frame ${type}: ${body.toString('hex')}`))
+      this.#socket.destroy(
+        new ConnectionLost(`The server sent frame ${type}: ${body.toString('hex')}`),
+      )
     }
   }
 

@@ -18,6 +18,7 @@ import {
   type Target,
 } from '../../storm/application.ts'
 import { applicationOn, type Aim } from '../../storm/protocols.ts'
+import { retried } from '../../storm/retried.ts'
 import { command, input, listen, report } from '../conversation.ts'
 import { paced } from '../paced.ts'
 
@@ -32,6 +33,8 @@ export interface Started {
   /** Fewer than all if the time has run out. */
   readonly started: number
   readonly requests: number
+  /** The requests that were repeated, since their connection was lost. */
+  readonly failed: number
 }
 
 interface Running {
@@ -46,7 +49,7 @@ const INSTANCES_EACH = 5
 const DISTANCES = [1, 7, 13] as const
 
 const { applications, services, withinMs, ...aim } = input() as Storm
-const target: Aim & Target = { ...aim, requests: 0 }
+const target: Aim & Target = { ...aim, requests: 0, failed: 0 }
 const running: Running[] = []
 let lastAnswerAtMs = 0
 
@@ -58,7 +61,8 @@ target.requests = 0
 const sinceMs = systemClock.monotonicMs()
 await Promise.race([paced({ count: applications, perSecond: 1_000 }, start), sleep(withinMs)])
 const afterMs = systemClock.monotonicMs() - sinceMs
-report('started', { afterMs, started: running.length, requests: target.requests } satisfies Started)
+const { requests, failed } = target
+report('started', { afterMs, started: running.length, requests, failed } satisfies Started)
 await command('check')
 await checkWatches()
 checkReads()
@@ -77,22 +81,23 @@ async function fill(): Promise<void> {
 async function start(n: number): Promise<void> {
   const instance = (INSTANCES_EACH + Math.floor(n / services)) * SERVICES + (n % services)
   const application = applicationOn(instance, target)
-  await application.register(instance, BUILD)
-  const countSettings = await application.readSettings()
+  await retried(target, () => application.register(instance, BUILD))
+  const countSettings = await retried(target, () => application.readSettings())
   const reads = new Map<number, Decode>()
   for (const distance of DISTANCES) {
     const service = (n + distance) % services
-    reads.set(service, await application.readService(service))
+    reads.set(service, await retried(target, () => application.readService(service)))
   }
   const watched = (n + DISTANCES[0]) % services
   const answers: Decode[] = []
   running.push({ countSettings, reads, watched, answers })
-  // A failure ends this process.
-  void application.watchService(watched, (answer) => {
+  const onAnswer = (answer: Decode): void => {
     lastAnswerAtMs = systemClock.monotonicMs()
     answers.push(answer)
-  })
-  void application.watchList?.()
+  }
+  // A wrong answer ends this process.
+  void retried(target, () => application.watchService(watched, onAnswer))
+  void retried(target, async () => await application.watchList?.())
 }
 
 function checkReads(): void {

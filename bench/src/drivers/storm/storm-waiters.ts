@@ -27,7 +27,7 @@ const SERVICE = 0
 const OPENERS = 64
 
 const { waiters, instances, ...aim } = input() as Waiting
-const target: Aim & Target = { ...aim, requests: 0 }
+const target: Aim & Target = { ...aim, requests: 0, failed: 0 }
 const changer = applicationOn(0, target)
 const received: Received[] = []
 let opened = 0
