@@ -119,3 +119,19 @@ test('the peak has a limited allowance for transfers that came and went', () => 
   memory.resetPeak()
   expect([...peaks, memory.peakBytes]).toEqual([2, 4, 5, 0])
 })
+
+test.for([
+  [40, 28],
+  [95, 1],
+] as const)(
+  'beside %i bytes of data, another thread may hold the %i that would be granted',
+  ([storedBytes, capacity]) => {
+    const t = setUp(storedBytes, { cachedAnswers: 2, grpcBuffers: 1, waiters: 10 })
+    const cache = t.add('cachedAnswers', 20)
+    expect([t.memory.capacityOf('grpcBuffers'), cache.heldBytes]).toEqual([capacity, 20])
+    expect([t.fits('grpcBuffers', capacity - 1), t.fits('grpcBuffers', capacity)]).toEqual([
+      true,
+      false,
+    ])
+  },
+)

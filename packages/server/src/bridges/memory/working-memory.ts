@@ -67,6 +67,7 @@ export class WorkingMemory {
   readonly limitBytes: number
   readonly #holders = new Map<WorkingPart, MemoryHolder[]>()
   readonly #all: MemoryHolder[] = []
+  readonly #threads: (() => number)[] = []
   #storedBytes = 0
   #peakBytes = 0
   /** The bytes that transfers have requested since the last call of `resetPeak`. */
@@ -78,6 +79,11 @@ export class WorkingMemory {
 
   get heldBytes(): number {
     return sumOf(this.#all)
+  }
+
+  /** The part of `heldBytes` that is in other threads, and so is missing from this thread's heap. */
+  get threadBytes(): number {
+    return this.#threads.reduce((sum, bytesOf) => sum + bytesOf(), 0)
   }
 
   /**
@@ -93,6 +99,18 @@ export class WorkingMemory {
   add(part: WorkingPart, holder: MemoryHolder): void {
     appendTo(this.#holders, part, holder)
     this.#all.push(holder)
+  }
+
+  /** Registers another thread. `bytesOf` returns how many of the holders' bytes are there. */
+  addThread(bytesOf: () => number): void {
+    this.#threads.push(bytesOf)
+  }
+
+  /** Returns the size to which `makeRoom` would let a part grow now, and frees nothing. */
+  capacityOf(part: 'grpcBuffers'): number {
+    const cacheBytes = CACHES.reduce((sum, cache) => sum + this.#spareBytes(cache), 0)
+    const otherBytes = this.heldBytes - this.bytesOf(part) - cacheBytes
+    return Math.max(this.#bytesBelow(READERS_CEILING) - otherBytes, this.#guaranteedBytes(part))
   }
 
   shareOf(part: WorkingPart): MemoryShare {
