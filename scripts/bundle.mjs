@@ -30,6 +30,7 @@ const SDKS = { index: 'index', browser: 'browser/index' }
 /** The entries of threads. */
 const WORKERS = {
   'access-worker': 'packages/server/src/node/access/access-worker.ts',
+  'grpc-worker': 'packages/server/src/fronts/nacos/grpc/thread/grpc-worker.ts',
   'syntax-worker': 'packages/server/src/node/syntax/syntax-worker.ts',
 }
 /** Written last, so that the next run repeats an interrupted one. */

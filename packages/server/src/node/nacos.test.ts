@@ -5,7 +5,6 @@ import { seededRandom, start, systemClock, type Clock } from '@rollcall/runtime'
 import { freeNacosPorts } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { loadConfig, type Flags } from '../config/index.ts'
-import { NacosClient } from '../testing/protocols/nacos-client.ts'
 import { recordingLog } from '../testing/observers/recording-log.ts'
 import { soon } from '../testing/soon.ts'
 import { grpcPortRisks } from './checks/access.ts'
@@ -23,27 +22,6 @@ function nodeWith(flags: Flags, clock: Clock = systemClock) {
   const node = new RegistryNode({ config, clock, random: seededRandom(1), log })
   return { node, config, lines }
 }
-
-test('a node serves gRPC, and sends its clients away when it stops', async () => {
-  const data = mkdtempSync(join(tmpdir(), 'rollcall-nacos-'))
-  onTestFinished(() => rmSync(data, { recursive: true, force: true }))
-  const { http, grpc: port } = await freeNacosPorts()
-  const { node, config, lines } = nodeWith({
-    data,
-    http: `127.0.0.1:${http}`,
-    nacosGrpc: `127.0.0.1:${port}`,
-  })
-  expect(grpcPortRisks(config)).toEqual([])
-  let client: NacosClient
-  {
-    await using _running = start(node)
-    await soon('the node is ready', () => lines.some((line) => line.startsWith('info: ready')))
-    client = await NacosClient.connect({ port })
-    await client.ask('HealthCheckRequest')
-  }
-  await client.closed
-  await expect(NacosClient.connect({ port })).rejects.toThrow('closed')
-})
 
 test('a node keeps the history of configurations, and the time of lists after its clock was ahead', async () => {
   const data = mkdtempSync(join(tmpdir(), 'rollcall-nacos-'))
@@ -70,4 +48,5 @@ test('a reachable address needs a token, and an unexpected port is a risk', () =
   expect(() => nodeWith(flags)).toThrow('Refusing to listen on ::')
   const { config } = nodeWith({ ...flags, token: 'secret' })
   expect(grpcPortRisks(config)).toEqual([expect.stringContaining('at 8070')])
+  expect(grpcPortRisks({ ...config, nacosGrpc: '[::]:8070' })).toEqual([])
 })

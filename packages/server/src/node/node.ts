@@ -201,7 +201,7 @@ export class RegistryNode implements Actor {
     await using channels = start(cluster)
     members?.follow(cluster)
     const parts = [planning, keeping, ticking, channels, catalog, recording, trusting]
-    const ends = parts.map(({ ended }) => ended)
+    const ends = [...parts, this.#nacos].flatMap((part) => part?.ended ?? [])
     const failed = Promise.race([...ends, filesFailed, ...(joiningEnded ? [joiningEnded] : [])])
     const waitUntilSynced = this.#catchUp({ cluster, warmStart, catalog }, signal)
     if (!(await Promise.race([waitUntilSynced, failed]))) return

@@ -46,6 +46,8 @@ export interface NodeParts extends ClockAndLog {
     readonly limitBytes: number
     add(part: 'changeFeeds', holder: MemoryHolder): void
     shareOf(part: 'unreadAnswers' | 'requestBodies' | 'grpcBuffers' | 'waiters'): MemoryShare
+    capacityOf(part: 'grpcBuffers'): number
+    addThread(bytesOf: () => number): void
   }
   readonly metrics: NodeMetrics
   readonly limits: HttpLimits

@@ -4,12 +4,11 @@
  * @module
  */
 
-import type { IncomingMessage } from 'node:http'
 import type { ErrorCode, RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyRequest } from 'fastify'
 import { expectedFailure } from '../foreign-errors.ts'
-import { requesterOf } from './requester.ts'
+import { requesterOf, type RequestOrigin } from './requester.ts'
 
 /**
  * The errors that are logged, because they show a misconfigured client or a limit that is too low.
@@ -34,7 +33,7 @@ const LOGGED: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 /** Logs the reason of a refusal. `log` should count repetitions, since clients may retry forever. */
 export function logRefusal(
   log: Logger,
-  request: Pick<IncomingMessage, 'socket' | 'headers'>,
+  request: RequestOrigin,
   { code, message: reason }: RegistryError,
 ): void {
   if (LOGGED.has(code)) log.warn({ code, reason, ...requesterOf(request) }, 'refused a request')

@@ -11,11 +11,13 @@ export interface Requester {
   readonly client: string | undefined
 }
 
+/** The parts of a request that identify its sender. */
+export interface RequestOrigin extends Pick<IncomingMessage, 'headers'> {
+  readonly socket: { readonly remoteAddress?: string | undefined }
+}
+
 /** Returns the sender of a request, without anything that could contain a token. */
-export function requesterOf({
-  socket,
-  headers,
-}: Pick<IncomingMessage, 'socket' | 'headers'>): Requester {
+export function requesterOf({ socket, headers }: RequestOrigin): Requester {
   // Control characters could manipulate the terminal that shows the log.
   const client = headers['user-agent']?.replaceAll(/\p{C}/gu, '').trim().slice(0, CLIENT_MAX_LENGTH)
   return { from: socket.remoteAddress, client: client === '' ? undefined : client }

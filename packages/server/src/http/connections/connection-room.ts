@@ -9,7 +9,6 @@
  * @module
  */
 
-import type { Socket } from 'node:net'
 import {
   getOrAdd,
   removeFrom,
@@ -32,8 +31,15 @@ export interface ConnectionRoomOptions extends ClockAndLog {
 /** The heap that an idle connection needs, as measured on Node.js 20. */
 export const CONNECTION_BYTES = { http: 4_000, grpc: 9_000, furtherWithTls: 4_000 } as const
 
+/** A socket, or an object that stands for a socket of another thread. */
+interface CountedSocket {
+  readonly remoteAddress?: string | undefined
+  destroy(): void
+  once(event: 'close', listener: () => void): void
+}
+
 interface Connection extends Candidate {
-  readonly socket: Socket
+  readonly socket: CountedSocket
   readonly bytes: number
 }
 
@@ -71,7 +77,7 @@ export class ConnectionRoom implements MemoryHolder {
    * Counts a new connection until it closes. If there is no room, closes the connection and returns
    * false.
    */
-  admit(socket: Socket, useOf: () => Use, bytes: number): boolean {
+  admit(socket: CountedSocket, useOf: () => Use, bytes: number): boolean {
     const from = socket.remoteAddress ?? ''
     const shortage = this.#shortage(bytes)
     if (shortage !== undefined && !this.#makeRoom(from, shortage)) {

@@ -7,10 +7,12 @@
 import { once } from 'node:events'
 import { connect as connectHttp2, type ClientHttp2Stream, type Settings } from 'node:http2'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
-import { UNLIMITED_MEMORY } from '@rollcall/runtime'
+import { setImmediate } from 'node:timers'
+import { andThen, UNLIMITED_MEMORY } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { CALL_PATH, CODES, GrpcStatus, type Receiver } from '../../fronts/nacos/grpc/channel.ts'
+import { CALL_PATH, CLOSED, type Receiver } from '../../fronts/nacos/grpc/channel.ts'
 import { Http2Channel, type ChannelOptions } from '../../fronts/nacos/grpc/http2/http2-channel.ts'
+import type { Http2Receiver } from '../../fronts/nacos/grpc/http2/receiver.ts'
 import { soon } from '../soon.ts'
 
 /** The server's end of a connection. */
@@ -19,6 +21,7 @@ export interface Served {
   readonly channel: Http2Channel
   readonly calls: Buffer[]
   readonly messages: Buffer[]
+  readonly released: Buffer[]
   /** `left`, `lost`, `cut off`, or the fault. */
   end: string | undefined
 }
@@ -42,18 +45,23 @@ export function statusOf(stream: ClientHttp2Stream): Promise<unknown> {
 function serve(socket: Socket, call: Receiver['call'], options: ChannelOptions): Served {
   const end = (cause = 'left'): void => {
     served.end ??= cause
-    served.channel.close(new GrpcStatus(CODES.unavailable, 'closed'))
+    // As in the transport, where the main thread closes the channel of a client that has left.
+    if (cause === 'left') setImmediate(() => served.channel.close(CLOSED))
+    else served.channel.close(CLOSED)
   }
-  const receiver: Receiver = {
-    call: (message) => (served.calls.push(message), call(message)),
+  const receiver: Http2Receiver = {
+    call(message, respond) {
+      served.calls.push(message)
+      void andThen(call(message), respond)
+    },
     receive: (message) => void served.messages.push(message),
-    drained() {},
+    released: (message) => void served.released.push(message),
     ended: end,
     lost: () => end('lost'),
     cutOff: (reason) => end(reason === undefined ? 'cut off' : `cut off: ${reason}`),
   }
   const channel = new Http2Channel(socket, receiver, options)
-  const served: Served = { socket, channel, calls: [], messages: [], end: undefined }
+  const served: Served = { socket, channel, calls: [], messages: [], released: [], end: undefined }
   return served
 }
 

@@ -7,6 +7,7 @@
 import { seededRandom } from '@rollcall/runtime'
 import { NacosGrpc, type NacosGrpcOptions } from '../../fronts/nacos/grpc/index.ts'
 import type { AppHarness } from '../app-harness.ts'
+import { localTransport } from './local-transport.ts'
 import { NacosClient, type NacosClientOptions } from './nacos-client.ts'
 
 export interface NacosGrpcHarness extends AsyncDisposable {
@@ -20,12 +21,16 @@ export interface NacosGrpcHarness extends AsyncDisposable {
 /** Listens on a free port of loopback. Silent connections stay open, unless `detectsSilence` is set. */
 export async function setUpNacosGrpc(
   { options }: Pick<AppHarness, 'options'>,
-  setUp: Pick<NacosGrpcOptions, 'createParts' | 'detectsSilence' | 'backlogMaxBytes'> = {},
+  setUp: Pick<
+    NacosGrpcOptions,
+    'createParts' | 'detectsSilence' | 'backlogMaxBytes' | 'startThread'
+  > = {},
 ): Promise<NacosGrpcHarness> {
   const grpc = new NacosGrpc({
     ...options,
     random: seededRandom(1),
     detectsSilence: false,
+    startThread: localTransport(options.clock),
     ...setUp,
   })
   const port = await grpc.listen({ host: '127.0.0.1', port: 0 })

@@ -9,7 +9,6 @@
 import { RegistryError } from '@rollcall/protocol'
 import type { Later } from '@rollcall/runtime'
 import { senderOf } from '../../../http/callers/audit-refusal.ts'
-import { certificateNamesOf } from '../../../http/connections/client-connections.ts'
 import { OpenCallers, type OpenCallersOptions } from '../../../http/callers/open-callers.ts'
 import type { Operations } from '../../../operations/index.ts'
 import { UnverifiedTokenError, type Caller, type Credentials } from '../../../security/index.ts'
@@ -74,14 +73,14 @@ export class Callers {
  * which is the client's password.
  */
 function credentialsOf(
-  { socket, address }: ClientConnection,
+  { peer, address }: ClientConnection,
   headers: GrpcRequest['headers'],
 ): Credentials {
   const token = headers['accesstoken'] || headers['password']
   return {
     path: CALL_PATH,
     authorizationHeader: token ? `Bearer ${token}` : headers['authorization'],
-    certificateNames: certificateNamesOf(socket),
+    certificateNames: peer.certificateNames,
     address,
   }
 }

@@ -31,16 +31,24 @@ export class GrpcStatus {
 }
 
 /**
- * Receives a channel's messages, without their prefix, and its events. A message shares memory with
- * other data, so a receiver must not keep it for long.
+ * The status with which the stream ends. The Python client reconnects only if its stream ends with
+ * an error.
  */
-export interface Receiver {
-  /** Handles a unary call, and returns the answer with its prefix. Never throws or rejects. */
-  call(message: Buffer): Later<Buffer | GrpcStatus>
-  /** Handles a message that arrived on the stream. */
-  receive(message: Buffer): void
-  /** The channel is no longer congested. */
-  drained(): void
+export const CLOSED = new GrpcStatus(
+  CODES.unavailable,
+  'The node has closed the connection; connect again.',
+)
+
+/** The client's end of a connection. */
+export interface Peer {
+  readonly address: string | undefined
+  readonly hasTls: boolean
+  /** The names in the client's certificate; undefined unless a client CA has issued it. */
+  readonly certificateNames: readonly string[] | undefined
+}
+
+/** The ways in which a channel ends, other than by `close`. */
+export interface ChannelEnds {
   /** The client has ended its stream, or has broken the rule that `fault` names. */
   ended(fault?: string): void
   /** The client has closed the connection, or the network has. */
@@ -52,19 +60,31 @@ export interface Receiver {
   cutOff(reason?: string): void
 }
 
+/**
+ * Receives a channel's messages, without their prefix, and its events. A message shares memory with
+ * other data, so a receiver must not keep it for long.
+ */
+export interface Receiver extends ChannelEnds {
+  /** Handles a unary call, and returns the answer with its prefix. Never throws or rejects. */
+  call(message: Buffer): Later<Buffer | GrpcStatus>
+  /** Handles a message that arrived on the stream. */
+  receive(message: Buffer): void
+  /** The channel may have room for pushes again. */
+  drained(): void
+}
+
 export interface GrpcChannel {
-  /** Whether a message on the stream would have to wait for the client. */
-  readonly isCongested: boolean
   /**
-   * Whether the channel has held many bytes for several ticks while the port is short of memory.
+   * Asks for room for one push. Returns false if the push would have to wait for the client or for
+   * the transport. The receiver's `drained` is then called later.
    */
-  readonly isHoarding: boolean
-  /** Advances the channel's timeouts by one second. */
-  tick(): void
+  requestRoom(): boolean
   /** Sends a message, with its prefix, on the stream. */
   send(message: Buffer): void
   /** Calls `listener` once, as soon as no call is waiting for its answer. Replaces an earlier listener. */
   whenIdle(listener: () => void): void
   /** Ends the stream, and closes the connection without waiting for the client. */
-  close(status: GrpcStatus): void
+  close(): void
 }
+
+export type OpenChannel = (receiver: Receiver) => GrpcChannel

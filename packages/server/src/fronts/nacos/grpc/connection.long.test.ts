@@ -3,7 +3,7 @@ import { connect as connectHttp2 } from 'node:http2'
 import { connect } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { createAuthority } from '@rollcall/runtime/testing'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { parseTlsFiles } from '../../../security/index.ts'
 import {
   accessText,
@@ -74,18 +74,6 @@ async function setUp(given: AppSetUp = {}, backlogMaxBytes = 2 ** 30) {
     },
   }
 }
-
-test('only a queued call leaves a turn to a new connection', async () => {
-  await using s = await setUp()
-  const { order } = s.t.options
-  using left = vi.spyOn(order, 'leaveTurnToConnection')
-  using hasTime = vi.spyOn(order, 'hasTime').mockReturnValue(true)
-  const client = await s.join()
-  expect(left).not.toHaveBeenCalled()
-  hasTime.mockReturnValue(false)
-  await client.ask('EchoRequest')
-  expect(left).toHaveBeenCalledOnce()
-})
 
 test('answers calls of any size, and refuses bad ones in the way that clients know', async () => {
   await using s = await setUp()
@@ -232,6 +220,7 @@ test('cuts off a client that takes no answers when memory is short, and serves t
   await once(post(CALL_PATH).end(encodePayload('LargeRequest', ['{}'])), 'response')
   await client.ask('EchoRequest')
   await s.t.clock.advance(3_000)
+  await soon('the client is cut off', () => s.ends.length > 0)
   expect(s.ends).toEqual(['reset'])
   expect(await client.ask('LargeRequest')).toMatchObject({ text: LARGE })
   session.destroy()

@@ -5,20 +5,18 @@
  * @module
  */
 
-import type { Socket } from 'node:net'
 import { RegistryError, isObject } from '@rollcall/protocol'
 import { ownText, type Clock, type Later, type Logger } from '@rollcall/runtime'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { objectIn } from '../values.ts'
 import type { Connection, ConnectionEnd } from './calls.ts'
-import { CODES, GrpcStatus, type GrpcChannel, type Receiver } from './channel.ts'
+import type { GrpcChannel, GrpcStatus, OpenChannel, Peer, Receiver } from './channel.ts'
 import { encodePush, type MessageFields, type Push } from './messages.ts'
 import { Outbox } from './outbox.ts'
 import { decodePayload } from './payload.ts'
 
 /** What all connections of a listener share. */
 export interface ConnectionOptions {
-  readonly openChannel: (socket: Socket, receiver: Receiver) => GrpcChannel
   readonly answer: (connection: ClientConnection, message: Buffer) => Later<Buffer | GrpcStatus>
   readonly nextId: () => string
   /** Whether the node's health probes fail, so that load balancers may cut its connections. */
@@ -57,21 +55,13 @@ const SETUP_ACK = encodePush('SetupAckRequest', {
 })
 const DETECTION = encodePush('ClientDetectionRequest', {})
 const RESET = encodePush('ConnectResetRequest', {})
-/**
- * The status with which the stream ends. The Python client reconnects only if its stream ends with
- * an error.
- */
-const CLOSED = new GrpcStatus(
-  CODES.unavailable,
-  'The node has closed the connection; connect again.',
-)
 
 type Cause = keyof Metrics['nacosCloses']
 
 export class ClientConnection implements Connection, Receiver {
   readonly id: string
   readonly address: string | undefined
-  readonly socket: Socket
+  readonly peer: Peer
   readonly openedMs: number
   labels = NO_LABELS
   clientVersion = ''
@@ -87,13 +77,13 @@ export class ClientConnection implements Connection, Receiver {
   #asking: ((isThere: boolean) => void)[] | undefined
   #end: ConnectionEnd | undefined
 
-  constructor(socket: Socket, options: ConnectionOptions) {
+  constructor(peer: Peer, openChannel: OpenChannel, options: ConnectionOptions) {
     this.id = options.nextId()
-    this.address = socket.remoteAddress
-    this.socket = socket
+    this.address = peer.address
+    this.peer = peer
     this.openedMs = options.clock.monotonicMs()
     this.#options = options
-    this.#channel = options.openChannel(socket, this)
+    this.#channel = openChannel(this)
   }
 
   get isOpen(): boolean {
@@ -151,11 +141,6 @@ export class ClientConnection implements Connection, Receiver {
   tick(detectsSilence: boolean): void {
     this.#outbox?.tick()
     if (!detectsSilence) return
-    this.#channel.tick()
-    if (this.#channel.isHoarding) {
-      this.#warn('the client is slow to send or read large messages, and others need the memory')
-      return this.cutOff()
-    }
     this.#silentTicks += 1
     if (this.#silentTicks > (this.isSetUp ? SILENT_MAX_TICKS : SET_UP_WITHIN_TICKS)) {
       if (this.isSetUp) this.#warn(`the client has been silent for ${SILENT_MAX_TICKS} s`)
@@ -239,7 +224,7 @@ export class ClientConnection implements Connection, Receiver {
     this.#end = end
     this.#outbox = undefined
     this.#options.metrics.nacosCloses[cause].inc()
-    this.#channel.close(CLOSED)
+    this.#channel.close()
     this.#tellAsking(false)
     for (const listener of this.#listeners.splice(0)) listener(end)
   }

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { TLSSocket } from 'node:tls'
 import { RegistryError } from '@rollcall/protocol'
 import { andThen, type Later } from '@rollcall/runtime'
 import type { ClientTls } from '../../../http/connections/client-connections.ts'
@@ -24,6 +23,7 @@ import { CODES, GrpcStatus } from './channel.ts'
 import type { ClientConnection } from './connection.ts'
 import { encodeAnswer, Message, type MessageFields } from './messages.ts'
 import { decodePayload, type Payload } from './payload.ts'
+import type { Pace } from './thread/pace.ts'
 
 const NOT_SET_UP = 301
 const UNKNOWN_TYPE = 302
@@ -88,6 +88,7 @@ const PLAIN = new RegistryError(
 
 export class Dispatcher {
   readonly #options: DispatcherOptions
+  readonly #pace: Pace
   readonly #callers: Callers
   readonly #served = new Map<string, Served>()
   /**
@@ -96,8 +97,9 @@ export class Dispatcher {
    */
   readonly #admitting = new WeakMap<ClientConnection, Promise<unknown>>()
 
-  constructor(options: DispatcherOptions, parts: readonly GrpcPart[]) {
+  constructor(options: DispatcherOptions, parts: readonly GrpcPart[], pace: Pace) {
     this.#options = options
+    this.#pace = pace
     this.#callers = new Callers(options)
     for (const [type, call] of parts.flatMap(({ calls }) => Object.entries(calls))) {
       const route = `grpc:${type}`
@@ -107,8 +109,8 @@ export class Dispatcher {
   }
 
   answer(connection: ClientConnection, message: Buffer): Later<Buffer | GrpcStatus> {
-    const { tls, readiness, order } = this.#options
-    if (tls?.allowsPlain === false && !(connection.socket instanceof TLSSocket)) {
+    const { tls, readiness } = this.#options
+    if (tls?.allowsPlain === false && !connection.peer.hasTls) {
       this.#logRefusal(connection, PLAIN)
       return new GrpcStatus(CODES.unavailable, PLAIN.message)
     }
@@ -120,13 +122,20 @@ export class Dispatcher {
     if (type === 'HealthCheckRequest')
       return connection.isSetUp && !connection.isReset ? HEALTHY : GO_ELSEWHERE
     if (!connection.isSetUp) return NOT_SET_UP_ANSWER
+    if (this.#pace.hasRoom) return this.#serveInOrder(connection, payload)
+    return new Promise((resolve) => {
+      const serve = (): void => resolve(this.#serveInOrder(connection, payload))
+      this.#pace.queueCall(serve, connection.openedMs)
+    })
+  }
+
+  /** Serves a call for whose answer the transport has room, as soon as this thread has time. */
+  #serveInOrder(connection: ClientConnection, payload: Payload): Later<Buffer> {
+    const { order } = this.#options
+    this.#pace.count(1)
     if (order.hasTime()) return this.#serve(connection, payload)
-    const due = new Promise<void>((resolve) =>
-      order.queue(resolve, 'ordinary', connection.openedMs),
-    )
-    return due.then(() => {
-      order.leaveTurnToConnection()
-      return this.#serve(connection, payload)
+    return new Promise((resolve) => {
+      order.queue(() => resolve(this.#serve(connection, payload)), 'ordinary', connection.openedMs)
     })
   }
 
@@ -206,7 +215,8 @@ export class Dispatcher {
     return operations.ownLimits.delayRefusal().then(() => answer)
   }
 
-  #logRefusal({ socket, clientVersion }: ClientConnection, error: RegistryError): void {
+  #logRefusal({ address, clientVersion }: ClientConnection, error: RegistryError): void {
+    const socket = { remoteAddress: address }
     logRefusal(this.#options.log, { socket, headers: { 'user-agent': clientVersion } }, error)
   }
 }

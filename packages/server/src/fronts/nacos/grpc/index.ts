@@ -4,24 +4,21 @@
  * @module
  */
 
-import { once } from 'node:events'
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
-import { holderOf, inSlices, withoutRepeats } from '@rollcall/runtime'
-import { ClientConnections } from '../../../http/connections/client-connections.ts'
+import { holderOf, inSlices, withoutRepeats, type MemoryShare } from '@rollcall/runtime'
 import { CONNECTION_BYTES, ConnectionRoom } from '../../../http/connections/connection-room.ts'
 import type { Use } from '../../../http/connections/idle-connections.ts'
-import { BACKLOG, listenFailure, type ListenAt } from '../../../http/connections/listener.ts'
-import { plainOf } from '../../../http/connections/plain-socket.ts'
-import { HANDSHAKE_WITHIN_MS, startsTls } from '../../../http/connections/tls-connections.ts'
+import { listenFailure, type ListenAt } from '../../../http/connections/listener.ts'
 import { CatchUp } from '../../../http/order/catch-up.ts'
 import type { NodeParts } from '../../shared/front.ts'
 import { configCalls } from '../config/calls.ts'
 import { namingCalls } from '../naming/calls.ts'
 import type { GrpcPart, GrpcPartOptions } from './calls.ts'
+import type { OpenChannel, Peer } from './channel.ts'
 import { ClientConnection, TICK_MS, type ConnectionOptions } from './connection.ts'
 import { Dispatcher, type DispatcherOptions } from './dispatcher.ts'
-import type { Backlog } from './http2/backlog.ts'
-import { Http2Channel } from './http2/http2-channel.ts'
+import type { RemoteSocket } from './thread/remote-socket.ts'
+import { RemoteTransport } from './thread/remote-transport.ts'
+import { startThread, type StartThread } from './thread/start-thread.ts'
 
 export interface NacosGrpcOptions extends DispatcherOptions, Pick<NodeParts, 'workingMemory'> {
   /** The id of this node. */
@@ -42,43 +39,51 @@ export interface NacosGrpcOptions extends DispatcherOptions, Pick<NodeParts, 'wo
   readonly detectsSilence?: boolean
   /** Limits unanswered requests and unread answers, in all connections together. */
   readonly backlogMaxBytes?: number
+  /** Default: starts a worker thread, whose entry exists only in the built package. */
+  readonly startThread?: StartThread
 }
 
 /** The share of `limits.connectionsMax` that this port may use. The rest is left for the HTTP port. */
 const CONNECTIONS_SHARE = 0.75
 const BACKLOG_MAX_BYTES = 256 * 1_024 * 1_024
+/** The part of a connection's memory that is in the main thread. The transport has the rest. */
+const MAIN_THREAD_BYTES = 3_000
 
 export class NacosGrpc implements AsyncDisposable {
   readonly #options: NacosGrpcOptions
-  readonly #server: Server
+  readonly #transport: RemoteTransport
   readonly #shared: ConnectionOptions
-  readonly #secure: ClientConnections | undefined
+  readonly #catchUp: CatchUp
+  readonly #memory: MemoryShare
   /**
    * All sockets, including those that are still in their TLS handshake and have no connection yet.
    */
-  readonly #sockets = new Map<Socket, ClientConnection | undefined>()
+  readonly #sockets = new Map<RemoteSocket, ClientConnection | undefined>()
   readonly #connections = new Set<ClientConnection>()
   /** Limits this port to its share of the connections. */
   readonly #room: ConnectionRoom
   #cancelTick: (() => void) | undefined
-  #closed: Promise<unknown> | undefined
+  #isClosing = false
 
   constructor(given: NacosGrpcOptions) {
     const options = { ...given, log: withoutRepeats(given.log, given.clock) }
-    const { node, tls, limits, metrics, clock, log } = options
+    const { node, limits, workingMemory, order, metrics, clock, log } = options
     this.#options = options
+    this.#catchUp = new CatchUp(options)
+    const transport = new RemoteTransport({
+      startThread: options.startThread ?? startThread,
+      catchUp: this.#catchUp,
+      admit: (socket) => this.#admit(socket),
+      serve: (socket, peer, openChannel) => this.#serve(socket, peer, openChannel),
+      onBacklogChange: () => this.#fitBacklog(),
+      clock,
+      log,
+    })
+    this.#transport = transport
     const parts = options.createParts?.(options) ?? [namingCalls(options), configCalls(options)]
-    const dispatcher = new Dispatcher(options, parts)
-    const messageMaxBytes = limits.catalogBodyMaxBytes
-    const maxBytes = options.backlogMaxBytes ?? Math.max(BACKLOG_MAX_BYTES, messageMaxBytes * 4)
-    const memory = options.workingMemory.shareOf('grpcBuffers')
-    const backlog: Backlog = { maxBytes, memory, bytes: 0 }
-    // The backlog needs no `release`: slow connections notice a memory shortage at their next tick.
-    memory.add(holderOf(() => backlog.bytes))
-    const ofChannels = { messageMaxBytes, backlog, clock }
+    const dispatcher = new Dispatcher(options, parts, transport.pace)
     let count = 0
     this.#shared = {
-      openChannel: (socket, receiver) => new Http2Channel(socket, receiver, ofChannels),
       answer: (connection, message) => dispatcher.answer(connection, message),
       isLeaving: () => options.readiness.probeReasons().length > 0,
       nextId: () => `${clock.wallMs()}_${node}_${(count += 1)}`,
@@ -86,16 +91,21 @@ export class NacosGrpc implements AsyncDisposable {
       clock,
       log,
     }
-    const catchUp = new CatchUp(options)
-    const handshake = { handshakeWithinMs: HANDSHAKE_WITHIN_MS, protocols: ['h2'], catchUp }
-    this.#secure =
-      tls &&
-      new ClientConnections({ ...options, ...tls, ...handshake }, (socket) => this.#serve(socket))
-    this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket))
-    this.#server.on('listening', () => catchUp.listens())
     const max = Math.ceil(limits.connectionsMax * CONNECTIONS_SHARE)
     this.#room = new ConnectionRoom({ max, metrics, clock, log: given.log })
+    this.#memory = workingMemory.shareOf('grpcBuffers')
+    // The buffers need no `release`: slow connections notice a memory shortage at their next tick.
+    this.#memory.add(holderOf(() => transport.bufferBytes))
+    workingMemory.addThread(
+      () => transport.bufferBytes + this.#room.heldBytes - this.#room.count * MAIN_THREAD_BYTES,
+    )
     metrics.nacosConnections.collect(() => this.#connections.size)
+    metrics.queuedRequests.collect(() => order.waiting + transport.pace.waiting)
+  }
+
+  /** Resolves when the port has been disposed. Rejects with `unavailable` if its thread fails. */
+  get ended(): Promise<void> {
+    return this.#transport.untilEnded()
   }
 
   /**
@@ -103,15 +113,18 @@ export class NacosGrpc implements AsyncDisposable {
    * used.
    */
   async listen(at: ListenAt): Promise<number> {
-    await once(this.#server.listen({ ...at, backlog: BACKLOG }), 'listening').catch(
-      (error: unknown) => {
-        throw listenFailure(error, at, '--nacos-grpc')
-      },
-    )
-    this.#server.on('error', ({ message: reason }) => {
-      this.#options.log.warn({ reason }, 'refused a connection')
+    const { tls, limits } = this.#options
+    const messageMaxBytes = limits.catalogBodyMaxBytes
+    const { backlogMaxBytes = Math.max(BACKLOG_MAX_BYTES, messageMaxBytes * 4) } = this.#options
+    tls?.files.onChange(() => {
+      this.#transport.send({ kind: 'certificates', files: tls.files.current })
     })
-    return (this.#server.address() as AddressInfo).port
+    const settings = { at, tls: tls?.files.current, messageMaxBytes, backlogMaxBytes }
+    const port = await this.#transport.listen(settings).catch((error: unknown) => {
+      throw listenFailure(error, at, '--nacos-grpc')
+    })
+    this.#catchUp.listens()
+    return port
   }
 
   /**
@@ -130,44 +143,43 @@ export class NacosGrpc implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closePort()
     for (const connection of this.#connections) connection.cutOff()
-    for (const [socket, connection] of this.#sockets) if (!connection) socket.destroy()
     this.#cancelTick?.()
-    await this.#closed
+    await this.#transport.stop()
   }
 
   #closePort(): void {
-    this.#closed ??= new Promise((resolve) => this.#server.close(resolve))
+    this.#isClosing = true
+    this.#transport.send({ kind: 'unlisten' })
   }
 
-  #accept(socket: Socket): void {
-    const { room, order, clock } = this.#options
-    const secure = this.#secure
-    order.accepted()
+  #admit(socket: RemoteSocket): boolean {
+    const { room, tls } = this.#options
     // The instances and subscriptions of a client live as long as its connection.
     const useOf = (): Use => (this.#sockets.get(socket)?.isSetUp === true ? 'busy' : 'opening')
-    const bytes = CONNECTION_BYTES.grpc + (secure ? CONNECTION_BYTES.furtherWithTls : 0)
-    if (!this.#room.admit(socket, useOf, bytes) || !room.admit(socket, useOf, bytes)) return
+    const bytes = CONNECTION_BYTES.grpc + (tls ? CONNECTION_BYTES.furtherWithTls : 0)
+    if (!this.#room.admit(socket, useOf, bytes) || !room.admit(socket, useOf, bytes)) return false
     this.#sockets.set(socket, undefined)
     socket.on('close', () => this.#sockets.delete(socket))
-    if (!secure) return this.#serve(socket)
-    const destroy = (): void => void socket.destroy()
-    const cancel = clock.after(HANDSHAKE_WITHIN_MS, destroy)
-    socket.on('error', destroy).once('close', cancel)
-    socket.once('data', (first: Buffer) => {
-      cancel()
-      socket.off('close', cancel).pause().unshift(first)
-      if (startsTls(first)) secure.accept(socket)
-      else this.#serve(socket)
-    })
+    return true
   }
 
-  #serve(socket: Socket): void {
-    if (this.#closed) return void socket.destroy()
-    const connection = new ClientConnection(socket, this.#shared)
+  #serve(socket: RemoteSocket, peer: Peer, openChannel: OpenChannel): void {
+    const connection = new ClientConnection(peer, openChannel, this.#shared)
+    if (this.#isClosing) return connection.cutOff()
     this.#connections.add(connection)
-    if (this.#sockets.has(plainOf(socket))) this.#sockets.set(plainOf(socket), connection)
+    this.#sockets.set(socket, connection)
     connection.onClose(() => this.#connections.delete(connection))
     if (!this.#cancelTick) this.#tickSoon()
+  }
+
+  /**
+   * Frees caches for the bytes that the transport has taken, and tells it how many it may hold. The
+   * transport cannot ask the budget for each frame.
+   */
+  #fitBacklog(): void {
+    if (this.#transport.bufferBytes > 0) this.#memory.makeRoom(0)
+    const bytes = this.#options.workingMemory.capacityOf('grpcBuffers')
+    this.#transport.send({ kind: 'capacity', bytes })
   }
 
   /**
@@ -175,7 +187,9 @@ export class NacosGrpc implements AsyncDisposable {
    */
   #tickSoon(): void {
     const { clock, detectsSilence = true } = this.#options
+    this.#fitBacklog()
     const tick = async (): Promise<void> => {
+      if (detectsSilence) this.#transport.send({ kind: 'tick' })
       await inSlices(clock, this.#connections, (connection) => connection.tick(detectsSilence))
       this.#cancelTick = undefined
       if (this.#connections.size > 0) this.#tickSoon()

@@ -23,15 +23,15 @@ interface Entry {
 }
 
 export class Outbox {
-  readonly #channel: Pick<GrpcChannel, 'isCongested' | 'send'>
+  readonly #channel: Pick<GrpcChannel, 'requestRoom' | 'send'>
   readonly #metrics: Metrics['nacosPushes']
   readonly #bySubject = new Map<string, Entry>()
   /** The entries by the id of their `sent` push. */
   readonly #byId = new Map<string, Entry>()
-  /** The entries that wait for the congested channel, in the order in which they will be sent. */
+  /** The entries that wait for room in the channel, in the order in which they will be sent. */
   readonly #due = new Set<Entry>()
 
-  constructor(channel: Pick<GrpcChannel, 'isCongested' | 'send'>, metrics: Metrics['nacosPushes']) {
+  constructor(channel: Pick<GrpcChannel, 'requestRoom' | 'send'>, metrics: Metrics['nacosPushes']) {
     this.#channel = channel
     this.#metrics = metrics
   }
@@ -44,7 +44,7 @@ export class Outbox {
     }
     const entry = { subject, newest, sent: undefined, waitTicks: FIRST_WAIT_TICKS, leftTicks: 0 }
     this.#bySubject.set(subject, entry)
-    this.#send(entry)
+    this.#offer(entry)
   }
 
   forget(subject: string): void {
@@ -65,7 +65,7 @@ export class Outbox {
   /** Sends what has waited for the channel. */
   flush(): void {
     for (const entry of this.#due) {
-      if (this.#channel.isCongested) return
+      if (!this.#channel.requestRoom()) return
       this.#due.delete(entry)
       this.#send(entry)
     }
@@ -76,15 +76,16 @@ export class Outbox {
     for (const entry of this.#bySubject.values()) {
       if (this.#due.has(entry) || (entry.leftTicks -= 1) > 0) continue
       entry.waitTicks = Math.min(entry.waitTicks * 2, LONGEST_WAIT_TICKS)
-      this.#send(entry)
+      this.#offer(entry)
     }
   }
 
+  #offer(entry: Entry): void {
+    if (this.#channel.requestRoom()) this.#send(entry)
+    else this.#due.add(entry)
+  }
+
   #send(entry: Entry): void {
-    if (this.#channel.isCongested) {
-      this.#due.add(entry)
-      return
-    }
     const { sent, newest } = entry
     if (sent) this.#byId.delete(sent.id)
     this.#metrics[sent ? 'repeated' : 'sent'].inc()

@@ -54,19 +54,16 @@ function trailerOf({ code, message }: GrpcStatus): OutgoingHttpHeaders {
 /** The sending half of a connection's bidirectional stream. */
 export class PushWriter {
   readonly #stream: ServerHttp2Stream
+  readonly #onWritten: (message: Buffer) => void
   readonly #queue: Buffer[] = []
+  /** How many bytes of the first queued message the stream has taken. */
+  #offset = 0
 
-  constructor(stream: ServerHttp2Stream, drained: () => void) {
+  constructor(stream: ServerHttp2Stream, onWritten: (message: Buffer) => void) {
     this.#stream = stream
+    this.#onWritten = onWritten
     stream.respond(HEAD, WITH_TRAILER)
-    stream.on('drain', () => {
-      this.#pump()
-      drained()
-    })
-  }
-
-  get isCongested(): boolean {
-    return this.#queue.length > 0 || this.#stream.writableLength >= PIECE_BYTES
+    stream.on('drain', () => this.#pump())
   }
 
   send(message: Buffer): void {
@@ -83,11 +80,17 @@ export class PushWriter {
 
   #pump(): void {
     const stream = this.#stream
-    const queue = this.#queue
-    for (let bytes = queue[0]; bytes && stream.writableLength < PIECE_BYTES; bytes = queue[0]) {
-      if (bytes.length > PIECE_BYTES) queue[0] = bytes.subarray(PIECE_BYTES)
-      else queue.shift()
-      if (stream.writable) stream.write(bytes.subarray(0, PIECE_BYTES))
+    while (stream.writable && stream.writableLength < PIECE_BYTES) {
+      const [message] = this.#queue
+      if (!message) return
+      const piece = message.subarray(this.#offset, this.#offset + PIECE_BYTES)
+      this.#offset += piece.length
+      if (this.#offset < message.length) stream.write(piece)
+      else {
+        this.#queue.shift()
+        this.#offset = 0
+        stream.write(piece, () => this.#onWritten(message))
+      }
     }
   }
 }

@@ -24,6 +24,8 @@ export interface Backlog {
   readonly maxBytes: number
   /** Limits the backlog further if the node is short of memory. */
   readonly memory: Pick<MemoryShare, 'makeRoom'>
+  /** Called when `bytes` has changed. */
+  readonly onChange?: () => void
   bytes: number
 }
 
@@ -57,9 +59,11 @@ export class BacklogShare {
 
   set(bytes: number): void {
     const counted = bytes > FREE_BYTES ? bytes : 0
+    if (counted === this.#bytes) return
     this.#backlog.bytes += counted - this.#bytes
     this.#bytes = counted
     if (counted === 0) this.#ticks = 0
+    this.#backlog.onChange?.()
   }
 
   tick(): void {

@@ -171,10 +171,10 @@ test('hands a large push to the socket in pieces, whatever the window', async ()
   c.session.setLocalWindowSize(2 ** 30)
   const stream = c.post(STREAM_PATH)
   await once(stream, 'response')
-  const { channel, socket } = c.served
+  const { channel, socket, released } = c.served
   const push = withPrefix(Buffer.alloc(16 << 20, 'abc'))
   channel.send(push)
-  expect(channel.isCongested).toBe(true)
+  expect(released.length).toBe(0)
   const pieces: Buffer[] = []
   // What the kernel has accepted takes no memory of the node, and may be several megabytes.
   const handle = Reflect.get(socket, '_handle') as { readonly writeQueueSize: number }
@@ -184,7 +184,7 @@ test('hands a large push to the socket in pieces, whatever the window', async ()
     bytes += piece.length
     mostQueued = Math.max(mostQueued, handle.writeQueueSize)
   })
-  await soon('all has arrived', () => bytes === push.length && !channel.isCongested)
+  await soon('all has arrived', () => bytes === push.length && released.includes(push))
   expect(Buffer.concat(pieces).equals(push)).toBe(true)
   expect(mostQueued).toBeLessThan(1 << 20)
 })

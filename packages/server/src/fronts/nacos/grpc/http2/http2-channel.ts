@@ -1,5 +1,5 @@
 /**
- * Implements a channel on `node:http2`, and adds the size and time limits that Node.js lacks.
+ * Serves one connection with `node:http2`, and adds the size and time limits that Node.js lacks.
  *
  * @module
  */
@@ -9,17 +9,11 @@ import type { Socket } from 'node:net'
 import { versions } from 'node:process'
 import { setImmediate } from 'node:timers'
 import type { Clock } from '@rollcall/runtime'
-import {
-  CALL_PATH,
-  CODES,
-  GrpcStatus,
-  STREAM_PATH,
-  type GrpcChannel,
-  type Receiver,
-} from '../channel.ts'
+import { CALL_PATH, CODES, GrpcStatus, STREAM_PATH } from '../channel.ts'
 import { answerWith, failWith, hasStatus, isOver, PushWriter } from './answers.ts'
 import { BacklogShare, type Backlog } from './backlog.ts'
 import { Inflow } from './inflow.ts'
+import type { Http2Receiver } from './receiver.ts'
 import { endSession, openSession, STREAMS_MAX } from './session.ts'
 import { hasFixedResetLimit, ResetAllowance } from './stream-resets.ts'
 
@@ -35,7 +29,7 @@ interface Flow {
   readonly inflow: Inflow
   /** The estimated memory that Node.js holds for the stream. */
   readonly ownBytes: number
-  answerBytes: number
+  answer: Buffer | undefined
   /** Whether more of its request is expected. */
   isArriving: boolean
   refusal: GrpcStatus | undefined
@@ -81,9 +75,9 @@ const TOO_MANY_CRUMBS = `the client has sent more than ${CRUMBS_MAX} small frame
 const TOO_MANY_CANCELS = `the client has cancelled more than ${CANCELS_MAX} calls in a second`
 const LATE = new GrpcStatus(CODES.late, `A message must arrive within ${ARRIVE_WITHIN_TICKS} s.`)
 
-export class Http2Channel implements GrpcChannel {
+export class Http2Channel {
   readonly #socket: Socket
-  readonly #receiver: Receiver
+  readonly #receiver: Http2Receiver
   readonly #options: ChannelOptions
   readonly #session: ServerHttp2Session
   readonly #share: BacklogShare
@@ -98,7 +92,6 @@ export class Http2Channel implements GrpcChannel {
   /** The number of unanswered calls. A call still counts after its client has cancelled it. */
   #running = 0
   #runningBytes = 0
-  #onIdle: (() => void) | undefined
   #arrivingBytes = 0
   /**
    * The bytes of answers that the client has not read. Pushes are not counted, since all
@@ -112,7 +105,7 @@ export class Http2Channel implements GrpcChannel {
   #opened = 0
   #isClosed = false
 
-  constructor(socket: Socket, receiver: Receiver, options: ChannelOptions) {
+  constructor(socket: Socket, receiver: Http2Receiver, options: ChannelOptions) {
     this.#socket = socket
     this.#resets = HAS_FIXED_RESET_LIMIT ? new ResetAllowance(options.clock) : undefined
     this.#receiver = this.#resets?.guard(receiver) ?? receiver
@@ -122,14 +115,12 @@ export class Http2Channel implements GrpcChannel {
     this.#session.on('stream', (stream, headers) => this.#accept(stream, headers))
   }
 
-  get isCongested(): boolean {
-    return this.#writer?.isCongested ?? false
-  }
-
+  /** Whether the channel has held many bytes for several ticks while the port is short of memory. */
   get isHoarding(): boolean {
     return this.#share.isHoarding
   }
 
+  /** Advances the channel's timeouts by one second. */
   tick(): void {
     this.#workedMs = 0
     this.#crumbs = 0
@@ -142,15 +133,13 @@ export class Http2Channel implements GrpcChannel {
     this.#share.tick()
   }
 
+  /** Sends a message, with its prefix, on the stream. */
   send(message: Buffer): void {
-    this.#writer?.send(message)
+    if (this.#writer) this.#writer.send(message)
+    else this.#receiver.released(message)
   }
 
-  whenIdle(listener: () => void): void {
-    this.#onIdle = this.#running > 0 ? listener : undefined
-    if (this.#running === 0) listener()
-  }
-
+  /** Ends the stream, and closes the connection without waiting for the client. */
   close(status: GrpcStatus): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -173,7 +162,7 @@ export class Http2Channel implements GrpcChannel {
       stream,
       inflow: new Inflow(),
       ownBytes: STREAM_BYTES + scheme.length + (headers[':authority'] ?? headers.host ?? '').length,
-      answerBytes: 0,
+      answer: undefined,
       isArriving: true,
       refusal: undefined,
     }
@@ -184,7 +173,7 @@ export class Http2Channel implements GrpcChannel {
     stream.on('end', () => this.#complete(flow)).on('close', () => this.#closed(flow))
     if (method === 'POST' && path === STREAM_PATH && !this.#pushing) {
       this.#pushing = flow
-      this.#writer = new PushWriter(stream, () => this.#receiver.drained())
+      this.#writer = new PushWriter(stream, (message) => this.#receiver.released(message))
     } else if (method !== 'POST' || path !== CALL_PATH) this.#refuse(flow, UNKNOWN)
     this.#count()
   }
@@ -285,35 +274,32 @@ export class Http2Channel implements GrpcChannel {
   }
 
   #call(flow: Flow, message: Buffer): void {
-    const answer = this.#running < STREAMS_MAX ? this.#receiver.call(message) : TOO_MANY
-    if (answer instanceof Promise) void this.#answerLater(flow, answer, message.length)
-    else this.#answer(flow, answer)
-  }
-
-  async #answerLater(
-    flow: Flow,
-    later: Promise<Buffer | GrpcStatus>,
-    bytes: number,
-  ): Promise<void> {
+    if (this.#running >= STREAMS_MAX) return failWith(flow.stream, TOO_MANY)
+    const bytes = message.length
     this.#running += 1
     this.#runningBytes += bytes
-    const answer = await later
-    this.#running -= 1
-    this.#runningBytes -= bytes
-    this.#answer(flow, answer)
-    this.#count()
-    if (this.#onIdle) this.whenIdle(this.#onIdle)
+    this.#receiver.call(message, (answer) => {
+      this.#running -= 1
+      this.#runningBytes -= bytes
+      if (answer instanceof GrpcStatus) this.#fail(flow, answer)
+      else this.#answer(flow, answer)
+      this.#count()
+    })
   }
 
-  #answer(flow: Flow, answer: Buffer | GrpcStatus): void {
-    const { stream } = flow
-    if (isOver(stream)) return
-    if (answer instanceof GrpcStatus) return failWith(stream, answer)
+  #answer(flow: Flow, answer: Buffer): void {
     const hasRoom = this.#unreadBytes <= WAITING_MAX_BYTES && this.#share.hasRoom(this.#unreadBytes)
-    if (answer.length > SMALL_BYTES && !hasRoom) return failWith(stream, TOO_MUCH)
-    flow.answerBytes = answer.length
+    if (isOver(flow.stream) || (answer.length > SMALL_BYTES && !hasRoom)) {
+      this.#receiver.released(answer)
+      return this.#fail(flow, TOO_MUCH)
+    }
+    flow.answer = answer
     this.#unreadBytes += answer.length
-    answerWith(stream, answer)
+    answerWith(flow.stream, answer)
+  }
+
+  #fail({ stream }: Flow, status: GrpcStatus): void {
+    if (!isOver(stream)) failWith(stream, status)
   }
 
   #stopReading(flow: Flow): void {
@@ -331,7 +317,8 @@ export class Http2Channel implements GrpcChannel {
   #drop(flow: Flow): void {
     if (!this.#flows.delete(flow)) return
     this.#stopReading(flow)
-    this.#unreadBytes -= flow.answerBytes
+    this.#unreadBytes -= flow.answer?.length ?? 0
+    if (flow.answer) this.#receiver.released(flow.answer)
     this.#ownBytes -= flow.ownBytes
     this.#count()
     // The session reports its own end, with the cause.

@@ -7,7 +7,7 @@
 import { performServerHandshake, type ServerHttp2Session, type ServerOptions } from 'node:http2'
 import type { Socket } from 'node:net'
 import { pause, systemClock } from '@rollcall/runtime'
-import type { Receiver } from '../channel.ts'
+import type { ChannelEnds } from '../channel.ts'
 import { NO_RESET_LIMIT } from './stream-resets.ts'
 
 export const STREAMS_MAX = 256
@@ -33,7 +33,7 @@ const NOT_HTTP2 =
  * Starts a session directly on the socket. A `node:http2` server would refuse TLS connections
  * without ALPN, which proxies make.
  */
-export function openSession(socket: Socket, receiver: Receiver): ServerHttp2Session {
+export function openSession(socket: Socket, receiver: ChannelEnds): ServerHttp2Session {
   const session = performServerHandshake(socket, OPTIONS)
   session.setLocalWindowSize(WINDOW_BYTES)
   socket.on('end', () => {

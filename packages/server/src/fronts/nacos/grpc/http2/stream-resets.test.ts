@@ -1,6 +1,6 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import type { Receiver } from '../channel.ts'
+import type { Http2Receiver } from './receiver.ts'
 import { hasFixedResetLimit, ResetAllowance } from './stream-resets.ts'
 
 const OLD = 'grpc-node-js/1.9.15'
@@ -9,10 +9,10 @@ function setUp() {
   const clock = new FakeClock()
   const allowance = new ResetAllowance(clock)
   const told: string[] = []
-  const receiver: Receiver = {
-    call: (message) => message,
+  const receiver: Http2Receiver = {
+    call: () => told.push('call'),
     receive: () => told.push('message'),
-    drained: () => told.push('drained'),
+    released: () => told.push('released'),
     ended: (fault = 'left') => told.push(fault),
     lost: () => told.push('lost'),
     cutOff: (reason) => told.push(reason?.includes('update @grpc/grpc-js') ? 'resets' : 'cut off'),
@@ -59,10 +59,10 @@ test('passes on all other events, also when the allowance is used up', () => {
   const { call, told, guarded } = setUp()
   call(1_000, OLD)
   const message = Buffer.of(1)
-  expect(guarded.call(message)).toBe(message)
+  guarded.call(message, () => {})
   guarded.receive(message)
-  guarded.drained()
+  guarded.released(message)
   guarded.cutOff()
   guarded.ended('a fault')
-  expect(told).toEqual(['message', 'drained', 'cut off', 'a fault'])
+  expect(told).toEqual(['call', 'message', 'released', 'cut off', 'a fault'])
 })

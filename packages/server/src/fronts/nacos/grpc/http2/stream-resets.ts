@@ -9,7 +9,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import type { Receiver } from '../channel.ts'
+import type { Http2Receiver } from './receiver.ts'
 
 /** The Node.js limit: a burst of this many resets, and then `RESETS_PER_SECOND`. */
 const RESETS_MAX = 1_000
@@ -64,7 +64,7 @@ export class ResetAllowance {
    * Wraps a receiver so that it does not treat the client as gone if Node.js has probably
    * disconnected it. The client's instances then stay until it has reconnected.
    */
-  guard(receiver: Receiver): Receiver {
+  guard(receiver: Http2Receiver): Http2Receiver {
     const end = (report: () => void): void => {
       this.#refill()
       const isUsedUp = this.#left <= TOLERANCE && this.#left > -OVERDRAFT_MAX
@@ -72,10 +72,7 @@ export class ResetAllowance {
       else report()
     }
     return {
-      call: (message) => receiver.call(message),
-      receive: (message) => receiver.receive(message),
-      drained: () => receiver.drained(),
-      cutOff: (reason) => receiver.cutOff(reason),
+      ...receiver,
       lost: () => end(() => receiver.lost()),
       ended: (fault) => (fault === undefined ? end(() => receiver.ended()) : receiver.ended(fault)),
     }
