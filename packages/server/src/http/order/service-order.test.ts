@@ -89,46 +89,6 @@ test('new connections get three quarters of the time, and queued requests the re
   expect([count('accept'), count('read')]).toEqual([300, 100])
 })
 
-/** Each call takes 1 ms in its slice, and 3 ms in the next turn, as when HTTP/2 writes the answer. */
-function setUpCalls(acceptMs: number) {
-  const { clock, order, work, turns, count } = setUp()
-  let unwritten = 0
-  const call = () => {
-    order.leaveTurnToConnection()
-    work('call', 1)()
-    unwritten += 1
-  }
-  for (let n = 0; n < 1_000; n += 1) order.queue(() => call(), 'ordinary')
-  const write = () => {
-    clock.stall(3 * unwritten)
-    unwritten = 0
-  }
-  const writeAndAccept = () => {
-    write()
-    order.accepted()
-    work('accept', acceptMs)()
-  }
-  return { turns, count, write, writeAndAccept }
-}
-
-test('calls whose answers take time in later turns leave one turn each to a new connection', async () => {
-  const { turns, count, writeAndAccept } = setUpCalls(1)
-  await turns(200, writeAndAccept)
-  expect([count('accept'), count('call')]).toEqual([200, 200])
-})
-
-test('such calls wait at most 100 ms for new connections', async () => {
-  const { turns, count, writeAndAccept } = setUpCalls(35)
-  await turns(20, writeAndAccept)
-  expect([count('accept'), count('call')]).toEqual([20, 100])
-})
-
-test('such calls do not wait if no connection arrives', async () => {
-  const { turns, count, write } = setUpCalls(1)
-  await turns(10, write)
-  expect(count('call')).toBe(100)
-})
-
 test('a heartbeat does not wait for the end of a flood of connections, nor for a slice of reads', async () => {
   const { order, done, work, turns, accept, queueMany } = setUp()
   queueMany('read', 1_000)

@@ -61,8 +61,6 @@ export class ServiceOrder {
   #afterSlice: AcceptPause = NO_PAUSE
   /** The number of connections that have been accepted. */
   #accepts = 0
-  /** The calls of `leaveTurnToConnection` since the last slice began. */
-  #acceptsOwed = 0
   /** When spare work is next served although requests wait. */
   #spareDueMs = Number.NEGATIVE_INFINITY
 
@@ -91,16 +89,6 @@ export class ServiceOrder {
     this.#hasAccepted = true
     this.#accepts += 1
     this.#begin()
-  }
-
-  /**
-   * Delays the next slice until one more connection has been accepted, if connections are waiting.
-   *
-   * Call this when serving a queued request whose main cost arises after its slice, as with HTTP/2.
-   * That cost would otherwise use up the pause between two slices, which is meant for new connections.
-   */
-  leaveTurnToConnection(): void {
-    this.#acceptsOwed += 1
   }
 
   /** Whether a request may be served as it is read. If not, give it to `queue`. */
@@ -194,7 +182,6 @@ export class ServiceOrder {
   /** Serves ordinary requests for a slice, or one piece of spare work. */
   async #serveSlice(): Promise<void> {
     const startMs = this.clock.monotonicMs()
-    this.#acceptsOwed = 0
     const [spare] = this.#spare
     if (spare && (this.#ordinary.size === 0 || startMs >= this.#spareDueMs)) {
       this.#spare.delete(spare)
@@ -206,7 +193,7 @@ export class ServiceOrder {
         if (this.clock.monotonicMs() - startMs >= SLICE_MS) break
       }
     }
-    this.#afterSlice = this.#pauseAfter(startMs, this.#acceptsOwed, PAUSE_MAX_MS)
+    this.#afterSlice = this.#pauseAfter(startMs, 0, PAUSE_MAX_MS)
   }
 
   #pauseAfter(startMs: number, acceptsOwed: number, pauseMaxMs: number): AcceptPause {
