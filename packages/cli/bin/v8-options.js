@@ -10,7 +10,8 @@
  */
 import { channel } from 'node:diagnostics_channel'
 import { availableParallelism } from 'node:os'
-import { setFlagsFromString } from 'node:v8'
+import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 
 const IS_NODE_20 = process.versions.node.startsWith('20.')
 const IS_NODE_24 = process.versions.node.startsWith('24.')
@@ -27,12 +28,15 @@ const OPTIONS = [
   // would then exceed the heap's limit, and V8 would finish marking in a pause of seconds. Earlier
   // versions have this setting by default, and Node.js 26 does not start with it.
   ...(IS_NODE_24 ? ['--no-separate-gc-phases'] : []),
-  // The usual four marking threads would leave requests a fifth of a single core. Without any
-  // thread, marking falls behind on a busy node, and also ends in a long pause. Only Node.js 24
-  // keeps up without a thread, and then has the shortest delays.
-  ...(HAS_ONE_CORE ? [IS_NODE_24 ? '--no-concurrent-marking' : ONE_MARKING_THREAD] : []),
+  // While threads mark a large heap, the main thread spends nine tenths of its time on helping them,
+  // for seconds. Without threads it marks in far shorter steps, but only Node.js 24 then keeps up.
+  ...(IS_NODE_24 ? ['--no-concurrent-marking'] : []),
+  // The usual four marking threads would leave requests a fifth of a single core.
+  ...(HAS_ONE_CORE && !IS_NODE_24 ? [ONE_MARKING_THREAD] : []),
 ]
 const LISTENING = channel('rollcall.listening')
+const LOADING = channel('rollcall.loading')
+const HEAP_GROWTH = '--heap-growing-percent=50'
 
 /**
  * Node.js 20 optimizes the HTTP parser of the SDK, which is WebAssembly, after the first response,
@@ -48,6 +52,7 @@ export function setNodeOptions() {
   if (IS_NODE_20) startSmall()
   if (IS_NODE_20) skipInterpreter()
   limitCollections()
+  LOADING.subscribe((heapBytes) => reserveHeap(Number(heapBytes)))
   if (OPTIONS.every((option) => execArgv.includes(option))) return
   // Node.js 22.15 and later. It would close the channel to a parent that used `fork`.
   const { execve } = /** @type {{ execve?: (...call: unknown[]) => never }} */ (process)
@@ -86,7 +91,25 @@ function skipInterpreter() {
  * single core without `ONE_MARKING_THREAD`, V8 marks in short steps between requests.
  */
 function limitCollections() {
-  setFlagsFromString('--heap-growing-percent=50')
+  setFlagsFromString(HEAP_GROWTH)
   if (HAS_ONE_CORE && !process.execArgv.includes(ONE_MARKING_THREAD))
     setFlagsFromString('--no-concurrent-marking')
+}
+
+/**
+ * Lets the heap grow by `bytes` before the next full collection. A node that loads its instances would
+ * otherwise mark them again and again, and find no garbage. V8 computes this limit at the end of a full
+ * collection, and keeps it below the maximum size of the heap.
+ *
+ * @param {number} bytes
+ */
+function reserveHeap(bytes) {
+  if (bytes < 2 * getHeapStatistics().used_heap_size) return
+  setFlagsFromString('--expose-gc')
+  // The first collection shows the size to which the percentage applies.
+  runInNewContext('gc()')
+  const percent = Math.round((100 * bytes) / getHeapStatistics().used_heap_size)
+  setFlagsFromString(`--heap-growing-percent=${percent}`)
+  runInNewContext('gc()')
+  setFlagsFromString(`${HEAP_GROWTH} --no-expose-gc`)
 }

@@ -16,3 +16,12 @@ test('with the options of a node, V8 collects young garbage while it marks the h
     Number.parseInt(process.versions.node, 10) <= LAST_MAJOR,
   )
 })
+
+test('V8 runs no full collection while the heap grows by an announced load', async () => {
+  await using child = new Child({
+    args: [`${ROOT}tests/src/support/growing-heap.mjs`, '400000000'],
+  })
+  await child.succeed()
+  expect(child.stdout).toContain('young')
+  expect(child.stdout).not.toContain('full')
+})

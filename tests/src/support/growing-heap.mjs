@@ -1,9 +1,11 @@
 // @ts-check
 /**
- * Fills a heap under the V8 options of a node, and prints the kind of each garbage collection.
+ * Fills a heap under the V8 options of a node, and prints the kind of each garbage collection. The
+ * optional argument announces the size of a load, as a starting node does.
  *
  * @module
  */
+import { channel } from 'node:diagnostics_channel'
 import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { setImmediate } from 'node:timers/promises'
 import { setNodeOptions } from '../../../packages/cli/bin/v8-options.js'
@@ -15,6 +17,7 @@ const KINDS = new Map([
 ])
 
 setNodeOptions()
+channel('rollcall.loading').publish(Number(process.argv[2] ?? 0))
 new PerformanceObserver((list) => {
   for (const entry of list.getEntries()) {
     const { detail } = /** @type {{ detail?: { kind: number } }} */ (entry)

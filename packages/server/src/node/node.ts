@@ -187,10 +187,11 @@ export class RegistryNode implements Actor {
       return unlisten(app, clock, CLOSE_WITHIN_MS)
     })
     const url = await listen(app, config.http, this.#tls ? 'https' : 'http')
-    // The command waits for this to change an option of V8: see `cli/bin/v8-options.js`.
+    // The command follows these channels to change options of V8: see `cli/bin/v8-options.js`.
     channel('rollcall.listening').publish({ url })
     cluster.listensAt(url)
     const warmStart = createWarmStart({ ...base, instances })
+    channel('rollcall.loading').publish(await warmStart.expectedHeapBytes())
     await warmStart.read(signal)
     const planPath = join(folder.path, 'scheduler.json')
     const planFile = await followTrafficPlans(trafficPlans, planPath, this.#options)

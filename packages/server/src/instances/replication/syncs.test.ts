@@ -329,6 +329,17 @@ test('a new process copies the table of its first peer, and then compares the di
   expect(it.ended).toMatchObject([{ outcome: 'repaired' }])
 })
 
+test('ignores a page that arrives after the copy, or after the sync', () => {
+  const it = setUpCopy()
+  const items = [{ key: keyOfId('a'), record: liveRecord() }]
+  const late = { ...it.last('copy'), kind: 'copy-page' as const, items }
+  it.page()
+  it.syncs.copyAnswered('n2', late)
+  it.answer()
+  it.syncs.copyAnswered('n2', late)
+  expect(it.ids()).toEqual([])
+})
+
 test('an interrupted copy continues as a digest sync', () => {
   const it = setUpCopy()
   it.pass(SYNC_DEAD_MS)

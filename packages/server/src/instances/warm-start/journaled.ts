@@ -8,7 +8,8 @@
  */
 
 import { tryJson, unlessMissing } from '@rollcall/runtime'
-import { instanceKeyText } from '../record/instance-key.ts'
+import { hashKey } from '../record/hashing.ts'
+import { instanceKeyText, type InstanceKey } from '../record/instance-key.ts'
 import type { KeptMemory } from '../loading/memory.ts'
 import { merge } from '../record/merge.ts'
 import { isLive, type StoredInstance } from '../record/record.ts'
@@ -19,7 +20,8 @@ import { journalFile, type WarmStartFiles } from './files.ts'
 /** The last state of each changed instance. */
 export class JournaledChanges {
   readonly #decoder = new InstanceDecoder()
-  readonly #last = new Map<string, StoredInstance>()
+  /** By `#slotOf` their key. */
+  readonly #last = new Map<number | string, StoredInstance>()
   /**
    * The changes that `update` has applied. They stay in `#last`, because an instance that was
    * registered again while a snapshot was being written may be in both files of that snapshot.
@@ -47,15 +49,14 @@ export class JournaledChanges {
     if (line === this.#header) this.#isOurs = true
     if (!this.#isOurs) return
     const change = this.#decoder.decodeChange(line)
-    if (change) this.#last.set(instanceKeyText(change.key), change)
+    if (change) this.#last.set(this.#slotOf(change.key), change)
     else this.#takeOther(tryJson(line))
   }
 
   /** Returns an instance of the snapshot with its later change. */
   update(stored: StoredInstance): StoredInstance {
     if (this.#last.size === 0) return stored
-    const text = instanceKeyText(stored.key)
-    const change = this.#last.get(text)
+    const change = this.#last.get(this.#slotOf(stored.key))
     if (!change) return stored
     this.#used.add(change)
     return { ...change, record: merge(stored.record, change.record) }
@@ -68,6 +69,21 @@ export class JournaledChanges {
   *added(): Iterable<StoredInstance> {
     for (const change of this.#last.values())
       if (!this.#used.has(change) && isWhole(change)) yield change
+  }
+
+  /**
+   * Returns the hash of a key, or its text if another key has that hash. Building the text of every
+   * key would take a tenth of the time and memory of a start.
+   */
+  #slotOf(key: InstanceKey): number | string {
+    const hash = hashKey(key) | 0
+    const other = this.#last.get(hash)?.key ?? key
+    const isSame =
+      other.id === key.id &&
+      other.service === key.service &&
+      other.env === key.env &&
+      other.zone === key.zone
+    return isSame ? hash : instanceKeyText(key)
   }
 
   #takeOther(part: unknown): void {

@@ -21,6 +21,7 @@ import { wallMsOf } from '../record/stamp.ts'
 import { Segments, type SegmentLimits } from '../timeline/segments.ts'
 import { TIMELINE_LIMITS } from '../timeline/timeline.ts'
 import type { Disk } from './disk.ts'
+import { expectedHeapBytes } from './expected-heap.ts'
 import { warmStartFiles, type WarmStartFiles } from './files.ts'
 import { Journal, type JournalLimits } from './journal.ts'
 import { LeadingFile } from './leading-file.ts'
@@ -93,6 +94,10 @@ export class WarmStart implements Actor {
       onLong: () => this.#due.ring(),
       ...(journalLimits && { limits: journalLimits }),
     })
+  }
+
+  expectedHeapBytes(): Promise<number> {
+    return expectedHeapBytes(this.#files)
   }
 
   /**
