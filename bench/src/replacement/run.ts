@@ -29,7 +29,7 @@ export interface ReplacementPlan extends PeerPlan {
   readonly note?: (line: string) => void
 }
 
-export interface Step extends ClusterWaits {
+interface Step extends ClusterWaits {
   readonly afterMs: number
 }
 

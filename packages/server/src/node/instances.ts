@@ -4,6 +4,7 @@
  * @module
  */
 
+import { channel } from 'node:diagnostics_channel'
 import { holderOf } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { ALIASES } from '../bridges/aliases.ts'
@@ -45,12 +46,14 @@ export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): I
   return instances
 }
 
-export function createWarmStart(
+/** Creates the warm start, and reads its files. */
+export async function openWarmStart(
   parts: NodeParts & { readonly instances: InstancePlane },
-): WarmStart {
+  signal: AbortSignal,
+): Promise<WarmStart> {
   const { config, instances, metrics } = parts
   const { timelineKeepMs, timelineMaxBytes } = config.limits
-  return new WarmStart({
+  const warmStart = new WarmStart({
     ...parts,
     plane: instances,
     timelineLimits: { keepMs: timelineKeepMs, maxBytes: timelineMaxBytes },
@@ -60,4 +63,8 @@ export function createWarmStart(
       if (outcome === 'written') metrics.warmStartBytes.set(bytes)
     },
   })
+  // The command then reserves this much of the heap: see `cli/bin/v8-options.js`.
+  channel('rollcall.loading').publish(await warmStart.expectedHeapBytes())
+  await warmStart.read(signal)
+  return warmStart
 }

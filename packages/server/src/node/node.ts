@@ -70,7 +70,7 @@ import { openTlsFiles } from './tls-files.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
 import { ownMemoryLimit } from './memory.ts'
 import { openSafekeeping } from './safekeeping.ts'
-import { createPlane, createWarmStart } from './instances.ts'
+import { createPlane, openWarmStart } from './instances.ts'
 import { delayedStop } from './stop.ts'
 import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, type Metrics } from '../telemetry/index.ts'
@@ -187,12 +187,10 @@ export class RegistryNode implements Actor {
       return unlisten(app, clock, CLOSE_WITHIN_MS)
     })
     const url = await listen(app, config.http, this.#tls ? 'https' : 'http')
-    // The command follows these channels to change options of V8: see `cli/bin/v8-options.js`.
+    // The command waits for this to change an option of V8: see `cli/bin/v8-options.js`.
     channel('rollcall.listening').publish({ url })
     cluster.listensAt(url)
-    const warmStart = createWarmStart({ ...base, instances })
-    channel('rollcall.loading').publish(await warmStart.expectedHeapBytes())
-    await warmStart.read(signal)
+    const warmStart = await openWarmStart({ ...base, instances }, signal)
     const planPath = join(folder.path, 'scheduler.json')
     const planFile = await followTrafficPlans(trafficPlans, planPath, this.#options)
     if (signal.aborted) return
