@@ -16,6 +16,7 @@ import { runInNewContext } from 'node:vm'
 const IS_NODE_20 = process.versions.node.startsWith('20.')
 const IS_NODE_24 = process.versions.node.startsWith('24.')
 const HAS_ONE_CORE = availableParallelism() === 1
+const HAS_LARGE_HEAP = getHeapStatistics().heap_size_limit >= 3 * 2 ** 30
 const ONE_MARKING_THREAD = '--concurrent-marking-max-worker-num=1'
 /** The options that V8 needs at its start. */
 const OPTIONS = [
@@ -30,7 +31,8 @@ const OPTIONS = [
   ...(IS_NODE_24 ? ['--no-separate-gc-phases'] : []),
   // While threads mark a large heap, the main thread spends nine tenths of its time on helping them,
   // for seconds. Without threads it marks in far shorter steps, but only Node.js 24 then keeps up.
-  ...(IS_NODE_24 ? ['--no-concurrent-marking'] : []),
+  // More garbage survives such a collection, and would make a small heap count as full.
+  ...(IS_NODE_24 && HAS_LARGE_HEAP ? ['--no-concurrent-marking'] : []),
   // The usual four marking threads would leave requests a fifth of a single core.
   ...(HAS_ONE_CORE && !IS_NODE_24 ? [ONE_MARKING_THREAD] : []),
 ]

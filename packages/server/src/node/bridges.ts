@@ -116,7 +116,7 @@ export function createBridges(options: BridgesOptions): Bridges {
   const connected = new ConnectedInstances(parts)
   const memory = createMemoryRoom({
     ...parts,
-    heap: OWN_HEAP,
+    heap: { ...OWN_HEAP, usedBytes: () => OWN_HEAP.usedBytes() + parts.workingMemory.threadBytes },
     machineLimitBytes: machineLimitOf(ownMemoryFacts(config)),
     instanceCounts: limits.instances,
   })

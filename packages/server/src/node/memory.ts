@@ -130,10 +130,9 @@ export const OWN_HEAP: Heap = {
 export function createMemoryRoom(
   options: Omit<MemoryRoomOptions, 'onRefusal'> & { readonly metrics: Metrics },
 ): MemoryRoom {
-  const { heap, metrics, workingMemory } = options
+  const { metrics, workingMemory } = options
   const memory = new MemoryRoom({
     ...options,
-    heap: { ...heap, usedBytes: () => heap.usedBytes() + workingMemory.threadBytes },
     onRefusal: (growth) => metrics.memoryRefusals[growth].inc(),
   })
   metrics.memoryLive.collect(() => memory.liveBytes)
