@@ -167,7 +167,7 @@ test.each(['"node":"a"', '"zone":"z1"', '"inc":1', '"address":"a:7070"'])(
 
 test.each([
   ['"version":3,', '', 2],
-  ['"version":3', '"version":99', 6],
+  ['"version":3', '"version":99', 7],
   ['"version":3', '"version":"3"', 2],
   ['"version":3', '"version":1', 2],
 ])('a greeting with %j replaced by %j leads to version %d on both ends', (from, to, version) => {
