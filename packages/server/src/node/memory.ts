@@ -8,6 +8,7 @@ import { totalmem } from 'node:os'
 import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { measureMemory, runInNewContext } from 'node:vm'
+import { deferred } from '@rollcall/runtime'
 import {
   GROWTHS,
   MemoryRoom,
@@ -86,17 +87,16 @@ function exposeGc(): CollectGarbage {
  * marking threads it never finishes while the node is busy.
  */
 async function collectWithoutThreads(): Promise<void> {
-  let onEnd = (): void => {}
-  const ended = new Promise<void>((resolve) => (onEnd = resolve))
+  const ended = deferred()
   using _following = OWN_HEAP.onCollection((event) => {
-    if (event === 'ended') onEnd()
+    if (event === 'ended') ended.resolve()
   })
   collectGarbage ??= exposeGc()
   // After a young collection, V8 decides whether to start marking. With this option, it always does.
   setFlagsFromString('--stress-incremental-marking')
   collectGarbage({ type: 'minor' })
   setFlagsFromString('--no-stress-incremental-marking')
-  await ended
+  await ended.promise
 }
 
 export const OWN_HEAP: Heap = {

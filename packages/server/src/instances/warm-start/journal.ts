@@ -14,6 +14,7 @@
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import {
   isSystemError,
+  pause,
   SLICE_MS,
   unlessRefused,
   type Actor,
@@ -208,7 +209,7 @@ export class Journal implements Actor {
     while (this.#changed.size > 0 && chunks.length < CHUNKS_PER_APPEND) {
       if (clock.monotonicMs() - sinceMs >= SLICE_MS) {
         // `Slices` would let the journal wait behind requests and long lists.
-        await new Promise<void>((resolve) => void clock.after(0, resolve))
+        await pause(clock, 0)
         sinceMs = clock.monotonicMs()
       }
       chunks.push(this.#takeChunk(entries))
