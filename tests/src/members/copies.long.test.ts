@@ -4,6 +4,7 @@
  * @module
  */
 
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { copyDataFolder } from '../support/copy-data-folder.ts'
 import { MemberNodes } from '../support/member-nodes.ts'
@@ -11,16 +12,26 @@ import { runCli } from '../support/run-cli.ts'
 
 const IDS = ['n1', 'n2']
 
+/** Waits until the nodes know each other in both planes. */
+async function untilFormed(nodes: MemberNodes) {
+  for (const id of IDS) {
+    await until(`${id} has a peer`, async () => {
+      const { instances } = await nodes.untilVoters(id, 2)
+      return instances.alive === 2 || undefined
+    })
+  }
+}
+
 test('a copy stays away from its cluster, and becomes a separate cluster when it is detached', async () => {
   await using nodes = new MemberNodes({ ROLLCALL_CLUSTER_SECRET: 'the-secret-of-production' })
   await nodes.startAll(IDS)
-  await nodes.untilVoters('n1', 2)
+  await untilFormed(nodes)
   await nodes.putSoon('n1', 'copied')
   await nodes.stopAll(IDS)
   const join = await nodes.listOf(['copy'])
   await copyDataFolder(nodes.dataOf('n1'), nodes.dataOf('copy'))
   await nodes.startAll(IDS)
-  await nodes.untilVoters('n2', 2)
+  await untilFormed(nodes)
   const advice = `rollcall members detach --data ${nodes.dataOf('copy')}`
   const detach = (env = {}) => runCli(['members', 'detach', '--data', nodes.dataOf('copy')], env)
 

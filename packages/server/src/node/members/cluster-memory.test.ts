@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { silentLog, systemClock } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import { EtcdFailure } from '../../engines/etcd/index.ts'
+import type { MemberStatus } from '../../instances/index.ts'
 import { ClusterMemory } from './cluster-memory.ts'
 import { clusterFile } from './records.ts'
 
@@ -22,9 +23,12 @@ async function setUp() {
           members: [MEMBER],
         } as never)
       : Promise.reject(new EtcdFailure('no_answer', 'there is no leader'))
+  const others: MemberStatus[] = []
+  const meet = (id: string, state: MemberStatus['state']) =>
+    others.push({ id, address: `${id}:7070`, state } as MemberStatus)
   const memory = new ClusterMemory({
     cluster,
-    neighbours: { others: [] },
+    neighbours: { others },
     prefix: '/rollcall',
     any: { ask },
     hasOwnCatalog: () => false,
@@ -32,7 +36,7 @@ async function setUp() {
     clock: systemClock,
     log: silentLog,
   })
-  return { memory, cluster, etcd }
+  return { memory, cluster, etcd, meet }
 }
 
 test('keeps the identity and the members while there is no majority', async () => {
@@ -53,4 +57,29 @@ test('knows that a majority has answered, even if the file cannot be written', a
 
   await expect(memory.refresh()).rejects.toMatchObject({ code: 'EISDIR' })
   expect(memory.hasMajority).toBe(true)
+})
+
+test('saves at its stop the nodes that it has just met, even if they have stopped first', async () => {
+  const { memory, cluster, etcd, meet } = await setUp()
+  meet('removed-earlier', 'removed')
+  meet('n2', 'alive')
+  await memory.refresh()
+  meet('n3', 'removed')
+  etcd.hasMajority = false
+
+  await memory.run(AbortSignal.abort())
+
+  await cluster.read()
+  expect(cluster.value?.nodes).toEqual(['n2:7070', 'n3:7070'])
+})
+
+test('saves no node at its stop if it has never reached its cluster', async () => {
+  const { memory, cluster, etcd, meet } = await setUp()
+  await cluster.update(() => ({ ...IDENTITY, nodes: ['n2:7070'] }))
+  meet('stranger', 'alive')
+  etcd.hasMajority = false
+
+  await memory.run(AbortSignal.abort())
+
+  expect(cluster.value?.nodes).toEqual(['n2:7070'])
 })

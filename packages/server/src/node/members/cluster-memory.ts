@@ -55,6 +55,8 @@ interface Reading {
 export class ClusterMemory implements Actor {
   readonly #options: ClusterMemoryOptions
   #hasMajority = false
+  /** The addresses of the other nodes at the last save; undefined before the first save. */
+  #met: ReadonlySet<string> | undefined
 
   constructor(options: ClusterMemoryOptions) {
     this.#options = options
@@ -72,17 +74,17 @@ export class ClusterMemory implements Actor {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.race([this.#watch(signal), untilAborted(signal)])
-  }
-
-  async #watch(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options
     const warnings = withoutRepeats(log, clock)
     const warn = (error: unknown): void => {
       warnings.warn({ reason: expectedFailure(error) }, 'cannot save the state of the cluster')
     }
-    do await this.refresh().catch(warn)
-    while (await clock.sleep(this.#hasMajority ? READ_EVERY_MS : RETRY_AFTER_MS, signal))
+    const watch = async (): Promise<void> => {
+      do await this.refresh().catch(warn)
+      while (await clock.sleep(this.#hasMajority ? READ_EVERY_MS : RETRY_AFTER_MS, signal))
+    }
+    await Promise.race([watch(), untilAborted(signal)])
+    await this.#saveNewNodes().catch(warn)
   }
 
   /**
@@ -137,10 +139,26 @@ export class ClusterMemory implements Actor {
     await this.#options.cluster.update((before) => {
       // The node has changed to another cluster meanwhile.
       if (before && before.token !== token) return before
+      this.#met = new Set(this.#options.neighbours.others.map(({ address }) => address))
       // The other nodes read the identity from etcd, so that identity is valid even if the file has
       // a different one.
       return { ...before, ...identity, ...this.#placesOf(members, before) }
     })
+  }
+
+  /**
+   * Saves the nodes that have appeared since the last save. It needs no majority, because all nodes
+   * may be stopping. Without their addresses, a copy of this folder could not find its original.
+   */
+  async #saveNewNodes(): Promise<void> {
+    const { cluster, neighbours } = this.#options
+    const [saved, met] = [cluster.value, this.#met]
+    if (!saved || !met) return
+    const added = neighbours.others.flatMap(({ address }) => (met.has(address) ? [] : address))
+    await cluster.update((before = saved) => ({
+      ...before,
+      nodes: [...new Set([...before.nodes, ...added])],
+    }))
   }
 
   /**
