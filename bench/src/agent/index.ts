@@ -10,12 +10,11 @@ import { join } from 'node:path'
 import { API_BASE, type Instance } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { Child, until } from '@rollcall/runtime/testing'
-import type { Bench, Row, Scenario } from '../suite/scenario.ts'
+import { beside, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { CONSUL_ADVICE, consulVersion, startConsul, type Consul } from '../tools/consul.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { startOurNode } from '../tools/our-node.ts'
-import { numberText } from '../tools/table.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
 
 const PROCESSES = 1_000
@@ -54,7 +53,7 @@ async function measure({ command, quick, note }: Bench): Promise<Row[]> {
   const [ours, theirs] = [cpuUse(agent.pid), consul && cpuUse(consul.pid)]
   await systemClock.sleep(intervals * INTERVAL_MS, never)
   const steady = rowOf('CPU of the agent, 1,000 processes and 100 checks', ours().process)
-  const compared = theirs ? [`Consul ${version} (${numberText(100 * theirs().process)} %)`] : []
+  const compared = theirs && beside(steady.ours, 'Consul', 100 * theirs().process)
 
   const changing = cpuUse(agent.pid)
   for (let added = 0; added < intervals; added += 1) {
@@ -64,7 +63,7 @@ async function measure({ command, quick, note }: Bench): Promise<Row[]> {
   const withChanges = rowOf('the same with a new listener every 10 s', changing().process)
   await expectUp(node.url, 'checked', CHECKS)
   await expectUp(node.url, 'processes', intervals)
-  return [{ ...steady, compared }, withChanges]
+  return [{ ...steady, ...compared }, withChanges]
 }
 
 async function expectUp(url: string, service: string, count: number): Promise<void> {

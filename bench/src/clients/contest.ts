@@ -16,7 +16,7 @@ import { CONNECTIONS } from '../suite/measures.ts'
 import { DRIVER_CORE, MEASURED_CORE, perSecond, type Bench, type Row } from '../suite/scenario.ts'
 import { cpuSeconds, cpuUse } from '../tools/cpu-time.ts'
 import { quantile } from '../tools/quantile.ts'
-import { figureText, numberText } from '../tools/table.ts'
+import { numberText } from '../tools/table.ts'
 import { runWrk } from '../tools/wrk.ts'
 import { filled, luaOf, SERVICES, type Ids, type Request } from './requests.ts'
 
@@ -203,13 +203,13 @@ function rowOf({ measure, ours, rivals }: Contest, turns: ReadonlyMap<Side, Turn
       ratios,
       cpuUsEach: median(theirCpuUs),
       ratio: median(ratios),
-      rate: figureText(perSecond(median(their))),
+      value: median(their),
     }
   })
   return {
     measure,
     ours: perSecond(median(our)),
-    compared: results.map(({ name, ratio, rate }) => `${ratio.toFixed(2)} × ${name} (${rate})`),
+    compared: results.map(({ name, value, ratio }) => ({ name, value, ratio })),
     targets: results.flatMap(({ target, ratio }) =>
       target === undefined ? [] : [{ text: `≥ ${target}`, isMet: ratio >= target }],
     ),

@@ -7,12 +7,11 @@
 
 import { KEYS, VALUE_BYTES } from '../catalog/workload.ts'
 import type { Outage, OutageReport } from '../drivers/catalog/outage.ts'
-import { milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import { beside, milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { Driver } from '../tools/driver.ts'
 import { CORES, startMembers, startPair, type Members } from './pair.ts'
 
 const WRITERS = 16
-const ROUNDS = { quick: 1, full: 3 }
 const WARM_UP_SECONDS = 2
 /** An election takes one or two seconds. */
 const SECONDS = 6
@@ -27,7 +26,7 @@ export const failover: Scenario = {
 async function measure(bench: Bench): Promise<Row[]> {
   const ours: OutageReport[] = []
   const theirs: OutageReport[] = []
-  for (let round = 0; round < (bench.quick ? ROUNDS.quick : ROUNDS.full); round += 1) {
+  for (let round = 0; round < bench.rounds; round += 1) {
     ours.push(await killUnderNodes(bench))
     theirs.push(await killUnderClient(bench))
   }
@@ -35,9 +34,7 @@ async function measure(bench: Bench): Promise<Row[]> {
   return [
     {
       measure: `gap in writes when the leader of etcd is killed, the worst of ${ours.length}`,
-      ours: milliseconds(our.gapMs),
-      theirs: milliseconds(their.gapMs),
-      ratio: our.gapMs / their.gapMs,
+      ...beside(milliseconds(our.gapMs), 'etcd', their.gapMs),
       details: {
         writers: WRITERS,
         ourGapsMs: gapsOf(ours),

@@ -6,7 +6,7 @@
 
 import { medianRow } from '../suite/median-row.ts'
 import {
-  against,
+  beside,
   cpuDetails,
   perSecond,
   ratioPerCpuSecond,
@@ -29,10 +29,9 @@ export async function medianRound(bench: Bench, comparison: Comparison): Promise
 
 async function round(comparison: Comparison): Promise<Row> {
   const [ours, theirs] = [await comparison.ours(), await comparison.theirs()]
-  return against({
+  return {
     measure: comparison.measure,
-    ours: perSecond(ours.perSecond),
-    theirs: perSecond(theirs.perSecond),
+    ...beside(perSecond(ours.perSecond), 'etcd', theirs.perSecond),
     details: {
       ourP50Ms: ours.p50Ms,
       ourP99Ms: ours.p99Ms,
@@ -41,5 +40,5 @@ async function round(comparison: Comparison): Promise<Row> {
       ...cpuDetails('etcd', theirs.cpu),
       ratioPerCpuSecond: ratioPerCpuSecond(ours, theirs),
     },
-  })
+  }
 }

@@ -10,7 +10,7 @@ import type { Locking } from '../drivers/coordination/lockers.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { medianRow } from '../suite/median-row.ts'
 import {
-  against,
+  beside,
   cpuDetails,
   perSecond,
   type Bench,
@@ -74,12 +74,11 @@ async function drive(
 }
 
 function rowOf(label: string, ours: Locked, theirs: Locked): Row {
-  return against({
+  return {
     measure: `acquire and release, ${label}`,
-    ours: perSecond(ours.perSecond),
-    theirs: perSecond(theirs.perSecond),
+    ...beside(perSecond(ours.perSecond), 'etcd', theirs.perSecond),
     details: { ...detailsOf('our', ours), ...detailsOf('etcd', theirs) },
-  })
+  }
 }
 
 function detailsOf(server: string, { p50Ms, p99Ms, cpu, clientCpu }: Locked) {

@@ -5,8 +5,8 @@
  */
 
 import { median } from '../clients/contest.ts'
-import type { Row } from '../suite/scenario.ts'
-import { figureText, numberText } from '../tools/table.ts'
+import type { Compared, Row } from '../suite/scenario.ts'
+import { numberText } from '../tools/table.ts'
 
 const RATIO_MAX = 1.1
 /**
@@ -32,8 +32,7 @@ export interface Trial {
   readonly measureRound: () => Promise<Costs>
 }
 
-interface Comparison {
-  readonly text: string
+interface Comparison extends Compared {
   readonly ratios: readonly number[]
   readonly ratioMax: number
   readonly isMet: boolean
@@ -49,7 +48,9 @@ export async function verdictOf(trial: Trial): Promise<Row> {
     const ratios = costsOf(0).map((ours, round) => ours / (theirs[round] ?? Number.NaN))
     const ratioMax = RATIO_MAX * acceptedLoss
     return {
-      text: `${median(ratios).toFixed(2)} × ${name} (${figureText({ value: median(theirs), unit })})`,
+      name,
+      value: median(theirs),
+      ratio: median(ratios),
       ratios,
       ratioMax,
       isMet: ratios.every(Number.isFinite) && median(ratios) <= ratioMax,
@@ -62,7 +63,7 @@ export async function verdictOf(trial: Trial): Promise<Row> {
   return {
     measure,
     ours: { value: median(costsOf(0)), unit },
-    compared: comparisons.map(({ text }) => text),
+    compared: comparisons,
     targets: comparisons.map(({ ratioMax, isMet }) => ({
       text: `≤ ${numberText(ratioMax)}`,
       isMet,

@@ -14,6 +14,7 @@ import { FILLING, LEAVES, leafName, leafPath, propertiesOf, TOP } from '../resou
 import { ourNode } from '../suite/measures.ts'
 import { medianRow } from '../suite/median-row.ts'
 import {
+  beside,
   DRIVER_CORE,
   milliseconds,
   type Bench,
@@ -63,9 +64,7 @@ async function run(bench: Bench): Promise<readonly Row[]> {
     for (const night of nights) {
       const ms = await timeImport(bench, node, night)
       const target = { text: `at most ${RATIO_MAX} ×`, isMet: ms <= RATIO_MAX * batchesMs }
-      const ratio = ms / batchesMs
-      const compared = [`${ratio.toFixed(2)} × plain batches (${Math.round(batchesMs)} ms)`]
-      const figures = { ours: milliseconds(ms), ratio, compared }
+      const figures = beside(milliseconds(ms), 'plain batches', batchesMs)
       rows.push({ measure: night.measure, ...figures, targets: [target], details: { count } })
     }
   }

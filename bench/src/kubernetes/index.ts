@@ -11,7 +11,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { API_BASE, type ChangeEvent, type ServiceList } from '@rollcall/protocol'
 import { invariant, systemClock } from '@rollcall/runtime'
 import { Child, eventsIn, until, type EventSourceMessage } from '@rollcall/runtime/testing'
-import { atMost, milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import {
+  atMost,
+  beside,
+  milliseconds,
+  type Bench,
+  type Row,
+  type Scenario,
+} from '../suite/scenario.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import { startEtcd } from '../tools/etcd.ts'
 import { startApiServer, type ApiServer } from '../tools/kube-apiserver.ts'
@@ -149,7 +156,7 @@ function delayRow(what: string, { ours, plain }: Delays, share: number): Row {
   return {
     measure: what,
     ...atMost(of(ours), TARGET.delayMs, ' ms'),
-    compared: [`a plain watch of Kubernetes (${numberText(of(plain))} ms)`],
+    ...beside(milliseconds(of(ours)), 'a plain watch of Kubernetes', of(plain)),
     details: { changes: ours.length },
   }
 }

@@ -10,10 +10,10 @@ import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { ask, median, untilIdle } from '../clients/contest.ts'
 import { filled, SERVICES } from '../clients/requests.ts'
-import { isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
+import { beside, isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
 import { cpuSeconds } from '../tools/cpu-time.ts'
 import { catalogRegistration, go, HEALTH, PUT_KEY, VALUE } from './consul-requests.ts'
-import { askEach, beside, type Parties, type Party } from './duel.ts'
+import { askEach, type Parties, type Party } from './duel.ts'
 import { WaitingClients } from './waiting-clients.ts'
 
 const ON_A_SERVICE = 2_000

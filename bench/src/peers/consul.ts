@@ -175,7 +175,7 @@ async function memory(bench: Bench, consul: Party): Promise<Row[]> {
         ...atMost(eachKiB('heap') + eachKiB('external'), REGISTRATION_MAX_KIB, ' KiB'),
         details: { externalKiB: eachKiB('external'), residentKiB: eachKiB('resident') },
       },
-      { measure: `resident memory with ${consul.count} of them`, ...resident },
+      { measure: `resident memory with ${consul.count} of \`${request.path}\``, ...resident },
     )
   }
   return rows

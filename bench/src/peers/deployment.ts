@@ -9,9 +9,9 @@ import { ask, untilIdle } from '../clients/contest.ts'
 import { filled, readOf, SERVICES, type Request } from '../clients/requests.ts'
 import { Connections } from '../drivers/connections/connections.ts'
 import { paced } from '../drivers/paced.ts'
-import { isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
+import { beside, isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
 import { quantile } from '../tools/quantile.ts'
-import { beside, type Parties, type Party } from './duel.ts'
+import { type Parties, type Party } from './duel.ts'
 
 /** The calls of one protocol. */
 interface Deployment {

@@ -16,9 +16,8 @@ import {
 } from '../clients/contest.ts'
 import { newIds, SERVICES, type Request } from '../clients/requests.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
-import { isSelected, type Bench, type Figure, type Row } from '../suite/scenario.ts'
+import { beside, isSelected, type Bench, type Row } from '../suite/scenario.ts'
 import { residentMiB } from '../tools/resident-memory.ts'
-import { figureText } from '../tools/table.ts'
 
 export const READ_TARGET = 5
 export const WRITE_TARGET = 2
@@ -109,12 +108,6 @@ export async function fight(bench: Bench, parties: Parties, duel: Duel): Promise
     invariant((await hasWorked?.(party, n)) ?? true, `${measure} had no effect at ${party.url}.`)
   }
   return rows
-}
-
-/** Our figure beside that of a peer in the same unit. */
-export function beside(ours: Figure, peer: string, value: number): Pick<Row, 'ours' | 'compared'> {
-  const times = value > 0 ? `${(ours.value / value).toFixed(2)} × ` : ''
-  return { ours, compared: [`${times}${peer} (${figureText({ ...ours, value })})`] }
 }
 
 /** The resident memory of both servers, with the greatest ratio that meets the target. */

@@ -10,9 +10,9 @@ import { invariant, systemClock } from '@rollcall/runtime'
 import { ask } from '../clients/contest.ts'
 import { filled, SERVICES } from '../clients/requests.ts'
 import { paced } from '../drivers/paced.ts'
-import { isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
+import { beside, isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
 import { quantile } from '../tools/quantile.ts'
-import { beside, FIRST_BUILD, type Parties, type Party } from './duel.ts'
+import { FIRST_BUILD, type Parties, type Party } from './duel.ts'
 import { ONE_APP, registration } from './eureka-requests.ts'
 
 /** With one each second, they cover a whole period of Eureka's cache. */

@@ -10,9 +10,16 @@ import { until } from '@rollcall/runtime/testing'
 import { ask, compare, median, untilIdle, type CountingSide } from '../clients/contest.ts'
 import { filled, SERVICES } from '../clients/requests.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
-import { atMost, isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
+import {
+  atMost,
+  beside,
+  isSelected,
+  milliseconds,
+  type Bench,
+  type Row,
+} from '../suite/scenario.ts'
 import { residentMiB } from '../tools/resident-memory.ts'
-import { beside, FIRST_BUILD, occurrences, type Parties, type Party } from './duel.ts'
+import { FIRST_BUILD, occurrences, type Parties, type Party } from './duel.ts'
 import { NacosClients } from './nacos-clients.ts'
 import { payload } from './nacos-connection.ts'
 import { instanceFields, naming, QUERY_FIELDS, registration, serviceOf } from './nacos-requests.ts'

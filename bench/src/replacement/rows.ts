@@ -4,7 +4,7 @@
  * @module
  */
 
-import { atMost, type Row } from '../suite/scenario.ts'
+import { atMost, beside, type Row } from '../suite/scenario.ts'
 import { quantile } from '../tools/quantile.ts'
 import { numberText } from '../tools/table.ts'
 import type { ReplacementResult } from './run.ts'
@@ -25,7 +25,6 @@ interface Measure {
   readonly max?: number
 }
 
-const HEARTBEAT = { name: 'longest wait of a heartbeat meanwhile', unit: ' ms' }
 const HEARTBEAT_MAX_MS = 250
 
 const MEASURES: readonly Measure[] = [
@@ -34,14 +33,18 @@ const MEASURES: readonly Measure[] = [
     unit: ' s',
     of: ({ registration }) => registration.afterMs / 1_000,
   },
-  { ...HEARTBEAT, of: ({ registration }) => registration.waitMaxMs },
+  heartbeatWait('registration'),
   {
     name: 'a killed node has all instances again',
     unit: ' s',
     of: ({ restart }) => restart.afterMs / 1_000,
   },
-  { ...HEARTBEAT, of: ({ restart }) => restart.waitMaxMs, max: HEARTBEAT_MAX_MS },
-  { name: 'data that it has received', unit: ' MiB', of: ({ restart }) => restart.receivedMiB },
+  heartbeatWait('restart'),
+  {
+    name: 'data that the restarted node has received',
+    unit: ' MiB',
+    of: ({ restart }) => restart.receivedMiB,
+  },
   { name: 'its resident memory', unit: ' MiB', of: ({ restart }) => restart.residentMiB },
   {
     name: 'the same, compared with before the kill',
@@ -54,9 +57,9 @@ const MEASURES: readonly Measure[] = [
     unit: ' s',
     of: ({ replacement }) => replacement.afterMs / 1_000,
   },
-  { ...HEARTBEAT, of: ({ replacement }) => replacement.waitMaxMs, max: HEARTBEAT_MAX_MS },
+  heartbeatWait('replacement'),
   {
-    name: 'data that it has received',
+    name: 'data that the empty node has received',
     unit: ' MiB',
     of: ({ replacement }) => replacement.receivedMiB,
   },
@@ -75,16 +78,28 @@ export function rowsOf(rounds: Rounds): Row[] {
   return MEASURES.map((measure) => rowOf(measure, rounds))
 }
 
+function heartbeatWait(step: 'registration' | 'restart' | 'replacement'): Measure {
+  return {
+    name: `longest wait of a heartbeat during the ${step}`,
+    unit: ' ms',
+    of: (result) => result[step].waitMaxMs,
+    max: HEARTBEAT_MAX_MS,
+  }
+}
+
 function rowOf({ name, unit, of, max }: Measure, rounds: Rounds): Row {
   const ours = Float64Array.from(rounds.ours, of).sort()
   const theirs = Float64Array.from(rounds.theirs, of).sort()
-  const theirText = `${numberText(quantile(theirs, 0.5))}${unit} (${rangeText(theirs)})`
+  const figure = { value: quantile(ours, 0.5), unit }
   return {
     ...atMost(quantile(ours, 1), max, unit),
     measure: `${rounds.instances}: ${name}`,
-    ours: { value: quantile(ours, 0.5), unit },
-    compared: rounds.name === undefined ? [] : [`${rounds.name}: ${theirText}`],
+    ours: figure,
     notes: [rangeText(ours)],
+    ...(rounds.name !== undefined && {
+      ...beside(figure, rounds.name, quantile(theirs, 0.5)),
+      notes: [rangeText(ours), `${rounds.name}: ${rangeText(theirs)}`],
+    }),
     details: {},
   }
 }

@@ -9,7 +9,7 @@ import { compareText } from '@rollcall/runtime'
 import { OrderedMap } from '../../../packages/server/src/catalog/collections/ordered-map.ts'
 import { ChunkedMap } from '../../../packages/server/src/catalog/search/chunked-map.ts'
 import { textsBelow } from '../../../packages/server/src/catalog/search/lower-bound.ts'
-import { against, milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import { beside, milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 
 const COUNT = { quick: 50_000, full: 500_000 }
 const PREFIX = 'web-'
@@ -26,8 +26,11 @@ function measure({ quick }: Bench): Row[] {
   const values = Array.from({ length: count }, (_, at) => PREFIX + Math.imul(at, 0x9e_37_79_b1))
   const chunks = new ChunkedMap<string, number>(textsBelow)
   const tree = new OrderedMap<string, number>(undefined, compareText)
-  const row = (what: string, ours: () => number, theirs: () => number): Row =>
-    against({ measure: what, ours: cpuOf(ours, count), theirs: cpuOf(theirs, count), details: {} })
+  const row = (what: string, ours: () => number, theirs: () => number): Row => ({
+    measure: what,
+    ...beside(cpuOf(ours, count), 'sorted-btree', cpuOf(theirs, count).value),
+    details: {},
+  })
   return [
     row(
       `CPU to add ${count} values`,

@@ -1,4 +1,4 @@
-import type { Row } from '../suite/scenario.ts'
+import { beside, type Row } from '../suite/scenario.ts'
 import { figureText } from '../tools/table.ts'
 
 /**
@@ -17,8 +17,8 @@ export function worstOfRounds(ours: readonly Row[], baseline: readonly Row[]): R
     )
     return {
       ...worst,
-      compared: [`baseline: ${figures(baseline)}`],
-      notes: [`rounds: ${figures(ours)}`, ...(worst.notes ?? [])],
+      ...beside(worst.ours, 'baseline', Math.max(...among(baseline).map((row) => row.ours.value))),
+      notes: [`rounds: ${figures(ours)}`, `baseline: ${figures(baseline)}`, ...(worst.notes ?? [])],
     }
   })
 }

@@ -7,9 +7,8 @@
 import type { Core } from '@rollcall/runtime/testing'
 import { median } from '../clients/contest.ts'
 import type { Wait } from '../drivers/storm/storm-probes.ts'
-import { beside } from '../peers/duel.ts'
 import { leaveMeasuredCore } from '../suite/measures.ts'
-import { milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import { beside, milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { numberText } from '../tools/table.ts'
 import { contendersOf } from './contenders.ts'
 import { PROTOCOLS, type Protocol } from './protocols.ts'
@@ -160,8 +159,12 @@ function compared<Run>(
   const [ourRuns = []] = results.values()
   const ours = milliseconds(median(ourRuns.map(timeMs)))
   const others = [...results].slice(1)
-  const texts = others.map(([name, runs]) => beside(ours, name, median(runs.map(timeMs))).compared)
-  return { ours, compared: texts.flatMap((text) => text ?? []) }
+  return {
+    ours,
+    compared: others.flatMap(
+      ([name, runs]) => beside(ours, name, median(runs.map(timeMs))).compared,
+    ),
+  }
 }
 
 interface Bound<Run> {

@@ -40,15 +40,19 @@ export interface Figure {
   readonly unit: string
 }
 
+/** The figure of another server or release, in the unit of ours. */
+export interface Compared {
+  readonly name: string
+  readonly value: number
+  /** Our figure divided by this one, or the median of such ratios over several rounds. */
+  readonly ratio: number
+}
+
 /** One line of the table. */
 export interface Row {
   readonly measure: string
   readonly ours: Figure
-  readonly theirs?: Figure
-  /** Our figure divided by theirs. */
-  readonly ratio?: number
-  /** Comparisons with something other than `theirs`, as text. */
-  readonly compared?: readonly string[]
+  readonly compared?: readonly Compared[]
   readonly targets?: readonly { readonly text: string; readonly isMet: boolean }[]
   /** What a reader of the table must know about the figure. */
   readonly notes?: readonly string[]
@@ -79,9 +83,13 @@ export function isSelected(only: readonly string[], name: string): boolean {
   return only.length === 0 || only.some((start) => `${name}-`.startsWith(`${start}-`))
 }
 
-/** Compares our figure with one of a peer in the same unit. */
-export function against(row: Omit<Row, 'ratio'> & { readonly theirs: Figure }): Row {
-  return { ...row, ratio: row.ours.value / row.theirs.value }
+/** Our figure beside that of a peer in the same unit. */
+export function beside(
+  ours: Figure,
+  name: string,
+  value: number,
+): Required<Pick<Row, 'ours' | 'compared'>> {
+  return { ours, compared: [{ name, value, ratio: ours.value / value }] }
 }
 
 /** Our figure with its upper bound, if it has one. */

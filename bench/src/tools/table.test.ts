@@ -5,8 +5,7 @@ import { figureText, lineOf, numberText, tableOf } from './table.ts'
 const row: Row = {
   measure: 'renew',
   ours: { value: 21_234.6, unit: '/s' },
-  theirs: { value: 10_000, unit: '/s' },
-  ratio: 2.123,
+  compared: [{ name: 'etcd', value: 10_000, ratio: 2.123 }],
   details: {},
 }
 
@@ -25,7 +24,7 @@ test('prints rows as a Markdown table without empty columns', () => {
 })
 
 test('omits empty cells from a single row', () => {
-  const { theirs: _, ratio: __, ...alone } = row
+  const { compared: _, ...alone } = row
   const targets = [
     { text: '≥ 1', isMet: true },
     { text: '≥ 3', isMet: false },

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Figure, Row } from '../suite/scenario.ts'
+import type { Compared, Figure, Row } from '../suite/scenario.ts'
 
 const HEAD = ['measure', 'Rollcall', 'compared with', 'target', 'notes']
 
@@ -35,13 +35,17 @@ export function numberText(value: number): string {
 }
 
 function cellsOf(row: Row): string[] {
-  const { measure, ours, theirs, ratio, compared = [], targets = [], notes = [] } = row
-  const times = ratio === undefined ? '' : `${ratio.toFixed(2)} × `
+  const { measure, ours, compared = [], targets = [], notes = [] } = row
   return [
     measure,
     figureText(ours),
-    theirs ? `${times}etcd (${figureText(theirs)})` : compared.join('; '),
+    compared.map((other) => comparedText(other, ours.unit)).join('; '),
     targets.map(({ text, isMet }) => `${text}: ${isMet ? 'met' : '**missed**'}`).join('; '),
     notes.join('; '),
   ]
+}
+
+function comparedText({ name, value, ratio }: Compared, unit: string): string {
+  const times = Number.isFinite(ratio) ? `${ratio.toFixed(2)} × ` : ''
+  return `${times}${name} (${figureText({ value, unit })})`
 }

@@ -11,7 +11,7 @@ import type { Across } from '../drivers/replication/across.ts'
 import { pathOf } from '../instances/workload.ts'
 import { startEtcdCluster } from '../tools/etcd.ts'
 import { driveArrivals, type DrivenArrivals } from '../suite/driven-arrivals.ts'
-import { against, milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import { beside, milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'
 
@@ -53,16 +53,11 @@ async function measure(bench: Bench, zones: number, etcd: DrivenArrivals): Promi
     details,
   })
   return [
-    ...(['p50Ms', 'p99Ms'] as const).map((key) =>
-      against({
-        ...row(
-          `register in one zone, event in another: ${key.slice(0, 3)}`,
-          busy.result.report[key],
-          ' ms',
-        ),
-        theirs: milliseconds(etcd.report[key]),
-      }),
-    ),
+    ...(['p50Ms', 'p99Ms'] as const).map((key) => ({
+      measure: `${zones} zones: register in one zone, event in another: ${key.slice(0, 3)}`,
+      ...beside(milliseconds(busy.result.report[key]), 'etcd', etcd.report[key]),
+      details,
+    })),
     ...(['messages', 'bytes'] as const).flatMap((unit) => [
       row(`${unit} between zones at rest`, idle[unit] / idle.seconds, '/s'),
       row(`${unit} between zones during heartbeats`, renewing[unit] / renewing.seconds, '/s'),
