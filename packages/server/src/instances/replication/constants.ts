@@ -52,6 +52,12 @@ export const BOOT_MAX_MS = 30_000
 /** The node claims an instance when it could not deliver a renewal within ttl / `FORWARD_SHARE`. */
 export const FORWARD_SHARE = 3
 
+/**
+ * Maximum number of queued renewals that become claims in one tick. When a large node is lost, the
+ * queue holds several seconds of its clients' renewals.
+ */
+export const CLAIMS_PER_TICK = 4_000
+
 /** Maximum number of nodes that forward a renewal. */
 export const HOPS_MAX = 2
 

@@ -175,6 +175,19 @@ test('claims an instance at once when its home is lost while a renewal waits', (
   expect(it.homeOf()).toBe('n1')
 })
 
+test('spreads the claims after the loss of a large home over several ticks', () => {
+  const it = setUp()
+  for (let at = 0; at <= 4_000; at += 1) {
+    it.bring(liveRecord({ home: HOME }), `b${at}`)
+    it.renew(`b${at}`)
+  }
+  it.pass(5_250, false)
+  expect([it.homeOf('b3999'), it.homeOf('b4000')]).toEqual(['n1', 'n2'])
+  it.pass(250, false)
+  expect(it.homeOf('b4000')).toBe('n1')
+  expect(it.forwarding.waiting).toBe(0)
+})
+
 /** An instance with `n1` as its home, which `n2` then claims. */
 function handedOver() {
   const it = setUp()

@@ -12,7 +12,7 @@ import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
-import { FORWARD_RENEWALS_MAX, HOPS_MAX } from './constants.ts'
+import { CLAIMS_PER_TICK, FORWARD_RENEWALS_MAX, HOPS_MAX } from './constants.ts'
 import { Forwards, isOverdue, type Forward } from './forwards.ts'
 import type { ForwardMessage } from './wire/messages.ts'
 import { receiveRenewal } from './receive.ts'
@@ -25,6 +25,9 @@ export interface ForwardingOptions {
 }
 
 type Load = { readonly entry: Entry; readonly renewedAtMs: number }[]
+
+/** What to do with a queued renewal. */
+type Step = { readonly sendTo: string } | 'claim' | 'drop'
 
 export class RenewalForwarder {
   readonly #queue = new Forwards()
@@ -83,37 +86,40 @@ export class RenewalForwarder {
   }
 
   tick(nowMs: number): void {
-    const { routes } = this.#options
+    const { core, routes } = this.#options
     this.#queue.expire(nowMs)
     const loads = new Map<string, Load>()
+    const toClaim: Entry[] = []
     for (const [entry, forward] of this.#queue.due(nowMs)) {
-      const home = this.#homeFor(entry, forward, nowMs)
-      if (home === undefined || nowMs - forward.sentAtMs < routes.resendMs(home)) continue
-      appendTo(loads, `${forward.hops} ${home}`, { entry, renewedAtMs: forward.renewedAtMs })
+      const step = this.#stepFor(entry, forward, nowMs)
+      if (step === 'drop') this.#queue.forget(entry)
+      else if (step === 'claim') toClaim.push(entry)
+      else if (nowMs - forward.sentAtMs >= routes.resendMs(step.sendTo)) {
+        const { hops, renewedAtMs } = forward
+        appendTo(loads, `${hops} ${step.sendTo}`, { entry, renewedAtMs })
+      }
+    }
+    for (const entry of toClaim.slice(0, CLAIMS_PER_TICK)) {
+      this.#queue.forget(entry)
+      claim(core, entry)
     }
     for (const [path, load] of loads) this.#send(path, load, nowMs)
   }
 
-  /** Returns the target of a renewal; undefined when the entry was claimed or the renewal was dropped. */
-  #homeFor(entry: Entry, forward: Forward, nowMs: number): string | undefined {
+  #stepFor(entry: Entry, forward: Forward, nowMs: number): Step {
     const { core } = this.#options
     const { record } = entry
-    if (!isLive(record) || entry.home?.standing === 'own') {
-      this.#queue.forget(entry)
-      return undefined
-    }
+    if (!isLive(record) || entry.home?.standing === 'own') return 'drop'
     const { home } = record.life
     const { ttlMs } = record.content
     const isLost = core.neighbours.standing(home) === 'lost'
-    if (!isLost && !isOverdue(forward, ttlMs, nowMs)) return home.node
-    this.#queue.forget(entry)
+    if (!isLost && !isOverdue(forward, ttlMs, nowMs)) return { sendTo: home.node }
     // Only the node that received the renewal from the client may claim the entry. A node that
     // merely passes a renewal on does not know whether it was delivered by another route. A former
     // home may claim the entry only if the new home is lost.
     const isOurs = forward.isFresh || (isLost && forward.hops === 0)
-    if (isOurs && entry.lastRenewalMs !== UNKNOWN && nowMs - forward.renewedAtMs < ttlMs)
-      claim(core, entry)
-    return undefined
+    const isValid = entry.lastRenewalMs !== UNKNOWN && nowMs - forward.renewedAtMs < ttlMs
+    return isOurs && isValid ? 'claim' : 'drop'
   }
 
   #send(path: string, load: Load, nowMs: number): void {
