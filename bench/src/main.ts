@@ -6,6 +6,7 @@
  */
 
 import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { ROOT } from '@rollcall/runtime/testing'
 import { agentScenarios } from './agent/index.ts'
@@ -21,7 +22,14 @@ import { guardScenarios } from './guard/index.ts'
 import { importScenarios } from './import/index.ts'
 import { instanceScenarios } from './instances/index.ts'
 import { kubernetesScenarios } from './kubernetes/index.ts'
-import { hasFailed, isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
+import {
+  hasFailed,
+  isSelected,
+  type Bench,
+  type Report,
+  type Row,
+  type Scenario,
+} from './suite/scenario.ts'
 import { parseOptions, USAGE, type Options } from './options.ts'
 import { consulScenarios } from './peers/consul.ts'
 import { eurekaScenarios } from './peers/eureka.ts'
@@ -77,13 +85,15 @@ async function main(): Promise<number> {
   if (cpus().length < 2) throw new Error('The bench needs two cores: one measures the other.')
   if (options.build) build(note)
   const tools = await debianTools(note)
-  const { suite, ...given } = options
+  const { suite, json, ...given } = options
   const bench: Bench = { ...given, tools, note }
   const chosen = (SUITES[suite] ?? []).filter(({ name, parts = [name] }) =>
     parts.some((part) => isSelected(bench.only, part)),
   )
   const { rows, failed } = await runAll(chosen, bench)
-  console.log(`\n${machineOf(tools)}\n\n${tableOf(rows)}`)
+  const report: Report = { machine: machineOf(tools), rows }
+  console.log(`\n${report.machine}\n\n${tableOf(rows)}`)
+  if (json !== undefined) writeFileSync(json, JSON.stringify(report))
   return failed ? 1 : 0
 }
 

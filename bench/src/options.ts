@@ -13,6 +13,8 @@ export interface Options extends Omit<Bench, 'tools' | 'note'> {
   readonly suite: string
   /** Compile first, so that the measured build matches the checkout. */
   readonly build: boolean
+  /** The file that receives the report. */
+  readonly json: string | undefined
 }
 
 export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
@@ -30,6 +32,7 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
                    in stalls and stalls-million, measure it too, in alternating rounds
   --alone          in storm and cluster --only replacement, measure no other server
   --profile DIR    in storm and cluster --only replacement, write CPU profiles of the nodes there
+  --json FILE      also write the machine and the rows to this file
   --quick          short and small, to see that it works
   --no-build       measure what was compiled last
 `
@@ -51,6 +54,7 @@ export function parseOptions(
       baseline: { type: 'string' },
       alone: { type: 'boolean', default: false },
       profile: { type: 'string' },
+      json: { type: 'string' },
       'no-build': { type: 'boolean', default: false },
     },
   })
@@ -75,6 +79,7 @@ export function parseOptions(
     baseline: baseline === undefined ? undefined : resolve(baseline),
     alone,
     profile: profile === undefined ? undefined : resolve(profile),
+    json: values.json,
     build: !values['no-build'] && command === undefined,
   }
 }

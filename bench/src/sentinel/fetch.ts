@@ -84,17 +84,23 @@ async function run(
       medianMs: Math.round(quantile(delaysMs, 0.5)),
       p99Ms: Math.round(quantile(delaysMs, 0.99)),
       fetchers: pids.length - 1,
-      cpu,
       driverCoreBusy: cores[DRIVER_CORE] ?? Number.NaN,
-      residentMiB: Math.round(lastMiB),
     },
   }
+  const costs: Row[] = [
+    { measure: `into ${into}: share of the core`, ours: { value: cpu, unit: '' }, details: {} },
+    {
+      measure: `into ${into}: resident memory`,
+      ours: { value: lastMiB, unit: ' MiB' },
+      details: {},
+    },
+  ]
   const growth: Row = {
     measure: `memory of its processes in the last third of ${minutes} min, by that in the middle one`,
     ...atMost(Math.round((1_000 * lastMiB) / middleMiB) / 1_000, GROWTH_MAX, ''),
     details: { middleMiB: Math.round(middleMiB), lastMiB: Math.round(lastMiB) },
   }
-  return minutes < SOAK_MINUTES ? [delay] : [delay, growth]
+  return minutes < SOAK_MINUTES ? [delay, ...costs] : [delay, ...costs, growth]
 }
 
 function childrenOf(pid: number): number[] {

@@ -60,6 +60,12 @@ export interface Row {
   readonly details: Readonly<Record<string, string | number>>
 }
 
+/** The outcome of one `npm run bench`. */
+export interface Report {
+  readonly machine: string
+  readonly rows: readonly Row[]
+}
+
 export interface Scenario {
   readonly name: string
   readonly about: string

@@ -70,7 +70,9 @@ async function unpackedTools(): Promise<Tools> {
   const folders = (await readdir(lib)).filter((name) => name.includes('-linux-'))
   const libraries = folders.map((name) => join(lib, name)).join(':')
   const env = { LD_LIBRARY_PATH: libraries }
-  const tools = { etcd: join(bin, 'etcd'), wrk: join(bin, 'wrk'), h2load: join(bin, 'h2load') }
+  // Nodes run this program as their member, so the peer must be the same release.
+  const etcd = process.env['ROLLCALL_ETCD_BIN'] ?? join(bin, 'etcd')
+  const tools = { etcd, wrk: join(bin, 'wrk'), h2load: join(bin, 'h2load') }
   const versions = {
     etcd: await version(tools.etcd, ['--version'], env),
     // wrk prints its version with its usage, and exits with an error.
