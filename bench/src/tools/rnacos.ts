@@ -55,9 +55,7 @@ export async function startRnacos(core: Core): Promise<Rnacos> {
   const child = started.use(new Child({ program: PROGRAM, args: [], cwd: folder.path, env, core }))
   const url = `http://127.0.0.1:${httpPort}`
   const answers = async (): Promise<true | undefined> =>
-    child.hasEnded ||
-    (await fetch(`${url}/nacos/v1/ns/operator/metrics`).catch(() => undefined))?.ok ||
-    undefined
+    child.hasEnded || (await storesConfigurations(url).catch(() => false)) || undefined
   await until('r-nacos answers', answers, { withinMs: READY_WITHIN_MS })
   if (child.hasEnded) throw new Error(`r-nacos has ended:\n${child.output}`)
   const leftovers = started.move()
@@ -68,4 +66,12 @@ export async function startRnacos(core: Core): Promise<Rnacos> {
     name,
     [Symbol.asyncDispose]: () => leftovers[Symbol.asyncDispose](),
   }
+}
+
+/** Just after its start, r-nacos may confirm a configuration that it does not store. */
+async function storesConfigurations(url: string): Promise<boolean> {
+  const configs = `${url}/nacos/v1/cs/configs`
+  const body = new URLSearchParams({ dataId: 'ready', group: 'bench', content: 'stored' })
+  await (await fetch(configs, { method: 'POST', body })).text()
+  return (await (await fetch(`${configs}?dataId=ready&group=bench`)).text()) === 'stored'
 }
