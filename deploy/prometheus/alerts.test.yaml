@@ -221,8 +221,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: rollcall, zone: west }
             exp_annotations:
-              summary: rollcall receives no changes of the zone west.
-              description: It serves the last known instances of that zone. Check its nodes and the network.
+              summary: rollcall receives no changes of the site west.
+              description: It serves the last known instances of that site. Check its nodes and the network.
 
   - name: RollcallZoneUnreachable is quiet
     interval: 1m

@@ -168,7 +168,7 @@ test('a silent zone stays listed, also after a restart, until it returns or is r
 
   await Promise.all(west.map((node) => node.kill9()))
   expect((await runCli(['members', 'remove-zone', 'west', '--server', again.url])).stdout).toBe(
-    'Removed zone west.',
+    'Removed site west.',
   )
   expect([await listed(again, 'mail'), await zonesAt(again)]).toMatchObject(['', [{ zone: 'lab' }]])
 })

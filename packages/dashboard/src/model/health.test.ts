@@ -59,7 +59,7 @@ test('an earlier order stays, without the rows that have left and with new ones 
 test.each([
   ['Out of service', { status: 'out_of_service' }],
   ['kept by protection', { heldSince: 1 }],
-  ['zone unreachable', { unreachableSince: 1 }],
+  ['site unreachable', { unreachableSince: 1 }],
   ['REFUSED down', { status: 'down', statusReason: 'connection refused' }],
   [':5432', { addresses: ['tcp://a:1', 'tcp://a:5432'] }],
   ['canary', { tags: ['canary'] }],

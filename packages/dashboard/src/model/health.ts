@@ -42,7 +42,7 @@ export const STATE_NAMES: Readonly<Record<ShownState, string>> = {
   zero_weight: 'in reserve, weight 0',
   starting: 'starting',
   held: 'silent, kept by protection',
-  unreachable: 'zone unreachable',
+  unreachable: 'site unreachable',
   out_of_service: 'out of service',
   down: 'down',
   gone: 'gone lately',

@@ -218,7 +218,7 @@ function Warning(): ReactNode {
     node &&
       node.catalog !== 'ok' &&
       `The catalog (keys, namespaces and locks) is ${node.catalog}, and accepts no writes. Service discovery keeps working.`,
-    node?.unreachableZones.map((zone) => `No changes arrive from zone ${zone}.`).join(' '),
+    node?.unreachableZones.map((zone) => `No changes arrive from site ${zone}.`).join(' '),
   ].find(Boolean)
   return message && <Failure error={{ message }} />
 }

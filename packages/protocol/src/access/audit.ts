@@ -31,7 +31,7 @@ export const AuditLine = Type.Object({
   action: Optional.String('What exactly was done, if the operation can have several effects.'),
   needs: Optional.String('The missing right, such as `keys:write`.'),
   origin: Optional.String('In a refusal: the site of the web page that sent the request.'),
-  via: Optional.String('The zone and the node that forwarded the write.'),
+  via: Optional.String('The site and the node that forwarded the write.'),
   result: Field.String('`ok`, or the code of the error.'),
   repeated: Optional.Integer(
     'The number of further identical requests in the last minute that this line summarises.',

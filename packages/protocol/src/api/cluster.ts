@@ -67,9 +67,9 @@ export const CLUSTER_ROUTES = {
   },
   'DELETE /cluster/zones/{zone}': {
     id: 'removeZone',
-    summary: 'Remove a zone that was shut down, with its instances',
+    summary: 'Remove a site that was shut down, with its instances',
     description:
-      'All nodes in the zone of the answering node forget the named zone. The request also succeeds if that zone was already removed. It returns `not_empty` while nodes of that zone are still running.',
+      'All nodes in the site of the answering node forget the named site. The request also succeeds if that site was already removed. It returns `not_empty` while nodes of that site are still running.',
     needs: 'write operator',
     params: { zone: Name },
     answers: { 204: null },

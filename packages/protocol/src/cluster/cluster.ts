@@ -13,19 +13,19 @@ export const ZoneView = Type.Object({
   zone: Type.String(),
   state: Type.Enum(['connecting', 'waiting_for_upgrade', 'reachable', 'unreachable', 'expired'], {
     description:
-      "`waiting_for_upgrade`: a node in this node's own zone runs a release that cannot link zones. `unreachable`: the instances of the other zone are marked as unreachable. `expired`: those instances are hidden.",
+      "`waiting_for_upgrade`: a node in this node's own site runs a release that cannot link sites. `unreachable`: the instances of the other site are marked as unreachable. `expired`: those instances are hidden.",
   }),
   reachable: Type.Boolean(),
   lagMs: nullable(Type.Integer(), {
     description:
-      'The replication lag in milliseconds: this node has all changes of the zone that are older than this. Up to 3,000 in normal operation; null before the first copy.',
+      'The replication lag in milliseconds: this node has all changes of the site that are older than this. Up to 3,000 in normal operation; null before the first copy.',
   }),
   instances: Field.Integer(
-    "The number of the zone's instances that this node shows, not counting the zone's nodes.",
+    "The number of the site's instances that this node shows, not counting the site's nodes.",
   ),
   services: Field.Array(Type.String(), 'The services that this node copies; `*` matches any text.'),
   via: nullable(Type.String(), {
-    description: 'The node that sends the changes: a peer, or `ZONE/NODE` in the other zone.',
+    description: 'The node that sends the changes: a peer, or `SITE/NODE` in the other site.',
   }),
   nodes: Type.Array(Type.Object({ id: Type.String(), http: Type.String() })),
 })
@@ -141,7 +141,7 @@ export type CatalogMember = Static<typeof CatalogMember>
 
 const unlessUnknown = (description: string) => nullable(Type.Integer(), { description })
 
-const zones = Optional.Array(ZoneView, 'The other zones; absent if there are none.')
+const zones = Optional.Array(ZoneView, 'The other sites; absent if there are none.')
 
 export const Cluster = Type.Object({
   node: Field.String('The node that answers.'),

@@ -223,7 +223,7 @@ export const Instance = Type.Object(
       "When the instance's deadline passed. Present while protection keeps the instance; clients should prefer other instances.",
     ),
     homeZone: Optional.String(
-      "The zone of the instance's home node, if that is not the zone of the node that answers.",
+      "The site of the instance's home node, if that is not the site of the node that answers.",
     ),
     unreachableSince: Optional.Integer(
       'The time since which `homeZone` has been unreachable. The instance may no longer be running; clients should prefer other instances.',

@@ -53,7 +53,7 @@ const ORIGINS_MAX = 64
 export const ConfigSchema = closedObject({
   id: text({
     ...NAME,
-    description: 'Name of this node. It must be unique within the zone.',
+    description: 'Name of this node. It must be unique within the site.',
     placeholder: 'NAME',
     defaultText: 'the name of the machine',
     changing: 'The cluster treats a node with a new id as a new node.',
@@ -85,7 +85,7 @@ export const ConfigSchema = closedObject({
   zone: text({
     default: 'default',
     ...NAME,
-    description: 'Zone of this node, and of instances that register without a zone.',
+    description: 'Site of this node. It is also the zone of instances that register without a zone.',
     placeholder: 'ZONE',
     changing:
       'New instances get the new zone. A registered instance keeps its zone, even if it registers again, until it is cancelled or expires.',
@@ -93,7 +93,7 @@ export const ConfigSchema = closedObject({
   peers: list({
     maxItems: PEERS_MAX,
     description:
-      'Addresses (`http`) of other nodes. The node discovers the other members through them. Listing a node of another zone links the two zones. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
+      'Addresses (`http`) of other nodes. The node discovers the other members through them. Listing a node of another site links the two sites. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
     placeholder: 'HOST:PORT,…',
     form: `a list or a comma-separated string of at most ${PEERS_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
     changing:

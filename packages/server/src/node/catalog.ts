@@ -120,7 +120,7 @@ export class NodeCatalog implements AsyncDisposable {
     const { config, log } = options
     if (config.peers.length > 0 && config.etcd.length === 0 && !options.members) {
       const reason =
-        'The nodes share instances, but each has its own keys and leases. Start the nodes of a zone with --raft and --join to share one catalog.'
+        'The nodes share instances, but each has its own keys and leases. Start the nodes of a site with --raft and --join to share one catalog.'
       log.info({ reason }, 'the catalog is on this node only')
     }
     const own = new NodeCatalog(await openEngine(options), options)

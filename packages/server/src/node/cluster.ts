@@ -212,7 +212,7 @@ export class NodeCluster {
   #assertNoOlder(): void {
     const address = this.#older
     if (address === undefined) return
-    const message = `Refusing to start with --tls-cert: the node at ${address} runs a release before 0.3.0, which cannot connect to such a node. Upgrade all nodes of all linked zones first.`
+    const message = `Refusing to start with --tls-cert: the node at ${address} runs a release before 0.3.0, which cannot connect to such a node. Upgrade all nodes of all linked sites first.`
     throw invalidArgument(message, { address })
   }
 
@@ -242,7 +242,7 @@ function clash(id: string, address: string): RegistryError {
 }
 
 function otherZone(address: string, zone: string): RegistryError {
-  const message = `The node at ${address} is in zone "${zone}", and each zone has its own catalog. To join it, start with --zone ${zone}; to link both zones, use --peers instead of --join.`
+  const message = `The node at ${address} is in site "${zone}", and each site has its own catalog. To join it, start with --zone ${zone}; to link both sites, use --peers instead of --join.`
   return invalidArgument(message, { address, zone })
 }
 

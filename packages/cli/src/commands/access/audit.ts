@@ -37,8 +37,8 @@ const DETAILS = [
 ]
 
 const HELP = `
-The node that answers merges the audit logs of its cluster. To include several zones, name one node
-of each zone in --server.`
+The node that answers merges the audit logs of its cluster. To include several sites, name one node
+of each site in --server.`
 
 export function addAudit(program: Command, context: CommandContext): void {
   const command = program

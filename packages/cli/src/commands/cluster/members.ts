@@ -68,11 +68,11 @@ export function addMembers(program: Command, context: CommandContext): void {
 
   const removeZone = list
     .command('remove-zone')
-    .description('remove a zone that was shut down for good, with its instances')
+    .description('remove a site that was shut down for good, with its instances')
     .argument('<zone>')
   setAction(removeZone, context, async ({ client, print }: Call, zone: string) => {
     await client.removeZone(zone)
-    print({ removed: zone }, `Removed zone ${zone}.`)
+    print({ removed: zone }, `Removed site ${zone}.`)
   })
 
   const transfer = list

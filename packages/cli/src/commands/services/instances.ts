@@ -158,7 +158,7 @@ function heartbeatText(
   { heldSince, unreachableSince }: Instance,
   overdue: OverdueInstance | undefined,
 ): string {
-  if (unreachableSince !== undefined) return `zone unreachable since ${timeText(unreachableSince)}`
+  if (unreachableSince !== undefined) return `site unreachable since ${timeText(unreachableSince)}`
   if (heldSince !== undefined) return `stopped: kept by protection since ${timeText(heldSince)}`
   if (overdue?.lastRenewedAt === undefined) return overdue ? 'overdue' : '-'
   return `overdue: none since ${timeText(overdue.lastRenewedAt)}`

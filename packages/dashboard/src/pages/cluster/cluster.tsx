@@ -46,7 +46,7 @@ const NODES: readonly Column<Member>[] = [
 
 const ZONES: readonly Column<ZoneView>[] = [
   {
-    title: 'Other zone',
+    title: 'Other site',
     cell: ({ zone }) => <b>{zone}</b>,
     note: ({ nodes }) => count(nodes.length, 'node'),
   },
@@ -119,11 +119,11 @@ export function ClusterPage(): ReactNode {
         empty="The node is starting."
       />
       <Table
-        label="Zones"
+        label="Sites"
         rows={{ value: list && (list.zones ?? []) }}
         columns={ZONES}
         keyOf={({ zone }) => zone}
-        empty="No other zone is linked."
+        empty="No other site is linked."
       />
     </Page>
   )
@@ -188,9 +188,9 @@ function RemoveZone({ zone, instances }: ZoneView): ReactNode {
     <Action
       needs={writing('operator', '')}
       label="Remove"
-      effect={`This removes zone ${zone} and ${count(instances, 'instance')} from all nodes of this zone. The removed zone reappears if its nodes connect again.`}
+      effect={`This removes site ${zone} and ${count(instances, 'instance')} from all nodes of this site. The removed site reappears if its nodes connect again.`}
       run={() => api().removeZone(zone)}
-      done={`Removed zone ${zone}.`}
+      done={`Removed site ${zone}.`}
     />
   )
 }

@@ -92,7 +92,7 @@ test('names the nodes that are silent, lost or of an earlier release, and other 
     'n3 runs another release',
     'n4 is not reachable.',
   ])
-  expect(caveats.at(-1)).toContain('other zones')
+  expect(caveats.at(-1)).toContain('other sites')
 })
 
 test('forgets a look-up after a day, which makes room, and keeps an open watch', async () => {

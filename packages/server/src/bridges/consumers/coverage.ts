@@ -19,7 +19,7 @@ export const CAVEATS = {
   readAll:
     'Callers that fetch all services at once, as Eureka clients do, do not show which ones they use.',
   plainReads: 'Clients that read the key without a watch are not listed.',
-  zones: 'Callers that use nodes in other zones are not listed; ask those nodes too.',
+  zones: 'Callers that use nodes in other sites are not listed; ask those nodes too.',
 } as const
 
 /** `general` has the caveats that do not depend on the nodes. */

@@ -84,7 +84,7 @@ test('says what else may be missing', async () => {
   expect((await a.list()).caveats).toEqual([
     expect.stringContaining('b cannot store the uses'),
     expect.stringContaining('b has a different access file'),
-    expect.stringContaining('other zones'),
+    expect.stringContaining('other sites'),
   ])
 })
 

@@ -165,7 +165,7 @@ export class Principals implements Actor {
         caveats.push(`The node ${id} cannot store the uses, and forgets them when it restarts.`)
     }
     if (cluster.zones().length > 0)
-      caveats.push('Token uses on nodes in other zones are missing; ask those nodes too.')
+      caveats.push('Token uses on nodes in other sites are missing; ask those nodes too.')
     const nodes = [
       ...Array.from(answers.keys(), (id) => ({ id })),
       ...Array.from(failures, ([id, failure]) => ({ id, failure })),

@@ -55,7 +55,7 @@ export const LimitsSchema = closedObject({
   instancesMax: limit(2_000_000, {
     maximum: HALF_MAP_MAX,
     description:
-      'Maximum number of live instances on this node, of all services and zones together.',
+      'Maximum number of live instances on this node, of all services and sites together.',
     unit: 'instances',
     raising: 'Memory grows with every instance and its metadata.',
     lowering: 'New registrations beyond it are rejected with 413 `limit_exceeded`.',

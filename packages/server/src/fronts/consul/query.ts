@@ -102,7 +102,7 @@ export function checkDatacenter(
   if (name === instances.place.zone) return names.length > 1 ? name : undefined
   if (!names.includes(name)) {
     const wayOut = 'omit the data centre, or use one of /v1/catalog/datacenters'
-    throw unsupported('other data centres than its linked zones', wayOut)
+    throw unsupported('other data centres than its linked sites', wayOut)
   }
   if (sites === 'linked') return name
   throw invalidArgument(

@@ -23,7 +23,7 @@ const MANUAL = [
   ['Namespaces', 'docs/use/namespaces.html'],
   ['Leaders, locks and worker groups', 'docs/use/coordination.html'],
   ['Clusters', 'docs/operate/cluster.html'],
-  ['Zones', 'docs/operate/zones.html'],
+  ['Sites', 'docs/operate/zones.html'],
   ['Access', 'docs/operate/access.html'],
 ]
 

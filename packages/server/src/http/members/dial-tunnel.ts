@@ -64,6 +64,6 @@ export function dialTunnel(
 const REASONS: Readonly<Record<number, string>> = {
   403: 'it refuses nodes without the certificate of its cluster; set the same --cluster-secret on every node',
   404: 'it has no members of etcd, or is an older release',
-  412: 'it is in another cluster or zone; start all nodes of a cluster with the same --zone',
+  412: 'it is in another cluster or site; start all nodes of a cluster with the same --zone',
   503: 'it has no running member of etcd',
 }

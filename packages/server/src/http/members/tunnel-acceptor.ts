@@ -187,6 +187,6 @@ export class TunnelAcceptor implements PeerAcceptor {
 }
 
 function otherZone(zone: string): RegistryError {
-  const message = `This node is in zone "${zone}", and a cluster has nodes of one zone; start the other node with --zone ${zone}, or create another cluster there.`
+  const message = `This node is in site "${zone}", and a cluster has nodes of one site; start the other node with --zone ${zone}, or create another cluster there.`
   return new RegistryError('precondition_failed', message)
 }

@@ -282,7 +282,7 @@ test('does not connect nodes of different clusters or zones', async () => {
   expect(await same.read()).toBe('far')
   for (const place of [{ cluster: 'other' }, { zone: 'z2' }]) {
     await using other = await openTunnel([far.address], true, place)
-    expect((await other.warningsOfFailure())[0]).toMatch(/it is in another cluster or zone/)
+    expect((await other.warningsOfFailure())[0]).toMatch(/it is in another cluster or site/)
   }
   await far.stop()
 })

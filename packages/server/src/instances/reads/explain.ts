@@ -86,7 +86,7 @@ const ELSEWHERE_MAX = 20
 const RESERVE: Partial<Record<TrafficState, string>> = {
   zero_weight: 'has the weight 0',
   held: 'is kept without heartbeats',
-  unreachable: 'is in an unreachable zone',
+  unreachable: 'is in an unreachable site',
 }
 
 export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
@@ -160,7 +160,7 @@ function verdictOf(core: PlaneCore, entry: Entry, overdue: OverdueInstance | und
   if (entry.homeZone) {
     return {
       verdict: 'hidden',
-      because: `is hidden: ${whyAbsent(entry.homeZone)}. "rollcall members" shows the state of the zones.`,
+      because: `is hidden: ${whyAbsent(entry.homeZone)}. "rollcall members" shows the state of the sites.`,
     }
   }
   if (entry.hidden) {
@@ -185,7 +185,7 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
   }
   if (state === 'held') {
     const reason = homeZone
-      ? `in zone "${homeZone.zone}"`
+      ? `in site "${homeZone.zone}"`
       : core.protection.stateOf(entry.service, core.time.nowMs())?.reason
     const since = new Date(entry.heldSinceMs).toISOString()
     const because = `is visible although its client did not renew it in time: protection (${reason ?? 'ending'}) keeps it since ${since}, because the heartbeats of many instances stopped at once, which may be a fault of the network. Prefer other instances, or end the protection of the service.`
@@ -196,7 +196,7 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
   if (state === 'up' || state === 'zero_weight') {
     const seen =
       renewedMs === undefined ? '' : `, last renewal ${new Date(renewedMs).toISOString()}`
-    const where = homeZone ? ` in zone "${homeZone.zone}"` : ''
+    const where = homeZone ? ` in site "${homeZone.zone}"` : ''
     return { verdict: 'visible', because: `is registered and up${where}${seen}.` }
   }
   const because = `is registered, but its status is "${state}": ${whoSetStatus(entry.record)}. Clients do not send requests to it.`

@@ -41,4 +41,4 @@ export const COPIES_MAX = 1_000
 export const FIRST_ANSWER_MS = 30_000
 
 export const LINK_ADVICE =
-  "the nodes of both zones must reach each other in both directions. If their --advertise addresses work only within a zone, as the names of Kubernetes do, give each node an address that the other zone can reach, and list all of them in that zone's --peers"
+  "the nodes of both sites must reach each other in both directions. If their --advertise addresses work only within a site, as the names of Kubernetes do, give each node an address that the other site can reach, and list all of them in that site's --peers"

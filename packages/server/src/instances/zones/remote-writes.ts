@@ -74,7 +74,7 @@ export class RemoteWrites {
     for (let attempt = 0; !isDone(); attempt += 1) {
       const node = nodes[attempt % nodes.length]
       if (node === undefined || attempt === ATTEMPTS) {
-        const message = `Zone "${zone}" holds instance "${remote.id}" and does not answer; send the request to a node of that zone, or try again later.`
+        const message = `Site "${zone}" holds instance "${remote.id}" and does not answer; send the request to a node of that site, or try again later.`
         throw new RegistryError(attempt === 0 ? 'unavailable' : 'outcome_unknown', message, {
           details: { zone },
         })

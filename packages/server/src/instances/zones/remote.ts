@@ -68,19 +68,19 @@ function changeNote(
   { record, homeZone, heldSinceMs }: RemoteEntry,
   before: { readonly record: InstanceRecord; readonly wasShown: boolean },
 ): ChangeNote {
-  const detail = `in zone "${homeZone.zone}"`
+  const detail = `in site "${homeZone.zone}"`
   const isSame = isSameToClients(before.record, record)
   if (!before.wasShown) return { event: isSame ? 'shown' : 'registered', detail }
   if (statusOverride(record) !== statusOverride(before.record))
     return record.override ? overrideNote(record.override) : { event: 'override_lifted' }
   if (!isSame) return { event: 'content_set', detail }
   if (homeZone.state === 'unreachable')
-    return { event: 'held', detail: `zone "${homeZone.zone}" is unreachable` }
+    return { event: 'held', detail: `site "${homeZone.zone}" is unreachable` }
   return { event: heldSinceMs > 0 ? 'held' : 'released', detail }
 }
 
 function removalNote({ record: { life }, homeZone }: RemoteEntry, as: string): ChangeNote {
-  const detail = `in zone "${homeZone.zone}"`
+  const detail = `in site "${homeZone.zone}"`
   if (life?.cancelled)
     return { event: 'cancelled', detail: cancelText(life, detail), reason: 'cancelled' }
   if (life?.evicted) return { event: 'evicted', detail, reason: 'evicted' }
@@ -90,7 +90,7 @@ function removalNote({ record: { life }, homeZone }: RemoteEntry, as: string): C
 
 /** Why a remote instance is hidden although its life has not ended. */
 export function whyAbsent({ zone, state, unreachableSinceMs }: HomeZone): string {
-  if (state === 'removed') return `zone "${zone}" was removed`
-  if (state !== 'expired') return `zone "${zone}" no longer lists it`
-  return `zone "${zone}" has been unreachable since ${new Date(unreachableSinceMs).toISOString()}`
+  if (state === 'removed') return `site "${zone}" was removed`
+  if (state !== 'expired') return `site "${zone}" no longer lists it`
+  return `site "${zone}" has been unreachable since ${new Date(unreachableSinceMs).toISOString()}`
 }

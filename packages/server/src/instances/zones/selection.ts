@@ -33,7 +33,7 @@ export function selector(selection: readonly string[]): (service: string) => boo
  */
 export function whereToAsk(zones: readonly ZoneView[]): string {
   const places = zones.map(
-    ({ zone, nodes }) => `zone "${zone}" (${nodes.map(({ http }) => http).join(', ')})`,
+    ({ zone, nodes }) => `site "${zone}" (${nodes.map(({ http }) => http).join(', ')})`,
   )
   return `the service is in ${places.join(' and ')}: ask there, or add it to --zone-services of the nodes here`
 }

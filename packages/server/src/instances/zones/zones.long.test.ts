@@ -217,7 +217,7 @@ test('the instances of an unreachable zone are marked, hidden after the limit, a
   run(6_000)
   expect([shown(e1), shown(e2)]).toEqual([[], []])
   expect(e1.plane.explain({ ...WEB, id: 'a' }).sentence).toContain(
-    'is hidden: zone "west" has been unreachable since',
+    'is hidden: site "west" has been unreachable since',
   )
   links.healAll()
   run(4_000)
@@ -319,7 +319,7 @@ test('only selected services cross, and of the others a node knows where they ar
   run(50)
   for (const node of [e1, e2]) {
     expect(['web', 'pay-eu', 'db'].map((service) => shown(node, service).length)).toEqual([0, 1, 1])
-    expect(node.plane.explain(WEB).sentence).toMatch(/in zone "west" \(.*http:\/\/w2.test:7400/)
+    expect(node.plane.explain(WEB).sentence).toMatch(/in site "west" \(.*http:\/\/w2.test:7400/)
   }
   expect(JSON.stringify(sent.filter(({ to }) => to.startsWith('e')))).not.toContain('of-web')
   w1.plane.cancel({ ...WEB, id: 'of-web' })

@@ -102,12 +102,12 @@ export class Zones {
     const other = this.others.get(zone)
     const details = { zone }
     if (!other) {
-      const message = `There is no other zone "${zone}"; "rollcall members" lists the zones.`
+      const message = `There is no other site "${zone}"; "rollcall members" lists the sites.`
       throw new RegistryError('member_not_found', message, { details })
     }
     const { ageMs = Infinity } = other.note()
     if (ageMs < SOURCE_SILENT_MS && this.contacts.nodesOf(zone).length > 0) {
-      const message = `Zone "${zone}" has running nodes, so it would be linked again at once; stop them first.`
+      const message = `Site "${zone}" has running nodes, so it would be linked again at once; stop them first.`
       throw new RegistryError('not_empty', message, { details })
     }
     if (!other.isRemoved) other.advance(other.epoch + 1)
@@ -143,7 +143,7 @@ export class Zones {
     this.contacts.opened(address, peer)
     if (peer.zone === zone) this.#sendNotes()
     else if (peer.version < ZONES_PEER_VERSION) {
-      const reason = `it is in zone "${peer.zone}", and its release cannot link zones; upgrade it`
+      const reason = `it is in site "${peer.zone}", and its release cannot link sites; upgrade it`
       log.warn({ address, reason }, 'cannot connect to a peer')
     } else if (settings.peers.includes(address)) this.#link(peer.zone)
   }

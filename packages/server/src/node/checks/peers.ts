@@ -65,11 +65,11 @@ export function zoneRisks(zones: readonly ZoneView[]): string[] {
   return zones.flatMap(({ zone, state, lagMs }) => {
     if (state === 'reachable') return []
     if (state === 'waiting_for_upgrade')
-      return `Zone ${zone} is not copied yet; upgrade all nodes of this zone.`
+      return `Site ${zone} is not copied yet; upgrade all nodes of this site.`
     if (state === 'connecting')
-      return `Zone ${zone} is linked, but has not been copied yet; ${LINK_ADVICE}.`
+      return `Site ${zone} is linked, but has not been copied yet; ${LINK_ADVICE}.`
     const silence = lagMs === null ? '' : ` for ${spanText(lagMs)}`
-    return `This node has received nothing from zone ${zone}${silence}; check the network in both directions, or remove the zone with "rollcall members remove-zone ${zone}".`
+    return `This node has received nothing from site ${zone}${silence}; check the network in both directions, or remove the site with "rollcall members remove-zone ${zone}".`
   })
 }
 

@@ -130,25 +130,25 @@ export const CLUSTER_METRICS = {
     name: 'rollcall_zone_reachable',
     unit: 'zones',
     label: 'zone',
-    help: '1 while this node receives the changes of the other zone, otherwise 0.',
+    help: '1 while this node receives the changes of the other site, otherwise 0.',
   }),
   zoneLag: labelledGauge({
     name: 'rollcall_zone_lag_seconds',
     label: 'zone',
-    help: 'Replication lag: this node has all changes of the other zone that are older than this. Up to 3 seconds is normal.',
+    help: 'Replication lag: this node has all changes of the other site that are older than this. Up to 3 seconds is normal.',
   }),
   zoneInstances: labelledGauge({
     name: 'rollcall_zone_instances',
     label: 'zone',
-    help: 'Instances of the other zone that this node shows.',
+    help: 'Instances of the other site that this node shows.',
   }),
   zoneMessagesSent: counter({
     name: 'rollcall_zone_messages_sent_total',
     unit: 'messages',
-    help: 'Messages to nodes of other zones.',
+    help: 'Messages to nodes of other sites.',
   }),
   zoneBytesSent: counter({
     name: 'rollcall_zone_sent_bytes_total',
-    help: 'Size of the messages to nodes of other zones.',
+    help: 'Size of the messages to nodes of other sites.',
   }),
 }

@@ -44,7 +44,7 @@ function withOtherSecret({ record, round, others }: MisconfigurationFacts): Misc
 function inOtherZone({ zone, record, round }: MisconfigurationFacts): MisconfiguredNode[] {
   return round.ofOtherZones.flatMap((other) => {
     if (!record || other.identity?.token !== record.token) return []
-    const message = `The node "${other.node}" belongs to the cluster of this node, but runs in zone "${other.zone}" instead of "${zone}"; start all nodes of the cluster with the same --zone.`
+    const message = `The node "${other.node}" belongs to the cluster of this node, but runs in site "${other.zone}" instead of "${zone}"; start all nodes of the cluster with the same --zone.`
     return { cause: 'zone', id: other.node, message }
   })
 }

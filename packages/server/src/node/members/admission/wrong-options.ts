@@ -29,7 +29,7 @@ export function wrongZone(facts: AdmissionFacts): Verdict | undefined {
   const [first] = elsewhere
   if (!first || idsOf(elsewhere).length <= here.length) return undefined
   return refuse(
-    `The other nodes of this cluster are in zone "${first.zone}", and this node has the zone "${config.zone}"; start it with --zone ${first.zone}. To rename the zone, stop all nodes first.`,
+    `The other nodes of this cluster are in site "${first.zone}", and this node is in site "${config.zone}"; start it with --zone ${first.zone}. To rename the site, stop all nodes first.`,
   )
 }
 
@@ -45,7 +45,7 @@ export function joinsOtherZone(facts: AdmissionFacts): Verdict | undefined {
   )
   if (!foreign) return undefined
   return refuse(
-    `The node at ${foreign.address} is in zone "${foreign.zone}", and each zone has its own catalog. Correct --join; to link both zones, use --peers instead.`,
+    `The node at ${foreign.address} is in site "${foreign.zone}", and each site has its own catalog. Correct --join; to link both sites, use --peers instead.`,
   )
 }
 
