@@ -5,11 +5,10 @@
  */
 
 import { existsSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { invalidArgument } from '@rollcall/protocol'
-import { unlessRefused, withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
+import { withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
   assertMayLaunch,
@@ -50,14 +49,12 @@ export async function memberSettings(
   const member = join(folder, MEMBER_FOLDER)
   const warnings = withoutRepeats(log, clock)
   const program: OwnMemberOptions['program'] = async () => {
-    const osRelease = (await unlessRefused(readFile('/etc/os-release', 'utf8'))) ?? ''
     const found = await findEtcd({
       configured,
       path: process.env['PATH'] ?? '',
       folders: downloadFolders(fileURLToPath(import.meta.url)),
       fits: async (one) =>
         (await launchProblem({ folder: member, program: one, tls })) === undefined,
-      system: { platform: process.platform, osRelease },
     })
     const { version } = found
     if (isUntested(version))

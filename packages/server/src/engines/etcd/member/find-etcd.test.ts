@@ -4,8 +4,6 @@ import { join, relative } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { findEtcd } from './find-etcd.ts'
 
-const DEBIAN = 'ID=debian\nVERSION_CODENAME=trixie\n'
-
 /** Creates folders that contain programs named `etcd`, which print a version. */
 function setUp() {
   const root = mkdtempSync(join(tmpdir(), 'rollcall-find-'))
@@ -21,9 +19,8 @@ function setUp() {
     return folder
   }
   const find = (options: Partial<Parameters<typeof findEtcd>[0]>) => {
-    const system = { platform: 'linux', osRelease: DEBIAN }
     const fits = () => Promise.resolve(true)
-    return findEtcd({ configured: undefined, path: '', folders: [], fits, system, ...options })
+    return findEtcd({ configured: undefined, path: '', folders: [], fits, ...options })
   }
   return { root, install, find }
 }
@@ -47,7 +44,7 @@ test('skips releases that are too old, and names them if there is no other', asy
   expect(await find({ path: `${old}:${good}` })).toMatchObject({ version: '3.7.0' })
   await expect(find({ path: `${old}` })).rejects.toMatchObject({
     code: 'unavailable',
-    message: `No supported release of etcd was found (${old}/etcd is 3.3.25). Install it with "apt install etcd-server", or set --etcd-bin to the path of etcd 3.4 or later.`,
+    message: `No supported release of etcd was found (${old}/etcd is 3.3.25). Download etcd 3.6 from https://github.com/etcd-io/etcd/releases, and put it on the PATH or set --etcd-bin to its path.`,
   })
 })
 
@@ -84,21 +81,4 @@ test('rejects a configured path without a usable program, even if PATH has one',
   for (const configured of [`${root}/none`, `${root}/text`, root, `${old}/etcd`, '']) {
     await expect(find({ configured, path })).rejects.toMatchObject({ code: 'invalid_argument' })
   }
-})
-
-test.each([
-  ['linux', DEBIAN, 'Install it with "apt install etcd-server"'],
-  ['linux', 'ID=ubuntu\nVERSION_CODENAME=noble\n', 'Install it with "apt install etcd-server"'],
-  ['linux', 'ID=linuxmint\nID_LIKE="ubuntu debian"\n', 'Install it with "apt install etcd-server"'],
-  ['linux', 'ID=ubuntu\nVERSION_CODENAME=jammy\n', 'releases'],
-  ['linux', 'ID=linuxmint\nID_LIKE="ubuntu debian"\nUBUNTU_CODENAME=jammy\n', 'releases'],
-  ['linux', 'NAME="Fedora Linux"\nID=fedora\n', 'Install it with "dnf install etcd"'],
-  ['linux', 'ID=alpine\n', 'Install it with "apk add etcd"'],
-  ['linux', 'ID=nixos\n', 'releases'],
-  ['linux', '', 'releases'],
-  ['darwin', '', 'Install it with "brew install etcd"'],
-])('names how to install etcd on %s with %j', async (platform, osRelease, hint) => {
-  const { find } = setUp()
-  const problem = find({ system: { platform, osRelease } })
-  await expect(problem).rejects.toThrow(hint)
 })

@@ -9,25 +9,11 @@ import { access, constants } from 'node:fs/promises'
 import { delimiter, isAbsolute, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
-import { isFrom, isUntested, OLDEST_RELEASE } from './releases.ts'
-
-interface System {
-  /** As in `process.platform`. */
-  readonly platform: string
-  /** The content of `/etc/os-release`; empty if there is none. */
-  readonly osRelease: string
-}
-
-const COMMANDS: readonly (readonly [RegExp, string])[] = [
-  [/^(debian|ubuntu)$/, 'apt install etcd-server'],
-  [/^fedora$/, 'dnf install etcd'],
-  [/^alpine$/, 'apk add etcd'],
-]
-
-/** These releases of Debian and Ubuntu package etcd 3.3 or earlier. */
-const TOO_OLD = /=\W?(stretch|buster|bullseye|xenial|bionic|focal|jammy)\b/
+import { isFrom, isUntested, OLDEST_RELEASE, RECOMMENDED_RELEASE } from './releases.ts'
 
 const ANSWERS_WITHIN_MS = 10_000
+/** The packages of distributions often contain a version that `doctor` warns about. */
+const DOWNLOADS = 'https://github.com/etcd-io/etcd/releases'
 
 export interface FindEtcdOptions {
   /** The path that the operator has set. If it is set, no other program is used. */
@@ -38,7 +24,6 @@ export interface FindEtcdOptions {
   readonly folders: readonly string[]
   /** Whether a program may run with the data of the member. */
   readonly fits: (program: EtcdProgram) => Promise<boolean>
-  readonly system: System
 }
 
 export interface EtcdProgram {
@@ -51,11 +36,10 @@ export interface EtcdProgram {
 /**
  * Returns the first etcd program that is compatible with the member's data, preferring tested
  * releases. If none is compatible, still returns a program, whose launch is then refused with the
- * reason. If there is no supported release at all, throws an error with the command that installs
- * etcd.
+ * reason. If there is no supported release at all, throws an error that says where to get etcd.
  */
 export async function findEtcd(options: FindEtcdOptions): Promise<EtcdProgram> {
-  const { configured, path, folders, fits, system } = options
+  const { configured, path, folders, fits } = options
   if (configured !== undefined) return await configuredEtcd(configured)
   const programs: EtcdProgram[] = []
   // Relative entries of PATH refer to the working directory, where any user may have put a program.
@@ -78,7 +62,7 @@ export async function findEtcd(options: FindEtcdOptions): Promise<EtcdProgram> {
       : `No supported release of etcd was found (${found})`
   throw new RegistryError(
     'unavailable',
-    `${problem}. ${installHint(system)}, or set --etcd-bin to the path of etcd ${OLDEST_RELEASE} or later.`,
+    `${problem}. Download etcd ${RECOMMENDED_RELEASE} from ${DOWNLOADS}, and put it on the PATH or set --etcd-bin to its path.`,
     { details: { reason: 'etcd_missing' } },
   )
 }
@@ -112,19 +96,4 @@ async function programAt(file: string): Promise<EtcdProgram | undefined> {
 
 function isSupported({ version }: EtcdProgram): boolean {
   return isFrom(version, OLDEST_RELEASE)
-}
-
-/** Names the command that installs etcd on a system, in a sentence without its full stop. */
-function installHint({ platform, osRelease }: System): string {
-  const command = platform === 'darwin' ? 'brew install etcd' : commandOf(osRelease)
-  if (command !== undefined) return `Install it with "${command}"`
-  return 'Install it from https://github.com/etcd-io/etcd/releases'
-}
-
-function commandOf(osRelease: string): string | undefined {
-  if (TOO_OLD.test(osRelease)) return undefined
-  const [, ids = ''] = /^ID=(.*)$/m.exec(osRelease) ?? []
-  const [, like = ''] = /^ID_LIKE=(.*)$/m.exec(osRelease) ?? []
-  const names = `${ids} ${like}`.replaceAll(/["']/g, '').split(/\s+/)
-  return COMMANDS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1]
 }

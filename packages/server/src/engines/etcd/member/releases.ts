@@ -5,6 +5,7 @@
  */
 
 export const OLDEST_RELEASE = '3.4'
+export const RECOMMENDED_RELEASE = '3.6'
 /** Later releases run with a warning. */
 export const NEWEST_TESTED = '3.7'
 
