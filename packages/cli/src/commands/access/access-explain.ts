@@ -8,6 +8,7 @@ import { readFile } from 'node:fs/promises'
 import { Argument, type Command } from 'commander'
 import {
   AREAS,
+  decodeText,
   DISCOVERY_SERVICE,
   invalidArgument,
   isRegistryError,
@@ -193,5 +194,6 @@ function bearerSentence({ subject: { id, user }, principals }: Bearer): string {
 }
 
 async function tokenIn(path: string): Promise<string> {
-  return (await orUnreadable(path, () => readFile(path, 'utf8'))).trim()
+  const bytes = await orUnreadable(path, () => readFile(path))
+  return decodeText(bytes, { name: `The token file ${path}` }).trim()
 }

@@ -175,6 +175,9 @@ ${TEAM.replace('networks: [10.1.0.0/16]', 'claims: [{ issuer: idp, groups: pay }
       expect.stringContaining('policy "pay" decides'),
     ],
   })
+  // Windows PowerShell redirects output in this encoding.
+  writeFileSync(tokenFile, `\uFEFF${token}\r\n`, 'utf16le')
+  expect((await explain(`@${tokenFile}`)).code).toBe(0)
   expect((await explain('pay')).out.at(-1)).toContain('{ issuer: idp, groups: pay }')
   expect(await explain('{"issuer": "idp", "groups": ["hr"]}')).toMatchObject({
     code: 1,
