@@ -30,7 +30,7 @@ test('lists consumers, dependencies and watchers, but not the commands of people
     'SERVICE KNOWN BY ADDRESS PRINCIPAL PROTOCOL LAST',
     'billing name 127.0.0.1 anonymous native TIME',
     '',
-    'Note: A node forgets its callers when it restarts: n1 remembers 0 s.',
+    'Note: A node knows only the callers since its start: n1 started 0 s ago.',
     expect.stringMatching(/^Note: A proxy/),
   ])
   expect((await registry.words('dependencies billing')).slice(1, 3)).toEqual([

@@ -69,7 +69,7 @@ test('every node gives the answer of all, and counts a caller of several once', 
     { services: [key('shop')], by: 'address', protocol: 'dns', lastAt: clock.wallMs() - 2_000 },
     { address: '10.0.0.9', services: [], watching: false },
   ])
-  expect(answer.caveats.join()).toMatch(/n1 remembers 7 s, n2 .*shared machine.*resolver/)
+  expect(answer.caveats.join()).toMatch(/n1 started 7 s ago, n2 .*shared machine.*resolver/)
   expect((await n1.dependenciesOf(key('shop'))).dependencies).toMatchObject([
     { service: 'orders', by: 'address', callers: 1, up: 1, total: 1 },
   ])

@@ -32,8 +32,8 @@ export function coverageOf(
   const full = shares.filter(([, { isFull }]) => isFull).map(([id]) => id)
   const gaps = [...failures.values()].sort().map((failure) => `${failure} Its callers are missing.`)
   if (young.length > 0) {
-    const ages = young.map(([id, { ageS }]) => `${id} remembers ${spanText(ageS)}`)
-    gaps.push(`A node forgets its callers when it restarts: ${ages.join(', ')}.`)
+    const ages = young.map(([id, { ageS }]) => `${id} started ${spanText(ageS)} ago`)
+    gaps.push(`A node knows only the callers since its start: ${ages.join(', ')}.`)
   }
   if (full.length > 0) {
     const advice =

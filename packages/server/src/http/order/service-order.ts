@@ -1,6 +1,6 @@
 /**
- * Decides what the thread does next when there is more work than time. `DESIGN.md` has the classes
- * of work.
+ * Decides what the thread does next when the node is overloaded. `DESIGN.md` has the classes of
+ * work.
  *
  * Node.js accepts one connection in each turn of its event loop, and reads all open connections. If
  * every request were answered as it is read, busy connections would make the turns long, and new

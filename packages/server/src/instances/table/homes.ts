@@ -2,7 +2,7 @@
  * Groups live entries by their home, which is one incarnation of one node. The loss or return of a
  * node then only affects the entries of its group.
  *
- * The plane walks a changed group in steps of a few thousand entries. An entry that joins a group
+ * The plane walks a changed group in steps of `STEP_ENTRIES` entries. An entry that joins a group
  * during the walk is handled when it joins. When the next entry of a walk leaves the group, the
  * walk continues with its successor.
  *
