@@ -9,6 +9,7 @@ import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { constants, setPriority } from 'node:os'
+import { gunzipSync } from 'node:zlib'
 import { systemClock } from '@rollcall/runtime'
 import type { Request } from '../../clients/requests.ts'
 import { commands, input, report } from '../conversation.ts'
@@ -29,7 +30,7 @@ export interface Read {
   readonly bytes: number
   readonly tookMs: number
   readonly count: number
-  /** The start of the body. */
+  /** The start of the body, if the request was refused. */
   readonly start: string
 }
 
@@ -56,15 +57,18 @@ async function read({ request, counted, endsWith }: Reading): Promise<Read> {
     text === undefined || isCompressed ? undefined : new Occurrences(text),
   )
   let bytes = 0
-  let start = ''
+  const { statusCode: status = 0 } = response
+  const refusal: Buffer[] = []
   for await (const chunk of response as AsyncIterable<Buffer>) {
-    if (bytes === 0 && !isCompressed) start = chunk.toString('utf8', 0, START_BYTES)
+    if (status >= 400) refusal.push(chunk)
     bytes += chunk.length
     items?.feed(chunk)
     ends?.feed(chunk)
     if (ends?.count) break
   }
   const tookMs = systemClock.monotonicMs() - sinceMs
-  const { statusCode: status = 0 } = response
+  const sent = Buffer.concat(refusal)
+  const body = isCompressed && sent.length > 0 ? gunzipSync(sent) : sent
+  const start = body.toString('utf8', 0, START_BYTES)
   return { status, isCompressed, bytes, tookMs, count: items?.count ?? 0, start }
 }
