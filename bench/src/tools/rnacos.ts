@@ -11,7 +11,9 @@ import { Leftovers } from './leftovers.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const PROGRAM = process.env['ROLLCALL_BENCH_RNACOS'] ?? 'rnacos'
-const READY_WITHIN_MS = 60_000
+const READY_WITHIN_MS = 10_000
+/** After some of its starts, r-nacos never stores a configuration. */
+const STARTS_MAX = 5
 /** Longer than any run. */
 const TTL_SECONDS = 3_600
 
@@ -37,6 +39,16 @@ export async function rnacosName(): Promise<string | undefined> {
 export async function startRnacos(core: Core): Promise<Rnacos> {
   const name = await rnacosName()
   if (name === undefined) throw new Error(RNACOS_ADVICE)
+  for (let starts = 1; ; starts += 1) {
+    try {
+      return await startOnce(name, core)
+    } catch (error) {
+      if (starts === STARTS_MAX) throw error
+    }
+  }
+}
+
+async function startOnce(name: string, core: Core): Promise<Rnacos> {
   await using started = new Leftovers()
   const folder = started.use(await temporaryFolder())
   const [httpPort, grpcPort] = [await freePort(), await freePort()]
@@ -68,7 +80,7 @@ export async function startRnacos(core: Core): Promise<Rnacos> {
   }
 }
 
-/** Just after its start, r-nacos may confirm a configuration that it does not store. */
+/** Reads the configuration back, since r-nacos may confirm one that it has not stored. */
 async function storesConfigurations(url: string): Promise<boolean> {
   const configs = `${url}/nacos/v1/cs/configs`
   const body = new URLSearchParams({ dataId: 'ready', group: 'bench', content: 'stored' })
