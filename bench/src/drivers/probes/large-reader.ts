@@ -9,7 +9,6 @@ import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { constants, setPriority } from 'node:os'
-import { gunzipSync } from 'node:zlib'
 import { systemClock } from '@rollcall/runtime'
 import type { Request } from '../../clients/requests.ts'
 import { commands, input, report } from '../conversation.ts'
@@ -30,7 +29,7 @@ export interface Read {
   readonly bytes: number
   readonly tookMs: number
   readonly count: number
-  /** The start of the body, if the request was refused. */
+  /** The start of the body. */
   readonly start: string
 }
 
@@ -57,18 +56,15 @@ async function read({ request, counted, endsWith }: Reading): Promise<Read> {
     text === undefined || isCompressed ? undefined : new Occurrences(text),
   )
   let bytes = 0
-  const { statusCode: status = 0 } = response
-  const refusal: Buffer[] = []
+  let start = ''
   for await (const chunk of response as AsyncIterable<Buffer>) {
-    if (status >= 400) refusal.push(chunk)
+    if (bytes === 0 && !isCompressed) start = chunk.toString('utf8', 0, START_BYTES)
     bytes += chunk.length
     items?.feed(chunk)
     ends?.feed(chunk)
     if (ends?.count) break
   }
   const tookMs = systemClock.monotonicMs() - sinceMs
-  const sent = Buffer.concat(refusal)
-  const body = isCompressed && sent.length > 0 ? gunzipSync(sent) : sent
-  const start = body.toString('utf8', 0, START_BYTES)
+  const { statusCode: status = 0 } = response
   return { status, isCompressed, bytes, tookMs, count: items?.count ?? 0, start }
 }
