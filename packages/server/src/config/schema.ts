@@ -85,7 +85,8 @@ export const ConfigSchema = closedObject({
   zone: text({
     default: 'default',
     ...NAME,
-    description: 'Site of this node. It is also the zone of instances that register without a zone.',
+    description:
+      'Site of this node. It is also the zone of instances that register without a zone.',
     placeholder: 'ZONE',
     changing:
       'New instances get the new zone. A registered instance keeps its zone, even if it registers again, until it is cancelled or expires.',

@@ -188,6 +188,17 @@ test('spreads the claims after the loss of a large home over several ticks', () 
   expect(it.forwarding.waiting).toBe(0)
 })
 
+test.each([
+  [TTL_MS - 1, 'n1'],
+  [TTL_MS, 'n2'],
+])('after a renewal has waited for %i ms, the home is %s', (waitedMs, home) => {
+  const it = setUp()
+  it.pass(1_000, true)
+  it.renew()
+  it.forwarding.tick(it.core.time.lastMs + waitedMs)
+  expect([it.homeOf(), it.forwarding.waiting]).toEqual([home, 0])
+})
+
 /** An instance with `n1` as its home, which `n2` then claims. */
 function handedOver() {
   const it = setUp()

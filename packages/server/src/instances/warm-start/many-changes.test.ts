@@ -30,6 +30,25 @@ test('a slow append pauses, and includes the changes of its pauses', async () =>
   expect(after.ids()).toHaveLength(COUNT - 1)
 })
 
+test('one write takes all changes, even if they need several appends', async () => {
+  const { before, node } = await setUpChanges()
+  const metadata = { large: 'x'.repeat(3_000) }
+  for (let n = 0; n < COUNT; n += 1) before.register(`large${n}`, 'web', { metadata })
+  await before.append()
+  const after = node()
+  await after.load()
+  expect(after.ids()).toHaveLength(2 * COUNT)
+})
+
+test('writes a new number of peers, although no instance has changed', async () => {
+  const before = setUp().node()
+  await before.load()
+  before.plane.core.memory.peerCountChanges.notify()
+  expect(before.warmStart.journal.isComplete).toBe(false)
+  await before.append()
+  expect(before.warmStart.journal.isComplete).toBe(true)
+})
+
 test('until the files are merged, their records are in the cache and not in the table', async () => {
   const { before, clock, node } = await setUpChanges()
   await before.stop()
