@@ -98,6 +98,22 @@ const NUMBERS_FOR_APISIX: readonly IntendedDifference[] = [5, 10].map((weight) =
   triedWith: ["APISIX's Eureka discovery"],
 }))
 
+const SITE_IN_MESSAGES: IntendedDifference = {
+  reason: 'Messages call a linked site a site, as the manual does.',
+  call: /./,
+  place: /^body(?:\.detail|\.sentence)?$/,
+  old: /other zone|linked zones/,
+  new: (old) => old.replaceAll('zone', 'site'),
+}
+
+const CALLERS_SINCE_START: IntendedDifference = {
+  reason: 'The caveat about a node that has started recently is reworded.',
+  call: /./,
+  place: /caveats\[\d+\]$/,
+  old: /A node forgets its callers when it restarts/,
+  new: /A node knows only the callers since its start/,
+}
+
 export const INTENDED: readonly IntendedDifference[] = [
   ...MACHINE_ROUTES,
   ...SENTINEL_ACTIVITY_ROUTE,
@@ -108,4 +124,6 @@ export const INTENDED: readonly IntendedDifference[] = [
   CONSUL_RAW_TYPE,
   CONSUL_WEIGHT_IN_META,
   ...NUMBERS_FOR_APISIX,
+  SITE_IN_MESSAGES,
+  CALLERS_SINCE_START,
 ]

@@ -86,8 +86,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.job }} receives no changes of the zone {{ $labels.zone }}.'
-          description: It serves the last known instances of that zone. Check its nodes and the network.
+          summary: '{{ $labels.job }} receives no changes of the site {{ $labels.zone }}.'
+          description: It serves the last known instances of that site. Check its nodes and the network.
 
       - alert: RollcallMirrorStalled
         expr: max by (job) (rollcall_risks{check="mirrors"}) > 0

@@ -20,7 +20,7 @@ export const VOLATILE_TEXTS: readonly { readonly pattern: RegExp; readonly what:
   { pattern: /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g, what: 'ISO time' },
   { pattern: /\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT/g, what: 'HTTP date' },
   { pattern: /\b[\da-z]{11}\.[\da-z]+\.n1\b/g, what: 'resume token' },
-  { pattern: /(?<=n1 remembers )\d+ \w+/g, what: 'uptime' },
+  { pattern: /(?<=n1 (?:remembers|started) )\d+ \w+/g, what: 'uptime' },
 ]
 
 /** Numbers and strings of which only the type is compared. */
