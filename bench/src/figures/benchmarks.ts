@@ -21,8 +21,6 @@ export const BENCHMARKS = {
   lists: `stalls --only ${LISTS}`,
   'million-lists': `stalls-million --only ${LISTS}`,
   checks: 'checks',
-  fetch: 'sentinel --only fetch-folder',
-  keys: 'catalog --only view',
 } as const
 
 export type Benchmark = keyof typeof BENCHMARKS
