@@ -6,7 +6,7 @@
 
 import type { Benchmark } from './benchmarks.ts'
 
-export type PeerRow = readonly [label: string, benchmark: Benchmark, measure: string]
+type PeerRow = readonly [label: string, benchmark: Benchmark, measure: string]
 
 export interface Peer {
   /** The name in the benchmark's rows. */

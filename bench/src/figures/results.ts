@@ -24,7 +24,7 @@ export interface Result {
   readonly measures: Readonly<Record<string, Measure>>
 }
 
-export interface Measure {
+interface Measure {
   readonly unit: string
   /** For each server, its value in each run. */
   readonly runs: Record<string, number[]>
