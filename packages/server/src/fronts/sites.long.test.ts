@@ -190,7 +190,7 @@ test('keys, sessions and writes refuse another data centre, and a list an unknow
   expect((await t.east.ask('PUT /v1/kv/a?dc=east', { body: 'x' })).text).toBe('true')
   expect((await t.east.ask(`${HEALTH}?dc=north`)).text).toContain('one of /v1/catalog/datacenters')
   expect((await t.east.ask(`${HEALTH}?dc=west`)).text).toContain(
-    'is in zone "west" (http://west.test:7400)',
+    'is in site "west" (http://west.test:7400)',
   )
   expect((await t.east.ask(`${HEALTH}?dc=east`)).text).toBe('[]')
 })
