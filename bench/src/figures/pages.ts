@@ -5,6 +5,7 @@
  * @module
  */
 
+import { markdownTable } from '../tools/table.ts'
 import { chartOf } from './chart.ts'
 import { ETCD, MAIN_CALLS, REGISTRIES } from './peers.ts'
 import { advantagesOver, ratioText, weakestText } from './ratios.ts'
@@ -61,10 +62,4 @@ function ratioTable(results: Results): string {
     return [peer.title, ...main.map(({ median }) => ratioText(median)), weakestText(advantages)]
   })
   return markdownTable(['compared with', ...MAIN_CALLS, "Rollcall's weakest result"], rows)
-}
-
-function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [head, head.map(() => '---'), ...rows]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n')
 }

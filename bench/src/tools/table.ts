@@ -12,8 +12,19 @@ const HEAD = ['measure', 'Rollcall', 'compared with', 'target', 'notes']
 export function tableOf(rows: readonly Row[]): string {
   const cells = rows.map(cellsOf)
   const isUsed = (_: string, column: number) => cells.some((row) => row[column] !== '')
-  const lines = [HEAD, HEAD.map(() => '---'), ...cells]
-  return lines.map((line) => `| ${line.filter(isUsed).join(' | ')} |`).join('\n')
+  return markdownTable(
+    HEAD.filter(isUsed),
+    cells.map((row) => row.filter(isUsed)),
+  )
+}
+
+export function markdownTable(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
+  return [head, head.map(() => '---'), ...rows]
+    .map((cells) => `| ${cells.join(' | ')} |`)
+    .join('\n')
 }
 
 /** Renders a single row with its details, to print it when its scenario ends. */
