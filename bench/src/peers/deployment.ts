@@ -11,7 +11,7 @@ import { Connections } from '../drivers/connections/connections.ts'
 import { paced } from '../drivers/paced.ts'
 import { beside, isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
 import { quantile } from '../tools/quantile.ts'
-import { type Parties, type Party } from './duel.ts'
+import type { Parties, Party } from './duel.ts'
 
 /** The calls of one protocol. */
 interface Deployment {
