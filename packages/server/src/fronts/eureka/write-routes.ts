@@ -158,14 +158,18 @@ async function cancel({ instances, found }: Target): Promise<void> {
 
 async function setStatus({ instances, found, query }: Target): Promise<void> {
   const status = statusIn(query.get('value'))
-  if (status === effectiveStatus(found.record)) return
-  // Scripts remove an override by setting `UP`. Storing an `up` override would hide the instance's
-  // next problem.
-  const isEnd = status === 'up' && ownStatus(found.record) === 'up'
   await instances.setAnywhere(instanceKeyOf(found), {
-    statusOverride: isEnd ? null : status,
+    statusOverride: overrideFor(found, status),
     protocol: 'eureka',
   })
+}
+
+/** Returns the override that gives an instance this status, or null if it needs none. */
+function overrideFor({ record }: ShownInstance, status: InstanceStatus): InstanceStatus | null {
+  if (status === effectiveStatus(record)) return statusOverride(record) ?? null
+  // Scripts remove an override by setting `UP`. Storing an `up` override would hide the instance's
+  // next problem.
+  return status === 'up' && ownStatus(record) === 'up' ? null : status
 }
 
 async function removeOverride({ instances, found, query }: Target): Promise<void> {

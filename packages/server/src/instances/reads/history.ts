@@ -8,6 +8,7 @@ import { signerOf, type HistoryEventName } from '@rollcall/protocol'
 import { HISTORY_MAX } from '../constants.ts'
 import { displacementOf } from '../record/displacement.ts'
 import { isReleased, type InstanceRecord, type Life, type Override } from '../record/record.ts'
+import { isRepeatedOverride } from '../record/repeated-override.ts'
 
 export interface HistoryEvent {
   /** Epoch milliseconds. */
@@ -68,6 +69,15 @@ export function overrideNote(override: Override): Omit<HistoryEvent, 'atMs'> {
   const detail = withPrincipal(override.value ?? '', override)
   const event = override.value === null ? 'override_lifted' : 'override_set'
   return detail === '' ? { event } : { event, detail }
+}
+
+/** Returns the note for a new override of a record, or undefined if it only repeats the old one. */
+export function changedOverrideNote(
+  before: InstanceRecord,
+  override: Override | null | undefined,
+): Omit<HistoryEvent, 'atMs'> | undefined {
+  if (!override || override === before.override) return undefined
+  return isRepeatedOverride(before, override) ? undefined : overrideNote(override)
 }
 
 /**

@@ -9,7 +9,7 @@ import { noteReport } from '../liveness/overdue.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
-import { cancelText, overrideNote } from '../reads/history.ts'
+import { cancelText, changedOverrideNote } from '../reads/history.ts'
 import { stampsOf } from '../loading/load.ts'
 import { merge } from '../record/merge.ts'
 import { applyStanding, hide } from '../liveness/orphans.ts'
@@ -252,7 +252,7 @@ function noteOf(
   if (content && content !== before.content) {
     return { event: 'content_set', detail: `at node "${content.contentVersion.by.node}"` }
   }
-  return override && override !== before.override ? overrideNote(override) : undefined
+  return changedOverrideNote(before, override)
 }
 
 /** Applies a forwarded renewal. Returns true when it has to be forwarded to another home. */

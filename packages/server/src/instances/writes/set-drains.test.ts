@@ -40,10 +40,9 @@ describe('the owner of a drain', () => {
   test('a protocol does not take over the equal drain of an operator', () => {
     const it = setUp()
     it.set('out_of_service')
-    const before = it.record()
     it.set('out_of_service', 'eureka')
     expect(it.override()).toEqual(['out_of_service', undefined])
-    expect(it.record()).toBe(before)
+    expect(it.events()).toEqual(['registered', 'override_set'])
   })
 
   test('a protocol that sets another status owns the override', () => {
@@ -89,9 +88,17 @@ describe('a checked instance that has registered as disabled', () => {
   test('an undrain by another protocol is not a change', () => {
     const it = setUp({ isDisabled: true })
     it.set('out_of_service', 'nacos')
-    const before = it.record()
+    const before = it.events()
     it.set(null, 'consul')
-    expect(it.record()).toBe(before)
+    expect(it.override()).toEqual(['out_of_service', 'nacos'])
+    expect(it.events()).toEqual(before)
+  })
+
+  test('once it is enabled, another protocol that enables it does not disable it', () => {
+    const it = setUp({ isDisabled: true })
+    it.set(null, 'nacos')
+    it.set(null, 'eureka')
+    expect(it.override()).toEqual([null, undefined])
   })
 
   test('an operator can still set an override', () => {
@@ -104,7 +111,7 @@ describe('a checked instance that has registered as disabled', () => {
 describe('the protection of a service', () => {
   const SERVICE = { env: 'default', service: 'web' }
 
-  test('forbidding it twice is one change, and ending it is always a change', () => {
+  test('each request gets a stamp, so that it wins over earlier requests at other nodes', () => {
     const it = setUp()
     const changes = (action: ProtectionAction) => {
       const policies = () =>
@@ -114,7 +121,7 @@ describe('the protection of a service', () => {
       return policies().filter(({ record }) => !before.includes(record)).length
     }
     const actions = ['allow', 'forbid', 'forbid', 'allow', 'end', 'end'] as const
-    expect(actions.map(changes)).toEqual([0, 1, 0, 1, 1, 1])
+    expect(actions.map(changes)).toEqual([1, 1, 1, 1, 1, 1])
   })
 
   test('an unknown service is refused by name', () => {

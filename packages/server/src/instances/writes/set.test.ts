@@ -52,7 +52,6 @@ test.each([
   { metadata: {} },
   { metadata: { x: '1' } },
   { metadata: { nothing: null } },
-  { statusOverride: null },
 ])('a patch without an effect is not a change: %j', (patch) => {
   const it = setUpPlane()
   it.register({}, { metadata: { x: '1' } })

@@ -8,7 +8,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceKey, InstanceRef, ServiceKey } from '../record/instance-key.ts'
 import { present, type ProtectionAction, type Protocol } from '@rollcall/protocol'
 import type { Entry } from '../table/entry.ts'
-import { byPrincipal, overrideNote } from '../reads/history.ts'
+import { byPrincipal, changedOverrideNote, overrideNote } from '../reads/history.ts'
 import { isLatest } from '../loading/memory.ts'
 import { asRegistered, clientValuesOf, clientValuesText, withValues } from '../record/edits.ts'
 import { checkMetadata, isSameFacts, type Facts } from '../record/facts.ts'
@@ -24,6 +24,7 @@ import {
   overrideProtocol,
   stampThrough,
 } from '../record/override-origin.ts'
+import { isRepeatedOverride } from '../record/repeated-override.ts'
 import { exactWeightOf } from '../record/weight.ts'
 import type { CancelContext, WriteContext } from './write-context.ts'
 import {
@@ -49,10 +50,10 @@ export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & WriteConte
   if (!content && !override) return entry
   const { local, principal } = patch
   const detail = principal === undefined ? 'by an operator' : byPrincipal(principal)
-  const patched: ChangeNote = { event: 'content_set', detail }
-  if (content && override) core.remember(entry, patched)
-  const note = override ? overrideNote(override) : patched
-  core.write(entry, { content, override, local }, note)
+  const patched: ChangeNote | undefined = content ? { event: 'content_set', detail } : undefined
+  const overridden = changedOverrideNote(entry.record, override)
+  if (patched && overridden) core.remember(entry, patched)
+  core.write(entry, { content, override, local }, overridden ?? patched)
   return entry
 }
 
@@ -63,17 +64,18 @@ export function patchedParts(
   patch: Patch & WriteContext,
 ): Omit<InstanceRecord, 'life'> {
   const { statusOverride: value, protocol, machine } = patch
-  const disabling = value === null ? disablingProtocol(record) : undefined
+  const staysEnabled = protocol !== undefined && record.override?.value === null
+  const disabling = value === null && !staysEnabled ? disablingProtocol(record) : undefined
   // An instance that registered as disabled can only be enabled through the same protocol. Any
   // other undrain restores the drain that represents the registered status.
   const override =
     disabling !== undefined && disabling !== protocol
       ? registeredDrain(core, record, disabling)
       : patchedOverride(core, record, { value, protocol, machine })
-  return {
-    content: patchedContent(core, record, patch) ?? null,
-    override: override ? signed(override, patch.principal) : null,
-  }
+  const content = patchedContent(core, record, patch) ?? null
+  if (!override) return { content, override: null }
+  const signer = isRepeatedOverride(record, override) ? record.override : patch
+  return { content, override: signed(override, signer?.principal) }
 }
 
 /**
@@ -106,7 +108,8 @@ export function protect(core: PlaneCore, key: ServiceKey, action: ProtectionActi
   const known = service.get(policy.zone, POLICY_ID)?.record ?? EMPTY_RECORD
   const override = patchedOverride(core, known, { value: VALUES[action] })
   if (!override) return
-  core.write(core.table.take(policy, core.feed.revision), { override }, overrideNote(override))
+  const note = changedOverrideNote(known, override)
+  core.write(core.table.take(policy, core.feed.revision), { override }, note)
 }
 
 const VALUES = {
@@ -116,8 +119,7 @@ const VALUES = {
 } as const
 
 /**
- * Returns the new override, or undefined if the same override is already set. `protection_ended`
- * applies to the current moment, so it is always new. If an operator and a protocol set the same
+ * Returns the new override, which may repeat the old one. If an operator and a protocol set the same
  * value, the override becomes the operator's, never the reverse. An operator's drain of one instance
  * also takes over from the drain of its machine.
  */
@@ -137,27 +139,21 @@ function patchedOverride(
       over: stampThrough(core.stamps.next(override?.over), machineLabel(record, machine)),
       value,
     }
-  const before = overrideProtocol(record)
-  const isSame = (override?.value ?? null) === value && value !== 'protection_ended'
-  const setBy = isSame && protocol !== undefined ? before : protocol
-  const isOfMachine = machineMarkOf(record) !== undefined
-  if (isSame && isOfMachine && protocol !== undefined) return undefined
-  const isTakenOver =
-    setBy !== before || isOfMachine || (protocol === undefined && isOfUncertainOrigin(record))
-  if (isSame && !isTakenOver && isLatest(core, override?.over)) return undefined
+  const keepsOrigin = protocol !== undefined && override?.value === value
+  // A new stamp would change the meaning of these two origins.
+  if (keepsOrigin && (machineMarkOf(record) !== undefined || isOfUncertainOrigin(record)))
+    return undefined
+  const setBy = keepsOrigin ? overrideProtocol(record) : protocol
   const over = core.stamps.next(override?.over)
   return { over: value === null ? over : stampThrough(over, setBy), value }
 }
 
-/** Returns the drain that represents a disabled registration, or undefined if the record already has it. */
+/** Returns the drain that represents a disabled registration. */
 function registeredDrain(
   core: PlaneCore,
-  record: InstanceRecord,
+  { override }: InstanceRecord,
   protocol: Protocol,
-): Override | undefined {
-  const { override } = record
-  const isSet = override?.value === 'out_of_service' && hasOverrideOf(record, protocol)
-  if (isSet && isLatest(core, override.over)) return undefined
+): Override {
   return { over: stampThrough(core.stamps.next(override?.over), protocol), value: 'out_of_service' }
 }
 

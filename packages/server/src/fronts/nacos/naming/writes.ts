@@ -123,7 +123,10 @@ function overrideFor(
   const isEnabledByClient = record.content.status !== 'out_of_service'
   const override = statusOverride(record)
   const isEnabled = override ? override !== 'out_of_service' : isEnabledByClient
-  if (enabled === undefined || enabled === isEnabled) return undefined
+  // Clients also send `enabled: true` when they only change the weight. That must not end a drain
+  // that this node has not received yet.
+  if (enabled === undefined || (enabled && isEnabled)) return undefined
+  if (enabled === isEnabled) return override ?? null
   if (enabled === isEnabledByClient) return null
   return enabled ? 'up' : 'out_of_service'
 }

@@ -1,0 +1,24 @@
+/**
+ * A request for an override always gets a new stamp, even if its node already has that override.
+ * Otherwise it would lose to an earlier change that another node has accepted and not yet sent.
+ * Such a repetition only moves the stamp: it keeps the principal, and is not an event.
+ *
+ * @module
+ */
+
+import { machineMarkOf } from './machine-mark.ts'
+import { isOfUncertainOrigin, overrideProtocol } from './override-origin.ts'
+import type { InstanceRecord, Override } from './record.ts'
+
+/** Whether `override` has the same value and the same origin as the override of the record. */
+export function isRepeatedOverride(before: InstanceRecord, override: Override): boolean {
+  // This value applies to the moment of its stamp, so it is always new.
+  if (override.value === 'protection_ended') return false
+  const after = { ...before, override }
+  return (
+    override.value === (before.override?.value ?? null) &&
+    overrideProtocol(after) === overrideProtocol(before) &&
+    isOfUncertainOrigin(after) === isOfUncertainOrigin(before) &&
+    machineMarkOf(after)?.machine === machineMarkOf(before)?.machine
+  )
+}
