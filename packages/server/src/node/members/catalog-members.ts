@@ -18,7 +18,10 @@ import { requestNode } from '../../http/members/request-node.ts'
 import type { CatalogMembers } from '../../operations/catalog-members.ts'
 import type { MemberCatalog } from './member-catalog.ts'
 
-/** etcd rejects changes for five seconds after a member has started. */
+/**
+ * A member that is starting responds within seconds. The members of releases before 0.7.0 also
+ * reject changes for five seconds after a start.
+ */
 const ACCEPTS_WITHIN_MS = 8_000
 const RETRY_AFTER_MS = 500
 

@@ -13,6 +13,7 @@ import type { Config } from '../../config/index.ts'
 import {
   assertMayJoin,
   type Candidate,
+  type EtcdMember,
   type Membership,
   type MemberStart,
   type OwnMember,
@@ -23,6 +24,7 @@ import type { OtherNodes } from './other-nodes.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 
 const RETRY_AFTER_MS = 500
+const NAMED_WITHIN_MS = 500
 
 export interface MemberBootstrapOptions extends ClockAndLog {
   readonly config: Pick<Config, 'id' | 'join' | 'peers'>
@@ -75,7 +77,7 @@ export class MemberBootstrap {
       const members = await this.#try(() => membership.list(), 'quietly')
       if (members && hasOwnCatalog()) return 'refused'
       const start = members
-        ? await this.#try(() => this.#join(members.flatMap(({ peerURLs }) => peerURLs)))
+        ? await this.#try(() => this.#join(members, signal))
         : await this.#found(sinceMs)
       if (start) {
         this.#waitsFor = undefined
@@ -85,10 +87,18 @@ export class MemberBootstrap {
     return undefined
   }
 
-  async #join(urls: readonly string[]): Promise<MemberStart> {
-    const { member, membership, candidate, certificate: tls } = this.#options
+  async #join(
+    members: readonly EtcdMember[],
+    signal: AbortSignal,
+  ): Promise<MemberStart | undefined> {
+    const { member, membership, candidate, certificate: tls, clock } = this.#options
     this.#founding = 'undecided'
+    const urls = members.flatMap(({ peerURLs }) => peerURLs)
     await assertMayJoin({ program: (await member.check()).program, tls }, urls)
+    await membership.add(candidate)
+    // A member gets its stable name just after its vote, and etcd does not start with an outdated
+    // list of members. The second call only reads the list again.
+    if (!(await clock.sleep(NAMED_WITHIN_MS, signal))) return undefined
     const { initialCluster } = await membership.add(candidate)
     return { kind: 'join', token: candidate.id, initialCluster }
   }

@@ -110,6 +110,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       prefix: config.etcdPrefix,
       scheme: certificate ? 'https' : 'http',
       isRunning: (member) => neighbours.isRunning(member),
+      isAvailable: (member) => neighbours.isAvailable(member, this.local?.view),
     })
     this.#content = new MemberContent(options)
     this.local =

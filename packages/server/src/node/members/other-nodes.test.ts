@@ -53,3 +53,23 @@ test('finds the nodes in a file of release 0.2.0, but opens no tunnel before a p
   expect(neighbours.seeds).toEqual([address, '127.0.0.1:25501'])
   expect(neighbours.tunnelAddresses).toEqual([])
 })
+
+const UNREACHABLE = { ID: '10', name: 'n2', peerURLs: [], clientURLs: [], isLearner: false }
+const RESPONDING = { state: 'running', url: '', memberId: 'a', revision: 1 } as const
+
+test.each([
+  [RESPONDING, true],
+  [{ ...RESPONDING, state: 'failed' }, false],
+  [{ ...RESPONDING, revision: undefined }, false],
+  [{ ...RESPONDING, memberId: 'b' }, false],
+  [undefined, false],
+])('a node without a member takes the report %j as available: %s', async (member, expected) => {
+  const { neighbours } = await setUp({ node: 'n2', catalog: { member } })
+  expect(await neighbours.isAvailable(UNREACHABLE, undefined)).toBe(expected)
+})
+
+test('a node with a member needs the raft port of each member but its own', async () => {
+  const { neighbours } = await setUp({ node: 'n2', catalog: { member: RESPONDING } })
+  expect(await neighbours.isAvailable(UNREACHABLE, { ...RESPONDING, memberId: 'b' })).toBe(false)
+  expect(await neighbours.isAvailable(UNREACHABLE, RESPONDING)).toBe(true)
+})

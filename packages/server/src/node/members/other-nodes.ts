@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { OwnMemberView } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import { formatMemberId, isRunningAt, type EtcdMember } from '../../engines/etcd/index.ts'
@@ -171,6 +172,19 @@ export class OtherNodes {
         other?.memberId === formatMemberId(member.ID) && other.state !== 'removed',
     )
     return isReported || (await isRunningAt(member, { tls }))
+  }
+
+  /**
+   * Whether a member's etcd responds. `own` is the member of this node, whose advertised address a
+   * NAT may hide from it. A node without a member may be unable to reach any raft port, so it also
+   * accepts the reports of the other nodes.
+   */
+  async isAvailable(member: EtcdMember, own: OwnMemberView | undefined): Promise<boolean> {
+    if (await isRunningAt(member, { tls: this.#options.certificate })) return true
+    const views = own ? [own] : (await this.ask()).reports.map((report) => report.member)
+    const view = views.find((one) => one?.memberId === formatMemberId(member.ID))
+    // A member that hangs is still `running`, but reports no revision.
+    return view?.state === 'running' && view.revision !== undefined
   }
 
   /**

@@ -84,6 +84,8 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
     }),
     // Later releases enable this by default. Without it, a member that rejoins deposes the leader.
     ...(!isFrom(version, '3.5') && { 'pre-vote': 'true' }),
+    // `majority-check.ts` replaces this check, which can count a connected member as down forever.
+    'strict-reconfig-check': 'false',
     logger: 'zap',
     'log-outputs': 'stderr',
     'log-level': 'warn',

@@ -8,12 +8,11 @@ import { expect, test } from 'vitest'
 import { spanOf } from '../keyspace.ts'
 import { METHODS } from '../client/methods.ts'
 import { MemberLook, type MemberFacts } from './member-look.ts'
-import { Membership } from './membership.ts'
-import { isRunningAt } from './raft-api.ts'
 import type { OwnMember, OwnMemberOptions } from './own-member.ts'
 import {
   ask,
   FOUND,
+  membershipAt,
   joinCluster,
   setUpMember,
   put,
@@ -85,12 +84,7 @@ test('a learner whose node has ended makes room for another one', async () => {
   const first = await setUpMember()
   const founder = first.open()
   await founder.begin(FOUND)
-  const membership = new Membership({
-    ask: (method, request) => ask(founder.url, method, request),
-    prefix: '/rollcall',
-    scheme: 'http',
-    isRunning: (member) => isRunningAt(member, {}),
-  })
+  const membership = membershipAt(founder.url)
   const second = await setUpMember({ name: 'n2' })
   const learner = second.open()
   const { initialCluster } = await membership.add({ id: 'n2', raft: second.raft })

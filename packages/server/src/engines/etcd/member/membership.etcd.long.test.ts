@@ -23,6 +23,7 @@ async function setUp(count = 1) {
         prefix: '/rollcall',
         scheme: 'http',
         isRunning: (member) => isRunningAt(member, {}),
+        isAvailable: (member) => isRunningAt(member, {}),
       }),
   )
   const [first] = memberships
@@ -90,6 +91,16 @@ test('replaces the member of a node that has lost its data, but not one that run
     isLearner: true,
   })
   expect(members.map(({ ID }) => ID)).not.toContain(lost?.ID)
+})
+
+test('while one of three members is down, the only possible change is its removal', async () => {
+  await using t = await setUp(3)
+  await t.etcd.members[2]?.kill()
+  const candidate = { id: 'n4', raft: await freeAddress() }
+  await until('there is a leader', () => t.membership.announceJoin(candidate.raft).then(() => true))
+  await expect(t.membership.remove('m1')).rejects.toThrow('do not respond: "m2"')
+  await expect(t.membership.add(candidate)).rejects.toThrow('do not respond: "m2"')
+  await until('the member is removed', () => t.membership.remove('m2'))
 })
 
 test('hands the leadership over through the member that leads', async () => {

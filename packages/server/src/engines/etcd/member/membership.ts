@@ -6,8 +6,8 @@
  * Unix socket on each of the other nodes. While the other members know only an outdated address of
  * the member, their nodes relay from that socket to the member.
  *
- * etcd refuses membership changes for about five seconds after a member has connected, and allows
- * only one new member at a time. So every call is a single attempt, and the caller retries.
+ * etcd allows only one new member at a time, and a change needs enough available members. So every
+ * call is a single attempt, and the caller retries.
  *
  * @module
  */
@@ -19,6 +19,7 @@ import type { EtcdMember } from '../client/messages.ts'
 import { formatMemberId } from '../member-probes.ts'
 import { METHODS, type Method } from '../client/methods.ts'
 import type { InitialMember } from './etcd-arguments.ts'
+import { assertMayGrow, assertMayShrink, type IsAvailable } from './majority-check.ts'
 
 /** More voters make writes slower, and do not make the cluster safer. */
 const MEMBERS_MAX = 5
@@ -40,8 +41,9 @@ export interface MembershipOptions {
   readonly prefix: string
   /** `https` if the members use certificates. */
   readonly scheme: 'http' | 'https'
-  /** Whether a member runs, at any address. */
+  /** Whether a member runs at any address, or a running node has its data. It is then never replaced. */
   readonly isRunning: (member: EtcdMember) => Promise<boolean>
+  readonly isAvailable: IsAvailable
 }
 
 /** A node that wants a member: its id, and the address at which the other members reach it. */
@@ -106,6 +108,7 @@ export class Membership {
     const listed = await this.list()
     for (const earlier of listed.filter(isEarlier)) {
       if (await this.#options.isRunning(earlier)) throw stillRuns(earlier)
+      await this.#assertRemovable(earlier, listed)
     }
     const members = await this.#without(listed, isEarlier)
     const own = members.find(({ peerURLs }) => peerURLs.includes(url))
@@ -113,6 +116,7 @@ export class Membership {
     const abandoned = await Promise.all(members.map((member) => this.#isAbandoned(member)))
     const others = await this.#without(members, (member) => abandoned[members.indexOf(member)])
     if (others.length >= MEMBERS_MAX) throw tooMany()
+    await assertMayGrow(others.filter(hasVote), this.#options.isAvailable)
     const added = await this.#send(METHODS.memberAdd, { peerURLs: [url], isLearner: true })
     return admissionOf(added.member, { id, members: added.members })
   }
@@ -138,12 +142,12 @@ export class Membership {
     if (member.isLearner) await this.#send(METHODS.memberPromote, { ID: member.ID })
   }
 
-  /** Returns false if the node has no member. Rejects with `last_voter`. */
+  /** Returns false if the node has no member. Rejects with `last_voter` and `unavailable`. */
   async remove(id: string): Promise<boolean> {
     const members = await this.list()
     const member = members.find(({ name }) => name === id)
     if (!member) return false
-    if (!member.isLearner && members.filter(hasVote).length === 1) throw lastVoter(id)
+    await this.#assertRemovable(member, members)
     await this.#send(METHODS.memberRemove, { ID: member.ID })
     return true
   }
@@ -187,6 +191,13 @@ export class Membership {
 
   urlOf(raft: string): string {
     return `${this.#options.scheme}://${raft}`
+  }
+
+  async #assertRemovable(member: EtcdMember, members: readonly EtcdMember[]): Promise<void> {
+    if (member.isLearner) return
+    const remaining = members.filter((other) => other !== member && hasVote(other))
+    if (remaining.length === 0) throw lastVoter(member.name)
+    await assertMayShrink(remaining, this.#options.isAvailable)
   }
 
   /** Removes the members that `isOld` selects, and returns the others. */
@@ -288,6 +299,7 @@ const REFUSALS: readonly (readonly [string, () => RegistryError])[] = [
         'The new member is still copying the catalog; try again in a second.',
       ),
   ],
+  // Only the members of releases before 0.7.0 give this answer.
   [
     'unhealthy cluster',
     () =>

@@ -4,10 +4,8 @@ import { TcpProxy, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { METHODS } from '../client/methods.ts'
 import { spanOf } from '../keyspace.ts'
-import { Membership } from './membership.ts'
 import { partialCopyBytes } from './partial-copies.ts'
-import { isRunningAt } from './raft-api.ts'
-import { ask, FOUND, put, setUpMember, valueAt } from './testing/member-fixture.ts'
+import { ask, FOUND, membershipAt, put, setUpMember, valueAt } from './testing/member-fixture.ts'
 
 const MIB = 1_024 ** 2
 const JOINS = spanOf('/rollcall/!join/')
@@ -31,12 +29,7 @@ async function startLeader(): Promise<string> {
 
 test('a member that copies over a slow link shows its progress, and keeps its place', async () => {
   const url = await startLeader()
-  const membership = new Membership({
-    ask: (method, request) => ask(url, method, request),
-    prefix: '/rollcall',
-    scheme: 'http',
-    isRunning: (member) => isRunningAt(member, {}),
-  })
+  const membership = membershipAt(url)
   await using link = await TcpProxy.open()
   const { open, raft, options } = await setUpMember({
     name: 'n2',

@@ -14,7 +14,9 @@ import { etcdProgram, type EtcdRelease } from '../../../../../../../scripts/prog
 import { recordingLog } from '../../../../testing/observers/recording-log.ts'
 import { Endpoint } from '../../client/endpoint.ts'
 import { METHODS, type Method } from '../../client/methods.ts'
+import { Membership } from '../membership.ts'
 import { OwnMember, type OwnMemberOptions } from '../own-member.ts'
+import { isRunningAt } from '../raft-api.ts'
 
 export const FOUND = { kind: 'found', token: 'one' } as const
 
@@ -65,6 +67,17 @@ export async function ask<Request, Response>(
   } finally {
     endpoint.close()
   }
+}
+
+/** Changes the membership through the member at this client URL. */
+export function membershipAt(url: string): Membership {
+  return new Membership({
+    ask: (method, request) => ask(url, method, request),
+    prefix: '/rollcall',
+    scheme: 'http',
+    isRunning: (member) => isRunningAt(member, {}),
+    isAvailable: (member) => isRunningAt(member, {}),
+  })
 }
 
 /** Adds a member to the cluster of another one, and returns when it has a vote. */
