@@ -380,10 +380,14 @@ export class PlaneCore {
       this.statusChanges.notify(entry, statusBefore, note)
     const looksSame =
       entry.heldSinceMs === before.heldMs && isSameToClients(before.record, entry.record)
-    if (shown === before.shown && (!shown || looksSame)) return
-    this.feed.append(entry, shown ? undefined : note?.reason)
-    this.options.metrics.changes.inc()
-    this.#neighbours.zones?.changed(entry)
+    const isVisible = shown !== before.shown || (shown && !looksSame)
+    if (isVisible) {
+      this.feed.append(entry, shown ? undefined : note?.reason)
+      this.options.metrics.changes.inc()
+    }
+    // Other sites also need the stamp of an override, to confirm their writes and for their digests.
+    if (isVisible || (shown && entry.record.override !== before.record.override))
+      this.#neighbours.zones?.changed(entry)
   }
 }
 

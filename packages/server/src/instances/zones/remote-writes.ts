@@ -12,6 +12,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import { checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import { merge } from '../record/merge.ts'
 import { EMPTY_RECORD, isLive, signed, type InstanceRecord, type Patch } from '../record/record.ts'
+import { isRepeatedOverride } from '../record/repeated-override.ts'
 import { receive } from '../replication/receive.ts'
 import { patchedParts } from '../writes/set.ts'
 import type { Contacts } from './contacts.ts'
@@ -43,6 +44,12 @@ export class RemoteWrites {
     const { record } = remote.copy
     if (!isLive(record)) return
     const parts = patchedParts(this.#options.core, record, { ...patch, principal })
+    if (!parts.content && parts.override && isRepeatedOverride(record, parts.override)) {
+      // Send it only once, since a site before release 0.7.0 never confirms a repetition.
+      const [node] = this.#nodesOf(remote)
+      if (node !== undefined) this.#options.send(node, messageOf(remote, parts, principal))
+      return
+    }
     await this.#write(remote, parts, principal)
   }
 
@@ -65,12 +72,12 @@ export class RemoteWrites {
     parts: Partial<InstanceRecord>,
     principal?: string,
   ): Promise<void> {
-    const { core, contacts, send } = this.#options
-    const { zone, state } = remote.homeZone
-    const record = { ...EMPTY_RECORD, ...parts }
+    const { core, send } = this.#options
+    const { zone } = remote.homeZone
+    const write = messageOf(remote, parts, principal)
     const isDone = (): boolean =>
-      !remote.copy.isListed || merge(remote.copy.record, record) === remote.copy.record
-    const nodes = state === 'reachable' ? contacts.nodesOf(zone) : []
+      !remote.copy.isListed || merge(remote.copy.record, write.record) === remote.copy.record
+    const nodes = this.#nodesOf(remote)
     for (let attempt = 0; !isDone(); attempt += 1) {
       const node = nodes[attempt % nodes.length]
       if (node === undefined || attempt === ATTEMPTS) {
@@ -79,17 +86,25 @@ export class RemoteWrites {
           details: { zone },
         })
       }
-      send(node, {
-        kind: 'zone-write',
-        key: instanceKeyOf(remote),
-        record,
-        ...(principal && { principal }),
-      })
+      send(node, write)
       for (let waitedMs = 0; waitedMs < ATTEMPT_MS && !isDone(); waitedMs += POLL_EVERY_MS) {
         await pause(core.options.clock, POLL_EVERY_MS)
       }
     }
   }
+
+  #nodesOf({ homeZone: { zone, state } }: RemoteEntry): readonly string[] {
+    return state === 'reachable' ? this.#options.contacts.nodesOf(zone) : []
+  }
+}
+
+function messageOf(
+  remote: RemoteEntry,
+  parts: Partial<InstanceRecord>,
+  principal: string | undefined,
+): WriteMessage {
+  const record = { ...EMPTY_RECORD, ...parts }
+  return { kind: 'zone-write', key: instanceKeyOf(remote), record, ...(principal && { principal }) }
 }
 
 /** Applies the write of another zone, and replicates it. Such a write can end a life, but not begin one. */

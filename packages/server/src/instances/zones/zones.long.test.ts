@@ -137,6 +137,28 @@ test('every node of both zones names the principal of a forwarded write', async 
   expect(received).toEqual(['wanda', 'dora', 'carl'].map((principal) => ['east e2', principal]))
 })
 
+test('another site takes over a drain, and repeats it against an undrain in transit', async () => {
+  const { e2, w1, run, cut, settle } = setUp()
+  const ref = { ...WEB, ...WEST, id: 'a' }
+  const drain = { statusOverride: 'out_of_service' } as const
+  const override = () => w1.plane.instance(ref).instance.record.override
+  put(w1, 'a')
+  w1.plane.set(ref, { ...drain, protocol: 'eureka' })
+  run(50)
+  await settle(e2.plane.setAnywhere(ref, drain, { principal: 'dora' }))
+  expect(override()?.principal).toBe('dora')
+
+  w1.plane.set(ref, { statusOverride: null })
+  e2.plane.core.stamps.observe(w1.plane.core.stamps.next().at)
+  await settle(e2.plane.setAnywhere(ref, drain))
+  run(200)
+  expect(override()?.value).toBe('out_of_service')
+
+  cut()
+  run(10_000)
+  await expect(e2.plane.setAnywhere(ref, drain)).resolves.toBeDefined()
+})
+
 test('a patch or a cancel with a zone goes to the site that holds the instance', async () => {
   const { e2, w1, w2, run, cut, settle } = setUp()
   const ref = { ...WEB, ...WEST, id: 'a' }
