@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
-import { statusOverride, type Patch } from './record.ts'
+import { CERTAIN_OPERATOR, stampThrough } from './override-origin.ts'
+import { EMPTY_RECORD, statusOverride, type Patch } from './record.ts'
+import { isRepeatedOverride } from './repeated-override.ts'
 
 const REF = { env: 'default', service: 'web', id: 'a' }
 const DRAIN = { statusOverride: 'out_of_service' } as const
@@ -64,4 +66,15 @@ test.each<[Patch, Patch]>([
     expect(recordAt(node).override?.principal).toBe('bob')
     expect(node.plane.explain(REF).history).toHaveLength(3)
   }
+})
+
+test.each([
+  ['down', CERTAIN_OPERATOR, true],
+  ['down', 'operator', false],
+  ['protection_ended', CERTAIN_OPERATOR, false],
+] as const)('an operator repeats %s with the label %s: %s', (value, label, expected) => {
+  const by = { node: 'A', inc: 0 }
+  const before = { ...EMPTY_RECORD, override: { value, over: stampThrough({ at: 1, by }, label) } }
+
+  expect(isRepeatedOverride(before, { value, over: stampThrough({ at: 2, by }) })).toBe(expected)
 })

@@ -76,6 +76,7 @@ describe('a checked instance that has registered as disabled', () => {
 
   test.for([
     ['no override', undefined, undefined],
+    ['a lifted override', null, 'nacos'],
     ['the drain of an operator', 'out_of_service', undefined],
     ['another override of its protocol', 'down', 'nacos'],
   ] as const)('with %s, the undrain of an operator leaves it disabled', ([, value, protocol]) => {
