@@ -36,7 +36,14 @@ import {
 import { diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
-import { clockRisks, peerRisks, sitePolicyRisks, versionRisks, zoneRisks } from './checks/peers.ts'
+import {
+  clockRisks,
+  peerRisks,
+  possiblyRunning,
+  sitePolicyRisks,
+  versionRisks,
+  zoneRisks,
+} from './checks/peers.ts'
 import { findInPrograms, type ProgramParts } from './checks/programs.ts'
 import { givenUpRisks } from './members/given-up.ts'
 import type { MemberCatalog } from './members/index.ts'
@@ -149,7 +156,7 @@ function findInCluster(
   const status = catalog.status()
   const policies = ofNodes(instances, ({ metadata }) => metadata['sites'] ?? 'all')
   const misconfigured = ofCatalog?.neighbours.misconfigured ?? []
-  const running = misconfigured.flatMap(({ id }) => id ?? [])
+  const running = possiblyRunning(misconfigured, members)
   const lacksMajority = ofCatalog?.hasMajority === false
   const hasPeers =
     hasOthers || misconfigured.length > 0 || members.some(({ isStopped }) => isStopped)

@@ -25,6 +25,18 @@ export interface PeerFacts {
   readonly lacksMajority?: boolean
 }
 
+/**
+ * Returns the value for `PeerFacts.running`. A node with another secret does not reveal its id, so
+ * it may be any member whose address is unknown, such as one that has joined a moment ago.
+ */
+export function possiblyRunning(
+  misconfigured: readonly { readonly id: string | undefined }[],
+  members: readonly Pick<ClusterNode, 'id' | 'address'>[],
+): string[] {
+  const withoutAddress = members.filter(({ address }) => address === '').map(({ id }) => id)
+  return misconfigured.flatMap(({ id }) => id ?? withoutAddress)
+}
+
 export function peerRisks(facts: PeerFacts): string[] {
   const { members: all, peers, running = [] } = facts
   const members = all.filter(({ id }) => !running.includes(id))
