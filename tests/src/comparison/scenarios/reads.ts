@@ -9,6 +9,7 @@ import type { Request } from '../nodes/connections.ts'
 import type { Subject } from '../recording.ts'
 
 const AS_JSON = { accept: 'application/json' }
+const EXPLAIN = 'native explain'
 
 /** Returns the reads of a service, by label. `env` is omitted by the protocols that have none. */
 export function readsOf(name: string, env = 'default'): Record<string, Request> {
@@ -21,7 +22,7 @@ export function readsOf(name: string, env = 'default'): Record<string, Request> 
     'native service': { line: `GET ${API_BASE}/services/${stored}?env=${env}` },
     'native list': { line: `GET ${API_BASE}/services?env=${env}` },
     'native watch': { line: `GET ${API_BASE}/watch?${native}` },
-    'native explain': { line: `GET ${API_BASE}/explain?${native}` },
+    [EXPLAIN]: { line: `GET ${API_BASE}/explain?${native}` },
     'Prometheus targets': { line: `GET ${API_BASE}/prometheus/targets?${native}` },
     'bilibili fetch': { line: `GET /discovery/fetch?env=${env}&appid=${inUrl}&status=3` },
     'article fetch': { line: 'POST /api/fetch', body: { env, appid: name } },
@@ -49,5 +50,8 @@ export async function recordReads(
   step: string,
   reads: Readonly<Record<string, Request>>,
 ): Promise<void> {
-  await node.recordAll(Object.entries(reads).map(([label, read]) => [`${step} > ${label}`, read]))
+  const { [EXPLAIN]: explain, ...others } = reads
+  await node.recordAll(Object.entries(others).map(([label, read]) => [`${step} > ${label}`, read]))
+  // `explain` counts the callers of a service, so its answer depends on the reads before it.
+  if (explain) await node.record(`${step} > ${EXPLAIN}`, explain)
 }
