@@ -96,8 +96,8 @@ export class MemberBootstrap {
     const urls = members.flatMap(({ peerURLs }) => peerURLs)
     await assertMayJoin({ program: (await member.check()).program, tls }, urls)
     await membership.add(candidate)
-    // A member gets its stable name just after its vote, and etcd does not start with an outdated
-    // list of members. The second call only reads the list again.
+    // The member that joined before gets its stable name just after its vote, and etcd exits if its
+    // list of members is outdated. The second call keeps the learner, and returns the current list.
     if (!(await clock.sleep(NAMED_WITHIN_MS, signal))) return undefined
     const { initialCluster } = await membership.add(candidate)
     return { kind: 'join', token: candidate.id, initialCluster }
