@@ -1,7 +1,8 @@
 /**
- * A request for an override always gets a new stamp, even if its node already has that override.
+ * A request for an override gets a new stamp, even if its node already has that override.
  * Otherwise it would lose to an earlier change that another node has accepted and not yet sent.
  * Such a repetition only moves the stamp: it keeps the principal, and is not an event.
+ * `SPEC.md` lists the exceptions to this rule, O9.
  *
  * @module
  */

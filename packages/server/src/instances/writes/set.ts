@@ -64,6 +64,7 @@ export function patchedParts(
   patch: Patch & WriteContext,
 ): Omit<InstanceRecord, 'life'> {
   const { statusOverride: value, protocol, machine } = patch
+  // A protocol that repeats an undrain must not bring back a drain that has already been lifted.
   const staysEnabled = protocol !== undefined && record.override?.value === null
   const disabling = value === null && !staysEnabled ? disablingProtocol(record) : undefined
   // An instance that registered as disabled can only be enabled through the same protocol. Any
