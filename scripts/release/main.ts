@@ -37,7 +37,8 @@ const USAGE = `Usage: npm run release -- [STEP…] [--jobs N] [--fresh] [--statu
   --status   only print the table`
 
 const FOLDER = join(ROOT, '.cache/release')
-const STEP_LIMIT_MS = 45 * 60_000
+/** Stops a step that hangs. `long/process` needs about half of this time on two slow cores. */
+const STEP_LIMIT_MS = 90 * 60_000
 const UNCOMMITTED: Outcome = {
   isPassed: false,
   remark: 'the installation from git needs all changes committed',
