@@ -28,6 +28,7 @@ export const COMMAND_TERMS: readonly (readonly [phrase: string, forCommand: stri
   ['set ROLLCALL_CA or the option "ca"', 'set --ca or ROLLCALL_CA'],
   ['call /explain to see', 'run "rollcall explain" to see'],
   ['choose a zone with "zone"', 'choose one with --zone'],
+  ['name that zone with "zone"', 'name that zone with --zone'],
   ['register an instance, or wait for one with "wait"', '"rollcall services" lists the services'],
   ['list the sessions to see the present ones', '"rollcall session list" lists the present ones'],
   ['; list its versions', '; run "rollcall kv history" for its versions'],

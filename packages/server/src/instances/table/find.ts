@@ -88,9 +88,20 @@ export function findRemotes(core: PlaneCore, ref: InstanceRef): RemoteEntry[] {
   return remotes.filter(({ zone, copy }) => copy.isListed && (ref.zone ?? zone) === zone)
 }
 
-export function instanceNotFound({ service, env, zone, id }: InstanceRef): RegistryError {
+/** Finds the instance of another site that a write has missed because it names no zone. */
+export function findMissedRemote(core: PlaneCore, ref: InstanceRef): RemoteEntry | undefined {
+  return ref.zone === undefined ? findRemotes(core, ref).find(({ hidden }) => !hidden) : undefined
+}
+
+/** `missed` is the result of `findMissedRemote`. */
+export function instanceNotFound(
+  { service, env, zone, id }: InstanceRef,
+  missed?: RemoteEntry,
+): RegistryError {
   const where = zone === undefined ? `env "${env}"` : `env "${env}", zone "${zone}"`
-  const message = `Service "${service}" has no instance "${id}" in ${where}; register it, or call /explain to see why it is missing.`
+  const message = missed
+    ? `Instance "${id}" of "${service}" belongs to another site, and has the zone "${missed.zone}". To change it from this site, name that zone with "zone".`
+    : `Service "${service}" has no instance "${id}" in ${where}; register it, or call /explain to see why it is missing.`
   const details = zone === undefined ? { service, env, id } : { service, env, zone, id }
   return new RegistryError('instance_not_found', message, { details })
 }

@@ -66,7 +66,8 @@ export async function cancelAnywhere(
   // removed the instance's definition, or if this call ends an override that outlasted an
   // operator's cancel or a restore.
   const hasEffect = removal !== undefined || hasOverrideOf(record, context.protocol)
-  if (!hasEffect || record.life?.cancelled === false) cancel(core, key, context)
+  if (!hasEffect) cancel(core, ref, context)
+  else if (record.life?.cancelled === false) cancel(core, key, context)
   // A drain that represents the registered status ends with the registration, whoever cancels it.
   const hasLifted =
     liftOwnOverride(core, key, context) ||

@@ -7,7 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { InstanceRef } from '../record/instance-key.ts'
 import type { Entry } from '../table/entry.ts'
-import { instanceNotFound, resolve } from '../table/find.ts'
+import { findMissedRemote, instanceNotFound, resolve } from '../table/find.ts'
 import { byPrincipal, principalText } from '../reads/history.ts'
 import { checkNewProcessStart, checkProcessStart, compareProcess } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
@@ -50,7 +50,7 @@ export function cancel(core: PlaneCore, ref: InstanceRef, context: CancelRequest
     if (!life) throw instanceNotFound(key)
     return
   }
-  if (!entry || !life || life.cancelled) throw instanceNotFound(key)
+  if (!entry || !life || life.cancelled) throw instanceNotFound(key, findMissedRemote(core, ref))
   // A peer that this node has not met may have a later lifetime. A cancel without a process start must
   // end that too, so it takes a new lifetime.
   const mayHaveLater = processStartMs === undefined && !isLatest(core, life.lifetime)

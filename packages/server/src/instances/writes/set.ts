@@ -12,7 +12,7 @@ import { byPrincipal, changedOverrideNote, overrideNote } from '../reads/history
 import { isLatest } from '../loading/memory.ts'
 import { asRegistered, clientValuesOf, clientValuesText, withValues } from '../record/edits.ts'
 import { checkMetadata, isSameFacts, type Facts } from '../record/facts.ts'
-import { find, instanceNotFound } from '../table/find.ts'
+import { find, findMissedRemote, instanceNotFound } from '../table/find.ts'
 import type { ChangeNote } from '../change-note.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { machineLabel, machineMarkOf } from '../record/machine-mark.ts'
@@ -45,7 +45,7 @@ export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & WriteConte
   checkName(ref, patch.protocol)
   const entry = find(core, ref)
   // To clients, a hidden instance does not exist.
-  if (entry?.isShown() !== true) throw instanceNotFound(ref)
+  if (entry?.isShown() !== true) throw instanceNotFound(ref, findMissedRemote(core, ref))
   const { content, override } = patchedParts(core, entry.record, patch)
   if (!content && !override) return entry
   const { local, principal } = patch

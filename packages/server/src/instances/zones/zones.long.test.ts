@@ -98,6 +98,23 @@ test('a late copy of a page does not undo the pages after it', () => {
   }
 })
 
+test('the refusal of a write without a zone names the zone of the instance at the other site', async () => {
+  const { e1, w1, run } = setUp()
+  const ref = { ...WEB, id: 'a' }
+  w1.register('a', 'of west')
+  run(50)
+
+  const advice = 'belongs to another site, and has the zone "west"'
+  await expect(e1.plane.setAnywhere(ref, { weight: 2 })).rejects.toThrow(advice)
+  await expect(e1.plane.cancelAnywhere(ref)).rejects.toThrow(advice)
+  const local = e1.plane.setAnywhere({ ...ref, zone: 'west' }, { weight: 2 }, { local: true })
+  await expect(local).rejects.toThrow('has no instance "a"')
+
+  w1.plane.cancel(ref)
+  run(50)
+  await expect(e1.plane.cancelAnywhere(ref)).rejects.toThrow('has no instance "a"')
+})
+
 test('a write without a zone never changes an instance of another site, but a read finds it', async () => {
   const { e1, w1, run } = setUp()
   const ref = { ...WEB, id: 'a' }
