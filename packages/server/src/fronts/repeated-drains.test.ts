@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { register } from './eureka/testing/calls.ts'
+import { instanceAt, register } from './eureka/testing/calls.ts'
 import { ORDERS, setUpNacos, type NacosHarness } from './nacos/testing/calls.ts'
 
 interface Client {
@@ -37,4 +37,13 @@ test.for([
     areStamped.push((override()?.over.at ?? 0) > before)
   }
   expect(areStamped).toEqual(expected)
+})
+
+test("a Eureka status that equals the client's own does not outlast it", async () => {
+  await using t = await setUpNacos({ fronts: ['eureka', 'nacos'] })
+  await register(t, { status: 'DOWN' })
+  await t.ask('PUT /eureka/apps/ORDERS/a/status?value=DOWN')
+  await register(t, { status: 'UP' })
+
+  expect(await instanceAt(t)).toMatchObject({ status: 'UP' })
 })

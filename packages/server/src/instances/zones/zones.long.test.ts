@@ -418,3 +418,16 @@ test('a node warns once if a linked zone never answers, and not if it does', () 
   it.run(FIRST_ANSWER_MS * 2)
   expect([east, west, north].map(warnings)).toEqual([[expect.stringContaining('--peers')], [], []])
 })
+
+test.each([{ statusOverride: 'out_of_service' }, { statusOverride: null, weight: 2 }] as const)(
+  'the patch %j fails if the site of its instance does not answer',
+  async (patch) => {
+    const { e1, w1, run, cut, settle } = setUp()
+    put(w1, 'a')
+    run(50)
+    cut()
+
+    const write = settle(e1.plane.setAnywhere({ ...WEB, ...WEST, id: 'a' }, patch))
+    await expect(write).rejects.toMatchObject({ code: 'outcome_unknown' })
+  },
+)
