@@ -8,6 +8,7 @@ import { partialCopyBytes } from './partial-copies.ts'
 import { ask, FOUND, membershipAt, put, setUpMember, valueAt } from './testing/member-fixture.ts'
 
 const MIB = 1_024 ** 2
+const STORED_MIB = 12
 const JOINS = spanOf('/rollcall/!join/')
 
 /** Starts a leader that has dropped the start of its log, and so has to send its database. */
@@ -15,7 +16,7 @@ async function startLeader(): Promise<string> {
   const { open } = await setUpMember()
   const first = open()
   await first.begin(FOUND)
-  for (let count = 0; count < 12; count += 1) await put(first.url, 'x'.repeat(MIB))
+  for (let count = 0; count < STORED_MIB; count += 1) await put(first.url, 'x'.repeat(MIB))
   for (let count = 0; count < 22; count += 1) {
     await Promise.all(Array.from({ length: 50 }, () => put(first.url, 'last')))
   }
@@ -46,10 +47,13 @@ test('a member that copies over a slow link shows its progress, and keeps its pl
 
   const learner = open()
   const begun = learner.begin({ kind: 'join', token: FOUND.token, initialCluster })
-  await until(
-    'it shows its progress',
-    () => learner.progress?.match(/MiB of about 1\d\.\d MiB/)?.[0],
-  )
+  await until('it shows its progress', async () => {
+    // The size includes free pages, whose number depends on how etcd has batched the writes.
+    const totalMib = (await membership.databaseBytes()) / MIB
+    expect(totalMib).toBeGreaterThan(STORED_MIB)
+    expect(learner.progress).toContain(`MiB of about ${totalMib.toFixed(1)} MiB`)
+    return true
+  })
   await until('it has a partial copy', () => partialCopyBytes(options.folder))
   const next = { id: 'n3', raft: (await setUpMember()).raft }
   await expect(membership.add(next)).rejects.toMatchObject({
