@@ -75,6 +75,12 @@ test('rejects changes that would leave no voter, and unknown nodes', async () =>
   expect(await t.membership.remove('n9')).toBe(false)
 })
 
+test('a learner does not count as a remaining voter', async () => {
+  await using t = await setUp()
+  await t.membership.add({ id: 'n2', raft: await freeAddress() })
+  await expect(t.membership.remove('m0')).rejects.toEqual(refused('last_voter'))
+})
+
 test('replaces the member of a node that has lost its data, but not one that runs', async () => {
   await using t = await setUp(3)
   const lost = (await t.membership.list()).find(({ name }) => name === 'm2')
