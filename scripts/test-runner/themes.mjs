@@ -138,7 +138,7 @@ export const THEMES = {
     ...NODES.map(onNode),
     // Idle nodes use CPU time too. On a slow machine, those of more workers would use most of it.
     { ...project('process', 1.5), needs: [...ETCDS, 'chromium'] },
-    testsTheme('alone', ['--project=alone']),
+    { ...testsTheme('alone', ['--project=alone']), needs: ['etcd'] },
   ],
 }
 

@@ -27,6 +27,8 @@ export interface StartOptions {
   /** Further options of `rollcall server`, which replace those above. */
   readonly args?: readonly string[]
   readonly env?: Readonly<Record<string, string>>
+  /** The `rollcall` command of another release. */
+  readonly command?: string
 }
 
 /** Disposing kills all nodes and removes their data. */
@@ -52,6 +54,7 @@ export class MemberNodes implements AsyncDisposable {
       data: place.folder.path,
       args: [...args, ...(options.args ?? [])],
       env,
+      ...(options.command !== undefined && { command: options.command }),
     })
     return place.server
   }

@@ -19,7 +19,7 @@ import type { CatalogMembers } from '../../operations/catalog-members.ts'
 import type { MemberCatalog } from './member-catalog.ts'
 
 /**
- * A member that is starting responds within seconds. The members of releases before 0.7.0 also
+ * A member that is starting responds within seconds. Members that run with etcd's own check also
  * reject changes for five seconds after a start.
  */
 const ACCEPTS_WITHIN_MS = 8_000

@@ -46,6 +46,8 @@ export interface EtcdSettings {
   readonly version: string
   /** If absent, the member's memory is not limited. */
   readonly memory?: MemberMemory
+  /** Whether another node relies on etcd to check changes of the members. Default: no. */
+  readonly needsEtcdCheck?: () => boolean
 }
 
 /** The files of a member, below its folder. */
@@ -85,7 +87,7 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
     // Later releases enable this by default. Without it, a member that rejoins deposes the leader.
     ...(!isFrom(version, '3.5') && { 'pre-vote': 'true' }),
     // `majority-check.ts` replaces this check, which can count a connected member as down forever.
-    'strict-reconfig-check': 'false',
+    'strict-reconfig-check': String(settings.needsEtcdCheck?.() === true),
     logger: 'zap',
     'log-outputs': 'stderr',
     'log-level': 'warn',

@@ -299,7 +299,7 @@ const REFUSALS: readonly (readonly [string, () => RegistryError])[] = [
         'The new member is still copying the catalog; try again in a second.',
       ),
   ],
-  // Only the members of releases before 0.7.0 give this answer.
+  // Only members that run with etcd's own check give this answer.
   [
     'unhealthy cluster',
     () =>

@@ -52,7 +52,7 @@ const STOPS_WITHIN_MS = 3_000
 
 export interface OwnMemberOptions extends Pick<
   EtcdSettings,
-  'name' | 'folder' | 'advertise' | 'memory'
+  'name' | 'folder' | 'advertise' | 'memory' | 'needsEtcdCheck'
 > {
   /** `HOST:PORT` of the raft port. */
   readonly listen: string
