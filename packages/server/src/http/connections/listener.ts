@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Server } from 'node:net'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
@@ -13,6 +15,8 @@ import type { FastifyInstance } from 'fastify'
  * system retries after a second. The kernel may impose a lower limit (`net.core.somaxconn`).
  */
 export const BACKLOG = 4_096
+/** How long a stopping node keeps its port open for connections that keep arriving. */
+const ACCEPT_WITHIN_MS = 250
 
 export interface ListenAt {
   readonly host: string
@@ -54,12 +58,33 @@ const REASONS: Readonly<Record<string, string>> = {
  */
 export async function unlisten(
   app: FastifyInstance,
-  clock: Clock,
+  clock: Pick<Clock, 'after' | 'monotonicMs'>,
   withinMs: number,
 ): Promise<void> {
+  await acceptWaiting(app.server, clock)
   const cancel = clock.after(withinMs, () => {
     app.server.closeAllConnections()
   })
   await app.close()
   cancel()
+}
+
+/**
+ * Waits for a turn of the event loop without a new connection. When a port closes, the kernel resets
+ * the connections that it has queued, although their clients may have sent a request.
+ */
+async function acceptWaiting(server: Server, clock: Pick<Clock, 'monotonicMs'>): Promise<void> {
+  const untilMs = clock.monotonicMs() + ACCEPT_WITHIN_MS
+  let hasAccepted = false
+  const onConnection = (): void => {
+    hasAccepted = true
+  }
+  // The current turn may already have polled the port.
+  await nextTurn()
+  server.on('connection', onConnection)
+  do {
+    hasAccepted = false
+    await nextTurn()
+  } while (hasAccepted && clock.monotonicMs() < untilMs)
+  server.off('connection', onConnection)
 }

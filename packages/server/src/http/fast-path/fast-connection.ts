@@ -19,23 +19,19 @@ import { failNext, latestAnswer } from '../order/request-order.ts'
 import type { Use } from '../connections/idle-connections.ts'
 import { startsTls } from '../connections/tls-connections.ts'
 import type { FastWaiting } from '../waiting.ts'
+import {
+  BODY_WAIT_MS,
+  GIVEN_UP_MS,
+  KEEP_ALIVE_MS,
+  SILENCE_AT_STOP_MAX_MS,
+  SILENCE_MAX_MS,
+} from './time-limits.ts'
 import { joinBatch, writeBatch } from './write-batch.ts'
 
-/** How long a connection may be idle between requests. */
-export const KEEP_ALIVE_MS = 75_000
-/** The limit for a connection that has not sent anything yet. */
-const SILENCE_MAX_MS = 15_000
-/**
- * If a body takes longer, the request goes to the parser, which enforces the time limits and sends
- * their errors.
- */
-const BODY_WAIT_MS = 1_000
 const HELD_MAX_BYTES = 16_384
 /** The length of a request whose end only the parser knows. */
 const UNKNOWN = Number.POSITIVE_INFINITY
 const EMPTY_LINE = 0x0d_0a_0d_0a
-/** A client that half-closes the connection this long after its request has given up. */
-const GIVEN_UP_MS = 500
 const ABANDONED = new Error('The fast path no longer serves this wait.')
 
 /**
@@ -107,7 +103,8 @@ export class FastConnection {
 
   /**
    * Closes the connection after its pending answer. Resolves when the fast path has no pending
-   * answer.
+   * answer. A new connection may still send its first request, since many clients repeat a request
+   * only if it has failed on a reused connection.
    */
   async close(): Promise<void> {
     this.#isLast = true
@@ -118,7 +115,8 @@ export class FastConnection {
         this.#whenSettled = resolve
         this.#socket.once('close', resolve)
       })
-    } else if (!this.#hasParser) this.#socket.destroySoon()
+    } else if (!this.#hasAsked) this.#socket.setTimeout(SILENCE_AT_STOP_MAX_MS)
+    else if (!this.#hasParser) this.#socket.destroySoon()
   }
 
   readonly cutOff = (): void => {

@@ -14,7 +14,7 @@ import { isFromBrowser, type Caller, type Credentials } from '../../security/ind
 import type { Metrics } from '../../telemetry/index.ts'
 import { credentialsOf, hasTokenInForm, type RequestHead } from '../callers/credentials.ts'
 import type { Respond, Wire } from './connection-options.ts'
-import { KEEP_ALIVE_MS } from './fast-connection.ts'
+import { KEEP_ALIVE_MS } from './time-limits.ts'
 import { FastRoute, type Compile, type UrlFields } from './fast-route.ts'
 import type { PlainAnswer, PlainRequest } from '../frequent-calls.ts'
 import { mayGoUncounted } from './long-wire.ts'
