@@ -19,6 +19,7 @@ const COMMITS = {
   '0.4.0': 'b25e749b',
   '0.5.0': '80a88800',
   '0.6.0': '81d4b925',
+  '0.7.0': '0fd0bbbc',
 } as const
 const run = promisify(execFile)
 
