@@ -80,7 +80,7 @@ export const CLUSTER_ROUTES = {
     id: 'removeNode',
     summary: 'Remove a member that will not return',
     description: `The node informs the other nodes, and logs the removal with the client's address and \`User-Agent\`. If the member is dead, the node answers 204. If the member is running, the node answers 202 and tells the member to leave; a node can also remove itself in this way. The removed member then returns \`not_ready\`, and rejoins when it is restarted.
-If the removed node runs a catalog member, that member is removed too. The node can then rejoin only after its folder \`<data>/member\` has been deleted.`,
+If the removed node runs a catalog member, that member is removed too. The node can then rejoin only after its folder \`<data>/member\` has been moved out of the data folder.`,
     needs: 'write operator',
     params: { id: Name },
     answers: { 202: MemberRemoval, 204: null },

@@ -83,6 +83,9 @@ export const OwnMemberView = Type.Object({
   recoveredAt: Optional.Integer(
     "The time of the last recovery that the member's data includes, in epoch milliseconds.",
   ),
+  isLastCopy: Optional.Boolean(
+    'Present if all members were removed, and this member was the last one. Recover the catalog on its node.',
+  ),
   founding: Optional.Enum([...FOUNDING_STATES], {
     description:
       'Only while the member is `empty`: whether its node may found a cluster, or is about to found one.',

@@ -10,8 +10,6 @@ import type { InstancePlane } from '../instances/index.ts'
 
 type Instances = Pick<InstancePlane, 'place' | 'snapshot'>
 
-const BEFORE_0_7 = /^0\.[1-6]\./
-
 /** Whether a node of this zone runs a release before 0.4.0. */
 export function hasEarlierRelease(instances: Instances): boolean {
   return hasRelease(instances, /^0\.[1-3]\./)
@@ -19,12 +17,7 @@ export function hasEarlierRelease(instances: Instances): boolean {
 
 /** Whether a node of this zone runs a release before 0.7.0, which relies on etcd to expire leases. */
 export function needsEtcdExpiry(instances: Instances): boolean {
-  return hasRelease(instances, BEFORE_0_7)
-}
-
-/** Whether a node of this zone runs a release before 0.7.0, which lets etcd check member changes. */
-export function needsEtcdCheck(instances: Instances): boolean {
-  return hasRelease(instances, BEFORE_0_7)
+  return hasRelease(instances, /^0\.[1-6]\./)
 }
 
 /** Each node registers with its version. */

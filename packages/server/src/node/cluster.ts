@@ -9,7 +9,6 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { deferred, holderOf, start, together, untilAborted, within } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { gaugeCluster } from './gauges.ts'
-import { needsEtcdCheck } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import { NodeQuestions, WsPeerTransport, type PeerTransportOptions } from '../http/peers/index.ts'
@@ -120,11 +119,6 @@ export class NodeCluster {
     this.view = withStoppedVoters(new ClusterStatusView(this.#replicator), voting)
     gaugeCluster(metrics, this.view)
     readiness.block(PART, this.#replicator.state.reasons.join('; '))
-  }
-
-  /** Whether another node relies on etcd to check changes of the members. Known after `booted`. */
-  get needsEtcdCheck(): boolean {
-    return needsEtcdCheck(this.#options.plane)
   }
 
   /** The acceptors for the connections of other nodes, on the HTTP port. */

@@ -23,7 +23,7 @@ import {
   swapAddresses,
   switchSecret,
 } from './steps/lines.ts'
-import { recoverInVain, removeOne, transfer } from './steps/members.ts'
+import { recoverInVain, removeAll, removeOne, transfer } from './steps/members.ts'
 import {
   wrongCertificate,
   wrongId,
@@ -69,6 +69,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   'switch-secret': switchSecret,
   'rotate-secret': rotateSecret,
   remove: removeOne,
+  'remove-all': removeAll,
   transfer,
   'recover-in-vain': recoverInVain,
   recover,

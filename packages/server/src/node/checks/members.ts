@@ -4,6 +4,7 @@
  * @module
  */
 
+import { toRejoin } from '../../engines/etcd/member/member-problems.ts'
 import type { EngineMember } from '../../catalog/index.ts'
 import type { OwnMemberStatus } from '../../engines/etcd/index.ts'
 import { isUntested, NEWEST_TESTED } from '../../engines/etcd/member/releases.ts'
@@ -41,7 +42,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
   }
   if (own?.state === 'removed') {
     risks.push(
-      'The member of this node was removed from the catalog; to add it again, stop the node, delete the folder "member" in its data folder, and start it.',
+      `The member of this node was removed from the catalog. To add it again, ${toRejoin('"member"')}.`,
     )
   }
   if (own?.state === 'failed' || own?.activity) {
@@ -86,7 +87,7 @@ function databaseRisks(database: OwnMemberStatus['database']): string[] {
   const risks: string[] = []
   if (alarms.includes('corrupt')) {
     risks.push(
-      'etcd has found damaged data on a member; its log names the member. Remove that node with "rollcall members remove", delete its data folder, and start it again.',
+      'etcd has found damaged data on a member; its log names the member. Remove that node with "rollcall members remove", move the folder "member" out of its data folder, and start it again.',
     )
   }
   if (alarms.includes('no_space')) {

@@ -6,39 +6,20 @@
 
 import {
   API_BASE,
-  hasCode,
   RegistryError,
   type CatalogAdmission,
   type NewLeader,
   type Problem,
 } from '@rollcall/protocol'
-import { pause, type Clock } from '@rollcall/runtime'
+import type { Clock } from '@rollcall/runtime'
 import type { OtherNode } from '../../http/members/open-request.ts'
 import { requestNode } from '../../http/members/request-node.ts'
 import type { CatalogMembers } from '../../operations/catalog-members.ts'
+import { retryChange } from './retry-change.ts'
 import type { MemberCatalog } from './member-catalog.ts'
-
-/**
- * A member that is starting responds within seconds. Members that run with etcd's own check also
- * reject changes for five seconds after a start.
- */
-const ACCEPTS_WITHIN_MS = 8_000
-const RETRY_AFTER_MS = 500
 
 export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogMembers {
   const { membership } = catalog
-  const withRetries = async <T>(act: () => Promise<T>): Promise<T> => {
-    const untilMs = clock.monotonicMs() + ACCEPTS_WITHIN_MS
-    for (;;) {
-      try {
-        return await act()
-      } catch (error) {
-        const isPassing = hasCode(error, 'unavailable') && error.details['reason'] === 'unhealthy'
-        if (!isPassing || clock.monotonicMs() > untilMs) throw error
-        await pause(clock, RETRY_AFTER_MS)
-      }
-    }
-  }
   return {
     isSecretRequired: catalog.isSecretRequired,
     get identity() {
@@ -52,15 +33,19 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
     },
     copyOf: (id) => catalog.neighbours.reports.find(({ node }) => node === id)?.member?.copy,
     add: async (node): Promise<CatalogAdmission> => {
-      const { memberId, initialCluster } = await membership.add(node)
+      const { memberId, initialCluster } = await retryChange(() => membership.add(node), clock)
       const addresses = initialCluster.flatMap(({ name, url }) => {
         const raft = /^https?:\/\/(.+)/.exec(url)?.[1]
         return raft === undefined ? [] : [{ name, raft }]
       })
       return { memberId, clusterToken: catalog.identity?.token ?? '', initialCluster: addresses }
     },
-    promote: (id) => membership.promote(id),
-    remove: (id) => withRetries(() => membership.remove(id)),
+    promote: (id) => retryChange(() => membership.promote(id), clock),
+    remove: async (id) => {
+      const hasMember = (await membership.list()).some(({ name }) => name === id)
+      if (hasMember) await retryChange(() => membership.remove(id), clock)
+      return hasMember
+    },
     // Only the leader can transfer the leadership, so the request is forwarded to its node.
     transfer: async (to) => {
       const leader = await membership.leader()

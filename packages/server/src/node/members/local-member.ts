@@ -14,6 +14,7 @@ import {
   compareHashes,
   hasStableName,
   MemberLook,
+  PeerFlagRepair,
   formatMemberId,
   type AnyMember,
   type OwnMember,
@@ -173,6 +174,7 @@ export class LocalMember {
       ...view,
       ...(ID !== undefined && { memberId: formatMemberId(ID) }),
       ...(revision !== undefined && { revision: base + revision }),
+      ...(this.keeper.isLastCopy && { isLastCopy: true }),
       ...(recoveredAtMs > 0 && { recoveredAt: recoveredAtMs }),
     }
   }
@@ -182,6 +184,7 @@ export class LocalMember {
     await together(
       this.process,
       this.#integrity,
+      new PeerFlagRepair({ ...this.#options.settings, member: this.process }),
       { run: (stop) => this.keeper.run(sinceMs, stop) },
       { run: (stop) => this.#watch(stop) },
     ).run(signal)

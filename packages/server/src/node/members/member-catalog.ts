@@ -61,8 +61,6 @@ export interface InstanceCluster {
   readonly view: ClusterView
   /** Resolves when the node has met its peers, and none of them has its id. */
   readonly booted: Promise<void>
-  /** Whether another node relies on etcd to check changes of the members. */
-  readonly needsEtcdCheck: boolean
 }
 
 /** How long a starting node waits for the catalog. Service discovery does not need the catalog. */
@@ -86,16 +84,13 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   readonly #catalogWatch: CatalogWatch
   readonly #startCheck: StartCheck
   #joinWatch: JoinWatch | undefined
-  #instanceCluster: InstanceCluster | undefined
   #isLeaving = false
   readonly #followed = deferred<InstanceCluster>()
   readonly #entered = deferred()
 
   private constructor(options: MemberCatalogOptions, { settings, neighbours, ...parts }: Parts) {
     const { config, certificate, clock } = options
-    const needsEtcdCheck = (): boolean => this.#instanceCluster?.needsEtcdCheck === true
-    const process =
-      settings && new OwnMember({ ...settings, needsEtcdCheck, membership: () => this.membership })
+    const process = settings && new OwnMember({ ...settings, membership: () => this.membership })
     this.#options = options
     this.neighbours = neighbours
     this.#tunnel = parts.tunnel
@@ -111,7 +106,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       onReached: process ? () => {} : this.#entered.resolve,
     })
     this.membership = new Membership({
-      ask: this.#any.ask,
+      any: this.#any,
       prefix: config.etcdPrefix,
       scheme: certificate ? 'https' : 'http',
       isRunning: (member) => neighbours.isRunning(member),
@@ -271,7 +266,6 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
   /** Starts to use the nodes of the instance plane. Nothing starts before this call. */
   follow(cluster: InstanceCluster): void {
-    this.#instanceCluster = cluster
     this.neighbours.follow(cluster.view)
     this.#followed.resolve(cluster)
   }

@@ -9,6 +9,7 @@
  * data of a cluster that was left ▶ save it as a backup, and join
  * the disk is full ────────────▶ wait for space (`space-wait.ts`)
  * the database is damaged ─────▶ stay without a member (`integrity-check.ts`)
+ * all voters were removed ─────▶ wait for a recovery, which gives the member a new log
  * removed ─────────────────────▶ stay without a member
  * ```
  *
@@ -17,7 +18,7 @@
 
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { OwnMemberView } from '@rollcall/protocol'
+import { hasCode, type OwnMemberView } from '@rollcall/protocol'
 import { Backoff, withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtime'
 import { type MemberHistory, type MemberStart, type OwnMember } from '../../engines/etcd/index.ts'
 import { expectedFailure, type ClusterMemory } from './cluster-memory.ts'
@@ -55,6 +56,7 @@ export class MemberKeeper {
   #hasData = true
   #problem: string | undefined
   #isSuperseded = false
+  #isLastCopy = false
   /** Whether the process was stopped on purpose. */
   #isInterrupted = false
 
@@ -71,6 +73,11 @@ export class MemberKeeper {
 
   get isLearner(): boolean {
     return this.#options.own.value?.isLearner === true
+  }
+
+  /** Whether all voters were removed, and this member was the last one to receive writes. */
+  get isLastCopy(): boolean {
+    return this.#isLastCopy
   }
 
   get state(): OwnMemberView['state'] {
@@ -120,7 +127,9 @@ export class MemberKeeper {
       if (this.#staysOut || this.#spaceWait.shouldWait()) continue
       const startedMs = clock.monotonicMs()
       this.#isInterrupted = false
-      const end = await this.#runOnce(sinceMs, signal).catch(expectedFailure)
+      const end = await this.#runOnce(sinceMs, signal).catch((error: unknown) =>
+        this.#failed(error),
+      )
       if (signal.aborted) return
       if (end === 'refused') throw this.#options.content.ownCatalogRefusal()
       this.#hasData = await member.hasData()
@@ -140,6 +149,7 @@ export class MemberKeeper {
    */
   get #staysOut(): boolean {
     if (this.#isSuperseded) return false
+    if (this.#isLastCopy && this.#options.own.value?.isRecovering !== true) return true
     return this.#isDamaged || (this.state === 'removed' && !this.isLearner)
   }
 
@@ -157,7 +167,13 @@ export class MemberKeeper {
     onTried()
     // An interruption was requested while the process was about to start.
     if (this.#isInterrupted) await member.stop()
-    return (await member.ended()).message
+    return this.#failed(await member.ended())
+  }
+
+  /** Returns the message of an exit or a failed start, and remembers if no restart can succeed. */
+  #failed(error: unknown): string {
+    this.#isLastCopy ||= hasCode(error, 'unavailable') && error.details['reason'] === 'no_voters'
+    return expectedFailure(error)
   }
 
   async #enter(start: MemberStart): Promise<void> {
@@ -187,6 +203,8 @@ export class MemberKeeper {
       await member.begin({ kind: 'restart' }, prepare, integrity.verify)
       return
     }
+    if (this.#isLastCopy) await member.rebuild()
+    this.#isLastCopy = false
     await member.begin({ kind: 'recover' }, async (url) => {
       const recoveredAtMs = await content.recover(url, own.value?.recoveredAtMs ?? 0)
       await memory.refreshAt(url)
@@ -253,6 +271,7 @@ export class MemberKeeper {
   async #deleteData(): Promise<void> {
     const { folder, own, integrity } = this.#options
     this.#hasData = false
+    this.#isLastCopy = false
     await rm(join(folder, MEMBER_FOLDER), { recursive: true, force: true })
     await own.read()
     await integrity.open()
@@ -267,6 +286,7 @@ export class MemberKeeper {
     this.#problem = reason
     const isRemoved = this.state === 'removed'
     if (isRemoved) this.#log.error({ reason }, 'the cluster has removed the member of this node')
+    else if (this.#isLastCopy) this.#log.error({ reason }, 'the catalog has no member left')
     else this.#log.error({ reason }, 'the etcd of this node does not run, and is started again')
   }
 }

@@ -25,6 +25,16 @@ test.each<[string, Partial<RecoveryFacts>]>([
   ],
   ['"rollcall members detach --data /data"', { rejecting: [{ message: 'One.' }] }],
   ['Otherwise: One. Two. If', { rejecting: [{ message: 'One.' }, { message: 'Two.' }] }],
+  ['has a majority', { hasMajority: true, own: member('failed', { isLastCopy: true }) }],
+  [
+    '"n3" has its last copy; recover there, with --server http://n3:1',
+    {
+      reports: [
+        report('n2', { member: undefined }),
+        report('n3', { member: member('failed', { isLastCopy: true }) }),
+      ],
+    },
+  ],
   ['has not finished joining', { voters: ['n2', 'n3'] }],
   ['recover there, with --server http://n2:1', { reports: [waiting('n2', 51)] }],
   [
@@ -53,5 +63,11 @@ test('allows a recovery on the most current survivor, beside nodes that have los
 
 test('allows a recovery while exactly half of the voters run', () => {
   const facts = { ...ALONE, voters: ['n1', 'n2', 'n3', 'n4'], reports: [waiting('n2', 50)] }
+  expect(() => assertMayRecover(facts)).not.toThrow()
+})
+
+test('allows a recovery on the last removed member, beside one that has missed its own removal', () => {
+  const own = member('failed', { isLastCopy: true })
+  const facts = { ...ALONE, own, voters: [], reports: [waiting('n2', 50)] }
   expect(() => assertMayRecover(facts)).not.toThrow()
 })

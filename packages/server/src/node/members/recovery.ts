@@ -38,6 +38,12 @@ function problemOf(facts: RecoveryFacts): string | undefined {
   if (hasMajority) {
     return 'The catalog has a majority and needs no recovery, which would lose writes. To get rid of a lost member, use "rollcall members remove".'
   }
+  // No other member can have newer writes, since all others were removed earlier.
+  if (own?.isLastCopy === true) return undefined
+  const last = reports.find(({ member }) => member?.isLastCopy === true)
+  if (last) {
+    return `All members were removed from the catalog, and the node "${last.node}" has its last copy; recover there, with --server ${scheme}://${last.address}.`
+  }
   if (!own || !isUp(own)) {
     const reason = own?.reason === undefined ? '' : ` ${own.reason}`
     return `The node "${id}" has no running member with a copy of the catalog; recover on a node that has one.${reason}`

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { runCli } from '../../../support/run-cli.ts'
 import { oneOf } from '../../dice.ts'
 import { end, linger, type Scene } from '../scene.ts'
 import { clusterAt } from '../whole.ts'
@@ -23,6 +24,33 @@ export async function removeOne(scene: Scene): Promise<void> {
   await clients.untilProgress()
   await node.delete('member')
   cluster.start(node)
+}
+
+/**
+ * Each member has an operator who removes it at the same moment, at its own node or at the node
+ * without a member. The removed nodes then join again.
+ */
+export async function removeAll({ cluster, clients, random, note }: Scene): Promise<void> {
+  const { voters } = cluster
+  const results = await Promise.all(
+    voters.map((node) => {
+      const asked = oneOf([node, cluster.withoutMember], random)
+      note(`members remove ${node.line.id} at ${asked.line.id}`)
+      return runCli(['members', 'remove', node.line.id, '--server', asked.url, '--timeout', '60s'])
+    }),
+  )
+  const removed = voters.filter((_, at) => results[at]?.code === 0)
+  const refusals = results.map(({ stderr }) => stderr).join('')
+  if (removed.length !== voters.length - 1 || !refusals.includes('the only voting member')) {
+    throw new Error(`${removed.length} of ${voters.length} members were removed: ${refusals}`)
+  }
+  for (const node of removed) await cluster.stop(node)
+  await cluster.untilWhole()
+  await clients.untilProgress()
+  for (const node of removed) {
+    await node.delete('member')
+    cluster.start(node)
+  }
 }
 
 export async function transfer({ cluster, random }: Scene): Promise<void> {

@@ -1,6 +1,6 @@
 import { METHODS } from '../client/methods.ts'
 import { Keyspace } from '../keyspace.ts'
-import type { Ask } from '../member/membership.ts'
+import type { Ask } from '../member/any-member.ts'
 
 /**
  * Makes all nodes read the catalog again, since any of them may have loaded it from the damaged

@@ -8,10 +8,15 @@ import type { Clock } from '@rollcall/runtime'
 import { Endpoint } from '../client/endpoint.ts'
 import { EtcdFailure } from '../client/etcd-failure.ts'
 import type { Method } from '../client/methods.ts'
-import type { Ask } from './membership.ts'
 
 /** The timeout of a request, which is longer than an election. */
 const ANSWERS_WITHIN_MS = 3_000
+
+/** Sends a request to etcd. Rejects with an `EtcdFailure`. */
+export type Ask = <Request, Response>(
+  method: Method<Request, Response>,
+  request: Request,
+) => Promise<Response>
 
 export class AnyMember implements Disposable {
   readonly #endpoints: readonly Endpoint[]
@@ -26,26 +31,40 @@ export class AnyMember implements Disposable {
    * Sends a request, and tries the next member if a member does not respond or cannot serve it.
    * Rejects with an `EtcdFailure`.
    */
-  readonly ask: Ask = async <Request, Response>(
-    method: Method<Request, Response>,
-    request: Request,
-  ) => {
-    let last = new EtcdFailure('no_answer', 'there is no member')
+  readonly ask: Ask = (method, request) => this.atOne((ask) => ask(method, request))
+
+  /**
+   * Runs `act`, whose requests all go to one member. If that member does not respond or cannot serve
+   * a request, `act` starts again with the next member.
+   */
+  async atOne<T>(act: (ask: Ask) => Promise<T>): Promise<T> {
+    let last = noMember()
     for (const endpoint of this.#endpoints) {
-      // gRPC throws at a call on a closed connection.
-      if (this.#isClosed || endpoint.isMissing) continue
+      if (endpoint.isMissing) continue
       try {
-        return await endpoint.call(method, request, { timeoutMs: ANSWERS_WITHIN_MS })
+        return await act(this.#askAt(endpoint))
       } catch (error) {
         if (!(error instanceof EtcdFailure) || !error.isPassing) throw error
         last = error
       }
     }
     throw last
-  };
+  }
 
   [Symbol.dispose](): void {
     this.#isClosed = true
     for (const endpoint of this.#endpoints) endpoint.close()
   }
+
+  #askAt(endpoint: Endpoint): Ask {
+    return (method, request) => {
+      // gRPC throws at a call on a closed connection.
+      if (this.#isClosed) return Promise.reject(noMember())
+      return endpoint.call(method, request, { timeoutMs: ANSWERS_WITHIN_MS })
+    }
+  }
+}
+
+function noMember(): EtcdFailure {
+  return new EtcdFailure('no_answer', 'there is no member')
 }

@@ -46,13 +46,34 @@ export async function readBuckets(
 }
 
 /** Overwrites a value with zeros, in a file that no process uses. Returns false if it is not found. */
-export async function zeroValue(path: string, bucket: string, key: string): Promise<boolean> {
+export function zeroValue(path: string, bucket: string, key: string): Promise<boolean> {
+  return overwrite(path, async (bolt) => (await bolt.buckets([bucket]))[0]?.get(key)?.fill(0))
+}
+
+/**
+ * Empties a bucket, in a file that no process uses. etcd finds the pages that become unused when it
+ * opens the file. Returns false if the bucket is not found.
+ */
+export function emptyBucket(path: string, bucket: string): Promise<boolean> {
+  return overwrite(path, async (bolt) => {
+    const page = await bolt.rootOf(bucket)
+    page?.writeUInt16LE(LEAF, PAGE.flags)
+    page?.writeUInt16LE(0, PAGE.count)
+    return page
+  })
+}
+
+/** `change` reads a part of the file, and returns that part with its new content. */
+async function overwrite(
+  path: string,
+  change: (bolt: BoltFile) => Promise<Buffer | undefined>,
+): Promise<boolean> {
   const file = await open(path, 'r+')
   try {
     const bolt = new BoltFile(file)
-    const value = (await bolt.buckets([bucket]))[0]?.get(key)
-    if (value) await file.write(Buffer.alloc(value.length), 0, value.length, bolt.positionOf(value))
-    return value !== undefined
+    const part = await change(bolt)
+    if (part) await file.write(part, 0, part.length, bolt.positionOf(part))
+    return part !== undefined
   } catch (error) {
     if (error instanceof RangeError) return false
     throw error
@@ -77,7 +98,13 @@ class BoltFile {
     return await Promise.all(names.map((name) => this.#bucket(root.get(name))))
   }
 
-  /** Returns the position in the file of a value of `buckets`. */
+  /** Returns the root page of a bucket, or undefined if there is no such bucket. */
+  async rootOf(name: string): Promise<Buffer | undefined> {
+    const header = new Map(await this.#entries(await this.#root())).get(name)
+    return header && (await this.#rootIn(header))
+  }
+
+  /** Returns the position in the file of a value or a page. */
   positionOf({ buffer, byteOffset }: Buffer): number {
     const position = this.#positions.get(buffer)
     invariant(position !== undefined, 'a value is a part of a page that was read')
@@ -95,11 +122,13 @@ class BoltFile {
     return await this.#page(numberAt(meta, META.root))
   }
 
-  async #bucket(value: Buffer | undefined): Promise<Bucket> {
-    if (!value) return new Map()
-    const root = numberAt(value, 0)
-    const page = root === 0 ? value.subarray(BUCKET_BYTES) : await this.#page(root)
-    return new Map(await this.#entries(page))
+  async #bucket(header: Buffer | undefined): Promise<Bucket> {
+    return new Map(header && (await this.#entries(await this.#rootIn(header))))
+  }
+
+  async #rootIn(header: Buffer): Promise<Buffer> {
+    const root = numberAt(header, 0)
+    return root === 0 ? header.subarray(BUCKET_BYTES) : await this.#page(root)
   }
 
   async #entries(page: Buffer): Promise<readonly Entry[]> {

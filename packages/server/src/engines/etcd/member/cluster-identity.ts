@@ -11,7 +11,7 @@ import { decodeGeneration } from '../generation.ts'
 import { Keyspace } from '../keyspace.ts'
 import type { EtcdMember } from '../client/messages.ts'
 import { METHODS } from '../client/methods.ts'
-import type { Ask } from './membership.ts'
+import type { Ask } from './any-member.ts'
 
 export interface ClusterIdentity {
   /** A random token that identifies the cluster. */

@@ -8,7 +8,7 @@
 import { METHODS } from '../client/methods.ts'
 import { decodeGeneration } from '../generation.ts'
 import { Keyspace } from '../keyspace.ts'
-import type { Ask } from './membership.ts'
+import type { Ask } from './any-member.ts'
 
 const COUNTED_MAX = 1_000
 

@@ -31,12 +31,3 @@ test.each([
   const args = etcdArguments({ ...SETTINGS, version, memory }, { kind: 'restart' })
   expect(args.filter((one) => one.includes('catchup'))).toEqual(passed)
 })
-
-test.each([
-  [{ needsEtcdCheck: () => true }, true],
-  [{ needsEtcdCheck: () => false }, false],
-  [{}, false],
-])('lets etcd check changes of the members only for a node that needs it (%#)', (given, isOn) => {
-  const args = etcdArguments({ ...SETTINGS, ...given, version: '3.6.18' }, { kind: 'restart' })
-  expect(args).toContain(`--strict-reconfig-check=${isOn}`)
-})

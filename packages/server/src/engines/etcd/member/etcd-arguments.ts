@@ -9,10 +9,14 @@ import { METRICS_NAME, PEER_NAME, PRIVATE_NAME } from './client-socket.ts'
 import { catchUpEntriesOf, SNAPSHOT_ENTRIES, type MemberMemory } from './memory-settings.ts'
 import { isFrom } from './releases.ts'
 
+export const COPY_SNAPSHOT_ENTRIES = 100
+
 /** How a member starts. etcd ignores the initial cluster settings if its folder contains data. */
 export type MemberStart =
   /** The first member of a new cluster. The token is random, and all later members use it. */
   | { readonly kind: 'found'; readonly token: string }
+  /** Like `found`, with a copy of another cluster's database. It takes a snapshot after few entries. */
+  | { readonly kind: 'copy'; readonly token: string }
   /**
    * A learner that the cluster has already added. `initialCluster` lists all members, including
    * this member.
@@ -46,8 +50,6 @@ export interface EtcdSettings {
   readonly version: string
   /** If absent, the member's memory is not limited. */
   readonly memory?: MemberMemory
-  /** Whether another node relies on etcd to check changes of the members. Default: no. */
-  readonly needsEtcdCheck?: () => boolean
 }
 
 /** The files of a member, below its folder. */
@@ -80,14 +82,12 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
     'auto-compaction-mode': 'periodic',
     'auto-compaction-retention': '1h',
     'quota-backend-bytes': String(quotaBytes),
-    'snapshot-count': String(SNAPSHOT_ENTRIES),
+    'snapshot-count': String(start.kind === 'copy' ? COPY_SNAPSHOT_ENTRIES : SNAPSHOT_ENTRIES),
     ...(catchUpEntries && {
       [optionIn(version, 'snapshot-catchup-entries')]: String(catchUpEntries),
     }),
     // Later releases enable this by default. Without it, a member that rejoins deposes the leader.
     ...(!isFrom(version, '3.5') && { 'pre-vote': 'true' }),
-    // `majority-check.ts` replaces this check, which can count a connected member as down forever.
-    'strict-reconfig-check': String(settings.needsEtcdCheck?.() === true),
     logger: 'zap',
     'log-outputs': 'stderr',
     'log-level': 'warn',

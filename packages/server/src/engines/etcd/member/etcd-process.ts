@@ -40,6 +40,8 @@ export interface EtcdExit {
   readonly reason: string
   /** Whether the cluster has removed the member, so that it can never run again. */
   readonly isRemoved: boolean
+  /** Whether all voters were removed, so that the member can never run with its log again. */
+  readonly hasNoVoters: boolean
   /** Whether etcd exited by itself after finding the disk full. */
   readonly isDiskFull: boolean
 }
@@ -98,8 +100,9 @@ async function endOf(child: ChildProcess, log: Logger): Promise<EtcdExit> {
     // By the time of `close`, all output has been read.
     const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
     const reason = signal ?? exit.reason ?? `exit code ${code}`
-    return { reason, isRemoved: exit.isRemoved, isDiskFull: signal === null && exit.isDiskFull }
+    const { isRemoved, hasNoVoters } = exit
+    return { reason, isRemoved, hasNoVoters, isDiskFull: signal === null && exit.isDiskFull }
   } catch (error) {
-    return { reason: String(error), isRemoved: false, isDiskFull: false }
+    return { reason: String(error), isRemoved: false, hasNoVoters: false, isDiskFull: false }
   }
 }

@@ -31,6 +31,12 @@ test('recognizes that the cluster has removed this member, but not that it remov
   expect(wordsOf({ level: 'warn', msg: 'lost a peer', error: other }).isRemoved).toBe(false)
 })
 
+test('recognizes a log that removes the last voter', () => {
+  expect(wordsOf(lost, 'panic: removed all voters', 'goroutine 1').hasNoVoters).toBe(true)
+  expect(wordsOf('panic: out of range').hasNoVoters).toBe(false)
+  expect(wordsOf().hasNoVoters).toBe(false)
+})
+
 test('reports a full disk, whatever failed because of it', () => {
   const words = new ExitReason()
   const error = 'write /data/0.wal: no space left on device'

@@ -9,6 +9,7 @@ import { REPAIR } from './version-step.ts'
 
 const FATAL: ReadonlySet<unknown> = new Set(['fatal', 'panic'])
 const REMOVED = 'the member has been permanently removed from the cluster'
+const NO_VOTERS = 'removed all voters'
 const FULL = /no space left on device|disk quota exceeded/
 const CRASH = /^(?:panic|fatal error): (.+)/
 /** Remedies for the failures that a version change can cause, by the failure's text. */
@@ -37,6 +38,11 @@ export class ExitReason {
    */
   get isRemoved(): boolean {
     return this.#isRemoved
+  }
+
+  /** Whether the log removes the last voter. etcd crashes at that entry, again at each start. */
+  get hasNoVoters(): boolean {
+    return this.#problem?.text === NO_VOTERS
   }
 
   /** Whether a write has failed because the disk was full. The fatal line may name only its effect. */

@@ -11,17 +11,28 @@ import type { EtcdExit } from './etcd-process.ts'
 /** Explains why the process of the member in `folder` has exited. */
 export function exitProblem(exit: EtcdExit, folder: string): RegistryError {
   const { reason, isRemoved } = exit
+  if (exit.hasNoVoters) {
+    return unavailable(
+      `All members were removed from the catalog, and this node has its last copy; keep the folder ${folder}, and run "rollcall members recover" against this node.`,
+      'no_voters',
+    )
+  }
   if (isRemoved) {
     return unavailable(
-      `The member of this node was removed from its cluster; to add it again, stop the node, delete the folder ${folder}, and start the node.`,
+      `The member of this node was removed from its cluster. To add it again, ${toRejoin(folder)}.`,
       'member_removed',
     )
   }
   if (exit.isDiskFull) return diskFull(folder)
   return unavailable(
-    `The etcd of this node exited: ${reason.replace(/[.?]$/, '')}. If its data is damaged and the other members run, stop the node, delete the folder ${folder}, and start the node.`,
+    `The etcd of this node exited: ${reason.replace(/[.?]$/, '')}. If its data is damaged, ${toRejoin(folder)}.`,
     'member_failed',
   )
+}
+
+/** The steps that give a node a new member. They delete nothing, since no other copy may be left. */
+export function toRejoin(folder: string): string {
+  return `first check that the other nodes accept writes; then stop this node, move the folder ${folder} out of the data folder, and start the node`
 }
 
 export function diskFull(folder: string): RegistryError {

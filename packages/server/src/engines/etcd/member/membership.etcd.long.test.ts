@@ -1,43 +1,19 @@
-import { systemClock } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { EtcdMembers } from '../../../testing/etcd/etcd-members.ts'
-import { Endpoint } from '../client/endpoint.ts'
 import { spanOf } from '../keyspace.ts'
 import { METHODS } from '../client/methods.ts'
-import { Membership, type Ask } from './membership.ts'
-import { isRunningAt } from './raft-api.ts'
+import { ask, membershipAt } from './testing/member-fixture.ts'
 
 async function setUp(count = 1) {
   const etcd = await EtcdMembers.start({ members: count })
-  const endpoints = etcd.endpoints.map((url) => new Endpoint({ url, tls: {}, clock: systemClock }))
-  const asks = endpoints.map(
-    (endpoint): Ask =>
-      (method, request) =>
-        endpoint.call(method, request, { timeoutMs: 3_000, token: undefined }),
-  )
-  const memberships = asks.map(
-    (ask) =>
-      new Membership({
-        ask,
-        prefix: '/rollcall',
-        scheme: 'http',
-        isRunning: (member) => isRunningAt(member, {}),
-        isAvailable: (member) => isRunningAt(member, {}),
-      }),
-  )
-  const [first] = memberships
-  const [ask] = asks
-  if (!first || !ask) throw new Error('there is at least one member')
+  const [url = ''] = etcd.endpoints
   return {
-    ask,
-    membership: first,
-    memberships,
+    url,
+    membership: membershipAt(url),
+    memberships: etcd.endpoints.map((endpoint) => membershipAt(endpoint)),
     etcd,
-    async [Symbol.asyncDispose]() {
-      for (const endpoint of endpoints) endpoint.close()
-      await etcd[Symbol.asyncDispose]()
-    },
+    [Symbol.asyncDispose]: () => etcd[Symbol.asyncDispose](),
   }
 }
 
@@ -62,7 +38,7 @@ test('lets only one node join at a time, until that has given up', async () => {
   const another = { id: 'n3', raft: await freeAddress() }
   await expect(t.membership.add(another)).rejects.toEqual(refused('join_in_progress'))
   const forget = { request_delete_range: spanOf('/rollcall/!join/') }
-  await t.ask(METHODS.txn, { compare: [], success: [forget] })
+  await ask(t.url, METHODS.txn, { compare: [], success: [forget] })
   const { initialCluster } = await t.membership.add(another)
   expect(initialCluster.map(({ name }) => name).toSorted()).toEqual(['m0', 'n3'])
 })
@@ -72,7 +48,8 @@ test('rejects changes that would leave no voter, and unknown nodes', async () =>
   await expect(t.membership.remove('m0')).rejects.toEqual(refused('last_voter'))
   await expect(t.membership.transfer(undefined)).rejects.toEqual(refused('last_voter'))
   await expect(t.membership.promote('n9')).rejects.toEqual(refused('member_not_found'))
-  expect(await t.membership.remove('n9')).toBe(false)
+  await t.membership.remove('n9')
+  expect(await t.membership.list()).toHaveLength(1)
 })
 
 test('a learner does not count as a remaining voter', async () => {
@@ -106,7 +83,7 @@ test('while one of three members is down, the only possible change is its remova
   await until('there is a leader', () => t.membership.announceJoin(candidate.raft).then(() => true))
   await expect(t.membership.remove('m1')).rejects.toThrow('do not respond: "m2"')
   await expect(t.membership.add(candidate)).rejects.toThrow('do not respond: "m2"')
-  await until('the member is removed', () => t.membership.remove('m2'))
+  await until('the member is removed', () => t.membership.remove('m2').then(() => true))
 })
 
 test('hands the leadership over through the member that leads', async () => {

@@ -5,8 +5,7 @@
  */
 
 import { randomUUID } from 'node:crypto'
-import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import { isDiskFull, type RegistryError } from '@rollcall/protocol/errors'
 import {
   invariant,
@@ -23,14 +22,15 @@ import { Endpoint } from '../client/endpoint.ts'
 import { unlessFailed } from '../client/etcd-failure.ts'
 import { METHODS } from '../client/methods.ts'
 import { ClientSocket, METRICS_NAME, socketUrl } from './client-socket.ts'
-import { copyDatabase } from './database-copy.ts'
-import { etcdArguments, FILES, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
+import { forceSnapshot, withDatabaseCopy } from './database-copy.ts'
+import { etcdArguments, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
 import { EtcdProcess } from './etcd-process.ts'
 import { FillerCheck } from './filler-check.ts'
 import type { EtcdProgram } from './find-etcd.ts'
 import { freeAddress } from './free-address.ts'
 import { Maintenance, type DatabaseStatus } from './maintenance.ts'
 import { describeActivity, type MemberActivity } from './member-activity.ts'
+import { createMemberFolder, hasMemberData, replaceData } from './member-folder.ts'
 import { diskFull, exitProblem, noCluster } from './member-problems.ts'
 import { logLimitsOf, memberLimitOf } from './memory-settings.ts'
 import { partialCopyBytes, removePartialCopies } from './partial-copies.ts'
@@ -52,7 +52,7 @@ const STOPS_WITHIN_MS = 3_000
 
 export interface OwnMemberOptions extends Pick<
   EtcdSettings,
-  'name' | 'folder' | 'advertise' | 'memory' | 'needsEtcdCheck'
+  'name' | 'folder' | 'advertise' | 'memory'
 > {
   /** `HOST:PORT` of the raft port. */
   readonly listen: string
@@ -172,9 +172,8 @@ export class OwnMember implements Actor, AsyncDisposable {
   }
 
   /** Whether the folder contains a member, which can only be restarted. */
-  async hasData(): Promise<boolean> {
-    const files = await readdir(join(this.#options.folder, FILES.wal)).catch(() => [])
-    return files.some((file) => file.endsWith('.wal'))
+  hasData(): Promise<boolean> {
+    return hasMemberData(this.#options.folder)
   }
 
   /**
@@ -226,15 +225,17 @@ export class OwnMember implements Actor, AsyncDisposable {
    * Like `inspect`, but needs no majority and leaves the data unchanged, since it runs a copy of the
    * database as a new cluster. After a crash, the database lacks the writes of the last 100 ms.
    */
-  async inspectCopy(read: Prepare): Promise<void> {
-    const copy = `${this.#options.folder}.copy`
-    try {
-      await copyDatabase(this.#options.folder, copy)
-      await this.#use(await this.#launch({ kind: 'found', token: randomUUID() }, copy), read)
-      await this.stop()
-    } finally {
-      await rm(copy, { recursive: true, force: true })
-    }
+  inspectCopy(read: Prepare): Promise<void> {
+    return withDatabaseCopy(this.#options.folder, (copy) => this.#foundIn(copy, read))
+  }
+
+  /** Gives a stopped member a new log, in which it is the only voter. Keeps what `inspectCopy` shows. */
+  rebuild(): Promise<void> {
+    const { folder, clock } = this.#options
+    return withDatabaseCopy(folder, async (copy) => {
+      await this.#foundIn(copy, (url) => forceSnapshot(url, copy, clock))
+      await replaceData(folder, copy)
+    })
   }
 
   /** Resolves when the most recently started process has exited, with the reason and its remedy. */
@@ -267,6 +268,11 @@ export class OwnMember implements Actor, AsyncDisposable {
     await this.close()
   }
 
+  async #foundIn(folder: string, read: Prepare): Promise<void> {
+    await this.#use(await this.#launch({ kind: 'copy', token: randomUUID() }, folder), read)
+    await this.stop()
+  }
+
   async #measureMemory(signal: AbortSignal): Promise<void> {
     const { memory, sockets, clock } = this.#options
     if (!memory) return
@@ -296,7 +302,7 @@ export class OwnMember implements Actor, AsyncDisposable {
   async #launch(start: MemberStart, folder = this.#options.folder): Promise<Launched> {
     const { tls, quotaBytes = QUOTA_BYTES, log } = this.#options
     const { program, listen } = await this.check()
-    await this.#createFolder(folder).catch((error: unknown) => {
+    await createMemberFolder(folder, tls).catch((error: unknown) => {
       if (!isSystemError(error) || !isDiskFull(error.code)) throw error
       this.#state = 'failed'
       this.#hasFoundDiskFull = true
@@ -321,7 +327,7 @@ export class OwnMember implements Actor, AsyncDisposable {
     const ended = new AbortController()
     void process.ended.then((exit) => {
       this.#hasFoundDiskFull = exit.isDiskFull
-      this.#state = exit.isRemoved ? 'removed' : 'failed'
+      this.#state = exit.isRemoved && !exit.hasNoVoters ? 'removed' : 'failed'
       this.#socket.clear()
       ended.abort()
     })
@@ -361,17 +367,6 @@ export class OwnMember implements Actor, AsyncDisposable {
     await this.#verify?.(this.#socket.privateUrl)
     if (this.#process === process) await this.#socket.publish()
     if (this.#process === process && this.#state === 'starting') this.#state = 'running'
-  }
-
-  async #createFolder(folder: string): Promise<void> {
-    const { tls } = this.#options
-    await mkdir(folder, { recursive: true, mode: 0o700 })
-    if (!tls) return
-    for (const part of ['ca', 'cert', 'key'] as const) {
-      const file = join(folder, FILES.tls[part])
-      await writeFile(file, tls[part], { mode: 0o600 })
-      await chmod(file, 0o600)
-    }
   }
 }
 

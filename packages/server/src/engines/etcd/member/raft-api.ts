@@ -6,7 +6,12 @@
  */
 
 import { once } from 'node:events'
-import { request as requestPlain, type Agent, type IncomingMessage } from 'node:http'
+import {
+  request as requestPlain,
+  type Agent,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+} from 'node:http'
 import { request as requestSecure } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { tryOr } from '@rollcall/runtime'
@@ -32,6 +37,7 @@ export interface RaftRequest {
   readonly signal?: AbortSignal
   /** etcd expects the parameters of some GET requests in the body. */
   readonly body?: string
+  readonly headers?: Readonly<Record<string, string>>
 }
 
 /** etcd omits empty fields. */
@@ -107,27 +113,45 @@ export async function memoryAt(request: RaftRequest): Promise<number | undefined
  * 200.
  */
 export async function bodyOf(request: RaftRequest, path: string): Promise<string | undefined> {
+  try {
+    const response = await get(request, path)
+    const body = await text(response)
+    return response.statusCode === 200 ? body : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/** Like `bodyOf`, but returns the headers, and closes the connection without reading the body. */
+export async function headersOf(
+  request: RaftRequest,
+  path: string,
+): Promise<IncomingHttpHeaders | undefined> {
+  try {
+    const response = await get(request, path)
+    response.destroy()
+    return response.statusCode === 200 ? response.headers : undefined
+  } catch {
+    return undefined
+  }
+}
+
+async function get(request: RaftRequest, path: string): Promise<IncomingMessage> {
   const { url, tls, agent = false, signal = AbortSignal.timeout(ANSWER_WITHIN_MS) } = request
   const plain = {
     agent,
     signal,
-    headers: { 'content-length': Buffer.byteLength(request.body ?? '') },
+    headers: { ...request.headers, 'content-length': Buffer.byteLength(request.body ?? '') },
   }
-  try {
-    // Only the CA matters, not the server name: every node has the secret from which the CA is
-    // derived.
-    const secure = { ...plain, ...tls, checkServerIdentity: () => undefined }
-    const sent = url.startsWith('unix:')
-      ? requestPlain({ ...plain, socketPath: url.slice('unix:'.length), path })
-      : url.startsWith('https:')
-        ? requestSecure(url + path, secure)
-        : requestPlain(url + path, plain)
-    // A failure after the headers also ends the response, so it is handled below.
-    sent.on('error', () => {}).end(request.body)
-    const [answer] = (await once(sent, 'response')) as [IncomingMessage]
-    const body = await text(answer)
-    return answer.statusCode === 200 ? body : undefined
-  } catch {
-    return undefined
-  }
+  // Only the CA matters, not the server name: every node has the secret from which the CA is derived.
+  const secure = { ...plain, ...tls, checkServerIdentity: () => undefined }
+  const sent = url.startsWith('unix:')
+    ? requestPlain({ ...plain, socketPath: url.slice('unix:'.length), path })
+    : url.startsWith('https:')
+      ? requestSecure(url + path, secure)
+      : requestPlain(url + path, plain)
+  // A failure after the headers also ends the response, whose reader handles it.
+  sent.on('error', () => {}).end(request.body)
+  const [response] = (await once(sent, 'response')) as [IncomingMessage]
+  return response
 }

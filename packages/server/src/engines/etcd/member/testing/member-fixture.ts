@@ -14,7 +14,8 @@ import { etcdProgram, type EtcdRelease } from '../../../../../../../scripts/prog
 import { recordingLog } from '../../../../testing/observers/recording-log.ts'
 import { Endpoint } from '../../client/endpoint.ts'
 import { METHODS, type Method } from '../../client/methods.ts'
-import { Membership } from '../membership.ts'
+import { AnyMember } from '../any-member.ts'
+import { Membership, type MembershipOptions } from '../membership.ts'
 import { OwnMember, type OwnMemberOptions } from '../own-member.ts'
 import { isRunningAt } from '../raft-api.ts'
 
@@ -70,13 +71,16 @@ export async function ask<Request, Response>(
 }
 
 /** Changes the membership through the member at this client URL. */
-export function membershipAt(url: string): Membership {
+export function membershipAt(url: string, options: Partial<MembershipOptions> = {}): Membership {
+  const any = new AnyMember([url], systemClock)
+  onTestFinished(() => any[Symbol.dispose]())
   return new Membership({
-    ask: (method, request) => ask(url, method, request),
+    any,
     prefix: '/rollcall',
     scheme: 'http',
     isRunning: (member) => isRunningAt(member, {}),
     isAvailable: (member) => isRunningAt(member, {}),
+    ...options,
   })
 }
 

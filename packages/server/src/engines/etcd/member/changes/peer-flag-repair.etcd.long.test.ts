@@ -7,9 +7,12 @@
 
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
+import { dirname } from 'node:path'
+import { start } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { FOUND, joinCluster, membershipAt, put, setUpMember } from './testing/member-fixture.ts'
+import { FOUND, joinCluster, membershipAt, put, setUpMember } from '../testing/member-fixture.ts'
+import { PeerFlagRepair } from './peer-flag-repair.ts'
 
 /** A proxy to a raft port. It can hold single messages, like an address that no longer answers. */
 async function proxyTo(port: number) {
@@ -34,7 +37,7 @@ async function proxyTo(port: number) {
   return proxy
 }
 
-test('a node can join after a message between two connected members has failed', async () => {
+async function setUp() {
   const port = await freePort()
   const proxy = await proxyTo(port)
   const one = await setUpMember()
@@ -46,7 +49,22 @@ test('a node can join after a message between two connected members has failed',
   const [first, second] = [one.open(), two.open()]
   await first.begin(FOUND)
   await joinCluster(second, proxy.address, { url: first.url, name: 'n1', raft: one.raft })
+  const sockets = dirname(first.url.slice('unix:'.length))
+  const flags = new PeerFlagRepair({ ...one.options, sockets, member: first })
+  return { proxy, two, first, second, flags }
+}
 
+test('leaves a connected member alone, and does not hide that a member is down', async () => {
+  const { first, second, flags } = await setUp()
+  expect(await flags.repair()).toEqual([])
+
+  await second.close()
+  await expect(put(first.url, 'x')).rejects.toMatchObject({ kind: 'no_answer' })
+  expect(await flags.repair()).toEqual([])
+})
+
+test('a node can join after a message between two connected members has failed', async () => {
+  const { proxy, two, first, second, flags } = await setUp()
   await second.close()
   proxy.messages = 'hold'
   await until('a message is held', () => proxy.held[0])
@@ -57,6 +75,8 @@ test('a node can join after a message between two connected members has failed',
   for (const socket of proxy.held) socket.destroy()
 
   const candidate = { id: 'n3', raft: `127.0.0.1:${await freePort()}` }
-  const admission = await until('n3 is admitted', () => membershipAt(first.url).add(candidate))
+  const membership = membershipAt(first.url)
+  await using _repairing = start(flags)
+  const admission = await until('n3 is admitted', () => membership.add(candidate))
   expect(admission.initialCluster).toHaveLength(3)
 })

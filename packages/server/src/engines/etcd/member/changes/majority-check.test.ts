@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { EtcdMember } from '../client/messages.ts'
+import type { EtcdMember } from '../../client/messages.ts'
 import { assertMayGrow, assertMayShrink } from './majority-check.ts'
 
 /** Each letter is a voter, and the capitals are available. */

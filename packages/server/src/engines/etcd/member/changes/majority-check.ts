@@ -1,12 +1,14 @@
 /**
- * Refuses a change of the members after which the available voters would be no majority. It replaces
- * etcd's own check; `docs/adr/0069-nodes-check-changes-of-members.md` has the reason.
+ * Refuses a change of the members after which the available voters would be no majority.
+ *
+ * etcd has a similar check, but counts a frozen member as available for five seconds, and removes
+ * any member that it believes to be down. Its refusal also names no member.
  *
  * @module
  */
 
-import { unavailable } from '../../../catalog/engine/refusals.ts'
-import type { EtcdMember } from '../client/messages.ts'
+import { unavailable } from '../../../../catalog/engine/refusals.ts'
+import type { EtcdMember } from '../../client/messages.ts'
 
 /** Whether a member's etcd responds at this moment. */
 export type IsAvailable = (member: EtcdMember) => Promise<boolean>
