@@ -181,10 +181,11 @@ export class LocalMember {
 
   /** Runs the member. `sinceMs` is the time since which other nodes can connect. */
   async run(sinceMs: number, signal: AbortSignal): Promise<void> {
+    const flags = new PeerFlagRepair({ ...this.#options.settings, member: this.process })
     await together(
-      this.process,
+      // The inner group has its own signal, since Node.js 20 warns about the eleventh listener.
+      together(this.process, flags),
       this.#integrity,
-      new PeerFlagRepair({ ...this.#options.settings, member: this.process }),
       { run: (stop) => this.keeper.run(sinceMs, stop) },
       { run: (stop) => this.#watch(stop) },
     ).run(signal)

@@ -6,13 +6,14 @@ import { retryChange } from './retry-change.ts'
 const unavailable = (reason: string) =>
   new RegistryError('unavailable', reason, { details: { reason } })
 
-/** Runs a change that fails with `error` for `failsForMs`, and returns how and when it has ended. */
-async function outcomeOf(error: Error, failsForMs = Infinity) {
+/** Runs a change that fails with `refusal` for `failsForMs`, and returns how and when it has ended. */
+async function outcomeOf(refusal: Error, failsForMs = Infinity) {
   const clock = new FakeClock()
   await clock.advance(1_000)
   const startMs = clock.monotonicMs()
   const elapsedMs = () => clock.monotonicMs() - startMs
-  const change = () => (elapsedMs() < failsForMs ? Promise.reject(error) : Promise.resolve('done'))
+  const change = () =>
+    elapsedMs() < failsForMs ? Promise.reject(refusal) : Promise.resolve('done')
   const outcome = retryChange(change, clock)
     .catch((failure: unknown) => failure)
     .then((result) => [result, elapsedMs()])
