@@ -246,6 +246,10 @@ export interface EngineCluster {
    */
   readonly leader: string | null | undefined
   readonly term: number
+  /** The longest time for which a lease has been waiting for this node to check its expiry. */
+  readonly expiryLagMs?: number
+  /** Whether this node reaches the cluster through `etcd grpc-proxy`. */
+  readonly isBehindGrpcProxy?: boolean
 }
 
 export interface EngineStatus {

@@ -25,7 +25,7 @@ import {
   grpcPortRisks,
   plainTextRisks,
 } from './checks/access.ts'
-import { catalogRisks, etcdRisks, quotaRisks, sessionRisks } from './checks/catalog.ts'
+import { catalogRisks, etcdRisks, expiryRisks, quotaRisks, sessionRisks } from './checks/catalog.ts'
 import {
   certificateRisks,
   readCertificates,
@@ -167,6 +167,7 @@ function findInCluster(
     ...(status.engine === 'etcd' && {
       etcd: [
         ...etcdRisks(status, running),
+        ...expiryRisks(status),
         ...(ofCatalog
           ? memberRisks({ members: status.cluster?.members ?? [], own: ofCatalog.own })
           : quotaRisks(status)),

@@ -38,6 +38,7 @@ export function gaugeCatalog(metrics: Metrics, catalog: Pick<Catalog, 'status'>)
   metrics.catalogBroken.collect(() => Number(catalog.status().state !== 'ok'))
   metrics.catalogKeys.collect(() => catalog.status().keys)
   metrics.catalogLeases.collect(() => catalog.status().leases)
+  metrics.leaseExpiryLag.collect(() => (catalog.status().cluster?.expiryLagMs ?? 0) / 1_000)
   metrics.catalogBytes.collect(() => catalog.status().sizeBytes)
 }
 

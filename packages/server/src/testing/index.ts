@@ -27,6 +27,7 @@ export {
   type PlaneSetUp,
 } from './instances/plane-harness.ts'
 export { EtcdProxy } from './etcd/etcd-proxy.ts'
+export { startGrpcProxy, type EtcdBalancer } from './etcd/grpc-proxy.ts'
 export { askEtcd, EtcdMembers, type EtcdMember } from './etcd/etcd-members.ts'
 export { memoryAudit } from './security/memory-audit.ts'
 export { newKey, TestIssuer } from './security/issuer.ts'

@@ -45,6 +45,7 @@ import { LeaseExpiry } from './leases/lease-expiry.ts'
 import { LeaseKeyLimit } from './leases/lease-key-limit.ts'
 import type { Expirer } from './leases/lease-margin.ts'
 import { LeaseSchedule } from './leases/lease-schedule.ts'
+import { ProxyProbe } from './leases/proxy-probe.ts'
 import type { RaftTls } from './member/raft-api.ts'
 import { RaftProbes } from './member/raft-probes.ts'
 import { MemberProbes } from './member-probes.ts'
@@ -131,6 +132,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   readonly #health: Health
   readonly #probes: MemberProbes | RaftProbes
   readonly #expiry: LeaseExpiry
+  readonly #proxy: ProxyProbe | undefined
   readonly #preference: Actor | undefined
   readonly #sweeper: Sweeper
   readonly #lock: ConstructorParameters<typeof Sweeper>[0]['lock']
@@ -169,9 +171,12 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     this.#sweeper = new Sweeper({ ...parts, lock })
     const schedule = new LeaseSchedule({ ...parts, reader: this.#reader })
     const ofLeases = { ...parts, committer: this.#committer, schedule }
-    this.#expiry = new LeaseExpiry({ ...ofLeases, renew: (lease) => this.leases.renew(lease) })
+    const renew = (lease: string) => this.leases.renew(lease)
+    this.#expiry = new LeaseExpiry({ ...ofLeases, renew })
+    this.#proxy = own ? undefined : new ProxyProbe({ clock, renew })
     this.leases = new EtcdLeases({
       ...ofLeases,
+      isGrpcProxy: () => this.#proxy?.isGrpcProxy === true,
       expirer: () => this.#expirer(),
       keyLimit: this.#keyLimit,
       checkReached: () => this.#checkReached(),
@@ -194,7 +199,15 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     // Two nodes with the same id would keep taking the lane from each other. The node that started
     // later keeps it.
     const guard: Actor = { run: (stop) => Promise.race([this.#local.taken, untilAborted(stop)]) }
-    const actors = [this.#health, this.#probes, this.#preference, this.#expiry, sweep, guard]
+    const actors = [
+      this.#health,
+      this.#probes,
+      this.#preference,
+      this.#proxy,
+      this.#expiry,
+      sweep,
+      guard,
+    ]
     try {
       await together(...actors.filter((actor) => actor !== undefined)).run(signal)
     } finally {
@@ -280,7 +293,11 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const { sizeBytes = 0, quotaBytes, version = '', term = 0, leader } = seen ?? {}
     const generation = this.#local.isOpen ? this.#local.generation.number : 0
     const { isPending: isCleaning } = this.#sweeper
-    const cluster = { version, members: this.#probes.view(), term, leader }
+    const expiry = {
+      expiryLagMs: this.#expiry.lagMs,
+      isBehindGrpcProxy: this.#proxy?.isGrpcProxy === true,
+    }
+    const cluster = { version, members: this.#probes.view(), term, leader, ...expiry }
     const isUnreadable = this.#options.own?.isDisplaced() === true
     const size = { sizeBytes, quotaBytes }
     return { name: 'etcd', broken, isUnreadable, ...size, generation, isCleaning, cluster }
@@ -317,8 +334,11 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     throw unavailable('etcd does not answer; try again later.', 'no_answer')
   }
 
-  #expirer(): Expirer {
-    return this.#options.needsEtcdExpiry?.() === true ? 'etcd' : 'rollcall'
+  async #expirer(): Promise<Expirer> {
+    await this.#proxy?.untilProbed()
+    const needsEtcd =
+      this.#proxy?.isGrpcProxy === true || this.#options.needsEtcdExpiry?.() === true
+    return needsEtcd ? 'etcd' : 'rollcall'
   }
 
   /** Fails fast while etcd is known to be unreachable. */
@@ -342,7 +362,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       source,
       clock,
       signal: either.signal,
-      expirer: this.#expirer(),
+      expirer: await this.#expirer(),
       renew: (lease) => this.leases.renew(lease),
     })
     this.#local.adopt(generation)

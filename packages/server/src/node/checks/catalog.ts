@@ -13,6 +13,8 @@ export type CatalogStatus = ReturnType<Catalog['status']>
 /** etcd uses this quota by default, and reports its quota only from 3.6 on. */
 const DEFAULT_QUOTA_BYTES = 2 * 1_024 ** 3
 const QUOTA_SHARE = 0.8
+/** Longer than the steps of one expiry take on a node that is 300 ms from etcd. */
+const EXPIRY_LAG_MAX_MS = 5_000
 const SESSIONS_NAMED = 5
 
 export interface CatalogFacts {
@@ -54,6 +56,23 @@ export function etcdRisks(
   if (version !== '' && !isSoundVersion(version)) {
     risks.push(
       `etcd ${version} has known faults in leases and watches; update it to ${SOUND_VERSION} or later.`,
+    )
+  }
+  return risks
+}
+
+/** Checks whether leases in etcd may expire too late or too early. */
+export function expiryRisks({ cluster }: Pick<CatalogStatus, 'cluster'>): string[] {
+  const { expiryLagMs = 0, isBehindGrpcProxy = false } = cluster ?? {}
+  const risks: string[] = []
+  if (expiryLagMs > EXPIRY_LAG_MAX_MS) {
+    risks.push(
+      `The expiry of leases is ${Math.round(expiryLagMs / 1_000)} s behind, so abandoned locks are held longer than their ttl; check the latency from this node to etcd, or use fewer leases or longer ttls.`,
+    )
+  }
+  if (isBehindGrpcProxy) {
+    risks.push(
+      'This node reaches etcd through "etcd grpc-proxy", so etcd expires its leases, and a paused leader of etcd can give a lock to a second holder; list the members of etcd in --etcd.',
     )
   }
   return risks

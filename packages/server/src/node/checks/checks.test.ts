@@ -3,7 +3,7 @@ import type { Session } from '../../catalog/index.ts'
 import type { DatabaseStatus } from '../../engines/etcd/member/maintenance.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 import { accessRisks, addressRisks, differentAccessRisks, plainTextRisks } from './access.ts'
-import { catalogRisks, etcdRisks, quotaRisks, sessionRisks } from './catalog.ts'
+import { catalogRisks, etcdRisks, expiryRisks, quotaRisks, sessionRisks } from './catalog.ts'
 import { certificateRisks } from './certificates.ts'
 import { diskRisks, readDisk } from './disk.ts'
 import { memberRisks, releaseRisks } from './members.ts'
@@ -89,6 +89,7 @@ test.each([
   [catalogRisks({ status: { ...OK, engine: 'etcd' }, hasOthers: true })],
   [etcdRisks(SOUND)],
   [quotaRisks(SOUND)],
+  [expiryRisks({ cluster: { ...SOUND.cluster, expiryLagMs: 5_000 } })],
   [memberRisks({ members: MEMBERS, own: ownMember({}) })],
   [
     memberRisks({
@@ -157,6 +158,8 @@ test.each([
   ],
   [releaseRisks({ version: '3.10.0', needsRepair: false }), ['tested with etcd up to 3.7']],
   [releaseRisks({ version: '3.5.16', needsRepair: true }), ['cannot be updated to 3.6']],
+  [expiryRisks({ cluster: { ...SOUND.cluster, expiryLagMs: 7_200 } }), ['is 7 s behind']],
+  [expiryRisks({ cluster: { ...SOUND.cluster, isBehindGrpcProxy: true } }), ['a paused leader']],
   [etcdRisks(etcdOf('3.4.23', 0)), ['etcd 3.4.23 has known faults']],
   [
     etcdRisks({ ...SOUND, cluster: { ...SOUND.cluster, members: MEMBERS } }),

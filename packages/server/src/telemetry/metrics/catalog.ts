@@ -123,6 +123,10 @@ export const CATALOG_METRICS = {
     unit: 'leases',
     help: 'Leases that expired because no client kept them alive.',
   }),
+  leaseExpiryLag: gauge({
+    name: 'rollcall_lease_expiry_lag_seconds',
+    help: 'The longest time for which a lease in etcd has been waiting for this node to check whether it has expired. One node checks all leases; the others report 0.',
+  }),
   commitSeconds: histogram({
     name: 'rollcall_catalog_commit_seconds',
     help: 'Duration of a commit of the catalog, until it is on disk.',

@@ -10,7 +10,7 @@ const etcd = etcdOfFile('role')
 
 function nodeClaiming(lease: string) {
   const client = new EtcdClient({ endpoints: [etcd.url], clock: systemClock, log: silentLog })
-  const pool = new RenewalPool({ client, clock: systemClock })
+  const pool = new RenewalPool({ client, clock: systemClock, isGrpcProxy: () => false })
   onTestFinished(() => {
     pool.close()
     client.close()

@@ -3,7 +3,7 @@ import { expiryStep, renewalStep } from './expiry-rules.ts'
 import { explore, type ExpiryRules } from './testing/expiry-model.ts'
 
 const RULES = { expiryStep, renewalStep }
-const LIVE = { phase: 'live', member: 'm', term: '2' } as const
+const LIVE = { phase: 'live', ttlMs: 7_000, modRevision: 5, member: 'm', term: '2' } as const
 
 test('no interleaving ends a lease within the ttl of a confirmed renewal', () => {
   const { violation, events } = explore(RULES)
@@ -24,15 +24,25 @@ test('no interleaving ends a lease within the ttl of a confirmed renewal', () =>
 
 const WEAKER: Record<string, Partial<ExpiryRules>> = {
   'a node believes the time of any member': {
-    expiryStep: (record, time) => expiryStep(record, { ...time, member: record.member }),
+    expiryStep: (record, times) =>
+      expiryStep(
+        record,
+        times.map((time) => ({ ...time, member: record.member })),
+      ),
+  },
+  'a node believes the revision that comes with the time': {
+    expiryStep: (record, times) => expiryStep(record, [...times, ...times]),
+  },
+  'a node believes any member that answers twice': {
+    expiryStep: (record, times) => expiryStep({ ...record, modRevision: 0 }, times),
   },
   'a node omits the phase "expiring"': {
-    expiryStep: (record, time) =>
-      expiryStep(record.phase === 'live' ? { ...record, phase: 'expiring' } : record, time),
+    expiryStep: (record, times) =>
+      expiryStep(record.phase === 'live' ? { ...record, phase: 'expiring' } : record, times),
   },
   'a node omits the phase "expired"': {
-    expiryStep: (record, time) => {
-      const step = expiryStep(record, time)
+    expiryStep: (record, times) => {
+      const step = expiryStep(record, times)
       return step === 'expired' ? 'revoke' : step
     },
   },
@@ -47,6 +57,25 @@ const WEAKER: Record<string, Partial<ExpiryRules>> = {
 
 test.each(Object.entries(WEAKER))('a lease ends too early if %s', (_flaw, weaker) => {
   expect(explore({ ...RULES, ...weaker }).violation).toBeDefined()
+})
+
+test('behind a load balancer, the second answer of a member that has the record counts', () => {
+  const stepAfter = (...members: string[]) =>
+    expiryStep(
+      LIVE,
+      members.map((member) => ({ member, remainingMs: -1_000, revision: 5 })),
+    )
+
+  expect([stepAfter(), stepAfter('a'), stepAfter('a', 'b')]).toEqual(['ask', 'ask', 'ask'])
+  expect([stepAfter('a', 'b', 'a'), stepAfter('m')]).toEqual(['expiring', 'expiring'])
+})
+
+test('a renewal is repeated if a proxy has answered with the remaining time', () => {
+  const steps = [6, 1_000_006, 7, 1_000_007].map((seconds) =>
+    renewalStep({ seconds, term: '2' }, LIVE),
+  )
+
+  expect(steps).toEqual(['retry', 'retry', 'confirm', 'confirm'])
 })
 
 test('a renewal is repeated if its member does not know a lease that exists', () => {

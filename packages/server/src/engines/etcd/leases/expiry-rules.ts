@@ -5,29 +5,35 @@
  * @module
  */
 
-import type { LeaseTime } from './lease-margin.ts'
-import type { LeasePhase } from './lease-record.ts'
+import { ttlMsOf, type LeaseTime } from './lease-margin.ts'
+import type { LeaseRecord } from './lease-record.ts'
 
 /** What a linearizable read has found in the record of a lease, and where. */
-export interface RecordReading {
-  readonly phase: LeasePhase
+export interface RecordReading extends LeaseRecord {
   /** The member of etcd that has answered, and the term of its leader. */
   readonly member: string
   readonly term: string
 }
 
+export type TimeReading = Pick<LeaseTime, 'remainingMs' | 'member' | 'revision'>
+
 /** A phase means: write that phase if the record is unchanged, and then start again. */
-export type ExpiryStep = 'expiring' | 'expired' | 'revoke' | 'wait'
+export type ExpiryStep = 'expiring' | 'expired' | 'revoke' | 'wait' | 'ask'
 export type RenewalStep = 'live' | 'confirm' | 'revoke' | 'retry'
 
-/** Decides what to do with a lease. `time` must have been requested after `record` was read. */
-export function expiryStep(
-  record: RecordReading,
-  time: Pick<LeaseTime, 'remainingMs' | 'member'>,
-): ExpiryStep {
+/**
+ * Decides what to do with a lease; `ask` means that a further time is needed. The `times` must have
+ * been requested one after another, after `record` was read.
+ */
+export function expiryStep(record: RecordReading, times: readonly TimeReading[]): ExpiryStep {
   if (record.phase === 'expired') return 'revoke'
-  // Another member may be a deposed leader, which has not seen the latest renewals.
-  if (time.remainingMs >= 0 || time.member !== record.member) return 'wait'
+  const time = times.at(-1)
+  if (!time) return 'ask'
+  if (time.remainingMs >= 0) return 'wait'
+  // A member without the record may be a deposed leader, which has not seen the latest renewals.
+  const hadRecord = ({ member, revision }: TimeReading): boolean =>
+    member === time.member && revision >= record.modRevision
+  if (time.member !== record.member && !times.slice(0, -1).some(hadRecord)) return 'ask'
   return record.phase === 'live' ? 'expiring' : 'expired'
 }
 
@@ -38,5 +44,7 @@ export function renewalStep(
 ): RenewalStep {
   if (record.phase === 'expired') return 'revoke'
   if (record.phase === 'expiring') return 'live'
-  return renewal.seconds > 0 && renewal.term === record.term ? 'confirm' : 'retry'
+  // When `etcd grpc-proxy` gives up on a renewal, it answers with the remaining time.
+  const isRenewed = ttlMsOf(renewal.seconds) >= record.ttlMs
+  return isRenewed && renewal.term === record.term ? 'confirm' : 'retry'
 }

@@ -6,15 +6,21 @@
  */
 
 import { RegistryError, unlessCode } from '@rollcall/protocol/errors'
-import { repeating, together, untilAborted, type Actor } from '@rollcall/runtime'
+import { deferred, repeating, together, untilAborted, type Actor } from '@rollcall/runtime'
+import { unavailable } from '../../../catalog/engine/refusals.ts'
 import type { Committer } from '../commits/committer.ts'
 import { etcdLease } from '../keyspace.ts'
 import type { EtcdParts } from '../local-state.ts'
 import { endLease, readLeaseTime } from './lease-calls.ts'
-import { dueLeases } from './due-leases.ts'
+import { DueLeases } from './due-leases.ts'
 import { ExpiryGrace } from './expiry-grace.ts'
 import { ExpiryRole, type ExpiryRoleOptions } from './expiry-role.ts'
-import { expiryStep } from './expiry-rules.ts'
+import {
+  expiryStep,
+  type ExpiryStep,
+  type RecordReading,
+  type TimeReading,
+} from './expiry-rules.ts'
 import { LeaseReader } from './lease-reader.ts'
 import { putLeaseRecord } from './lease-record.ts'
 import type { LeaseSchedule, ScheduledLease } from './lease-schedule.ts'
@@ -24,6 +30,8 @@ const CHECK_EVERY_MS = 400
 const CHECKS_AT_ONCE = 200
 /** From `live` to `expiring`, to `expired`, and the revocation. */
 const STEPS = 3
+/** Behind a load balancer, one of up to nine members then answers twice. */
+const TIMES_MAX = 10
 
 export interface LeaseExpiryOptions extends EtcdParts, Pick<ExpiryRoleOptions, 'renew'> {
   readonly committer: Committer
@@ -36,6 +44,10 @@ export class LeaseExpiry implements Actor {
   readonly #grace: ExpiryGrace
   /** Not that of the renewals, which must not wait for checks. */
   readonly #reader: LeaseReader
+  readonly #due = new DueLeases<ScheduledLease>()
+  /** Rejects if a worker meets a bug. */
+  readonly #broken = deferred()
+  #workers = 0
 
   constructor(options: LeaseExpiryOptions) {
     this.#options = options
@@ -44,20 +56,18 @@ export class LeaseExpiry implements Actor {
     this.#reader = new LeaseReader(options)
   }
 
+  /** The longest time for which a lease has been waiting for its check by this node. */
+  get lagMs(): number {
+    return this.#due.lagMs
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     const { clock, schedule } = this.#options
     const claims = repeating(clock, CLAIM_EVERY_MS, () => unlessCode('any', () => this.#claim()))
-    const checks = repeating(clock, CHECK_EVERY_MS, async (stop) => {
-      try {
-        await this.#checkDue(stop)
-      } catch (error) {
-        if (!(error instanceof RegistryError)) throw error
-        // The leases are still due, and another node may be able to end them.
-        await this.#role.resign()
-      }
-    })
+    const checks = repeating(clock, CHECK_EVERY_MS, (stop) => Promise.resolve(this.#checkDue(stop)))
+    const running = together(schedule, claims, checks).run(signal)
     // A stop does not wait for calls to an unreachable etcd. They fail when the engine closes.
-    await Promise.race([together(schedule, claims, checks).run(signal), untilAborted(signal)])
+    await Promise.race([running, this.#broken.promise, untilAborted(signal)])
     await this.#role.resign()
   }
 
@@ -67,21 +77,36 @@ export class LeaseExpiry implements Actor {
     if (schedule.leases.size === 0) await this.#role.resign()
     else this.#grace.noteTerm(await this.#role.claim(), clock.monotonicMs())
     this.#grace.noteContact(clock.monotonicMs())
+    if (!this.#role.isMine) this.#due.clear()
   }
 
-  /** Checks the leases that are due. During a backlog, it keeps looking for more urgent ones. */
-  async #checkDue(signal: AbortSignal): Promise<void> {
+  /** Lists the leases that are due. Workers check them, so that a slow check delays no other. */
+  #checkDue(signal: AbortSignal): void {
     const { clock, schedule } = this.#options
-    let due: ScheduledLease[] = []
-    let listedAtMs = -Infinity
-    do {
-      if (!this.#role.isMine) return
-      if (clock.monotonicMs() >= listedAtMs + CHECK_EVERY_MS) {
-        listedAtMs = clock.monotonicMs()
-        due = dueLeases(schedule.leases.values(), this.#grace, listedAtMs)
+    if (!this.#role.isMine) return
+    const waiting = this.#due.list(schedule.leases.values(), this.#grace, clock.monotonicMs())
+    const needed = Math.min(waiting, CHECKS_AT_ONCE - this.#workers)
+    for (let started = 0; started < needed; started += 1) {
+      this.#work(signal).catch(this.#broken.reject)
+    }
+  }
+
+  async #work(signal: AbortSignal): Promise<void> {
+    this.#workers += 1
+    while (this.#role.isMine && !signal.aborted) {
+      const lease = this.#due.take()
+      if (!lease) break
+      try {
+        await this.#check(lease)
+        this.#due.finish(lease, 'checked')
+      } catch (error) {
+        if (!(error instanceof RegistryError)) throw error
+        this.#due.finish(lease, 'failed')
+        // The lease is still due, and another node may be able to end it.
+        await this.#role.resign()
       }
-      await Promise.all(due.splice(0, CHECKS_AT_ONCE).map((lease) => this.#check(lease)))
-    } while (due.length > 0 && !signal.aborted)
+    }
+    this.#workers -= 1
   }
 
   /** Expires a lease, or schedules its next check. Any node can continue an interrupted expiry. */
@@ -89,16 +114,15 @@ export class LeaseExpiry implements Actor {
     const { client, committer, clock } = this.#options
     const { place, id, ttlMs } = lease
     const ID = etcdLease(place.generation.number, id)
+    // Most leases were renewed at another node, which one round trip shows.
+    const time = await this.#readTime(lease)
+    if (!time || time.remainingMs >= 0) return
     for (let steps = 0; steps < STEPS; steps += 1) {
       const record = await this.#reader.read(place.keyspace.lease(place.generation.number, id))
-      const time = record && (await readLeaseTime(client, ID))
-      if (!time) return
+      if (!record) return
+      const step = await this.#decide(lease, record)
       const nowMs = clock.monotonicMs()
-      // While a leader takes over, it reports an endless time.
-      const leftMs = time.expirer === 'etcd' ? Infinity : Math.min(time.remainingMs, ttlMs)
-      lease.checkAtMs = nowMs + leftMs
       this.#grace.noteTerm(Number(record.term), nowMs)
-      const step = expiryStep(record, time)
       if (step === 'wait' || this.#grace.protects(ttlMs, nowMs)) return
       if (step === 'revoke') return await endLease(client, ID)
       const request = putLeaseRecord(place, id, { ...record, phase: step })
@@ -106,5 +130,27 @@ export class LeaseExpiry implements Actor {
       // A full etcd stores no phase, but gives nobody a lock either. An expiry frees space.
       if (!written) return await endLease(client, ID)
     }
+  }
+
+  async #decide(lease: ScheduledLease, record: RecordReading): Promise<Exclude<ExpiryStep, 'ask'>> {
+    const times: TimeReading[] = []
+    while (times.length <= TIMES_MAX) {
+      const step = expiryStep(record, times)
+      if (step !== 'ask') return step
+      const time = await this.#readTime(lease)
+      if (!time) return 'wait'
+      times.push(time)
+    }
+    throw unavailable('Only members of etcd that lag have answered; try again later.', 'no_answer')
+  }
+
+  /** Asks for the remaining time, and schedules the next check for its end. */
+  async #readTime(lease: ScheduledLease): Promise<TimeReading | undefined> {
+    const { client, clock } = this.#options
+    const time = await readLeaseTime(client, etcdLease(lease.place.generation.number, lease.id))
+    // While a leader takes over, it reports an endless time.
+    const leftMs = Math.min(time?.remainingMs ?? 0, lease.ttlMs)
+    lease.checkAtMs = time?.expirer === 'etcd' ? Infinity : clock.monotonicMs() + leftMs
+    return time
   }
 }

@@ -21,6 +21,8 @@ export interface LeaseTime {
   readonly remainingMs: number
   /** The member of etcd that has answered. */
   readonly member: string | undefined
+  /** The etcd revision that this member had applied, possibly only after it took the time. */
+  readonly revision: number
 }
 
 export function etcdSecondsOf(ttlMs: number, expirer: Expirer): number {
@@ -40,6 +42,7 @@ export function leaseTimeOf({ TTL, grantedTTL, header }: LeaseState): LeaseTime 
     ttlMs: ttlMsOf(Number(grantedTTL)),
     remainingMs: (Number(TTL) - margin) * SECOND_MS,
     member: header?.member_id,
+    revision: Number(header?.revision),
   }
 }
 

@@ -14,7 +14,7 @@ import type { EtcdClient } from '../client/etcd-client.ts'
 import { METHODS } from '../client/methods.ts'
 import type { EtcdParts } from '../local-state.ts'
 import type { RecordReading } from './expiry-rules.ts'
-import { decodeLeaseRecord, type LeaseRecord } from './lease-record.ts'
+import { decodeLeaseRecord } from './lease-record.ts'
 
 /** Keys in one request. */
 const TOGETHER = 100
@@ -22,9 +22,7 @@ const REQUESTS_AT_ONCE = 8
 /** The timeout of a read, which is shorter than most ttls. */
 const READ_WITHIN_MS = 1_000
 
-export interface LeaseReading extends LeaseRecord, RecordReading {}
-
-type Lookup = (record: Buffer) => LeaseReading | undefined
+type Lookup = (record: Buffer) => RecordReading | undefined
 
 /** Concurrent callers share one read. */
 export class LeaseReader {
@@ -42,7 +40,7 @@ export class LeaseReader {
    * Reads the record of a lease, with a read that starts after this call. Returns undefined if the
    * lease has ended. Rejects with a `RegistryError`.
    */
-  async read(record: Buffer): Promise<LeaseReading | undefined> {
+  async read(record: Buffer): Promise<RecordReading | undefined> {
     this.#records.set(record.toString(), record)
     const lookup = await this.#question.ask()
     return lookup(record)
@@ -52,7 +50,7 @@ export class LeaseReader {
     const records = this.#records
     this.#records = new Map()
     const all = [...records.values()]
-    const seen = new Map<string, LeaseReading | null>()
+    const seen = new Map<string, RecordReading | null>()
     const readInto = async (keys: readonly Buffer[]): Promise<void> => {
       const success = keys.map((key) => ({ request_range: { key } }))
       const request = { compare: [], success }

@@ -14,6 +14,8 @@ import { watchStream } from '../watch-stream.ts'
 import { decodeLeaseRecord } from './lease-record.ts'
 
 const RETRY_AFTER_MS = 250
+/** Finite, so that the times of checks can be subtracted. */
+const LONG_AGO_MS = Number.MIN_SAFE_INTEGER
 
 export interface ScheduledLease {
   readonly place: ContentLocation
@@ -72,7 +74,7 @@ export class LeaseSchedule {
     const records = place.keyspace.leases(place.generation.number)
     this.#leases.clear()
     for await (const chunk of reader.chunks(records, { revision })) {
-      for (const stored of chunk) this.#add(place, stored, -Infinity)
+      for (const stored of chunk) this.#add(place, stored, LONG_AGO_MS)
     }
     this.#position = { place, revision }
   }

@@ -22,25 +22,25 @@ import { toLogical, type ContentLocation } from '../generation.ts'
 import type { EtcdParts } from '../local-state.ts'
 import type { KeepAliveAnswer } from './keep-alive-stream.ts'
 import { etcdLease } from '../keyspace.ts'
-import { LeaseReader, type LeaseReading } from './lease-reader.ts'
+import { LeaseReader } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
 import { METHODS } from '../client/methods.ts'
 import { endLease, readLeaseTime } from './lease-calls.ts'
-import { renewalStep } from './expiry-rules.ts'
+import { renewalStep, type RecordReading } from './expiry-rules.ts'
 import { etcdSecondsOf, ttlMsOf, type Expirer } from './lease-margin.ts'
 import { putLeaseRecord } from './lease-record.ts'
 import type { LeaseSchedule } from './lease-schedule.ts'
-import { RenewalPool } from './renewal-pool.ts'
+import { RenewalPool, type RenewalPoolOptions } from './renewal-pool.ts'
 
 const TRIES = 3
 const RETRY_AFTER_MS = 100
 
-export interface EtcdLeasesOptions extends EtcdParts {
+export interface EtcdLeasesOptions extends EtcdParts, RenewalPoolOptions {
   readonly committer: Committer
   readonly keyLimit: LeaseKeyLimit
   readonly schedule: LeaseSchedule
   /** Returns who must end a lease that is granted now. */
-  readonly expirer: () => Expirer
+  readonly expirer: () => Promise<Expirer>
   /** Throws `unavailable` while etcd is known to be unreachable. */
   readonly checkReached: () => void
 }
@@ -58,9 +58,10 @@ export class EtcdLeases implements Leases {
 
   async grant({ ttlMs, id }: { readonly ttlMs: number; readonly id?: number }): Promise<Lease> {
     const { random, expirer } = this.#options
-    const seconds = etcdSecondsOf(grantedTtlMs(ttlMs), expirer())
+    const grantedMs = grantedTtlMs(ttlMs)
     if (id !== undefined) checkLeaseId(id)
     this.#options.checkReached()
+    const seconds = etcdSecondsOf(grantedMs, await expirer())
     const place = await this.#place()
     for (;;) {
       const wanted = id ?? drawLeaseId(random)
@@ -152,7 +153,7 @@ export class EtcdLeases implements Leases {
   }
 
   /** Tries twice, since the attempts of one read can all fall into the same election. */
-  async #readRecord(key: Buffer): Promise<LeaseReading | undefined> {
+  async #readRecord(key: Buffer): Promise<RecordReading | undefined> {
     try {
       return await this.#reader.read(key)
     } catch (error) {

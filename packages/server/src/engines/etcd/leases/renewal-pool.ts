@@ -5,6 +5,9 @@
  * A few streams are not enough. The gRPC client writes at most two messages to a stream in one turn
  * of the event loop, and a follower forwards the renewals of a stream to its leader one by one.
  *
+ * Behind `etcd grpc-proxy`, each renewal has its own stream. While any stream that has named a lease
+ * is open, the proxy renews that lease on its own schedule, and delays all answers until then.
+ *
  * @module
  */
 
@@ -12,17 +15,23 @@ import { pause } from '@rollcall/runtime'
 import fastq from 'fastq'
 import { shuttingDown, unavailable } from '../../../catalog/engine/refusals.ts'
 import { EtcdFailure } from '../client/etcd-failure.ts'
-import { METHODS } from '../client/methods.ts'
-import type { EtcdParts } from '../local-state.ts'
-import { KeepAliveStream, type KeepAliveAnswer } from './keep-alive-stream.ts'
+import {
+  KeepAliveStream,
+  type KeepAliveAnswer,
+  type KeepAliveOptions,
+} from './keep-alive-stream.ts'
 
 /** A proxy before etcd may allow only 100 streams on a connection, and other calls need some too. */
 const STREAMS_MAX = 64
+/** A node that is far from etcd needs many renewals in flight. */
+const IN_FLIGHT_MAX = 2_048
 const RETRY_AFTER_MS = 200
 /** Includes the time in the queue. */
 const GIVE_UP_AFTER_MS = 5_000
 
-export type RenewalPoolOptions = Pick<EtcdParts, 'client' | 'clock'>
+export interface RenewalPoolOptions extends KeepAliveOptions {
+  readonly isGrpcProxy: () => boolean
+}
 
 interface Renewal {
   readonly id: string
@@ -31,9 +40,9 @@ interface Renewal {
 
 export class RenewalPool {
   readonly #options: RenewalPoolOptions
-  readonly #queue = fastq.promise((renewal: Renewal) => this.#send(renewal), STREAMS_MAX)
-  readonly #idle: KeepAliveStream[] = []
-  readonly #busy = new Set<KeepAliveStream>()
+  readonly #queue = fastq.promise((renewal: Renewal) => this.#send(renewal), IN_FLIGHT_MAX)
+  readonly #shared = new Set<KeepAliveStream>()
+  readonly #singleUse = new Set<KeepAliveStream>()
   /** After a failure, all renewals wait together, so that they try the same member next. */
   #retry: Promise<void> | undefined
   #isClosed = false
@@ -49,7 +58,7 @@ export class RenewalPool {
 
   close(): void {
     this.#isClosed = true
-    for (const stream of [...this.#idle, ...this.#busy]) stream.close()
+    for (const stream of [...this.#shared, ...this.#singleUse]) stream.close()
   }
 
   async #send({ id, giveUpMs }: Renewal): Promise<KeepAliveAnswer> {
@@ -70,26 +79,43 @@ export class RenewalPool {
   }
 
   async #sendOnce(id: string): Promise<KeepAliveAnswer> {
-    const { client, clock } = this.#options
-    const stream =
-      this.#takeIdle() ?? new KeepAliveStream(await client.stream(METHODS.keepAlive), clock)
-    this.#busy.add(stream)
+    if (!this.#options.isGrpcProxy()) return await this.#leastLoaded().renew(id)
+    this.#closeIdle()
+    const stream = KeepAliveStream.open(this.#options)
+    this.#singleUse.add(stream)
     try {
       return await stream.renew(id)
     } finally {
-      this.#busy.delete(stream)
-      if (this.#isClosed) stream.close()
-      else this.#idle.push(stream)
+      this.#singleUse.delete(stream)
+      stream.close()
     }
   }
 
-  /** Returns an open stream to the current member, and discards the other streams that it meets. */
-  #takeIdle(): KeepAliveStream | undefined {
-    for (let stream = this.#idle.pop(); stream; stream = this.#idle.pop()) {
-      if (stream.isOpen && stream.url === this.#options.client.url) return stream
-      stream.close()
+  /** Returns an open stream to the current member, and discards the unusable streams that it meets. */
+  #leastLoaded(): KeepAliveStream {
+    const { url } = this.#options.client
+    let least: KeepAliveStream | undefined
+    let usable = 0
+    for (const stream of this.#shared) {
+      if (stream.isOpen && stream.url === url) {
+        if (stream.load === 0) return stream
+        if (!least || stream.load < least.load) least = stream
+        usable += 1
+      } else if (stream.load === 0) this.#discard(stream)
     }
-    return undefined
+    if (least && usable >= STREAMS_MAX) return least
+    const stream = KeepAliveStream.open(this.#options)
+    this.#shared.add(stream)
+    return stream
+  }
+
+  #closeIdle(): void {
+    for (const stream of this.#shared) if (stream.load === 0) this.#discard(stream)
+  }
+
+  #discard(stream: KeepAliveStream): void {
+    this.#shared.delete(stream)
+    stream.close()
   }
 
   /** Throws if a retry cannot help. */
@@ -100,7 +126,7 @@ export class RenewalPool {
     else if (failure.isPassing) client.leave(url)
     else throw failure.refusal()
     // The idle streams have the same token and the same connection.
-    for (const stream of this.#idle.splice(0)) stream.close()
+    this.#closeIdle()
     this.#retry ??= pause(clock, RETRY_AFTER_MS).finally(() => {
       this.#retry = undefined
     })

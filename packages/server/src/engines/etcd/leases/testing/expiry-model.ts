@@ -1,11 +1,12 @@
 /**
  * A model of one lease, one client that renews it, and two nodes that try to expire it. Each of them
- * may pause between any two steps. After an election, the deposed leader still renews and reports times.
+ * may pause between any two steps. After an election, the deposed leader still renews and reports times,
+ * until it catches up. A load balancer may send each call to any member.
  *
  * @module
  */
 
-import type { expiryStep, RecordReading, renewalStep } from '../expiry-rules.ts'
+import type { expiryStep, RecordReading, renewalStep, TimeReading } from '../expiry-rules.ts'
 import type { LeasePhase } from '../lease-record.ts'
 
 export interface ExpiryRules {
@@ -24,7 +25,12 @@ export interface Exploration {
 type Call =
   | { readonly kind: 'idle' }
   | { readonly kind: 'renewed'; readonly term: string; readonly isWithinTtl: boolean }
-  | { readonly kind: 'read'; readonly record: RecordReading; readonly isUnchanged: boolean }
+  | {
+      readonly kind: 'read'
+      readonly record: RecordReading
+      readonly times: readonly TimeReading[]
+      readonly isUnchanged: boolean
+    }
   | { readonly kind: 'write'; readonly phase: LeasePhase; readonly isUnchanged: boolean }
   | { readonly kind: 'revoke' }
 
@@ -34,6 +40,10 @@ type Leader = 'first' | 'second'
 interface World {
   readonly phase: LeasePhase | 'revoked'
   readonly leader: Leader
+  /** The leader that has written the phase. */
+  readonly writer: Leader
+  /** Whether the deposed leader has become a follower with all writes. */
+  readonly hasCaughtUp: boolean
   /** Whether the ttl has passed since each leader was elected, or has last renewed the lease. */
   readonly isOverdue: Readonly<Record<Leader, boolean>>
   /** Whether the ttl of a confirmed renewal is still running. */
@@ -44,10 +54,14 @@ interface World {
 
 type Transition = readonly [event: string, next: World]
 
+/** Stands for all revisions that a leader writes. */
+const REVISION: Readonly<Record<Leader, number>> = { first: 1, second: 2 }
 const IDLE: Call = { kind: 'idle' }
 const START: World = {
   phase: 'live',
   leader: 'first',
+  writer: 'first',
+  hasCaughtUp: false,
   isOverdue: { first: false, second: false },
   isPromised: true,
   calls: [IDLE, IDLE, IDLE],
@@ -78,7 +92,8 @@ function ofEnvironment(world: World): Transition[] {
     'a ttl passes',
     { ...world, calls, isOverdue: { first: true, second: true }, isPromised: false },
   ]
-  if (world.leader === 'second') return [later]
+  if (world.leader === 'second')
+    return [later, ['the deposed leader catches up', { ...world, hasCaughtUp: true }]]
   return [
     later,
     [
@@ -92,7 +107,13 @@ function stepsOf(world: World, at: number, rules: ExpiryRules): Transition[] {
   const { phase, leader } = world
   const call = world.calls[at] ?? IDLE
   if (phase === 'revoked') return []
-  const record = { phase, member: leader, term: leader }
+  const record = {
+    phase,
+    ttlMs: 7_000,
+    modRevision: REVISION[world.writer],
+    member: leader,
+    term: leader,
+  }
   const then = (next: Call, changes: Partial<World> = {}): World => {
     const changed = { ...world, ...changes }
     return { ...changed, calls: changed.calls.with(at, next) }
@@ -104,7 +125,7 @@ function stepsOf(world: World, at: number, rules: ExpiryRules): Transition[] {
     const calls = world.calls.map((one) =>
       'isUnchanged' in one ? { ...one, isUnchanged: false } : one,
     )
-    return [[`written: ${call.phase}`, then(IDLE, { phase: call.phase, calls })]]
+    return [[`written: ${call.phase}`, then(IDLE, { phase: call.phase, writer: leader, calls })]]
   }
   if (call.kind === 'renewed') {
     const step = rules.renewalStep({ seconds: 7, term: call.term }, record)
@@ -112,13 +133,16 @@ function stepsOf(world: World, at: number, rules: ExpiryRules): Transition[] {
     return [[`the client decides: ${step}`, then(callFor(step, true), { isPromised })]]
   }
   if (call.kind === 'read') {
-    return members.map((member) => {
-      const remainingMs = world.isOverdue[member] ? -1 : 0
-      const step = rules.expiryStep(call.record, { member, remainingMs })
-      return [`a node decides: ${step}`, then(callFor(step, call.isUnchanged))]
+    return timesIn(world).map(([time, hasCaughtUp]) => {
+      const step = rules.expiryStep(call.record, [...call.times, time])
+      // Only one member is not that of the record, so its last answer stands for all of them.
+      if (step === 'ask')
+        return ['a node asks again', then({ ...call, times: [time] }, { hasCaughtUp })]
+      return [`a node decides: ${step}`, then(callFor(step, call.isUnchanged), { hasCaughtUp })]
     })
   }
-  if (at > 0) return [['a node reads', then({ kind: 'read', record, isUnchanged: true })]]
+  if (at > 0)
+    return [['a node reads', then({ kind: 'read', record, times: [], isUnchanged: true })]]
   return members.map((term) => [
     `renewed at the ${term} leader`,
     then(
@@ -126,6 +150,28 @@ function stepsOf(world: World, at: number, rules: ExpiryRules): Transition[] {
       { isOverdue: { ...world.isOverdue, [term]: false } },
     ),
   ])
+}
+
+/** The possible answers about the time, and whether the deposed leader has caught up after each. */
+function timesIn({ leader, isOverdue, hasCaughtUp }: World): [TimeReading, boolean][] {
+  const timeOf = (member: Leader): TimeReading => ({
+    member,
+    remainingMs: isOverdue[member] ? -1 : 0,
+    revision: REVISION[member],
+  })
+  const current = timeOf(leader)
+  if (leader === 'first') return [[current, false]]
+  if (hasCaughtUp)
+    return [
+      [current, true],
+      [{ ...current, member: 'first' }, true],
+    ]
+  return [
+    [current, false],
+    [timeOf('first'), false],
+    // etcd fills in the header after it has taken the time.
+    [{ ...timeOf('first'), revision: REVISION.second }, true],
+  ]
 }
 
 function callFor(step: ReturnType<ExpiryRules[keyof ExpiryRules]>, isUnchanged: boolean): Call {
