@@ -45,8 +45,8 @@ export class LeaseExpiry implements Actor {
   /** Not that of the renewals, which must not wait for checks. */
   readonly #reader: LeaseReader
   readonly #due = new DueLeases<ScheduledLease>()
-  /** Rejects if a worker meets a bug. */
-  readonly #broken = deferred()
+  /** Resolves to the error if a worker meets a bug. */
+  readonly #bug = deferred<unknown>()
   #workers = 0
 
   constructor(options: LeaseExpiryOptions) {
@@ -66,8 +66,11 @@ export class LeaseExpiry implements Actor {
     const claims = repeating(clock, CLAIM_EVERY_MS, () => unlessCode('any', () => this.#claim()))
     const checks = repeating(clock, CHECK_EVERY_MS, (stop) => Promise.resolve(this.#checkDue(stop)))
     const running = together(schedule, claims, checks).run(signal)
+    const broken = this.#bug.promise.then((error) => {
+      throw error
+    })
     // A stop does not wait for calls to an unreachable etcd. They fail when the engine closes.
-    await Promise.race([running, this.#broken.promise, untilAborted(signal)])
+    await Promise.race([running, broken, untilAborted(signal)])
     await this.#role.resign()
   }
 
@@ -87,7 +90,7 @@ export class LeaseExpiry implements Actor {
     const waiting = this.#due.list(schedule.leases.values(), this.#grace, clock.monotonicMs())
     const needed = Math.min(waiting, CHECKS_AT_ONCE - this.#workers)
     for (let started = 0; started < needed; started += 1) {
-      this.#work(signal).catch(this.#broken.reject)
+      this.#work(signal).catch(this.#bug.resolve)
     }
   }
 

@@ -25,6 +25,7 @@ test.each([
     ttlMs,
     remainingMs: ttlMs - 2_000,
     member: '7',
+    revision: 1,
   })
 })
 

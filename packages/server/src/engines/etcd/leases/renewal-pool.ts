@@ -5,8 +5,9 @@
  * A few streams are not enough. The gRPC client writes at most two messages to a stream in one turn
  * of the event loop, and a follower forwards the renewals of a stream to its leader one by one.
  *
- * Behind `etcd grpc-proxy`, each renewal has its own stream. While any stream that has named a lease
- * is open, the proxy renews that lease on its own schedule, and delays all answers until then.
+ * Behind `etcd grpc-proxy`, a stream is closed as soon as its renewals are answered. While any stream
+ * that has named a lease is open, the proxy renews that lease on its own schedule, and delays all
+ * answers until then.
  *
  * @module
  */
@@ -25,6 +26,8 @@ import {
 const STREAMS_MAX = 64
 /** A node that is far from etcd needs many renewals in flight. */
 const IN_FLIGHT_MAX = 2_048
+/** Renewals on one stream to `etcd grpc-proxy`, which answers them together twice a second. */
+const SINGLE_USE_LOAD = 16
 const RETRY_AFTER_MS = 200
 /** Includes the time in the queue. */
 const GIVE_UP_AFTER_MS = 5_000
@@ -43,6 +46,8 @@ export class RenewalPool {
   readonly #queue = fastq.promise((renewal: Renewal) => this.#send(renewal), IN_FLIGHT_MAX)
   readonly #shared = new Set<KeepAliveStream>()
   readonly #singleUse = new Set<KeepAliveStream>()
+  /** The newest single-use stream, until its first answer. */
+  #filling: KeepAliveStream | undefined
   /** After a failure, all renewals wait together, so that they try the same member next. */
   #retry: Promise<void> | undefined
   #isClosed = false
@@ -81,13 +86,16 @@ export class RenewalPool {
   async #sendOnce(id: string): Promise<KeepAliveAnswer> {
     if (!this.#options.isGrpcProxy()) return await this.#leastLoaded().renew(id)
     this.#closeIdle()
-    const stream = KeepAliveStream.open(this.#options)
-    this.#singleUse.add(stream)
+    if (this.#filling?.isOpen !== true || this.#filling.load >= SINGLE_USE_LOAD) {
+      this.#filling = KeepAliveStream.open(this.#options)
+      this.#singleUse.add(this.#filling)
+    }
+    const stream = this.#filling
     try {
       return await stream.renew(id)
     } finally {
-      this.#singleUse.delete(stream)
-      stream.close()
+      if (this.#filling === stream) this.#filling = undefined
+      if (stream.load === 0) this.#discard(stream)
     }
   }
 
@@ -115,6 +123,7 @@ export class RenewalPool {
 
   #discard(stream: KeepAliveStream): void {
     this.#shared.delete(stream)
+    this.#singleUse.delete(stream)
     stream.close()
   }
 
