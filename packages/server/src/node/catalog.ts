@@ -23,7 +23,13 @@ import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { deferred, start, untilAborted, type RunningActor } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { selfRegistrationOf } from '../bridges/consul/index.ts'
-import { Catalog, firstRevision, type CatalogNodes, type Engine } from '../catalog/index.ts'
+import {
+  Catalog,
+  firstRevision,
+  isLasting,
+  type CatalogNodes,
+  type Engine,
+} from '../catalog/index.ts'
 import { gaugeCatalog } from './gauges.ts'
 import type { EtcdAccess } from '../engines/etcd/index.ts'
 import type { MemberCatalog } from './members/index.ts'
@@ -155,7 +161,7 @@ async function openEngine(options: NodeCatalogOptions) {
     const needsEtcdExpiry = (): boolean => options.nodes()?.needsEtcdExpiry() === true
     const etcd = { ...parts, node, prefix, needsEtcdExpiry }
     if (members) return new EtcdEngine({ ...etcd, ...members.engineOptions })
-    return await openEtcdEngine({ ...etcd, access: etcdAccess(config) }, 'check')
+    return await openEtcdEngine({ ...etcd, isLasting, access: etcdAccess(config) }, 'check')
   }
   if (config.engine === 'memory') {
     const { createMemoryEngine } = await import('../engines/memory/index.ts')

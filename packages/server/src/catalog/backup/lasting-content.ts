@@ -4,10 +4,15 @@
  * @module
  */
 
-import type { KeyValue, Restorable, Snapshot } from '../engine.ts'
+import type { Restorable, Snapshot } from '../engine.ts'
 import { withOwnRevision } from '../history/history-record.ts'
 import { FAMILY } from '../key-schema.ts'
 import { isKept } from './format.ts'
+
+/** Whether a key stays valid when all keys get new revisions. */
+export function isLasting(key: string): boolean {
+  return isKept(key) || key.startsWith(`${FAMILY.request}/`)
+}
 
 /**
  * Returns a snapshot's content without the keys that a backup omits. Copied keys get new revisions,
@@ -15,13 +20,12 @@ import { isKept } from './format.ts'
  * records of idempotent requests, because clients may retry those requests.
  */
 export function lastingContent(snapshot: Snapshot): Restorable {
-  const isLasting = ({ key }: KeyValue): boolean =>
-    isKept(key) || key.startsWith(`${FAMILY.request}/`)
   return {
     revision: snapshot.revision,
     leases: snapshot.leases,
     async *pages() {
-      for await (const page of snapshot.pages()) yield page.filter(isLasting).map(withOwnRevision)
+      for await (const page of snapshot.pages())
+        yield page.filter(({ key }) => isLasting(key)).map(withOwnRevision)
     },
   }
 }

@@ -36,6 +36,11 @@ export class DeliveryProgress {
     if (revision > this.#newest) this.#newest = revision
   }
 
+  /** Call this for each new generation, since etcd may then use its revisions again. */
+  reset(): void {
+    this.#newest = 0
+  }
+
   /**
    * Resolves to true when a watch has delivered the revision, and to false if another user of the
    * etcd has probably written it.

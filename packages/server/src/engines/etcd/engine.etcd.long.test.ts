@@ -31,7 +31,8 @@ runEngineContract({
     const options = { prefix, node: 'n1', clock: systemClock, random: systemRandom, log: silentLog }
     const access = { endpoints: etcd?.endpoints ?? [] }
     return await Promise.resolve({
-      open: (startRevision = 0) => openEtcdEngine({ ...options, access, startRevision }),
+      open: (startRevision = 0) =>
+        openEtcdEngine({ ...options, access, startRevision, isLasting: () => true }),
       elapse: async (ms: number) => {
         await systemClock.sleep(ms, never)
       },

@@ -14,7 +14,6 @@ import {
   withoutRepeats,
   type Actor,
   type Random,
-  type Surroundings,
 } from '@rollcall/runtime'
 import { checkCommit, prefixesOf } from '../../catalog/engine/check-commit.ts'
 import { COMMIT_LIMITS } from '../../catalog/engine/limits.ts'
@@ -32,10 +31,9 @@ import type {
   Snapshot,
 } from '../../catalog/engine.ts'
 import { restoring, unavailable } from '../../catalog/engine/refusals.ts'
-import type { Metrics } from '../../telemetry/index.ts'
 import { Committer } from './commits/committer.ts'
 import { DeliveryProgress } from './delivered.ts'
-import { EtcdClient, type EtcdAccess } from './client/etcd-client.ts'
+import { EtcdClient } from './client/etcd-client.ts'
 import { engineFull, noSpace } from './client/etcd-failure.ts'
 import { toLogical } from './generation.ts'
 import { Health } from './health.ts'
@@ -46,14 +44,14 @@ import { LeaseKeyLimit } from './leases/lease-key-limit.ts'
 import type { Expirer } from './leases/lease-margin.ts'
 import { LeaseSchedule } from './leases/lease-schedule.ts'
 import { ProxyProbe } from './leases/proxy-probe.ts'
-import type { RaftTls } from './member/raft-api.ts'
 import { RaftProbes } from './member/raft-probes.ts'
 import { MemberProbes } from './member-probes.ts'
-import type { EtcdMember } from './client/messages.ts'
+import type { EtcdEngineOptions } from './engine-options.ts'
 import { preferOwnMember } from './own-member-preference.ts'
 import { Reader } from './reader.ts'
 import { restoreInto } from './restore.ts'
 import { RestoreLock } from './restore-lock.ts'
+import { RollbackGuard } from './rollback/rollback-guard.ts'
 import { LocalState } from './local-state.ts'
 import { staleSnapshot } from './stale-snapshot.ts'
 import { Sweeper } from './sweeper.ts'
@@ -62,33 +60,6 @@ import { Watcher } from './watch.ts'
 const SWEEP_EVERY_MS = 60_000
 /** How long a read waits for a majority. */
 const FENCE_MS = 3_000
-
-export interface EtcdEngineOptions extends Surroundings {
-  readonly access: EtcdAccess
-  /** Set if the nodes run the etcd members themselves; see `member/`. */
-  readonly own?: {
-    readonly tls: RaftTls | undefined
-    /** Returns why the catalog must not change, if there is a reason. */
-    readonly refusal: () => string | undefined
-    /** Whether the refusal includes reads, because other nodes have the right content. */
-    readonly isDisplaced: () => boolean
-    /**
-     * The members that the node remembers. They are used until etcd reports the current members.
-     */
-    readonly remembered: () => readonly EtcdMember[]
-    /** Returns why this node cannot reach the catalog, if the reason is known. */
-    readonly obstacle: () => string | undefined
-  }
-  /** Prefix of all keys of the catalog, for example `/rollcall`. */
-  readonly prefix: string
-  /** The id of this node, unique among the running nodes. */
-  readonly node: string
-  /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
-  readonly startRevision?: number
-  /** Whether another node runs a release that relies on etcd to expire leases. */
-  readonly needsEtcdExpiry?: () => boolean
-  readonly metrics?: Metrics
-}
 
 /**
  * The reasons for `unavailable` that are transient: they can clear without a configuration change.
@@ -146,9 +117,18 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const incarnation = drawIncarnation(random)
     const keyspace = new Keyspace(prefix)
     const client = new EtcdClient({ ...access, clock, log })
-    const { startRevision = 0, own } = options
+    const { startRevision = 0, own, isLasting } = options
     const lock = { client, keyspace, node, incarnation, clock, random }
-    const local = new LocalState({ ...lock, log, startRevision })
+    const rollbacks =
+      isLasting &&
+      new RollbackGuard({
+        ...lock,
+        log,
+        isLasting,
+        keysIn: (span) => this.#reader.keysIn(span),
+        adopt: (generation) => this.#local.adopt(generation),
+      })
+    const local = new LocalState({ ...lock, log, startRevision, rollbacks })
     const parts = { client, local, clock, random, log }
     this.#client = client
     this.#local = local
@@ -156,6 +136,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     this.#committer = new Committer({ ...parts, log: withoutRepeats(log, clock), metrics })
     this.#reader = new Reader(parts)
     this.#delivered = new DeliveryProgress(clock)
+    local.onGeneration(() => this.#delivered.reset())
     this.#watcher = new Watcher({
       ...parts,
       delivered: this.#delivered,

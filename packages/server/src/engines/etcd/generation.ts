@@ -9,6 +9,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { tryJson } from '@rollcall/runtime'
 import type { KeyValue } from '../../catalog/engine.ts'
+import { unavailable } from '../../catalog/engine/refusals.ts'
 import { publicLease, type Keyspace } from './keyspace.ts'
 import type { EtcdKeyValue } from './client/messages.ts'
 
@@ -68,4 +69,16 @@ export function toEntry(generation: Generation, key: string, stored: EtcdKeyValu
 export function generationChanged(): RegistryError {
   const message = 'The content of the catalog was replaced; read it again and retry.'
   return new RegistryError('generation_changed', message)
+}
+
+export function contentOlder(): RegistryError {
+  const message =
+    'etcd has older content than this node has read before; if that content is the right one, restart the node.'
+  return unavailable(message, 'content_older')
+}
+
+export function contentGone(): RegistryError {
+  const message =
+    'The keys of the catalog are missing in etcd; restore them, then restart the server.'
+  return unavailable(message, 'content_gone')
 }

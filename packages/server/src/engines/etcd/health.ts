@@ -96,6 +96,7 @@ export class Health {
   async #look(): Promise<void> {
     const { client, local, refusal: refuse, obstacle } = this.#options
     try {
+      await local.rollbacks?.check(LOOK_MS)
       const known = local.isOpen ? local.generation : undefined
       // This read needs a majority. The status of a member does not.
       const key = local.keyspace.generation

@@ -4,7 +4,8 @@
  * @module
  */
 
-export { EtcdEngine, openEtcdEngine, type EtcdEngineOptions } from './engine.ts'
+export { EtcdEngine, openEtcdEngine } from './engine.ts'
+export type { EtcdEngineOptions } from './engine-options.ts'
 export type { EtcdAccess } from './client/etcd-client.ts'
 export { announceDamage } from './integrity/announce-damage.ts'
 export { compareHashes, type Comparison } from './integrity/compare-hashes.ts'

@@ -15,6 +15,8 @@ import type { EtcdClient } from './client/etcd-client.ts'
 import { asRefusal, EtcdFailure, outcomeUnknown } from './client/etcd-failure.ts'
 import { isAbsent, isAt } from './commits/compare-request.ts'
 import {
+  contentGone,
+  contentOlder,
   decodeGeneration,
   encodeGeneration,
   isAfter,
@@ -24,6 +26,7 @@ import {
 import type { Keyspace } from './keyspace.ts'
 import type { EtcdKeyValue, TxnResponse } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
+import type { RollbackGuard } from './rollback/rollback-guard.ts'
 
 /** Attempts to take the lane while other nodes change the same keys. */
 const TRIES = 10
@@ -38,6 +41,8 @@ export interface LocalStateOptions extends ClockAndLog {
   readonly incarnation: string
   /** The offset that is added to etcd revisions in a new catalog. */
   readonly startRevision: number
+  /** Set for an external etcd. */
+  readonly rollbacks?: RollbackGuard | undefined
 }
 
 /** The dependencies that most parts of the engine receive. */
@@ -49,6 +54,7 @@ export interface EtcdParts extends Surroundings {
 export class LocalState {
   readonly keyspace: Keyspace
   readonly laneKey: Buffer
+  readonly rollbacks: RollbackGuard | undefined
   /** Rejects when another process takes the lane. */
   readonly taken: Promise<never>
   readonly #options: LocalStateOptions
@@ -69,6 +75,7 @@ export class LocalState {
     this.#options = options
     this.keyspace = options.keyspace
     this.laneKey = options.keyspace.lane(options.node)
+    this.rollbacks = options.rollbacks
     this.taken = new Promise((_, reject) => {
       this.#rejectTaken = reject
     })
@@ -124,6 +131,7 @@ export class LocalState {
 
   laneIsAt(revision: number): void {
     this.#laneRevision = revision
+    this.rollbacks?.seen?.noteLane(revision)
   }
 
   /**
@@ -198,7 +206,10 @@ export class LocalState {
     const known = this.#generation
     if (known && !isAfter(generation, known)) return
     this.#generation = generation
+    this.rollbacks?.begin(generation)
     if (!known) return
+    // A restore raises the number. Otherwise etcd has lost writes, which may include the lane.
+    if (this.rollbacks && generation.number <= known.number) this.refreshLane()
     this.#options.log.info({ generation: generation.number }, 'the content of etcd was replaced')
     this.#listeners.notify()
   }
@@ -229,6 +240,7 @@ export class LocalState {
 
   /** Resolves when the generation and the lane are known. Rejects with a `RegistryError`. */
   async ensure(): Promise<void> {
+    if (this.rollbacks?.seen?.isLost === true) await this.rollbacks.verify()
     const isKnown = this.#generation && this.#laneRevision !== undefined
     if (isKnown && (this.#isInUse || !this.#isLaneOld)) return
     const { clock } = this.#options
@@ -276,6 +288,10 @@ export class LocalState {
       if (this.#generation) throw contentGone()
       return await this.#begin()
     }
+    // A put of the lane would hide that etcd has lost the previous one.
+    const known = this.#generation
+    await this.rollbacks?.verify()
+    if (this.#generation !== known) return false
     if (this.#hadLane && this.isTaken({ generation, lane })) throw this.laneIsTaken()
     const before = Number(lane?.mod_revision ?? 0)
     const put = await this.#putLane(before)
@@ -284,6 +300,7 @@ export class LocalState {
     if (this.#isLaneOld) this.#laneRevision = before
     this.#hadLane ||= !this.#isLaneOld
     this.adopt(decodeGeneration(generation))
+    this.rollbacks?.seen?.noteLane(this.#laneRevision ?? 0)
     return true
   }
 
@@ -335,10 +352,13 @@ export class LocalState {
 
   /**
    * Whether another process has taken the lane. A lane that was written before the active
-   * generation proves nothing, because a recovery may have lost this process's writes.
+   * generation, or before the last put of this process, proves nothing, because a recovery or a
+   * rollback may have lost this process's writes.
    */
   isTaken({ generation, lane }: State): boolean {
-    const isOld = Number(lane?.mod_revision ?? 0) < Number(generation?.mod_revision ?? 0)
+    const lastPut = this.rollbacks?.seen?.point.laneRevision ?? 0
+    const isOld =
+      Number(lane?.mod_revision ?? 0) < Math.max(Number(generation?.mod_revision ?? 0), lastPut)
     return !isOld && !this.isOurs(lane)
   }
 }
@@ -353,16 +373,4 @@ export interface State {
 export function decodeState({ responses }: TxnResponse): State {
   const [generation, lane] = responses.map(({ response_range: range }) => range?.kvs[0])
   return { generation, lane }
-}
-
-function contentOlder(): RegistryError {
-  const message =
-    'etcd has older content than this node has read before; if that content is the right one, restart the node.'
-  return unavailable(message, 'content_older')
-}
-
-export function contentGone(): RegistryError {
-  const message =
-    'The keys of the catalog are missing in etcd; restore them, then restart the server.'
-  return unavailable(message, 'content_gone')
 }

@@ -16,7 +16,13 @@ async function setUp(options: Partial<EtcdMembersOptions> = {}) {
   const parts = { clock: systemClock, random: systemRandom, log: silentLog }
   const open = async (node: string, endpoints = etcd.endpoints) => {
     const access = { endpoints }
-    const engine = await openEtcdEngine({ ...parts, prefix: '/members', node, access })
+    const engine = await openEtcdEngine({
+      ...parts,
+      prefix: '/members',
+      node,
+      access,
+      isLasting: () => true,
+    })
     const running = start(engine)
     const stop = async () => {
       await running[Symbol.asyncDispose]()

@@ -12,8 +12,14 @@ import { ChunkSize, FIRST_CHUNK } from './chunk-size.ts'
 import type { EtcdClient } from './client/etcd-client.ts'
 import { isActive } from './commits/compare-request.ts'
 import { toEntry, toLogical, type ContentLocation } from './generation.ts'
-import type { EtcdKeyValue, KeySpan, RangeRequest, RangeResponse } from './client/messages.ts'
-import { METHODS } from './client/methods.ts'
+import type {
+  EtcdKeyValue,
+  KeySpan,
+  RangeRequest,
+  RangeResponse,
+  TxnResponse,
+} from './client/messages.ts'
+import { METHODS, type Method } from './client/methods.ts'
 import type { LocalState } from './local-state.ts'
 
 /** Longer than the timeout of a commit, because a chunk can contain megabytes. */
@@ -52,19 +58,17 @@ export class Reader {
 
   /** A linearizable read of the generation that is active at that time. */
   async now(spanIn: (place: ContentLocation) => RangeRequest): Promise<Found> {
-    const { client, local } = this.#options
+    const { local } = this.#options
     for (;;) {
       if (!local.isOpen) await local.ensure()
       const { place } = local
-      const { header, succeeded, responses } = await client.read(
-        METHODS.txn,
-        {
-          compare: [isActive(place)],
-          success: [{ request_range: spanIn(place) }],
-          failure: [{ request_range: { key: place.keyspace.generation } }],
-        },
-        NOW_MS,
-      )
+      const answer = await this.#readNow(METHODS.txn, {
+        compare: [isActive(place)],
+        success: [{ request_range: spanIn(place) }],
+        failure: [{ request_range: { key: place.keyspace.generation } }],
+      })
+      if (!answer) continue
+      const { header, succeeded, responses } = answer
       const response = responses[0]?.response_range
       if (succeeded && response) return { response, place, revision: Number(header?.revision) }
       local.found(response?.kvs[0], place.generation)
@@ -73,13 +77,15 @@ export class Reader {
 
   /** Returns etcd's newest revision, using a cheaper request than `now` does. */
   async newest(): Promise<Newest> {
-    const { client, local } = this.#options
+    const { local } = this.#options
     for (;;) {
       if (!local.isOpen) await local.ensure()
       const { place } = local
       const { keyspace, generation } = place
       const request = { ...keyspace.state, keys_only: true }
-      const { header, kvs } = await client.read(METHODS.range, request, NOW_MS)
+      const answer = await this.#readNow(METHODS.range, request)
+      if (!answer) continue
+      const { header, kvs } = answer
       const [active] = kvs
       const isKnown =
         active?.key.equals(keyspace.generation) === true &&
@@ -120,6 +126,11 @@ export class Reader {
     yield* this.#chunksOf({ ...span, revision, keys_only: keysOnly })
   }
 
+  /** Lists the current keys in a span, in chunks that may have different revisions. */
+  keysIn(span: KeySpan): AsyncIterable<readonly EtcdKeyValue[]> {
+    return this.chunks(span, { revision: NEWEST, keysOnly: true })
+  }
+
   /**
    * Counts the revisions after the given etcd revision that wrote keys which still exist. Deletes
    * and overwritten puts leave no trace, so they are not counted. The generation must be inactive.
@@ -128,7 +139,7 @@ export class Reader {
     const span = keyspace.below(generation.number, '')
     const revisions = new Set<number>()
     // With a filter by revision, etcd would read the whole content for one response.
-    for await (const chunk of this.chunks(span, { revision: NEWEST, keysOnly: true })) {
+    for await (const chunk of this.keysIn(span)) {
       for (const { mod_revision } of chunk) {
         if (Number(mod_revision) > revision) revisions.add(Number(mod_revision))
       }
@@ -166,6 +177,16 @@ export class Reader {
       },
       async [Symbol.asyncDispose]() {},
     }
+  }
+
+  /** Returns undefined if the read must be repeated in a new generation. */
+  #readNow<Request, Response extends RangeResponse | TxnResponse>(
+    method: Method<Request, Response>,
+    request: Request,
+  ): Promise<Response | undefined> {
+    const { client, local } = this.#options
+    const send = (): Promise<Response> => client.read(method, request, NOW_MS)
+    return local.rollbacks ? local.rollbacks.read(send) : send()
   }
 
   /** `first` is the first chunk, if the caller has already read it. */

@@ -7,11 +7,10 @@
 
 import { hasCode } from '@rollcall/protocol/errors'
 import { restoring } from '../../catalog/engine/refusals.ts'
-import { decodeGeneration } from './generation.ts'
 import { etcdLease, type Keyspace } from './keyspace.ts'
 import type { KeySpan } from './client/messages.ts'
 import { METHODS } from './client/methods.ts'
-import { contentGone, type EtcdParts } from './local-state.ts'
+import type { EtcdParts } from './local-state.ts'
 import { endLease } from './leases/lease-calls.ts'
 import { RestoreLock, type RestoreLockOptions } from './restore-lock.ts'
 
@@ -131,12 +130,14 @@ export class Sweeper {
     return [...numbers]
   }
 
-  /** Reads the active generation, which another node may have changed. */
+  /**
+   * Reads the active generation, which another node may have changed. Rejects if etcd has gone back
+   * to an earlier generation, whose content would count as inactive.
+   */
   async #learn(): Promise<void> {
     const { client, local } = this.#options
-    const { kvs } = await client.read(METHODS.range, { key: local.keyspace.generation })
-    const [stored] = kvs
-    if (!stored) throw contentGone()
-    local.adopt(decodeGeneration(stored))
+    const { keyspace, generation } = local.place
+    const { kvs } = await client.read(METHODS.range, { key: keyspace.generation })
+    local.found(kvs[0], generation)
   }
 }

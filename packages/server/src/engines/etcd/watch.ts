@@ -61,14 +61,16 @@ export class Watcher {
     }
     let next = Math.max(fromRevision - generation.base, 1)
     // The caller has already read the content as of the previous revision.
-    delivered.record(next - 1, next - 1)
+    if (local.generation === generation) delivered.record(next - 1, next - 1)
     let failures = 0
     while (!signal.aborted) {
       if (closing.aborted) throw shuttingDown()
+      await local.rollbacks?.verify()
       if (local.generation !== generation) throw generationChanged()
       try {
         const start = { ...local.keyspace.whole, start_revision: next }
         for await (const response of watchStream(this.#options, start, [signal, closing])) {
+          if (local.generation !== generation) throw generationChanged()
           failures = 0
           const batches = this.#batchesOf(place, response, next)
           const last = batches.at(-1)
@@ -98,10 +100,12 @@ export class Watcher {
     const { keyspace, generation } = place
     let previous = from - 1
     const batches: { revision: number; changes: Change[] }[] = []
-    for (const { type, kv } of events) {
+    for (const event of events) {
+      const { type, kv } = event
       const etcdRevision = Number(kv.mod_revision)
       if (etcdRevision < from) continue
       delivered.record(etcdRevision, previous)
+      local.rollbacks?.seen?.noteEvent(event)
       previous = etcdRevision
       const revision = toLogical(generation, kv.mod_revision)
       // The caller may have read the content from a damaged member, so it must read it again.

@@ -47,6 +47,7 @@ export interface RunningEngineOptions {
   /** A further endpoint, through which a node with its own member reaches the other members. */
   readonly tunnel?: string
   readonly needsEtcdExpiry?: () => boolean
+  readonly isLasting?: (key: string) => boolean
 }
 
 const UNDISPUTED: NonNullable<EtcdEngineOptions['own']> = {
@@ -63,7 +64,17 @@ export async function runEtcdEngine(options: RunningEngineOptions): Promise<Etcd
   const parts = { clock, random: systemRandom, log: silentLog }
   const access = { endpoints: tunnel === undefined ? [url] : [url, tunnel], ...(user && { user }) }
   const own = tunnel === undefined ? {} : { own: UNDISPUTED }
-  const engine = await openEtcdEngine({ ...parts, ...more, ...own, prefix, node, access })
+  const isExternal = tunnel === undefined && !url.startsWith('unix:')
+  const external = isExternal ? { isLasting: () => true } : {}
+  const engine = await openEtcdEngine({
+    ...parts,
+    ...external,
+    ...more,
+    ...own,
+    prefix,
+    node,
+    access,
+  })
   const running = start(engine)
   running.ended.catch(() => {})
   onTestFinished(async () => {

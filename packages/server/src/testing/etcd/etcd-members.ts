@@ -4,7 +4,7 @@
  * @module
  */
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
@@ -139,6 +139,29 @@ export class EtcdMembers implements AsyncDisposable {
 
   get endpoints(): readonly string[] {
     return this.members.map(({ url }) => url)
+  }
+
+  /** Copies the folders of the running members, as a snapshot of their disks would. */
+  copyFolders(): void {
+    for (const member of this.members) member.signal('SIGSTOP')
+    this.#replaceFolders({ from: 'm', to: 'copy' })
+    for (const member of this.members) member.signal('SIGCONT')
+  }
+
+  /** Kills all members, and starts them with the folders of the last `copyFolders`. */
+  async restartFromCopy(): Promise<void> {
+    await Promise.all(this.members.map((member) => member.kill()))
+    this.#replaceFolders({ from: 'copy', to: 'm' })
+    for (const member of this.members) member.start()
+    for (const member of this.members) await member.untilReady()
+  }
+
+  #replaceFolders({ from, to }: { readonly from: string; readonly to: string }): void {
+    for (const at of this.members.keys()) {
+      const target = join(this.#folder, `${to}${at}`)
+      rmSync(target, { recursive: true, force: true })
+      cpSync(join(this.#folder, `${from}${at}`), target, { recursive: true })
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

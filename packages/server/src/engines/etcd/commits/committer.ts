@@ -158,7 +158,8 @@ export class Committer {
     let mayBeDone = false
     for (;;) {
       try {
-        const response = await client.call(METHODS.txn, batch.request)
+        const send = (): Promise<TxnResponse> => client.call(METHODS.txn, batch.request)
+        const response = await (local.rollbacks ? local.rollbacks.write(send) : send())
         metrics?.commitGroup.observe(jobs.length)
         await this.#answered(jobs, { batch, mayBeDone }, response)
         return

@@ -1,0 +1,55 @@
+/**
+ * An external etcd restarts from an older copy of its folder, while two nodes run.
+ *
+ * @module
+ */
+
+import { API_BASE } from '@rollcall/protocol'
+import { until } from '@rollcall/runtime/testing'
+import { EtcdMembers, startGrpcProxy } from '@rollcall/server/testing'
+import { expect, test } from 'vitest'
+import { CatalogClient } from '../support/catalog-client.ts'
+import { startServer } from '../support/spawn-server.ts'
+import { EventStream } from '../support/sse.ts'
+
+const write = (client: CatalogClient, key: string) =>
+  until(`${key} is written`, async () => {
+    const outcome = await client.put(key, 'v')
+    return outcome.kind === 'done' ? outcome.answer.modRevision : undefined
+  })
+
+const statusOf = (client: CatalogClient, key: string) =>
+  until(`${key} is read`, async () => {
+    const { status } = await client.ask(`/kv/${key}?consistency=linearizable`)
+    return status === 503 ? undefined : status
+  })
+
+test.each(['directly', 'through grpc-proxy'])(
+  'nodes that reach etcd %s reload, and tell their watchers',
+  async (way) => {
+    await using etcd = await EtcdMembers.start({ members: 1 })
+    await using proxy = way === 'directly' ? undefined : await startGrpcProxy(etcd.endpoints)
+    const args = ['--etcd', proxy?.url ?? etcd.endpoints.join()]
+    await using first = await startServer({ args: [...args, '--id', 'n1'] })
+    await using second = await startServer({ args: [...args, '--id', 'n2'] })
+    await using writer = new CatalogClient(first.url)
+    await using reader = new CatalogClient(second.url)
+    await using watch = await EventStream.open(`${second.url}${API_BASE}/watch?kv=`, {})
+    await write(writer, 'kept')
+    etcd.copyFolders()
+    for (let at = 0; at < 30; at += 1) await write(writer, 'lost')
+    const lost = await write(writer, 'lost')
+    expect(await statusOf(reader, 'lost')).toBe(200)
+
+    await etcd.restartFromCopy()
+
+    expect(await write(writer, 'new')).toBeGreaterThan(lost)
+    for (const client of [writer, reader]) {
+      const statuses = ['new', 'kept', 'lost'].map((key) => statusOf(client, key))
+      expect(await Promise.all(statuses)).toEqual([200, 200, 404])
+    }
+    await watch.next('a resync', ({ event }) => event === 'resync')
+    await write(reader, 'later')
+    await watch.next('the later key', (event) => JSON.stringify(event).includes('later'))
+  },
+)
