@@ -5,6 +5,7 @@
  *     npm run robustness -- --minutes 10            random seed, printed at the start
  *     npm run robustness -- --minutes 10 --seed 7   the same faults and requests again
  *     npm run robustness -- --own-members           nodes that run the members of etcd
+ *     npm run robustness -- --proxy nginx           nodes that reach an external etcd through a proxy
  *     npm run robustness -- --operator              the steps of an operator in place of faults
  *
  * @module
@@ -12,12 +13,13 @@
 
 import { parseArgs } from 'node:util'
 import { systemRandom } from '@rollcall/runtime'
+import { BALANCER_NAMES } from './faults/balancers.ts'
 import { operate } from './operator/operate.ts'
 import { STEP_NAMES } from './operator/plan.ts'
 import { describeRun } from './report/lines.ts'
 import { run, type RunOptions } from './run.ts'
 
-const USAGE = `Usage: npm run robustness -- [--minutes N] [--seed S] [--own-members] [--only FAULT,…]
+const USAGE = `Usage: npm run robustness -- [--minutes N] [--seed S] [--own-members | --proxy ${BALANCER_NAMES.join('|')}] [--only FAULT,…]
        npm run robustness -- [--minutes N] [--seed S] --operator [--secret yes|no] [--only STEP,…] [--bound SECONDS]
 
 Steps: ${STEP_NAMES.join(', ')}`
@@ -64,6 +66,7 @@ function optionsOf(args: readonly string[]) {
         minutes: { type: 'string', default: '3' },
         seed: { type: 'string' },
         'own-members': { type: 'boolean', default: false },
+        proxy: { type: 'string' },
         operator: { type: 'boolean', default: false },
         secret: { type: 'string' },
         only: { type: 'string' },
@@ -81,9 +84,21 @@ function optionsOf(args: readonly string[]) {
         only.every((name) => STEP_NAMES.includes(name))
       : (secret ?? values.bound) === undefined
     if (!(fits && minutes > 0 && boundMs > 0 && Number.isSafeInteger(seed))) return undefined
+    const balancer = BALANCER_NAMES.find((name) => name === values.proxy)
+    if (values.proxy !== undefined && (!balancer || hasOperator || hasOwnMembers)) return undefined
     const hasSecret = secret === undefined ? undefined : secret === 'yes'
     const isSeeded = values.seed !== undefined
-    return { minutes, seed, isSeeded, hasOwnMembers, hasOperator, hasSecret, only, boundMs }
+    return {
+      minutes,
+      seed,
+      isSeeded,
+      hasOwnMembers,
+      hasOperator,
+      hasSecret,
+      balancer,
+      only,
+      boundMs,
+    }
   } catch {
     return undefined
   }

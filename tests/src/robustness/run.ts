@@ -7,6 +7,7 @@
 import { seededRandom, systemClock, type Random } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { CatalogClient } from '../support/catalog-client.ts'
+import type { BalancerName } from './faults/balancers.ts'
 import type { Plan } from './faults/fault.ts'
 import { injectAll } from './faults/schedule.ts'
 import type { Site } from './faults/site.ts'
@@ -16,6 +17,7 @@ import { branchOf } from './dice.ts'
 import { describePlan, type RunReport } from './report/lines.ts'
 import { CatalogLoad } from './traffic/catalog-load.ts'
 import { InstanceLoad } from './traffic/instance-load.ts'
+import { checkLeaseCycle } from './traffic/lease-cycle.ts'
 import { judge, lockFinding } from './validation/verdict.ts'
 
 /** Time for elections, reconnects and pending writes, which may take ten seconds. */
@@ -29,16 +31,18 @@ export interface RunOptions {
   readonly lastsMs: number
   /** Whether the nodes run the members of etcd. */
   readonly hasOwnMembers?: boolean
+  /** The program through which the nodes reach an external etcd. */
+  readonly balancer?: BalancerName | undefined
   /** The kinds of fault to inject. By default, or if it is empty, all. */
   readonly only?: readonly string[]
   readonly note: (line: string) => void
 }
 
 export async function run(options: RunOptions): Promise<RunReport> {
-  const { seed, lastsMs, hasOwnMembers = false, only = [], note } = options
+  const { seed, lastsMs, hasOwnMembers = false, balancer, note } = options
   const random = seededRandom(seed)
-  await using site = await (hasOwnMembers ? startWithOwnMembers() : startWithEtcd())
-  const kinds = kindsOf(site, only)
+  await using site = await (hasOwnMembers ? startWithOwnMembers() : startWithEtcd(balancer))
+  const kinds = kindsOf(site, options)
   const { urls, losses } = site
   const clients = urls.map((url) => new CatalogClient(url))
   const nodes = [...urls.keys()]
@@ -58,20 +62,28 @@ export async function run(options: RunOptions): Promise<RunReport> {
   note('all faults are repaired; reading the final state')
   const recorder = await load.finish()
   const ofInstances = (await instances?.settle(nodes, losses ?? [])) ?? []
+  const ofCycle = balancer ? [await checkLeaseCycle(clients)] : []
   for (const client of clients) await client[Symbol.asyncDispose]()
   return {
-    findings: [...judge(recorder, faults), lockFinding(recorder.grants), ...ofInstances],
+    findings: [
+      ...judge(recorder, faults),
+      lockFinding(recorder.grants),
+      ...ofInstances,
+      ...ofCycle,
+    ],
     faults,
     counts: recorder.counts,
   }
 }
 
-function kindsOf(site: Site, only: readonly string[]): readonly string[] {
+function kindsOf(site: Site, { only = [], balancer }: RunOptions): readonly string[] {
   const all = Object.keys(site.faults)
   const unknown = only.find((kind) => !all.includes(kind))
   if (unknown !== undefined)
     throw new Error(`There is no fault "${unknown}". There are: ${all.join(', ')}.`)
-  return only.length > 0 ? only : all
+  if (only.length > 0) return only
+  // Behind grpc-proxy, a paused leader ends leases early, as `doctor` reports.
+  return balancer === 'grpc-proxy' ? all.filter((kind) => !kind.startsWith('stop')) : all
 }
 
 interface Injecting {

@@ -9,6 +9,7 @@ import { systemClock } from '@rollcall/runtime'
 import { TcpProxy } from '@rollcall/runtime/testing'
 import { askEtcd, EtcdMembers, type EtcdMember } from '@rollcall/server/testing'
 import { startServer, type Server } from '../../support/spawn-server.ts'
+import { startBalancer, type BalancerName } from './balancers.ts'
 import { PeerProxy } from './peer-proxy.ts'
 import { MEMBERS } from './site.ts'
 
@@ -21,7 +22,7 @@ interface Node {
   readonly id: string
   /** The proxy for clients. */
   readonly proxy: TcpProxy
-  /** The proxies to the members of etcd. */
+  /** The proxies to the members of etcd, or the one to their balancer. */
   readonly cables: readonly TcpProxy[]
   /** The running node, or the killed one. */
   server: Server
@@ -33,6 +34,8 @@ interface Parts {
   /** The hexadecimal ids of the members. */
   readonly ids: readonly string[]
   readonly nodes: readonly Node[]
+  /** For each direct client of etcd, which is a node or the balancer, the proxies to the members. */
+  readonly memberCables: readonly (readonly TcpProxy[])[]
 }
 
 /** Disposing stops all processes and removes their data. */
@@ -45,10 +48,10 @@ export class Cluster implements AsyncDisposable {
     this.#opened = opened
   }
 
-  static async start(): Promise<Cluster> {
+  static async start(balancer?: BalancerName): Promise<Cluster> {
     const opened: AsyncDisposable[] = []
     try {
-      return new Cluster(await open(opened), opened)
+      return new Cluster(await open(opened, balancer), opened)
     } catch (error) {
       await closeAll(opened)
       throw error
@@ -82,12 +85,12 @@ export class Cluster implements AsyncDisposable {
   /** Isolates a member from the others, and optionally from the nodes. */
   async isolate(at: number, { alsoFromNodes }: { readonly alsoFromNodes: boolean }) {
     await this.#eachPeer(at, (proxy, id) => proxy.cut(id))
-    if (alsoFromNodes) for (const { cables } of this.#parts.nodes) cables[at]?.cut()
+    if (alsoFromNodes) for (const cables of this.#parts.memberCables) cables[at]?.cut()
   }
 
   async rejoin(at: number): Promise<void> {
     await this.#eachPeer(at, (proxy, id) => proxy.mend(id))
-    for (const { cables } of this.#parts.nodes) cables[at]?.mend()
+    for (const cables of this.#parts.memberCables) cables[at]?.mend()
   }
 
   /** Isolates a node from all members. */
@@ -139,7 +142,7 @@ export class Cluster implements AsyncDisposable {
 }
 
 /** Adds every opened resource to `opened`, in order. */
-async function open(opened: AsyncDisposable[]): Promise<Parts> {
+async function open(opened: AsyncDisposable[], name: BalancerName | undefined): Promise<Parts> {
   const keep = <T extends AsyncDisposable>(resource: T): T => {
     opened.push(resource)
     return resource
@@ -152,16 +155,19 @@ async function open(opened: AsyncDisposable[]): Promise<Parts> {
   }
   const etcd = keep(await EtcdMembers.start({ members: MEMBERS, peersVia }))
   const ids = await Promise.all(etcd.endpoints.map(idOf))
+  const cableTo = async (url: string): Promise<TcpProxy> =>
+    keep(await TcpProxy.open(new URL(url).host))
+  const behind = name ? await Promise.all(etcd.endpoints.map(cableTo)) : []
+  const urls = behind.map(({ url }) => url)
+  const endpoints = name ? [keep(await startBalancer(name, urls)).url] : etcd.endpoints
   const nodes: Node[] = []
   for (const id of NODE_IDS) {
-    const cables: TcpProxy[] = []
-    for (const endpoint of etcd.endpoints) {
-      cables.push(keep(await TcpProxy.open(new URL(endpoint).host)))
-    }
+    const cables = await Promise.all(endpoints.map(cableTo))
     const server = keep(await startServer({ args: argsOf({ id, cables }) }))
     nodes.push({ id, cables, server, proxy: keep(await TcpProxy.open(server.http)) })
   }
-  return { etcd, proxies, ids, nodes }
+  const memberCables = name ? [behind] : nodes.map(({ cables }) => cables)
+  return { etcd, proxies, ids, nodes, memberCables }
 }
 
 async function closeAll(opened: readonly AsyncDisposable[]): Promise<void> {

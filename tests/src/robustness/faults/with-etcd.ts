@@ -4,14 +4,15 @@
  * @module
  */
 
+import type { BalancerName } from './balancers.ts'
 import { Cluster } from './cluster.ts'
 import { HANG_UP, PAUSE_ALL, PAUSE_LEADER } from './fault.ts'
 import { hangUpOften } from './hang-up.ts'
 import { each, type Begin, type Site } from './site.ts'
 
-/** Starts two nodes and the members of etcd that they use. */
-export async function startWithEtcd(): Promise<Site> {
-  const cluster = await Cluster.start()
+/** Starts two nodes and the members of etcd that they use, optionally through a balancer. */
+export async function startWithEtcd(balancer?: BalancerName): Promise<Site> {
+  const cluster = await Cluster.start(balancer)
   const nodeOf = ([target = 0]: readonly number[]) => target % cluster.urls.length
 
   const kill: Begin = async (members) => {
