@@ -33,7 +33,6 @@ async function startMember(...shared: Parameters<typeof ScriptedEtcd.start>) {
 async function run(endpoints: readonly string[], access: { readonly user?: typeof user } = {}) {
   const { log, lines: logged } = recordingLog()
   const engine = await openEtcdEngine({
-    isLasting: () => true,
     access: { endpoints, ...access },
     prefix: '/rollcall',
     node: 'n1',

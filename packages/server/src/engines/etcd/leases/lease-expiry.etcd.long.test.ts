@@ -103,6 +103,18 @@ test('etcd ends the leases that are granted or restored beside a node of an earl
   expect(await secondsInEtcd()).toBe(60)
 })
 
+test('a lease expires although the node that granted it is gone, and no node has run since', async () => {
+  const place = { url: etcd.url, prefix: etcd.newPrefix() }
+  const first = await runEtcdEngine(place)
+  const { id } = await grantWithKey(first)
+  await first.close()
+
+  const second = await runEtcdEngine({ ...place, node: 'n2' })
+
+  await untilExpired(second)
+  expect(await second.leases.timeToLive(id)).toBeUndefined()
+})
+
 test('a restored lease expires', async () => {
   const engine = await runEtcdEngine({ url: etcd.url, prefix: etcd.newPrefix() })
   const { id } = await grantWithKey(engine)

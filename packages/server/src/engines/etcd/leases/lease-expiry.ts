@@ -32,6 +32,8 @@ const CHECKS_AT_ONCE = 200
 const STEPS = 3
 /** Behind a load balancer, one of up to nine members then answers twice. */
 const TIMES_MAX = 10
+/** Behind a load balancer, single checks fail on every node while one member hangs. */
+const FAILURES_MAX = 3
 
 export interface LeaseExpiryOptions extends EtcdParts, Pick<ExpiryRoleOptions, 'renew'> {
   readonly committer: Committer
@@ -47,6 +49,8 @@ export class LeaseExpiry implements Actor {
   readonly #due = new DueLeases<ScheduledLease>()
   /** Resolves to the error if a worker meets a bug. */
   readonly #bug = deferred<unknown>()
+  /** Consecutive failed checks of each lease. */
+  readonly #failures = new WeakMap<ScheduledLease, number>()
   #workers = 0
 
   constructor(options: LeaseExpiryOptions) {
@@ -102,11 +106,14 @@ export class LeaseExpiry implements Actor {
       try {
         await this.#check(lease)
         this.#due.finish(lease, 'checked')
+        this.#failures.delete(lease)
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error
         this.#due.finish(lease, 'failed')
+        const failures = (this.#failures.get(lease) ?? 0) + 1
+        this.#failures.set(lease, failures)
         // The lease is still due, and another node may be able to end it.
-        await this.#role.resign()
+        if (failures % FAILURES_MAX === 0) await this.#role.resign()
       }
     }
     this.#workers -= 1
