@@ -1,3 +1,4 @@
+import { hasCode } from '@rollcall/protocol/errors'
 import { systemClock } from '@rollcall/runtime'
 import { TcpProxy, until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
@@ -54,7 +55,7 @@ async function follow(engine: EtcdEngine) {
         for await (const batches of engine.watch(view.revision + 1, ending.signal))
           view.revision = batches.at(-1)?.revision ?? view.revision
       } catch (error) {
-        view.mustReload = ['generation_changed', 'compacted'].includes(Object(error).code)
+        view.mustReload = hasCode(error, 'generation_changed') || hasCode(error, 'compacted')
       }
     } while (!view.mustReload && (await systemClock.sleep(50, ending.signal)))
   })()
@@ -169,7 +170,7 @@ test('a restart of etcd with compacted history is no rollback', async () => {
   expect(await keysOf(t.other)).toEqual(['a', 'b', 'c', 'lock'])
 })
 
-test('a member that lags, since it alone has restarted with old data, is no rollback', async () => {
+test('a member that lags after its restart is no rollback', async () => {
   await using etcd = await EtcdMembers.start({ members: 3 })
   const [first, , lagging] = etcd.members
   await lagging?.kill()

@@ -45,6 +45,6 @@ test.each([
   ['a missing key', putAt(7), undefined, false],
   ['a deleted key', deleteAt(7), undefined, true],
   ['a key that is back', deleteAt(7), stored(6), false],
-])('compares an event with %s', (_case, event, found, expected) => {
+])('compares an event with %s', (_case, ...[event, found, expected]) => {
   expect(hasHappened(event, found)).toBe(expected)
 })
