@@ -7,8 +7,8 @@ import { startGrpcProxy } from '../../../testing/etcd/grpc-proxy.ts'
 import type { EtcdEngine } from '../index.ts'
 import { etcdLease } from '../keyspace.ts'
 
-async function setUp() {
-  const etcd = await EtcdMembers.start({ members: 3 })
+async function setUp(members = 3) {
+  const etcd = await EtcdMembers.start({ members })
   onTestFinished(() => etcd[Symbol.asyncDispose]())
   const proxy = await startGrpcProxy(etcd.endpoints)
   onTestFinished(async () => await proxy[Symbol.asyncDispose]())
@@ -52,7 +52,8 @@ test('behind grpc-proxy, leases with and without a margin live while two nodes r
 })
 
 test('behind grpc-proxy, a node renews a thousand leases at once', async () => {
-  const engine = await (await setUp()).proxied()
+  // The proxy has one stream to etcd, whose renewals a follower would forward one by one.
+  const engine = await (await setUp(1)).proxied()
   const leases = []
   while (leases.length < 1_000) {
     const grants = Array.from({ length: 50 }, () => engine.leases.grant({ ttlMs: 600_000 }))
