@@ -39,12 +39,12 @@ test('keeps the highest revision, and the last put and delete', () => {
 })
 
 test.each([
-  ['the same put', putAt(7), stored(7, 'a'), true],
-  ['another value', putAt(7), stored(7, 'b'), false],
-  ['an earlier put', putAt(7), stored(6, 'a'), false],
-  ['a missing key', putAt(7), undefined, false],
-  ['a deleted key', deleteAt(7), undefined, true],
-  ['a key that is back', deleteAt(7), stored(6), false],
-])('compares an event with %s', (_case, ...[event, found, expected]) => {
+  ['the same put', { event: putAt(7), found: stored(7, 'a') }, true],
+  ['another value', { event: putAt(7), found: stored(7, 'b') }, false],
+  ['an earlier put', { event: putAt(7), found: stored(6, 'a') }, false],
+  ['a missing key', { event: putAt(7), found: undefined }, false],
+  ['a deleted key', { event: deleteAt(7), found: undefined }, true],
+  ['a key that is back', { event: deleteAt(7), found: stored(6) }, false],
+])('compares an event with %s', (_case, { event, found }, expected) => {
   expect(hasHappened(event, found)).toBe(expected)
 })
