@@ -10,6 +10,8 @@ const INSTANCE = {
   dataCenterInfo: { name: 'MyOwn' },
 }
 
+const KRATOS = { hostName: 'SHOP', metadata: { agent: 'go-eureka-client' } }
+
 function read(fields: object) {
   return readRegistration('SHOP', JSON.stringify({ instance: { ...INSTANCE, ...fields } }))
 }
@@ -20,6 +22,14 @@ test.each([
   [{ port: { $: 0, '@enabled': 'true' } }, []],
   [{ hostName: 'not a host' }, ['http://10.0.0.1:80']],
   [{ hostName: '2001:db8::1' }, ['http://[2001:db8::1]:80']],
+  [KRATOS, ['http://10.0.0.1:80']],
+  [{ ...KRATOS, ipAddr: '[2001:db8::1]' }, ['http://[2001:db8::1]:80']],
+  [{ ...KRATOS, ipAddr: '0.0.0.0' }, ['http://SHOP:80']],
+  [{ ...KRATOS, ipAddr: '[::]' }, ['http://SHOP:80']],
+  [{ ...KRATOS, ipAddr: 'not a host' }, ['http://SHOP:80']],
+  [{ ...KRATOS, hostName: 'web' }, ['http://web:80']],
+  [{ hostName: 'SHOP' }, ['http://SHOP:80']],
+  [{ hostName: 'shop' }, ['http://shop:80']],
 ])('an instance with %j has the addresses %j', (fields, addresses) => {
   expect(read(fields).facts.addresses).toEqual(addresses)
 })

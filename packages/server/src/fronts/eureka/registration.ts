@@ -7,6 +7,7 @@
 import { isIPv6 } from 'node:net'
 import {
   invalidArgument,
+  isWildcard,
   LIMITS,
   PORT_MAX,
   HOST_NAME,
@@ -38,6 +39,11 @@ export interface EurekaRegistration {
 
 export const LEASE_S = 90
 export const RENEWAL_S = 30
+/**
+ * The metadata `agent` of Kratos, which always sends its application's name as `hostName`. With other
+ * clients, such a name may be the only way to reach the host, as in Docker Compose.
+ */
+const KRATOS_AGENT = 'go-eureka-client'
 
 /**
  * Parses a registration. `app` is in uppercase. Throws `invalid_argument` with Eureka's messages,
@@ -58,15 +64,18 @@ export function readRegistration(app: string, body: string): EurekaRegistration 
   const center = objectIn(sent, 'dataCenterInfo')
   if (!center) throw invalidArgument('Missing dataCenterInfo')
   if (textIn(center, 'name') === undefined) throw invalidArgument('Missing dataCenterInfo Name')
+  const metadata = pairsOf(objectIn(sent, 'metadata'))
+  const isPlaceholder = hostname === app && metadata['agent'] === KRATOS_AGENT
+  const usesIp = isPlaceholder && isCallable(fields.ipAddr)
   return {
     id,
     fields,
     override: nativeStatus(textIn(sent, 'overriddenStatus') ?? textIn(sent, 'overriddenstatus')),
     facts: {
       hostname,
-      addresses: addressesOf(fields, hostname),
+      addresses: addressesOf(fields, usesIp ? fields.ipAddr : hostname),
       status: status ?? 'down',
-      metadata: pairsOf(objectIn(sent, 'metadata')),
+      metadata,
       ttlMs: ttlMsOf(fields),
       foreign: foreignFact('eureka', fields),
     },
@@ -115,9 +124,17 @@ function addressesOf(fields: EurekaFields, hostName: string): string[] {
   return addresses
 }
 
+function isCallable(text: string): boolean {
+  return hostOf(text) !== undefined && !isWildcard(withoutBrackets(text))
+}
+
+function withoutBrackets(text: string): string {
+  return text.replace(/^\[(.*)\]$/, '$1')
+}
+
 function hostOf(text: string): string | undefined {
   if (text.length > LIMITS.hostnameMaxLength) return undefined
   if (HOST_NAME.test(text)) return text
-  const ip = text.replace(/^\[(.*)\]$/, '$1')
+  const ip = withoutBrackets(text)
   return isIPv6(ip) && !ip.includes('%') ? `[${ip}]` : undefined
 }
