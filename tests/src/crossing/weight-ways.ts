@@ -100,10 +100,15 @@ export function portOf([address = '']: readonly string[]): number {
   return Number(new URL(address).port)
 }
 
-/** Spring and Kratos parse a string, and use their default unless it is a positive integer. */
+/** Spring and Kratos 1 parse a string, and use their default unless it is a positive integer. */
 function parsedWeight({ weight = '' }: Metadata, fallback: number): number {
   if (typeof weight !== 'string') throw new TypeError('The metadata must be strings.')
   return /^[1-9]\d*$/.test(weight) ? Number(weight) : fallback
+}
+
+/** Kratos 2 accepts the weight 0, and counts a missing key as 100. */
+function kratos2Weight(metadata: Metadata): number {
+  return metadata['weight'] === '0' ? 0 : parsedWeight(metadata, 100)
 }
 
 function apisixWeight({ weight = 100 }: Metadata): number {
@@ -130,6 +135,22 @@ function consul(weightIn: (service: ConsulService) => number): Read {
   }
 }
 
+function bilibili(weightIn: (metadata: Metadata) => number): Read {
+  type Answer = { data: { instances: Record<string, { addrs: string[]; metadata: Metadata }[]> } }
+  return async (node, service) => {
+    const path = `/discovery/fetch?env=default&appid=${service}&status=1`
+    return Object.values((await get<Answer>(node, path)).data.instances)
+      .flat()
+      .map(({ addrs, metadata }) => ({ port: portOf(addrs), weight: weightIn(metadata) }))
+  }
+}
+
+/** Returns a Consul and a Eureka balancer that count a missing key as `fallback`. */
+export function balancersWithDefault(fallback: number): Read[] {
+  const weightIn = ({ weight = fallback }: Metadata): number => Number(weight)
+  return [consul(({ Meta }) => weightIn(Meta)), eureka('test', weightIn)]
+}
+
 export const BALANCERS = {
   async SDK(node, service) {
     const { instances } = await viewOf(node, service)
@@ -152,14 +173,8 @@ export const BALANCERS = {
   'Spring with Consul': consul(({ Meta }) => parsedWeight(Meta, 1)),
   'Spring with Eureka': eureka('Java/17', (metadata) => parsedWeight(metadata, 1)),
   'APISIX with Eureka': eureka('lua-resty-http/0.16.1 (Lua) ngx_lua/10026', apisixWeight),
-  async Kratos(node, service) {
-    type Answer = { data: { instances: Record<string, { addrs: string[]; metadata: Metadata }[]> } }
-    const { data } = await get<Answer>(
-      node,
-      `/discovery/fetch?env=default&appid=${service}&status=1`,
-    )
-    return Object.values(data.instances)
-      .flat()
-      .map(({ addrs, metadata }) => ({ port: portOf(addrs), weight: parsedWeight(metadata, 10) }))
-  },
+  'Kratos 2 with Consul': consul(({ Meta }) => kratos2Weight(Meta)),
+  'Kratos 2 with Eureka': eureka('go-eureka-client', kratos2Weight),
+  'Kratos 1 with bilibili': bilibili((metadata) => parsedWeight(metadata, 10)),
+  'Kratos 2 with bilibili': bilibili(kratos2Weight),
 } satisfies Record<string, Read>

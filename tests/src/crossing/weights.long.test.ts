@@ -15,7 +15,7 @@ import { testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { startNode } from './node.ts'
-import { BALANCERS, portOf, REGISTRARS, viewOf } from './weight-ways.ts'
+import { BALANCERS, balancersWithDefault, portOf, REGISTRARS, viewOf } from './weight-ways.ts'
 
 type Balancer = keyof typeof BALANCERS
 
@@ -31,7 +31,7 @@ const PORT = 8_000
 const TOLERANCE = 0.002
 const WAYS = Object.keys(REGISTRARS) as Member['way'][]
 const ALL = Object.keys(BALANCERS) as Balancer[]
-const WITHOUT_KRATOS = ALL.filter((name) => name !== 'Kratos')
+const WITHOUT_BILIBILI = ALL.filter((name) => !name.endsWith('bilibili'))
 
 const node = await startNode({ anonymous: [{ area: 'services', prefix: '', may: 'read' }] })
 afterAll(() => node[Symbol.asyncDispose]())
@@ -58,9 +58,10 @@ async function setUp(members: readonly Member[]) {
     return { instances, first: first ?? expect.unreachable() }
   }
   return {
+    service,
     read,
     async [Symbol.asyncDispose](): Promise<void> {
-      for (const { id, zone } of (await read()).instances)
+      for (const { id, zone } of (await viewOf(node, service)).instances)
         await root(`DELETE /registry/v1/services/${service}/instances/${id}?zone=${zone}`)
     },
     async apply(change: WeightChange): Promise<void> {
@@ -70,7 +71,9 @@ async function setUp(members: readonly Member[]) {
         expect((await root(line, { body })).status).toBe(200)
     },
     /** Returns the share of the first instance for each balancer. */
-    async shares(balancers: readonly Balancer[] = WITHOUT_KRATOS): Promise<Map<Balancer, number>> {
+    async shares(
+      balancers: readonly Balancer[] = WITHOUT_BILIBILI,
+    ): Promise<Map<Balancer, number>> {
       const shares = new Map<Balancer, number>()
       for (const name of balancers) {
         const seen = await BALANCERS[name](node, service)
@@ -121,6 +124,57 @@ test('without a key of their own, instances get the same share from all balancer
   await fc.assert(property, { seed: testSeed(), numRuns: 40, endOnFailure: true })
 })
 
+test("where no application sets the key, the shares do not depend on a client's default for it", async () => {
+  const step = fc.record({
+    at: fc.nat(),
+    // Without a patch, the instance is removed.
+    body: fc.constantFrom(
+      undefined,
+      { resetWeight: true },
+      { exactWeight: 0.5 },
+      ...[0, 1, 2].map((weight) => ({ weight })),
+    ),
+  })
+  const property = fc.asyncProperty(
+    membersWith(undefined),
+    fc.array(step, { minLength: 1, maxLength: 4 }),
+    fc.integer({ min: 2, max: 1_000 }),
+    async (members, steps, fallback) => {
+      await using it = await setUp(members)
+      await expectKeyOnAllOrNone(it.service, fallback)
+      for (const { at, body } of steps) {
+        const { instances } = await viewOf(node, it.service)
+        if (instances.length === 1) break
+        const { id, zone } = instances[at % instances.length] ?? expect.unreachable()
+        const path = `/registry/v1/services/${it.service}/instances/${id}?zone=${zone}`
+        const { status } = await (body ? root(`PATCH ${path}`, { body }) : root(`DELETE ${path}`))
+        expect(status).toBeLessThan(300)
+        await expectKeyOnAllOrNone(it.service, fallback)
+      }
+    },
+  )
+  await fc.assert(property, { seed: testSeed(), numRuns: 60, endOnFailure: true })
+})
+
+/** Balancers must read the weight of each instance, or their default for all if none has a weight. */
+async function expectKeyOnAllOrNone(service: string, fallback: number): Promise<void> {
+  const { instances } = await viewOf(node, service)
+  const hasWeights = instances.some(
+    ({ weight, clientValues }) => weight !== 1 || clientValues?.weight !== undefined,
+  )
+  const expected = instances.map(({ addresses, weight }) => ({
+    port: portOf(addresses),
+    weight: hasWeights ? weight : fallback,
+  }))
+  for (const read of balancersWithDefault(fallback))
+    expect(new Set(await read(node, service))).toEqual(new Set(expected))
+}
+
+test('a Consul canary with the weight 1 beside two with 10 gets one call in 21', async () => {
+  await using it = await setUp([1, 10, 10].map((weight) => ({ way: 'Consul agent', weight })))
+  expectAll(await it.shares(), 1 / 21)
+})
+
 test('no change raises the share for one balancer and lowers it for another without a warning', async () => {
   const step = fc.oneof(
     fc.record({ weight: fc.oneof(wholeWeights, fc.constantFrom(0, 0.5, 2.5)) }),
@@ -131,10 +185,10 @@ test('no change raises the share for one balancer and lowers it for another with
     anyMembers,
     fc.array(step, { minLength: 1, maxLength: 3 }),
     fc.boolean(),
-    async (members, steps, hasKratos) => {
+    async (members, steps, hasBilibili) => {
       await using it = await setUp(members)
-      const balancers = hasKratos ? ALL : WITHOUT_KRATOS
-      const consumers = hasKratos ? [{ protocol: 'bilibili' }] : []
+      const balancers = hasBilibili ? ALL : WITHOUT_BILIBILI
+      const consumers = [{ protocol: 'consul' }, ...(hasBilibili ? [{ protocol: 'bilibili' }] : [])]
       for (const next of steps) {
         const { first, instances } = await it.read()
         const change = 'factor' in next ? multipliedWeight(first, next.factor) : next
@@ -146,7 +200,9 @@ test('no change raises the share for one balancer and lowers it for another with
 
         const unannounced = lowered.length > 0 && warning?.isOpposed !== true ? raised : []
         expect(unannounced).toEqual([])
-        const raisedByFactor = raised.filter((name) => 'factor' in next && name !== 'Kratos')
+        const raisedByFactor = raised.filter(
+          (name) => 'factor' in next && !name.startsWith('Kratos'),
+        )
         expect(raisedByFactor).toEqual([])
       }
     },

@@ -79,7 +79,16 @@ export {
   type TrafficState,
 } from './traffic.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
-export { weightKeyIn, wholeWeight, withOperatorWeight, withRegisteredWeight } from './weight-key.ts'
+export {
+  needsDefaultKey,
+  weightKeyIn,
+  weightKeySource,
+  wholeWeight,
+  withDefaultKey,
+  withOperatorWeight,
+  withRegisteredWeight,
+  type WeightKeySource,
+} from './weight-key.ts'
 export {
   multipliedWeight,
   scaleWarningOf,

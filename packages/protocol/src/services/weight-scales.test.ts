@@ -70,3 +70,30 @@ test.for<[Facts, number, object[]]>([
 ])('multiplies %j by %s', ([facts, factor, patches]) => {
   expect(weightPatchesOf(multipliedWeight(instanceWith(facts), factor))).toEqual(patches)
 })
+
+test.for(['eureka', 'consul'] as const)(
+  'Kratos 2 with %s has its own scale only if an application sets the key on some instances',
+  (protocol) => {
+    const ten = { protocol, metadata: { weight: '10' } }
+    expect(warningOf({ protocol }, { weight: 2 })).toBeUndefined()
+    expect(warningOf(ten, { weight: 2 })?.text).not.toContain('Kratos')
+    expect(warningOf({}, { weight: 2 }, ten)).toEqual({
+      text: expect.stringMatching(
+        /Kratos 2 with Eureka.* 100 \(83.3%\) to 2 \(9.1%\)\.$/,
+      ) as string,
+      isOpposed: true,
+    })
+    expect(warningOf({}, { weight: 0 }, ten)?.text).toMatch(/to 0 \(0%\)\.$/)
+    expect(warningOf({}, { weight: 2 }, { ...ten, status: 'down' })).toBeUndefined()
+    expect(warningOf({ protocol }, { weight: 2 }, { ...ten, status: 'down' })?.isOpposed).toBe(true)
+  },
+)
+
+test("with bilibili's protocol, the weight 50 is more for Kratos 1, and less for Kratos 2", () => {
+  expect(warningOf({ protocol: 'bilibili' }, { weight: 50 })).toEqual({
+    text: expect.stringMatching(
+      /50 \(71.4%\)\. For Kratos 2 with bilibili.* 50 \(20%\)\.$/,
+    ) as string,
+    isOpposed: true,
+  })
+})

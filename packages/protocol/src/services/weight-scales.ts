@@ -10,7 +10,14 @@ import type { Instance, PatchBody } from './instance.ts'
 import { sharesOf } from './offer.ts'
 import type { SiteChoice } from './service.ts'
 import { shareText, type TrafficFacts } from './traffic.ts'
-import { weightKeyIn, wholeWeight, withOperatorWeight, withRegisteredWeight } from './weight-key.ts'
+import {
+  needsDefaultKey,
+  weightKeyIn,
+  weightKeySource,
+  wholeWeight,
+  withOperatorWeight,
+  withRegisteredWeight,
+} from './weight-key.ts'
 
 export type WeightedInstance = TrafficFacts &
   Pick<
@@ -38,13 +45,17 @@ interface ScaleWarning {
 
 interface Scale {
   readonly clients: string
-  /** If set, the scale matters only for a service with an instance or a consumer of this protocol. */
-  readonly protocol?: string
+  /** If set, the scale matters only for a service with an instance or a consumer of these protocols. */
+  readonly protocols?: readonly string[]
+  /** Whether the clients still call an instance with the weight 0, as if it had the weight 1. */
+  readonly callsZero?: true
   weightOf(instance: WeightedInstance): number
 }
 
-/** Kratos, the usual client of bilibili's protocol, uses this for a missing weight and for 0. */
-const KRATOS_WEIGHT = 10
+/** Kratos 1, the original client of bilibili's protocol, uses this for a missing key and for 0. */
+const KRATOS_1_WEIGHT = 10
+/** Kratos 2 uses this for a missing key, with every protocol. */
+const KRATOS_2_WEIGHT = 100
 /** The significant digits of a computed weight, which hide the errors of floating point. */
 const PRECISION = 7
 
@@ -52,12 +63,13 @@ const OWN_SCALE: Scale = { clients: 'the SDK, DNS and Nacos clients', weightOf: 
 const KEY_SCALES: readonly Scale[] = [
   {
     clients: 'Eureka and Consul clients that read the metadata "weight"',
-    weightOf: (one) => weightKeyIn(withRegisteredWeight(metadataOf(one), one.weight)) ?? 1,
+    callsZero: true,
+    weightOf: (one) => eurekaKeyOf(one) ?? 1,
   },
   {
     clients: 'bilibili clients',
-    protocol: 'bilibili',
-    weightOf: (one) => weightKeyIn(metadataOf(one)) || KRATOS_WEIGHT,
+    protocols: ['bilibili'],
+    weightOf: (one) => bilibiliKeyOf(one) || KRATOS_1_WEIGHT,
   },
 ]
 
@@ -84,9 +96,12 @@ export function scaleWarningOf(
   const others = instances.filter(({ id, zone }) => id !== instance.id || zone !== instance.zone)
   const compared = [instance, changed, ...others.filter(({ status }) => status === 'up')]
   const protocols = new Set([...compared, ...consumers].map(({ protocol }) => protocol))
-  const differing = KEY_SCALES.filter(
+  const differing = [
+    ...KEY_SCALES,
+    ...kratos2Scales(compared, [instance, changed, ...others]),
+  ].filter(
     (scale) =>
-      (scale.protocol === undefined || protocols.has(scale.protocol)) &&
+      (scale.protocols?.some((protocol) => protocols.has(protocol)) ?? true) &&
       compared.some((one) => scale.weightOf(one) !== one.weight),
   )
   if (differing.length === 0) return undefined
@@ -110,15 +125,42 @@ export function scaleWarningOf(
   }
 }
 
+/** Returns the scales of Kratos 2, which matter only if it finds the key on some but not all instances. */
+function kratos2Scales(
+  compared: readonly WeightedInstance[],
+  all: readonly WeightedInstance[],
+): Scale[] {
+  const sources = new Set(all.map((one) => weightKeySource(one, one.clientValues)))
+  const readers = [{ name: "bilibili's protocol", protocols: ['bilibili'], keyOf: bilibiliKeyOf }]
+  if (!needsDefaultKey(sources))
+    readers.push({ name: 'Eureka or Consul', protocols: ['eureka', 'consul'], keyOf: eurekaKeyOf })
+  return readers
+    .filter(({ keyOf }) => new Set(compared.map((one) => keyOf(one) === undefined)).size > 1)
+    .map(({ name, protocols, keyOf }) => ({
+      clients: `Kratos 2 with ${name}`,
+      protocols,
+      weightOf: (one) => keyOf(one) ?? KRATOS_2_WEIGHT,
+    }))
+}
+
+/** Returns the key that Eureka and Consul clients get, apart from the default key. */
+function eurekaKeyOf(instance: WeightedInstance): number | undefined {
+  return weightKeyIn(withRegisteredWeight(metadataOf(instance), instance.weight))
+}
+
+function bilibiliKeyOf(instance: WeightedInstance): number | undefined {
+  return weightKeyIn(metadataOf(instance))
+}
+
 function adviceFor(instance: WeightedInstance, change: WeightChange): string {
   if (change.key !== undefined || separateKeyOf(instance) === undefined) return ''
   return ' To keep the scales in proportion, use a factor instead of a weight: "rollcall weight SERVICE ID --factor 0.5" halves both.'
 }
 
-/** Clients that read the key still call an instance with the weight 0. */
 function onScale(instance: WeightedInstance, scale: Scale): TrafficFacts {
   if (scale === OWN_SCALE) return instance
-  return { ...instance, weight: scale.weightOf(instance) || 1, exactWeight: undefined }
+  const weight = Math.max(scale.weightOf(instance), scale.callsZero ? 1 : 0)
+  return { ...instance, weight, exactWeight: undefined }
 }
 
 function withChange(instance: WeightedInstance, { weight, key }: WeightChange): WeightedInstance {

@@ -27,6 +27,7 @@ export {
   clientValuesText,
   metadataWithAnyWeight,
   metadataWithWeight,
+  weightKeySourceOf,
 } from './record/edits.ts'
 export { LINK_ADVICE } from './zones/constants.ts'
 export type { WeightKind } from './reads/traffic-text.ts'

@@ -130,6 +130,7 @@ export {
   fixedInstance,
   metadataWithAnyWeight,
   metadataWithWeight,
+  weightKeySourceOf,
   ownStatus,
   trafficFactsOf,
   WEIGHT_KEY,

@@ -14,7 +14,12 @@
  * @module
  */
 
-import { originalName, type HostAndPort } from '@rollcall/protocol'
+import {
+  needsDefaultKey,
+  originalName,
+  type HostAndPort,
+  type WeightKeySource,
+} from '@rollcall/protocol'
 import {
   appendTo,
   compareText,
@@ -32,6 +37,7 @@ import {
   hostAndPortOf,
   inCapitals,
   statusOverride,
+  weightKeySourceOf,
   type Operations,
   type ShownInstance,
 } from '../../operations/index.ts'
@@ -201,24 +207,22 @@ export class Directory implements Disposable {
   }
 
   *#read(app: string, { service, atMs }: Changed): Steps {
-    const { all, scope, clock } = this.#options
-    const { instances } = all
+    const { clock } = this.#options
     const before = this.apps.get(app)?.rows
     const known = yield* byContent(before?.values() ?? [])
     const rows = new Map<string, Row>()
     const shares: RowCounts[] = []
     const changed = new Map<string, Row>()
-    for (const key of instances.names.inAnyCase({ env: instances.place.env, service })) {
-      // Sort by zone, so that all nodes assign a duplicate id to the same instance.
-      for (const shown of yield* byZone(instances.snapshot(key, scope).instances)) {
-        const found = this.#rowOf(app, shown, known.get(shown.record.content))
-        const row = found && this.#withUniqueId(found, rows)
-        yield 1
-        if (!row) continue
-        rows.set(row.id, row)
-        count(row, shares)
-        if (before?.get(row.id) !== row) changed.set(row.id, row)
-      }
+    const instances = yield* this.#instancesOf(service)
+    const needsKey = needsDefaultKey(yield* weightKeySourcesOf(instances))
+    for (const shown of instances) {
+      const found = this.#rowOf(app, shown, known.get(shown.record.content))
+      const row = found && this.#withUniqueId(this.#withDefaultKey(found, needsKey), rows)
+      yield 1
+      if (!row) continue
+      rows.set(row.id, row)
+      count(row, shares)
+      if (before?.get(row.id) !== row) changed.set(row.id, row)
     }
     for (const row of before?.values() ?? []) {
       yield 1
@@ -236,6 +240,17 @@ export class Directory implements Disposable {
     else this.apps.set(app, { state: this.state, key: new ListKey(`app ${app}`), rows, shares })
   }
 
+  *#instancesOf(service: string): Steps<ShownInstance[]> {
+    const { all, scope } = this.#options
+    const { instances } = all
+    let found: ShownInstance[] = []
+    for (const key of instances.names.inAnyCase({ env: instances.place.env, service })) {
+      // Sort by zone, so that all nodes assign a duplicate id to the same instance.
+      found = found.concat(yield* byZone(instances.snapshot(key, scope).instances))
+    }
+    return found
+  }
+
   /**
    * Returns the row of an instance; undefined if it has no address that a client could call. `known`
    * is the previous row with the same content, which is reused if nothing else has changed.
@@ -244,6 +259,13 @@ export class Directory implements Disposable {
     if (!known) return this.#describe(app, shown, 'ADDED')
     const isSame = statusOverride(known.record) === statusOverride(shown.record)
     return isSame ? known : this.#describe(app, shown, 'MODIFIED')
+  }
+
+  /** Returns a new row if the instance gains or loses the default key, so that the delta has it. */
+  #withDefaultKey(row: Row, isNeeded: boolean): Row {
+    const hasDefaultKey = isNeeded && weightKeySourceOf(row.record.content) === 'none'
+    if (hasDefaultKey === row.hasDefaultKey) return row
+    return { ...row, hasDefaultKey, serial: this.#newSerial() }
   }
 
   /** Adds the service and the zone to the id of a row if another row has taken its own id. */
@@ -278,6 +300,7 @@ export class Directory implements Disposable {
       removedAtMs: 0,
       audiences,
       target,
+      hasDefaultKey: false,
       vipAddress: fields?.vipAddress,
       secureVipAddress: fields?.secureVipAddress,
     }
@@ -360,6 +383,15 @@ function* byContent(rows: Iterable<Row>): Steps<ReadonlyMap<object, Row>> {
     yield 1
   }
   return index
+}
+
+function* weightKeySourcesOf(instances: readonly ShownInstance[]): Steps<Set<WeightKeySource>> {
+  const sources = new Set<WeightKeySource>()
+  for (const { record } of instances) {
+    sources.add(weightKeySourceOf(record.content))
+    yield 1
+  }
+  return sources
 }
 
 function* byZone(instances: Iterable<ShownInstance>): Steps<ShownInstance[]> {

@@ -6,6 +6,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { weightKeyIn } from '@rollcall/protocol'
+import { isMirror } from '../shared/readers.ts'
 import type { PresentedRow } from './rows.ts'
 import { xmlOf, xmlText } from './xml.ts'
 
@@ -16,6 +17,7 @@ export interface Format {
   /** Identifies the format in cache keys. */
   readonly name: string
   readonly type: string
+  readonly isForMirror?: true
   /** The text between two instances, and between two applications. */
   readonly separator: string
   readonly endOfApp: string
@@ -54,6 +56,9 @@ const APISIX_FORMAT: Format = {
   },
 }
 
+/** JSON without default keys, which a mirror must not copy to a registry whose own instances lack them. */
+const MIRROR_FORMAT: Format = { ...JSON_FORMAT, name: 'mirror', isForMirror: true }
+
 const XML_FORMAT: Format = {
   name: 'xml',
   type: 'application/xml',
@@ -68,8 +73,9 @@ const XML_FORMAT: Format = {
   ],
 }
 
-export function formatFor({ accept }: IncomingHttpHeaders): Format {
-  return accept?.includes('json') === true ? JSON_FORMAT : XML_FORMAT
+export function formatFor(headers: IncomingHttpHeaders): Format {
+  if (headers.accept?.includes('json') !== true) return XML_FORMAT
+  return isMirror({ headers }) ? MIRROR_FORMAT : JSON_FORMAT
 }
 
 /**

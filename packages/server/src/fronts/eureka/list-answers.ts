@@ -136,7 +136,7 @@ function* encodeRows(
   for (const row of rows) {
     if (app !== undefined) text += (row.app === app ? '' : format.endOfApp) + format.separator
     if (row.app !== app) text += format.startOfApp(row.app)
-    text += format.instance(presentEurekaRow(row))
+    text += format.instance(presentEurekaRow(row, format))
     app = row.app
     yield 1
   }

@@ -242,7 +242,7 @@ export class EurekaReads implements Disposable {
     const { lastRenewedAtMs } = instances.instance({ env: instances.place.env, service, zone, id })
     const format = formatFor(headers)
     const [start, end] = format.root('instance')
-    const body = start + format.instance(presentEurekaRow(row, lastRenewedAtMs)) + end
+    const body = start + format.instance(presentEurekaRow(row, format, lastRenewedAtMs)) + end
     return { status: 200, headers: { 'content-type': format.type }, body }
   }
 

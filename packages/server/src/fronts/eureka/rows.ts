@@ -4,7 +4,7 @@
  * @module
  */
 
-import { inBrackets, originalName, type HostAndPort } from '@rollcall/protocol'
+import { inBrackets, originalName, withDefaultKey, type HostAndPort } from '@rollcall/protocol'
 import {
   metadataWithAnyWeight,
   statusOverride,
@@ -44,6 +44,8 @@ export interface Row {
    * instance.
    */
   readonly target: HostAndPort | undefined
+  /** Whether the metadata gets the weight 1, because another instance has a weight. */
+  readonly hasDefaultKey: boolean
   readonly vipAddress: string | undefined
   readonly secureVipAddress: string | undefined
 }
@@ -64,14 +66,19 @@ const UNUSABLE_KEY = /^(?:@class)?$|\p{Surrogate}/u
  * Returns the JSON form of a row, with the fields in Eureka's order. A renewal does not count as a
  * change, so lists do not contain the renewal time.
  */
-export function presentEurekaRow(row: Row, renewedAtMs?: number): PresentedRow {
+export function presentEurekaRow(
+  row: Row,
+  { isForMirror }: { readonly isForMirror?: true },
+  renewedAtMs?: number,
+): PresentedRow {
   const { record, target } = row
   const { content } = record
   const fields = target ? fieldsFor(row, target) : (storedFields(content.foreign) ?? { ipAddr: '' })
   const { dataCenterInfo: center, leaseInfo: lease } = fields
   const override = statusOverride(record)
   // Spring's weighted balancer reads the key `weight`.
-  const metadata = metadataWithAnyWeight(content)
+  const own = metadataWithAnyWeight(content)
+  const metadata = row.hasDefaultKey && !isForMirror ? withDefaultKey(own) : own
   const updatedAtMs = Math.max(wallMsOf(content.contentVersion), row.removedAtMs)
   const shown: PresentedRow = {
     instanceId: row.id === row.ownId ? fields.instanceId : row.id,

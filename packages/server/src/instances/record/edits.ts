@@ -7,7 +7,13 @@
  * @module
  */
 
-import { isObject, withOperatorWeight, withRegisteredWeight } from '@rollcall/protocol'
+import {
+  isObject,
+  weightKeySource,
+  withOperatorWeight,
+  withRegisteredWeight,
+  type WeightKeySource,
+} from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
 import { overlayWithout } from './overlay.ts'
 import { exactWeightOf, WEIGHT_KEY, weighted, type WeightFacts } from './weight.ts'
@@ -54,6 +60,10 @@ export function metadataWithWeight(facts: Edited): WeightFacts['metadata'] {
 /** Like `metadataWithWeight`, but also passes on the weight that the client has registered. */
 export function metadataWithAnyWeight(facts: Edited): WeightFacts['metadata'] {
   return withRegisteredWeight(metadataWithWeight(facts), facts.weight)
+}
+
+export function weightKeySourceOf(facts: Edited): WeightKeySource {
+  return weightKeySource(facts, clientValuesOf(facts))
 }
 
 export function withValues(facts: WeightFacts, values: Values): WeightFacts {

@@ -7,7 +7,7 @@
  */
 
 import { hash } from 'node:crypto'
-import { withRegisteredWeight } from '@rollcall/protocol'
+import { withDefaultKey, withRegisteredWeight } from '@rollcall/protocol'
 import { NODE_ID, type NodeFields } from '../../../bridges/consul/index.ts'
 import { wallMsOf, type ShownInstance } from '../../../operations/index.ts'
 import {
@@ -17,6 +17,9 @@ import {
   type ConsulCheck,
   type ConsulEntry,
 } from '../entry.ts'
+
+/** The weights that a list adds to `Meta`. `registered` omits the weight 1. */
+export type AddedWeights = 'none' | 'registered' | 'all'
 
 /** An item of a list. */
 export interface ListRow {
@@ -96,14 +99,13 @@ export class InstanceRows {
 
   /**
    * Returns the row of `/v1/health/service`. Spring's balancer reads this list and ignores `Weights`,
-   * so `Meta` has the weight too. A mirror must not copy that key to a registry whose own instances
-   * lack it.
+   * so `Meta` has the weight too.
    */
-  healthRow(isForMirror: boolean = false): ListRow {
+  healthRow(added: AddedWeights): ListRow {
     const { Node, Service, Checks } = this.entry
-    const Meta = isForMirror
-      ? Service.Meta
-      : withRegisteredWeight(Service.Meta, Service.Weights.Passing)
+    let { Meta } = Service
+    if (added !== 'none') Meta = withRegisteredWeight(Meta, Service.Weights.Passing)
+    if (added === 'all') Meta = withDefaultKey(Meta)
     return this.#row(Service.ID, {
       Node: joined(Node, NODE_INDEXES),
       Service: Object.assign(this.service, { Meta }),

@@ -10,7 +10,7 @@ import type { SiteScope } from '../../../operations/index.ts'
 import { DATACENTER } from '../../shared/servers.ts'
 import type { ConsulCheck } from '../entry.ts'
 import { compileFilter, type Filter, type Shape } from '../filter.ts'
-import { InstanceRows, type ListRow } from './instance-rows.ts'
+import { InstanceRows, type AddedWeights, type ListRow } from './instance-rows.ts'
 import type { KeptRow } from './row-parts.ts'
 import {
   CATALOG_SHAPE,
@@ -42,13 +42,17 @@ export interface Selection {
   readonly agent?: NodeFields | undefined
 }
 
+interface RowContext extends Pick<Selection, 'name'> {
+  readonly weights: AddedWeights
+}
+
 interface Kind {
   /** What the rest of the path names. */
   readonly names?: 'service' | 'node' | 'state'
   readonly shape: Shape
   /** Whether the list also includes Consul nodes without a service. */
   readonly hasNodes?: true
-  rowsOf(one: InstanceRows, filter: Filter, selection: Selection): ListRow[]
+  rowsOf(one: InstanceRows, filter: Filter, context: RowContext): ListRow[]
   /** Returns the text before and after the items. Default: an array. */
   frame?(heads: readonly string[]): Frame
 }
@@ -75,8 +79,8 @@ const KINDS = {
   '/health/service': {
     names: 'service',
     shape: HEALTH_SHAPE,
-    rowsOf: (one, filter, { isForMirror }) =>
-      filter.matches(one.entry) ? [one.healthRow(isForMirror)] : [],
+    rowsOf: (one, filter, { weights }) =>
+      filter.matches(one.entry) ? [one.healthRow(weights)] : [],
   },
   '/health/checks': {
     names: 'service',
@@ -187,7 +191,7 @@ export class ListForm {
     this.#filter.reset()
   }
 
-  rowsOf(one: InstanceRows): ListRow[] {
+  rowsOf(one: InstanceRows, weights: AddedWeights = 'none'): ListRow[] {
     const { name, tags, isPassing, nodeMeta } = this.#selection
     const { Node, Service, Checks } = one.entry
     const isSelected =
@@ -196,7 +200,7 @@ export class ListForm {
       (!isPassing || Checks.every(({ Status }) => Status === 'passing')) &&
       tags.every((tag) => Service.Tags.some((own) => own.toLowerCase() === tag.toLowerCase())) &&
       nodeMeta.every((pair) => hasPair(Node.Meta ?? {}, pair))
-    return isSelected ? this.#kind.rowsOf(one, this.#filter, this.#selection) : []
+    return isSelected ? this.#kind.rowsOf(one, this.#filter, { name, weights }) : []
   }
 
   rowsOfAgent(): ListRow[] {
@@ -234,6 +238,14 @@ export class ListForm {
   frame(heads: readonly string[]): Frame {
     return this.#kind.frame?.(heads) ?? ['[', ']']
   }
+}
+
+/**
+ * Whether a list adds weights to `Meta`. A mirror must not copy them to a registry whose own
+ * instances lack them.
+ */
+export function addsWeights({ path, isForMirror }: Selection): boolean {
+  return path === '/health/service' && !isForMirror
 }
 
 function hasPair(meta: Readonly<Record<string, string>>, pair: string): boolean {

@@ -5,20 +5,27 @@
  * @module
  */
 
-import { CONSUL_NODE_SERVICE, isLoopbackAddress, isReserved } from '@rollcall/protocol'
+import {
+  CONSUL_NODE_SERVICE,
+  isLoopbackAddress,
+  isReserved,
+  needsDefaultKey,
+  type WeightKeySource,
+} from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
 import { hasRegistration } from '../../../bridges/consul/index.ts'
 import {
   hasAlias,
   inCapitals,
   toReadSome,
+  weightKeySourceOf,
   type Operations,
   type ServiceKey,
   type ShownInstance,
 } from '../../../operations/index.ts'
 import type { Need } from '../../../security/index.ts'
-import { LIST_KINDS, type Selection } from './list-forms.ts'
-import { nodeNameOf } from './instance-rows.ts'
+import { addsWeights, LIST_KINDS, type Selection } from './list-forms.ts'
+import { nodeNameOf, type AddedWeights } from './instance-rows.ts'
 import { mentionsNode } from './mentions-node.ts'
 
 export type LiveRecord = ShownInstance['record']
@@ -55,6 +62,8 @@ const MEMBER_BYTES = 50
 
 export class ListMembers {
   readonly #byService = new Map<string, Members>()
+  /** By service, for a list that adds weights. Instances that the list's filters omit count too. */
+  readonly #keySources = new Map<string, ReadonlySet<WeightKeySource>>()
   #count = 0
   /** The list has all changes of the plane up to this revision. */
   #revision = -1
@@ -68,7 +77,16 @@ export class ListMembers {
   }
 
   get heldBytes(): number {
-    return SERVICE_BYTES * this.#byService.size + MEMBER_BYTES * this.#count
+    return (
+      SERVICE_BYTES * (this.#byService.size + this.#keySources.size) + MEMBER_BYTES * this.#count
+    )
+  }
+
+  /** Returns the weights that the rows need after the last call of `changesIn`. */
+  weightsFor(selection: Selection): AddedWeights {
+    if (!addsWeights(selection)) return 'none'
+    const sources = [...this.#keySources.values()].flatMap((ofService) => Array.from(ofService))
+    return needsDefaultKey(new Set(sources)) ? 'all' : 'registered'
   }
 
   recordOf(instance: ShownInstance): LiveRecord | undefined {
@@ -110,13 +128,15 @@ export class ListMembers {
       const isHidden = isReserved(service) && service !== CONSUL_NODE_SERVICE
       const revision = isHidden ? undefined : plane.revisionOf(key)
       const members = this.#byService.get(service)
+      const isKnown = members !== undefined || this.#keySources.has(service)
       // A service that was dropped and created again may have no revision yet.
-      if (revision === undefined || revision === 0 ? !members : revision <= since) continue
+      if (revision === undefined || revision === 0 ? !isKnown : revision <= since) continue
       // Each service is read at one moment, so a list never lacks both an instance and its successor.
       const view = revision === undefined ? undefined : plane.snapshot(key, scope)
       const instances = instancesOf(source, key, [...(view?.instances ?? [])])
       const isOtherSite = (view?.chosenAt ?? 0) > since
       const records = instances.map(({ record }) => record)
+      if (addsWeights(source.selection)) yield* this.#noteKeySources(service, records)
       let stayed = 0
       for (let at = 0; at < instances.length; at += 1) {
         const instance = instances[at] as ShownInstance
@@ -134,6 +154,16 @@ export class ListMembers {
     return changes
   }
 
+  *#noteKeySources(service: string, records: readonly LiveRecord[]): Steps {
+    const sources = new Set<WeightKeySource>()
+    for (let at = 0; at < records.length; at += 1) {
+      sources.add(weightKeySourceOf((records[at] as LiveRecord).content))
+      if (at % 64 === 63) yield 64
+    }
+    if (sources.size > 0) this.#keySources.set(service, sources)
+    else this.#keySources.delete(service)
+  }
+
   /**
    * Returns the services that may have changed, and undefined for each service that a scan has
    * skipped. For a new list, this also checks the caller's right to read the list.
@@ -142,8 +172,10 @@ export class ListMembers {
     const { instances } = operations
     const namesOf = (keys: Iterable<ServiceKey>): string[] =>
       [...keys].filter(({ env }) => env === instances.place.env).map((key) => key.service)
-    const known = this.#byService.keys()
-    if (service !== undefined) return new Set([...known, ...namesOf(named(operations, service))])
+    if (service !== undefined) {
+      const known = [...this.#byService.keys(), ...this.#keySources.keys()]
+      return new Set([...known, ...namesOf(named(operations, service))])
+    }
     const changed = this.isNew ? undefined : instances.changedSince(this.#revision)
     if (changed) return new Set(namesOf(changed))
     operations.demand('instances.serviceKeys', [toList(operations)])

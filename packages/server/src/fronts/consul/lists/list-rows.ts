@@ -18,7 +18,7 @@ import {
   type LiveRecord,
   type ListSource,
 } from './list-members.ts'
-import { InstanceRows, nodeNameOf, type ListRow } from './instance-rows.ts'
+import { InstanceRows, nodeNameOf, type AddedWeights, type ListRow } from './instance-rows.ts'
 import { edited, type KeptRow, type Part } from './row-parts.ts'
 import { Summaries } from './summaries.ts'
 
@@ -55,9 +55,10 @@ export class ListRows {
   readonly form: ListForm
   parts: readonly Part[] = []
   local: readonly Local[] = []
-  readonly #members = new ListMembers()
+  #members = new ListMembers()
   readonly #locals = new Map<ShownInstance, Local>()
   readonly #summaries: Summaries | undefined
+  #weights: AddedWeights = 'none'
   #edits: KeptRow[] = []
   #hasOtherLocals = false
   #filtered = 0
@@ -80,16 +81,32 @@ export class ListRows {
    */
   *update(source: ListSource, admit: Admit, offered: OfferedAddresses | undefined): Steps {
     this.#filtered = 0
-    const showsAll = this.#members.isNew && !this.#summaries && !this.form.isSelective
+    const { isNew } = this.#members
+    const showsAll = isNew && !this.#summaries && !this.form.isSelective
     const changes = yield* this.#members.changesIn(source, (count) => {
       if (showsAll && count > INSTANCES_MAX) throw tooLong()
       return admit(count)
     })
+    const weights = this.#members.weightsFor(source.selection)
+    if (!isNew && weights !== this.#weights) {
+      // The rows of unchanged instances gain or lose the key `weight`.
+      this.#clear()
+      yield* this.update(source, admit, offered)
+      return
+    }
+    this.#weights = weights
     if (this.#summaries) yield* this.#sumUp(this.#summaries, changes, offered)
     else yield* this.#editByNode(yield* this.#withinLimit(changes), offered)
     yield* this.#pack()
     if (this.#hasOtherLocals) this.local = [...this.#locals.values()]
     this.#hasOtherLocals = false
+  }
+
+  #clear(): void {
+    this.#members = new ListMembers()
+    this.#locals.clear()
+    this.parts = []
+    this.local = []
   }
 
   /** Rejects a list that would be too long, before its rows use any memory. */
@@ -175,7 +192,7 @@ export class ListRows {
     if (this.#filtered % INSTANCES_PER_FILTER_LIMIT === 0) this.form.begin()
     this.#filtered += 1
     const datacenter = this.form.datacenterOf(instance.homeZone?.zone)
-    return this.form.rowsOf(InstanceRows.of(instance, record, datacenter))
+    return this.form.rowsOf(InstanceRows.of(instance, record, datacenter), this.#weights)
   }
 
   #edit(rows: readonly ListRow[], count: number): void {
