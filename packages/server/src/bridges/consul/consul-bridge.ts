@@ -21,6 +21,7 @@ import { RegistrationIndex } from './registration-index.ts'
 import { registrationIn } from './registration.ts'
 import { Resolver } from './resolver.ts'
 import { SessionEnds } from './session-ends.ts'
+import { Siblings } from './siblings.ts'
 import { nodeTie, tiesFor, type WantedTies } from './ties.ts'
 
 /**
@@ -45,7 +46,8 @@ export class ConsulBridge implements Actor {
     const { instances, persistent, log, clock } = options
     const index = new RegistrationIndex(instances)
     const canStoreNodes = (): boolean => !hasEarlierRelease(instances)
-    const parts = { ...options, index, queue: new WriteQueue(), canStoreNodes }
+    const siblings = new Siblings(index, clock)
+    const parts = { ...options, index, siblings, queue: new WriteQueue(), canStoreNodes }
     // The node writes for itself, so it calls the planes without limits and audit lines.
     const own = { instances, persistent, caller: CALLERS.node, demand() {} }
     this.#parts = parts
@@ -55,7 +57,7 @@ export class ConsulBridge implements Actor {
   }
 
   resolver(operations: Operations): Resolver {
-    return new Resolver(this.#parts.index, operations)
+    return new Resolver(this.#parts, operations)
   }
 
   registrar(operations: Operations): Registrar {

@@ -5,6 +5,7 @@ import type { CallingNodes } from '../calls/calling-nodes.ts'
 import type { PersistentInstances } from '../checks/persistent-instances.ts'
 import type { Sightings } from '../machines/sightings.ts'
 import type { RegistrationIndex } from './registration-index.ts'
+import type { Siblings } from './siblings.ts'
 
 export interface ConsulBridgeOptions extends ClockAndLog {
   readonly instances: InstancePlane
@@ -22,6 +23,7 @@ export interface ConsulBridgeOptions extends ClockAndLog {
  */
 export interface SharedState {
   readonly index: RegistrationIndex
+  readonly siblings: Siblings
   /** Runs the changes of one id in the order of their arrival. */
   readonly queue: WriteQueue
   /**

@@ -88,7 +88,7 @@ export class Registrar {
   readonly #persistent: CallerOperations['persistent']
 
   constructor(shared: SharedState, operations: CallerOperations) {
-    this.resolver = new Resolver(shared.index, operations)
+    this.resolver = new Resolver(shared, operations)
     this.#shared = shared
     this.#rights = this.resolver.rights
     this.#instances = operations.instances
@@ -107,13 +107,15 @@ export class Registrar {
     await this.#inTurn(registration, () => this.#register(wanted))
   }
 
-  async deregister(target: AskedRegistrations): Promise<void> {
+  async deregister(target: AskedRegistrations): Promise<'done' | 'sibling'> {
     const found = this.resolver.toWrite('instances.cancelAnywhere', target)
+    if (this.resolver.areSiblings(found, target)) return 'sibling'
     await this.#eachInTurn(found, async (current) => {
       // An earlier update of `agents` in the registrations that share this id may have failed.
       await this.#updateSharers(current.registration)
       await this.#cancel(current)
     })
+    return 'done'
   }
 
   /** Changes the registrations that `target` means. Returns false if the target is unknown. */
@@ -161,14 +163,15 @@ export class Registrar {
     return outcome === 'unknown' || outcome === 'called' ? 'unknown' : 'done'
   }
 
-  /**
-   * Starts the maintenance of a service, or ends it if `reason` is undefined. Returns false for an
-   * unknown id.
-   */
-  async maintain(asked: LocalId, reason: string | undefined): Promise<boolean> {
+  /** Starts the maintenance of a service, or ends it if `reason` is undefined. */
+  async maintain(
+    asked: LocalId,
+    reason: string | undefined,
+  ): Promise<'done' | 'unknown' | 'sibling'> {
     const found = this.resolver.toWrite('instances.set', asked)
+    if (reason !== undefined && this.resolver.areSiblings(found, asked)) return 'sibling'
     await this.#maintain(found, MAINTENANCE_KEY, reason)
-    return found.length > 0
+    return found.length > 0 ? 'done' : 'unknown'
   }
 
   /**

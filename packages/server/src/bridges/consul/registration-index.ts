@@ -5,6 +5,7 @@
  * @module
  */
 
+import { Listeners } from '@rollcall/runtime'
 import type { InstanceKey, InstancePlane, ShownInstance } from '../../instances/index.ts'
 import {
   hasRegistration,
@@ -75,6 +76,8 @@ type Changed = Parameters<Parameters<Instances['subscribeAll']>[0]>[1]
  * no request has to build it.
  */
 export class RegistrationIndex {
+  /** Notified of each registration that is removed, or replaced by a changed one. */
+  readonly removals = new Listeners<[IndexedRegistration]>()
   readonly #sets: Record<By, MultiMap<IndexedRegistration>> = {
     id: new MultiMap(),
     check: new MultiMap(),
@@ -171,6 +174,7 @@ export class RegistrationIndex {
   #remove(indexed: IndexedRegistration): void {
     this.#stored.delete(indexed.key.id, indexed)
     for (const [by, text] of textsOf(indexed.registration)) this.#sets[by].delete(text, indexed)
+    this.removals.notify(indexed)
   }
 }
 

@@ -18,6 +18,7 @@ import {
   type Finder,
   type Meant,
 } from './ids.ts'
+import type { SharedState } from './parts.ts'
 import { inBoth, type IndexedRegistration, type RegistrationIndex } from './registration-index.ts'
 import type { Agent } from './registration.ts'
 import { ServiceRights, type CallerOperations, type GuardedOperation } from './service-rights.ts'
@@ -33,11 +34,13 @@ export class Resolver {
   readonly rights: ServiceRights
   readonly writable: Finder
   readonly #index: RegistrationIndex
+  readonly #siblings: SharedState['siblings']
   readonly #operations: CallerOperations
 
-  constructor(index: RegistrationIndex, operations: CallerOperations) {
+  constructor({ index, siblings }: SharedState, operations: CallerOperations) {
     this.rights = new ServiceRights(operations)
     this.#index = index
+    this.#siblings = siblings
     this.#operations = operations
     this.writable = { index, among: ({ key }) => this.rights.may('write', key) }
   }
@@ -99,6 +102,13 @@ export class Resolver {
     const isAlive = meant.instance.record.content.status !== 'down'
     if (target.by === 'id' && meant.registration.isContested === true && isAlive) throw ambiguous()
     return [meant]
+  }
+
+  /** Whether the caller is a replica, and the targets of its write are its live siblings. */
+  areSiblings(found: readonly IndexedRegistration[], target: AskedRegistrations): boolean {
+    if ('node' in target) return false
+    const { principal } = this.#operations.caller
+    return found.some((one) => this.#siblings.isLiveSibling(one, target.agent, principal))
   }
 
   /**

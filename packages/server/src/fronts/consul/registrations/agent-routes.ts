@@ -60,6 +60,9 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
  */
 const REPORT = /^check\/(?:pass|warn|fail|update)\//
 
+const SIBLING_IS_KEPT =
+  'Nothing was changed: this id belongs to a live instance on another machine, and the caller counts as a replica of the same service. An operator can name the Node in /v1/catalog/deregister, or use "rollcall drain" and "rollcall cancel".'
+
 export function addAgentRoutes(api: FastifyInstance, { consul }: ConsulOptions): void {
   for (const [path, handler] of Object.entries(HANDLERS)) {
     declareFrequent<WithId>(api, {
@@ -86,15 +89,22 @@ async function registerService(request: Request, registrar: Registrar): Promise<
 }
 
 async function deregisterService(request: Request, registrar: Registrar): Promise<PlainAnswer> {
-  await registrar.deregister({ agent: agentOf(request), by: 'id', id: idIn(request) })
-  return DONE
+  const outcome = await registrar.deregister({
+    agent: agentOf(request),
+    by: 'id',
+    id: idIn(request),
+  })
+  // After an error, a client might stop before it has deregistered its own id.
+  return outcome === 'sibling' ? textAnswer(200, SIBLING_IS_KEPT) : DONE
 }
 
 async function maintainService(request: Request, registrar: Registrar): Promise<PlainAnswer> {
   const reason = reasonIn(request)
   const id = idIn(request)
   const asked = { agent: agentOf(request), by: 'id', id } as const
-  if (await registrar.maintain(asked, reason)) return DONE
+  const outcome = await registrar.maintain(asked, reason)
+  if (outcome === 'done') return DONE
+  if (outcome === 'sibling') return textAnswer(404, SIBLING_IS_KEPT)
   return textAnswer(404, `No service registered with ID ${JSON.stringify(id)}`)
 }
 

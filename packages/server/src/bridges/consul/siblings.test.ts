@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest'
+import { setUpConsulAgent, spring } from '../../testing/protocols/consul-agent-harness.ts'
+import { setUp as setUpWithTokens } from './testing/set-up.ts'
+
+const HOSTS = { a: '10.1.0.1', b: '10.1.0.2', c: '10.1.0.3' }
+const Check = { TTL: '1h', Status: 'passing' }
+const WAY_OUT = expect.stringContaining('rollcall cancel') as string
+
+async function setUp() {
+  const t = await setUpConsulAgent()
+  for (const [ID, host] of Object.entries(HOSTS))
+    await t.from(host).register(spring(`${ID}.example`, { ID, Check }))
+  return Object.assign(t, {
+    a: t.from(HOSTS.a),
+    b: t.from(HOSTS.b),
+    ids: () => t.stored().map((line) => line.split(':')[0]),
+  })
+}
+
+test.for(['a b c', 'c b a'])('a replica that deregisters %s removes only itself', async (ids) => {
+  await using t = await setUp()
+  for (const id of ids.split(' '))
+    expect(await t.a.deregister(id)).toEqual({ status: 200, text: id === 'a' ? '' : WAY_OUT })
+  expect(t.ids()).toEqual(['b', 'c'])
+})
+
+test('a machine counts as a replica for five minutes after its instance was removed in any way', async () => {
+  await using t = await setUp()
+  await t.plane.cancelAnywhere({ env: 'default', service: 'orders', id: 'a:a.example' })
+  await t.pass(299_000)
+  await t.a.deregister('b')
+  expect(t.ids()).toEqual(['b', 'c'])
+  await t.pass(1_000)
+  await t.a.deregister('b')
+  expect(t.ids()).toEqual(['c'])
+})
+
+test('a replica that has registered from another address removes only itself', async () => {
+  await using t = await setUp()
+  await t.from('10.9.0.4').register(spring('10.1.0.4', { ID: 'd', Name: 'Orders', Check }))
+  for (const id of ['a', 'd', 'b']) await t.from('10.1.0.4').deregister(id)
+  expect([t.ids(), t.stored('Orders')]).toEqual([['a', 'b', 'c'], []])
+})
+
+test('a replica cannot start the maintenance of a sibling, nor remove a drained one', async () => {
+  await using t = await setUp()
+  const path = 'agent/service/maintenance/b?enable='
+  expect(await t.a.put(`${path}true`)).toEqual({ status: 404, text: WAY_OUT })
+  expect(t.stored()).toContain('b:b.example up')
+  await t.b.put(`${path}true`)
+  await t.a.deregister('b')
+  expect(t.stored()).toContain('b:b.example out_of_service')
+  await t.a.put(`${path}false`)
+  expect(t.stored()).toContain('b:b.example up')
+})
+
+test('a replica cleans up critical siblings, but gives a new one a minute for its first result', async () => {
+  await using t = await setUp()
+  await t.b.put('agent/check/fail/service:b')
+  await t.b.register(spring(HOSTS.b, { ID: 'new', Check: { TTL: '1h' } }))
+  for (const id of ['b', 'new']) await t.a.deregister(id)
+  expect(t.ids()).toEqual(['a', 'c', 'new'])
+  await t.pass(60_000)
+  await t.a.deregister('new')
+  expect(t.ids()).toEqual(['a', 'c'])
+})
+
+test('scripts on other machines, behind a proxy, or that name the node remove healthy instances', async () => {
+  await using t = await setUp()
+  const script = t.from('10.2.0.1')
+  for (const ID of ['m1', 'm2']) await script.register({ Name: 'mail', ID })
+  await script.deregister('m1')
+  const listed = { Node: '10.2.0.1', Address: '10.2.0.1', Service: { Service: 'orders', ID: 'x' } }
+  await script.put('catalog/register', listed)
+  await script.deregister('a')
+  const proxied = t.from('10.2.0.2', { via: '1.1 proxy' })
+  await proxied.register(spring('p.example', { ID: 'p', Check }))
+  await proxied.deregister('b')
+  await t.a.put('catalog/deregister', { Node: HOSTS.c, ServiceID: 'c' })
+  expect(t.ids().sort()).toEqual(['p', 'x'])
+})
+
+test("a caller with another principal is an operator, also on a replica's machine", async () => {
+  await using t = await setUpWithTokens()
+  for (const [ID, host] of Object.entries(HOSTS))
+    await t.by('orders', host).register({ Name: 'orders', ID, Check })
+  const [replica, operator] = [t.by('orders', HOSTS.a), t.by('ops', HOSTS.a)]
+  await operator.deregister('b')
+  for (const id of ['c', 'a', 'c']) await replica.deregister(id)
+  expect(t.stored()).toEqual([`c:${HOSTS.c} up`])
+  await operator.deregister('c')
+  expect(t.stored()).toEqual([])
+})

@@ -1,0 +1,82 @@
+/**
+ * Tells a replica of a service from an operator. Some clients deregister every id of their service
+ * when they stop, which in Consul removes only the instances of their own agent.
+ * `docs/adr/0036-consul-ids-and-agents.md` has the reasons.
+ *
+ * @module
+ */
+
+import { signerOf } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import { LRUCache } from 'lru-cache'
+import { registrantOf, type InstanceRecord } from '../../instances/index.ts'
+import { isOfAgent, STARTING_MS } from './ids.ts'
+import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
+import { hostIn, PROXY, type Agent } from './registration.ts'
+
+/** How long a machine still counts as a replica after its instance was removed. */
+const DEPARTED_MS = 300_000
+const DEPARTURES_MAX = 10_000
+/** The principal of a registration that a node without an access file has accepted. */
+const ANY_PRINCIPAL = ''
+
+export class Siblings {
+  readonly #index: RegistrationIndex
+  readonly #clock: Clock
+  /** The monotonic time at which this node saw each replica leave, by `replicaKey`. */
+  readonly #departedAtMs = new LRUCache<string, number>({
+    maxSize: DEPARTURES_MAX,
+    sizeCalculation: () => 1,
+  })
+
+  constructor(index: RegistrationIndex, clock: Clock) {
+    this.#index = index
+    this.#clock = clock
+    index.removals.add((removed) => {
+      for (const key of replicaKeysOf(removed)) this.#departedAtMs.set(key, clock.monotonicMs())
+    })
+  }
+
+  /** Whether `target` is a live instance on another machine, of a service that the caller runs too. */
+  isLiveSibling(target: IndexedRegistration, { name }: Agent, principal: string): boolean {
+    if (name === PROXY || machinesOf(target).includes(name) || !this.#isLive(target)) return false
+    const service = serviceOf(target)
+    const keys = [principal, ANY_PRINCIPAL].map((one) => replicaKey(service, name, one))
+    for (const place of ['node', 'host'] as const) {
+      for (const own of this.#index.find(place, name)) {
+        if (serviceOf(own) !== service) continue
+        if (replicaKeysOf(own).some((key) => keys.includes(key))) return true
+      }
+    }
+    const sinceMs = this.#clock.monotonicMs() - DEPARTED_MS
+    return keys.some((key) => (this.#departedAtMs.get(key) ?? -Infinity) > sinceMs)
+  }
+
+  /** In a rolling update, the old replica may stop before the checks of the new one have a result. */
+  #isLive({ instance }: IndexedRegistration): boolean {
+    const { status, registeredAtMs } = instance.record.content
+    if (status === 'starting') return this.#clock.wallMs() - registeredAtMs < STARTING_MS
+    return status !== 'down'
+  }
+}
+
+function replicaKeysOf(one: IndexedRegistration): string[] {
+  // The record of a removed instance may have no content.
+  const { content }: InstanceRecord = one.instance.record
+  const { principal } = signerOf((content && registrantOf(content).principal) ?? ANY_PRINCIPAL)
+  return machinesOf(one).map((machine) => replicaKey(serviceOf(one), machine, principal))
+}
+
+function replicaKey(service: string, machine: string, principal: string): string {
+  return [service, machine, principal].join(' ')
+}
+
+/** Returns the agents to which `ownedBy` assigns a registration. */
+function machinesOf(one: IndexedRegistration): string[] {
+  return isOfAgent(one) ? [one.registration.node, hostIn(one.registration)] : []
+}
+
+/** Consul's lists ignore the case of a service name. */
+function serviceOf({ key }: IndexedRegistration): string {
+  return key.service.toLowerCase()
+}
