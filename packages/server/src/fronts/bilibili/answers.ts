@@ -10,7 +10,7 @@ import type { Later } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { queryOf } from '../../http/form-field.ts'
 import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import { acceptsGzip, VARY } from '../shared/answers/gzip.ts'
+import { acceptsGzip, varyWith } from '../shared/answers/gzip.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import type { BufferedBody } from '../shared/answers/service-bodies.ts'
 import { codesByStatus } from '../shared/plain-status.ts'
@@ -50,8 +50,8 @@ const SCRIPT = {
   'x-content-type-options': 'nosniff',
 }
 
-/** The headers of the successful answers that clients share. */
-export const OK_HEADERS = { ...headersOf(OK), vary: VARY }
+/** The headers of the successful answers that clients share. brpc gets another form of a fetch. */
+export const OK_HEADERS = { ...headersOf(OK), vary: varyWith('user-agent') }
 
 /** The envelope of all answers except `polls`. `data` is encoded JSON. */
 export function envelope(code: number, data?: string): string {
@@ -69,8 +69,9 @@ export function answerOf(request: Asked, code: number, json: string = envelope(c
 
 /** Returns the answer with the code `OK` that all clients of this body share. */
 export function sharedAnswerOf(request: Asked, encoded: BufferedBody): Later<PlainAnswer> {
-  if (callbackOf(request) !== '') return answerOf(request, OK, encoded.json.toString())
-  return encoded.answer(acceptsGzip(request))
+  if (callbackOf(request) === '') return encoded.answer(acceptsGzip(request))
+  const script = answerOf(request, OK, encoded.json.toString())
+  return { ...script, headers: { ...OK_HEADERS, ...script.headers } }
 }
 
 export function send(reply: FastifyReply, code: number, json?: string): FastifyReply {

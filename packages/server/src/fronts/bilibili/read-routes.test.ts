@@ -123,7 +123,7 @@ describe('fetch', () => {
     const packed = await s.t.ask(url, { headers: { 'accept-encoding': 'gzip' } })
     expect(packed.headers).toMatchObject({
       'content-encoding': 'gzip',
-      vary: 'accept-encoding, origin',
+      vary: 'user-agent, accept-encoding, origin',
     })
     expect(gunzipSync(packed.bytes).toString()).toBe(plain.text)
   })

@@ -6,6 +6,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { weightKeyIn } from '@rollcall/protocol'
+import { varyWith } from '../shared/answers/gzip.ts'
 import { isMirror } from '../shared/readers.ts'
 import type { PresentedRow } from './rows.ts'
 import { xmlOf, xmlText } from './xml.ts'
@@ -72,6 +73,10 @@ const XML_FORMAT: Format = {
     '</applications>',
   ],
 }
+
+/** The request headers that `formatFor` and `formatOfWholeList` read. */
+export const FORMAT_VARY = varyWith('accept', 'via')
+export const WHOLE_LIST_VARY = varyWith('accept', 'via', 'user-agent')
 
 export function formatFor(headers: IncomingHttpHeaders): Format {
   if (headers.accept?.includes('json') !== true) return XML_FORMAT

@@ -9,10 +9,9 @@ import { checkLimit } from '@rollcall/protocol'
 import type { Later, Steps } from '@rollcall/runtime'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import type { AnswerCache, CacheRecipe } from '../shared/answers/answer-cache.ts'
-import { VARY } from '../shared/answers/gzip.ts'
 import { crcOf, Piece } from '../shared/answers/pieces.ts'
 import { SharedBody, type Slot } from '../shared/answers/shared-body.ts'
-import { formatFor, type Format, type Frame } from './formats.ts'
+import { FORMAT_VARY, formatFor, type Format, type Frame } from './formats.ts'
 import type { ListKey } from './list-key.ts'
 import { presentEurekaRow, type Row } from './rows.ts'
 
@@ -22,6 +21,8 @@ export interface List {
   readonly key: ListKey
   /** Default: the format that the request accepts. */
   readonly format?: Format
+  /** The request headers on which `format` depends. */
+  readonly vary?: string
   /** Changes whenever the answer may change. */
   readonly state: number
   /** Captures the current state at once, and then selects its rows, grouped by application. */
@@ -85,7 +86,7 @@ function* bodyOf(
   const runs = yield* runsOf(rows, format, before?.pieces ?? [])
   const [start, end] = list.frame(format, { rows, hash, crc: crcOf(runs) })
   const tail = (runs.length > 0 ? format.endOfApp : '') + end
-  const headers = { 'content-type': format.type, vary: `accept, ${VARY}` }
+  const headers = { 'content-type': format.type, vary: list.vary ?? FORMAT_VARY }
   const pieces = [new Piece(start), ...runs, new Piece(tail)]
   return new SharedBody(slot, { status: 200, headers, gzipMinBytes: 0 }, pieces)
 }

@@ -21,7 +21,7 @@ import {
   type App,
   type RowChange,
 } from './directory.ts'
-import { formatFor, formatOfWholeList } from './formats.ts'
+import { FORMAT_VARY, formatFor, formatOfWholeList, WHOLE_LIST_VARY } from './formats.ts'
 import { listAnswer, type List } from './list-answers.ts'
 import { ListKey } from './list-key.ts'
 import { presentEurekaRow, type Row } from './rows.ts'
@@ -147,6 +147,7 @@ export class EurekaReads implements Disposable {
       view: view.id,
       key: new ListKey('apps'),
       format: formatOfWholeList(request.headers),
+      vary: WHOLE_LIST_VARY,
       state,
       rows: () => rowsOf([...apps.values()], view.sees),
       hash: () => hashOfApps([...apps.values()], view),
@@ -243,7 +244,7 @@ export class EurekaReads implements Disposable {
     const format = formatFor(headers)
     const [start, end] = format.root('instance')
     const body = start + format.instance(presentEurekaRow(row, format, lastRenewedAtMs)) + end
-    return { status: 200, headers: { 'content-type': format.type }, body }
+    return { status: 200, headers: { 'content-type': format.type, vary: FORMAT_VARY }, body }
   }
 
   [Symbol.dispose](): void {

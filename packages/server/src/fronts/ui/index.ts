@@ -8,6 +8,7 @@
 import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 import { unlessMissing } from '@rollcall/runtime'
+import { varyWith } from '../shared/answers/gzip.ts'
 import type { Routes } from '../shared/front.ts'
 import { contentPolicy } from './content-policy.ts'
 
@@ -31,6 +32,7 @@ const SAFETY = {
 
 export const uiRoutes: Routes = async (app, { issuers }) => {
   app.get('/', ({ headers }, reply) => {
+    void reply.header('vary', varyWith('accept'))
     if (headers.accept?.includes('text/html')) void reply.redirect('ui/')
     else reply.callNotFound()
   })

@@ -6,6 +6,7 @@
  */
 
 import type { Steps } from '@rollcall/runtime'
+import { varyWith } from '../../shared/answers/gzip.ts'
 import { Piece } from '../../shared/answers/pieces.ts'
 import { PLAIN_MAX_BYTES, SharedBody, type Slot } from '../../shared/answers/shared-body.ts'
 import { indexedAnswer } from '../answers.ts'
@@ -24,6 +25,7 @@ import {
 export const SHORT_SIZE_MAX = 512 * 1_024
 
 const COMMA = new Piece(',')
+const MIRROR_VARY = varyWith('via')
 
 export interface Edition extends Totals {
   readonly state: ListState
@@ -37,7 +39,12 @@ export function* editionOf(list: ListRows, slot: Slot, before?: Edition): Steps<
   const hashed = size > SHORT_SIZE_MAX ? `${size} ${sum}` : yield* hashedTextOf(list)
   const pieces = yield* piecesOf(list, size > PLAIN_MAX_BYTES / 4)
   const state = listStateOf(hashed, slot.clock.wallMs(), before?.state)
-  return { size, sum, state, body: new SharedBody(slot, indexedAnswer(state.index, ''), pieces) }
+  const { status, headers } = indexedAnswer(state.index, '')
+  const head = {
+    status,
+    headers: list.form.differsForMirror ? { vary: MIRROR_VARY, ...headers } : headers,
+  }
+  return { size, sum, state, body: new SharedBody(slot, head, pieces) }
 }
 
 /** Returns the text from which the index is hashed. Earlier releases hash this same text. */

@@ -171,6 +171,11 @@ export class ListForm {
     return this.#selection.path === '/catalog/services'
   }
 
+  /** Whether a mirror may get other sites or weights than other callers. */
+  get differsForMirror(): boolean {
+    return this.#kind.names === 'service'
+  }
+
   /** Whether the list may omit most of the instances that it is made from. */
   get isSelective(): boolean {
     const { name, tags, isPassing, nodeMeta, filter } = this.#selection

@@ -18,7 +18,7 @@ import {
 } from '../../../bridges/consul/index.ts'
 import { digestOf } from '../../../security/index.ts'
 import { fixedInstance } from '../../../operations/index.ts'
-import { acceptsGzip } from '../../shared/answers/gzip.ts'
+import { acceptsGzip, varyWith } from '../../shared/answers/gzip.ts'
 import { jsonListPieces } from '../../shared/answers/long-text.ts'
 import { ownAnswer } from '../../shared/answers/shared-body.ts'
 import type { WithId } from './agent-routes.ts'
@@ -149,7 +149,8 @@ function healthAnswer(read: Read, found: readonly Aggregated[], asJson: PlainAns
   const isText =
     query.text('format') === 'text' || request.headers.accept?.startsWith('text/plain') === true
   const answer = isText ? { headers: STATUS_TEXT_HEADERS, body: reason } : asJson
-  return { ...answer, status, headers: { ...answer.headers, [CONSUL_HEADERS.reason]: reason } }
+  const headers = { ...answer.headers, [CONSUL_HEADERS.reason]: reason, vary: varyWith('accept') }
+  return { ...answer, status, headers }
 }
 
 function healthOf(entry: ConsulEntry): Health {

@@ -292,7 +292,7 @@ describe('gzip', () => {
       const packed = await t.api(`GET ${path}`, { headers: { 'accept-encoding': accepted } })
       expect(packed.headers).toMatchObject({
         'content-encoding': 'gzip',
-        vary: 'accept-encoding, origin',
+        vary: 'x-rollcall-zone, accept-encoding, origin',
       })
       expect(packed.headers['content-length']).toBe(String(packed.bytes.length))
       expect(gunzipSync(packed.bytes).toString()).toBe(plain.text)

@@ -26,6 +26,11 @@ export const VARY = 'accept-encoding, origin'
 const gzipAsync = promisify(gzip)
 const gunzipAsync = promisify(gunzip)
 
+/** Returns the `Vary` of an answer that also depends on these request headers. */
+export function varyWith(...names: readonly string[]): string {
+  return [...names, VARY].join(', ')
+}
+
 export function acceptsGzip({ headers }: Pick<IncomingMessage, 'headers'>): boolean {
   const accepted = headers['accept-encoding']
   return typeof accepted === 'string' && /\bgzip\b(?!\s*;\s*q=0(\.0+)?\s*(,|$))/.test(accepted)
@@ -34,7 +39,7 @@ export function acceptsGzip({ headers }: Pick<IncomingMessage, 'headers'>): bool
 /** Compresses a fast-path answer, as `gzipAnswers` does for ordinary routes. */
 export function compress(answer: PlainAnswer, asked: IncomingHttpHeaders): PlainAnswer {
   if (!isToCompress(answer, asked)) return answer
-  const headers = { ...answer.headers, 'content-encoding': 'gzip', vary: VARY }
+  const headers = { vary: VARY, ...answer.headers, 'content-encoding': 'gzip' }
   return { status: answer.status, headers, body: gzipSync(answer.body ?? '', LEVEL) }
 }
 
@@ -50,7 +55,8 @@ export function gzipAnswers(app: FastifyInstance): void {
     if (!isText(payload, type) || payload.length < GZIP_MIN_BYTES) return payload
     if (!acceptsGzip(request) || reply.hasHeader('content-encoding')) return payload
     const compressed = await gzipAsync(payload, LEVEL)
-    void reply.header('content-encoding', 'gzip').header('vary', VARY)
+    void reply.header('content-encoding', 'gzip')
+    if (!String(reply.getHeader('vary')).endsWith(VARY)) void reply.header('vary', VARY)
     return compressed
   })
 }

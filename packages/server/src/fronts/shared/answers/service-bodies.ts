@@ -16,7 +16,7 @@ import type {
   SiteScope,
 } from '../../../operations/index.ts'
 import type { AnswerCache } from './answer-cache.ts'
-import { VARY } from './gzip.ts'
+import { varyWith } from './gzip.ts'
 import type { InstanceFilter } from '../requests/instance-filter.ts'
 import { JSON_TYPE } from '../json-type.ts'
 import { LongText } from './long-text.ts'
@@ -122,7 +122,11 @@ function* encodeService(
   }
   const head = JSON.stringify(fields).slice(1, -1)
   const before = `{${head},"instances":[`
-  const headers = { 'content-type': JSON_TYPE, ...tokenHeaders(token), vary: VARY }
+  const headers = {
+    'content-type': JSON_TYPE,
+    ...tokenHeaders(token),
+    vary: varyWith(HEADERS.zone),
+  }
   const body = new BufferedBody(
     slot,
     headers,
