@@ -11,6 +11,7 @@ import {
   LIMITS,
   PORT_MAX,
   HOST_NAME,
+  withoutBrackets,
   type InstanceStatus,
 } from '@rollcall/protocol'
 import { tryJson } from '@rollcall/runtime'
@@ -128,13 +129,9 @@ function isCallable(text: string): boolean {
   return hostOf(text) !== undefined && !isWildcard(withoutBrackets(text))
 }
 
-function withoutBrackets(text: string): string {
-  return text.replace(/^\[(.*)\]$/, '$1')
-}
-
 function hostOf(text: string): string | undefined {
   if (text.length > LIMITS.hostnameMaxLength) return undefined
   if (HOST_NAME.test(text)) return text
-  const ip = withoutBrackets(text)
+  const ip = text.replace(/^\[(.*)\]$/, '$1')
   return isIPv6(ip) && !ip.includes('%') ? `[${ip}]` : undefined
 }
