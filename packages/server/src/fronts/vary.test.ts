@@ -6,6 +6,7 @@ import { setUpApp } from '../testing/index.ts'
 
 const t = await setUpApp({ fronts: 'all' })
 afterAll(() => t[Symbol.asyncDispose]())
+t.cluster.hidesOthers = true
 // The metadata makes the answers long enough to be compressed.
 const Meta = Object.fromEntries(['a', 'b', 'c', 'd', 'e'].map((key) => [key, 'x'.repeat(500)]))
 await t.ask('PUT /v1/agent/service/register', {
