@@ -285,14 +285,17 @@ describe('gzip', () => {
     return t
   }
 
-  test.each(['/services/web', '/services'])('compresses a large answer of %s', async (path) => {
+  test.each([
+    ['/services/web', 'x-rollcall-zone, accept-encoding, origin'],
+    ['/services', 'accept-encoding, origin'],
+  ])('compresses a large answer of %s', async (path, vary) => {
     await using t = await manyOf()
     const plain = await t.api(`GET ${path}`)
     for (const accepted of ['gzip', 'br, gzip;q=0.5', 'deflate,gzip']) {
       const packed = await t.api(`GET ${path}`, { headers: { 'accept-encoding': accepted } })
       expect(packed.headers).toMatchObject({
         'content-encoding': 'gzip',
-        vary: 'x-rollcall-zone, accept-encoding, origin',
+        vary,
       })
       expect(packed.headers['content-length']).toBe(String(packed.bytes.length))
       expect(gunzipSync(packed.bytes).toString()).toBe(plain.text)
