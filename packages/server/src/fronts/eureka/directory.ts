@@ -14,12 +14,7 @@
  * @module
  */
 
-import {
-  needsDefaultKey,
-  originalName,
-  type HostAndPort,
-  type WeightKeySource,
-} from '@rollcall/protocol'
+import { needsDefaultKey, originalName, type HostAndPort } from '@rollcall/protocol'
 import {
   appendTo,
   compareText,
@@ -41,6 +36,7 @@ import {
   type Operations,
   type ShownInstance,
 } from '../../operations/index.ts'
+import { weightKeySourcesOf } from '../shared/weight-key-sources.ts'
 import { ListKey } from './list-key.ts'
 import { idOf, storedFields } from './fields.ts'
 import { isReserved, SHOWN, STATUSES } from './names.ts'
@@ -214,7 +210,8 @@ export class Directory implements Disposable {
     const shares: RowCounts[] = []
     const changed = new Map<string, Row>()
     const instances = yield* this.#instancesOf(service)
-    const needsKey = needsDefaultKey(yield* weightKeySourcesOf(instances))
+    const records = instances.map(({ record }) => record)
+    const needsKey = needsDefaultKey(yield* weightKeySourcesOf(records))
     for (const shown of instances) {
       const found = this.#rowOf(app, shown, known.get(shown.record.content))
       const row = found && this.#withUniqueId(this.#withDefaultKey(found, needsKey), rows)
@@ -383,15 +380,6 @@ function* byContent(rows: Iterable<Row>): Steps<ReadonlyMap<object, Row>> {
     yield 1
   }
   return index
-}
-
-function* weightKeySourcesOf(instances: readonly ShownInstance[]): Steps<Set<WeightKeySource>> {
-  const sources = new Set<WeightKeySource>()
-  for (const { record } of instances) {
-    sources.add(weightKeySourceOf(record.content))
-    yield 1
-  }
-  return sources
 }
 
 function* byZone(instances: Iterable<ShownInstance>): Steps<ShownInstance[]> {

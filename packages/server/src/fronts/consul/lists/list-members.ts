@@ -18,12 +18,12 @@ import {
   hasAlias,
   inCapitals,
   toReadSome,
-  weightKeySourceOf,
   type Operations,
   type ServiceKey,
   type ShownInstance,
 } from '../../../operations/index.ts'
 import type { Need } from '../../../security/index.ts'
+import { weightKeySourcesOf } from '../../shared/weight-key-sources.ts'
 import { addsWeights, LIST_KINDS, type Selection } from './list-forms.ts'
 import { nodeNameOf, type AddedWeights } from './instance-rows.ts'
 import { mentionsNode } from './mentions-node.ts'
@@ -155,11 +155,7 @@ export class ListMembers {
   }
 
   *#noteKeySources(service: string, records: readonly LiveRecord[]): Steps {
-    const sources = new Set<WeightKeySource>()
-    for (let at = 0; at < records.length; at += 1) {
-      sources.add(weightKeySourceOf((records[at] as LiveRecord).content))
-      if (at % 64 === 63) yield 64
-    }
+    const sources = yield* weightKeySourcesOf(records)
     if (sources.size > 0) this.#keySources.set(service, sources)
     else this.#keySources.delete(service)
   }
