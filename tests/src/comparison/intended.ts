@@ -11,4 +11,38 @@ import type { IntendedDifference } from './judge/explain.ts'
 /** The release whose answers the entries call `old`. They apply to no other comparison. */
 export const BASELINE: Release = '0.7.0'
 
-export const INTENDED: readonly IntendedDifference[] = []
+const VARY_REASON = 'A cache must keep apart the answers that a request header selects.'
+
+const MORE_IN_VARY: readonly IntendedDifference[] = [
+  {
+    call: /GET \/registry\/v1\/services\/\{service\}|> native service/,
+    old: 'accept-encoding, origin',
+    new: 'x-rollcall-zone, accept-encoding, origin',
+  },
+  {
+    call: /GET \/discovery\/(?:fetch|poll)|> bilibili fetch/,
+    old: 'accept-encoding, origin',
+    new: 'user-agent, accept-encoding, origin',
+  },
+  {
+    call: /GET \/eureka(?:\/v2)?\/apps\/?(?:$|[ ?]|\{app\} \[path app=\])|^weights: APISIX/,
+    old: 'accept, accept-encoding, origin',
+    new: 'accept, via, user-agent, accept-encoding, origin',
+  },
+  {
+    call: /GET \/eureka\/|> Eureka (?:app|vip)/,
+    old: 'accept, accept-encoding, origin',
+    new: 'accept, via, accept-encoding, origin',
+  },
+].map((entry) => ({ reason: VARY_REASON, place: 'headers.vary', ...entry }))
+
+const DEFAULT_WEIGHT_KEY: IntendedDifference = {
+  reason: 'Kratos 2 counts a missing key as 100, so a canary with the weight 1 got most calls.',
+  call: /^weights: canary > (?:Eureka|Consul health)/,
+  place: /\[0\]\.(?:metadata(?:\[0\])?|Service\.Meta)\.weight$/,
+  old: undefined,
+  new: /^(?:"1"|\[\{"#text":"1"\}\])$/,
+  triedWith: ['Kratos 2.8.3 with Eureka'],
+}
+
+export const INTENDED: readonly IntendedDifference[] = [...MORE_IN_VARY, DEFAULT_WEIGHT_KEY]

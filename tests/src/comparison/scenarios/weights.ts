@@ -36,6 +36,12 @@ export const WEIGHTS: Scenario = {
       await node.recordValid(way, { line: `PATCH ${path}/instances/${id}`, body: { weight: 5 } })
       await recordReads(node, way, readsOf(service))
     }
+    for (const port of PORTS) {
+      const weight = port === PORTS[0] ? 1 : 10
+      const registration = { service: 'canary', port, weight, metadata: { team: 'shop' } }
+      await REGISTRARS['Consul agent'](clientOf(node, `canary, ${port}`), registration)
+    }
+    await recordReads(node, 'canary', readsOf('canary'))
     await node.recordValid('APISIX', { line: 'GET /eureka/apps', headers: APISIX })
   },
 }
