@@ -26,6 +26,7 @@ test.for(['a b c', 'c b a'])('a replica that deregisters %s removes only itself'
 
 test('a machine counts as a replica for five minutes after its instance was removed in any way', async () => {
   await using t = await setUp()
+  await t.pass(2_000)
   await t.plane.cancelAnywhere({ env: 'default', service: 'orders', id: 'a:a.example' })
   await t.pass(299_000)
   await t.a.deregister('b')
