@@ -28,6 +28,8 @@ export interface Agent {
   readonly name: string
   /** Undefined for `PROXY`. */
   readonly address: string | undefined
+  /** Whether the caller is known to be an application, which registers only itself. */
+  readonly isApplication?: boolean
 }
 
 /** All callers behind proxies that are not trusted are one agent with this name. */

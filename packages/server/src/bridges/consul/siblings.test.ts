@@ -9,7 +9,7 @@ const WAY_OUT = expect.stringContaining('rollcall cancel') as string
 async function setUp() {
   const t = await setUpConsulAgent()
   for (const [ID, host] of Object.entries(HOSTS))
-    await t.from(host).register(spring(`${ID}.example`, { ID, Check }))
+    await t.from(host).register(spring(host, { ID, Check }))
   return Object.assign(t, {
     a: t.from(HOSTS.a),
     b: t.from(HOSTS.b),
@@ -27,7 +27,7 @@ test.for(['a b c', 'c b a'])('a replica that deregisters %s removes only itself'
 test('a machine counts as a replica for five minutes after its instance was removed in any way', async () => {
   await using t = await setUp()
   await t.pass(2_000)
-  await t.plane.cancelAnywhere({ env: 'default', service: 'orders', id: 'a:a.example' })
+  await t.plane.cancelAnywhere({ env: 'default', service: 'orders', id: 'a:10.1.0.1' })
   await t.pass(299_000)
   await t.a.deregister('b')
   expect(t.ids()).toEqual(['b', 'c'])
@@ -43,16 +43,38 @@ test('a replica that has registered from another address removes only itself', a
   expect([t.ids(), t.stored('Orders')]).toEqual([['a', 'b', 'c'], []])
 })
 
+test.for(['d.example', '172.17.0.2'])(
+  'Stork removes only itself although it has registered %s',
+  async (address) => {
+    await using t = await setUp()
+    const stork = t.from('10.1.0.4', { 'user-agent': 'Vert.x-WebClient/4.5.21' })
+    await stork.register(spring(address, { ID: 'd', Check }))
+    for (const id of ['a', 'd', 'b']) await stork.deregister(id)
+    expect(t.ids()).toEqual(['a', 'b', 'c'])
+  },
+)
+
+test.for(['d.example', '10.1.0.4'])(
+  'a script that has registered %s removes the instances of other machines',
+  async (address) => {
+    await using t = await setUp()
+    const script = t.from('10.2.0.1', { 'user-agent': 'curl/8.0' })
+    await script.register(spring(address, { ID: 'd', Check }))
+    for (const id of ['a', 'd', 'b']) await script.deregister(id)
+    expect(t.ids()).toEqual(['c'])
+  },
+)
+
 test('a replica cannot start the maintenance of a sibling, nor remove a drained one', async () => {
   await using t = await setUp()
   const path = 'agent/service/maintenance/b?enable='
   expect(await t.a.put(`${path}true`)).toEqual({ status: 404, text: WAY_OUT })
-  expect(t.stored()).toContain('b:b.example up')
+  expect(t.stored()).toContain('b:10.1.0.2 up')
   await t.b.put(`${path}true`)
   await t.a.deregister('b')
-  expect(t.stored()).toContain('b:b.example out_of_service')
+  expect(t.stored()).toContain('b:10.1.0.2 out_of_service')
   await t.a.put(`${path}false`)
-  expect(t.stored()).toContain('b:b.example up')
+  expect(t.stored()).toContain('b:10.1.0.2 up')
 })
 
 test('a replica cleans up critical siblings, but gives a new one a minute for its first result', async () => {

@@ -19,6 +19,11 @@ const DEPARTED_MS = 300_000
 const DEPARTURES_MAX = 10_000
 /** The principal of a registration that a node without an access file has accepted. */
 const ANY_PRINCIPAL = ''
+/** The machine that has sent a registration, and the one at which the instance is called. */
+const PLACES = ['node', 'host'] as const
+
+type Place = (typeof PLACES)[number]
+type Machine = readonly [place: Place, name: string]
 
 export class Siblings {
   readonly #index: RegistrationIndex
@@ -38,11 +43,17 @@ export class Siblings {
   }
 
   /** Whether `target` is a live instance on another machine, of a service that the caller runs too. */
-  isLiveSibling(target: IndexedRegistration, { name }: Agent, principal: string): boolean {
-    if (name === PROXY || machinesOf(target).includes(name) || !this.#isLive(target)) return false
+  isLiveSibling(target: IndexedRegistration, agent: Agent, principal: string): boolean {
+    const { name, isApplication } = agent
+    const isOwn = machinesOf(target).some(([, machine]) => machine === name)
+    if (name === PROXY || isOwn || !this.#isLive(target)) return false
     const service = serviceOf(target)
-    const keys = [principal, ANY_PRINCIPAL].map((one) => replicaKey(service, name, one))
-    for (const place of ['node', 'host'] as const) {
+    // A machine that has registered another address may be a replica behind a NAT, or run a script.
+    const places: readonly Place[] = isApplication === true ? PLACES : ['host']
+    const keys = places.flatMap((place) =>
+      [principal, ANY_PRINCIPAL].map((one) => replicaKey(service, [place, name], one)),
+    )
+    for (const place of places) {
       for (const own of this.#index.find(place, name)) {
         if (serviceOf(own) !== service) continue
         if (replicaKeysOf(own).some((key) => keys.includes(key))) return true
@@ -67,13 +78,17 @@ function replicaKeysOf(one: IndexedRegistration): string[] {
   return machinesOf(one).map((machine) => replicaKey(serviceOf(one), machine, principal))
 }
 
-function replicaKey(service: string, machine: string, principal: string): string {
-  return [service, machine, principal].join(' ')
+function replicaKey(service: string, machine: Machine, principal: string): string {
+  return [service, ...machine, principal].join(' ')
 }
 
 /** Returns the agents to which `ownedBy` assigns a registration. */
-function machinesOf(one: IndexedRegistration): string[] {
-  return isOfAgent(one) ? [one.registration.node, hostIn(one.registration)] : []
+function machinesOf(one: IndexedRegistration): Machine[] {
+  if (!isOfAgent(one)) return []
+  return [
+    ['node', one.registration.node],
+    ['host', hostIn(one.registration)],
+  ]
 }
 
 /** Consul's lists ignore the case of a service name. */

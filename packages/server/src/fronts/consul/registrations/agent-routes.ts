@@ -89,11 +89,10 @@ async function registerService(request: Request, registrar: Registrar): Promise<
 }
 
 async function deregisterService(request: Request, registrar: Registrar): Promise<PlainAnswer> {
-  const outcome = await registrar.deregister({
-    agent: agentOf(request),
-    by: 'id',
-    id: idIn(request),
-  })
+  // Stork uses Vert.x's client.
+  const isApplication = request.headers['user-agent']?.startsWith('Vert.x-WebClient') === true
+  const agent = { ...agentOf(request), isApplication }
+  const outcome = await registrar.deregister({ agent, by: 'id', id: idIn(request) })
   // After an error, a client might stop before it has deregistered its own id.
   return outcome === 'sibling' ? textAnswer(200, SIBLING_IS_KEPT) : DONE
 }
