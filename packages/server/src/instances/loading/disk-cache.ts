@@ -17,9 +17,12 @@ export class DiskCache {
   readonly #secondHalves: number[] = []
   readonly #instances: StoredInstance[] = []
 
-  /** Ignores a tombstone, since a peer's copy may have another content or date at the same version. */
+  /**
+   * Ignores a tombstone, since a peer's copy may have another content or date at the same version. Also
+   * ignores an unverified record, since a fingerprint does not show a damaged content.
+   */
   add(stored: StoredInstance): void {
-    if (!isLive(stored.record)) return
+    if (!isLive(stored.record) || stored.doubt) return
     const [first, second] = fingerprintOf(stored.key, stored.record)
     this.#indexes.set(first | 0, this.#instances.length)
     this.#secondHalves.push(second)

@@ -47,6 +47,7 @@ export function load(core: PlaneCore, instances: Iterable<StoredInstance>, downM
   const tally = { loaded: 0, refused: 0, leftOut: 0 }
   for (const instance of instances) {
     const known = core.table.find(instance.key)
+    if (known && instance.doubt === 'implausible') continue
     const before = known?.record ?? EMPTY_RECORD
     const record = merge(before, currentParts(core, instance.record, before))
     if (record === before) continue

@@ -195,6 +195,11 @@ export interface StoredInstance {
   readonly record: InstanceRecord
   /** True for a live record that its node did not show. */
   readonly hidden?: boolean
+  /**
+   * Set for a record from a journal line without a checksum. An `implausible` record is only used if
+   * the peers do not know its instance.
+   */
+  readonly doubt?: 'unverified' | 'implausible'
 }
 
 /** A merge patch (RFC 7396): omitted fields stay unchanged, and null removes a value. */

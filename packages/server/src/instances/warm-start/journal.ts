@@ -25,6 +25,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import { tombstonesThatFit } from '../retention/shares.ts'
 import { encodeChange, encodeJournalHeader, encodeMemory, type FileHeader } from './codec.ts'
 import { journalFile, removeOthers, syncFolder, syncPath, type WarmStartFiles } from './files.ts'
+import { withChecksum } from './line-checksums.ts'
 import { storedOf } from './table-lines.ts'
 
 export interface JournalOptions extends ClockAndLog {
@@ -222,10 +223,11 @@ export class Journal implements Actor {
     // writes at least once, since a starting node registers itself.
     const { stamps, memory } = this.#options.core
     this.#hasNewMemory = false
-    let lines = `${stamps.last}\n${encodeMemory(memory)}\n`
+    let lines = withChecksum(`${stamps.last}`) + withChecksum(encodeMemory(memory))
     for (const entry of entries) {
       this.#changed.delete(entry)
-      if (entry.service.name !== DISCOVERY_SERVICE) lines += `${encodeChange(storedOf(entry))}\n`
+      if (entry.service.name !== DISCOVERY_SERVICE)
+        lines += withChecksum(encodeChange(storedOf(entry)))
       if (lines.length > CHUNK_LENGTH) break
     }
     return Buffer.from(lines)

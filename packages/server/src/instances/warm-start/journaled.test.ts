@@ -20,5 +20,5 @@ test.for([
   for (const change of [second, first, { ...second, record: endedRecord('cancelled') }])
     changes.take(encodeChange(change))
   expect(changes.update(second).record.life?.cancelled).toBe(true)
-  expect([...changes.added()]).toEqual([first])
+  expect([...changes.added()]).toMatchObject([first])
 })

@@ -2,7 +2,7 @@
  * Reads a journal: the changes between a snapshot and the exit of the process.
  *
  * A process may die in the middle of a line, and the next process continues the file. So an invalid
- * line is skipped, and all other lines are used.
+ * or damaged line is skipped, and all other lines are used.
  *
  * @module
  */
@@ -16,6 +16,8 @@ import { isLive, type StoredInstance } from '../record/record.ts'
 import { encodeJournalHeader, InstanceDecoder, memoryIn, type FileHeader } from './codec.ts'
 import { chunksOf, withFile, LineSplitter, type DiskFile } from './disk.ts'
 import { journalFile, type WarmStartFiles } from './files.ts'
+import { LineVerifier } from './line-checksums.ts'
+import { unverifiedChange } from './unverified-change.ts'
 
 /** The last state of each changed instance. */
 export class JournaledChanges {
@@ -27,8 +29,7 @@ export class JournaledChanges {
    * registered again while a snapshot was being written may be in both files of that snapshot.
    */
   readonly #used = new Set<StoredInstance>()
-  readonly #header: string
-  #isOurs = false
+  readonly #verifier: LineVerifier
   /** The greatest stamp number of the node in the journal. */
   clock = 0
   /** The size of the file. */
@@ -38,19 +39,24 @@ export class JournaledChanges {
 
   /** Accepts only changes that follow the header of this snapshot. */
   constructor(snapshot: FileHeader) {
-    this.#header = encodeJournalHeader(snapshot)
+    this.#verifier = new LineVerifier(encodeJournalHeader(snapshot))
   }
 
   get size(): number {
     return this.#last.size
   }
 
+  get isDamaged(): boolean {
+    return this.#verifier.isDamaged
+  }
+
   take(line: string): void {
-    if (line === this.#header) this.#isOurs = true
-    if (!this.#isOurs) return
+    const verdict = this.#verifier.judge(line)
+    if (verdict === 'ignored') return
     const change = this.#decoder.decodeChange(line)
-    if (change) this.#last.set(this.#slotOf(change.key), change)
-    else this.#takeOther(tryJson(line))
+    if (!change) this.#takeOther(tryJson(line))
+    else if (verdict === 'verified') this.#last.set(this.#slotOf(change.key), change)
+    else this.#last.set(this.#slotOf(change.key), unverifiedChange(change, this.clock))
   }
 
   /** Returns an instance of the snapshot with its later change. */

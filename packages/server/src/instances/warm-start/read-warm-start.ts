@@ -119,6 +119,8 @@ async function readChanges(
     const journaled = await readJournal(files, snapshot, signal)
     const { size } = journaled
     if (size > 0) log.info({ changed: size }, 'read the changes since the warm-start file')
+    if (journaled.isDamaged)
+      log.warn({}, 'skipped damaged lines in the journal of instances; check the disk')
     return journaled
   } catch (error) {
     if (!isSystemError(error)) throw error
