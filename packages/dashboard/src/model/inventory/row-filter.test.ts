@@ -9,6 +9,12 @@ const ROWS = [
   resourceOf('X3', { rack: 'br7', owner: '' }, { incomplete: [] }),
 ]
 
+test('finds a resource by a part of its id, unless the part is short enough to match by chance', () => {
+  const rows = [resourceOf('7F3A90C2-51be', {}), ...ROWS]
+  const find = (typed: string) => filterRows(rows, parseFilter(typed, []))
+  expect([find('7f3a90c2'), find('7f3a90c')]).toEqual([[rows[0]], []])
+})
+
 test.each([
   ['', 'X1 X2 X3'],
   ['r7', 'X1 X2 X3'],

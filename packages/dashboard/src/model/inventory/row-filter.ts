@@ -17,6 +17,8 @@ export interface RowFilter {
 const TERM = /(?:["“”][^"“”]*["“”]?|[^\s"“”])+/g
 const QUOTES = /["“”]/g
 const CONDITION = /^(.+?)([!^*]?)[=＝](.*)$/
+/** Shorter words occur in random ids by chance. */
+const ID_PART_MIN_LENGTH = 8
 
 /**
  * Parses a filter. A term is a condition only if it starts with one of the property `names`. So a
@@ -46,7 +48,6 @@ function holds(value: string, sign: string, sought: string): boolean {
   return sign === '!' ? value !== sought : value === sought
 }
 
-/** Returns the matching rows. An id must match as a whole, since short words occur in random ids. */
 export function filterRows(rows: readonly Resource[], filter: RowFilter): Resource[] {
   const { words, meetsConditions } = filter
   const candidates = rows.filter(meetsConditions)
@@ -54,6 +55,10 @@ export function filterRows(rows: readonly Resource[], filter: RowFilter): Resour
   return candidates.filter(({ id, ns, properties, incomplete }) => {
     const texts = [ns, incomplete && 'incomplete', ...Object.values(properties)]
     const text = texts.join('\n').toLowerCase()
-    return words.every((word) => text.includes(word) || word === id.toLowerCase())
+    return words.every((word) => text.includes(word) || matchesId(id.toLowerCase(), word))
   })
+}
+
+function matchesId(id: string, word: string): boolean {
+  return word.length < ID_PART_MIN_LENGTH ? id === word : id.includes(word)
 }
