@@ -2,10 +2,22 @@
  * Preloaded into a node, it causes the fault that `THREAD_FAULT` names when the process gets SIGUSR2:
  *
  * - `exception`, `memory`: the worker threads throw, or fill their heap.
+ * - `warning`: the worker threads emit a warning of Node.js.
  * - `stall`: the main thread blocks until the file `STALL_UNTIL` exists.
  */
 const { existsSync, writeSync } = require('node:fs')
-const { BroadcastChannel, isMainThread } = require('node:worker_threads')
+const { syncBuiltinESMExports } = require('node:module')
+const threads = require('node:worker_threads')
+
+const { BroadcastChannel, isMainThread, Worker } = threads
+
+// A node starts its threads without preloaded modules.
+threads.Worker = class extends Worker {
+  constructor(file, options) {
+    super(file, { ...options, execArgv: [...options.execArgv, '--require', __filename] })
+  }
+}
+syncBuiltinESMExports()
 
 const { THREAD_FAULT: fault, STALL_UNTIL: path = '' } = process.env
 const channel = new BroadcastChannel('fail-thread')
@@ -16,6 +28,7 @@ function stall() {
 }
 
 function fail() {
+  if (fault === 'warning') return process.emitWarning('warned on purpose')
   if (fault === 'exception') throw new Error('thrown on purpose')
   for (const kept = []; ;) kept.push(Array.from({ length: 1_000 }))
 }

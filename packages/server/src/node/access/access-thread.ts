@@ -8,7 +8,7 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
-import { Slices, systemClock } from '@rollcall/runtime'
+import { Slices, systemClock, threadOptions } from '@rollcall/runtime'
 import {
   indexAccess,
   parseAccessFile,
@@ -53,7 +53,8 @@ export async function parseWithoutStall(source: AccessSource): Promise<AccessLis
  */
 async function askWorker(source: AccessSource): Promise<string> {
   try {
-    const [json] = (await once(new Worker(WORKER, { workerData: source }), 'message')) as [string]
+    const worker = new Worker(WORKER, { ...threadOptions(process), workerData: source })
+    const [json] = (await once(worker, 'message')) as [string]
     return json
   } catch (error) {
     const { path } = source

@@ -8,7 +8,7 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { invalidArgument, keyFormatOf, RegistryError } from '@rollcall/protocol'
-import { within, type Clock } from '@rollcall/runtime'
+import { threadOptions, within, type Clock } from '@rollcall/runtime'
 import type { CheckedValue } from '../../catalog/index.ts'
 import { firstRefusal, type Refusal } from './first-refusal.ts'
 
@@ -35,7 +35,10 @@ const IDLE_MS = 30_000
 function startWorker(): Worker {
   const resourceLimits = { maxOldGenerationSizeMb: HEAP_MAX_MIB }
   // The worker's entry file also exists in the bundle.
-  const worker = new Worker(new URL('syntax-worker.js', import.meta.url), { resourceLimits })
+  const worker = new Worker(new URL('syntax-worker.js', import.meta.url), {
+    ...threadOptions(process),
+    resourceLimits,
+  })
   worker.unref()
   return worker
 }

@@ -6,6 +6,7 @@
 
 import { setImmediate } from 'node:timers'
 import { Worker } from 'node:worker_threads'
+import { threadOptions } from '@rollcall/runtime'
 import type { PostBatch } from './batches.ts'
 import type { Command, Report, TransportSettings } from './protocol.ts'
 import { UnhandledBatches } from './unhandled-batches.ts'
@@ -41,7 +42,7 @@ export function startThread(
   const unhandled = new UnhandledBatches()
   const workerData: TransportWorkerData = { settings, unhandled: unhandled.memory }
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB }
-  const worker = new Worker(WORKER, { workerData, resourceLimits })
+  const worker = new Worker(WORKER, { ...threadOptions(process), workerData, resourceLimits })
   worker.on('message', (reports: readonly Report[]) => {
     listener.handle(reports)
     // Node.js delivers messages for as long as they keep coming. A batch counts until the end of the
