@@ -48,6 +48,15 @@ test.for([
   },
 )
 
+test('a warning of Node.js in the thread reaches the log as one line of JSON', async () => {
+  const { args } = await setUp()
+  await using server = await startServer({ args, env: { NODE_OPTIONS, THREAD_FAULT: 'warning' } })
+  server.child.signal('SIGUSR2')
+  await until('it is logged', () => server.stderr.find((line) => line.includes('on purpose')))
+  await server.stop()
+  expect(server.stderr.filter((line) => !line.startsWith('{"level":'))).toEqual([])
+})
+
 test('while the main thread is stalled, new connections wait in the kernel, and none is lost', async () => {
   const { port, args, pathOf } = await setUp()
   const env = { NODE_OPTIONS, THREAD_FAULT: 'stall', STALL_UNTIL: pathOf('go') }

@@ -69,6 +69,10 @@ export class Transport {
     }
   }
 
+  logWarning({ name, message }: Error): void {
+    this.#log.warn({ reason: `${name}: ${message}` }, 'Node.js reported a warning')
+  }
+
   #accept(socket: Socket): void {
     const id = (this.#lastId += 1)
     this.#schedule.accepted()

@@ -18,4 +18,6 @@ const transport = new Transport(data.settings, systemClock, (reports, moved) => 
   unhandled.add(reports)
 })
 parentPort?.on('message', (commands: readonly Command[]) => transport.handle(commands))
+// Node's own listener would print plain text into the log.
+process.removeAllListeners('warning').on('warning', (warning) => transport.logWarning(warning))
 transport.listen()
