@@ -6,6 +6,7 @@
 
 import { LOST_MS } from '../constants.ts'
 import { reincarnateAfter } from '../liveness/lapse.ts'
+import type { DiskCache } from '../loading/disk-cache.ts'
 import type { Batches, BatchesOptions } from './batches.ts'
 import { BATCH_RECORDS_MAX } from './constants.ts'
 import type { RenewalForwarder } from './forwarding.ts'
@@ -88,6 +89,7 @@ export class Inbox {
     const { core, routes, batches, forwarding } = this.#options
     const link = routes.links.get(from)
     if (recordCountOf(message) >= BATCH_RECORDS_MAX) this.#fullAtMs = nowMs
+    if (core.memory.diskCache) countReceived(core.memory.diskCache, message)
     switch (message.kind) {
       case 'batch':
         this.#batch(from, message, nowMs)
@@ -174,6 +176,13 @@ export class Inbox {
       }
     }
   }
+}
+
+/** Tells the cache of a starting node which records a message carries whole. */
+function countReceived(cache: DiskCache, message: DirectMessage): void {
+  if ('records' in message) for (const { record } of message.records) cache.received(record)
+  if (message.kind !== 'copy-page') return
+  for (const item of message.items) if ('record' in item) cache.received(item.record)
 }
 
 /** Returns the number of records that a message carries or compares. */

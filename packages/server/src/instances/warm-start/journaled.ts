@@ -17,7 +17,16 @@ import { encodeJournalHeader, InstanceDecoder, memoryIn, type FileHeader } from 
 import { chunksOf, withFile, LineSplitter, type DiskFile } from './disk.ts'
 import { journalFile, type WarmStartFiles } from './files.ts'
 import { LineVerifier } from './line-checksums.ts'
+import { ALL_LINES, isInstanceLine, type LineFilter } from './partitions.ts'
 import { unverifiedChange } from './unverified-change.ts'
+
+export interface JournalSource {
+  readonly files: WarmStartFiles
+  /** The instances to read; by default all. */
+  readonly partition?: LineFilter
+  /** Of a longer journal, only the clock and the `KeptMemory` are read. */
+  readonly journalMaxBytes?: number
+}
 
 /** The last state of each changed instance. */
 export class JournaledChanges {
@@ -34,6 +43,8 @@ export class JournaledChanges {
   clock = 0
   /** The size of the file. */
   bytes = 0
+  /** True if the changes were skipped because of `journalMaxBytes`. */
+  isTooLong = false
   /** The last `KeptMemory` in the journal. */
   memory: KeptMemory | undefined
 
@@ -52,7 +63,7 @@ export class JournaledChanges {
 
   take(line: string): void {
     const verdict = this.#verifier.judge(line)
-    if (verdict === 'ignored') return
+    if (verdict === 'ignored' || (this.isTooLong && isInstanceLine(line))) return
     const change = this.#decoder.decodeChange(line)
     if (!change) this.#takeOther(tryJson(line))
     else if (verdict === 'verified') this.#last.set(this.#slotOf(change.key), change)
@@ -100,21 +111,26 @@ export class JournaledChanges {
 
 /** Reads the journal of a snapshot, if there is one. Stops early when `signal` aborts. */
 export async function readJournal(
-  files: WarmStartFiles,
+  { files, partition = ALL_LINES, journalMaxBytes = Infinity }: JournalSource,
   snapshot: FileHeader,
   signal: AbortSignal,
 ): Promise<JournaledChanges> {
   const journaled = new JournaledChanges(snapshot)
   const splitter = new LineSplitter()
+  const take = (line: string): void => {
+    if (partition(line)) journaled.take(line)
+  }
   const read = async (file: DiskFile): Promise<void> => {
-    for await (const bytes of chunksOf(file, 0, (await file.stat()).size)) {
+    const { size } = await file.stat()
+    journaled.isTooLong = size > journalMaxBytes
+    for await (const bytes of chunksOf(file, 0, size)) {
       if (signal.aborted) break
       journaled.bytes += bytes.length
-      for (const line of splitter.take(bytes)) journaled.take(line)
+      for (const line of splitter.take(bytes)) take(line)
       if (splitter.isTooLong) splitter.end()
     }
     // The last line may lack only its newline, which the next process adds.
-    journaled.take(splitter.end())
+    take(splitter.end())
   }
   await unlessMissing(withFile(files.disk.open(journalFile(files, snapshot.clock), 'r'), read))
   return journaled

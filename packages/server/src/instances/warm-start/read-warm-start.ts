@@ -9,14 +9,13 @@ import type { StoredInstance } from '../record/record.ts'
 import { HORIZON_MS, QUIET_MS } from '../constants.ts'
 import type { KeptMemory } from '../loading/memory.ts'
 import { InstanceDecoder, NO_SNAPSHOT, type FileHeader } from './codec.ts'
-import { removeOthers, setAside, unlistedFile, type WarmStartFiles } from './files.ts'
-import { JournaledChanges, readJournal } from './journaled.ts'
+import { removeOthers, setAside, unlistedFile } from './files.ts'
+import { JournaledChanges, readJournal, type JournalSource } from './journaled.ts'
 import { addLaterFacts, decodeLaterFacts } from './later-facts.ts'
 import { DamagedFileError, readLines, readTable, type StoredTable } from './reader.ts'
 
-export interface ReadOptions {
-  /** The paths of the files. Their folder must exist. */
-  readonly files: WarmStartFiles
+/** The folder of the files must exist. */
+export interface ReadOptions extends JournalSource {
   /** The node's id. */
   readonly node: string
   readonly clock: Pick<Clock, 'wallMs'>
@@ -53,6 +52,8 @@ export async function readWarmStart(
   const unlisted = table ? await readUnlisted(reading, snapshot) : []
   const journaled = await readChanges(reading, snapshot)
   if (signal.aborted) return undefined
+  // The read of a partition repeats an earlier read.
+  if (!options.partition) logRead(options, table, journaled)
   await removeOthers(files, snapshot.clock)
   const clock = Math.max(table?.clock ?? 0, journaled.clock)
   // An earlier release saved no memory, so assume that it dropped every record at its horizon.
@@ -70,25 +71,33 @@ export async function readWarmStart(
   }
 }
 
+function logRead(
+  { node, log }: ReadOptions,
+  table: StoredTable | undefined,
+  { size, isDamaged }: JournaledChanges,
+): void {
+  if (table) {
+    const { node: writtenBy, writtenAt } = table.header
+    if (writtenBy !== node) log.info({ writtenBy }, 'another node wrote the warm-start file')
+    log.info({ count: table.instances.length, writtenAt }, 'read the warm-start file')
+  }
+  if (size > 0) log.info({ changed: size }, 'read the changes since the warm-start file')
+  if (isDamaged) log.warn({}, 'skipped damaged lines in the journal of instances; check the disk')
+}
+
 type Reading = ReadOptions & { readonly signal: AbortSignal }
 
 async function readSnapshot(reading: Reading): Promise<StoredTable | undefined> {
-  const { files, node, clock, log, signal } = reading
+  const { files, partition, clock, log, signal } = reading
   try {
-    const stored = await readTable(files.file, signal, files.disk)
+    const stored = await readTable(files.file, signal, { disk: files.disk, partition })
     if (!stored) return undefined
-    const { header, instances } = stored
-    if (header.node !== node) {
-      log.info({ writtenBy: header.node }, 'another node wrote the warm-start file')
-    }
-    const { writtenAt } = header
-    log.info({ count: instances.length, writtenAt }, 'read the warm-start file')
     const warning = 'cannot read the facts of newer releases; ignored them'
     const facts = await readIfUsable(reading, files.laterFacts, {
       decode: decodeLaterFacts,
       warning,
     })
-    return facts ? { ...stored, instances: addLaterFacts(instances, facts) } : stored
+    return facts ? { ...stored, instances: addLaterFacts(stored.instances, facts) } : stored
   } catch (error) {
     if (isSystemError(error) && error.code === 'ENOENT') return undefined
     if (!(error instanceof DamagedFileError) && !isSystemError(error)) throw error
@@ -111,17 +120,10 @@ async function readUnlisted(
   )
 }
 
-async function readChanges(
-  { files, log, signal }: Reading,
-  snapshot: FileHeader,
-): Promise<JournaledChanges> {
+async function readChanges(reading: Reading, snapshot: FileHeader): Promise<JournaledChanges> {
+  const { log, signal } = reading
   try {
-    const journaled = await readJournal(files, snapshot, signal)
-    const { size } = journaled
-    if (size > 0) log.info({ changed: size }, 'read the changes since the warm-start file')
-    if (journaled.isDamaged)
-      log.warn({}, 'skipped damaged lines in the journal of instances; check the disk')
-    return journaled
+    return await readJournal(reading, snapshot, signal)
   } catch (error) {
     if (!isSystemError(error)) throw error
     log.warn({ reason: error.message }, 'cannot read the journal of instances; ignored it')
@@ -134,12 +136,12 @@ async function readChanges(
  * after a warning, if it is damaged or unreadable.
  */
 async function readIfUsable<T>(
-  { files: { disk }, log, signal }: Reading,
+  { files: { disk }, partition, log, signal }: Reading,
   path: string,
   { decode, warning }: { decode: (line: string) => T | undefined; warning: string },
 ): Promise<readonly T[] | undefined> {
   try {
-    return (await unlessMissing(readLines(path, decode, { disk, signal })))?.lines
+    return (await unlessMissing(readLines(path, decode, { disk, partition, signal })))?.lines
   } catch (error) {
     if (!(error instanceof DamagedFileError) && !isSystemError(error)) throw error
     log.warn({ reason: error.message }, warning)

@@ -17,6 +17,7 @@ import {
   type Disk,
   type DiskFile,
 } from './disk.ts'
+import { ALL_LINES, type LineFilter } from './partitions.ts'
 
 /** The content of a warm-start file. */
 export interface StoredTable {
@@ -34,6 +35,12 @@ export class DamagedFileError extends Error {
   override readonly name = 'DamagedFileError'
 }
 
+interface LineSource {
+  readonly disk?: Disk
+  /** The lines to return; by default all. The checksum is verified for the whole file. */
+  readonly partition?: LineFilter | undefined
+}
+
 /** An end line has about 100 bytes. */
 const END_MAX_BYTES = 256
 
@@ -44,10 +51,10 @@ const END_MAX_BYTES = 256
 export async function readTable(
   path: string,
   signal: AbortSignal,
-  disk: Disk = systemDisk,
+  source: LineSource = {},
 ): Promise<StoredTable | undefined> {
   const decoder = new InstanceDecoder()
-  const body = await readLines(path, (line) => decoder.decode(line), { disk, signal })
+  const body = await readLines(path, (line) => decoder.decode(line), { ...source, signal })
   if (!body) return undefined
   const { header, lines: instances } = body
   const clock = Math.max(header.clock, decoder.lastIncarnationOf(header.node))
@@ -58,26 +65,33 @@ export async function readTable(
 export async function readLines<T>(
   path: string,
   decode: (line: string) => T | undefined,
-  { disk, signal }: { readonly disk: Disk; readonly signal: AbortSignal },
+  {
+    disk = systemDisk,
+    partition = ALL_LINES,
+    signal,
+  }: LineSource & { readonly signal: AbortSignal },
 ): Promise<Lines<T> | undefined> {
   return await withFile(disk.open(path, 'r'), async (handle) => {
     const end = await findEnd(handle)
     const hash = createHash('sha256')
     const splitter = new LineSplitter()
     const lines: T[] = []
+    let lineNumber = 0
     let header: FileHeader | undefined
     for await (const chunk of chunksOf(handle, 0, end.at)) {
       if (signal.aborted) return undefined
       hash.update(chunk)
       for (const line of splitter.take(chunk)) {
-        if (header)
-          lines.push(decode(line) ?? damaged(`line ${lines.length + 2} is not a valid instance`))
-        else
+        lineNumber += 1
+        if (!header)
           header = decodeHeader(line) ?? damaged('the first line is not a header of this version')
+        else if (partition(line))
+          lines.push(decode(line) ?? damaged(`line ${lineNumber} is not a valid instance`))
       }
       if (splitter.isTooLong) damaged('a line is too long')
     }
-    if (header && encodeEnd(lines.length, hash.digest('hex')) === end.line) return { header, lines }
+    if (header && encodeEnd(lineNumber - 1, hash.digest('hex')) === end.line)
+      return { header, lines }
     return damaged('the checksum in the end line does not match')
   })
 }

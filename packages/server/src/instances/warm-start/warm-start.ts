@@ -13,11 +13,8 @@ import {
   type Actor,
   type Surroundings,
 } from '@rollcall/runtime'
-import { DiskCache } from '../loading/disk-cache.ts'
 import type { LoadTally } from '../loading/load.ts'
-import type { StoredInstance } from '../record/record.ts'
 import type { InstancePlane } from '../plane.ts'
-import { wallMsOf } from '../record/stamp.ts'
 import { Segments, type SegmentLimits } from '../timeline/segments.ts'
 import { TIMELINE_LIMITS } from '../timeline/timeline.ts'
 import type { Disk } from './disk.ts'
@@ -25,7 +22,7 @@ import { expectedHeapBytes } from './expected-heap.ts'
 import { warmStartFiles, type WarmStartFiles } from './files.ts'
 import { Journal, type JournalLimits } from './journal.ts'
 import { LeadingFile } from './leading-file.ts'
-import { readWarmStart, type StoredState } from './read-warm-start.ts'
+import { StagedRecords } from './staged-records.ts'
 import { writeTable } from './writer.ts'
 
 export interface WarmStartOptions extends Surroundings {
@@ -44,12 +41,6 @@ export interface WarmStartOptions extends Surroundings {
   readonly timelineLimits?: SegmentLimits
 }
 
-/** What was read from disk, and waits for the end of the first syncs. */
-interface Staged extends Pick<StoredState, 'snapshot' | 'clock'> {
-  readonly journaled: Pick<StoredState['journaled'], 'size' | 'bytes'>
-  readonly steps: readonly (readonly StoredInstance[])[]
-}
-
 /** Time between the end of a write and the start of the next one. */
 const EVERY_MS = 30_000
 /**
@@ -63,8 +54,6 @@ const NO_REST = 0
 const STOP_WITHIN_MS = 8_000
 /** With a complete journal, only release 0.1.0 needs the last write, so it gets less time. */
 const OPTIONAL_WITHIN_MS = 1_500
-/** Instances that are loaded in one step, which takes a few milliseconds. */
-const LOADED_AT_ONCE = 1_000
 const NOTHING_LOADED: LoadTally = { loaded: 0, refused: 0, leftOut: 0 }
 /** A value of `#kept` that differs from every value of `core.writes`, and so forces a write. */
 const NOTHING_KEPT = -1
@@ -76,7 +65,7 @@ export class WarmStart implements Actor {
   readonly #leadingFile: LeadingFile
   /** The value of `core.writes` at the start of the last write to disk. */
   #kept = 0
-  #read: Staged | undefined
+  #staged: StagedRecords | undefined
   #timeline: Segments | undefined
   /** Rings when the next write should begin at once. */
   readonly #due = new Bell()
@@ -110,29 +99,17 @@ export class WarmStart implements Actor {
     plane.core.memory.isLoading = true
     // The plane must tick during the read. Otherwise it would count this time as a stall.
     await using _ = start(plane)
-    const stored = await readWarmStart(
-      { files: this.#files, node: plane.place.node, clock, log },
-      signal,
-    )
+    const staged = new StagedRecords({
+      files: this.#files,
+      node: plane.place.node,
+      plane,
+      clock,
+      log,
+    })
+    await staged.read(signal)
     await this.#leadingFile.read()
-    if (stored && stored.clock > 0) plane.core.startAfter(stored.clock)
-    Object.assign(plane.core.memory, stored?.memory)
-    this.#read = stored && (await this.#stage(stored, signal))
+    if (!signal.aborted) this.#staged = staged
     if (!disk) this.#timeline = await Segments.inFolder(folder, timelineLimits)
-  }
-
-  /** Applies the journal to the snapshot, and puts the result into the cache for the first syncs. */
-  async #stage(stored: StoredState, signal: AbortSignal): Promise<Staged> {
-    const { plane, clock } = this.#options
-    const { memory } = plane.core
-    const steps: (readonly StoredInstance[])[] = []
-    for (const step of inSteps(restored(stored))) {
-      if (steps.length > 0 && !(await clock.sleep(0, signal))) break
-      for (const instance of step) (memory.diskCache ??= new DiskCache()).add(instance)
-      steps.push(step)
-    }
-    const { size, bytes } = stored.journaled
-    return { snapshot: stored.snapshot, clock: stored.clock, journaled: { size, bytes }, steps }
   }
 
   /**
@@ -141,16 +118,15 @@ export class WarmStart implements Actor {
    */
   async fill(signal: AbortSignal): Promise<LoadTally> {
     const { plane, log } = this.#options
-    const stored = this.#read
-    if (!stored) return NOTHING_LOADED
-    plane.core.memory.diskCache = undefined
+    const staged = this.#staged
+    if (!staged) return NOTHING_LOADED
     const hasCopies = plane.core.writes > 0
-    const isChanged = hasCopies || stored.journaled.size > 0
+    const isChanged = hasCopies || staged.hasChanges
     await using _ = start(plane)
-    const tally = await this.#fill(stored, signal)
+    const tally = await staged.merge(signal)
     if (signal.aborted) return tally
     this.#kept = isChanged ? NOTHING_KEPT : plane.core.writes
-    this.#open(stored)
+    this.#open(staged)
     // The files do not contain the records of the peers.
     if (hasCopies) this.#due.ring()
     const { refused, leftOut } = tally
@@ -162,27 +138,13 @@ export class WarmStart implements Actor {
   }
 
   /** Starts the journal and the timeline, since the table is complete. */
-  #open({ snapshot, journaled }: Staged): void {
+  #open({ snapshot, journalBytes }: StagedRecords): void {
     const { core, timeline } = this.#options.plane
     if (this.#timeline) timeline.begin(core, this.#timeline)
-    this.journal.open(snapshot, journaled.bytes)
-    this.#read = undefined
+    this.journal.open(snapshot, journalBytes)
+    this.#staged = undefined
     core.memory.isLoading = false
     core.neighbours.loaded()
-  }
-
-  async #fill(stored: Staged, signal: AbortSignal): Promise<LoadTally> {
-    const { plane, clock } = this.#options
-    const tally = { loaded: 0, refused: 0, leftOut: 0 }
-    const downMs = Math.max(0, clock.wallMs() - wallMsOf({ at: stored.clock }))
-    for (const instances of stored.steps) {
-      const { loaded, refused, leftOut } = plane.load(instances, downMs)
-      tally.loaded += loaded
-      tally.refused += refused
-      tally.leftOut += leftOut
-      if (!(await clock.sleep(0, signal))) break
-    }
-    return tally
   }
 
   /**
@@ -280,24 +242,4 @@ export class WarmStart implements Actor {
     onWrite('failed', 0)
     log.warn({ reason }, 'could not write the warm-start file; kept the previous one')
   }
-}
-
-/**
- * Yields the instances of the snapshot with their later changes, and then the instances that only
- * the journal has.
- */
-function* restored({ instances, journaled }: StoredState): Iterable<StoredInstance> {
-  for (const instance of instances) yield journaled.update(instance)
-  yield* journaled.added()
-}
-
-function* inSteps(instances: Iterable<StoredInstance>): Iterable<readonly StoredInstance[]> {
-  let step: StoredInstance[] = []
-  for (const instance of instances) {
-    step.push(instance)
-    if (step.length < LOADED_AT_ONCE) continue
-    yield step
-    step = []
-  }
-  yield step
 }

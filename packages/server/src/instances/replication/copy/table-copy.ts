@@ -18,7 +18,7 @@ export class TableCopy {
   /** `inc` is the incarnation of this node. */
   constructor(inc: number, cache: DiskCache | undefined) {
     this.#cache = cache
-    this.#request = { kind: 'copy', inc, page: 1, wantsSummaries: cache !== undefined, missing: [] }
+    this.#request = { kind: 'copy', inc, page: 1, wantsSummaries: this.#hasRecords, missing: [] }
   }
 
   /** The request for the next page. */
@@ -36,7 +36,11 @@ export class TableCopy {
       if (found) records.push({ key: found.key, record: found.record, orphan: item.orphan })
       else missing.push(at)
     }
-    this.#request = { ...this.#request, page: page + 1, missing }
+    this.#request = { ...this.#request, page: page + 1, wantsSummaries: this.#hasRecords, missing }
     return records
+  }
+
+  get #hasRecords(): boolean {
+    return this.#cache?.instances !== undefined
   }
 }

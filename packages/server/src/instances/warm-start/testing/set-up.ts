@@ -27,6 +27,7 @@ const HOUR_MS = 3_600_000
 export interface NodeSetUp {
   readonly node?: string
   readonly limits?: Partial<PlaneLimits>
+  readonly memoryLimitBytes?: number
   readonly stopWithinMs?: number
   readonly optionalWithinMs?: number
   readonly clock?: Clock
@@ -75,6 +76,7 @@ function newNode(folder: string, fake: FakeClock, options: NodeSetUp) {
     random: seededRandom(1),
     log,
     metrics: createHandles(),
+    memoryLimitBytes: options.memoryLimitBytes,
     limits: {
       instancesMax: 100_000,
       tombstonesMax: 1_000,
