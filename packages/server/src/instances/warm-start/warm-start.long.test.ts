@@ -319,7 +319,7 @@ test('an aborted start does not replace the file with a partly loaded table', as
     after: clock.after.bind(clock),
     sleep: (ms, signal) => {
       // The first pause while loading.
-      if (ms === 0) stop.abort()
+      if (ms === 0 && after.plane.stats().live > 0) stop.abort()
       return clock.sleep(ms, signal)
     },
   }
