@@ -97,14 +97,18 @@ test('a full node starts with a journal that has changed every instance of its s
   await registerAll(before.url, 'old')
   const snapshot = join(before.data, 'instances.ndjson')
   const metadataBytes = SERVICES * PER_SERVICE * METADATA_LENGTH
-  await until('the snapshot is full', () => statSync(snapshot).size > metadataBytes || undefined)
+  const isFull = () => statSync(snapshot).size > metadataBytes || undefined
+  // The write of a snapshot rests for nine tenths of its time.
+  await until('the snapshot is full', isFull, { withinMs: 600_000 })
   // A folder in the place of the unfinished snapshot prevents further snapshots.
-  await until('no snapshot is being written', () =>
-    mkdirSync(`${snapshot}.tmp`, { recursive: true }),
+  await until(
+    'no snapshot is being written',
+    () => mkdirSync(`${snapshot}.tmp`, { recursive: true }),
+    { withinMs: 600_000 },
   )
   await registerAll(before.url, 'new')
   await before.stop()
   rmdirSync(`${snapshot}.tmp`)
   await using after = await startServer({ env: PEERS.env, data: before.data })
   await expectAllNew(after.url)
-})
+}, 900_000)
