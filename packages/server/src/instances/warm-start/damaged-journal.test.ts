@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import type { LiveRecord } from '../record/record.ts'
+import { POLICY_ID, type LiveRecord } from '../record/record.ts'
 import { summaryOf } from '../record/summary.ts'
 import { receive } from '../replication/receive.ts'
 import { storedOf } from './table-lines.ts'
@@ -75,9 +75,12 @@ test('the later changes in a journal without checksums win against a peer', asyn
   before.plane.set({ ...web, id: 'a' }, { statusOverride: 'down' })
   before.plane.cancel({ ...web, id: 'b' })
   before.register('c')
+  before.plane.protect(web, 'forbid')
   await before.append()
   edit(withoutChecksums)
-  expect(shownBy(await startBeside(ofPeer))).toEqual(shownBy(before))
+  const after = await startBeside(ofPeer)
+  expect(shownBy(after)).toEqual(shownBy(before))
+  expect(after.entry({ id: POLICY_ID })?.record.override?.value).toBe('protection_forbidden')
 })
 
 test('a line without a checksum whose stamps are ahead of the clock is used if no peer has its instance', async () => {
