@@ -46,7 +46,7 @@ export class ConsulBridge implements Actor {
     const { instances, persistent, log, clock } = options
     const index = new RegistrationIndex(instances)
     const canStoreNodes = (): boolean => !hasEarlierRelease(instances)
-    const siblings = new Siblings(index, clock)
+    const siblings = new Siblings(index, options)
     const parts = { ...options, index, siblings, queue: new WriteQueue(), canStoreNodes }
     // The node writes for itself, so it calls the planes without limits and audit lines.
     const own = { instances, persistent, caller: CALLERS.node, demand() {} }

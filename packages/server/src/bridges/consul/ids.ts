@@ -49,7 +49,7 @@ export const UNIQUE_IDS = `Give each instance its own id; in Spring, set spring.
 
 const AGENTS_MAX = 8
 /** For this long after its registration, a replica that has never been up may still be starting. */
-export const STARTING_MS = 60_000
+const STARTING_MS = 60_000
 
 /**
  * Returns the registrations with this id that came from the caller's agent. If there are none,

@@ -108,7 +108,7 @@ export class Resolver {
   areSiblings(found: readonly IndexedRegistration[], target: AskedRegistrations): boolean {
     if ('node' in target) return false
     const { principal } = this.#operations.caller
-    return found.some((one) => this.#siblings.isLiveSibling(one, target.agent, principal))
+    return found.some((one) => this.#siblings.protects(one, target.agent, principal))
   }
 
   /**

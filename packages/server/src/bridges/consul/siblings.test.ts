@@ -1,16 +1,20 @@
 import { expect, test } from 'vitest'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
 import { setUpConsulAgent, spring } from '../../testing/protocols/consul-agent-harness.ts'
 import { setUp as setUpWithTokens } from './testing/set-up.ts'
 
 const HOSTS = { a: '10.1.0.1', b: '10.1.0.2', c: '10.1.0.3' }
 const Check = { TTL: '1h', Status: 'passing' }
+const STORK = { 'user-agent': 'Vert.x-WebClient/4.5.21' }
 const WAY_OUT = expect.stringContaining('rollcall cancel') as string
 
 async function setUp() {
-  const t = await setUpConsulAgent()
+  const { log, lines } = recordingLog()
+  const t = await setUpConsulAgent({ log })
   for (const [ID, host] of Object.entries(HOSTS))
     await t.from(host).register(spring(host, { ID, Check }))
   return Object.assign(t, {
+    logged: lines,
     a: t.from(HOSTS.a),
     b: t.from(HOSTS.b),
     ids: () => t.stored().map((line) => line.split(':')[0]),
@@ -47,7 +51,7 @@ test.for(['d.example', '172.17.0.2'])(
   'Stork removes only itself although it has registered %s',
   async (address) => {
     await using t = await setUp()
-    const stork = t.from('10.1.0.4', { 'user-agent': 'Vert.x-WebClient/4.5.21' })
+    const stork = t.from('10.1.0.4', STORK)
     await stork.register(spring(address, { ID: 'd', Check }))
     for (const id of ['a', 'd', 'b']) await stork.deregister(id)
     expect(t.ids()).toEqual(['a', 'b', 'c'])
@@ -65,27 +69,33 @@ test.for(['d.example', '10.1.0.4'])(
   },
 )
 
-test('a replica cannot start the maintenance of a sibling, nor remove a drained one', async () => {
+test('a replica can end the maintenance of a sibling, but cannot start it', async () => {
   await using t = await setUp()
   const path = 'agent/service/maintenance/b?enable='
   expect(await t.a.put(`${path}true`)).toEqual({ status: 404, text: WAY_OUT })
   expect(t.stored()).toContain('b:10.1.0.2 up')
   await t.b.put(`${path}true`)
-  await t.a.deregister('b')
-  expect(t.stored()).toContain('b:10.1.0.2 out_of_service')
   await t.a.put(`${path}false`)
   expect(t.stored()).toContain('b:10.1.0.2 up')
 })
 
-test('a replica cleans up critical siblings, but gives a new one a minute for its first result', async () => {
+test('a replica cleans up all critical siblings, but Stork spares drained and new ones', async () => {
   await using t = await setUp()
   await t.b.put('agent/check/fail/service:b')
+  await t.from(HOSTS.c).put('agent/service/maintenance/c?enable=true')
   await t.b.register(spring(HOSTS.b, { ID: 'new', Check: { TTL: '1h' } }))
-  for (const id of ['b', 'new']) await t.a.deregister(id)
+  for (const id of ['b', 'c', 'new']) await t.from(HOSTS.a, STORK).deregister(id)
   expect(t.ids()).toEqual(['a', 'c', 'new'])
-  await t.pass(60_000)
-  await t.a.deregister('new')
-  expect(t.ids()).toEqual(['a', 'c'])
+  for (const id of ['c', 'new']) await t.a.deregister(id)
+  expect(t.ids()).toEqual(['a'])
+})
+
+test('the log names an ignored deregistration', async () => {
+  await using t = await setUp()
+  for (const id of ['a', 'b']) await t.a.deregister(id)
+  expect(t.logged.filter((line) => line.includes('its sibling'))).toEqual([
+    expect.stringMatching(/^warn.*"b:10.1.0.2".*"10.1.0.1"/),
+  ])
 })
 
 test('scripts on other machines, behind a proxy, or that name the node remove healthy instances', async () => {

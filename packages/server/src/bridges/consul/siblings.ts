@@ -7,10 +7,10 @@
  */
 
 import { signerOf } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { withoutRepeats, type Clock, type ClockAndLog, type Logger } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
-import { registrantOf, type InstanceRecord } from '../../instances/index.ts'
-import { isOfAgent, STARTING_MS } from './ids.ts'
+import { effectiveStatus, registrantOf, type InstanceRecord } from '../../instances/index.ts'
+import { isOfAgent } from './ids.ts'
 import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
 import { hostIn, PROXY, type Agent } from './registration.ts'
 
@@ -28,25 +28,36 @@ type Machine = readonly [place: Place, name: string]
 export class Siblings {
   readonly #index: RegistrationIndex
   readonly #clock: Clock
+  readonly #log: Logger
   /** The monotonic time at which this node saw each replica leave, by `replicaKey`. */
   readonly #departedAtMs = new LRUCache<string, number>({
     maxSize: DEPARTURES_MAX,
     sizeCalculation: () => 1,
   })
 
-  constructor(index: RegistrationIndex, clock: Clock) {
+  constructor(index: RegistrationIndex, { clock, log }: ClockAndLog) {
     this.#index = index
     this.#clock = clock
+    this.#log = withoutRepeats(log, clock)
     index.removals.add((removed) => {
       for (const key of replicaKeysOf(removed)) this.#departedAtMs.set(key, clock.monotonicMs())
     })
   }
 
+  /** Whether a call must leave `target` alone. Logs that, since clients ignore the text of a 200. */
+  protects(target: IndexedRegistration, agent: Agent, principal: string): boolean {
+    if (!this.#isLiveSibling(target, agent, principal)) return false
+    const { service, id } = target.key
+    const message = 'ignored a Consul replica that tried to remove or drain its sibling'
+    this.#log.warn({ service, id, from: agent.name }, message)
+    return true
+  }
+
   /** Whether `target` is a live instance on another machine, of a service that the caller runs too. */
-  isLiveSibling(target: IndexedRegistration, agent: Agent, principal: string): boolean {
+  #isLiveSibling(target: IndexedRegistration, agent: Agent, principal: string): boolean {
     const { name, isApplication } = agent
     const isOwn = machinesOf(target).some(([, machine]) => machine === name)
-    if (name === PROXY || isOwn || !this.#isLive(target)) return false
+    if (name === PROXY || isOwn || !isLive(target, agent)) return false
     const service = serviceOf(target)
     // A machine that has registered another address may be a replica behind a NAT, or run a script.
     const places: readonly Place[] = isApplication === true ? PLACES : ['host']
@@ -62,13 +73,16 @@ export class Siblings {
     const sinceMs = this.#clock.monotonicMs() - DEPARTED_MS
     return keys.some((key) => (this.#departedAtMs.get(key) ?? -Infinity) > sinceMs)
   }
+}
 
-  /** In a rolling update, the old replica may stop before the checks of the new one have a result. */
-  #isLive({ instance }: IndexedRegistration): boolean {
-    const { status, registeredAtMs } = instance.record.content
-    if (status === 'starting') return this.#clock.wallMs() - registeredAtMs < STARTING_MS
-    return status !== 'down'
-  }
+/**
+ * Other callers may clean up all that Consul lists as critical. An application must also spare a
+ * sibling that is drained, or whose checks have no result yet, as in a rolling update.
+ */
+function isLive({ instance: { record } }: IndexedRegistration, { isApplication }: Agent): boolean {
+  return isApplication === true
+    ? record.content.status !== 'down'
+    : effectiveStatus(record) === 'up'
 }
 
 function replicaKeysOf(one: IndexedRegistration): string[] {
