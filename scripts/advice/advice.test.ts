@@ -30,6 +30,8 @@ const FOREIGN = new Set([
   '--auto-compaction-mode',
   '--auto-compaction-retention',
   '--expose-gc',
+  '--import',
+  '--require',
   '--no-expose-gc',
   '--max-old-space-size',
   '--no-concurrent-marking',

@@ -152,9 +152,8 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     this.#sweeper = new Sweeper({ ...parts, lock })
     const schedule = new LeaseSchedule({ ...parts, reader: this.#reader })
     const ofLeases = { ...parts, committer: this.#committer, schedule }
-    const renew = (lease: string) => this.leases.renew(lease)
-    this.#expiry = new LeaseExpiry({ ...ofLeases, renew })
-    this.#proxy = own ? undefined : new ProxyProbe({ clock, renew })
+    this.#expiry = new LeaseExpiry({ ...ofLeases, renew: (lease) => this.leases.renew(lease) })
+    this.#proxy = own ? undefined : new ProxyProbe(parts)
     this.leases = new EtcdLeases({
       ...ofLeases,
       isGrpcProxy: () => this.#proxy?.isGrpcProxy === true,

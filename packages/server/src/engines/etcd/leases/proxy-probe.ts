@@ -5,26 +5,23 @@
  * @module
  */
 
-import { unlessCode } from '@rollcall/protocol/errors'
-import { untilAborted, type Actor, type Clock } from '@rollcall/runtime'
-import type { KeepAliveAnswer } from './keep-alive-stream.ts'
+import { untilAborted, type Actor } from '@rollcall/runtime'
+import { unlessFailed } from '../client/etcd-failure.ts'
+import { KeepAliveStream, type KeepAliveOptions } from './keep-alive-stream.ts'
 
 /** The greatest id, which is above those of all generations and roles. */
 const MISSING_LEASE = (2n ** 63n - 1n).toString()
 /** The node may have changed to another endpoint, or an operator may have replaced the endpoint. */
 const PROBE_EVERY_MS = 2_000
-
-export interface ProxyProbeOptions {
-  readonly clock: Clock
-  readonly renew: (lease: string) => Promise<KeepAliveAnswer>
-}
+/** The proxy may use half of a renewal's timeout before it asks etcd. */
+const TRIES = 3
 
 export class ProxyProbe implements Actor {
-  readonly #options: ProxyProbeOptions
+  readonly #options: KeepAliveOptions
   #isGrpcProxy = false
   #first: Promise<void> | undefined
 
-  constructor(options: ProxyProbeOptions) {
+  constructor(options: KeepAliveOptions) {
     this.#options = options
   }
 
@@ -48,8 +45,15 @@ export class ProxyProbe implements Actor {
     while (await this.#options.clock.sleep(PROBE_EVERY_MS, signal)) await this.#probe()
   }
 
+  /** Uses a stream of its own, since a failure must not make the node change to another endpoint. */
   async #probe(): Promise<void> {
-    const answer = await unlessCode('any', () => this.#options.renew(MISSING_LEASE))
-    if (answer) this.#isGrpcProxy = answer.seconds < 0
+    for (let tries = 0; tries < TRIES; tries += 1) {
+      const stream = KeepAliveStream.open(this.#options)
+      const answer = await unlessFailed(stream.renew(MISSING_LEASE))
+      stream.close()
+      if (!answer) continue
+      this.#isGrpcProxy = answer.seconds < 0
+      return
+    }
   }
 }
