@@ -38,10 +38,12 @@ export const systemDisk: Disk = {
   list: (folder) => readdir(folder),
 }
 
-/** Reads the bytes of a file from one offset up to another. */
+/** Reads the bytes of a file from one offset up to another. Each chunk overwrites the previous one. */
 export async function* chunksOf(file: DiskFile, from: number, to: number): AsyncIterable<Buffer> {
+  // Each new buffer would count towards the next full garbage collection.
+  const reused = Buffer.allocUnsafe(CHUNK_BYTES)
   for (let position = from; position < to;) {
-    const buffer = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, to - position))
+    const buffer = reused.subarray(0, to - position)
     const { bytesRead } = await file.read({ buffer, position })
     if (bytesRead === 0) return
     position += bytesRead
@@ -67,32 +69,49 @@ export async function withFile<T>(
 
 export const NEWLINE = 0x0a
 
+/**
+ * Returns whether a reader needs the line from `start` to `end`. It gets bytes, because decoding the
+ * other lines would keep the garbage collector of a full node busy.
+ */
+export type LineFilter = (bytes: Buffer, start: number, end: number) => boolean
+
 /** Splits the chunks of a file into lines. */
 export class LineSplitter {
   /** The start of an incomplete line. */
   #rest: Buffer = Buffer.alloc(0)
+  readonly #isNeeded: LineFilter
+  /** The number of complete lines so far, including those that the filter has omitted. */
+  count = 0
+
+  constructor(isNeeded: LineFilter = () => true) {
+    this.#isNeeded = isNeeded
+  }
 
   /** True when the incomplete line is longer than any valid line. */
   get isTooLong(): boolean {
     return this.#rest.length > LINE_MAX_BYTES
   }
 
-  /** Returns the lines that end in this chunk. */
+  /** Returns the needed lines that end in this chunk. Keeps no reference to the chunk. */
   take(chunk: Buffer): readonly string[] {
-    const cut = chunk.lastIndexOf(NEWLINE)
-    if (cut === -1) {
-      this.#rest = Buffer.concat([this.#rest, chunk])
-      return []
+    const lines: string[] = []
+    let start = 0
+    for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
+      if (start === 0) {
+        this.#rest = Buffer.concat([this.#rest, chunk.subarray(0, end)])
+        lines.push(...this.end())
+      } else if (this.#isNeeded(chunk, start, end)) lines.push(chunk.toString('utf8', start, end))
+      this.count += 1
+      start = end + 1
     }
-    const lines = Buffer.concat([this.#rest, chunk.subarray(0, cut)]).toString('utf8')
-    this.#rest = chunk.subarray(cut + 1)
-    return lines.split('\n')
+    this.#rest = Buffer.concat([this.#rest, chunk.subarray(start)])
+    return lines
   }
 
-  /** Returns the incomplete line, and drops it. */
-  end(): string {
-    const line = this.#rest.toString('utf8')
+  /** Drops the incomplete line, and returns it if it is needed. */
+  end(): readonly string[] {
+    const line = this.#rest
     this.#rest = Buffer.alloc(0)
-    return line
+    return this.#isNeeded(line, 0, line.length) ? [line.toString('utf8')] : []
   }
 }

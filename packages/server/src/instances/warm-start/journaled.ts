@@ -14,10 +14,10 @@ import type { KeptMemory } from '../loading/memory.ts'
 import { merge } from '../record/merge.ts'
 import { isLive, type StoredInstance } from '../record/record.ts'
 import { encodeJournalHeader, InstanceDecoder, memoryIn, type FileHeader } from './codec.ts'
-import { chunksOf, withFile, LineSplitter, type DiskFile } from './disk.ts'
+import { chunksOf, withFile, LineSplitter, type DiskFile, type LineFilter } from './disk.ts'
 import { journalFile, type WarmStartFiles } from './files.ts'
 import { LineVerifier } from './line-checksums.ts'
-import { ALL_LINES, isInstanceLine, type LineFilter } from './partitions.ts'
+import { isInstanceLine } from './partitions.ts'
 import { unverifiedChange } from './unverified-change.ts'
 
 export interface JournalSource {
@@ -111,26 +111,23 @@ export class JournaledChanges {
 
 /** Reads the journal of a snapshot, if there is one. Stops early when `signal` aborts. */
 export async function readJournal(
-  { files, partition = ALL_LINES, journalMaxBytes = Infinity }: JournalSource,
+  { files, partition, journalMaxBytes = Infinity }: JournalSource,
   snapshot: FileHeader,
   signal: AbortSignal,
 ): Promise<JournaledChanges> {
   const journaled = new JournaledChanges(snapshot)
-  const splitter = new LineSplitter()
-  const take = (line: string): void => {
-    if (partition(line)) journaled.take(line)
-  }
+  const splitter = new LineSplitter(partition)
   const read = async (file: DiskFile): Promise<void> => {
     const { size } = await file.stat()
     journaled.isTooLong = size > journalMaxBytes
     for await (const bytes of chunksOf(file, 0, size)) {
       if (signal.aborted) break
       journaled.bytes += bytes.length
-      for (const line of splitter.take(bytes)) take(line)
+      for (const line of splitter.take(bytes)) journaled.take(line)
       if (splitter.isTooLong) splitter.end()
     }
     // The last line may lack only its newline, which the next process adds.
-    take(splitter.end())
+    for (const line of splitter.end()) journaled.take(line)
   }
   await unlessMissing(withFile(files.disk.open(journalFile(files, snapshot.clock), 'r'), read))
   return journaled

@@ -6,7 +6,11 @@ import { encodeLaterFacts } from './later-facts.ts'
 import { partitionsFor } from './partitions.ts'
 
 const PARTITIONS = partitionsFor(4, 1)
-const partitionsOf = (line = '') => PARTITIONS.flatMap((has, index) => (has(line) ? [index] : []))
+
+function partitionsOf(line = '') {
+  const bytes = Buffer.from(`1\n${line}\n2`)
+  return PARTITIONS.flatMap((has, index) => (has(bytes, 2, bytes.length - 2) ? [index] : []))
+}
 
 test('makes as many partitions as the memory requires, from one to eight', () => {
   expect([0, 10, 11, 1_000].map((bytes) => partitionsFor(bytes, 10).length)).toEqual([1, 1, 2, 8])

@@ -16,8 +16,8 @@ import {
   NEWLINE,
   type Disk,
   type DiskFile,
+  type LineFilter,
 } from './disk.ts'
-import { ALL_LINES, type LineFilter } from './partitions.ts'
 
 /** The content of a warm-start file. */
 export interface StoredTable {
@@ -65,32 +65,25 @@ export async function readTable(
 export async function readLines<T>(
   path: string,
   decode: (line: string) => T | undefined,
-  {
-    disk = systemDisk,
-    partition = ALL_LINES,
-    signal,
-  }: LineSource & { readonly signal: AbortSignal },
+  { disk = systemDisk, partition, signal }: LineSource & { readonly signal: AbortSignal },
 ): Promise<Lines<T> | undefined> {
   return await withFile(disk.open(path, 'r'), async (handle) => {
     const end = await findEnd(handle)
     const hash = createHash('sha256')
-    const splitter = new LineSplitter()
+    const splitter = new LineSplitter(partition)
     const lines: T[] = []
-    let lineNumber = 0
     let header: FileHeader | undefined
     for await (const chunk of chunksOf(handle, 0, end.at)) {
       if (signal.aborted) return undefined
       hash.update(chunk)
       for (const line of splitter.take(chunk)) {
-        lineNumber += 1
         if (!header)
           header = decodeHeader(line) ?? damaged('the first line is not a header of this version')
-        else if (partition(line))
-          lines.push(decode(line) ?? damaged(`line ${lineNumber} is not a valid instance`))
+        else lines.push(decode(line) ?? damaged(`line ${lines.length + 2} is not a valid instance`))
       }
       if (splitter.isTooLong) damaged('a line is too long')
     }
-    if (header && encodeEnd(lineNumber - 1, hash.digest('hex')) === end.line)
+    if (header && encodeEnd(splitter.count - 1, hash.digest('hex')) === end.line)
       return { header, lines }
     return damaged('the checksum in the end line does not match')
   })

@@ -15,8 +15,9 @@ import type { InstancePlane } from '../plane.ts'
 import type { StoredInstance } from '../record/record.ts'
 import { wallMsOf } from '../record/stamp.ts'
 import { NO_SNAPSHOT, type FileHeader } from './codec.ts'
+import type { LineFilter } from './disk.ts'
 import { expectedHeapBytes } from './expected-heap.ts'
-import { partitionsFor, type LineFilter } from './partitions.ts'
+import { partitionsFor } from './partitions.ts'
 import { readWarmStart, type ReadOptions, type StoredState } from './read-warm-start.ts'
 
 export interface StagingOptions extends Pick<ReadOptions, 'files' | 'node' | 'log'> {
