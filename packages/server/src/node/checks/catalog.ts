@@ -72,7 +72,7 @@ export function expiryRisks({ cluster }: Pick<CatalogStatus, 'cluster'>): string
   }
   if (isBehindGrpcProxy) {
     risks.push(
-      'This node reaches etcd through "etcd grpc-proxy", so etcd expires its leases, and a paused leader of etcd can give a lock to a second holder; list the members of etcd in --etcd.',
+      'This node reaches etcd through "etcd grpc-proxy", so etcd itself expires the leases that this node grants, and a paused leader of etcd can give a lock to a second holder; list the members of etcd in --etcd.',
     )
   }
   return risks
