@@ -38,14 +38,13 @@ function comparable({ status, body }: Answer): unknown {
   }) as unknown
 }
 
-/** Adds the key that Rollcall adds to the health list for Spring's balancer. */
-function withWeightsInMeta(answer: Answer): Answer {
-  const rows = answer.body as { Service: { Meta: Json | null; Weights: { Passing: number } } }[]
-  for (const { Service } of rows) {
-    const { Passing } = Service.Weights
-    if (Passing !== 1) Service.Meta = { weight: String(Passing), ...Service.Meta }
+/** Adds the key that Rollcall adds for balancers if any instance in the unfiltered list has a weight. */
+function addWeightsToMeta(answer: Answer, unfiltered: Answer): void {
+  type Rows = { Service: { Meta: Json | null; Weights: { Passing: number } } }[]
+  if ((unfiltered.body as Rows).every(({ Service }) => Service.Weights.Passing === 1)) return
+  for (const { Service } of answer.body as Rows) {
+    Service.Meta = { weight: String(Service.Weights.Passing), ...Service.Meta }
   }
-  return answer
 }
 
 /** Consul lists itself as a service. */
@@ -79,10 +78,12 @@ test(`answers seeded calls for services, the catalog and health as Consul does (
     for (let reads = 0; reads < READS_PER_WRITE; reads += 1) {
       const { line } = readOf(random)
       const expected = await pair.consul(line)
+      if (line.includes('/health/service/'))
+        addWeightsToMeta(expected, await pair.consul(line.replace(/\?.*/, '')))
       const actual = await pair.rollcall(line.replace('/bench?', `/${AGENT}?`))
       expect([expected.status, comparable(actual)], `${story}\n${line}\n`).toEqual([
         200,
-        comparable(line.includes('/health/service/') ? withWeightsInMeta(expected) : expected),
+        comparable(expected),
       ])
       const before = earlier.get(line) ?? { index: 0, body: undefined }
       const hasChanged = !isDeepStrictEqual(before.body, actual.body)
