@@ -2,7 +2,7 @@
 # ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls". Every node serves that
 # page at /ui/manual/docs/operate/containers.html.
 #
-# "npm run chart" generates this file from helm/rollcall. Hash of both: 6cb07066ecb7071b
+# "npm run chart" generates this file from helm/rollcall. Hash of both: cf9ef40013313a8b
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -64,7 +64,7 @@ spec:
   template:
     metadata:
       annotations:
-        rollcall/template-hash: 834e308f6a514f02
+        rollcall/template-hash: d17363e2a3909eb3
       labels:
         app.kubernetes.io/name: rollcall
     spec:
