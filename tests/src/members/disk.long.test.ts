@@ -43,7 +43,9 @@ test('a node with a full disk writes through the others, names the disk, and rej
     }
     const { stdout } = await rollcall('doctor')
     expect(stdout).toMatch(NAMES_DISK)
-    expect(stdout + nodes.server('n1').stderr.join()).not.toMatch(/(?:delete|move) the folder/)
+    expect(stdout + nodes.server('n1').stderr.join()).not.toMatch(
+      /delete the folder|out of the data folder/,
+    )
     expect((await nodes.clusterOf('n1')).catalog?.member?.state).toBe('failed')
   }
   const free = async () => {
