@@ -8,10 +8,10 @@ import {
   decodeText,
   encodingWarning,
   invalidArgument,
-  parseJsonText,
   type RegistryError,
 } from '@rollcall/protocol'
 import { FORMATS, type Format, type Rows } from '../row.ts'
+import { parseJsonValues } from './json-values.ts'
 import { listIn, numbered, readList, readObjects } from './read-objects.ts'
 import { readTable, type TableOptions } from './read-table.ts'
 import { parseYamlValues } from './yaml-values.ts'
@@ -115,45 +115,4 @@ function otherFormat(name: string, what: string): RegistryError {
   return invalidArgument(
     `${name} looks like ${what}. The formats that are read are CSV, TSV, JSON, JSON Lines and YAML. If it has one of them, name it with --format.`,
   )
-}
-
-/**
- * Matches these tokens of valid JSON: a string, with its colon if it is a name; a number; a brace.
- */
-const TOKEN = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*|[{}]/g
-
-/**
- * Parses JSON, and keeps each number as its original text, such as `1.10`. `firstLine` is the line
- * of the file at which `text` starts. Throws `invalid_argument` for invalid JSON, or for a repeated
- * name in an object.
- */
-function parseJsonValues(text: string, name: string, firstLine = 1): unknown {
-  const lineAt = (offset: number): number =>
-    firstLine + text.slice(0, offset).split('\n').length - 1
-  let value: unknown
-  try {
-    value = JSON.parse(text)
-  } catch {
-    // Prepend empty lines, so that the error reports the line number within the file.
-    return parseJsonText('\n'.repeat(firstLine - 1) + text, name)
-  }
-  const open: Set<string>[] = []
-  const parts: string[] = []
-  let copied = 0
-  for (const { 0: token, 1: string, 2: colon, index } of text.matchAll(TOKEN)) {
-    if (token === '{') open.push(new Set())
-    else if (token === '}') open.pop()
-    else if (string === undefined) {
-      parts.push(text.slice(copied, index), `"${token}"`)
-      copied = index + token.length
-    } else if (colon !== undefined) {
-      if (open.at(-1)?.has(string) === true) {
-        const line = lineAt(index)
-        const message = `${name} has ${string} twice in one object, in line ${line}. Remove one.`
-        throw invalidArgument(message, { line })
-      }
-      open.at(-1)?.add(string)
-    }
-  }
-  return copied === 0 ? value : JSON.parse(parts.join('') + text.slice(copied))
 }
