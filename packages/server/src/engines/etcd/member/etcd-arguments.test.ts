@@ -31,3 +31,9 @@ test.each([
   const args = etcdArguments({ ...SETTINGS, version, memory }, { kind: 'restart' })
   expect(args.filter((one) => one.includes('catchup'))).toEqual(passed)
 })
+
+test('only a copy of a database takes a snapshot after few entries', () => {
+  const settings = { ...SETTINGS, version: '3.6.17' }
+  expect(etcdArguments(settings, { kind: 'copy', token: 't' })).toContain('--snapshot-count=100')
+  expect(etcdArguments(settings, { kind: 'restart' })).not.toContain('--snapshot-count=100')
+})

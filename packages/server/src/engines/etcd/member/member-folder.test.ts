@@ -1,8 +1,9 @@
-import { mkdir, readdir, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { hasMemberData, replaceData } from './member-folder.ts'
+import { FILES } from './etcd-arguments.ts'
+import { createMemberFolder, hasMemberData, replaceData } from './member-folder.ts'
 
 async function writeLog(data: string, name: string) {
   await mkdir(join(data, 'member/wal'), { recursive: true })
@@ -46,3 +47,15 @@ test.each(['etcd', 'etcd.old-1'])(
     expect(await logsIn(folder.path)).toEqual(REPLACED)
   },
 )
+
+test('only its owner can read the folder and the key, even if the file existed', async () => {
+  await using parent = await temporaryFolder()
+  const folder = join(parent.path, 'member')
+  const key = join(folder, FILES.tls.key)
+  await createMemberFolder(folder, undefined)
+  await writeFile(key, 'old', { mode: 0o644 })
+
+  await createMemberFolder(folder, { ca: 'ca', cert: 'cert', key: 'key' })
+  expect((await stat(folder)).mode & 0o777).toBe(0o700)
+  expect((await stat(key)).mode & 0o777).toBe(0o600)
+})

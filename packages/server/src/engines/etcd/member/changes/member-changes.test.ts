@@ -164,3 +164,8 @@ test('a learner is promoted once, and an unknown node is refused', async () => {
   expect(etcd.members).toEqual([voter(1), voter(2)])
   await expect(changes.promote('n3')).rejects.toMatchObject({ code: 'member_not_found' })
 })
+
+test('a running learner does not make up for a voter that is down', async () => {
+  const { changes } = setUp([voter(1), voter(2), voter(3), learner(4)], ['n3'])
+  await expect(changes.add('n5', 'http://n5')).rejects.toMatchObject({ code: 'unavailable' })
+})
