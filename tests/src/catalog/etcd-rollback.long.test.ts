@@ -4,11 +4,14 @@
  * @module
  */
 
+import { RollcallClient } from '@rollcall/client'
 import { API_BASE } from '@rollcall/protocol'
+import { untilAborted } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { EtcdMembers, startGrpcProxy } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { CatalogClient } from '../support/catalog-client.ts'
+import { call, callJson } from '../support/http.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { EventStream } from '../support/sse.ts'
 
@@ -53,3 +56,33 @@ test.each(['directly', 'through grpc-proxy'])(
     await watch.next('the later key', (event) => JSON.stringify(event).includes('later'))
   },
 )
+
+test('a lock from before the copy gets no second holder', async () => {
+  await using etcd = await EtcdMembers.start({ members: 1 })
+  await using node = await startServer({ args: ['--etcd', etcd.endpoints.join()] })
+  await using writer = new CatalogClient(node.url)
+  await using client = new RollcallClient({ servers: [node.url] })
+  const events: string[] = []
+  const holder = client.withLock('x', async ({ signal }) => {
+    events.push('first starts')
+    await untilAborted(signal)
+    events.push('first stops')
+  })
+  const ended = Promise.allSettled([holder])
+  await until('the lock is held', () => events[0])
+  const waiter = client.withLock('x', () => events.push('second starts'), { ttlMs: 300_000 })
+  const session = await callJson<{ ID: string }>(`${node.url}/v1/session/create`, { method: 'PUT' })
+  await call(`${node.url}/v1/kv/leader?acquire=${session.ID}`, { method: 'PUT' })
+  await until(
+    'the second waits',
+    async () => (await client.locks.get('x')).waiting > 0 || undefined,
+  )
+  etcd.copyFolders()
+  await write(writer, 'lost')
+
+  await etcd.restartFromCopy()
+
+  await Promise.all([ended, waiter])
+  expect(events).toEqual(['first starts', 'first stops', 'second starts'])
+  expect(await callJson(`${node.url}/v1/kv/leader`)).toMatchObject([{ Session: session.ID }])
+})

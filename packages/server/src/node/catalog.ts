@@ -26,7 +26,7 @@ import { selfRegistrationOf } from '../bridges/consul/index.ts'
 import {
   Catalog,
   firstRevision,
-  isLasting,
+  survivesRevisionShift,
   type CatalogNodes,
   type Engine,
 } from '../catalog/index.ts'
@@ -161,7 +161,8 @@ async function openEngine(options: NodeCatalogOptions) {
     const needsEtcdExpiry = (): boolean => options.nodes()?.needsEtcdExpiry() === true
     const etcd = { ...parts, node, prefix, needsEtcdExpiry }
     if (members) return new EtcdEngine({ ...etcd, ...members.engineOptions })
-    return await openEtcdEngine({ ...etcd, isLasting, access: etcdAccess(config) }, 'check')
+    const external = { ...etcd, isLasting: survivesRevisionShift, access: etcdAccess(config) }
+    return await openEtcdEngine(external, 'check')
   }
   if (config.engine === 'memory') {
     const { createMemoryEngine } = await import('../engines/memory/index.ts')

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Snapshot } from '../engine.ts'
-import { candidacyKey, FAMILY } from '../key-schema.ts'
-import { lastingContent } from './lasting-content.ts'
+import { candidacyKey, FAMILY, groupPartKey } from '../key-schema.ts'
+import { lastingContent, survivesRevisionShift } from './lasting-content.ts'
 
 test('omits candidacies, whose order a copy would change, and keeps keys and repeated requests', async () => {
   const kept = [`${FAMILY.kv}/a`, `${FAMILY.request}/n1/key`]
@@ -19,4 +19,13 @@ test('omits candidacies, whose order a copy would change, and keeps keys and rep
   for await (const page of lastingContent(snapshot).pages())
     keys.push(...page.map(({ key }) => key))
   expect(keys).toEqual(kept)
+})
+
+test.for([
+  [`${FAMILY.kv}/a`, true],
+  [candidacyKey('job', 'waiter'), true],
+  [`${FAMILY.session}/1/alive`, true],
+  [groupPartKey('fetchers', 'assignment', 'a'), false],
+] as const)('%s survives a shift of all revisions: %s', ([key, survives]) => {
+  expect(survivesRevisionShift(key)).toBe(survives)
 })

@@ -10,8 +10,18 @@ import { FAMILY } from '../key-schema.ts'
 import { isKept } from './format.ts'
 
 /** Whether a key stays valid when all keys get new revisions. */
-export function isLasting(key: string): boolean {
+function isLasting(key: string): boolean {
   return isKept(key) || key.startsWith(`${FAMILY.request}/`)
+}
+
+/**
+ * Whether a key stays valid when all revisions rise by the same amount. Queues and sessions then keep
+ * their order, so a waiter gets a lock only after its holder has stopped.
+ */
+export function survivesRevisionShift(key: string): boolean {
+  return (
+    isLasting(key) || [FAMILY.election, FAMILY.session].some((one) => key.startsWith(`${one}/`))
+  )
 }
 
 /**

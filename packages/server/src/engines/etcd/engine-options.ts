@@ -29,8 +29,8 @@ export interface EtcdEngineOptions extends Surroundings {
   /** Whether another node runs a release that relies on etcd to expire leases. */
   readonly needsEtcdExpiry?: () => boolean
   /**
-   * Whether a key stays valid when all keys get new revisions. If this is set, the engine continues
-   * by itself after etcd has gone back to an older copy of its data.
+   * Whether a key stays valid when all revisions rise by the same amount. If this is set, the engine
+   * continues by itself after etcd has gone back to an older copy of its data.
    */
   readonly isLasting?: (key: string) => boolean
   readonly metrics?: Metrics

@@ -20,7 +20,7 @@ const DELETES_TOGETHER = 100
 export interface ReactivateOptions {
   readonly client: EtcdClient
   readonly keyspace: Keyspace
-  /** Whether a key stays valid when all keys get new revisions. */
+  /** Whether a key stays valid when all revisions rise by the same amount. */
   readonly isLasting: (key: string) => boolean
   /** Lists the current keys of a span, in chunks. */
   readonly keysIn: (span: KeySpan) => AsyncIterable<readonly EtcdKeyValue[]>
