@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
-import { expect, test } from 'vitest'
+import { FakeClock } from '@rollcall/runtime/testing'
+import { expect, test, vi } from 'vitest'
 import { liveRecord } from '../../testing/instances/replication-harness.ts'
 import { storedOf } from './table-lines.ts'
 import { settled, setUp } from './testing/set-up.ts'
@@ -67,4 +68,34 @@ test('a snapshot that is damaged between two reads costs no later change', async
   after.register('later')
   await after.append()
   expect((await start(Infinity, 0)).after.ids()).toEqual(['later'])
+})
+
+test('loads a thousand instances at a time, and tells the plane how long the node was down', async () => {
+  const { node, clock } = setUp()
+  const before = node()
+  for (let n = 0; n < 1_001; n += 1) before.register(`i${n}`)
+  await before.stop()
+  await clock.advance(3_600_000)
+  const after = node({ limits: { instancesMax: 900 } })
+  const load = vi.spyOn(after.plane, 'load')
+
+  expect(await after.load()).toMatchObject({ loaded: 900, leftOut: 101 })
+  const steps = load.mock.calls.map(([step, downMs = 0]) => ({
+    count: [...step].length,
+    hours: Math.round(downMs / 3_600_000),
+  }))
+  expect(steps).toEqual([1_000, 1].map((count) => ({ count, hours: 1 })))
+})
+
+test('a node whose clock has gone back continues after the stamps on its disk', async () => {
+  const { node, clock } = setUp()
+  await clock.advance(3_600_000)
+  const before = node()
+  before.register('a')
+  await before.stop()
+  const earlier = new FakeClock()
+  const after = node({ clock: earlier })
+
+  await settled(earlier, after.warmStart.read(never))
+  expect(after.plane.core.stamps.last).toBeGreaterThan(before.plane.core.stamps.last)
 })
