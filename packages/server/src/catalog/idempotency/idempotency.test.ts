@@ -370,6 +370,16 @@ test('remembers requests again after a restore, which deletes the leases', async
   expect(await kv.put('a', bytes('1'), { idempotency })).toEqual(first)
 })
 
+test('the first request after a restore can be the grant of a lease', async () => {
+  const { harness, catalog, kv, clock } = await setUp()
+  await using _ = harness
+  await kv.put('a', bytes('1'), { idempotency })
+  const empty = { revision: 1, leases: [], async *pages() {} }
+  await harness.engine.restore(empty, new AbortController().signal)
+  await clock.advance(1_000)
+  expect(await catalog.leases.grant({ ttlMs: 9_000, idempotency })).toMatchObject({ ttlMs: 9_000 })
+})
+
 test.each([
   ['', 'invalid_argument'],
   ['x'.repeat(65), 'limit_exceeded'],

@@ -54,21 +54,19 @@ export class NativeLeases {
     const { ttlMs, name = '', idempotency } = request
     checkTtl(ttlMs)
     checkText('lease name', name, LEASE_LIMITS.nameBytes)
-    return this.#idempotent.once(idempotency, async (receipt) => {
+    const granting = this.#idempotent.once(idempotency, async (receipt) => {
       const { engine, clock } = this.#core.options
-      const written = async () => {
-        const granted = await engine.leases.grant({ ttlMs })
-        const createdMs = clock.wallMs()
-        const meta: LeaseMeta = { ...granted, name, kind: 'native', state: 'CREATE', createdMs }
-        const { revision } = await this.#core.commit({
-          compares: [],
-          then: [putMeta(meta), ...putOwner(this.#core.options, meta.id, request), ...receipt],
-        })
-        return { meta, revision }
-      }
-      const { meta, revision } = await written().catch(endedTooSoon)
+      const granted = await engine.leases.grant({ ttlMs })
+      const createdMs = clock.wallMs()
+      const meta: LeaseMeta = { ...granted, name, kind: 'native', state: 'CREATE', createdMs }
+      const { revision } = await this.#core.commit({
+        compares: [],
+        then: [putMeta(meta), ...putOwner(this.#core.options, meta.id, request), ...receipt],
+      })
       return { ...summarize(meta), revision, isBehind: !(await this.#core.waitForView(revision)) }
     })
+    // `once` needs the original error to notice that the lease of its receipts has ended.
+    return await granting.catch(endedTooSoon)
   }
 
   /** Returns leases of both kinds, sorted by name, then id. */
