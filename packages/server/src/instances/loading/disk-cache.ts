@@ -15,7 +15,7 @@ import {
   type StoredInstance,
 } from '../record/record.ts'
 import { expandSummary, fingerprintOf, type RecordSummary } from '../record/summary.ts'
-import { contentBytes, ENTRY_BYTES } from '../retention/sizes.ts'
+import { recordBytes } from '../retention/sizes.ts'
 
 export class DiskCache {
   /**
@@ -58,9 +58,9 @@ export class DiskCache {
   }
 
   /** Counts a record that a peer has sent whole. */
-  received({ content }: InstanceRecord): void {
-    if (!content || !this.#instances) return
-    this.#spareBytes -= ENTRY_BYTES + contentBytes(content)
+  received(record: InstanceRecord): void {
+    if (!record.content || !this.#instances) return
+    this.#spareBytes -= recordBytes(record)
     if (this.#spareBytes >= 0) return
     this.#instances = undefined
     this.#secondHalves = []

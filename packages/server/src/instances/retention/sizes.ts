@@ -6,7 +6,7 @@
  */
 
 import type { History } from '../reads/history.ts'
-import type { Content } from '../record/record.ts'
+import type { Content, InstanceRecord } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
 
 /** An entry with its life and its stamps, and its slots in the maps of the plane. */
@@ -37,6 +37,11 @@ export function bareBytes({ id, service, record, history, homeZone }: Entry): nu
     (override ? OVERRIDE_BYTES + textBytes(override.principal) : 0) +
     historyBytes(history.slice(-HISTORY_MIN))
   )
+}
+
+/** Returns the bytes of an entry that has just received this record. */
+export function recordBytes({ content }: InstanceRecord): number {
+  return ENTRY_BYTES + contentBytes(content)
 }
 
 export function contentBytes(content: Content | null): number {

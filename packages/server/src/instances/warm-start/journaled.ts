@@ -13,6 +13,7 @@ import { instanceKeyText, type InstanceKey } from '../record/instance-key.ts'
 import type { KeptMemory } from '../loading/memory.ts'
 import { merge } from '../record/merge.ts'
 import { isLive, type StoredInstance } from '../record/record.ts'
+import { recordBytes } from '../retention/sizes.ts'
 import { encodeJournalHeader, InstanceDecoder, memoryIn, type FileHeader } from './codec.ts'
 import { chunksOf, withFile, LineSplitter, type DiskFile, type LineFilter } from './disk.ts'
 import { journalFile, type WarmStartFiles } from './files.ts'
@@ -24,8 +25,11 @@ export interface JournalSource {
   readonly files: WarmStartFiles
   /** The instances to read; by default all. */
   readonly partition?: LineFilter
-  /** Of a longer journal, only the clock and the `KeptMemory` are read. */
-  readonly journalMaxBytes?: number
+}
+
+interface JournalReading extends JournalSource {
+  /** Returns the memory that the changes may take, given the size of the file. Default: unlimited. */
+  readonly roomFor?: (fileBytes: number) => number
 }
 
 /** The last state of each changed instance. */
@@ -43,8 +47,8 @@ export class JournaledChanges {
   clock = 0
   /** The size of the file. */
   bytes = 0
-  /** True if the changes were skipped because of `journalMaxBytes`. */
-  isTooLong = false
+  /** The memory that is left for further changes. */
+  roomBytes = Infinity
   /** The last `KeptMemory` in the journal. */
   memory: KeptMemory | undefined
 
@@ -57,6 +61,11 @@ export class JournaledChanges {
     return this.#last.size
   }
 
+  /** Whether the changes did not fit, so that only the clock and the `KeptMemory` were kept. */
+  get isTooLong(): boolean {
+    return this.roomBytes < 0
+  }
+
   get isDamaged(): boolean {
     return this.#verifier.isDamaged
   }
@@ -65,9 +74,8 @@ export class JournaledChanges {
     const verdict = this.#verifier.judge(line)
     if (verdict === 'ignored' || (this.isTooLong && isInstanceLine(line))) return
     const change = this.#decoder.decodeChange(line)
-    if (!change) this.#takeOther(tryJson(line))
-    else if (verdict === 'verified') this.#last.set(this.#slotOf(change.key), change)
-    else this.#last.set(this.#slotOf(change.key), unverifiedChange(change, this.clock))
+    if (change) this.#keep(verdict === 'verified' ? change : unverifiedChange(change, this.clock))
+    else this.#takeOther(tryJson(line))
   }
 
   /** Returns an instance of the snapshot with its later change. */
@@ -103,6 +111,16 @@ export class JournaledChanges {
     return isSame ? hash : instanceKeyText(key)
   }
 
+  #keep(change: StoredInstance): void {
+    const slot = this.#slotOf(change.key)
+    if (this.roomBytes !== Infinity) {
+      const replaced = this.#last.get(slot)
+      this.roomBytes += (replaced ? recordBytes(replaced.record) : 0) - recordBytes(change.record)
+    }
+    if (this.isTooLong) this.#last.clear()
+    else this.#last.set(slot, change)
+  }
+
   #takeOther(part: unknown): void {
     if (Number.isSafeInteger(part)) this.clock = Math.max(this.clock, part as number)
     else this.memory = memoryIn(part) ?? this.memory
@@ -111,7 +129,7 @@ export class JournaledChanges {
 
 /** Reads the journal of a snapshot, if there is one. Stops early when `signal` aborts. */
 export async function readJournal(
-  { files, partition, journalMaxBytes = Infinity }: JournalSource,
+  { files, partition, roomFor }: JournalReading,
   snapshot: FileHeader,
   signal: AbortSignal,
 ): Promise<JournaledChanges> {
@@ -119,7 +137,7 @@ export async function readJournal(
   const splitter = new LineSplitter(partition)
   const read = async (file: DiskFile): Promise<void> => {
     const { size } = await file.stat()
-    journaled.isTooLong = size > journalMaxBytes
+    journaled.roomBytes = roomFor?.(size) ?? Infinity
     for await (const bytes of chunksOf(file, 0, size)) {
       if (signal.aborted) break
       journaled.bytes += bytes.length

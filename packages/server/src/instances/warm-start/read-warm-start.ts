@@ -20,6 +20,8 @@ export interface ReadOptions extends JournalSource {
   readonly node: string
   readonly clock: Pick<Clock, 'wallMs'>
   readonly log: Logger
+  /** Returns the memory that a journal of this size may take beside the snapshot's instances. */
+  readonly journalRoom?: (fileBytes: number, instances: readonly StoredInstance[]) => number
 }
 
 /** The instances on disk: a snapshot, and the changes after it. */
@@ -50,7 +52,8 @@ export async function readWarmStart(
   const table = await readSnapshot(reading)
   const snapshot = table?.header ?? NO_SNAPSHOT
   const unlisted = table ? await readUnlisted(reading, snapshot) : []
-  const journaled = await readChanges(reading, snapshot)
+  const instances = [...(table?.instances ?? []), ...unlisted]
+  const journaled = await readChanges(reading, snapshot, instances)
   if (signal.aborted) return undefined
   // The read of a partition repeats an earlier read.
   if (!options.partition) logRead(options, table, journaled)
@@ -62,13 +65,7 @@ export async function readWarmStart(
     peerCount: 0,
   }
   const memory = journaled.memory ?? snapshot.memory ?? assumed
-  return {
-    snapshot,
-    clock,
-    memory,
-    instances: [...(table?.instances ?? []), ...unlisted],
-    journaled,
-  }
+  return { snapshot, clock, memory, instances, journaled }
 }
 
 function logRead(
@@ -120,10 +117,15 @@ async function readUnlisted(
   )
 }
 
-async function readChanges(reading: Reading, snapshot: FileHeader): Promise<JournaledChanges> {
-  const { log, signal } = reading
+async function readChanges(
+  reading: Reading,
+  snapshot: FileHeader,
+  instances: readonly StoredInstance[],
+): Promise<JournaledChanges> {
+  const { journalRoom, log, signal } = reading
+  const roomFor = (fileBytes: number): number => journalRoom?.(fileBytes, instances) ?? Infinity
   try {
-    return await readJournal(reading, snapshot, signal)
+    return await readJournal({ ...reading, roomFor }, snapshot, signal)
   } catch (error) {
     if (!isSystemError(error)) throw error
     log.warn({ reason: error.message }, 'cannot read the journal of instances; ignored it')

@@ -39,7 +39,7 @@ async function setUpDisk() {
 
 test.for([
   ['its peers send many contents', LIMIT_BYTES, 45],
-  ['its journal is long', LIMIT_BYTES / 2, 0],
+  ['its journal does not fit beside its snapshot', LIMIT_BYTES / 2, 0],
 ] as const)(
   'a node loads the same records without its cache if %s',
   async ([, limit, received]) => {
@@ -98,4 +98,22 @@ test('a node whose clock has gone back continues after the stamps on its disk', 
 
   await settled(earlier, after.warmStart.read(never))
   expect(after.plane.core.stamps.last).toBeGreaterThan(before.plane.core.stamps.last)
+})
+
+test.for([
+  { ids: 100, cached: 100 },
+  { ids: 200, cached: undefined },
+])('a long journal is cached if its last versions fit: %j', async ({ ids, cached }) => {
+  const { node, clock } = setUp()
+  const before = node()
+  await before.load()
+  for (const large of ['x', 'y', 'z'].map((letter) => letter.repeat(1_000))) {
+    for (let n = 0; n < ids; n += 1) before.register(`i${n}`, 'web', { metadata: { large } })
+    await before.append()
+  }
+  const after = node({ memoryLimitBytes: LIMIT_BYTES })
+
+  await settled(clock, after.warmStart.read(never))
+  expect(after.plane.core.memory.diskCache?.instances?.length).toBe(cached)
+  expect(await settled(clock, after.warmStart.fill(never))).toMatchObject({ loaded: ids })
 })

@@ -2,8 +2,8 @@
  * The records of the disk between the first read of the files and the end of the first syncs.
  *
  * They normally wait in the `DiskCache`. A full node cannot hold two versions of its instances, so it
- * does without the cache if its journal is long or if its peers send many contents. It then reads the
- * files again, and merges one partition at a time.
+ * does without the cache if its journal does not fit beside its snapshot, or if its peers send many
+ * contents. It then reads the files again, and merges one partition at a time.
  *
  * @module
  */
@@ -14,6 +14,7 @@ import type { LoadTally } from '../loading/load.ts'
 import type { InstancePlane } from '../plane.ts'
 import type { StoredInstance } from '../record/record.ts'
 import { wallMsOf } from '../record/stamp.ts'
+import { recordBytes } from '../retention/sizes.ts'
 import { NO_SNAPSHOT, type FileHeader } from './codec.ts'
 import type { LineFilter } from './disk.ts'
 import { expectedHeapBytes } from './expected-heap.ts'
@@ -27,6 +28,8 @@ export interface StagingOptions extends Pick<ReadOptions, 'files' | 'node' | 'lo
 
 /** The share of the memory limit that a start may use beyond its table, which takes up to 75 %. */
 const SPARE_SHARE = 0.1
+/** The share of the memory limit that a snapshot and a long journal may take together. */
+const FILES_SHARE = 0.6
 /** Instances that are handled in one step, which takes a few milliseconds. */
 const STEP_SIZE = 1_000
 
@@ -51,8 +54,14 @@ export class StagedRecords {
   async read(signal: AbortSignal): Promise<void> {
     const { files, plane } = this.#options
     const { core } = plane
-    const spareBytes = SPARE_SHARE * (core.options.memoryLimitBytes ?? Infinity)
-    const stored = await readWarmStart({ ...this.#options, journalMaxBytes: spareBytes }, signal)
+    const limitBytes = core.options.memoryLimitBytes ?? Infinity
+    const spareBytes = SPARE_SHARE * limitBytes
+    const journalRoom = (fileBytes: number, beside: readonly StoredInstance[]): number => {
+      if (fileBytes <= spareBytes) return Infinity
+      const usedBytes = beside.reduce((sum, { record }) => sum + recordBytes(record), 0)
+      return Math.max(spareBytes, FILES_SHARE * limitBytes - usedBytes)
+    }
+    const stored = await readWarmStart({ ...this.#options, journalRoom }, signal)
     if (!stored) return
     const { snapshot, clock, instances, journaled } = stored
     if (clock > 0) core.startAfter(clock)
