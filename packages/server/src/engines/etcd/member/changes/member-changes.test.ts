@@ -7,8 +7,13 @@ import type { Ask } from '../any-member.ts'
 import { MemberChanges } from './member-changes.ts'
 
 const IN_PROGRESS = { code: 'unavailable', details: { reason: 'change_in_progress' } }
-const voter = (n: number) =>
-  ({ ID: `${n}`, name: `n${n}`, peerURLs: [`http://n${n}`], isLearner: false }) as EtcdMember
+const voter = (n: number): EtcdMember => ({
+  ID: `${n}`,
+  name: `n${n}`,
+  peerURLs: [`http://n${n}`],
+  clientURLs: [],
+  isLearner: false,
+})
 const learner = (n: number, name = `n${n}`) => ({ ...voter(n), name, isLearner: true })
 
 interface Request extends EtcdMember {
