@@ -5,6 +5,7 @@
  */
 
 import { pause, systemClock } from '@rollcall/runtime'
+import { StackMapper } from '@rollcall/runtime/stack-mapper'
 import { CommanderError } from 'commander'
 import {
   capitalized,
@@ -82,7 +83,7 @@ function bugText(error: unknown): string {
   if (!(error instanceof Error))
     return `This is a bug in rollcall. It threw a value that is not an error: ${String(error)}`
   if ('syscall' in error) return error.message
-  return `This is a bug in rollcall. ${error.stack ?? error.message}`
+  return `This is a bug in rollcall. ${new StackMapper().map(error).stack ?? error.message}`
 }
 
 export function keyNotFound(key: string): RegistryError {

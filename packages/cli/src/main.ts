@@ -10,6 +10,7 @@ import process from 'node:process'
 import { isatty } from 'node:tty'
 import { fileAdvice } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
+import { StackMapper } from '@rollcall/runtime/stack-mapper'
 import { EXIT } from './errors.ts'
 import { confirm, hasTerminal, standardIo } from './io/standard-io.ts'
 import { endWithNpx, openLifetime } from './lifetime.ts'
@@ -17,6 +18,8 @@ import { setTitle } from './process-title.ts'
 import { runProgram } from './program.ts'
 import { loadServer } from './server-module.ts'
 import { END_ORPHANS, endOrphans } from './supervisor/guard.ts'
+
+process.on('uncaughtExceptionMonitor', (error) => void new StackMapper().map(error))
 
 // The agent registers this process under its title. Setting the title also hides secrets that
 // were given as options from the process list.

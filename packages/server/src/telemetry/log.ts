@@ -7,6 +7,7 @@
 
 import { unicodeEscape } from '@rollcall/protocol'
 import type { LogFields, Logger } from '@rollcall/runtime'
+import { StackMapper } from '@rollcall/runtime/stack-mapper'
 import { pino, stdSerializers, stdTimeFunctions } from 'pino'
 import { FdSink, type LogSink } from './fd-sink.ts'
 
@@ -32,13 +33,15 @@ export interface NodeLog extends Logger {
 }
 
 export function createLog({ level, fields = {}, sink = stderrSink() }: LogOptions): NodeLog {
+  const stacks = new StackMapper()
+  const serialize = (error: Error): object => stdSerializers.err(stacks.map(error))
   const log = pino(
     {
       level,
       base: fields,
       timestamp: stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
-      serializers: { err: stdSerializers.err, error: stdSerializers.err },
+      serializers: { err: serialize, error: serialize },
       redact: { paths: REDACTED, censor: '****' },
     },
     {
