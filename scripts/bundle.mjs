@@ -20,11 +20,15 @@ import { basename, join } from 'node:path'
 import { LIBRARIES, ON_DEMAND } from './bundle/bundle-on-demand.mjs'
 import { SEPARATOR, licensesOf } from './bundle/licenses.mjs'
 import { minifyAgain } from './bundle/minify-again.mjs'
+import { publish } from './bundle/publish.mjs'
 import { manualFiles } from './manual/write-manual.mjs'
 import { ROOT } from './processes/run-step.mjs'
+import { lockSetup } from './processes/setup-lock.mjs'
 import { SWAGGER_FILES, SWAGGER_LICENSES, swaggerLicenses } from './bundle/swagger-licenses.mjs'
 
-const OUT = join(ROOT, 'dist')
+const DIST = join(ROOT, 'dist')
+/** The unfinished build. It is beside `dist/`, since source maps contain relative paths. */
+const OUT = join(ROOT, 'dist.next')
 /** The modules of the SDK, by their name in `dist/`. */
 const SDKS = { index: 'index', browser: 'browser/index' }
 /** The entries of threads. */
@@ -33,8 +37,8 @@ const WORKERS = {
   'grpc-worker': 'packages/server/src/fronts/nacos/grpc/thread/grpc-worker.ts',
   'syntax-worker': 'packages/server/src/node/syntax/syntax-worker.ts',
 }
-/** Written last, so that the next run repeats an interrupted one. */
-const LICENSES = join(OUT, 'third-party-licenses.txt')
+/** Published last, so that the next run repeats an interrupted one. */
+const LICENSES = 'third-party-licenses.txt'
 
 const PACKAGE_FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+\//
 
@@ -91,6 +95,14 @@ const ONLY_AGENT = {
   },
 }
 
+/**
+ * For the command, whose `StackMapper` reads these files.
+ *
+ * @satisfies {import('esbuild').BuildOptions}
+ */
+const WITH_MAPS = { sourcemap: 'external', sourcesContent: false }
+
+process.on('exit', lockSetup())
 if (!isUpToDate()) await bundle()
 
 async function bundle() {
@@ -133,6 +145,7 @@ async function bundle() {
   const builds = await Promise.all([
     build({
       ...node,
+      ...WITH_MAPS,
       entryPoints: { main: 'packages/cli/src/main.ts' },
       splitting: true,
       plugins: [ONLY_AGENT, ON_DEMAND],
@@ -140,8 +153,8 @@ async function bundle() {
       minifyWhitespace: true,
       lineLimit: 200,
     }),
-    build({ ...node, ...AS_COMMONJS, banner: {}, entryPoints: LIBRARIES }),
-    build({ ...node, entryPoints: WORKERS, minifyWhitespace: true, lineLimit: 200 }),
+    build({ ...node, ...AS_COMMONJS, ...WITH_MAPS, banner: {}, entryPoints: LIBRARIES }),
+    build({ ...node, ...WITH_MAPS, entryPoints: WORKERS, minifyWhitespace: true, lineLimit: 200 }),
     ...[sdk, browser].flatMap((each) => [build(each), build({ ...each, ...AS_COMMONJS })]),
   ])
   nameSources(builds[0].metafile)
@@ -156,7 +169,11 @@ async function bundle() {
   const files = builds.flatMap(({ metafile }) => Object.keys(metafile.inputs))
   const { bundleDashboard } = await import('./bundle/bundle-dashboard.mjs')
   files.push(...(await bundleDashboard(join(OUT, 'ui'))))
-  writeFileSync(LICENSES, [...licensesOf(ROOT, files), swaggerLicenses()].join(SEPARATOR))
+  writeFileSync(
+    join(OUT, LICENSES),
+    [...licensesOf(ROOT, files), swaggerLicenses()].join(SEPARATOR),
+  )
+  publish(OUT, DIST, LICENSES)
 }
 
 /**
@@ -202,7 +219,7 @@ async function bundleTypes() {
 
 /** Whether the bundle is newer than all that it was made from. */
 function isUpToDate() {
-  if (!existsSync(LICENSES)) return false
+  if (!existsSync(join(DIST, LICENSES))) return false
   const sources = [
     'package-lock.json',
     'scripts/bundle.mjs',
@@ -218,7 +235,7 @@ function isUpToDate() {
       filesIn(`packages/${name}/src`, /(?<!\.test)\.(tsx?|css)$/),
     ),
   ]
-  const builtMs = statSync(LICENSES).mtimeMs
+  const builtMs = statSync(join(DIST, LICENSES)).mtimeMs
   return sources.every((path) => statSync(join(ROOT, path)).mtimeMs <= builtMs)
 }
 

@@ -20,6 +20,7 @@ import {
 } from './programs/installed-packages.mjs'
 import { provide } from './programs/provide.mjs'
 import { ROOT, StepFailure, runStep } from './processes/run-step.mjs'
+import { lockSetup } from './processes/setup-lock.mjs'
 
 export const COMPILER = 'node_modules/typescript-native/bin/tsc'
 /** An npm that runs this script passes its own options on. */
@@ -29,8 +30,13 @@ const NODE_MIN = { major: 20, minor: 19 }
 /** Throws `StepFailure` after it has printed the error. */
 export function setUp() {
   checkNode()
-  installPackages()
-  build()
+  const release = lockSetup()
+  try {
+    installPackages()
+    build()
+  } finally {
+    release()
+  }
 }
 
 /** Throws `StepFailure` after it has printed the error. */
