@@ -16,7 +16,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Child, stopRequests } from './processes/child.mjs'
 import { ROOT, StepFailure } from './processes/run-step.mjs'
 import { unobtainable } from './programs/provide.mjs'
-import { setUp, setUpPrograms } from './setup.mjs'
+import { EXPORT_PATH, setUp, setUpPrograms } from './setup.mjs'
 
 const COMMAND = 'packages/cli/bin/rollcall.js'
 const FOLDER = '.rollcall/cluster'
@@ -138,11 +138,12 @@ function printGuide() {
 The cluster is ready, and ${leader.id} is its leader.
 dashboard: http://${follower.http}/ui/
 
-To see a failover, run these commands in a second terminal:
-  npx rollcall kv put greeting hello --server ${leader.http}
+To see a failover, run these commands in this folder, in a second terminal:
+  ${EXPORT_PATH}
+  rollcall kv put greeting hello --server ${leader.http}
   kill ${ready.get(leader)}    # stops the leader
-  npx rollcall members --server ${follower.http}
-  npx rollcall kv get greeting --server ${follower.http}
+  rollcall members --server ${follower.http}
+  rollcall kv get greeting --server ${follower.http}
 
 Watch the page "Cluster" of the dashboard: another node becomes the leader, and
 ${leader.id} returns after ${RESTART_AFTER_MS / 1_000} seconds. Ctrl-C stops the cluster.

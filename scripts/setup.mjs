@@ -23,6 +23,8 @@ import { ROOT, StepFailure, runStep } from './processes/run-step.mjs'
 import { lockSetup } from './processes/setup-lock.mjs'
 
 export const COMPILER = 'node_modules/typescript-native/bin/tsc'
+/** Makes the checkout's commands available in a shell. `npx` would check the build at each call. */
+export const EXPORT_PATH = 'export PATH="$PWD/node_modules/.bin:$PATH"'
 /** An npm that runs this script passes its own options on. */
 const UNINHERITED = ['--no-dry-run', '--no-global']
 const NODE_MIN = { major: 20, minor: 19 }

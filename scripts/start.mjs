@@ -8,7 +8,7 @@
  */
 import { Child, describeEnd, stopRequests } from './processes/child.mjs'
 import { StepFailure } from './processes/run-step.mjs'
-import { setUp } from './setup.mjs'
+import { EXPORT_PATH, setUp } from './setup.mjs'
 
 const COMMAND = 'packages/cli/bin/rollcall.js'
 const STOP_WITHIN_MS = 15_000
@@ -22,6 +22,7 @@ async function start() {
     if (error instanceof StepFailure) return 1
     throw error
   }
+  console.log(`To use "rollcall" in another terminal, run in this folder: ${EXPORT_PATH}`)
   const registry = new Child({
     args: [COMMAND, 'start', ...process.argv.slice(2)],
     env: { ...process.env, ROLLCALL_PARENT_PIPE: '1' },

@@ -15,7 +15,7 @@ import { Reader } from '../support/reader.ts'
 
 const README = read('README.md')
 /** The commands in the tables and sentences of the README. */
-const INLINE = /^(rollcall |raftd |curl |java |npm start -- )/
+const INLINE = /^(export PATH=|rollcall |raftd |curl |java |npm start -- )/
 /** `npm test` would run the tests again, and a mirror needs another registry; see `conformance/mirror`. */
 const NOT_RUN = /^(npm test|rollcall mirror )/
 const CLUSTER = 'npm run cluster'
@@ -74,15 +74,15 @@ function read(page: string): string {
 }
 
 async function followReadme(reader: Reader): Promise<void> {
-  let isInstalled = false
+  await reader.run('PATH_AT_LOGIN=$PATH')
   for (const step of stepsOf(README, INLINE)) {
     if ('file' in step || NOT_RUN.test(step.command)) continue
     const { command } = step
-    // Both exceptions are instructions in the text of the README.
+    // This exception is an instruction in the text of the README.
     if (command.startsWith('npm start -- ')) await reader.stop('npm start')
-    const needsNpx = !isInstalled && /^(rollcall|raftd) /.test(command)
-    await reader.type({ ...step, command: needsNpx ? `npx ${command}` : command })
-    isInstalled ||= command.startsWith('npm install -g')
+    await reader.type(step)
+    // From here on, the installed command is used, as in a new terminal.
+    if (command.startsWith('npm install -g')) await reader.run('PATH=$PATH_AT_LOGIN')
   }
 }
 
@@ -90,7 +90,9 @@ async function followReadme(reader: Reader): Promise<void> {
 async function stopLeader(reader: Reader): Promise<void> {
   const guide = await reader.outputOf(CLUSTER)
   const [, leader, dashboard] = /(\S+) is its leader\.\ndashboard: (\S+)/.exec(guide) ?? []
-  const [put = '', kill = '', members = '', get = ''] = guide.match(/(?<=^ {2})\S.*/gm) ?? []
+  const [path = '', put = '', kill = '', members = '', get = ''] =
+    guide.match(/(?<=^ {2})\S.*/gm) ?? []
+  expect(README).toContain(`\`${path}\``)
   await reader.follow([{ command: put }, { command: kill }])
   await until('another node is the leader', async () => {
     expect(await reader.outputOf(CLUSTER)).toContain(`${leader} has stopped`)

@@ -18,7 +18,7 @@ const execute = promisify(execFile)
 
 /** Commands that change nothing. A person types more slowly than a test, which repeats them instead. */
 const READS =
-  /^(curl(?!.*(-X|\/register))|cat|(npx )?rollcall (services|instances|explain|consumers|locks|leaders|members|\w+ (list|get)))\b/
+  /^(curl(?!.*(-X|\/register))|cat|rollcall (services|instances|explain|consumers|locks|leaders|members|\w+ (list|get)))\b/
 /** A service with two instances could give the expected answer to `curl` once by chance. */
 const IN_A_ROW = 3
 /** The commands that occupy a terminal, each with what it prints when it is ready. */
