@@ -20,6 +20,7 @@ import { basename, join } from 'node:path'
 import { LIBRARIES, ON_DEMAND } from './bundle/bundle-on-demand.mjs'
 import { SEPARATOR, licensesOf } from './bundle/licenses.mjs'
 import { minifyAgain } from './bundle/minify-again.mjs'
+import { COMMONJS_NAMES, WORKERS } from './bundle/node-entries.mjs'
 import { publish } from './bundle/publish.mjs'
 import { manualFiles } from './manual/write-manual.mjs'
 import { ROOT } from './processes/run-step.mjs'
@@ -31,26 +32,10 @@ const DIST = join(ROOT, 'dist')
 const OUT = join(ROOT, 'dist.next')
 /** The modules of the SDK, by their name in `dist/`. */
 const SDKS = { index: 'index', browser: 'browser/index' }
-/** The entries of threads. */
-const WORKERS = {
-  'access-worker': 'packages/server/src/node/access/access-worker.ts',
-  'grpc-worker': 'packages/server/src/fronts/nacos/grpc/thread/grpc-worker.ts',
-  'syntax-worker': 'packages/server/src/node/syntax/syntax-worker.ts',
-}
 /** Published last, so that the next run repeats an interrupted one. */
 const LICENSES = 'third-party-licenses.txt'
 
 const PACKAGE_FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+\//
-
-/** CommonJS packages in an ES module still look for these names. */
-const COMMONJS_NAMES = `
-import { createRequire as createRequireOfBundle } from 'node:module'
-import { dirname as dirnameOfBundle } from 'node:path'
-import { fileURLToPath as pathOfBundle } from 'node:url'
-const require = createRequireOfBundle(import.meta.url)
-const __filename = pathOfBundle(import.meta.url)
-const __dirname = dirnameOfBundle(__filename)
-`.trim()
 
 /**
  * The libraries of the SDK require only built-in modules. They cannot use `COMMONJS_NAMES`, since
@@ -224,6 +209,7 @@ function isUpToDate() {
     'package-lock.json',
     'scripts/bundle.mjs',
     'scripts/bundle/bundle-on-demand.mjs',
+    'scripts/bundle/node-entries.mjs',
     'scripts/bundle/plain-types.mjs',
     'scripts/bundle/licenses.mjs',
     SWAGGER_LICENSES,

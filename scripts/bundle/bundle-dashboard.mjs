@@ -12,6 +12,22 @@ import { ROOT } from '../processes/run-step.mjs'
 /** Its file is copied, so it is not among the modules. */
 const FONT = 'node_modules/@fontsource-variable/inter/'
 
+/**
+ * The settings that the build shares with `npm run dev`.
+ *
+ * @type {import('vite').InlineConfig}
+ */
+export const DASHBOARD = {
+  configFile: false,
+  root: join(ROOT, 'packages/dashboard'),
+  logLevel: 'warn',
+  resolve: {
+    conditions: ['rollcall-source', ...defaultClientConditions],
+    // Preact runs code that is written for React, at a sixth of its size.
+    alias: { 'react-dom': 'preact/compat', react: 'preact/compat' },
+  },
+}
+
 const WORKER = "new URL('./worker.ts', import.meta.url)"
 
 /**
@@ -71,16 +87,9 @@ export async function bundleDashboard(outDir) {
     },
   }
   await build({
-    configFile: false,
-    root: join(ROOT, 'packages/dashboard'),
+    ...DASHBOARD,
     base: './',
-    logLevel: 'warn',
     plugins: [workerAsChunk, withoutUnusedSchemas, listFiles],
-    resolve: {
-      conditions: ['rollcall-source', ...defaultClientConditions],
-      // Preact runs code that is written for React, at a sixth of its size.
-      alias: { 'react-dom': 'preact/compat', react: 'preact/compat' },
-    },
     // The content security policy allows no inlined files.
     build: {
       outDir,
