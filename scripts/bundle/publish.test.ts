@@ -17,7 +17,7 @@ test('leaves exactly the new build', async () => {
   await using folder = await temporaryFolder()
   const target = writeBuild(folder.path, 'old', ['done', 'main', 'gone/a', 'ui/a'])
   publish(writeBuild(folder.path, 'new', ['done', 'main', 'ui/b']), target, 'done')
-  expect(new Set(readdirSync(target, { recursive: true }))).toEqual(
+  expect(new Set(readdirSync(target, { encoding: 'utf8', recursive: true }))).toEqual(
     new Set(['done', 'main', 'ui', 'ui/b']),
   )
   expect(readFileSync(join(target, 'main'), 'utf8')).toBe('new')
