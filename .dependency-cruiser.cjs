@@ -1,5 +1,5 @@
-// The import table of docs/architecture.md, as rules. Each row: a room and what it may import
-// of ours. Anything else of ours is refused; libraries are judged in review, not here.
+// The import tables of docs/internals/packages.md, as rules. Each row: a room and what it may
+// import of ours. Anything else of ours is refused; libraries are judged in review, not here.
 
 const PACKAGES = 'packages/[^/]+/(src|dist)/'
 const server = (folder) => `^packages/server/src/${folder}/`
@@ -22,7 +22,7 @@ const security = server('security')
 const mayImport = (name, from, allowed) => ({
   name: `${name}-imports`,
   severity: 'error',
-  comment: `${name} may import only what its row of the table in docs/architecture.md allows.`,
+  comment: `${name} may import only what its row of the table in docs/internals/packages.md allows.`,
   from: { path: from, pathNot: ['\\.test\\.ts$', '/testing/'] },
   to: { path: [PACKAGES, '^tests/', '^bench/', '^scripts/'], pathNot: [from, ...allowed] },
 })
