@@ -3,7 +3,7 @@
  * `Facts` is derived from the declarations.
  *
  * Files and messages carry the facts in the order of `FACTS`, so a new one comes last.
- * `CONTRIBUTING.md` lists the other files that it needs.
+ * `docs/internals/recipes.md` lists the other files that it needs.
  *
  * @module
  */
