@@ -23,6 +23,8 @@ updates:
         update-types: ['version-update:semver-major']
       - dependency-name: typescript
         update-types: ['version-update:semver-major']
+      - dependency-name: '@prefresh/vite'
+        update-types: ['version-update:semver-major']
       - dependency-name: light-my-request
 
   - package-ecosystem: github-actions
