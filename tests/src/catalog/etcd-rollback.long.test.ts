@@ -7,11 +7,12 @@
 import { RollcallClient } from '@rollcall/client'
 import { API_BASE } from '@rollcall/protocol'
 import { untilAborted } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { TcpProxy, until } from '@rollcall/runtime/testing'
 import { EtcdMembers, startGrpcProxy } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { CatalogClient } from '../support/catalog-client.ts'
 import { call, callJson } from '../support/http.ts'
+import { ShardWorkers } from '../support/shard-workers.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { EventStream } from '../support/sse.ts'
 
@@ -85,4 +86,28 @@ test('a lock from before the copy gets no second holder', async () => {
   await Promise.all([ended, waiter])
   expect(events).toEqual(['first starts', 'first stops', 'second starts'])
   expect(await callJson(`${node.url}/v1/kv/leader`)).toMatchObject([{ Session: session.ID }])
+})
+
+test('a shard waits for a worker that joined after the copy, and that is told late', async () => {
+  await using etcd = await EtcdMembers.start({ members: 1 })
+  await using node = await startServer({ args: ['--etcd', etcd.endpoints.join()] })
+  await using client = new RollcallClient({ servers: [node.url] })
+  await client.groups.put('g', { source: { count: 4 }, debounceMs: 0 })
+  await using workers = new ShardWorkers([])
+  workers.start('w1', '--server', node.url)
+  await workers.untilLoads(4)
+  etcd.copyFolders()
+  await using cable = await TcpProxy.open(new URL(node.url).host)
+  workers.start('w2', '--server', cable.url, '--ttl', '15s')
+  await workers.untilLoads(2, 2)
+
+  cable.cut()
+  await etcd.restartFromCopy()
+
+  await until(
+    'the second worker has stopped',
+    () => workers.owned()['w2']?.length === 0 || undefined,
+  )
+  await workers.untilLoads(0, 4)
+  expect(workers.overlaps()).toEqual([])
 })

@@ -1,11 +1,10 @@
 import { silentLog, start } from '@rollcall/runtime'
-import { collectGarbage, until } from '@rollcall/runtime/testing'
+import { collectGarbage } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { encodeJson } from '../../catalog/engine/json-value.ts'
 import { failingOf, type GroupSpec } from '../../catalog/index.ts'
 import { publicationOf } from '../../catalog/groups/publication.ts'
 import { groupPublicationKey, groupSpecKey } from '../../catalog/key-schema.ts'
-import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
 import { setUpGroup } from '../../testing/catalog/group-harness.ts'
 
 test('six shards on two members are three and three; a third member takes one from each', async () => {
@@ -63,23 +62,6 @@ test('a plan that could not be stored is repeated soon', async () => {
   t.harness.engine.mend()
   await t.pass(2_000, a, b)
   expect(t.loads(a, b)).toEqual([3, 3])
-})
-
-test('shards are assigned again after a restore', async () => {
-  const t = await setUpGroup()
-  await using _harness = t.harness
-  await using _coordinator = t.coordinator('n1')
-  await t.pass(3_000, await t.join('a'))
-  const file = await backupOf(t.harness.engine)
-  const restored = t.catalog.backups.restore(inPieces(file))
-  await until('the backup is restored', async () => {
-    await t.clock.advance(50)
-    return t.catalog.backups.status().state === 'idle' || undefined
-  })
-  await restored
-  const b = await t.join('b')
-  await t.pass(3_000, b)
-  expect(t.loads(b)).toEqual([6])
 })
 
 test('another node continues when the coordinator is gone', async () => {

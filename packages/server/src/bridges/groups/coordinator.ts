@@ -153,7 +153,8 @@ export class GroupCoordinator implements Actor {
   #listOf(group: GroupEntry): LimitedList {
     const { catalog, limits } = this.#options
     const quota = catalog.groups.budget.quotaOf(group, limits)
-    return { ...this.#lists.of(specOf(group)), quota }
+    const formerAssignments = catalog.groups.formerOwners.assignmentsOf(group)
+    return { ...this.#lists.of(specOf(group)), quota, formerAssignments }
   }
 
   async #coordinate(signal: AbortSignal): Promise<void> {
@@ -226,8 +227,8 @@ export class GroupCoordinator implements Actor {
   }
 }
 
-function stateOf({ changes }: GroupEntry, { version }: LimitedList): string {
-  return `${changes} ${version}`
+function stateOf({ changes }: GroupEntry, { version, formerAssignments }: LimitedList): string {
+  return `${changes} ${version} ${formerAssignments.length}`
 }
 
 function count({ total, unassigned }: GroupPlan): ShardCounts {

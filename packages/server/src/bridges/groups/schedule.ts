@@ -24,8 +24,8 @@ import type { ShardList } from './shard-lists.ts'
 const RECONCILE_MS = 60_000
 const RETRY_MS = 1_000
 
-/** The shards of a group, and how many of them may get an owner. */
-export type LimitedList = ShardList & { readonly quota: number }
+/** The shards of a group, and what restricts which of them may get an owner. */
+export type LimitedList = ShardList & Required<Pick<PlanRequest, 'quota' | 'formerAssignments'>>
 
 interface Forgetting {
   readonly room: () => AbsentRoom
@@ -75,7 +75,7 @@ export class GroupSchedule {
    */
   next(group: GroupEntry, list: LimitedList, nowMs: number): GroupPlan | undefined {
     this.#noteEnded(group, nowMs)
-    const seen = `${group.inputs} ${list.version} ${list.isComplete}`
+    const seen = `${group.inputs} ${list.version} ${list.isComplete} ${list.formerAssignments.length}`
     if (seen !== this.#inputs || this.#cancels.size > 0) {
       this.#inputs = seen
       this.#planAtMs ??= nowMs + specOf(group).debounceMs
@@ -158,13 +158,13 @@ export class GroupSchedule {
 /** Plans the shards of a group in the view. */
 export function planGroup(
   group: GroupEntry,
-  { shards, isComplete, quota, omitted = [] }: LimitedList & Pick<PlanRequest, 'omitted'>,
+  list: LimitedList & Pick<PlanRequest, 'omitted'>,
   endedForMs: PlanRequest['endedForMs'],
 ): GroupPlan {
   const { members, assignments, acks, checkpoints } = group
   const generation = group.published?.generation ?? 0
   const state = { spec: specOf(group), generation, members, assignments, acks, checkpoints }
-  return plan({ state, shards, isComplete, quota, omitted, endedForMs })
+  return plan({ ...list, state, endedForMs })
 }
 
 export function specOf({ spec }: GroupEntry): GroupSpec {

@@ -24,6 +24,7 @@ import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import { revisionConflict } from '../refusals.ts'
 import { saveCheckpoint, type CheckpointRequest } from './checkpoints.ts'
 import type { Drains } from './drains.ts'
+import { FormerOwners } from './former-owners.ts'
 import { checkGroupName, encodeSpec } from './group-checks.ts'
 import { GroupMembers } from './group-members.ts'
 import { ackOf, type GroupSpec, type PublicationRecord } from './group-records.ts'
@@ -44,6 +45,7 @@ export class Groups {
   readonly members: GroupMembers
   readonly reports: WorkerReports
   readonly budget: ShardBudget
+  readonly formerOwners: FormerOwners
   readonly #parts: GroupWriteParts
   readonly #core: CatalogCore
 
@@ -53,6 +55,10 @@ export class Groups {
     this.members = new GroupMembers(this.#parts)
     this.reports = new WorkerReports(core, this.members)
     this.budget = new ShardBudget(() => core.tables.groups)
+    this.formerOwners = new FormerOwners(core.options.clock)
+    core.view.replacements.add(() => {
+      this.formerOwners.noteView(core.tables)
+    })
   }
 
   /** Throws `group_not_found`. */

@@ -61,6 +61,8 @@ export interface PlanRequest {
   readonly omitted?: Iterable<string>
   /** How many of the shards may get an owner. Default: all. */
   readonly quota?: number
+  /** Assignments that the catalog has lost, and whose owners may still work. Default: none. */
+  readonly formerAssignments?: readonly Assignment[]
   /** Returns how long ago the coordinator first saw that a membership and its lease had ended. */
   readonly endedForMs: (inc: number) => number
 }
@@ -143,7 +145,7 @@ interface Holders {
   readonly againInMs: number | undefined
 }
 
-function findHolders({ state, endedForMs }: PlanRequest): Holders {
+function findHolders({ state, formerAssignments = [], endedForMs }: PlanRequest): Holders {
   const { spec, members, assignments, acks } = state
   const owners = new Map<string, string>()
   const held = new Set<string>()
@@ -165,6 +167,9 @@ function findHolders({ state, endedForMs }: PlanRequest): Holders {
     }
     for (const shard of shards.keys()) held.add(shard)
     for (const shard of unreleased(assignment, ack).keys()) held.add(shard)
+  }
+  for (const { shards, revoking } of formerAssignments) {
+    for (const shard of [...shards.keys(), ...revoking.keys()]) held.add(shard)
   }
   return { owners, held, over, againInMs }
 }

@@ -1,0 +1,116 @@
+import { until } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
+import { setUpGroup } from '../../testing/catalog/group-harness.ts'
+import { encodeJson } from '../engine/json-value.ts'
+import { groupPartKey, groupSpecKey } from '../key-schema.ts'
+
+/** The worker `a` has all six shards, and a ttl of 5 s. `early` is a backup from before it joined. */
+async function setUp() {
+  const t = await setUpGroup({ debounceMs: 0 })
+  const coordinator = t.coordinator('n1')
+  const early = await backupOf(t.harness.engine)
+  const a = await t.join('a')
+  await t.pass(2_000, a)
+  const restore = async (file?: typeof early) => {
+    const restored = t.catalog.backups.restore(inPieces(file ?? (await backupOf(t.harness.engine))))
+    await until('the backup is restored', async () => {
+      await t.clock.advance(50)
+      return t.catalog.backups.status().state === 'idle' || undefined
+    })
+    await restored
+  }
+  const stop = async () => {
+    await coordinator[Symbol.asyncDispose]()
+    await t.harness[Symbol.asyncDispose]()
+  }
+  const former = () => t.groups.formerOwners.assignmentsOf(t.groups.get('g'))
+  return { ...t, a, early, restore, former, [Symbol.asyncDispose]: stop }
+}
+
+test('the shards of a worker that is cut off wait for its ttl, also if the backup does not know the worker', async () => {
+  await using t = await setUp()
+  await t.restore(t.early)
+  const b = await t.join('b')
+  await t.pass(10_500, b)
+  expect(t.loads(b)).toEqual([0])
+  expect(t.observer.countsOf(t.groups.get('g')).idle).toEqual({ awaiting_release: 6 })
+  await t.pass(1_000, b)
+  expect(t.loads(b)).toEqual([6])
+})
+
+test('a worker that has stopped and joined again frees its own shards at once, and no others', async () => {
+  await using t = await setUp()
+  const b = await t.join('b')
+  await t.pass(1_000, t.a, b)
+  const before = [...(t.assignmentOf(t.a)?.shards.keys() ?? [])]
+  await t.restore()
+  await t.catalog.leases.revoke(t.a.lease)
+  const again = await t.join('a')
+  await t.pass(2_000, again)
+  expect([...(t.assignmentOf(again)?.shards.keys() ?? [])].sort()).toEqual(before.sort())
+  expect(before).toHaveLength(3)
+})
+
+test('a process that takes the name while the old lease lives waits until all nodes have told their workers', async () => {
+  await using t = await setUp()
+  await t.restore()
+  const standby = await t.join('a')
+  for (let second = 0; second < 5; second += 1) {
+    await t.catalog.leases.keepAlive([t.a.lease])
+    await t.pass(1_000, standby)
+  }
+  expect(t.loads(standby)).toEqual([0])
+  await t.pass(1_500, standby)
+  expect(t.loads(standby)).toEqual([6])
+})
+
+test('shards that the worker was still stopping are held too', async () => {
+  await using t = await setUp()
+  const b = await t.join('b')
+  await t.pass(500, b)
+  expect(t.assignmentOf(t.a)?.revoking.size).toBe(3)
+  await t.restore(t.early)
+  const c = await t.join('c')
+  await t.pass(3_000, c)
+  expect(t.loads(c)).toEqual([0])
+})
+
+test('a worker whose lease was revoked just before is still awaited, also after a second restore', async () => {
+  await using t = await setUp()
+  await t.catalog.leases.revoke(t.a.lease)
+  await t.restore(t.early)
+  await t.restore(t.early)
+  expect(t.former()).toHaveLength(1)
+  await t.clock.advance(11_000)
+  expect(t.former()).toEqual([])
+})
+
+test('a worker that has confirmed its stop is not awaited', async () => {
+  await using t = await setUp()
+  await t.groups.members.leave(t.a)
+  await t.restore(t.early)
+  expect(t.former()).toEqual([])
+})
+
+test.for([
+  ['its settings have changed', groupSpecKey('g'), 'put'],
+  ['a member has left', groupPartKey('g', 'assignment', 'a'), 'delete'],
+] as const)(
+  'a node that has only skipped changes of a group awaits nobody: %s',
+  async ([, key, kind]) => {
+    await using t = await setUp()
+    const before = t.groups.get('g')
+    t.harness.engine.pauseWatches()
+    const change =
+      kind === 'put' ? { kind, key, value: encodeJson({ ...before.spec }) } : { kind, key }
+    await t.harness.engine.commit({ compares: [], then: [change] })
+    t.harness.engine.compact()
+    t.harness.engine.resumeWatches()
+    await until('the view is new', async () => {
+      await t.clock.advance(50)
+      return t.groups.get('g') !== before || undefined
+    })
+    expect(t.former()).toEqual([])
+  },
+)

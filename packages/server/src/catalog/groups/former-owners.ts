@@ -1,0 +1,89 @@
+/**
+ * Remembers who worked on which shards before the content of the catalog was replaced, by a restore
+ * or by an etcd that returned from an older copy. The new content has no members and assignments,
+ * but a worker continues until it learns that its membership has ended.
+ *
+ * @module
+ */
+
+import { appendTo, type Clock } from '@rollcall/runtime'
+import type { ViewTables } from '../view/tables.ts'
+import { ackOf, type Assignment } from './group-records.ts'
+import type { GroupEntry } from './group-table.ts'
+
+/**
+ * How much later than this node another node may load the new content and tell its workers. It
+ * covers the longest backoff of a broken watch.
+ */
+const NOTICE_MS = 6_000
+
+type GroupTables = Pick<ViewTables, 'groups' | 'leases'>
+
+interface WorkerLease {
+  readonly lease: number
+  readonly ttlMs: number
+}
+
+interface FormerOwner extends WorkerLease {
+  readonly member: string
+  readonly assignment: Assignment
+  /** The monotonic time by which the worker's node has told it, unless the worker is cut off. */
+  readonly toldAtMs: number
+}
+
+export class FormerOwners {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #byGroup = new Map<string, FormerOwner[]>()
+  #tables: GroupTables | undefined
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  /** Compares the tables of a new view with the previous ones. Call it for each view. */
+  noteView(tables: GroupTables): void {
+    const before = this.#tables
+    this.#tables = tables
+    if (!before) return
+    const toldAtMs = this.#clock.monotonicMs() + NOTICE_MS
+    for (const [name, group] of before.groups.from('')) {
+      const next = tables.groups.get(name)
+      // Replaced content has new revisions. Otherwise, the node has only skipped some changes.
+      if (next?.specRevision === group.specRevision) continue
+      for (const [member, assignment] of group.assignments) {
+        if (next?.assignments.get(member)?.inc === assignment.inc) continue
+        const lease = leaseOf(group, { member, inc: assignment.inc }, before)
+        if (lease) appendTo(this.#byGroup, name, { ...lease, member, assignment, toldAtMs })
+      }
+    }
+  }
+
+  /** Returns the assignments of a group's former owners that may still work. */
+  assignmentsOf(group: GroupEntry): readonly Assignment[] {
+    const known = this.#byGroup.get(group.name) ?? []
+    const working = known.filter((owner) => !this.#hasStopped(owner, group))
+    if (working.length > 0) this.#byGroup.set(group.name, working)
+    else this.#byGroup.delete(group.name)
+    return working.map(({ assignment }) => assignment)
+  }
+
+  #hasStopped({ member, lease, ttlMs, toldAtMs }: FormerOwner, { members }: GroupEntry): boolean {
+    const nowMs = this.#clock.monotonicMs()
+    if (!members.has(member)) return nowMs >= toldAtMs + ttlMs
+    // A worker joins again only after it has stopped. While its old lease exists, the member may
+    // instead be another process that was waiting for the name.
+    return nowMs >= toldAtMs || this.#tables?.leases.get(lease) === undefined
+  }
+}
+
+/** Returns the lease on which a member's work relies, or undefined if that work has ended. */
+function leaseOf(
+  { members, acks }: GroupEntry,
+  { member, inc }: { readonly member: string; readonly inc: number },
+  { leases }: GroupTables,
+): WorkerLease | undefined {
+  const present = members.get(member)
+  if (present?.inc !== inc) return ackOf(acks, member, inc)?.evicted
+  const meta = leases.get(present.lease)
+  return meta && { lease: meta.id, ttlMs: meta.ttlMs }
+}
