@@ -22,8 +22,27 @@ import type { TrackedRegistration, Renewable } from './registrar-state.ts'
 
 type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }
 
-/** The fields that older nodes reject, the newest first. */
-const NEWER_FIELDS = ['discovery', 'statusReason'] as const
+/**
+ * Whether a registration is repeated without a field if a node rejects it. That is right for a field
+ * that older nodes do not know, unless the instance would behave differently without it. The newest
+ * field comes last.
+ */
+const IS_OMITTED_FOR_OLDER_NODES: Readonly<Record<keyof RegisterBody, boolean>> = {
+  addresses: false,
+  hostname: false,
+  version: false,
+  weight: false,
+  tags: false,
+  metadata: false,
+  status: false,
+  ttlMs: false,
+  session: false,
+  persistent: false,
+  checks: false,
+  removeAfterDownMs: false,
+  statusReason: true,
+  discovery: true,
+}
 
 export function bodyOf({
   registration: { body, discovery },
@@ -44,10 +63,12 @@ export async function registerAtAnyRelease(
   try {
     return await client.register(at, body)
   } catch (error) {
-    const newest = NEWER_FIELDS.find((field) => body[field] !== undefined)
+    const fields = Object.keys(IS_OMITTED_FOR_OLDER_NODES) as (keyof RegisterBody)[]
+    const newest = fields.findLast(
+      (field) => IS_OMITTED_FOR_OLDER_NODES[field] && body[field] !== undefined,
+    )
     if (newest === undefined || !hasCode(error, 'invalid_argument')) throw error
-    const { [newest]: _omitted, ...older } = body
-    return await registerAtAnyRelease(client, at, older)
+    return await registerAtAnyRelease(client, at, { ...body, [newest]: undefined })
   }
 }
 

@@ -6,6 +6,7 @@
  */
 
 import type { History } from '../reads/history.ts'
+import type { FactName } from '../record/facts.ts'
 import type { Content, InstanceRecord } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
 
@@ -21,6 +22,28 @@ const CONTENT_BYTES = 500
 const EVENT_BYTES = 72
 /** The header of a string, and the slot that refers to it. */
 const TEXT_BYTES = 40
+
+/** The size of a number or a constant, which `CONTENT_BYTES` includes. */
+const inContent = (): number => 0
+
+/** The memory that each fact takes beyond `CONTENT_BYTES`. */
+const FACT_SIZES = Object.values<(content: Content) => number>({
+  hostname: ({ hostname }) => textBytes(hostname),
+  addresses: ({ addresses }) => listBytes(addresses),
+  version: ({ version }) => textBytes(version),
+  weight: inContent,
+  tags: ({ tags }) => listBytes(tags),
+  metadata: ({ metadata }) => metadataBytes(metadata),
+  status: inContent,
+  ttlMs: inContent,
+  statusReason: ({ statusReason }) => textBytes(statusReason),
+  persistence: ({ persistence }) => objectBytes(persistence),
+  foreign: ({ foreign }) => textBytes(foreign),
+  registrant: ({ registrant }) => textBytes(registrant),
+  connection: inContent,
+  overlay: ({ overlay }) => textBytes(overlay),
+  clientValues: ({ clientValues }) => textBytes(clientValues),
+} satisfies Record<FactName, (content: Content) => number>)
 
 /** The number of events that every entry keeps, even when memory is short. */
 export const HISTORY_MIN = 2
@@ -46,17 +69,9 @@ export function recordBytes({ content }: InstanceRecord): number {
 
 export function contentBytes(content: Content | null): number {
   if (!content) return 0
-  const { hostname, version, statusReason, foreign, registrant, overlay, clientValues } = content
-  const texts = [hostname, version, statusReason, foreign, registrant, overlay, clientValues]
   let bytes = CONTENT_BYTES
-  for (const list of [texts, content.addresses, content.tags]) {
-    for (const text of list) bytes += textBytes(text)
-  }
-  for (const key in content.metadata) bytes += textBytes(key) + textBytes(content.metadata[key])
-  for (const part of [content.persistence, ...content.unknownFacts]) {
-    // Objects take about twice as much memory as their JSON.
-    if (part) bytes += 2 * textBytes(JSON.stringify(part))
-  }
+  for (const bytesOf of FACT_SIZES) bytes += bytesOf(content)
+  for (const fact of content.unknownFacts) bytes += objectBytes(fact)
   return bytes
 }
 
@@ -64,6 +79,23 @@ export function historyBytes(history: History): number {
   let bytes = 0
   for (const { detail } of history) bytes += EVENT_BYTES + (detail ? TEXT_BYTES + detail.length : 0)
   return bytes
+}
+
+function listBytes(texts: readonly string[]): number {
+  let bytes = 0
+  for (const text of texts) bytes += textBytes(text)
+  return bytes
+}
+
+function metadataBytes(metadata: Content['metadata']): number {
+  let bytes = 0
+  for (const key in metadata) bytes += textBytes(key) + textBytes(metadata[key])
+  return bytes
+}
+
+/** Objects take about twice as much memory as their JSON. */
+function objectBytes(value: unknown): number {
+  return value ? 2 * textBytes(JSON.stringify(value)) : 0
 }
 
 /** V8 may use two bytes for each character of a string that is not ASCII. */
