@@ -5,9 +5,14 @@
  * @module
  */
 
-import { offeredWeightOf, offerOf, type Instance, type SiteChoice } from '@rollcall/protocol'
+import {
+  offeredWeightOf,
+  offerOf,
+  zoneAndIdOf,
+  type Instance,
+  type SiteChoice,
+} from '@rollcall/protocol'
 import { exponentialDelayMs, type Random } from '@rollcall/runtime'
-import { zoneAndIdOf } from '../services/missing-instances.ts'
 
 const SKIP_FIRST_MS = 1_000
 const SKIP_MAX_MS = 60_000

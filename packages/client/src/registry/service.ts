@@ -9,13 +9,13 @@ import {
   reachableAddresses,
   RegistryError,
   statedMachine,
+  zoneAndIdOf,
   type Instance,
   type SiteChoice,
 } from '@rollcall/protocol'
 import { isError, LinkedSignal, messageOf, type ClockAndLog } from '@rollcall/runtime'
 import { callListener } from '../call-listener.ts'
 import { shortReason } from '../http/unanswered.ts'
-import { zoneAndIdOf } from '../services/missing-instances.ts'
 import type { Balancer } from './balancer.ts'
 import { hasStream, httpAddress, isRepeatable, type Attempt } from './http-attempt.ts'
 import type { ServiceEvent, SharedWatches } from './shared-watches.ts'

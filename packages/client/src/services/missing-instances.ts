@@ -5,12 +5,12 @@
  * @module
  */
 
-import type { ChangeEvent, Instance, SnapshotEvent } from '@rollcall/protocol'
-
-/** Identifies an instance within its service. */
-export function zoneAndIdOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
-  return `${zone} ${id}`
-}
+import {
+  zoneAndIdOf,
+  type ChangeEvent,
+  type Instance,
+  type SnapshotEvent,
+} from '@rollcall/protocol'
 
 /** Returns `received` itself when it contains all known instances. */
 export function withMissing(received: Instance[], known: Iterable<Instance>): Instance[] {

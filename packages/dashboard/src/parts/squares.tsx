@@ -4,7 +4,13 @@
  * @module
  */
 
-import { originalName, type RollGroup, type RollState, type ServiceRoll } from '@rollcall/protocol'
+import {
+  originalName,
+  zoneAndIdOf,
+  type RollGroup,
+  type RollState,
+  type ServiceRoll,
+} from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import {
   DOUBTS,
@@ -33,18 +39,19 @@ export function Squares({
 }): ReactNode {
   const states = statesIn(groups)
   const doubts = new Map<string, Doubt>([
-    ...warnings.map(({ zone, id }) => [`${zone} ${id}`, 'warning'] as const),
-    ...(overdue?.instances ?? []).map(({ zone, id }) => [`${zone} ${id}`, 'overdue'] as const),
+    ...warnings.map((one) => [zoneAndIdOf(one), 'warning'] as const),
+    ...(overdue?.instances ?? []).map((one) => [zoneAndIdOf(one), 'overdue'] as const),
   ])
   const squaresOf = (state: RollState): ReactNode[] => {
     const known = groups.flatMap((group) =>
       group.state === state ? group.ids.map((id) => ({ zone: group.zone, id })) : [],
     )
     const squares = known.slice(0, SQUARES_MAX).map(({ zone, id }) => {
-      const shown = FAILING.includes(state) ? state : (doubts.get(`${zone} ${id}`) ?? state)
+      const key = zoneAndIdOf({ zone, id })
+      const shown = FAILING.includes(state) ? state : (doubts.get(key) ?? state)
       return (
         <i
-          key={`${zone} ${id}`}
+          key={key}
           className={`square ${shown}`}
           title={`${originalName(id)} in ${zone}: ${STATE_NAMES[shown]}`}
           onClick={() => location.assign(toInstance({ env, service, zone, id }))}

@@ -95,3 +95,4 @@ export {
   weightPatchesOf,
   type WeightChange,
 } from './weight-scales.ts'
+export { zoneAndIdOf } from './zone-and-id.ts'

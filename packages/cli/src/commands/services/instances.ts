@@ -15,6 +15,7 @@ import {
   storedName,
   shareText,
   sharesOf,
+  zoneAndIdOf,
   type Instance,
   type OverdueInstance,
   type OverdueList,
@@ -88,10 +89,6 @@ async function overdueIn(view: ServiceView, client: RollcallClient): Promise<Ove
     if (!hasCode(error, 'route_not_found')) throw error
     return none
   }
-}
-
-function zoneAndIdOf({ zone, id }: Pick<Instance, 'zone' | 'id'>): string {
-  return `${zone} ${id}`
 }
 
 /** Warns of overdue heartbeats too, since a narrow terminal omits the column HEARTBEAT. */

@@ -9,6 +9,7 @@ import {
   originalName,
   isReserved,
   sharesOf,
+  zoneAndIdOf,
   type ServiceRoll,
   type ServiceView,
 } from '@rollcall/protocol'
@@ -227,10 +228,6 @@ function Instances({
       />
     </>
   )
-}
-
-function zoneAndIdOf({ zone, id }: ShownInstance): string {
-  return `${zone} ${id}`
 }
 
 function LastLoss({ roll: { env, service, gone } }: { readonly roll: ServiceRoll }): ReactNode {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isReserved } from '@rollcall/protocol'
+import { isReserved, zoneAndIdOf } from '@rollcall/protocol'
 import { Slices, SharedRun, type Clock } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import {
@@ -29,7 +29,10 @@ type AddressesOf = (instance: ShownInstance) => string[]
 interface Followed {
   readonly key: ServiceKey
   token: string | undefined
-  /** The addresses of each instance that has any, by `zoneAndIdOf`. */
+  /**
+   * The addresses of each instance that has any, by `zoneAndIdOf`. An instance that returns after
+   * its tombstone was dropped has a new entry, but the same zone and id.
+   */
   readonly ips: Map<string, readonly string[]>
 }
 
@@ -133,14 +136,6 @@ export class AddressIndex {
     if (count > 0) this.#byIp.set(ip, counts.set(key, count))
     else if (counts.delete(key) && counts.size === 0) this.#byIp.delete(ip)
   }
-}
-
-/**
- * The key of an instance in `ips`. An instance that returns after its tombstone was dropped has a
- * new entry, but the same zone and id.
- */
-function zoneAndIdOf({ zone, id }: Pick<ShownInstance, 'zone' | 'id'>): string {
-  return `${zone} ${id}`
 }
 
 /** Returns the IP addresses of an instance, in their normal form. */

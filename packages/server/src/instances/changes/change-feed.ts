@@ -9,7 +9,7 @@
  */
 
 import { getOrAdd, Listeners, type Clock, type MemoryHolder } from '@rollcall/runtime'
-import type { RemovalReason } from '@rollcall/protocol'
+import { zoneAndIdOf, type RemovalReason } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
 import { COALESCE_MS } from '../constants.ts'
 import type { Entry, ServiceTable } from '../table/entry.ts'
@@ -279,9 +279,4 @@ class ChangeSet {
   addEarlier(entry: Entry, reason: RemovalReason | undefined): void {
     if (!this.#byPlace.has(zoneAndIdOf(entry))) this.add(entry, reason)
   }
-}
-
-/** Unique, since names contain no spaces. */
-function zoneAndIdOf({ zone, id }: Entry): string {
-  return `${zone} ${id}`
 }

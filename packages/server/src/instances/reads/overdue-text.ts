@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { OverdueInstance, OverdueList } from '@rollcall/protocol'
+import { zoneAndIdOf, type OverdueInstance, type OverdueList } from '@rollcall/protocol'
 import type { Entry } from '../table/entry.ts'
 
 const NONE: OverdueList = { count: 0, instances: [], unanswered: [] }
@@ -16,13 +16,13 @@ export class OverdueText {
 
   constructor(list: OverdueList | undefined, wallMs: number) {
     this.#list = list ?? NONE
-    this.#byPlace = new Map(this.#list.instances.map((one) => [`${one.zone} ${one.id}`, one]))
+    this.#byPlace = new Map(this.#list.instances.map((one) => [zoneAndIdOf(one), one]))
     this.#wallMs = wallMs
   }
 
   of(entry: Entry): OverdueInstance | undefined {
     const isExpected = entry.isShown() && entry.heldSinceMs === 0 && !entry.homeZone
-    return isExpected ? this.#byPlace.get(`${entry.zone} ${entry.id}`) : undefined
+    return isExpected ? this.#byPlace.get(zoneAndIdOf(entry)) : undefined
   }
 
   /** Returns the sentences that follow the verdict on `entry`, each after a space. */

@@ -7,6 +7,7 @@
 import {
   FAILING_STATES,
   trafficStateOf,
+  zoneAndIdOf,
   type GoneInstance,
   type RollGroup,
   type RollState,
@@ -124,7 +125,7 @@ function goneSince(absent: readonly Entry[], sinceMs: number): GoneInstance[] {
     )
       continue
     const reason = life.cancelled ? 'cancelled' : life.evicted ? 'evicted' : 'hidden'
-    gone.set(`${zone} ${id}`, { zone, id, at, reason })
+    gone.set(zoneAndIdOf({ zone, id }), { zone, id, at, reason })
   }
   return [...gone.values()].sort((left, right) => right.at - left.at)
 }

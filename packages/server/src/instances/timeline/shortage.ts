@@ -8,7 +8,7 @@
  * @module
  */
 
-import { countText } from '@rollcall/protocol'
+import { countText, zoneAndIdOf } from '@rollcall/protocol'
 import { appendTo } from '@rollcall/runtime'
 import type { Counts, Span, StatusChange } from './status-change.ts'
 import type { RecordedChanges } from './timeline.ts'
@@ -128,7 +128,7 @@ function differences(
 function spansOf(changes: readonly StatusChange[]): ReadonlyMap<string, Ends> {
   const spans = new Map<string, Ends>()
   for (const change of changes) {
-    const name = `${change.zone} ${change.id}`
+    const name = zoneAndIdOf(change)
     spans.set(name, { first: spans.get(name)?.first ?? change, last: change })
   }
   return spans

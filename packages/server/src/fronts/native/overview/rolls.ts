@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ServiceRoll, WarnedInstance } from '@rollcall/protocol'
+import { zoneAndIdOf, type ServiceRoll, type WarnedInstance } from '@rollcall/protocol'
 import {
   checksOf,
   effectiveStatus,
@@ -92,8 +92,8 @@ function stillListed(
 ): ServiceRoll['overdue'] {
   if (!overdue) return undefined
   const listed = new Set<string>()
-  for (const { zone, id, heldSinceMs } of shown) if (heldSinceMs === 0) listed.add(`${zone} ${id}`)
-  const instances = overdue.instances.filter(({ zone, id }) => listed.has(`${zone} ${id}`))
+  for (const one of shown) if (one.heldSinceMs === 0) listed.add(zoneAndIdOf(one))
+  const instances = overdue.instances.filter((one) => listed.has(zoneAndIdOf(one)))
   const count = Math.min(listed.size, overdue.count - overdue.instances.length + instances.length)
   return count > 0 ? { count, instances } : undefined
 }

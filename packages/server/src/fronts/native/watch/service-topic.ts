@@ -5,7 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import type { ChangeEvent, Removal, SiteChoice } from '@rollcall/protocol'
+import { zoneAndIdOf, type ChangeEvent, type Removal, type SiteChoice } from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { Instances, ServiceChanges, ServiceKey } from '../../../operations/index.ts'
 import type { InstanceFilter } from '../../shared/requests/instance-filter.ts'
@@ -167,7 +167,7 @@ export class ServiceTopic implements WatchTopic {
     const removed: Removal[] = []
     for (const [entry, reason] of changed) {
       const { zone, id } = entry
-      const name = `${zone} ${id}`
+      const name = zoneAndIdOf(entry)
       if (entry.isShown() && filter.fits(entry)) {
         upserted.push(presentInstance(entry))
         this.#fitting.add(name)
@@ -200,7 +200,7 @@ export class ServiceTopic implements WatchTopic {
   *#collect(fitting: Set<string>): Steps {
     const { instances, key, filter } = this.#options
     for (const shown of instances.snapshot(key).instances) {
-      if (filter.fits(shown)) fitting.add(`${shown.zone} ${shown.id}`)
+      if (filter.fits(shown)) fitting.add(zoneAndIdOf(shown))
       yield 1
     }
     if (fitting !== this.#fitting) return
