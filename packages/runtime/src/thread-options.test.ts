@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { threadOptions } from './thread-options.ts'
+import { threadEntry, threadOptions } from './thread-options.ts'
 
 test('omits preloaded modules and the options of the process, and keeps other variables', () => {
   const execArgv = ['-r', 'a', '--require=b', '--import', 'c', '--loader=d', '--title', 'node']
@@ -11,7 +11,13 @@ test('omits preloaded modules and the options of the process, and keeps other va
 })
 
 test('keeps the options of threads, with those of the command line last', () => {
-  const execArgv = ['--dns-result-order', 'verbatim', '--no_warnings', '--preserve-symlinks']
+  const execArgv = [
+    '--dns-result-order',
+    'verbatim',
+    '--no_warnings',
+    '--preserve-symlinks',
+    '--conditions=a',
+  ]
   const NODE_OPTIONS = String.raw` --tls-max-v1.2  -r a --tls-keylog="my \"keys\\"`
   expect(threadOptions({ execArgv, env: { NODE_OPTIONS } }).execArgv).toEqual([
     '--tls-max-v1.2',
@@ -23,4 +29,8 @@ test('keeps the options of threads, with those of the command line last', () => 
 test('keeps the loaders of Yarn', () => {
   const execArgv = ['--require', '/app/.pnp.cjs', '--experimental-loader=/app/.pnp.loader.mjs']
   expect(threadOptions({ execArgv, env: {} }).execArgv).toEqual(execArgv)
+})
+
+test.for(['js', 'ts'])('the entry of a thread is beside its parent, as a .%s file too', (type) => {
+  expect(threadEntry('worker', `file:///a/b.${type}`).href).toBe(`file:///a/worker.${type}`)
 })

@@ -17,7 +17,7 @@ export interface ThreadOptions {
  * refuses a list with options of V8 or of the whole process, and applies those to all threads anyway.
  */
 const OF_THREADS: readonly RegExp[] = [
-  /^--(tls-m(in|ax)-|tls-keylog|trace-tls|dns-result-order)/,
+  /^--(tls-m(in|ax)-|tls-keylog|trace-tls|dns-result-order|conditions)/,
   /^--((no|trace|redirect)-warnings|disable-warning|no-deprecation|enable-source-maps)/,
   /^--((experimental-)?permission|allow-(fs|net)|preserve-symlinks|heapsnapshot-near-heap-limit)/,
 ]
@@ -29,6 +29,14 @@ export function threadOptions({ execArgv, env }: ThreadOptions): ThreadOptions {
   const { NODE_OPTIONS: variable = '', ...others } = env
   const options = withValues([...wordsOf(variable), ...execArgv])
   return { execArgv: options.filter(isNeeded).flat(), env: others }
+}
+
+/**
+ * Returns the entry file of a thread, which is beside the module `parentUrl` both in the bundle and
+ * in the source. `name` has no extension.
+ */
+export function threadEntry(name: string, parentUrl: string): URL {
+  return new URL(`${name}.${parentUrl.endsWith('.ts') ? 'ts' : 'js'}`, parentUrl)
 }
 
 function isNeeded(option: readonly string[]): boolean {

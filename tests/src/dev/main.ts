@@ -16,7 +16,7 @@ import { Child, stopRequests } from '../../../scripts/processes/child.mjs'
 import { ROOT } from '../../../scripts/processes/run-step.mjs'
 import { fillSample } from '../demo/sample.ts'
 import { serveDashboard } from './dashboard-server.ts'
-import { openNodeBundle } from './node-bundle.ts'
+import { openNodeProgram } from './node-program.ts'
 
 const SOURCE_OF_NODE = /^packages\/(?!dashboard\/)[^/]+\/src\/.*(?<!\.test)\.ts$/
 /** A node that stands at a breakpoint does not react to SIGTERM. */
@@ -30,7 +30,7 @@ const signal = stopRequests()
 const stopped = untilAborted(signal)
 const folder = mkdtempSync(join(ROOT, '.cache/dev-'))
 const http = `127.0.0.1:${await freePort()}`
-const bundle = await openNodeBundle(folder)
+const program = await openNodeProgram(folder)
 const dashboard = await serveDashboard(`http://${http}`, Number(options.port))
 let node: Child | undefined
 let hasSample = false
@@ -46,17 +46,17 @@ dashboard.watcher.add(join(ROOT, 'packages')).on('all', (_event, path) => {
 })
 while (!signal.aborted) {
   edited = deferred()
-  const [build] = await Promise.allSettled([bundle.rebuild(), node?.stop(STOP)])
+  const [build] = await Promise.allSettled([program.update(), node?.stop(STOP)])
   node = build.status === 'fulfilled' ? startNode() : undefined
   await Promise.race([edited.promise, stopped])
 }
-await Promise.all([node?.stop(STOP), dashboard.close(), bundle.dispose()])
+await Promise.all([node?.stop(STOP), dashboard.close(), program[Symbol.asyncDispose]()])
 
 function startNode(): Child {
   const inspect = options.inspect === undefined ? [] : [`--inspect=127.0.0.1:${options.inspect}`]
   const place = ['--http', http, '--data', join(folder, 'data')]
   const child = new Child({
-    args: [...inspect, join(folder, 'dist/main.js'), 'server', ...place, ...serverOptions],
+    args: [...inspect, ...program.args, 'server', ...place, ...serverOptions],
     env: {
       ...process.env,
       ROLLCALL_PARENT_PIPE: '1',

@@ -12,8 +12,14 @@ import { varyWith } from '../shared/answers/gzip.ts'
 import type { Routes } from '../shared/front.ts'
 import { contentPolicy } from './content-policy.ts'
 
-/** The folder of the dashboard's files, which the bundle has beside this module. */
-const FILES = new URL('ui/', import.meta.url)
+/**
+ * The folder of the dashboard's files, which the bundle has beside this module. A node that runs from
+ * the source serves those of the last build.
+ */
+const FILES = new URL(
+  import.meta.url.endsWith('.ts') ? '../../../../../dist/ui/' : 'ui/',
+  import.meta.url,
+)
 /** Matches the allowed file paths. No such path can leave the folder. */
 const PATH = /^(?:[\w-]{1,100}\/){0,3}[\w-]{1,100}\.\w{1,5}$/
 const TYPES: Readonly<Record<string, string>> = {

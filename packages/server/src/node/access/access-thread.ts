@@ -8,7 +8,7 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
-import { Slices, systemClock, threadOptions } from '@rollcall/runtime'
+import { Slices, systemClock, threadEntry, threadOptions } from '@rollcall/runtime'
 import {
   indexAccess,
   parseAccessFile,
@@ -18,8 +18,7 @@ import {
 
 /** A text up to this length is parsed on the main thread, where it takes about one time slice. */
 const AT_ONCE_MAX_LENGTH = 8_192
-/** The worker's entry file. It also exists in the bundle. */
-const WORKER = new URL('access-worker.js', import.meta.url)
+const WORKER = threadEntry('access-worker', import.meta.url)
 
 export interface AccessSource {
   readonly path: string

@@ -8,7 +8,7 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { invalidArgument, keyFormatOf, RegistryError } from '@rollcall/protocol'
-import { threadOptions, within, type Clock } from '@rollcall/runtime'
+import { threadEntry, threadOptions, within, type Clock } from '@rollcall/runtime'
 import type { CheckedValue } from '../../catalog/index.ts'
 import { firstRefusal, type Refusal } from './first-refusal.ts'
 
@@ -34,8 +34,7 @@ const IDLE_MS = 30_000
 
 function startWorker(): Worker {
   const resourceLimits = { maxOldGenerationSizeMb: HEAP_MAX_MIB }
-  // The worker's entry file also exists in the bundle.
-  const worker = new Worker(new URL('syntax-worker.js', import.meta.url), {
+  const worker = new Worker(threadEntry('syntax-worker', import.meta.url), {
     ...threadOptions(process),
     resourceLimits,
   })

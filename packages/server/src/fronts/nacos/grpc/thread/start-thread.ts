@@ -6,7 +6,7 @@
 
 import { setImmediate } from 'node:timers'
 import { Worker } from 'node:worker_threads'
-import { threadOptions } from '@rollcall/runtime'
+import { threadEntry, threadOptions } from '@rollcall/runtime'
 import type { PostBatch } from './batches.ts'
 import type { Command, Report, TransportSettings } from './protocol.ts'
 import { UnhandledBatches } from './unhandled-batches.ts'
@@ -30,8 +30,7 @@ export interface TransportWorkerData {
   readonly unhandled: SharedArrayBuffer
 }
 
-/** The worker's entry file. It also exists in the bundle. */
-const WORKER = new URL('grpc-worker.js', import.meta.url)
+const WORKER = threadEntry('grpc-worker', import.meta.url)
 /** V8's default is up to 192 MiB, which the node's memory limit leaves no room for. */
 const YOUNG_GENERATION_MIB = 24
 
