@@ -19,7 +19,6 @@ import {
 import { basename, join } from 'node:path'
 import { LIBRARIES, ON_DEMAND } from './bundle/bundle-on-demand.mjs'
 import { SEPARATOR, licensesOf } from './bundle/licenses.mjs'
-import { minifyAgain } from './bundle/minify-again.mjs'
 import { COMMONJS_NAMES, WORKERS } from './bundle/node-entries.mjs'
 import { publish } from './bundle/publish.mjs'
 import { manualFiles } from './manual/write-manual.mjs'
@@ -143,7 +142,6 @@ async function bundle() {
     ...[sdk, browser].flatMap((each) => [build(each), build({ ...each, ...AS_COMMONJS })]),
   ])
   nameSources(builds[0].metafile)
-  await minifyAgain(join(OUT, 'browser.js'), browser.target)
   await bundleTypes()
   // The pages of the API description: see `fronts/openapi/pages.ts`.
   cpSync(join(ROOT, SWAGGER_FILES), join(OUT, 'static'), {

@@ -16,7 +16,7 @@ import { startServer } from '../support/spawn-server.ts'
 
 const DIST = join(ROOT, 'dist')
 const BROWSER_SDK = join(DIST, 'browser.js')
-const COMPRESSED_MAX_BYTES = 21 * 1_024
+const COMPRESSED_MAX_BYTES = 22 * 1_024
 
 test('is small, and one file without imports', async () => {
   const code = await readFile(BROWSER_SDK)
