@@ -1,5 +1,5 @@
 /**
- * Finds one position in a source map. The `SourceMap` of Node.js first decodes all mappings into
+ * Finds positions in a source map. The `SourceMap` of Node.js first decodes all mappings into
  * arrays, for which a full node has no memory. This scan keeps only the current mapping. Pure.
  *
  * @module
@@ -11,7 +11,7 @@ export interface SourceMapFile {
 }
 
 /** Lines and columns count from 1, as in a stack trace. */
-interface Position {
+export interface Position {
   readonly line: number
   readonly column: number
 }
@@ -24,25 +24,28 @@ const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/
 const DIGIT_BITS = 5
 const CONTINUES = 2 ** DIGIT_BITS
 
-/** Returns undefined for code that the bundler has added. */
-export function sourcePositionOf(
+/** Looks up all positions in one scan. The result omits those in code that the bundler has added. */
+export function sourcePositionsOf<Wanted extends Position>(
   { sources, mappings }: SourceMapFile,
-  wanted: Position,
-): SourcePosition | undefined {
+  wanted: readonly Wanted[],
+): ReadonlyMap<Wanted, SourcePosition> {
+  const found = new Map<Wanted, SourcePosition>()
   const original = { source: 0, line: 1, column: 1 }
-  let found: SourcePosition | undefined
-  for (const [index, segments] of mappings.split(';', wanted.line).entries()) {
-    const isWantedLine = index + 1 === wanted.line
+  const lastLine = Math.max(...wanted.map(({ line }) => line))
+  for (const [index, segments] of mappings.split(';', lastLine).entries()) {
+    const inLine = wanted.filter(({ line }) => line === index + 1)
     let generatedColumn = 1
     for (const segment of segments.split(',')) {
       const [step = 0, source, line = 0, column = 0] = numbersIn(segment)
       generatedColumn += step
-      if (isWantedLine && generatedColumn > wanted.column) break
       if (source === undefined) continue
       original.source += source
       original.line += line
       original.column += column
-      if (isWantedLine) found = { ...original, source: sources[original.source] ?? '' }
+      for (const position of inLine) {
+        if (generatedColumn > position.column) continue
+        found.set(position, { ...original, source: sources[original.source] ?? '' })
+      }
     }
   }
   return found

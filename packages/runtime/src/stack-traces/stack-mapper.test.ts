@@ -62,3 +62,14 @@ test('looks up each location once, and only a limited number', async () => {
   rmSync(join(t.path, 'main.js.map'))
   expect(stackAt(500)).toContain('src/b.ts')
 })
+
+test('maps all frames of a text, in any order and from several files', async () => {
+  await using t = await setUp()
+  writeFileSync(join(t.path, 'b.cjs.map'), JSON.stringify({ sources: ['$&.ts'], mappings: 'AAAA' }))
+  const textOf = (...locations: string[]) =>
+    `Failed: Error: x\n${locations.map((location) => `    at ${location} {`).join('\n')}\n}`
+  const bundled = ['main.js:3:3', 'b.cjs:1:9', 'main.js:2:5', 'main.js:2:1']
+  expect(
+    t.mapper.mapText(textOf(...bundled.map((one) => `${t.path}/${one}`), 'node:net:1:2')),
+  ).toBe(textOf('src/a.ts:18:6', '$&.ts:1:1', 'src/b.ts:16:2', 'src/a.ts:17:3', 'node:net:1:2'))
+})

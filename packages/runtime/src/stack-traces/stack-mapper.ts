@@ -8,7 +8,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { fileURLToPath } from 'node:url'
-import { sourcePositionOf, type SourceMapFile } from './source-position.ts'
+import { sourcePositionsOf, type Position, type SourceMapFile } from './source-position.ts'
 
 const FRAME = /^ +at .*/gm
 /** What follows the folder of the bundle in a frame. */
@@ -16,11 +16,18 @@ const LOCATION = /^([\w-]+\.c?js):(\d+):(\d+)/
 /** Limits the work and the memory of a process, since a message may contain text that looks like frames. */
 const LOCATIONS_MAX = 500
 
+/** A position in a file of the bundle. */
+interface Location extends Position {
+  readonly file: string
+  /** The location as the frame has it, with the folder. */
+  readonly text: string
+}
+
 export class StackMapper {
   readonly #folder: URL
   readonly #startedAtMs: number
-  /** A bug may fail many requests at the same place. */
-  readonly #known = new Map<string, string | undefined>()
+  /** The replacement of each location so far. A bug may fail many requests at the same place. */
+  readonly #known = new Map<string, string>()
 
   /** By default, `folder` is that of the bundle that contains this module. */
   constructor(
@@ -36,41 +43,51 @@ export class StackMapper {
     const errors = new Set<unknown>([error])
     for (const each of errors) {
       if (!(each instanceof Error) || typeof each.stack !== 'string') continue
-      Reflect.set(
-        each,
-        'stack',
-        each.stack.replaceAll(FRAME, (frame) => this.#mapFrame(frame)),
-      )
+      Reflect.set(each, 'stack', this.mapText(each.stack))
       errors.add(each.cause)
       if (each instanceof AggregateError) for (const inner of each.errors) errors.add(inner)
     }
     return error
   }
 
-  #mapFrame(frame: string): string {
-    // The frames of ES modules have URLs, and those of CommonJS modules have paths.
-    const prefix = frame.includes('file://') ? this.#folder.href : fileURLToPath(this.#folder)
-    const [before, after = ''] = frame.split(prefix)
-    const match = LOCATION.exec(after)
-    if (!match) return frame
-    const [location] = match
-    if (!this.#known.has(location) && this.#known.size < LOCATIONS_MAX)
-      this.#known.set(location, this.#lookUp(match))
-    const source = this.#known.get(location)
-    return source === undefined ? frame : `${before}${source}${after.slice(location.length)}`
+  /** Maps the frames in a text. It scans each source map at most once, which blocks the process. */
+  mapText(text: string): string {
+    const locations = (text.match(FRAME) ?? []).flatMap((frame) => this.#locationIn(frame) ?? [])
+    const unknown = locations
+      .filter((location) => !this.#known.has(location.text))
+      .slice(0, LOCATIONS_MAX - this.#known.size)
+    for (const name of new Set(unknown.map(({ file }) => file))) {
+      this.#lookUp(
+        name,
+        unknown.filter(({ file }) => file === name),
+      )
+    }
+    return text.replaceAll(FRAME, (frame) => {
+      const location = this.#locationIn(frame)?.text ?? ''
+      return frame.replace(location, () => this.#known.get(location) ?? location)
+    })
   }
 
-  #lookUp([, name, line, column]: RegExpExecArray): string | undefined {
+  #locationIn(frame: string): Location | undefined {
+    // The frames of ES modules have URLs, and those of CommonJS modules have paths.
+    const prefix = frame.includes('file://') ? this.#folder.href : fileURLToPath(this.#folder)
+    const [whole, file, line, column] = LOCATION.exec(frame.split(prefix)[1] ?? '') ?? []
+    if (file === undefined) return undefined
+    return { text: `${prefix}${whole}`, file, line: Number(line), column: Number(column) }
+  }
+
+  #lookUp(name: string, locations: readonly Location[]): void {
+    for (const { text } of locations) this.#known.set(text, text)
     const file = new URL(`${name}.map`, this.#folder)
     try {
       // After an upgrade, the file describes other code than this process runs.
-      if (statSync(file).ctimeMs > this.#startedAtMs) return undefined
+      if (statSync(file).ctimeMs > this.#startedAtMs) return
       const map = JSON.parse(readFileSync(file, 'utf8')) as SourceMapFile
-      const found = sourcePositionOf(map, { line: Number(line), column: Number(column) })
-      return found && `${found.source.replace(/^(?:\.\.\/)+/, '')}:${found.line}:${found.column}`
+      for (const [{ text }, { source, line, column }] of sourcePositionsOf(map, locations)) {
+        this.#known.set(text, `${source.replace(/^(?:\.\.\/)+/, '')}:${line}:${column}`)
+      }
     } catch {
       // A missing or damaged source map must not hide the error.
-      return undefined
     }
   }
 }

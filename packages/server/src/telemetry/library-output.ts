@@ -8,6 +8,7 @@
 import processConsole from 'node:console'
 import { format } from 'node:util'
 import type { Logger } from '@rollcall/runtime'
+import { StackMapper } from '@rollcall/runtime/stack-mapper'
 
 const EXIT_CODE = 1
 
@@ -15,8 +16,9 @@ const EXIT_CODE = 1
 export function logLibraryOutput(log: Logger): Disposable {
   const printing = { ...processConsole }
   const ofNode = process.listeners('warning')
+  const stacks = new StackMapper()
   const write = (...parts: unknown[]) => {
-    log.warn({ reason: format(...parts) }, 'a library reported a problem')
+    log.warn({ reason: stacks.mapText(format(...parts)) }, 'a library reported a problem')
   }
   const onWarning = ({ name, message }: Error) => {
     // The node itself makes this call, in `node/memory.ts`.
