@@ -79,13 +79,6 @@ const ONLY_AGENT = {
   },
 }
 
-/**
- * For the command, whose `StackMapper` reads these files.
- *
- * @satisfies {import('esbuild').BuildOptions}
- */
-const WITH_MAPS = { sourcemap: 'external', sourcesContent: false }
-
 process.on('exit', lockSetup())
 if (!isUpToDate()) await bundle()
 
@@ -101,6 +94,9 @@ async function bundle() {
     // The packages find each other's sources, so that only the types have to be compiled before.
     conditions: ['rollcall-source'],
     metafile: true,
+    // No file links to its map, so that only `StackMapper` and `npm run stack` read the maps.
+    sourcemap: 'external',
+    sourcesContent: false,
     logLevel: 'warning',
   }
   /** @satisfies {import('esbuild').BuildOptions} */
@@ -129,7 +125,6 @@ async function bundle() {
   const builds = await Promise.all([
     build({
       ...node,
-      ...WITH_MAPS,
       entryPoints: { main: 'packages/cli/src/main.ts' },
       splitting: true,
       plugins: [ONLY_AGENT, ON_DEMAND],
@@ -137,8 +132,8 @@ async function bundle() {
       minifyWhitespace: true,
       lineLimit: 200,
     }),
-    build({ ...node, ...AS_COMMONJS, ...WITH_MAPS, banner: {}, entryPoints: LIBRARIES }),
-    build({ ...node, ...WITH_MAPS, entryPoints: WORKERS, minifyWhitespace: true, lineLimit: 200 }),
+    build({ ...node, ...AS_COMMONJS, banner: {}, entryPoints: LIBRARIES }),
+    build({ ...node, entryPoints: WORKERS, minifyWhitespace: true, lineLimit: 200 }),
     ...[sdk, browser].flatMap((each) => [build(each), build({ ...each, ...AS_COMMONJS })]),
   ])
   nameSources(builds[0].metafile)

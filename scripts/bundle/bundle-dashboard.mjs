@@ -43,7 +43,7 @@ const workerAsChunk = {
     if (!code.includes(WORKER)) return undefined
     const name = `${basename(dirname(id))}-worker`
     const chunk = this.emitFile({ type: 'chunk', id: join(dirname(id), 'worker.ts'), name })
-    return code.replace(WORKER, `import.meta.ROLLUP_FILE_URL_${chunk}`)
+    return withSameLines(code.replace(WORKER, `import.meta.ROLLUP_FILE_URL_${chunk}`))
   },
 }
 
@@ -62,12 +62,22 @@ const withoutUnusedSchemas = {
       .body.map((node) => (node.type === 'ExportNamedDeclaration' ? node.declaration : node))
       .flatMap((node) => (node?.type === 'VariableDeclaration' ? node.declarations : []))
       .flatMap(({ init }) => init ?? [])
-    return values.reduceRight(
+    const pure = values.reduceRight(
       (text, { start, end }) =>
         `${text.slice(0, start)}/* @__PURE__ */ (() => (${text.slice(start, end)}))()${text.slice(end)}`,
       code,
     )
+    return withSameLines(pure)
   },
+}
+
+/**
+ * Returns the result of a transform that moves no code to another line, and so keeps the source map.
+ *
+ * @param {string} code
+ */
+function withSameLines(code) {
+  return { code, map: null }
 }
 
 /**
@@ -97,6 +107,8 @@ export async function bundleDashboard(outDir) {
       assetsInlineLimit: 0,
       reportCompressedSize: false,
       modulePreload: { polyfill: false },
+      sourcemap: 'hidden',
+      rolldownOptions: { output: { sourcemapExcludeSources: true } },
     },
   })
   writeManual(outDir)

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT, temporaryFolder } from '@rollcall/runtime/testing'
+import { Child, ROOT, temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { runCli } from '../support/run-cli.ts'
 
@@ -12,19 +12,61 @@ test.for([
     target: 'Server.prototype.listen',
     call: 'listen(',
   },
-])('the stack of $what leads to its line in the source', async ({ module, target, call }) => {
+  {
+    what: "a library's warning",
+    module: 'net',
+    target: 'Server.prototype.listen',
+    call: 'listen(',
+    act: "console.warn(new Error('planted')); throw 'no stack'",
+  },
+])('the stack of $what leads to its line in the source', async (fault) => {
+  const { module, target, call, act = "throw new TypeError('planted')" } = fault
   await using folder = await temporaryFolder()
-  const fault = `
+  const preload = `
     import builtIn from 'node:${module}'
     import { syncBuiltinESMExports } from 'node:module'
-    builtIn.${target} = () => { throw new TypeError('planted') }
+    builtIn.${target} = () => { ${act} }
     syncBuiltinESMExports()`
-  const env = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(fault)}` }
+  const env = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(preload)}` }
 
   const { stderr } = await runCli(['server', '--http', '127.0.0.1:0', '--data', folder.path], env)
 
-  const frame = /(packages\/[\w/-]+\.ts):(\d+):\d+/
-  expect(stderr).toMatch(frame)
-  const [, file = '', line] = frame.exec(stderr) ?? []
-  expect(readFileSync(join(ROOT, file), 'utf8').split('\n')[Number(line) - 1]).toContain(call)
+  expect(sourceLineOf(stderr)).toContain(call)
 })
+
+test('npm run stack leads from a frame of the SDK or the dashboard to its line in the source', async () => {
+  const page = readdirSync(join(ROOT, 'dist/ui/assets')).find((name) => /^index-.*\.js$/.test(name))
+  const frames = [
+    frameOf(
+      'index.js',
+      'goes to another member',
+      '    at f (file:///app/node_modules/rollcall/dist',
+    ),
+    frameOf('index.cjs', 'goes to another member', '    at f (/app/node_modules/rollcall/dist'),
+    frameOf('browser.js', 'new TextDecoder', 'f@https://shop.example/js'),
+    frameOf(`ui/assets/${page}`, '#root', '    at f (https://registry.example:7000'),
+  ]
+  await using folder = await temporaryFolder()
+  const report = join(folder.path, 'report.txt')
+  writeFileSync(report, frames.map(({ frame }) => frame).join('\n'))
+
+  await using command = new Child({ args: ['scripts/stack-trace/main.mjs', report] })
+  await command.ended
+
+  for (const [at, { code }] of frames.entries())
+    expect(sourceLineOf(command.stdout[at] ?? '')).toContain(code)
+})
+
+/** Returns a frame that points to the first occurrence of `code` in a built file. */
+function frameOf(file: string, code: string, prefix: string) {
+  const [before = ''] = readFileSync(join(ROOT, 'dist', file), 'utf8').split(code)
+  const lines = before.split('\n')
+  return { code, frame: `${prefix}/${file}:${lines.length}:${(lines.at(-1)?.length ?? 0) + 1}` }
+}
+
+function sourceLineOf(trace: string) {
+  const frame = /(packages\/[\w/-]+\.tsx?):(\d+):\d+/
+  expect(trace).toMatch(frame)
+  const [, file = '', line] = frame.exec(trace) ?? []
+  return readFileSync(join(ROOT, file), 'utf8').split('\n')[Number(line) - 1]
+}
