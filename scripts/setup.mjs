@@ -75,7 +75,12 @@ export { setUp as setup }
  */
 export function setUpPrograms(names) {
   // The scripts that download from Debian are written in TypeScript.
-  if (!existsSync(join(ROOT, COMPILER))) installPackages()
+  const release = lockSetup()
+  try {
+    if (!existsSync(join(ROOT, COMPILER))) installPackages()
+  } finally {
+    release()
+  }
   if (!provide(names)) throw new StepFailure('a program is missing')
 }
 

@@ -1,5 +1,9 @@
-import { Child, temporaryFolder } from '@rollcall/runtime/testing'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { Child, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { nodeOf } from '../programs/node-versions.mjs'
+import { fakeMachine } from '../programs/testing/fake-machine.ts'
 
 /** Holds the lock until it gets a line, and first starts a child that needs the lock too. */
 const HOLDER = `
@@ -29,4 +33,27 @@ test.for(['is done', 'is killed'])('a second setup waits until the first %s', as
   if (end === 'is killed') await first.kill9()
   else first.send('release')
   await printed(second, 'locked')
+})
+
+test('two commands that need the same program download it once', async () => {
+  const machine = fakeMachine()
+  const calls = join(dirname(machine.cache), 'calls')
+  const node = nodeOf('node-26', machine)
+  // The download ends when the test has created `done`.
+  const download = `echo >> ${calls}; until [ -e ${calls}.done ]; do sleep 0.05; done
+    mkdir -p ${dirname(node)}; touch ${node}`
+  writeFileSync(machine.install('bin/micromamba'), `#!/bin/sh\n${download}`)
+  const script = `
+    import { provide } from './scripts/programs/provide.mjs'
+    console.log(provide(['node-26'], ${JSON.stringify(machine)}))`
+  const env = { PATH: `${machine.env['PATH']}:${process.env['PATH']}` }
+  await using first = new Child({ args: ['--input-type=module', '-e', script], env })
+  await until('the download has begun', () => existsSync(calls) || undefined)
+  await using second = new Child({ args: ['--input-type=module', '-e', script], env })
+  await printed(second, `waiting for process ${first.pid}`)
+
+  writeFileSync(`${calls}.done`, '')
+
+  await printed(second, 'true')
+  expect(readFileSync(calls, 'utf8')).toBe('\n')
 })

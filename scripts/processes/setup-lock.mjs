@@ -41,7 +41,7 @@ export function lockSetup(folder = join(ROOT, '.cache/setup-lock')) {
   }
   process.env[HELD] = file
   return () => {
-    Reflect.deleteProperty(process.env, HELD)
+    process.env[HELD] = inherited
     rmSync(file, { force: true })
   }
 }

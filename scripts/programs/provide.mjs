@@ -5,7 +5,9 @@
  * @module
  */
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { StepFailure, runStep } from '../processes/run-step.mjs'
+import { lockSetup } from '../processes/setup-lock.mjs'
 import { findChromium } from './chromium.mjs'
 import { ETCD_SOURCES, etcdAt, etcdPath, findEtcdUnderTest } from './etcd.mjs'
 import { THIS_MACHINE } from './machine.mjs'
@@ -57,7 +59,7 @@ export function provide(names, machine = THIS_MACHINE) {
   for (const line of advice) console.error(line)
   const results = programsOn(machine)
     .filter((program) => names.includes(program.name) && obstacleTo(program, machine) === undefined)
-    .map((program) => program.isPresent() || obtain(program))
+    .map((program) => program.isPresent() || obtain(program, machine))
   return advice.length === 0 && results.every(Boolean)
 }
 
@@ -65,16 +67,23 @@ export function provide(names, machine = THIS_MACHINE) {
  * Returns whether the program is present afterwards.
  *
  * @param {Program} program
+ * @param {Machine} machine
  */
-function obtain(program) {
+function obtain(program, machine) {
   const { name, source } = program
   const advice = adviceFor(program, `This step needs ${source.requirement}, and the network.`)
+  // One lock for all programs, since two names can stand for the same download.
+  const release = lockSetup(join(machine.cache, 'download-lock'))
   try {
+    // Another command may have got the program while this one waited.
+    if (program.isPresent()) return true
     source.prepare?.()
     runStep({ name, advice, ...source.step })
   } catch (error) {
     if (error instanceof StepFailure) return false
     throw error
+  } finally {
+    release()
   }
   if (program.isPresent()) return true
   console.error(adviceFor(program, `The ${name} in .cache/ does not run on this machine.`))
