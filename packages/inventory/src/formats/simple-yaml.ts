@@ -2,8 +2,8 @@
  * Reads the simple items of a YAML list line by line. An item is simple if it has only nested
  * `name: value` lines and lists, and each value fits on its line.
  *
- * This fast path supplements the YAML library: 10,000 items of four lines take 170 ms of processor
- * time on Node.js 20, compared with 640 ms with the library alone.
+ * This fast path supplements the YAML library. On Node.js 24, 100,000 items of ten lines take 5 s of
+ * processor time and 440 MiB of memory, compared with 30 s and 1,430 MiB with the library alone.
  *
  * @module
  */
