@@ -231,3 +231,16 @@ test('instances that have expired or are hidden return drained, until the undo',
   await s.undrain()
   expect(s.statuses()).not.toContain(OUT)
 })
+
+test('a bug in the drain of one instance fails the call, which must not look complete', async () => {
+  await using s = await setUp()
+  s.register('a')
+  const bug = new TypeError('A bug.')
+  const fail = () => Promise.reject(bug)
+  const machines = {
+    survey: (name: string) => s.planes.machineInstances.survey(name),
+    drains: { drain: fail, undrain: fail },
+  }
+
+  await expect(drainMachine(machines, IP, s.clock)).rejects.toBe(bug)
+})

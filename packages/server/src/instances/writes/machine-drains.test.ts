@@ -1,6 +1,8 @@
+import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { testNodes } from '../../testing/instances/replication-harness.ts'
+import { SHIP_WAIT_MS } from '../constants.ts'
 import { machineMarkOf } from '../record/machine-mark.ts'
 import { overrideProtocol } from '../record/override-origin.ts'
 import { statusOverride } from '../record/record.ts'
@@ -129,4 +131,27 @@ test('the drain of an expired instance reaches the peer at which it registers ag
   await draining
 
   expect(statusOverride(second.register(registration).instance.record)).toBe('out_of_service')
+})
+
+test.each([
+  { state: 'listed', ageMs: 1_000 },
+  { state: 'expired', ageMs: 12_000 },
+])('the drain of a $state instance returns only when a peer has it', async ({ ageMs }) => {
+  const nodes = testNodes()
+  const first = nodes.start('n1', ['n2']).plane
+  const second = nodes.start('n2', ['n1']).plane
+  nodes.run(5_000)
+  first.register({ ref: KEY, facts: { addresses: [], ttlMs: 9_000 } })
+  nodes.run(ageMs)
+
+  const overrideAtReturn = new MachineDrains(first).drain(KEY, 'aa').then(() => {
+    const entry = second.core.table.find(KEY)
+    return entry && statusOverride(entry.record)
+  })
+  for (let passedMs = 0; passedMs < SHIP_WAIT_MS; passedMs += 10) {
+    await setImmediate()
+    nodes.run(10)
+  }
+
+  expect(await overrideAtReturn).toBe('out_of_service')
 })
