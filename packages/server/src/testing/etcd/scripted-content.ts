@@ -25,13 +25,15 @@ export interface ScriptedEvent {
 const SIGNS = { [RESULT.equal]: 0, [RESULT.greater]: 1, [RESULT.less]: -1 } as const
 
 export class ScriptedContent {
+  /** The term of the leader. An election increases it. */
+  term = 2
   readonly events: ScriptedEvent[] = []
   readonly #entries = new Map<string, EtcdKeyValue>()
   readonly #listeners = new Set<() => void>()
   #revision = 1
 
   get header(): object {
-    return { revision: this.#revision, raft_term: 2 }
+    return { revision: this.#revision, raft_term: this.term }
   }
 
   range(request: RangeRequest): object {
@@ -99,12 +101,11 @@ export class ScriptedContent {
     })
   }
 
-  #below({ key, range_end: end }: KeySpan): readonly EtcdKeyValue[] {
-    if (!end?.length) return [this.#entries.get(key.toString('latin1')) ?? []].flat()
+  #below(span: KeySpan): readonly EtcdKeyValue[] {
+    if (!span.range_end?.length)
+      return [this.#entries.get(span.key.toString('latin1')) ?? []].flat()
     return [...this.#entries.values()]
-      .filter(
-        (stored) => Buffer.compare(stored.key, key) >= 0 && Buffer.compare(stored.key, end) < 0,
-      )
+      .filter(({ key }) => isIn(span, key))
       .toSorted((left, right) => Buffer.compare(left.key, right.key))
   }
 
@@ -112,6 +113,12 @@ export class ScriptedContent {
   get #next(): string {
     return String(this.#revision + 1)
   }
+}
+
+/** Whether a key lies in a span. A span without an end has only one key. */
+export function isIn({ key: first, range_end: end }: KeySpan, key: Buffer): boolean {
+  if (!end?.length) return key.equals(first)
+  return Buffer.compare(key, first) >= 0 && Buffer.compare(key, end) < 0
 }
 
 /** Numbers of the engine arrive as text. */

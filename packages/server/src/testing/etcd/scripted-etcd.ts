@@ -22,7 +22,7 @@ import type {
   WatchRequest,
 } from '../../engines/etcd/client/messages.ts'
 import { definition } from '../../engines/etcd/client/methods.ts'
-import { numberOf, ScriptedContent } from './scripted-content.ts'
+import { isIn, numberOf, ScriptedContent } from './scripted-content.ts'
 
 const SERVICES = ['KV', 'Watch', 'Lease', 'Cluster', 'Maintenance', 'Auth'] as const
 
@@ -48,6 +48,13 @@ export class ScriptedEtcd implements AsyncDisposable {
   status: Readonly<Record<string, unknown>> = { version: '3.6.17', leader: 1, dbSize: 4_096 }
   /** Makes watches deliver changes from before the requested revision, too. */
   repeatsEvents = false
+  /** The answer to `LeaseTimeToLive`, in seconds. */
+  timeToLive: (ID: string) => { TTL: number; grantedTTL: number } = () => ({
+    TTL: 60,
+    grantedTTL: 60,
+  })
+  /** The ids in all `LeaseRevoke` calls. */
+  readonly revoked: string[] = []
   readonly content: ScriptedContent
   readonly #server = new Server()
   #port = 0
@@ -58,8 +65,15 @@ export class ScriptedEtcd implements AsyncDisposable {
       Range: (request: RangeRequest) => content.range(request),
       Txn: (request: TxnRequest) => content.txn(request),
       LeaseGrant: ({ ID, TTL }: LeaseTtl) => ({ ID, TTL }),
-      LeaseRevoke: () => ({ header: content.header }),
-      LeaseTimeToLive: ({ ID }: LeaseTtl) => ({ ID, TTL: 60, grantedTTL: 60 }),
+      LeaseRevoke: ({ ID }: LeaseTtl) => {
+        this.revoked.push(ID)
+        return { header: content.header }
+      },
+      LeaseTimeToLive: ({ ID }: LeaseTtl) => ({
+        header: content.header,
+        ID,
+        ...this.timeToLive(ID),
+      }),
       MemberList: () => ({ members: [{ ID: 1, name: 'm0' }] }),
       Status: () => this.status,
       Authenticate: () => ({ token: 'a.token' }),
@@ -127,7 +141,9 @@ export class ScriptedEtcd implements AsyncDisposable {
     const from = this.repeatsEvents ? 0 : numberOf(asked.start_revision)
     let sent = 0
     const send = () => {
-      const events = content.events.slice(sent).filter(({ kv }) => Number(kv.mod_revision) >= from)
+      const events = content.events
+        .slice(sent)
+        .filter(({ kv }) => Number(kv.mod_revision) >= from && isIn(asked, kv.key))
       sent = content.events.length
       if (events.length > 0) stream.write({ header: content.header, events })
     }
