@@ -4,18 +4,18 @@ import type { AddressInfo } from 'node:net'
 import { silentLog, start } from '@rollcall/runtime'
 import { FakeClock, until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { factsWith } from '../testing/admission-facts.ts'
+import { factsWith, type Situation } from '../testing/admission-facts.ts'
 import { StartCheck } from './start-check.ts'
 
 /** A server that answers as a node of the own cluster while `isUp` is true. */
 async function nodeWith(node: string, memberId: string) {
-  const state = { isUp: true, requests: 0, peers: [] as string[], address: '' }
+  const state = { isUp: true, requests: 0, peers: [] as string[], address: '', clusterToken: 'own' }
   const server = createServer(({ url = '' }, response) => {
     state.requests += 1
     const planes = { instances: { state: 'alive' } }
     const members = state.peers.map((peer) => ({ http: `http://${peer}`, self: false, planes }))
     const catalog = {
-      clusterToken: 'own',
+      clusterToken: state.clusterToken,
       foundedAt: 1,
       leader: node,
       member: { memberId, url: '' },
@@ -30,11 +30,13 @@ async function nodeWith(node: string, memberId: string) {
 }
 
 /** The check of `n1`, whose folder remembers only `peer`. That peer knows the original of the folder. */
-async function setUp() {
+async function setUp(
+  situationOf = (seeds: string[]): Situation => ({ join: [], remembered: seeds }),
+) {
   const [original, peer] = [await nodeWith('n1', 'a1'), await nodeWith('n2', 'a2')]
   peer.peers.push(original.address)
   const neighbours = { seeds: [peer.address], heldSeeds: new Set<string>() }
-  const facts = factsWith([], { join: [], remembered: neighbours.seeds })
+  const facts = factsWith([], situationOf(neighbours.seeds))
   const clock = new FakeClock()
   const check = new StartCheck({
     config: { peers: [], etcdPrefix: '/rollcall' },
@@ -46,7 +48,12 @@ async function setUp() {
     clock,
     log: silentLog,
   })
-  return { check, original, peer, neighbours, clock }
+  const untilAttempted = () =>
+    until(
+      'the check rests or has ended',
+      () => clock.pending > 0 || neighbours.heldSeeds.size === 0 || undefined,
+    )
+  return { check, original, peer, neighbours, clock, untilAttempted }
 }
 
 test('a copy finds its original through a remembered node, and a moved folder starts', async () => {
@@ -81,4 +88,49 @@ test('releases a remembered address when its node returns', async () => {
   expect([...neighbours.heldSeeds]).toEqual([peer.address])
   peer.isUp = true
   await advanceUntil('it is released', () => neighbours.heldSeeds.size === 0)
+})
+
+test('does not ask an address that the cluster has forgotten, and keeps holding it back', async () => {
+  const { check, original, peer, neighbours, untilAttempted } = await setUp()
+  original.isUp = false
+  peer.isUp = false
+  await check.assertMayStart()
+  const requestsAtStart = peer.requests
+  peer.isUp = true
+  neighbours.seeds = []
+
+  await using _ = start(check)
+  await untilAttempted()
+
+  expect(peer.requests).toBe(requestsAtStart)
+  expect([...neighbours.heldSeeds]).toEqual([peer.address])
+})
+
+test('keeps holding back an address of --join at which another cluster appears', async () => {
+  const { check, peer, neighbours, untilAttempted } = await setUp((seeds) => ({
+    join: seeds,
+    remembered: [],
+    own: { members: ['n1'] },
+  }))
+  peer.isUp = false
+  await check.assertMayStart()
+  peer.isUp = true
+  peer.clusterToken = 'other'
+
+  await using _ = start(check)
+  await untilAttempted()
+
+  expect([...neighbours.heldSeeds]).toEqual([peer.address])
+})
+
+test('a stop ends the checks of an address that is down', async () => {
+  const { check, peer, clock, untilAttempted } = await setUp()
+  peer.isUp = false
+  await check.assertMayStart()
+  const running = start(check)
+  await untilAttempted()
+
+  await running[Symbol.asyncDispose]()
+
+  expect(clock.pending).toBe(0)
 })
