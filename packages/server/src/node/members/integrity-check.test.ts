@@ -13,6 +13,8 @@ function setUp(kinds: readonly HashVerdict['kind'][], hashMs = 1) {
     state: 'running' as OwnMemberStatus['state'],
     comparisons: 0,
     announcements: 0,
+    stopMs: 0,
+    signals: [] as AbortSignal[],
     failing: new Set<'disk' | 'etcd'>(),
   }
   const use = (part: 'disk' | 'etcd') => {
@@ -27,6 +29,7 @@ function setUp(kinds: readonly HashVerdict['kind'][], hashMs = 1) {
     },
   }
   const stop = async () => {
+    if (world.stopMs > 0) await pause(clock, world.stopMs)
     world.state = 'failed'
   }
   const check = new IntegrityCheck({
@@ -34,7 +37,8 @@ function setUp(kinds: readonly HashVerdict['kind'][], hashMs = 1) {
     folder: '/data',
     file,
     member: { url: 'public', status: () => world, stop },
-    compare: async () => {
+    compare: async (_, signal) => {
+      world.signals.push(signal)
       const kind = kinds[world.comparisons] ?? kinds.at(-1) ?? 'unknown'
       world.comparisons += 1
       await pause(clock, hashMs)
@@ -52,6 +56,7 @@ function setUp(kinds: readonly HashVerdict['kind'][], hashMs = 1) {
   const run = () => {
     const running = start(check)
     onTestFinished(async () => running[Symbol.asyncDispose]())
+    return running
   }
   return { check, clock, world, file, run }
 }
@@ -155,4 +160,51 @@ test('remembers the damage after a restart of the node, until the folder is dele
   file.value = undefined
   await check.open()
   expect(check.damage).toBeUndefined()
+})
+
+test('tells the nodes only after the member has exited, since they could read from it again', async () => {
+  const { clock, world, run } = setUp(['damaged'])
+  world.stopMs = 2_000
+  run()
+  await clock.advance(1_900)
+  expect(world).toMatchObject({ state: 'running', comparisons: 2, announcements: 0 })
+
+  world.stopMs = 0
+  await clock.advance(200)
+  expect(world).toMatchObject({ state: 'failed', announcements: 1 })
+})
+
+test('does not compare a member until it runs', async () => {
+  const { clock, world, run } = setUp(['sound'])
+  world.state = 'starting'
+  run()
+  await clock.advance(1_000)
+  expect(world.comparisons).toBe(0)
+
+  world.state = 'running'
+  await clock.advance(1_000)
+  expect(world.comparisons).toBe(1)
+})
+
+test('the comparison after a restart of the member replaces one that is under way', async () => {
+  const { check, clock, world, run } = setUp(['damaged', 'sound', 'damaged'], 1_000)
+  run()
+  await clock.advance(500)
+
+  await Promise.all([check.verify('private'), clock.advance(3_000)])
+
+  expect([world.state, check.damage, check.mayVote]).toEqual(['running', undefined, true])
+})
+
+test('a stop of the node aborts a slow comparison, and does not wait for it', async () => {
+  const { clock, world, run } = setUp(['sound'], 20_000)
+  const running = run()
+  await clock.advance(1_000)
+
+  const stoppedAtMs = running[Symbol.asyncDispose]().then(() => clock.monotonicMs())
+  await clock.advance(0)
+  await clock.advance(20_000)
+
+  expect(await stoppedAtMs).toBe(1_000)
+  expect(world.signals.map(({ aborted }) => aborted)).toEqual([true])
 })
