@@ -200,6 +200,25 @@ test('if a later batch fails, repeating the action finishes the remaining rows',
   expect(await stored('half', 'hostname')).toEqual([])
 })
 
+test('closing the dialog stops a change after the batch in flight', async () => {
+  await leaf('stopped', many('p', 502))
+  const tab = await open('namespaces?ns=stopped')
+  await tab.getByLabel('Select all').check()
+  await tab.route(
+    '**/batch',
+    async (call) => {
+      await tab.keyboard.press('Escape')
+      await tab.locator('dialog').waitFor({ state: 'detached' })
+      await call.continue()
+    },
+    { times: 1 },
+  )
+  await press(tab, 'Delete')
+  await press(tab, 'Delete')
+  expect(await tab.locator('.outcome').innerText()).toContain('Deleted 500 resources.')
+  expect(await stored('stopped', 'hostname')).toEqual(['p-500', 'p-501'])
+})
+
 test('a team sees and changes only its part, and the preview names the other rows', async () => {
   await leaf('team')
   await leaf('team/old', many('t', 2))
