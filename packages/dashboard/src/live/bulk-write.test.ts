@@ -66,6 +66,13 @@ test('after a stop, reports the batch in flight as written and sends no further 
   expect(requests).toEqual(['check 80', 'batch 80'])
 })
 
+test('a stop during the check of a batch prevents its write', async () => {
+  const { requests, write } = setUp((_, stop) => stop.abort())
+
+  expect(await write()).toEqual({ written: [], remaining: remainingOf(ROWS, NOT_TRIED) })
+  expect(requests).toEqual(['check 80'])
+})
+
 test('a stop ends the check of a plan', async () => {
   const { requests, check } = setUp((_, stop) => stop.abort())
 

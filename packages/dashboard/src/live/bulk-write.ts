@@ -64,11 +64,11 @@ export async function writePlan(
   let hasFailed = false
   for (const batch of batchesOf(plan)) {
     if (hasFailed || signal.aborted) {
-      remaining.push(...batch.map((row) => ({ row, reason: NOT_TRIED })))
+      remaining.push(...notTried(batch))
       continue
     }
     try {
-      const result = await writeBatch(type, batch, plan.change)
+      const result = await writeBatch(type, batch, { change: plan.change, signal })
       written.push(...result.written)
       remaining.push(...result.remaining)
       onProgress(written.length)
@@ -84,10 +84,11 @@ export async function writePlan(
 async function writeBatch(
   type: string,
   batch: readonly Resource[],
-  change: BulkChange,
+  { change, signal }: Pick<BulkPlan, 'change'> & Pick<WriteOptions, 'signal'>,
 ): Promise<BulkResult> {
   for (let attempt = 1; ; attempt += 1) {
     const remaining = await check(type, batch, change)
+    if (signal.aborted) return { written: [], remaining: notTried(batch) }
     const refused = new Set(remaining.map(({ row }) => row))
     const accepted = batch.filter((row) => !refused.has(row))
     try {
@@ -96,6 +97,10 @@ async function writeBatch(
       if (attempt === ATTEMPTS_MAX || !RACES.some((code) => hasCode(error, code))) throw error
     }
   }
+}
+
+function notTried(rows: readonly Resource[]): Refusal[] {
+  return rows.map((row) => ({ row, reason: NOT_TRIED }))
 }
 
 async function check(
