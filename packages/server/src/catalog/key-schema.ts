@@ -24,6 +24,7 @@
  * g/<group>/m/<member>        a member; attached to its lease
  * g/<group>/a/<member>        the shards of a member
  * g/<group>/k/<member>        what a member has acknowledged and reported
+ * g/<group>/k/<member>/<inc>  the stop of a worker from before a restore; attached to a shared lease
  * g/<group>/c/<shard>         the checkpoint of a shard
  * d/<group>/<member>          the state of a member that was drained; it outlives the membership
  * q/<node>/<key>              the record of an idempotent request

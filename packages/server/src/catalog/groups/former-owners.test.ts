@@ -1,3 +1,4 @@
+import { LIMITS } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
@@ -39,30 +40,61 @@ test('the shards of a worker that is cut off wait for its ttl, also if the backu
   expect(t.loads(b)).toEqual([6])
 })
 
-test('a worker that has stopped and joined again frees its own shards at once, and no others', async () => {
+test('a worker that confirms its stop at any node frees its own shards at once, and no others', async () => {
   await using t = await setUp()
+  await using other = await t.harness.another('n2')
   const b = await t.join('b')
   await t.pass(1_000, t.a, b)
   const before = [...(t.assignmentOf(t.a)?.shards.keys() ?? [])]
-  await t.restore()
-  await t.catalog.leases.revoke(t.a.lease)
-  const again = await t.join('a')
-  await t.pass(2_000, again)
-  expect([...(t.assignmentOf(again)?.shards.keys() ?? [])].sort()).toEqual(before.sort())
+  await t.restore(t.early)
+  const c = await t.join('c')
+  await t.pass(2_000, c)
+
+  await other.catalog.groups.members.leave(t.a)
+
+  await t.pass(500, c)
+  expect([...(t.assignmentOf(c)?.shards.keys() ?? [])].sort()).toEqual(before.sort())
   expect(before).toHaveLength(3)
 })
 
-test('a process that takes the name while the old lease lives waits until all nodes have told their workers', async () => {
+test('only the leave of a former owner is stored, and only for a while', async () => {
+  await using t = await setUp()
+  await t.restore(t.early)
+  const acks = () => t.groups.get('g').acks.size
+  await t.groups.members.leave({ ...t.a, inc: t.a.inc + 1 })
+  expect(acks()).toBe(0)
+  await t.groups.members.leave(t.a)
+  expect(acks()).toBe(1)
+  await t.clock.advance(LIMITS.idempotencyKeptMs + 62_000)
+  expect(acks()).toBe(0)
+})
+
+test('a standby that takes the name of the worker waits for it too', async () => {
+  await using t = await setUp()
+  await t.restore(t.early)
+  const standby = await t.join('a')
+  await t.pass(10_500, standby)
+  expect(t.loads(standby)).toEqual([0])
+  await t.pass(1_000, standby)
+  expect(t.loads(standby)).toEqual([6])
+})
+
+test('a worker that keeps renewing its lease gets the time to give up on a frozen node', async () => {
   await using t = await setUp()
   await t.restore()
-  const standby = await t.join('a')
-  for (let second = 0; second < 5; second += 1) {
-    await t.catalog.leases.keepAlive([t.a.lease])
-    await t.pass(1_000, standby)
-  }
-  expect(t.loads(standby)).toEqual([0])
-  await t.pass(1_500, standby)
-  expect(t.loads(standby)).toEqual([6])
+  const b = await t.join('b')
+  await t.pass(64_000, b, t.a)
+  expect(t.loads(b)).toEqual([0])
+  await t.pass(2_000, b, t.a)
+  expect(t.loads(b)).toEqual([6])
+})
+
+test('a worker that joins again with its old lease has stopped', async () => {
+  await using t = await setUp()
+  await t.restore()
+  expect(t.former()).toHaveLength(1)
+  await t.groups.members.join({ ...t.a, weight: 1, capacity: 6, labels: {} })
+  expect(t.former()).toEqual([])
 })
 
 test('shards that the worker was still stopping are held too', async () => {

@@ -12,10 +12,15 @@ import { ackOf, type Assignment } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 
 /**
- * How much later than this node another node may load the new content and tell its workers. It
- * covers the longest backoff of a broken watch.
+ * How much later than this node another node may load the new content, and refuse the renewals of a
+ * lease that this content lacks. It covers the longest backoff of a broken watch.
  */
 const NOTICE_MS = 6_000
+/**
+ * How long a worker may take to learn the news if it can still renew its lease. The SDK's request for
+ * its assignment may hang at a frozen node for 40 s before it goes to another node.
+ */
+const POLL_NOTICE_MS = 60_000
 
 type GroupTables = Pick<ViewTables, 'groups' | 'leases'>
 
@@ -27,8 +32,16 @@ interface WorkerLease {
 interface FormerOwner extends WorkerLease {
   readonly member: string
   readonly assignment: Assignment
-  /** The monotonic time by which the worker's node has told it, unless the worker is cut off. */
-  readonly toldAtMs: number
+  /** The monotonic time at which this node loaded the new content. */
+  readonly sinceMs: number
+}
+
+/**
+ * Returns the id of the acknowledgement with which a former owner confirms its stop. It is not the
+ * member's name alone, since another process may already have joined under the same name.
+ */
+export function confirmationId(member: string, inc: number): string {
+  return `${member}/${inc}`
 }
 
 export class FormerOwners {
@@ -45,7 +58,7 @@ export class FormerOwners {
     const before = this.#tables
     this.#tables = tables
     if (!before) return
-    const toldAtMs = this.#clock.monotonicMs() + NOTICE_MS
+    const sinceMs = this.#clock.monotonicMs()
     for (const [name, group] of before.groups.from('')) {
       const next = tables.groups.get(name)
       // Replaced content has new revisions. Otherwise, the node has only skipped some changes.
@@ -53,7 +66,7 @@ export class FormerOwners {
       for (const [member, assignment] of group.assignments) {
         if (next?.assignments.get(member)?.inc === assignment.inc) continue
         const lease = leaseOf(group, { member, inc: assignment.inc }, before)
-        if (lease) appendTo(this.#byGroup, name, { ...lease, member, assignment, toldAtMs })
+        if (lease) appendTo(this.#byGroup, name, { ...lease, member, assignment, sinceMs })
       }
     }
   }
@@ -67,12 +80,18 @@ export class FormerOwners {
     return working.map(({ assignment }) => assignment)
   }
 
-  #hasStopped({ member, lease, ttlMs, toldAtMs }: FormerOwner, { members }: GroupEntry): boolean {
-    const nowMs = this.#clock.monotonicMs()
-    if (!members.has(member)) return nowMs >= toldAtMs + ttlMs
-    // A worker joins again only after it has stopped. While its old lease exists, the member may
-    // instead be another process that was waiting for the name.
-    return nowMs >= toldAtMs || this.#tables?.leases.get(lease) === undefined
+  /** Whether a membership of a group is that of a former owner that may still work. */
+  has(group: GroupEntry, inc: number): boolean {
+    return this.assignmentsOf(group).some((assignment) => assignment.inc === inc)
+  }
+
+  #hasStopped(owner: FormerOwner, { members, acks }: GroupEntry): boolean {
+    const { member, assignment, lease, ttlMs, sinceMs } = owner
+    // Only the worker itself can join with its lease, and it stops its work first.
+    if (acks.has(confirmationId(member, assignment.inc)) || members.get(member)?.lease === lease)
+      return true
+    const noticeMs = this.#tables?.leases.get(lease) ? POLL_NOTICE_MS : NOTICE_MS
+    return this.#clock.monotonicMs() >= sinceMs + noticeMs + ttlMs
   }
 }
 

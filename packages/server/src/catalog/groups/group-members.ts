@@ -10,6 +10,7 @@ import type { Commit, CommitResult, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { encodeJson } from '../engine/json-value.ts'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
+import { RequestLeases } from '../idempotency/request-leases.ts'
 import { drainKey, groupPartKey, groupSpecKey } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
@@ -18,6 +19,7 @@ import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { GROUP_LIMITS } from '../limits.ts'
 import { alreadyExists } from '../refusals.ts'
 import { remember } from './drains.ts'
+import { confirmationId, type FormerOwners } from './former-owners.ts'
 import { checkMember, checkGroupName } from './group-checks.ts'
 import {
   ackOf,
@@ -58,10 +60,15 @@ const NONE = new Map<string, never>()
 export class GroupMembers {
   readonly #parts: GroupWriteParts
   readonly #core: CatalogCore
+  readonly #formerOwners: FormerOwners
+  readonly #confirmationLeases: RequestLeases
 
-  constructor(parts: GroupWriteParts) {
+  constructor(parts: GroupWriteParts, formerOwners: FormerOwners) {
     this.#parts = parts
     this.#core = parts.core
+    this.#formerOwners = formerOwners
+    const { engine, clock } = parts.core.options
+    this.#confirmationLeases = new RequestLeases({ engine, clock })
   }
 
   /**
@@ -140,7 +147,9 @@ export class GroupMembers {
     { returns }: { readonly returns?: boolean | undefined } = {},
   ): Promise<WriteOutcome> {
     const { group, member, inc } = membership
-    const { members, assignments } = groupOf(this.#core, group)
+    const entry = groupOf(this.#core, group)
+    if (this.#formerOwners.has(entry, inc)) await this.#confirmStop(membership)
+    const { members, assignments } = entry
     const own = assignments.get(member)
     const isDrained = (members.get(member)?.state ?? 'active') !== 'active'
     const ack: Ack = { inc, generation: returns && !isDrained ? AWAY : LEFT }
@@ -202,6 +211,15 @@ export class GroupMembers {
     const own = groupOf(this.#core, membership.group).assignments.get(membership.member)
     const assignment = own?.inc === inc ? own : { inc, generation: 0, shards: NONE, revoking: NONE }
     return assignment.generation > generation ? assignment : undefined
+  }
+
+  /** Tells all nodes that a former owner has stopped. The record expires with a shared lease. */
+  async #confirmStop({ group, member, inc }: WorkerMembership): Promise<void> {
+    const key = groupPartKey(group, 'ack', confirmationId(member, inc))
+    const value = encodeJson({ inc, generation: LEFT } satisfies Ack)
+    await this.#confirmationLeases.use((lease) =>
+      this.#core.commit({ compares: [], then: [put(key, value, lease)] }),
+    )
   }
 
   #end(

@@ -52,10 +52,10 @@ export class Groups {
   constructor(core: CatalogCore, idempotent: IdempotentWrites) {
     this.#core = core
     this.#parts = { core, idempotent }
-    this.members = new GroupMembers(this.#parts)
+    this.formerOwners = new FormerOwners(core.options.clock)
+    this.members = new GroupMembers(this.#parts, this.formerOwners)
     this.reports = new WorkerReports(core, this.members)
     this.budget = new ShardBudget(() => core.tables.groups)
-    this.formerOwners = new FormerOwners(core.options.clock)
     core.view.replacements.add(() => {
       this.formerOwners.noteView(core.tables)
     })
