@@ -73,3 +73,13 @@ test('maps all frames of a text, in any order and from several files', async () 
     t.mapper.mapText(textOf(...bundled.map((one) => `${t.path}/${one}`), 'node:net:1:2')),
   ).toBe(textOf('src/a.ts:18:6', '$&.ts:1:1', 'src/b.ts:16:2', 'src/a.ts:17:3', 'node:net:1:2'))
 })
+
+test('frames of other code do not count against the limit, and a known one needs no map', async () => {
+  await using t = await setUp()
+  const foreign = Array.from({ length: 600 }, (_, at) => `    at node:net:${at}:1`).join('\n')
+  const own = `    at ${t.path}/main.js:2:4`
+  expect(t.mapper.mapText(`${foreign}\n${own}`)).toBe(`${foreign}\n    at src/a.ts:17:3`)
+  rmSync(join(t.path, 'main.js.map'))
+  expect(t.mapper.mapText(own)).toBe('    at src/a.ts:17:3')
+  expect(t.mapper.mapText('no frame')).toBe('no frame')
+})

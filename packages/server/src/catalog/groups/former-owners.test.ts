@@ -2,9 +2,13 @@ import { LIMITS } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
+import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { setUpGroup } from '../../testing/catalog/group-harness.ts'
+import type { Operation } from '../engine.ts'
 import { encodeJson } from '../engine/json-value.ts'
 import { groupPartKey, groupSpecKey } from '../key-schema.ts'
+
+const SPEC = { source: { count: 6 }, debounceMs: 0, graceMs: 0 }
 
 /** The worker `a` has all six shards, and a ttl of 5 s. `early` is a backup from before it joined. */
 async function setUp() {
@@ -125,24 +129,38 @@ test('a worker that has confirmed its stop is not awaited', async () => {
   expect(t.former()).toEqual([])
 })
 
-test.for([
-  ['its settings have changed', groupSpecKey('g'), 'put'],
-  ['a member has left', groupPartKey('g', 'assignment', 'a'), 'delete'],
-] as const)(
-  'a node that has only skipped changes of a group awaits nobody: %s',
-  async ([, key, kind]) => {
-    await using t = await setUp()
-    const before = t.groups.get('g')
-    t.harness.engine.pauseWatches()
-    const change =
-      kind === 'put' ? { kind, key, value: encodeJson({ ...before.spec }) } : { kind, key }
-    await t.harness.engine.commit({ compares: [], then: [change] })
-    t.harness.engine.compact()
-    t.harness.engine.resumeWatches()
-    await until('the view is new', async () => {
-      await t.clock.advance(50)
-      return t.groups.get('g') !== before || undefined
-    })
-    expect(t.former()).toEqual([])
-  },
-)
+test('a worker whose lease has expired is not awaited', async () => {
+  await using t = await setUp()
+  await until('the lease has expired', async () => {
+    await t.clock.advance(100)
+    return t.groups.get('g').members.size === 0 || undefined
+  })
+  expect(t.assignmentOf(t.a)).toBeDefined()
+  await t.restore(t.early)
+  expect(t.former()).toEqual([])
+})
+
+test('a group that the backup lacks waits for its old workers when it is created again', async () => {
+  await using t = await setUp()
+  await using empty = await setUpCatalog()
+  await t.restore(await backupOf(empty.engine))
+  await t.groups.put('g', SPEC)
+  expect(t.former()).toHaveLength(1)
+})
+
+test.for<[string, Operation]>([
+  ['its settings have changed', { kind: 'put', key: groupSpecKey('g'), value: encodeJson(SPEC) }],
+  ['a member has left', { kind: 'delete', key: groupPartKey('g', 'member', 'a') }],
+])('a node that has only skipped changes of a group awaits nobody: %s', async ([, change]) => {
+  await using t = await setUp()
+  const before = t.groups.get('g')
+  t.harness.engine.pauseWatches()
+  await t.harness.engine.commit({ compares: [], then: [change] })
+  t.harness.engine.compact()
+  t.harness.engine.resumeWatches()
+  await until('the view is new', async () => {
+    await t.clock.advance(50)
+    return t.groups.get('g') !== before || undefined
+  })
+  expect(t.former()).toEqual([])
+})

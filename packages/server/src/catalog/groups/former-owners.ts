@@ -60,11 +60,9 @@ export class FormerOwners {
     if (!before) return
     const sinceMs = this.#clock.monotonicMs()
     for (const [name, group] of before.groups.from('')) {
-      const next = tables.groups.get(name)
       // Replaced content has new revisions. Otherwise, the node has only skipped some changes.
-      if (next?.specRevision === group.specRevision) continue
+      if (tables.groups.get(name)?.specRevision === group.specRevision) continue
       for (const [member, assignment] of group.assignments) {
-        if (next?.assignments.get(member)?.inc === assignment.inc) continue
         const lease = leaseOf(group, { member, inc: assignment.inc }, before)
         if (lease) appendTo(this.#byGroup, name, { ...lease, member, assignment, sinceMs })
       }
