@@ -49,6 +49,7 @@ import { openRootToken } from './access/root-token.ts'
 import { gaugeBridges, gaugeMember, gaugeDisk, gaugeFiles, type NodeFiles } from './gauges.ts'
 import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'
 import { DataFolder } from './data-folder/data-folder.ts'
+import { DASHBOARD_FOLDER } from './dashboard-folder.ts'
 import { Issuers } from './issuers/issuers.ts'
 import { openDns, openNacos } from './ports.ts'
 import { logRisks, openDoctor, type DoctorOptions } from './doctor.ts'
@@ -343,6 +344,7 @@ export class RegistryNode implements Actor {
     const options: AppOptions = {
       node: config.id,
       version: serverVersion(),
+      dashboardFolder: DASHBOARD_FOLDER,
       ...admissionOf(config, this.#access, { ...parts, clock }),
       tls: this.#tls && { files: this.#tls, allowsPlain: config.tlsAllowPlain },
       audit: parts.audit,

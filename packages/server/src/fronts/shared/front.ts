@@ -34,6 +34,8 @@ export interface HttpLimits {
 export interface NodeParts extends ClockAndLog {
   readonly node: string
   readonly version: string
+  /** The files below `/ui/`. Without the folder, those paths are not found. */
+  readonly dashboardFolder?: URL
   readonly operationsOf: (caller: Caller) => Operations
   readonly authorize: Authorize
   readonly issuers?:

@@ -12,14 +12,6 @@ import { varyWith } from '../shared/answers/gzip.ts'
 import type { Routes } from '../shared/front.ts'
 import { contentPolicy } from './content-policy.ts'
 
-/**
- * The folder of the dashboard's files, which the bundle has beside this module. A node that runs from
- * the source serves those of the last build.
- */
-const FILES = new URL(
-  import.meta.url.endsWith('.ts') ? '../../../../../dist/ui/' : 'ui/',
-  import.meta.url,
-)
 /** Matches the allowed file paths. No such path can leave the folder. */
 const PATH = /^(?:[\w-]{1,100}\/){0,3}[\w-]{1,100}\.\w{1,5}$/
 const TYPES: Readonly<Record<string, string>> = {
@@ -36,7 +28,10 @@ const SAFETY = {
   'referrer-policy': 'same-origin',
 }
 
-export const uiRoutes: Routes = async (app, { issuers }) => {
+export const uiRoutes: Routes = async (app, { issuers, dashboardFolder }) => {
+  const read = async (path: string): Promise<Buffer | undefined> =>
+    dashboardFolder && unlessMissing(readFile(new URL(path, dashboardFolder)))
+
   app.get('/', ({ headers }, reply) => {
     void reply.header('vary', varyWith('accept'))
     if (headers.accept?.includes('text/html')) void reply.redirect('ui/')
@@ -62,8 +57,4 @@ export const uiRoutes: Routes = async (app, { issuers }) => {
     // Only text is compressed.
     return type.startsWith('text/') ? content.toString() : content
   })
-}
-
-function read(path: string): Promise<Buffer | undefined> {
-  return unlessMissing(readFile(new URL(path, FILES)))
 }
