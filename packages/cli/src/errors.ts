@@ -4,7 +4,7 @@
  * @module
  */
 
-import { pause, systemClock } from '@rollcall/runtime'
+import { pause, systemClock, withoutSuppression } from '@rollcall/runtime'
 import { StackMapper } from '@rollcall/runtime/stack-mapper'
 import { CommanderError } from 'commander'
 import {
@@ -79,7 +79,8 @@ function usageSentence({ message }: CommanderError): string {
 }
 
 /** A system error explains itself; only a bug needs its stack. */
-function bugText(error: unknown): string {
+function bugText(failure: unknown): string {
+  const error = withoutSuppression(failure)
   if (!(error instanceof Error))
     return `This is a bug in rollcall. It threw a value that is not an error: ${String(error)}`
   if ('syscall' in error) return error.message

@@ -19,6 +19,37 @@ export function messageOf(error: unknown): string {
   return isError(error) ? error.message : String(error)
 }
 
+/**
+ * Returns the distinct errors inside a failure. Actors that run together reject with all of their
+ * errors, and a failed part throws again when it is disposed.
+ */
+export function causesOf(failure: unknown): unknown[] {
+  const inside = (errors: readonly unknown[]): unknown[] => [...new Set(errors.flatMap(causesOf))]
+  if (failure instanceof AggregateError) return inside(failure.errors)
+  return isSuppression(failure) ? inside([failure.suppressed, failure.error]) : [failure]
+}
+
+/**
+ * Returns an error that shows what has failed. The message and the stack of a `SuppressedError` only
+ * name the disposal.
+ */
+export function withoutSuppression(failure: unknown): unknown {
+  if (!hasSuppression(failure)) return failure
+  const causes = causesOf(failure)
+  return causes.length === 1 ? causes[0] : new AggregateError(causes, messageOf(causes[0]))
+}
+
+function hasSuppression(failure: unknown): boolean {
+  return failure instanceof AggregateError
+    ? failure.errors.some(hasSuppression)
+    : isSuppression(failure)
+}
+
+/** Node.js 20 has no class `SuppressedError`. */
+function isSuppression(value: unknown): value is { suppressed: unknown; error: unknown } {
+  return value instanceof Error && 'suppressed' in value && 'error' in value
+}
+
 export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return isError(error) && 'syscall' in error
 }

@@ -18,6 +18,7 @@ export { Backoff, exponentialDelayMs } from './backoff.ts'
 export { sleepOn, systemClock, TIMER_MAX_MS, type Clock } from './clock.ts'
 export { setIn, type Environment } from './environment.ts'
 export {
+  causesOf,
   invariant,
   isError,
   isSystemError,
@@ -25,6 +26,7 @@ export {
   tryOr,
   unlessMissing,
   unlessRefused,
+  withoutSuppression,
 } from './errors.ts'
 export { fieldOf, itemsOf, tryJson } from './json.ts'
 export { holderOf } from './holder-of.ts'

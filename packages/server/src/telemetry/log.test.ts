@@ -68,3 +68,29 @@ test('escapes characters that could change how a terminal shows the log', () => 
   expect(lines[0]?.trimEnd()).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}]/u)
   expect(lines[0]).toContain('ü😀')
 })
+
+test.for([
+  ['the same error', (bug: Error) => bug, { type: 'TypeError' }],
+  [
+    'another error',
+    () => new AggregateError([new Error('later')]),
+    { aggregateErrors: [{ type: 'TypeError' }, { message: 'later' }] },
+  ],
+] as const)(
+  'shows the cause of a failure after which a disposal has thrown %s',
+  ([, next, shown]) => {
+    const { entries, log } = setUp()
+    const bug = new TypeError('the cause')
+    try {
+      using _part = {
+        [Symbol.dispose]() {
+          throw next(bug)
+        },
+      }
+      throw bug
+    } catch (err) {
+      log.error({ err }, 'failed')
+    }
+    expect(entries()).toMatchObject([{ err: { message: 'the cause', ...shown } }])
+  },
+)

@@ -6,7 +6,7 @@
  */
 
 import { unicodeEscape } from '@rollcall/protocol'
-import type { LogFields, Logger } from '@rollcall/runtime'
+import { withoutSuppression, type LogFields, type Logger } from '@rollcall/runtime'
 import { StackMapper } from '@rollcall/runtime/stack-mapper'
 import { pino, stdSerializers, stdTimeFunctions } from 'pino'
 import { FdSink, type LogSink } from './fd-sink.ts'
@@ -34,7 +34,8 @@ export interface NodeLog extends Logger {
 
 export function createLog({ level, fields = {}, sink = stderrSink() }: LogOptions): NodeLog {
   const stacks = new StackMapper()
-  const serialize = (error: Error): object => stdSerializers.err(stacks.map(error))
+  const serialize = (error: unknown): object =>
+    stdSerializers.err(stacks.map(withoutSuppression(error)) as Error)
   const log = pino(
     {
       level,
