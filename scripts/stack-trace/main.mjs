@@ -12,7 +12,10 @@ import { join, resolve } from 'node:path'
 import { ROOT } from '../processes/run-step.mjs'
 
 /** A path or URL of a script, with a line and a column. */
-const LOCATION = /(?<=^|[\s(@])[^\s(]*?[/\\]([\w-]+\.c?js):(\d+):(\d+)/gm
+const LOCATION = /(?<=^|[\s(@])(?:\/|\w+:[/\\])[^()\n]*?([\w-]+\.[cm]?js):(\d+):(\d+)/gm
+/** The user's program and its other packages may have files of these names too. */
+const COMMON_NAME = /^(index|main|browser)\./
+const IN_PACKAGE = /rollcall[/\\](dist[/\\])?[^/\\]+$/
 const MAP_FOLDERS = ['.', 'ui/assets']
 
 // npm changes to the root of the checkout.
@@ -31,8 +34,7 @@ process.stdout.write(readFileSync(report, 'utf8').replaceAll(LOCATION, sourceOf)
  */
 function sourceOf(location, ...[name, line, column]) {
   const file = MAP_FOLDERS.map((folder) => join(dist, folder, `${name}.map`)).find(existsSync)
-  // The user's program and its other packages may have an `index.js` too.
-  const isForeign = name?.startsWith('index.') && !/rollcall[/\\]dist[/\\]/.test(location)
+  const isForeign = COMMON_NAME.test(name ?? '') && !IN_PACKAGE.test(location)
   if (file === undefined || isForeign) return location
   const payload = /** @type {SourceMap['payload']} */ (JSON.parse(readFileSync(file, 'utf8')))
   const map = new SourceMap(payload)

@@ -34,6 +34,8 @@ test.for([
   expect(sourceLineOf(stderr)).toContain(call)
 })
 
+const OF_USER = ['main', 'index', 'browser'].map((name) => `    at /app/dist/${name}.js:24:24`)
+
 test('npm run stack leads from a frame of the SDK or the dashboard to its line in the source', async () => {
   const page = readdirSync(join(ROOT, 'dist/ui/assets')).find((name) => /^index-.*\.js$/.test(name))
   const frames = [
@@ -42,19 +44,21 @@ test('npm run stack leads from a frame of the SDK or the dashboard to its line i
       'goes to another member',
       '    at f (file:///app/node_modules/rollcall/dist',
     ),
-    frameOf('index.cjs', 'goes to another member', '    at f (/app/node_modules/rollcall/dist'),
-    frameOf('browser.js', 'new TextDecoder', 'f@https://shop.example/js'),
+    frameOf('index.cjs', 'goes to another member', '    at f (/my app/node_modules/rollcall/dist'),
+    frameOf('browser.js', 'new TextDecoder', 'f@https://shop.example/rollcall'),
     frameOf(`ui/assets/${page}`, '#root', '    at f (https://registry.example:7000'),
   ]
   await using folder = await temporaryFolder()
   const report = join(folder.path, 'report.txt')
-  writeFileSync(report, frames.map(({ frame }) => frame).join('\n'))
+  writeFileSync(report, [...frames.map(({ frame }) => frame), ...OF_USER].join('\n'))
 
   await using command = new Child({ args: ['scripts/stack-trace/main.mjs', report] })
   await command.ended
 
   for (const [at, { code }] of frames.entries())
     expect(sourceLineOf(command.stdout[at] ?? '')).toContain(code)
+  expect(command.stdout[1]).toMatch(/^ {4}at f \(packages\//)
+  expect(command.stdout.slice(frames.length)).toEqual(OF_USER)
 })
 
 /** Returns a frame that points to the first occurrence of `code` in a built file. */
