@@ -31,7 +31,10 @@ export function lockSetup(folder = join(ROOT, '.cache/setup-lock')) {
   const isInherited = dirname(inherited) === folder && existsSync(inherited)
   for (let attempt = 0; ; attempt += 1) {
     if (!announce(file)) return () => {}
-    const holder = readdirSync(folder).find((name) => name !== own && isRunning(name))
+    const others = readdirSync(folder).filter((name) => name !== own)
+    const holder = others.find(isRunning)
+    // Outside of Linux, a later process with the same id would pass for the killed holder.
+    if (holder === undefined) for (const name of others) rmSync(join(folder, name), { force: true })
     if (isInherited || holder === undefined) break
     rmSync(file, { force: true })
     if (attempt === 0)
