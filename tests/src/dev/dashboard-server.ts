@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import prefresh from '@prefresh/vite'
-import { createServer, type ViteDevServer } from 'vite'
+import { createServer, type HttpProxy, type ViteDevServer } from 'vite'
 import { DASHBOARD } from '../../../scripts/bundle/bundle-dashboard.mjs'
 import { ROOT } from '../../../scripts/processes/run-step.mjs'
 
@@ -28,8 +28,17 @@ export async function serveDashboard(nodeUrl: string, port: number): Promise<Vit
       cors: false,
       // The rest of the checkout may contain the data and secrets of `npm start`.
       fs: { allow: ['packages', 'node_modules', '.cache/vite'].map((path) => join(ROOT, path)) },
-      proxy: { [OF_NODE]: { target: nodeUrl, changeOrigin: false } },
+      proxy: { [OF_NODE]: { target: nodeUrl, changeOrigin: false, configure: forwardAborts } },
     },
   })
   return await server.listen()
+}
+
+/** Vite leaves a page's stream open if the node is killed, so the page would not reconnect. */
+function forwardAborts(proxy: HttpProxy.ProxyServer): void {
+  proxy.on('proxyRes', (fromNode, _request, toPage) => {
+    fromNode.on('close', () => {
+      if (!fromNode.complete) toPage.destroy()
+    })
+  })
 }

@@ -1,4 +1,5 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import type { ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { API_BASE } from '@rollcall/protocol'
 import {
@@ -6,11 +7,13 @@ import {
   freePort,
   FROM_SOURCE,
   ROOT,
+  StandIn,
   temporaryFolder,
   until,
 } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { call } from '../support/http.ts'
+import { serveDashboard } from './dashboard-server.ts'
 
 async function startDev(cwd: string, ...serverOptions: string[]) {
   const options = ['--port', String(await freePort()), '--', ...serverOptions]
@@ -63,4 +66,28 @@ test('an edit restarts the node with its data, also after an edit with a mistake
     return status === 200 || undefined
   })
   expect(await dev.stop('SIGINT')).toMatchObject({ code: 0 })
+})
+
+test("a page's stream ends when the connection to its node breaks", async () => {
+  const streams: ServerResponse[] = []
+  await using node = await StandIn.open((_, response) => {
+    streams.push(response)
+    response.write('retry: 1000\n\n')
+  })
+  const vite = await serveDashboard(node.url, await freePort())
+  onTestFinished(() => void vite.close())
+  const answer = await fetch(new URL(`${API_BASE}/watch?kv=`, vite.resolvedUrls?.local[0]))
+
+  streams[0]?.destroy()
+
+  expect(await answer.text()).toBe('retry: 1000\n\n')
+})
+
+test.for([
+  ['--port', '70000'],
+  ['--log-level', 'debug'],
+  ['--', '--http', '127.0.0.1:0'],
+])('refuses %j with its usage', async (words) => {
+  await using dev = new Child({ args: [...FROM_SOURCE, 'tests/src/dev/main.ts', ...words] })
+  expect([(await dev.ended).code, dev.stderr[0]]).toEqual([2, expect.stringMatching(/^Usage/)])
 })

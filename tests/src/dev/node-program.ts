@@ -11,7 +11,7 @@ import { context } from 'esbuild'
 import { COMMONJS_NAMES, WORKERS } from '../../../scripts/bundle/node-entries.mjs'
 import { ROOT } from '../../../scripts/processes/run-step.mjs'
 
-export interface NodeProgram extends AsyncDisposable {
+export interface NodeProgram {
   /** What follows the options of Node.js on its command line, before the words of the command. */
   readonly args: readonly string[]
   /** Takes in the edits of the source. Prints their errors and rejects if the program cannot start. */
@@ -25,12 +25,7 @@ const LINKED = ['package.json', 'node_modules', 'dist/ui', 'dist/static']
 /** `folder` takes the temporary files. */
 export async function openNodeProgram(folder: string): Promise<NodeProgram> {
   if (!Reflect.get(process.features, 'typescript')) return await openBundle(folder)
-  const nothing = (): Promise<void> => Promise.resolve()
-  return {
-    args: ['--conditions=rollcall-source', MAIN],
-    update: nothing,
-    [Symbol.asyncDispose]: nothing,
-  }
+  return { args: ['--conditions=rollcall-source', MAIN], update: () => Promise.resolve() }
 }
 
 async function openBundle(folder: string): Promise<NodeProgram> {
@@ -54,6 +49,5 @@ async function openBundle(folder: string): Promise<NodeProgram> {
   return {
     args: [join(folder, 'dist/main.js')],
     update: () => bundle.rebuild(),
-    [Symbol.asyncDispose]: () => bundle.dispose(),
   }
 }
