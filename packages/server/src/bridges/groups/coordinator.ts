@@ -153,7 +153,7 @@ export class GroupCoordinator implements Actor {
   #listOf(group: GroupEntry): LimitedList {
     const { catalog, limits } = this.#options
     const quota = catalog.groups.budget.quotaOf(group, limits)
-    const formerAssignments = catalog.groups.formerOwners.assignmentsOf(group)
+    const formerAssignments = catalog.groups.formerOwners.assignmentsOf(group.name)
     return { ...this.#lists.of(specOf(group)), quota, formerAssignments }
   }
 

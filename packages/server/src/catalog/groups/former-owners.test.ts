@@ -29,7 +29,7 @@ async function setUp() {
     await coordinator[Symbol.asyncDispose]()
     await t.harness[Symbol.asyncDispose]()
   }
-  const former = () => t.groups.formerOwners.assignmentsOf(t.groups.get('g'))
+  const former = () => t.groups.formerOwners.assignmentsOf('g')
   return { ...t, a, early, restore, former, [Symbol.asyncDispose]: stop }
 }
 
@@ -93,6 +93,14 @@ test('a worker that keeps renewing its lease gets the time to give up on a froze
   expect(t.loads(b)).toEqual([6])
 })
 
+test('a plan for the group of the previous view does not end the wait', async () => {
+  await using t = await setUp()
+  const previous = t.groups.get('g')
+  await t.restore(t.early)
+  t.observer.planOf(previous)
+  expect(t.former()).toHaveLength(1)
+})
+
 test('a worker that joins again with its old lease has stopped', async () => {
   await using t = await setUp()
   await t.restore()
@@ -144,6 +152,7 @@ test('a group that the backup lacks waits for its old workers when it is created
   await using t = await setUp()
   await using empty = await setUpCatalog()
   await t.restore(await backupOf(empty.engine))
+  expect(t.former()).toHaveLength(1)
   await t.groups.put('g', SPEC)
   expect(t.former()).toHaveLength(1)
 })

@@ -69,25 +69,29 @@ export class FormerOwners {
     }
   }
 
-  /** Returns the assignments of a group's former owners that may still work. */
-  assignmentsOf(group: GroupEntry): readonly Assignment[] {
-    const known = this.#byGroup.get(group.name) ?? []
+  /**
+   * Returns the assignments of a group's former owners that may still work. It takes the group's
+   * name, since a caller may still hold its entry from the previous view.
+   */
+  assignmentsOf(name: string): readonly Assignment[] {
+    const known = this.#byGroup.get(name) ?? []
+    const group = this.#tables?.groups.get(name)
     const working = known.filter((owner) => !this.#hasStopped(owner, group))
-    if (working.length > 0) this.#byGroup.set(group.name, working)
-    else this.#byGroup.delete(group.name)
+    if (working.length > 0) this.#byGroup.set(name, working)
+    else this.#byGroup.delete(name)
     return working.map(({ assignment }) => assignment)
   }
 
   /** Whether a membership of a group is that of a former owner that may still work. */
-  has(group: GroupEntry, inc: number): boolean {
-    return this.assignmentsOf(group).some((assignment) => assignment.inc === inc)
+  has(name: string, inc: number): boolean {
+    return this.assignmentsOf(name).some((assignment) => assignment.inc === inc)
   }
 
-  #hasStopped(owner: FormerOwner, { members, acks }: GroupEntry): boolean {
+  #hasStopped(owner: FormerOwner, group: GroupEntry | undefined): boolean {
     const { member, assignment, lease, ttlMs, sinceMs } = owner
+    if (group?.acks.has(confirmationId(member, assignment.inc))) return true
     // Only the worker itself can join with its lease, and it stops its work first.
-    if (acks.has(confirmationId(member, assignment.inc)) || members.get(member)?.lease === lease)
-      return true
+    if (group?.members.get(member)?.lease === lease) return true
     const noticeMs = this.#tables?.leases.get(lease) ? POLL_NOTICE_MS : NOTICE_MS
     return this.#clock.monotonicMs() >= sinceMs + noticeMs + ttlMs
   }

@@ -147,9 +147,8 @@ export class GroupMembers {
     { returns }: { readonly returns?: boolean | undefined } = {},
   ): Promise<WriteOutcome> {
     const { group, member, inc } = membership
-    const entry = groupOf(this.#core, group)
-    if (this.#formerOwners.has(entry, inc)) await this.#confirmStop(membership)
-    const { members, assignments } = entry
+    const { members, assignments } = groupOf(this.#core, group)
+    if (this.#formerOwners.has(group, inc)) await this.#confirmStop(membership)
     const own = assignments.get(member)
     const isDrained = (members.get(member)?.state ?? 'active') !== 'active'
     const ack: Ack = { inc, generation: returns && !isDrained ? AWAY : LEFT }
