@@ -7,6 +7,7 @@ import { setUpGroup } from '../../testing/catalog/group-harness.ts'
 import type { Operation } from '../engine.ts'
 import { encodeJson } from '../engine/json-value.ts'
 import { groupPartKey, groupSpecKey } from '../key-schema.ts'
+import { LEFT } from './group-records.ts'
 
 const SPEC = { source: { count: 6 }, debounceMs: 0, graceMs: 0 }
 
@@ -68,7 +69,7 @@ test('only the leave of a former owner is stored, and only for a while', async (
   await t.groups.members.leave({ ...t.a, inc: t.a.inc + 1 })
   expect(acks()).toBe(0)
   await t.groups.members.leave(t.a)
-  expect(acks()).toBe(1)
+  expect([...t.groups.get('g').acks.values()]).toMatchObject([{ inc: t.a.inc, generation: LEFT }])
   await t.clock.advance(LIMITS.idempotencyKeptMs + 62_000)
   expect(acks()).toBe(0)
 })
