@@ -158,6 +158,18 @@ test('a group that the backup lacks waits for its old workers when it is created
   expect(t.former()).toHaveLength(1)
 })
 
+test('a worker can confirm its stop while the restored content lacks its group', async () => {
+  await using t = await setUp()
+  await using empty = await setUpCatalog()
+  await t.restore(await backupOf(empty.engine))
+
+  await expect(t.groups.members.leave(t.a)).rejects.toMatchObject({ code: 'group_not_found' })
+
+  expect([...t.groups.from('')]).toEqual([])
+  expect(await t.groups.put('g', SPEC)).toMatchObject({ created: true })
+  expect(t.former()).toEqual([])
+})
+
 test.for<[string, Operation]>([
   ['its settings have changed', { kind: 'put', key: groupSpecKey('g'), value: encodeJson(SPEC) }],
   ['a member has left', { kind: 'delete', key: groupPartKey('g', 'member', 'a') }],

@@ -147,8 +147,9 @@ export class GroupMembers {
     { returns }: { readonly returns?: boolean | undefined } = {},
   ): Promise<WriteOutcome> {
     const { group, member, inc } = membership
-    const { members, assignments } = groupOf(this.#core, group)
+    // The confirmation also counts if the restored content lacks the group, which may be created again.
     if (this.#formerOwners.has(group, inc)) await this.#confirmStop(membership)
+    const { members, assignments } = groupOf(this.#core, group)
     const own = assignments.get(member)
     const isDrained = (members.get(member)?.state ?? 'active') !== 'active'
     const ack: Ack = { inc, generation: returns && !isDrained ? AWAY : LEFT }
