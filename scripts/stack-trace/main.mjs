@@ -12,7 +12,7 @@ import { join, resolve } from 'node:path'
 import { ROOT } from '../processes/run-step.mjs'
 
 /** A path or URL of a script, with a line and a column. */
-const LOCATION = /(?<=^|[\s(@])(?:\/|\w+:[/\\])[^()\n]*?([\w-]+\.[cm]?js):(\d+):(\d+)/gm
+const LOCATION = /(?<=^|[\s(@])(?:\/|\w+:[/\\])(?:[^()\n]|\(\w+\))*?([\w-]+\.[cm]?js):(\d+):(\d+)/gm
 /** The user's program and its other packages may have files of these names too. */
 const COMMON_NAME = /^(index|main|browser)\./
 const IN_PACKAGE = /rollcall[/\\](dist[/\\])?[^/\\]+$/

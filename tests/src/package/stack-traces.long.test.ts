@@ -44,7 +44,11 @@ test('npm run stack leads from a frame of the SDK or the dashboard to its line i
       'goes to another member',
       '    at f (file:///app/node_modules/rollcall/dist',
     ),
-    frameOf('index.cjs', 'goes to another member', '    at f (/my app/node_modules/rollcall/dist'),
+    frameOf(
+      'index.cjs',
+      'goes to another member',
+      '    at f (/Program Files (x86)/node_modules/rollcall/dist',
+    ),
     frameOf('browser.js', 'new TextDecoder', 'f@https://shop.example/rollcall'),
     frameOf(`ui/assets/${page}`, '#root', '    at f (https://registry.example:7000'),
   ]
