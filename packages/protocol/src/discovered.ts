@@ -10,6 +10,12 @@ export const KEEP_LISTED_TAG = 'keep-listed'
 /** If a process has several ports in one service, this metadata key of each instance lists them. */
 export const PORTS_METADATA_KEY = 'rollcall.ports'
 
+/**
+ * The metadata key of a machine that lists its host-only bridges, such as `172.17.0.1/16`, separated
+ * by commas. Their addresses are also in `addresses`, but do not lead to it from other machines.
+ */
+export const BRIDGES_METADATA_KEY = 'rollcall.bridges'
+
 /** The metadata key of a machine in which an agent leaves its displaced listeners for the next agent. */
 export const DISPLACED_METADATA_KEY = 'rollcall.displaced'
 

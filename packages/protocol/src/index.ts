@@ -348,6 +348,7 @@ export {
   type Whereabouts,
 } from './addresses.ts'
 export {
+  BRIDGES_METADATA_KEY,
   DISPLACED_METADATA_KEY,
   isAgentListener,
   isDiscovered,

@@ -12,6 +12,8 @@ export { cancelledRevision } from './writes/persistent.ts'
 export { ConnectedRecords, type Tenancy } from './writes/connected.ts'
 export { MachineDrains, type DrainOutcome, type RecordedInstance } from './writes/machine-drains.ts'
 export { machineMarkOf } from './record/machine-mark.ts'
+export type { Agents } from './machines/agent-index.ts'
+export { hostKey, reportedAddresses } from './machines/reported-addresses.ts'
 export { fixedInstance } from './table/fixed-instance.ts'
 export { inCapitals } from './names/service-names.ts'
 export {

@@ -41,6 +41,7 @@ import { Homes } from './table/homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
 import { LapseLog } from './liveness/lapse-log.ts'
 import { LeadingClock } from './leading-clock.ts'
+import { AgentIndex } from './machines/agent-index.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom, Table } from './table/table.ts'
 import { merge } from './record/merge.ts'
@@ -66,6 +67,7 @@ export class PlaneCore {
   readonly protection: Protection
   readonly homes: Homes
   readonly digest = new Digest()
+  readonly agents = new AgentIndex()
   readonly duplicates: DuplicateTracker
   readonly completeness: Completeness
   readonly memory = new Memory()
@@ -104,7 +106,7 @@ export class PlaneCore {
     const { node, clock, random, limits } = options
     this.options = options
     this.table = new Table(options.aliases)
-    this.duplicates = new DuplicateTracker(this.table, options)
+    this.duplicates = new DuplicateTracker(this.table, options, this.agents)
     this.time = new PlaneTime(clock, onStall)
     this.completeness = new Completeness(this.time.nowMs())
     this.stamps = new HybridClock(node, clock)
@@ -370,6 +372,7 @@ export class PlaneCore {
     else if (wasLive) entry.lastRenewalMs = UNKNOWN
     const hasEnded = !live && entry.record.life !== before.record.life
     if (shown !== before.shown || hasEnded || !hasSameFacts(before.record, entry.record)) {
+      this.agents.changed(entry)
       this.duplicates.changed(entry, before.record.content)
       this.changes.notify(entry)
       if (entry.record.content?.persistence ?? before.record.content?.persistence)

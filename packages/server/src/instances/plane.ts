@@ -32,6 +32,7 @@ import { findShown, instanceNotFound, resolve } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
 import { evictOrHide, lastRenewedWallMs, onStall } from './liveness/lapse.ts'
 import { heardOf, type Heard } from './liveness/overdue.ts'
+import type { Agents } from './machines/agent-index.ts'
 import type { OmittedAlias } from './names/name-index.ts'
 import { ServiceNames } from './names/service-names.ts'
 import { PersistentRecords } from './writes/persistent.ts'
@@ -99,6 +100,10 @@ export class InstancePlane implements Actor {
   /** The id of the node, its default env, its zone, and its policy for other sites. */
   get place(): Pick<PlaneOptions, 'node' | 'env' | 'zone' | 'sites'> {
     return this.core.options
+  }
+
+  get agents(): Agents {
+    return this.core.agents
   }
 
   /** Handles lapses, protection, stalls and duplicates until `signal` aborts. */

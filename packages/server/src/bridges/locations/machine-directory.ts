@@ -4,12 +4,13 @@
  * @module
  */
 
-import { foldName, isLoopback, isWildcard, MACHINE_SERVICE } from '@rollcall/protocol'
+import { isLoopback, isWildcard, MACHINE_SERVICE } from '@rollcall/protocol'
 import { getOrAdd, type Steps } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import type { Machines, PathRights } from '../../catalog/index.ts'
 import {
   fixedInstance,
+  hostKey,
   instanceKeyOf,
   type InstancePlane,
   type ServiceKey,
@@ -37,11 +38,6 @@ export interface Machine {
   /** The IP addresses that other machines have too. */
   readonly shared: readonly string[]
   readonly agent: ShownInstance | undefined
-}
-
-/** Returns a text that is equal for all spellings of a host name, or of an IP address. */
-export function hostKey(host: string): string {
-  return normalIp(host) ?? foldName(host.endsWith('.') ? host.slice(0, -1) : host)
 }
 
 /** Whether a host means "this machine" on every machine. */

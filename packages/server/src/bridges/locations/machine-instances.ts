@@ -17,6 +17,7 @@ import { getOrAdd, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import {
   fixedInstance,
+  hostKey,
   instanceKeyOf,
   MachineDrains,
   machineMarkOf,
@@ -29,7 +30,7 @@ import {
   type ShownInstance,
 } from '../../instances/index.ts'
 import type { SecondFamilyOf } from './address-index.ts'
-import { hostKey, MachineDirectory, type Machine, type MachineViewer } from './machine-directory.ts'
+import { MachineDirectory, type Machine, type MachineViewer } from './machine-directory.ts'
 import { cluesOf, hasNameOf, runsOn, type Clues } from './runs-on.ts'
 
 export interface MachineInstancesOptions {

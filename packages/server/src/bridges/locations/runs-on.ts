@@ -6,15 +6,10 @@
 
 import { isIP } from 'node:net'
 import { statedMachine, type MachineDoubt } from '@rollcall/protocol'
-import type { Facts } from '../../instances/index.ts'
+import { hostKey, type Facts } from '../../instances/index.ts'
 import { foreignIpOf } from './foreign-ip.ts'
 import { placesOf } from './host-and-port.ts'
-import {
-  hostKey,
-  isOnEveryMachine,
-  type Machine,
-  type MachineDirectory,
-} from './machine-directory.ts'
+import { isOnEveryMachine, type Machine, type MachineDirectory } from './machine-directory.ts'
 
 /** What a registration says about the machine of its instance. */
 export interface Clues {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { AgentIndex } from '../machines/agent-index.ts'
 import type { PlaneOptions } from '../plane-options.ts'
 import type { Content } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
@@ -22,9 +23,9 @@ export class DuplicateTracker {
   /** The entries from before the first agent that the index still lacks. Undefined until `activate`. */
   #unindexed: Iterator<Entry> | undefined
 
-  constructor(table: Table, options: PlaneOptions) {
+  constructor(table: Table, options: PlaneOptions, agents: AgentIndex) {
     this.#table = table
-    this.index = new EndpointIndex(options)
+    this.index = new EndpointIndex(options, agents)
   }
 
   /** Starts to build the index, unless that has happened. The sweeps complete a large index. */

@@ -1,22 +1,21 @@
 /**
- * Finds the registrations of a discovered listener, the discovered listeners of a registration, and
- * the machines of agents. It includes ended instances for as long as they keep their content.
+ * Finds the registrations of a discovered listener, and the discovered listeners of a registration.
+ * It includes ended instances for as long as they keep their content.
  *
  * @module
  */
 
-import { crc32 } from 'node:zlib'
-import { foldName, isDiscovered, LIMITS, MACHINE_SERVICE } from '@rollcall/protocol'
+import { foldName, isDiscovered, MACHINE_SERVICE } from '@rollcall/protocol'
+import type { AgentIndex } from '../machines/agent-index.ts'
 import type { PlaneOptions } from '../plane-options.ts'
 import type { Facts } from '../record/facts.ts'
 import type { Content } from '../record/record.ts'
 import type { Entry, ServiceTable } from '../table/entry.ts'
-import { firstLabelOf, isSameHostName } from './endpoints.ts'
+import { HashedEntries } from '../table/hashed-entries.ts'
 import {
   isRegistrationOf,
   keysOfListener,
   keysOfRegistration,
-  type KnownMachines,
   type ReceivedFacts,
 } from './same-program.ts'
 
@@ -27,62 +26,31 @@ export interface Candidate extends ReceivedFacts {
   readonly service: ServiceName
 }
 
-/** Maps keys to entries. It stores only a hash of each key, so callers must check what it returns. */
-class HashedEntries {
-  /** Nearly every key has a single entry. */
-  readonly #buckets = new Map<number, Entry | Set<Entry>>()
-
-  add(key: string, entry: Entry): void {
-    const hash = hashOf(key)
-    const bucket = this.#buckets.get(hash) ?? entry
-    if (bucket instanceof Set) bucket.add(entry)
-    else this.#buckets.set(hash, bucket === entry ? entry : new Set([bucket, entry]))
-  }
-
-  delete(key: string, entry: Entry): void {
-    const hash = hashOf(key)
-    const bucket = this.#buckets.get(hash)
-    const isLast =
-      bucket instanceof Set ? bucket.delete(entry) && bucket.size === 0 : bucket === entry
-    if (isLast) this.#buckets.delete(hash)
-  }
-
-  get(key: string): Iterable<Entry> {
-    const bucket = this.#buckets.get(hashOf(key))
-    if (bucket instanceof Set) return bucket
-    return bucket ? [bucket] : []
-  }
-
-  get size(): number {
-    return this.#buckets.size
-  }
-}
-
-export class EndpointIndex implements KnownMachines {
+export class EndpointIndex {
   readonly #options: Pick<PlaneOptions, 'aliases' | 'foreignIpOf'>
   readonly #registrations = new HashedEntries()
   readonly #listeners = new HashedEntries()
-  /** The instances of `infra.machine`, by each address and by the first label of the hostname. */
-  readonly #machines = new HashedEntries()
+  readonly #agents: AgentIndex
 
-  constructor(options: Pick<PlaneOptions, 'aliases' | 'foreignIpOf'>) {
+  constructor(options: Pick<PlaneOptions, 'aliases' | 'foreignIpOf'>, agents: AgentIndex) {
     this.#options = options
+    this.#agents = agents
   }
 
   /** The number of keys. */
   get size(): number {
-    return this.#registrations.size + this.#listeners.size + this.#machines.size
+    return this.#registrations.size + this.#listeners.size
   }
 
   /** Adds an entry with its content. Adding it again has no effect. */
   add(entry: Entry, facts: Facts): void {
-    const entries = this.#partFor(entry.service, facts)
+    const entries = this.#partFor(facts)
     for (const key of this.#keysOf(entry.service, facts)) entries.add(key, entry)
   }
 
   /** Removes an entry. `facts` is the content with which it was added. */
   delete(entry: Entry, facts: Facts): void {
-    const entries = this.#partFor(entry.service, facts)
+    const entries = this.#partFor(facts)
     for (const key of this.#keysOf(entry.service, facts)) entries.delete(key, entry)
   }
 
@@ -92,33 +60,6 @@ export class EndpointIndex implements KnownMachines {
 
   listenersOf(registration: Candidate): Entry[] {
     return this.#find(this.#listeners, registration, (found) => this.#isPair(registration, found))
-  }
-
-  /** Returns the content of a machine whose agent is running. */
-  machineNamed(hostname: string): Content | undefined {
-    for (const machine of this.#liveMachines(firstLabelOf(hostname))) {
-      if (isSameHostName(machine.hostname, hostname)) return machine
-    }
-    return undefined
-  }
-
-  addressesOf(hostname: string): readonly string[] {
-    const machine = this.machineNamed(hostname)
-    return machine ? addressesIn(machine) : []
-  }
-
-  isShared(ip: string): boolean {
-    let first: string | undefined
-    for (const machine of this.#liveMachines(ip)) {
-      if (!addressesIn(machine).includes(ip)) continue
-      first ??= machine.hostname
-      if (machine.hostname !== first) return true
-    }
-    return false
-  }
-
-  *#liveMachines(key: string): Iterable<Content> {
-    for (const entry of this.#machines.get(key)) if (entry.isShown()) yield entry.record.content
   }
 
   #find(
@@ -142,22 +83,18 @@ export class EndpointIndex implements KnownMachines {
       service.env === listener.service.env &&
       this.#namesOf(service, facts).includes(foldName(listener.service.name)) &&
       isRegistrationOf(registration, listener, {
-        machines: this,
+        machines: this.#agents,
         foreignIpOf: this.#options.foreignIpOf,
       })
     )
   }
 
-  #partFor({ name }: ServiceName, facts: Facts): HashedEntries {
-    if (name === MACHINE_SERVICE) return this.#machines
+  #partFor(facts: Facts): HashedEntries {
     return isDiscovered(facts) ? this.#listeners : this.#registrations
   }
 
   #keysOf(service: ServiceName, facts: Facts): string[] {
-    if (service.name === MACHINE_SERVICE)
-      return facts.tags.includes('agent')
-        ? [firstLabelOf(facts.hostname), ...addressesIn(facts)]
-        : []
+    if (service.name === MACHINE_SERVICE) return []
     const places = isDiscovered(facts)
       ? keysOfListener(facts)
       : keysOfRegistration(facts, this.#options.foreignIpOf)
@@ -176,13 +113,4 @@ export class EndpointIndex implements KnownMachines {
 
 export function candidateOf({ service }: Entry, content: Content): Candidate {
   return { service, facts: content, node: content.clientVersion.by.node }
-}
-
-function addressesIn({ metadata }: Facts): string[] {
-  return metadata['addresses']?.split(',', LIMITS.addressesMax) ?? []
-}
-
-/** Returns a hash that is small enough for V8 to store it unboxed. */
-function hashOf(key: string): number {
-  return crc32(key) >>> 2
 }

@@ -67,19 +67,19 @@ export function* duplicatesOf(core: PlaneCore, query: DuplicatesQuery): Steps<Du
 /** Returns a test of whether other facts have an endpoint in common with `facts`. */
 function programTestOf(core: PlaneCore, facts: Facts): (other: Facts) => boolean {
   const { foreignIpOf } = core.options
-  const { index } = core.duplicates
+  const { agents } = core
   const own = endpointsOf(facts, foreignIpOf)
   const resolvesTo = (name: Endpoint, ip: Endpoint): boolean =>
     name.kind === 'name' &&
     ip.kind === 'ip' &&
-    index.addressesOf(name.host).includes(ip.host) &&
-    !index.isShared(ip.host)
+    agents.addressesOf(name.host).includes(ip.host) &&
+    !agents.isShared(ip.host)
   const isSameHost = (left: Endpoint, right: Endpoint, other: Facts): boolean => {
     if (left.kind !== right.kind) return resolvesTo(left, right) || resolvesTo(right, left)
     if (left.kind === 'name') return isSameHostName(left.host, right.host)
     if (left.kind === 'local')
       return isSameLocalHost(left.host, right.host) && isSameMachine(facts, other)
-    return left.host === right.host && (!index.isShared(left.host) || isSameMachine(facts, other))
+    return left.host === right.host && (!agents.isShared(left.host) || isSameMachine(facts, other))
   }
   return (other) =>
     endpointsOf(other, foreignIpOf).some((right) =>
@@ -140,13 +140,13 @@ function registrationsAt(
   { env, service, id = '', among }: DuplicatesQuery,
   lastMetadata: Facts['metadata'] | undefined,
 ): Entry[] {
-  const { index } = core.duplicates
+  const { agents, duplicates } = core
   const [, hostname = '', port] = /^(.+):(\d+)$/.exec(id) ?? []
-  const machine = index.machineNamed(hostname)
+  const machine = agents.ownAgentOn(hostname)?.instance.record.content
   if (!machine) return []
-  const addresses = index.addressesOf(hostname).map((ip) => `tcp://${inBrackets(ip)}:${port}`)
+  const addresses = agents.addressesOf(hostname).map((ip) => `tcp://${inBrackets(ip)}:${port}`)
   const facts = { ...machine, addresses, metadata: { ...lastMetadata, bind: '::' } }
-  return index
+  return duplicates.index
     .registrationsOf({
       service: { env, name: service },
       facts,

@@ -1,0 +1,84 @@
+/**
+ * Finds the running agents of this site, which are the visible instances of `infra.machine`, by the
+ * name or an address of their machine. It needs no catalog.
+ *
+ * @module
+ */
+
+import { MACHINE_SERVICE } from '@rollcall/protocol'
+import { firstLabelOf, isSameHostName } from '../duplicates/endpoints.ts'
+import type { Entry, ShownInstance } from '../table/entry.ts'
+import { HashedEntries } from '../table/hashed-entries.ts'
+import { hostKey, reportedAddresses, type ReportedAddresses } from './reported-addresses.ts'
+
+/** An agent, with what it reports about its machine. */
+export interface RunningAgent extends ReportedAddresses {
+  readonly instance: ShownInstance
+  /** The `hostKey` of the machine's name. */
+  readonly key: string
+}
+
+export type Agents = Pick<AgentIndex, 'named' | 'at'>
+
+interface Indexed {
+  readonly agent: RunningAgent
+  readonly keys: readonly string[]
+}
+
+export class AgentIndex {
+  readonly #entries = new HashedEntries()
+  readonly #indexed = new Map<Entry, Indexed>()
+
+  /** Call it when an entry has appeared or disappeared, or its content has changed. */
+  changed(entry: Entry): void {
+    if (entry.service.name !== MACHINE_SERVICE) return
+    for (const key of this.#indexed.get(entry)?.keys ?? []) this.#entries.delete(key, entry)
+    this.#indexed.delete(entry)
+    if (!entry.isShown()) return
+    const { hostname, metadata } = entry.record.content
+    const agent = { instance: entry, key: hostKey(entry.id), ...reportedAddresses(metadata) }
+    const keys = [agent.key, firstLabelOf(hostname), ...agent.all]
+    for (const key of keys) this.#entries.add(key, entry)
+    this.#indexed.set(entry, { agent, keys })
+  }
+
+  /** Returns the agents of the machine with this `hostKey`. A machine may have one in each env. */
+  named(key: string): RunningAgent[] {
+    return [...this.#candidates(key)].filter((agent) => agent.key === key)
+  }
+
+  /** Yields the agents that report an IP address. With a container bridge, these may be all agents. */
+  *at(ip: string): Iterable<RunningAgent> {
+    for (const agent of this.#candidates(ip)) if (agent.all.includes(ip)) yield agent
+  }
+
+  /** Returns Rollcall's own agent on a machine, whose name may lack or add a domain. */
+  ownAgentOn(hostname: string): RunningAgent | undefined {
+    for (const agent of this.#candidates(firstLabelOf(hostname))) {
+      const { content } = agent.instance.record
+      if (content.tags.includes('agent') && isSameHostName(content.hostname, hostname)) return agent
+    }
+    return undefined
+  }
+
+  addressesOf(hostname: string): readonly string[] {
+    return this.ownAgentOn(hostname)?.all ?? []
+  }
+
+  /** Whether an address is that of a host-only bridge, or several machines report it. */
+  isShared(ip: string): boolean {
+    let first: string | undefined
+    for (const { key, bridges } of this.at(ip)) {
+      first ??= key
+      if (key !== first || bridges.some((bridge) => bridge.ip === ip)) return true
+    }
+    return false
+  }
+
+  *#candidates(key: string): Iterable<RunningAgent> {
+    for (const entry of this.#entries.get(key)) {
+      const indexed = this.#indexed.get(entry)
+      if (indexed) yield indexed.agent
+    }
+  }
+}

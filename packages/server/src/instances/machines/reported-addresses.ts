@@ -1,0 +1,62 @@
+/**
+ * Reads the addresses that an agent reports for its machine. Pure.
+ *
+ * @module
+ */
+
+import { BlockList, isIPv4 } from 'node:net'
+import { BRIDGES_METADATA_KEY, foldName } from '@rollcall/protocol'
+import { normalIp } from '@rollcall/runtime/normal-ip'
+
+/** A host-only network of a machine, such as that of its containers. */
+export interface Bridge {
+  /** The machine's own address in that network. */
+  readonly ip: string
+  readonly prefixLength: number
+}
+
+/** IP addresses in their normal form, and in the agent's order. */
+export interface ReportedAddresses {
+  /** All addresses, including those of the bridges. */
+  readonly all: readonly string[]
+  readonly bridges: readonly Bridge[]
+}
+
+type Metadata = Readonly<Record<string, string>>
+
+/** Bounds the work and the index keys for one machine. */
+const ADDRESSES_MAX = 256
+
+/** Returns a text that is equal for all spellings of a host name, or of an IP address. */
+export function hostKey(host: string): string {
+  return normalIp(host) ?? foldName(host.endsWith('.') ? host.slice(0, -1) : host)
+}
+
+/** Rollcall's agent reports `addresses`. lodastack's agent reports `ip`, as the inventory has it. */
+export function reportedAddresses(metadata: Metadata): ReportedAddresses {
+  const listed = itemsOf(`${metadata['addresses'] ?? ''},${metadata['ip'] ?? ''}`)
+  return {
+    all: [...new Set(listed.flatMap((text) => normalIp(text) ?? []))],
+    bridges: itemsOf(metadata[BRIDGES_METADATA_KEY] ?? '').flatMap((text) => bridgeOf(text) ?? []),
+  }
+}
+
+/** Whether an IP address in its normal form belongs to the network of a bridge. */
+export function isOnBridge(ip: string, bridge: Bridge): boolean {
+  const family = isIPv4(bridge.ip) ? 'ipv4' : 'ipv6'
+  const network = new BlockList()
+  network.addSubnet(bridge.ip, bridge.prefixLength, family)
+  return network.check(ip, family)
+}
+
+function itemsOf(list: string): string[] {
+  return list.split(/[\s,]+/, ADDRESSES_MAX)
+}
+
+function bridgeOf(text: string): Bridge | undefined {
+  const [, address = '', length] = /^(.+)\/(\d{1,3})$/.exec(text) ?? []
+  const ip = normalIp(address)
+  const prefixLength = Number(length)
+  if (ip === undefined || prefixLength > (isIPv4(ip) ? 32 : 128)) return undefined
+  return { ip, prefixLength }
+}
