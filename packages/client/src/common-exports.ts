@@ -26,6 +26,7 @@ export {
   type NewResource,
   type RegisterBody,
   type RegistrationItem,
+  type DrainedMachine,
   type MachineCounts,
   type MachineDrain,
   type MachineView,
@@ -55,7 +56,7 @@ export type {
   Elections,
   Leader,
 } from './coordination/elections.ts'
-export type { Machines } from './services/machines.ts'
+export type { MachineDrainOptions, Machines, MachineUndrainOptions } from './services/machines.ts'
 export type { HeldKeyQuery, HolderQuery, Holders } from './coordination/holders.ts'
 export type { KeepAliveOptions, LeaseListQuery, Leases } from './coordination/leases.ts'
 export type { LockListQuery, LockRequest, Locks } from './coordination/locks.ts'

@@ -375,6 +375,7 @@ export * from './services/index.ts'
 export { closedObject } from './schemas.ts'
 export type {
   DrainedInstance,
+  DrainedMachine,
   DrainResult,
   MachineCount,
   MachineCounts,
@@ -385,3 +386,4 @@ export type {
   UncertainInstance,
 } from './services/machine.ts'
 export { MACHINE_DOUBT_TEXTS, MACHINE_GAP_TEXTS } from './services/machine-texts.ts'
+export { tradedIdWarning } from './services/traded-ids.ts'

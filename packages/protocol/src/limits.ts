@@ -43,6 +43,8 @@ export const LIMITS = {
   hostnameMaxLength: 255,
   versionMaxLength: 128,
   statusReasonMaxLength: 256,
+  /** The longest hold of a machine: 90 days. */
+  holdMaxMs: 7_776_000_000,
   weightMax: 1_000_000,
   /** Checks of one instance. */
   checksMax: 8,

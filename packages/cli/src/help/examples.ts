@@ -53,7 +53,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   consumers: ['rollcall consumers orders'],
   dependencies: ['rollcall dependencies orders'],
-  drain: ['rollcall drain orders o-1', 'rollcall drain --machine pay-7'],
+  drain: ['rollcall drain orders o-1', 'rollcall drain --machine pay-7 --hold 4h --reason reboot'],
   undrain: ['rollcall undrain orders o-1', 'rollcall undrain --machine pay-7'],
   weight: [
     'rollcall weight orders o-1 0.1',

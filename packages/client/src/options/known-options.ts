@@ -189,6 +189,13 @@ const SENTINEL: Table<Client['sentinel']> = {
   metricsHistory: [_, only('sinceMs', 'search', 'limit', 'resource', 'signal')],
 }
 
+const MACHINES: Table<Client['machines']> = {
+  // Programs pass an instance, with all its fields.
+  of: [_],
+  drain: [_, only('holdMs', 'reason', 'onlyWritable')],
+  undrain: [_, only('onlyWritable')],
+}
+
 /** Makes the calls of `client.kv` and of the other groups check their options. */
 export function checkGroupsOfCalls(client: Client, log: Logger | undefined): void {
   checkCalls(client.kv, KV, { path: 'kv.', log })
@@ -206,6 +213,7 @@ export function checkGroupsOfCalls(client: Client, log: Logger | undefined): voi
   checkCalls(client.namespaces, NAMESPACES, { path: 'namespaces.', log })
   checkCalls(client.resources, RESOURCES, { path: 'resources.', log })
   checkCalls(client.types, TYPES, { path: 'types.', log })
+  checkCalls(client.machines, MACHINES, { path: 'machines.', log })
   checkCalls(client.backups, BACKUPS, { path: 'backups.', log })
   checkCalls(client.sentinel, SENTINEL, { path: 'sentinel.', log })
 }

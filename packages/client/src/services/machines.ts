@@ -1,5 +1,22 @@
-import type { Instance, MachineCounts, MachineDrain, MachineView } from '@rollcall/protocol'
+import type {
+  DrainedMachine,
+  Instance,
+  MachineCounts,
+  MachineDrain,
+  MachineView,
+} from '@rollcall/protocol'
 import type { Calls } from '../http/calls.ts'
+
+export interface MachineUndrainOptions {
+  /** Leaves out the services that you may not write, instead of reporting them as failed. */
+  readonly onlyWritable?: boolean | undefined
+}
+
+export interface MachineDrainOptions extends MachineUndrainOptions {
+  /** For this time, or until the undo, whatever registers on the machine is drained too. */
+  readonly holdMs?: number | undefined
+  readonly reason?: string | undefined
+}
 
 /**
  * The instances of a machine, in all services and envs. `host` is the hostname of the machine, or
@@ -36,12 +53,25 @@ export class Machines {
    * Drains the instances of a machine. Check `gaps`, `counts.failed` and `counts.uncertain` before
    * you stop the machine. Throws `instance_not_found` for an unknown machine.
    */
-  async drain(host: string): Promise<MachineDrain> {
-    return (await this.#calls.send('POST /machine/drain', { query: { host } })).body
+  async drain(host: string, options: MachineDrainOptions = {}): Promise<MachineDrain> {
+    const query = { ...scopeOf(host, options), holdMs: options.holdMs, reason: options.reason }
+    return (await this.#calls.send('POST /machine/drain', { query })).body
   }
 
   /** Undoes `drain`, also for instances that have not registered again yet. Other drains stay. */
-  async undrain(host: string): Promise<MachineDrain> {
-    return (await this.#calls.send('POST /machine/undrain', { query: { host } })).body
+  async undrain(host: string, options: MachineUndrainOptions = {}): Promise<MachineDrain> {
+    return (await this.#calls.send('POST /machine/undrain', { query: scopeOf(host, options) })).body
   }
+
+  /** Lists the drained machines. Nodes before 0.8.0 answer `route_not_found`. */
+  async drains(): Promise<DrainedMachine[]> {
+    return (await this.#calls.send('GET /machine/drains', {})).body.drains
+  }
+}
+
+function scopeOf(
+  host: string,
+  { onlyWritable }: MachineUndrainOptions,
+): { readonly host: string; readonly writable: '1' | undefined } {
+  return { host, writable: onlyWritable ? '1' : undefined }
 }

@@ -10,7 +10,13 @@ import {
   RegistrationsBody,
 } from '../services/batches.ts'
 import { Instance, Name, PatchBody, RegisterBody, Session } from '../services/instance.ts'
-import { MachineCounts, MachineDrain, MachineName, MachineView } from '../services/machine.ts'
+import {
+  DrainedMachines,
+  MachineCounts,
+  MachineDrain,
+  MachineName,
+  MachineView,
+} from '../services/machine.ts'
 import { switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
@@ -31,6 +37,7 @@ const MACHINE = {
     description: 'The hostname of the machine in any spelling, or one of its IP addresses.',
   }),
 }
+const writable = switchFor('only the instances of the services that you may write')
 const ON_MACHINE = { query: 'host=10.0.0.7' }
 
 export const INSTANCE_ROUTES = {
@@ -136,13 +143,31 @@ After \`instance_not_found\`, register again; the node returns this code even if
     needs: 'read services',
     answers: { 200: MachineCounts },
   },
+  'GET /machine/drains': {
+    id: 'listDrainedMachines',
+    summary: 'The drained machines, with who has drained them, since when and why',
+    description:
+      'A machine is listed while it has a hold, or an instance has its drain. The node reads all instances for each request.',
+    needs: 'read services',
+    answers: { 200: DrainedMachines },
+  },
   'POST /machine/drain': {
     id: 'drainMachine',
     summary: 'Drain all instances that run on a machine',
     description:
       'The request is safe to repeat. An instance that cannot be drained does not affect the others, so check `gaps`, `counts.failed` and `counts.uncertain` before you stop the machine. An unknown machine returns `instance_not_found`.',
     needs: 'write services',
-    query: MACHINE,
+    query: {
+      ...MACHINE,
+      holdMs: Optional.Integer({
+        minimum: 1_000,
+        maximum: LIMITS.holdMaxMs,
+        description:
+          'For this time, or until the undo, each instance that registers on the machine is drained, if you may write its service.',
+      }),
+      reason: sought(LIMITS.statusReasonMaxLength, 'Why the machine is drained.'),
+      writable,
+    },
     answers: { 200: MachineDrain },
     errors: ['instance_not_found'],
     example: ON_MACHINE,
@@ -151,9 +176,9 @@ After \`instance_not_found\`, register again; the node returns this code even if
     id: 'undrainMachine',
     summary: 'Undo the drain of a machine',
     description:
-      'It also covers instances that have stopped and have not registered again yet. An instance that was drained separately stays drained.',
+      'It ends your hold, and also covers instances that have stopped and have not registered again yet. An instance that was drained separately stays drained.',
     needs: 'write services',
-    query: MACHINE,
+    query: { ...MACHINE, writable },
     answers: { 200: MachineDrain },
     errors: ['instance_not_found'],
     example: ON_MACHINE,

@@ -193,6 +193,8 @@ export { ServiceTimeline, TimelineEvent } from '../services/timeline.ts'
 export {
   DrainCounts,
   DrainedInstance,
+  DrainedMachine,
+  DrainedMachines,
   DrainResult,
   MachineCount,
   MachineCounts,

@@ -13,6 +13,7 @@ export const MACHINE_GAP_TEXTS: Readonly<Record<MachineGap, string>> = {
     "Instances may be missing, because the node's inventory is unavailable or stale; try again, or use another node.",
   node: 'Instances may be missing, because the node is starting or cut off; try again, or use another node.',
   site: 'Instances may be missing, because the machine belongs to another site; use a node of that site.',
+  hold: 'The hold was not changed.',
 }
 
 export const MACHINE_DOUBT_TEXTS: Readonly<Record<MachineDoubt, string>> = {
@@ -20,4 +21,5 @@ export const MACHINE_DOUBT_TEXTS: Readonly<Record<MachineDoubt, string>> = {
   similar_name: 'Its host name matches only without the domain.',
   other_machine: 'It also has the name or address of another machine.',
   other_site: 'It has this hostname, but is registered at another site.',
+  sent_from_machine: 'It was registered from this machine, with an address that no machine has.',
 }

@@ -7,15 +7,18 @@
 import { Type, type Static } from 'typebox'
 import { Instance, Name } from './instance.ts'
 
-const MachineGap = Type.Enum(['rights', 'catalog', 'node', 'site'], {
+const MachineGap = Type.Enum(['rights', 'catalog', 'node', 'site', 'hold'], {
   description:
-    "`rights`: the caller may not read all services and machines. `catalog`: the node's inventory is unavailable or stale. `node`: the node is starting or cut off. `site`: the machine belongs to another site.",
+    "`rights`: the caller may not read all services and machines. `catalog`: the node's inventory is unavailable or stale. `node`: the node is starting or cut off. `site`: the machine belongs to another site. `hold`: the hold could not be stored or ended, and `warning` says why.",
 })
 export type MachineGap = Static<typeof MachineGap>
 
-const MachineDoubt = Type.Enum(['shared_address', 'similar_name', 'other_machine', 'other_site'], {
-  description: 'Why the node cannot tell whether the instance runs on the machine.',
-})
+const MachineDoubt = Type.Enum(
+  ['shared_address', 'similar_name', 'other_machine', 'other_site', 'sent_from_machine'],
+  {
+    description: 'Why the node cannot tell whether the instance runs on the machine.',
+  },
+)
 export type MachineDoubt = Static<typeof MachineDoubt>
 
 const KEY = { env: Name, service: Name, zone: Name, id: Name }
@@ -26,6 +29,11 @@ const MACHINE = {
   addresses: Type.Array(Type.String(), {
     description: 'The IP addresses that only this machine has.',
   }),
+  unconfirmed: Type.Optional(
+    Type.Array(Type.String(), {
+      description: "The addresses in the inventory that the machine's agent does not report.",
+    }),
+  ),
   gaps: Type.Array(MachineGap, {
     description: 'Why instances may be missing. Empty if the answer is complete.',
   }),
@@ -37,6 +45,30 @@ export type UncertainInstance = Static<typeof UncertainInstance>
 export const DrainedInstance = Type.Object(KEY)
 export type DrainedInstance = Static<typeof DrainedInstance>
 
+export const DrainedMachine = Type.Object({
+  name: Type.String({ description: 'The hostname of the machine, or the address that was given.' }),
+  principal: Type.Optional(Type.String({ description: 'Who has drained it, if known.' })),
+  subject: Type.Optional(Type.String()),
+  user: Type.Optional(Type.String()),
+  sinceMs: Type.Integer({ description: 'The start of the drain, in epoch milliseconds.' }),
+  reason: Type.Optional(Type.String()),
+  holdUntilMs: Type.Optional(
+    Type.Integer({
+      description: 'Present while a hold is in force: its end, in epoch milliseconds.',
+    }),
+  ),
+  instances: Type.Integer({
+    description: 'The number of instances with this drain, including those that have stopped.',
+  }),
+})
+export type DrainedMachine = Static<typeof DrainedMachine>
+
+export const DrainedMachines = Type.Object({
+  drains: Type.Array(DrainedMachine, {
+    description: 'By name. A machine has one item for each principal that has drained it.',
+  }),
+})
+
 export const MachineView = Type.Object({
   ...MACHINE,
   agent: Type.Optional(Instance),
@@ -45,6 +77,11 @@ export const MachineView = Type.Object({
   drained: Type.Array(DrainedInstance, {
     description: 'The instances that an undrain would change, including those that have stopped.',
   }),
+  drains: Type.Optional(
+    Type.Array(DrainedMachine, {
+      description: 'Who has drained the machine. Absent before 0.8.0.',
+    }),
+  ),
   more: Type.Boolean({ description: 'Whether a list was cut after 1,000 items.' }),
 })
 export type MachineView = Static<typeof MachineView>
@@ -70,9 +107,11 @@ export const DrainResult = Type.Object({
   ...KEY,
   outcome: Type.Enum(['failed', 'uncertain', 'kept', 'changed', 'unchanged'], {
     description:
-      '`uncertain`: not drained, since it may run elsewhere. `kept`: it has a drain of its own, which stays. `unchanged`: an earlier drain of the machine covers it.',
+      '`uncertain`: not drained, since it may run elsewhere. `kept`: it has a drain of its own, or another hold covers it, so it stays drained after the undo. `unchanged`: an earlier drain of the machine covers it.',
   }),
-  detail: Type.Optional(Type.String({ description: 'The reason for `failed` or `uncertain`.' })),
+  detail: Type.Optional(
+    Type.String({ description: 'The reason for the outcome, unless it is obvious.' }),
+  ),
 })
 export type DrainResult = Static<typeof DrainResult>
 
@@ -87,6 +126,14 @@ export const DrainCounts = Type.Object({
 export const MachineDrain = Type.Object({
   ...MACHINE,
   counts: DrainCounts,
+  holds: Type.Optional(
+    Type.Array(DrainedMachine, { description: 'The holds that are in force after the request.' }),
+  ),
+  warning: Type.Optional(
+    Type.String({
+      description: 'What went wrong with the hold or the reason, or what it cannot cover.',
+    }),
+  ),
   instances: Type.Array(DrainResult, { description: 'Up to 1,000 instances of each outcome.' }),
 })
 export type MachineDrain = Static<typeof MachineDrain>

@@ -34,7 +34,13 @@ export { AppMachines } from './sentinel/app-machines.ts'
 export { RuleDelivery, type DeliveryOptions } from './sentinel/delivery.ts'
 export type { Resolve, HostAddressLookup } from './locations/host-addresses.ts'
 export { hostAndPortOf, placesOf, type ListenPlace } from './locations/host-and-port.ts'
-export { drainMachine, MACHINE_LIST_MAX, undrainMachine } from './locations/drain-machine.ts'
+export {
+  drainMachine,
+  MACHINE_LIST_MAX,
+  presentDrain,
+  undrainMachine,
+} from './drains/drain-machine.ts'
+export type { DrainAuthor } from './drains/drain-log.ts'
 export type { MachineViewer } from './locations/machine-directory.ts'
 export { MachineInstances } from './locations/machine-instances.ts'
 export { hostsOfMachine, Locations, machineNameOf } from './locations/locations.ts'

@@ -20,6 +20,11 @@ export function needsEtcdExpiry(instances: Instances): boolean {
   return hasRelease(instances, /^0\.[1-6]\./)
 }
 
+/** Whether a node of this zone runs a release before 0.8.0, which neither applies nor ends holds. */
+export function lacksHolds(instances: Instances): boolean {
+  return hasRelease(instances, /^0\.[1-7]\./)
+}
+
 /** Each node registers with its version. */
 function hasRelease(instances: Instances, versions: RegExp): boolean {
   const { own } = instances.snapshot({ env: instances.place.env, service: DISCOVERY_SERVICE })

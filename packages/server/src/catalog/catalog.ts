@@ -2,6 +2,7 @@ import { allOf, type Actor, type MemoryHolder } from '@rollcall/runtime'
 import { Backups } from './backup/backups.ts'
 import { CatalogCore, type CatalogOptions, type ReadPoint, type ReadQuery } from './catalog-core.ts'
 import { Definitions } from './definitions/definitions.ts'
+import { DrainedMachines } from './drains/drained-machines.ts'
 import { Elections } from './elections/elections.ts'
 import { Leaders, Locks } from './elections/queues.ts'
 import type { EngineCluster } from './engine.ts'
@@ -101,6 +102,7 @@ export class Catalog implements Actor {
   readonly subtrees: Subtrees
   readonly resources: Resources
   readonly machines: Machines
+  readonly drainedMachines: DrainedMachines
   readonly types: ResourceTypes
   readonly sentinel: SentinelMachines
   readonly sentinelRules: SentinelRuleSets
@@ -150,6 +152,7 @@ export class Catalog implements Actor {
     this.types = new ResourceTypes(tree)
     this.subtrees = new Subtrees({ ...rows, namespaces: this.namespaces, types: this.types })
     this.machines = new Machines(rows)
+    this.drainedMachines = new DrainedMachines(core)
     this.sentinel = new SentinelMachines(core)
     this.#ruleHistory = new History(core, ({ sentinelRules }) => sentinelRules.held)
     this.sentinelRules = new SentinelRuleSets(core, idempotent, this.#ruleHistory)

@@ -36,6 +36,7 @@
  * v/!keep/<prefix>            how many versions are kept of the stored keys with this prefix
  * v/<id>/<key>                a version of a stored key
  * c/<prefix>                  the users' keys with this prefix refuse broken values
+ * w/<machine>/<principal>     who has drained a machine, and its hold
  * m/…, u/…                    marks of users' keys, and sessions; see `sessions/records.ts`
  * ```
  *
@@ -63,6 +64,7 @@ export const FAMILY = {
   definition: 'p',
   history: 'v',
   syntax: 'c',
+  machineDrain: 'w',
   /** Sorts after `kv`, so that a restore writes a key before its marks. */
   mark: 'm',
   session: 'u',
@@ -388,10 +390,10 @@ export function hostKey(hostname: string): string {
   return `${FAMILY.host}/${escapeName(hostname)}`
 }
 
-function escapeName(name: string): string {
+export function escapeName(name: string): string {
   return /[%/]/.test(name) ? name.replaceAll('%', '%25').replaceAll('/', '%2F') : name
 }
 
-function unescapeName(escaped: string): string {
+export function unescapeName(escaped: string): string {
   return escaped.includes('%') ? escaped.replaceAll('%2F', '/').replaceAll('%25', '%') : escaped
 }

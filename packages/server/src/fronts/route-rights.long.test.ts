@@ -53,6 +53,7 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     '/registry/v1/machine',
     '/registry/v1/machine/counts',
     '/registry/v1/machine/drain',
+    '/registry/v1/machine/drains',
     '/registry/v1/machine/undrain',
     // The list of all envs, which shows only its own.
     '/registry/v1/services',

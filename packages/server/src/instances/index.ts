@@ -10,10 +10,24 @@ export type { Silence } from './liveness/overdue.ts'
 export { instanceKeyOf, trafficFactsOf, type ShownInstance } from './table/entry.ts'
 export { cancelledRevision } from './writes/persistent.ts'
 export { ConnectedRecords, type Tenancy } from './writes/connected.ts'
-export { MachineDrains, type DrainOutcome, type RecordedInstance } from './writes/machine-drains.ts'
-export { machineMarkOf } from './record/machine-mark.ts'
-export type { Agents } from './machines/agent-index.ts'
-export { hostKey, reportedAddresses } from './machines/reported-addresses.ts'
+export {
+  hasOwnDrain,
+  MachineDrains,
+  type DrainOutcome,
+  type RecordedInstance,
+} from './machines/machine-drains.ts'
+export type {
+  MachineDecision,
+  MachineDrainFacts,
+  MachineRule,
+  RecordChange,
+} from './machines/machine-rule.ts'
+export {
+  hostKey,
+  isOnBridge,
+  reportedAddresses,
+  type Bridge,
+} from './machines/reported-addresses.ts'
 export { fixedInstance } from './table/fixed-instance.ts'
 export { inCapitals } from './names/service-names.ts'
 export {
@@ -34,11 +48,9 @@ export {
 export { LINK_ADVICE } from './zones/constants.ts'
 export type { WeightKind } from './reads/traffic-text.ts'
 export { exactWeightOf, WEIGHT_KEY, weighted } from './record/weight.ts'
-export {
-  overrideProtocol,
-  overrideSetBy,
-  storedOverrideProtocol,
-} from './record/override-origin.ts'
+export { overrideProtocol } from './record/override-origin.ts'
+export { overrideSetBy, ownOverride, reasonsOf } from './record/reasons-codec.ts'
+export { returned, statusBy, withDrain, type Reasons } from './record/reasons.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {
   isSameRegistrant,

@@ -11,7 +11,7 @@ import { invariant, Listeners } from '@rollcall/runtime'
 import type { InstanceKey } from './record/instance-key.ts'
 import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
 import type { ChangeNote } from './change-note.ts'
-import type { PlaneOptions } from './plane-options.ts'
+import type { PlaneOptions, PlaneReactions } from './plane-options.ts'
 import { ChangeFeed } from './changes/change-feed.ts'
 import { Completeness } from './reads/completeness.ts'
 import { HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
@@ -42,6 +42,7 @@ import { HybridClock } from './record/hybrid-clock.ts'
 import { LapseLog } from './liveness/lapse-log.ts'
 import { LeadingClock } from './leading-clock.ts'
 import { AgentIndex } from './machines/agent-index.ts'
+import type { MachineRule } from './machines/machine-rule.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom, Table } from './table/table.ts'
 import { merge } from './record/merge.ts'
@@ -100,6 +101,8 @@ export class PlaneCore {
   writes = 0
   /** Identifies this process in resume tokens. Unlike an incarnation, it survives a stall. */
   feedOrigin: Origin
+  /** Undefined for a plane without a catalog. See `MachineDrains`. */
+  machineRule: MachineRule | undefined
   #neighbours: Neighbours = NO_PEERS
 
   constructor(options: PlaneOptions, { onStall, evictOrHide }: PlaneReactions) {
@@ -392,9 +395,4 @@ export class PlaneCore {
     if (isVisible || (shown && entry.record.override !== before.record.override))
       this.#neighbours.zones?.changed(entry)
   }
-}
-
-interface PlaneReactions {
-  readonly onStall: (delayMs: number) => void
-  readonly evictOrHide: (entry: Entry) => void
 }

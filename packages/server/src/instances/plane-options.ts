@@ -9,6 +9,7 @@ import type { Metrics } from '../telemetry/index.ts'
 import type { ForeignIpOf } from './duplicates/endpoints.ts'
 import type { Aliases } from './names/name-index.ts'
 import type { InstanceKey } from './record/instance-key.ts'
+import type { Entry } from './table/entry.ts'
 
 /**
  * The definitions of persistent instances, stored in the catalog. Cancelling a persistent instance
@@ -53,4 +54,10 @@ export interface PlaneOptions {
   readonly foreignIpOf?: ForeignIpOf
   /** Undefined for a plane without a catalog. */
   readonly definitions?: DefinitionStore | undefined
+}
+
+/** The operations that the state of the plane triggers. They depend on that state, so it cannot import them. */
+export interface PlaneReactions {
+  readonly onStall: (delayMs: number) => void
+  readonly evictOrHide: (entry: Entry) => void
 }

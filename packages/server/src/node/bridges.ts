@@ -113,6 +113,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     shares,
     usesMax: config.limits.consumersMax,
   })
+  const machineInstances = new MachineInstances({ ...parts, secondFamilyOf, nodes: callers })
   const connected = new ConnectedInstances(parts)
   const memory = createMemoryRoom({
     ...parts,
@@ -132,7 +133,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     persistent,
     connected,
     locations: new Locations({ ...parts, secondFamilyOf, resolve: resolver.resolve }),
-    machineInstances: new MachineInstances({ ...parts, secondFamilyOf }),
+    machineInstances,
     consumers,
     overdue: new OverdueHeartbeats({ ...parts, shares }),
     shortfalls: new Shortfalls(parts.clock),
@@ -142,7 +143,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     shares,
     hasEarlierRelease: () => hasEarlierRelease(parts.instances),
     needsEtcdExpiry: () => needsEtcdExpiry(parts.instances),
-    all: together(...actors, connected, memory),
+    all: together(...actors, connected, memory, machineInstances.keeper),
   }
 }
 

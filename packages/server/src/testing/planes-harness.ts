@@ -175,6 +175,7 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
     machineInstances: new MachineInstances({
       instances: plane,
       catalog: served,
+      access: accessFile,
       clock,
       secondFamilyOf,
     }),

@@ -17,6 +17,7 @@ import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
 import { environmentOf } from '../run/server.ts'
+import { drainedMachineText } from '../services/drained-machines.ts'
 import { ANSWER, examineNode, type NodeExamination } from './examine-node.ts'
 import { memoryLines } from './node-memory.ts'
 
@@ -41,12 +42,18 @@ export function addDoctor(program: Command, context: CommandContext): void {
     const checks = examined.flatMap((one) => one.checks).filter(isWanted)
     const risks = examined.flatMap((one) => one.risks).filter(({ check }) => isWanted(check))
     const memory = isWanted('memory') ? examined.flatMap((one) => one.memory ?? []) : []
+    const drainedMachines = examined.find((one) => one.drainedMachines)?.drainedMachines ?? []
     const { out, err } = context.io
     if (flags.json ?? wantsJson(context.env)) {
-      out(jsonLine({ checks: checks.length, risks, ...(memory.length > 0 && { memory }) }))
+      const facts = {
+        ...(memory.length > 0 && { memory }),
+        ...(drainedMachines.length > 0 && { drainedMachines }),
+      }
+      out(jsonLine({ checks: checks.length, risks, ...facts }))
     } else {
       // Scripts read each line of stdout as a risk.
       for (const line of memory.flatMap(memoryLines)) err(line)
+      for (const drain of drainedMachines) err(drainedMachineText(drain))
       if (risks.length === 0) out(`No risks found in ${countText(checks.length, 'check')}.`)
       for (const { node, message } of risks) out(node === null ? message : `${node}: ${message}`)
     }

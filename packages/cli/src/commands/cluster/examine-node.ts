@@ -13,10 +13,12 @@ import {
   isRegistryError,
   withoutBrackets,
   type Diagnosis,
+  type DrainedMachine,
   type Risk,
 } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { inCommandTerms } from '../../command-terms.ts'
+import { ifAnswered } from '../../errors.ts'
 import { formatDuration } from '../../options/durations.ts'
 import { memoryIn, upgradeRisks, type NodeMemory } from './node-memory.ts'
 
@@ -32,6 +34,8 @@ export interface NodeExamination {
     readonly message: string
   }[]
   readonly memory?: NodeMemory | undefined
+  /** Undefined if the node does not list them, or the caller may not read services. */
+  readonly drainedMachines?: readonly DrainedMachine[] | undefined
 }
 
 const CLOCKS_APART_MS = 60_000
@@ -54,6 +58,7 @@ export async function examineNode(
     const ofUpgrade = memory ? upgradeRisks(memory) : []
     return {
       memory,
+      drainedMachines: await ifAnswered(client.machines.drains()),
       checks: [ANSWER, 'clocks', ...certificate.checks, ...checks],
       risks: [
         ...certificate.risks,

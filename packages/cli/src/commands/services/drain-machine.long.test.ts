@@ -4,6 +4,8 @@ import { openRegistry } from '../../testing/registry.ts'
 import { run } from '../../testing/run.ts'
 import { refusal, standIn } from '../../testing/stand-in.ts'
 
+const NO_HOLD = expect.stringContaining('with a new id gets traffic')
+
 async function setUp(options: { access?: string } = {}) {
   const registry = await openRegistry(options)
   const register = (service: string, id: string, hostname: string) =>
@@ -24,13 +26,13 @@ test('drains a machine, and the undo leaves an earlier drain in place', async ()
 
   expect(await s.cli('drain --machine pay-7')).toMatchObject({
     code: 0,
-    err: [],
+    err: [NO_HOLD],
     out: [
       'Drained 1 instance on pay-7 (192.0.2.7); 1 already drained.',
       '',
       'SERVICE  ID  ENV      RESULT',
-      'web      b   default  keeps its own drain',
       'pay      a   default  drained',
+      'web      b   default  keeps its own drain',
     ],
   })
   const repeated = await s.cli('drain --machine pay-7 --json')
@@ -86,7 +88,7 @@ test('warns if the drain leaves the consumers of a service without an instance',
   expect((await s.cli('drain --machine pay-7')).err.join()).toContain('pay has no instance up now')
 })
 
-test('a repeated drain and the undo list each instance, and warn of nothing', async () => {
+test('a repeated drain and the undo list each instance, and warn only of new ids', async () => {
   await using s = await setUp()
   await s.t.api('GET /services/pay')
   await s.cli('drain --machine pay-7')
@@ -98,7 +100,7 @@ test('a repeated drain and the undo list each instance, and warn of nothing', as
   expect(repeated.out).toContain('pay      a   default  already drained')
   expect(undone.out[0]).toBe('Undrained 2 instances on pay-7 (192.0.2.7).')
   expect(undone.out).toContain('pay      a   default  undrained')
-  expect([...repeated.err, ...undone.err]).toEqual([])
+  expect([...repeated.err, ...undone.err]).toEqual([NO_HOLD])
 })
 
 test('names a machine once if only its IP address is known', async () => {
@@ -126,21 +128,24 @@ test.each(['--machine pay-7', 'web c-mirror-3f9c01d2e4b7'])(
     await using s = await setUp()
     s.register('web', 'c-mirror-3f9c01d2e4b7', 'pay-7')
 
-    expect((await s.cli(`drain ${target}`)).err).toEqual([
-      expect.stringContaining("web c-mirror-3f9c01d2e4b7 is a mirror's copy"),
-    ])
+    expect((await s.cli(`drain ${target}`)).err.at(-1)).toContain(
+      "web c-mirror-3f9c01d2e4b7 is a mirror's copy",
+    )
     expect((await s.cli(`undrain ${target}`)).err).toEqual([])
   },
 )
 
-test.each(['--allow-hidden', '--allow-uncertain'])('%s needs --machine', async (flag) => {
-  await using s = await setUp()
+test.each(['--allow-hidden', '--allow-uncertain', '--only-writable'])(
+  '%s needs --machine',
+  async (flag) => {
+    await using s = await setUp()
 
-  expect(await s.cli(`drain pay a ${flag}`)).toMatchObject({
-    code: 0,
-    err: [expect.stringContaining(`${flag} has no effect`)],
-  })
-})
+    expect(await s.cli(`drain pay a ${flag}`)).toMatchObject({
+      code: 0,
+      err: [expect.stringContaining(`${flag} has no effect`)],
+    })
+  },
+)
 
 test.each([
   ['undrain --machine pay-7 --allow-uncertain', 2, '--allow-uncertain'],
@@ -151,6 +156,10 @@ test.each([
   ['drain --machine pay-7 --env lab', 2, 'all envs'],
   ['drain --machine pay-7 --zone z1', 2, 'all envs'],
   ['drain pay a --machine pay-7', 2, 'either'],
+  ['drain pay a --hold 1h', 2, 'need --machine'],
+  ['drain pay a --reason x', 2, 'need --machine'],
+  ['drain --machine pay-7 --hold 91d', 2, '--hold must be'],
+  ['drain --machine pay-7 --reason=', 2, '--reason must'],
   ['drain pay', 2, 'either'],
   ['undrain', 2, 'either'],
 ])('"%s" exits with %i and changes nothing', async (line, exitCode, text) => {
@@ -169,3 +178,82 @@ test('says that a node of an earlier release has changed nothing', async () => {
   const { code, err } = await run(['drain', '--machine', 'pay-7', '--server', old.url])
   expect([code, err]).toEqual([1, [expect.stringMatching(/before 0\.7\.0.*nothing was changed/)]])
 })
+
+test('says that a node of 0.7.0 has no holds', async () => {
+  await using old = await standIn(() =>
+    refusal(400, 'invalid_argument', 'Unknown parameter holdMs.'),
+  )
+  const { code, err } = await run(['drain', '--machine', 'a', '--hold', '1h', '--server', old.url])
+  expect([code, err]).toEqual([1, [expect.stringMatching(/before 0\.8\.0.*nothing was changed/)]])
+})
+
+test('a hold drains a new id, and the doctor and explain say why', async () => {
+  await using s = await setUp()
+
+  const { code, out, err } = await s.cli('drain --machine pay-7 --hold 4h --reason kernel')
+  s.register('web', 'new', 'pay-7')
+
+  expect([code, err]).toEqual([0, []])
+  expect(out[0]).toMatch(/^Drained 2 instances on pay-7 .* has a hold until /)
+  expect((await s.cli('explain web new')).out.join()).toMatch(/the machine "pay-7".*"kernel".*hold/)
+  const doctor = await s.cli('doctor --ignore clocks')
+  expect(doctor.code).toBe(0)
+  expect(doctor.err.join()).toMatch(
+    /pay-7 is drained since .* for "kernel" \(3 instances\), with a hold/,
+  )
+  expect((await s.cli('undrain --machine pay-7')).out[0]).toMatch(/^Undrained 3 instances/)
+  expect((await s.cli('doctor')).err.join()).not.toContain('pay-7')
+})
+
+test('fails if the hold cannot be stored, and drains nevertheless', async () => {
+  await using s = await setUp()
+  s.t.plane.registerSelf({ addresses: [], version: '0.7.0' })
+
+  const { code, out, err } = await s.cli('drain --machine pay-7 --hold 4h')
+
+  expect([code, out[0]]).toEqual([1, 'Drained 2 instances on pay-7 (192.0.2.7).'])
+  expect(err.join()).toMatch(/The hold was not stored.*upgrade all nodes/)
+})
+
+test('a team drains and holds only its own instances', async () => {
+  const rules = [
+    { area: 'services', prefix: 'pay', may: 'write' },
+    { area: 'services', prefix: '', may: 'read' },
+  ] as const
+  await using s = await setUp({ access: accessText({ pay: [...rules] }) })
+  s.register('infra.machine', 'pay-7', 'pay-7')
+  s.register('sshd', 'c', 'pay-7')
+  const asTeam = (line: string) => s.cli(`${line} --machine pay-7`, { ROLLCALL_TOKEN: 'pay' })
+
+  expect((await asTeam('drain')).err.join()).toContain('add --only-writable')
+  expect((await asTeam('drain --only-writable --hold 1h')).code).toBe(0)
+  expect(await asTeam('undrain --only-writable')).toMatchObject({ code: 0, err: [] })
+})
+
+test('warns of an address that the agent does not confirm', async () => {
+  await using s = await setUp()
+  s.t.plane.register({
+    ref: { env: 'default', service: 'infra.machine', id: 'pay-7' },
+    facts: { addresses: [], metadata: { addresses: '192.0.2.9' } },
+  })
+
+  expect((await s.cli('drain --machine pay-7')).err[0]).toContain(
+    'inventory has 192.0.2.7 for pay-7',
+  )
+})
+
+test.each([
+  { ids: ['box', 'box:81'], drained: 'box', warns: true },
+  { ids: ['box', 'box:81'], drained: 'box:81', warns: true },
+  { ids: ['box'], drained: 'box', warns: false },
+  { ids: ['box:80', 'box:81'], drained: 'box:80', warns: false },
+  { ids: ['box', 'box:81', 'box-1'], drained: 'box-1', warns: false },
+])(
+  'the drain of $drained among $ids warns of a traded id: $warns',
+  async ({ ids, drained, warns }) => {
+    await using s = await setUp()
+    for (const id of ids) s.register('cart', id, 'box')
+
+    expect((await s.cli(`drain cart ${drained}`)).err.join().includes('its own id')).toBe(warns)
+  },
+)

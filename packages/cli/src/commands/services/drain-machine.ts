@@ -8,7 +8,9 @@
 import type { Command } from 'commander'
 import {
   countText,
+  hasCode,
   invalidArgument,
+  LIMITS,
   MACHINE_GAP_TEXTS,
   RegistryError,
   shownName,
@@ -17,7 +19,9 @@ import {
 } from '@rollcall/protocol'
 import type { Call } from '../../action.ts'
 import { ifOlder } from '../../errors.ts'
-import { sectionLines, withUsed } from '../../io/output.ts'
+import { sectionLines, timeText, withUsed } from '../../io/output.ts'
+import { checkDuration, durationOption } from '../../options/durations.ts'
+import { drainedMachineText } from './drained-machines.ts'
 
 export type DrainKind = 'drain' | 'undrain'
 
@@ -25,8 +29,20 @@ export interface MachineFlags {
   readonly machine?: string
   readonly allowHidden?: boolean
   readonly allowUncertain?: boolean
+  readonly onlyWritable?: boolean
+  readonly hold?: number
+  readonly reason?: string
 }
 
+/** The options that only `--machine` uses, by their flags. */
+const MACHINE_OPTIONS = {
+  allowHidden: '--allow-hidden',
+  allowUncertain: '--allow-uncertain',
+  onlyWritable: '--only-writable',
+} as const
+
+const WITHOUT_HOLDS =
+  'The node runs a release before 0.8.0, which lacks --hold, --reason and --only-writable, so nothing was changed. Upgrade the node, or omit these options.'
 const OLDER =
   'The node runs a release before 0.7.0, which lacks --machine, so nothing was changed. Upgrade the node, or name each instance by its service and id.'
 
@@ -46,11 +62,29 @@ export function withMachineOptions(command: Command, kind: DrainKind): Command {
       '--allow-hidden',
       'with --machine: succeed although you may not read all services and machines',
     )
+    .option('--only-writable', 'with --machine: only the services that you may write')
   if (kind === 'undrain') return command
-  return command.option(
-    '--allow-uncertain',
-    'with --machine: succeed although instances that may run on the machine are not drained',
-  )
+  return command
+    .option(
+      '--allow-uncertain',
+      'with --machine: succeed although instances that may run on the machine are not drained',
+    )
+    .addOption(
+      durationOption(
+        '--hold',
+        'with --machine: for this time, or until the undo, also drain whatever registers on it',
+      ),
+    )
+    .option('--reason <TEXT>', 'with --machine: why the machine is drained')
+}
+
+/** Refuses or warns of the options that the drain of a single instance cannot follow. */
+export function checkWithoutMachine({ flags, warn }: Call<MachineFlags>): void {
+  if ((flags.hold ?? flags.reason) !== undefined)
+    throw invalidArgument('--hold and --reason need --machine NAME.')
+  for (const [flag, option] of Object.entries(MACHINE_OPTIONS))
+    if (flags[flag as keyof typeof MACHINE_OPTIONS])
+      warn(`${option} has no effect without --machine.`)
 }
 
 /** Drains or undrains a machine, and prints the result. */
@@ -62,19 +96,54 @@ export async function changeMachine(
   if (name === '') throw invalidArgument('--machine is empty; give a hostname or an IP address.')
   if ((call.flags.env ?? call.flags.zone) !== undefined)
     throw invalidArgument('--machine covers all envs and zones; omit --env and --zone.')
-  const answer = await call.client.machines[kind](name).catch(ifOlder('precondition_failed', OLDER))
+  const answer = await send(call, kind, name)
   const rows = answer.instances.map(({ service, id, env, outcome, detail = '-' }) => [
     ...[service, id, env].map(shownName),
     RESULTS[outcome === 'changed' ? kind : outcome],
     detail,
   ])
   const table = withUsed(['SERVICE', 'ID', 'ENV', 'RESULT'], ['REASON'], rows)
-  call.print(answer, () => [summary(kind, answer), ...sectionLines(...table, call.io)])
-  if (kind === 'drain' && answer.addresses.length === 0)
-    call.warn(
-      `No IP address is known to belong only to ${answer.name}, so instances were matched only by hostname. Run an agent on the machine, or set its "ip" in the inventory.`,
-    )
+  call.print(answer, () => [
+    summary(kind, answer) + holdText(kind, answer),
+    ...sectionLines(...table, call.io),
+  ])
+  for (const warning of warningsOf(answer, kind, call.flags)) call.warn(warning)
   return answer
+}
+
+async function send(
+  { client, flags: { hold: holdMs, reason, onlyWritable } }: Call<MachineFlags>,
+  kind: DrainKind,
+  name: string,
+): Promise<MachineDrain> {
+  checkDuration('--hold', holdMs, [1_000, LIMITS.holdMaxMs])
+  if (reason !== undefined && (reason === '' || reason.length > LIMITS.statusReasonMaxLength))
+    throw invalidArgument(`--reason must have 1 to ${LIMITS.statusReasonMaxLength} characters.`)
+  const request =
+    kind === 'drain'
+      ? client.machines.drain(name, { holdMs, reason, onlyWritable })
+      : client.machines.undrain(name, { onlyWritable })
+  return request.catch(ifOlder('precondition_failed', OLDER)).catch((cause: unknown) => {
+    // The values were checked above, so the node does not know these parameters.
+    const isUnknown =
+      hasCode(cause, 'invalid_argument') && /holdMs|reason|writable/.test(cause.message)
+    throw isUnknown ? new RegistryError('precondition_failed', WITHOUT_HOLDS, { cause }) : cause
+  })
+}
+
+function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags): Iterable<string> {
+  const { name, addresses, unconfirmed, holds = [], gaps, warning } = answer
+  if (warning !== undefined && !gaps.includes('hold')) yield warning
+  if (kind === 'undrain') {
+    for (const hold of holds) yield `${drainedMachineText(hold)} That hold stays in force.`
+    return
+  }
+  if (addresses.length === 0)
+    yield `No IP address is known to belong only to ${name}, so instances were matched only by hostname. Run an agent on the machine, or set its "ip" in the inventory.`
+  if (unconfirmed)
+    yield `The inventory has ${unconfirmed.join(', ')} for ${name}, which its agent does not report. If another machine has that address now, its instances were drained too; correct "ip" in the inventory.`
+  if (flags.hold === undefined && holds.length === 0)
+    yield `A program that registers on ${name} with a new id gets traffic. To drain it too, add --hold DURATION.`
 }
 
 function summary(kind: DrainKind, { name, addresses, counts }: MachineDrain): string {
@@ -87,18 +156,26 @@ function summary(kind: DrainKind, { name, addresses, counts }: MachineDrain): st
   return `Undrained ${changed}${others > 0 ? `; ${others} still drained` : ''}.`
 }
 
+function holdText(kind: DrainKind, { holds = [] }: MachineDrain): string {
+  if (kind === 'undrain' || holds.length === 0) return ''
+  const untilMs = Math.max(...holds.map(({ holdUntilMs = 0 }) => holdUntilMs))
+  return ` The machine has a hold until ${timeText(untilMs)}.`
+}
+
 /** Throws `precondition_failed` unless the change has covered all instances of the machine. */
 export function checkWholeMachine(
-  { name, gaps, counts }: MachineDrain,
+  { name, gaps, counts, warning }: MachineDrain,
   kind: DrainKind,
   flags: MachineFlags,
 ): void {
-  const reasons = gaps.filter((gap) => gap !== 'rights').map((gap) => MACHINE_GAP_TEXTS[gap])
+  const reasons = gaps
+    .filter((gap) => gap !== 'rights')
+    .map((gap) => (gap === 'hold' && warning) || MACHINE_GAP_TEXTS[gap])
   if (gaps.includes('rights') && !flags.allowHidden)
     reasons.push(`${MACHINE_GAP_TEXTS.rights} Use a token that may, or add --allow-hidden.`)
   if (counts.failed > 0)
     reasons.push(
-      `The change failed for ${countText(counts.failed, 'instance')}; fix the listed reason, and repeat the command.`,
+      `The change failed for ${countText(counts.failed, 'instance')}; fix the listed reason, and repeat the command. For only your own services, add --only-writable.`,
     )
   if (counts.uncertain > 0 && !flags.allowUncertain)
     reasons.push(

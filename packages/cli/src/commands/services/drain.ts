@@ -12,6 +12,7 @@ import {
   isRegistryError,
   shownName,
   storedName,
+  tradedIdWarning,
   withShownNames,
   type Instance,
   type MachineDrain,
@@ -22,6 +23,7 @@ import { ifAnswered } from '../../errors.ts'
 import {
   changeMachine,
   checkWholeMachine,
+  checkWithoutMachine,
   withMachineOptions,
   type DrainKind,
   type MachineFlags,
@@ -35,11 +37,13 @@ An instance that has been gone for two hours returns without its drain.
 For a member of a worker group, use "rollcall group drain".
 
 With --machine, the command drains the instances of all services and envs on a machine. It exits
-with 1 if an instance on the machine may still get traffic, and with 3 if the machine is unknown.`
+with 1 if an instance on the machine may still get traffic, and with 3 if the machine is unknown.
+A program that registers there with a new id gets traffic, unless the drain has a --hold.`
 
 const UNDRAIN_HELP = `
-With --machine, the command undoes "rollcall drain --machine", also for programs that have not
-registered again yet. An instance that was drained separately stays drained.`
+With --machine, the command undoes "rollcall drain --machine" and ends its hold, also for programs
+that have not registered again yet. An instance that was drained separately, or is in maintenance,
+stays drained. With a service and an id, the command ends all drains of that instance.`
 
 /** After the drain of a machine, at most this many services are checked for a last instance. */
 const CHECKED_SERVICES_MAX = 100
@@ -72,7 +76,7 @@ function addKind(program: Command, kind: DrainKind, context: CommandContext): Co
     command,
     context,
     async (call: Call<MachineFlags>, service?: string, id?: string) => {
-      const { machine, allowHidden, allowUncertain } = call.flags
+      const { machine } = call.flags
       if (machine !== undefined && service === undefined) {
         const answer = await changeMachine(call, kind, machine)
         if (kind === 'drain') {
@@ -84,10 +88,7 @@ function addKind(program: Command, kind: DrainKind, context: CommandContext): Co
       }
       if (machine !== undefined || service === undefined || id === undefined)
         throw invalidArgument('Give either a service and an id, or --machine NAME.')
-      if (allowHidden ?? allowUncertain)
-        call.warn(
-          `${allowHidden ? '--allow-hidden' : '--allow-uncertain'} has no effect without --machine.`,
-        )
+      checkWithoutMachine(call)
       const instance = await call.client
         .patch({ service, id }, { statusOverride })
         .catch(withSuggestion(call, { service, id }))
@@ -95,6 +96,7 @@ function addKind(program: Command, kind: DrainKind, context: CommandContext): Co
       if (kind === 'undrain') return
       warnOfCopies(call, [instance])
       await warnOfDuplicates(call, instance)
+      await warnOfTradedId(call, instance)
       await warnIfLast(call, service)
     },
   )
@@ -127,6 +129,14 @@ async function warnOfDuplicates(
     const text = `The program still gets traffic as ${other.service} ${other.id} in ${env}/${other.zone}, which has the same address; drain that instance too.`
     warn(withShownNames(text))
   }
+}
+
+async function warnOfTradedId({ client, warn }: Call, instance: Instance): Promise<void> {
+  const { service, env, zone, id, hostname } = instance
+  if (hostname === '' || !id.startsWith(hostname)) return
+  const all = await ifAnswered(client.service(service, { env, zone }))
+  const warning = tradedIdWarning(instance, all?.instances ?? [])
+  if (warning !== undefined) warn(warning)
 }
 
 async function warnOfEmptied(call: Call, { instances }: MachineDrain): Promise<void> {

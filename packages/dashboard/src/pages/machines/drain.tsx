@@ -9,6 +9,7 @@
  */
 
 import {
+  durationMsOf,
   MACHINE_GAP_TEXTS,
   originalName,
   type DrainedInstance,
@@ -16,7 +17,7 @@ import {
   type MachineView,
 } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
-import { useMay } from '../../live/identity.ts'
+import { readingSome, useMay } from '../../live/identity.ts'
 import { roll } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { drainOf, emptiedBy, isDrained, returnOf } from '../../model/drain.ts'
@@ -25,6 +26,9 @@ import { count, number, some } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
 import { NAMES_MAX, override, report } from '../services/drain.tsx'
 import { needOf } from '../services/weight.tsx'
+
+/** The choices for a hold. The first is the default. */
+const HOLDS = ['4h', '1h', '1d', '7d', 'none']
 
 interface Context {
   readonly label: string
@@ -38,6 +42,10 @@ export function DrainActions({ machine }: { readonly machine: MachineView }): Re
   const [hasDrained, setHasDrained] = useState(false)
   const mayChange = (instance: DrainedInstance): boolean => may(needOf(instance))
   const own = machine.instances.filter(mayChange)
+  const hasHold = machine.drains?.some(({ holdUntilMs }) => holdUntilMs !== undefined) === true
+  const mayHold = may({ ...readingSome('services'), may: 'write' })
+  // A machine that is shut down has no instances, but can get a hold.
+  const isEmpty = mayHold && !hasHold && machine.instances.length === 0
   const button = (label: string, planOf: typeof drainPlan): ReactNode => {
     const plan = async (): Promise<Plan> =>
       planOf(await api().machines.get(machine.name), { label, mayChange, setHasDrained })
@@ -45,8 +53,9 @@ export function DrainActions({ machine }: { readonly machine: MachineView }): Re
   }
   return (
     <>
-      {own.some((one) => machine.more || !isDrained(one)) && button('Drain all', drainPlan)}
-      {hasDrained || machine.drained.some(mayChange)
+      {(isEmpty || own.some((one) => machine.more || !isDrained(one))) &&
+        button('Drain all', drainPlan)}
+      {hasDrained || (hasHold && mayHold) || machine.drained.some(mayChange)
         ? button('Undo the drain', undoPlan)
         : own.some(isDrained) && button('Put all back in service', returnPlan)}
     </>
@@ -65,7 +74,8 @@ function drainPlan(machine: MachineView, context: Context): Plan {
     warnings.push(`Not drained, although they may run on this machine: ${namesOf(left)}.`)
   return {
     label: context.label,
-    effect: `Clients stop sending requests to ${more ? 'at least ' : ''}${count(own.length, 'instance')} on ${name}: ${namesOf(own)}.${loss}${deniedText(active, context)}`,
+    effect: `Clients stop sending requests to ${more ? 'at least ' : ''}${count(own.length, 'instance')} on ${name}${own.length > 0 ? `: ${namesOf(own)}` : ''}.${loss}${deniedText(active, context)} During the hold, whatever registers on the machine is drained too.`,
+    fields: [{ label: 'Reason' }, { label: 'Hold', kind: HOLDS }],
     children: (
       <>
         {warnings.length > 0 && <p className="caution">{warnings.join(' ')}</p>}
@@ -74,8 +84,9 @@ function drainPlan(machine: MachineView, context: Context): Plan {
         ))}
       </>
     ),
-    async run() {
-      const answer = await api().machines.drain(name)
+    async run([reason, hold = '']) {
+      const options = { reason: reason || undefined, holdMs: durationMsOf(hold) }
+      const answer = await api().machines.drain(name, options)
       context.setHasDrained(true)
       return resultText('Drained', answer, context)
     },
@@ -87,7 +98,7 @@ function undoPlan({ name, drained }: MachineView, context: Context): Plan {
   const names = own.length > 0 ? `: ${namesOf(own)}` : ''
   return {
     label: context.label,
-    effect: `This puts the instances that were drained with ${name} back in service${names}. Instances that were drained separately stay drained.${deniedText(drained, context)}`,
+    effect: `This puts the instances that were drained with ${name} back in service${names}, and ends your hold. Instances that were drained separately stay drained.${deniedText(drained, context)}`,
     async run() {
       const answer = await api().machines.undrain(name)
       context.setHasDrained(false)
@@ -112,10 +123,12 @@ function returnPlan({ name, instances }: MachineView, context: Context): Plan {
 }
 
 /** Throws if a permitted change has failed, so that the dialog stays open for a retry. */
-function resultText(verb: string, { counts, instances }: MachineDrain, context: Context): string {
+function resultText(verb: string, answer: MachineDrain, context: Context): string {
+  const { counts, instances, warning } = answer
   const failed = instances.filter(({ outcome }) => outcome === 'failed')
   const own = failed.filter(context.mayChange)
-  if (!own[0]) return `${verb} ${count(counts.changed, 'instance')}.${deniedText(failed, context)}`
+  if (!own[0])
+    return `${verb} ${count(counts.changed, 'instance')}.${deniedText(failed, context)}${warning ? ` ${warning}` : ''}`
   const all = count(counts.changed + counts.failed, 'instance')
   throw new Error(
     `${verb} only ${number(counts.changed)} of ${all}. It failed for ${namesOf(own)}: ${own[0].detail}`,

@@ -4,7 +4,13 @@
  * @module
  */
 
-import { foldName, MACHINE_GAP_TEXTS, type MachineCount, type MachineGap } from '@rollcall/protocol'
+import {
+  foldName,
+  MACHINE_GAP_TEXTS,
+  type DrainedMachine,
+  type MachineCount,
+  type MachineGap,
+} from '@rollcall/protocol'
 import { useRef, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { readingSome, useMay } from '../../live/identity.ts'
@@ -12,10 +18,12 @@ import { roll, useVersion } from '../../live/roll.ts'
 import { useRead, type Read } from '../../live/use-read.ts'
 import { to } from '../../parts/route.ts'
 import { number } from '../../parts/text.tsx'
+import { DrainNote } from './drain-note.tsx'
 
 export interface InstanceCounts {
   readonly gaps: readonly MachineGap[]
   readonly of: (hostname: string) => MachineCount | undefined
+  readonly drainsOf: (hostname: string) => readonly DrainedMachine[]
 }
 
 /** The node scans all instances for each read, so a page rests much longer than the read took. */
@@ -49,10 +57,20 @@ export function useInstanceCounts(isWanted = true): Read<InstanceCounts | undefi
 }
 
 async function readCounts(): Promise<InstanceCounts> {
-  const { gaps, machines } = await api().machines.counts()
+  const [{ gaps, machines }, drains] = await Promise.all([
+    api().machines.counts(),
+    api().machines.drains(),
+  ])
   const keyOf = (hostname: string): string => foldName(hostname.replace(/\.$/, ''))
   const counts = new Map(machines.map((machine) => [keyOf(machine.name), machine]))
-  return { gaps, of: (hostname) => counts.get(keyOf(hostname)) }
+  const drainsByKey = new Map<string, DrainedMachine[]>()
+  for (const drain of drains)
+    drainsByKey.set(keyOf(drain.name), [...(drainsByKey.get(keyOf(drain.name)) ?? []), drain])
+  return {
+    gaps,
+    of: (hostname) => counts.get(keyOf(hostname)),
+    drainsOf: (hostname) => drainsByKey.get(keyOf(hostname)) ?? [],
+  }
 }
 
 export function InstancesUp(props: {
@@ -70,6 +88,17 @@ export function InstancesUp(props: {
       {number(found.up)} of {number(found.instances)} up
     </a>
   )
+}
+
+export function MachineDrains(props: {
+  readonly counts: InstanceCounts | undefined
+  readonly hostname: string
+}): ReactNode {
+  return props.counts?.drainsOf(props.hostname).map((drain) => (
+    <small key={`${drain.sinceMs} ${drain.principal}`}>
+      <DrainNote drain={drain} />
+    </small>
+  ))
 }
 
 /** Says why the counts are missing or may be too low. */

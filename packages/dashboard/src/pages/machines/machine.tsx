@@ -36,6 +36,7 @@ import { refine, to, toInstance, toResource, type Params } from '../../parts/rou
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number } from '../../parts/text.tsx'
 import { EditResource } from '../resources/resource-form.tsx'
+import { DrainNote } from './drain-note.tsx'
 import { DrainActions } from './drain.tsx'
 import { MachineState } from './machines.tsx'
 import { Uncertain } from './uncertain.tsx'
@@ -111,11 +112,7 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
         )
       }
     >
-      {found?.gaps.map((gap) => (
-        <p key={gap} className="notice">
-          {MACHINE_GAP_TEXTS[gap]}
-        </p>
-      ))}
+      {found && <Notices machine={found} />}
       {seesServices ? (
         <Table
           label="Services"
@@ -133,6 +130,29 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
       )}
       {found && <Uncertain rows={found.uncertain} />}
     </Page>
+  )
+}
+
+function Notices({ machine }: { readonly machine: MachineView }): ReactNode {
+  const { gaps, drains, unconfirmed } = machine
+  return (
+    <>
+      {gaps.map((gap) => (
+        <p key={gap} className="notice">
+          {MACHINE_GAP_TEXTS[gap]}
+        </p>
+      ))}
+      {drains?.map((drain) => (
+        <p key={`${drain.sinceMs} ${drain.principal}`} className="notice">
+          <DrainNote drain={drain} />
+        </p>
+      ))}
+      {unconfirmed && (
+        <p className="notice">
+          The inventory has {unconfirmed.join(', ')}, which the agent does not report.
+        </p>
+      )}
+    </>
   )
 }
 

@@ -31,6 +31,7 @@ import { readAll, Transfer, type ExportPart } from '../transfer/transfer.tsx'
 import {
   CountGaps,
   InstancesUp,
+  MachineDrains,
   useInstanceCounts,
   type InstanceCounts,
 } from './instance-counts.tsx'
@@ -55,6 +56,7 @@ const columnsOf = (counts: InstanceCounts | undefined): readonly Column<ListedMa
         {machine.failing.length > 0 && (
           <small className="reason">failing: {some(machine.failing)}</small>
         )}
+        <MachineDrains counts={counts} hostname={machine.hostname} />
       </>
     ),
   },

@@ -23,7 +23,7 @@ import { ask } from '../../parts/action.tsx'
 import { SelectionBar, type Selection } from '../../parts/selection.tsx'
 import { count, number, some } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
-import { Duplicates } from './duplicates.tsx'
+import { Duplicates, TradedIds } from './duplicates.tsx'
 import { needOf } from './weight.tsx'
 
 export const NAMES_MAX = 8
@@ -74,6 +74,7 @@ function askToDrain(instances: readonly Instance[], onDone?: () => void): void {
     children: (
       <>
         <Duplicates drained={instances} />
+        <TradedIds drained={instances} />
         {emptied && <Affected env={emptied.env} service={emptied.service} />}
       </>
     ),

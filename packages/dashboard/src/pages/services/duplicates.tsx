@@ -1,4 +1,4 @@
-import { originalName, type Instance } from '@rollcall/protocol'
+import { originalName, tradedIdWarning, type Instance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
@@ -17,6 +17,26 @@ export function Duplicates({ drained }: { readonly drained: readonly Instance[] 
       <p className="caution" role="status">
         The same address is also registered as {some(ids, IDS_MAX)}, and still gets traffic that
         way.
+      </p>
+    )
+  )
+}
+
+/** Warns in the dialog of a drain if the drain may pass to another program after a restart. */
+export function TradedIds({ drained }: { readonly drained: readonly Instance[] }): ReactNode {
+  const { value: warning } = useRead(async () => {
+    const [first] = drained.filter(({ id, hostname }) => hostname !== '' && id.startsWith(hostname))
+    if (!first) return undefined
+    const { instances = [] } = (await api().service(first.service, { env: first.env })) ?? {}
+    return drained
+      .slice(0, CHECKED_MAX)
+      .map((one) => tradedIdWarning(one, instances))
+      .find(Boolean)
+  }, [])
+  return (
+    warning && (
+      <p className="caution" role="status">
+        {warning}
       </p>
     )
   )

@@ -18,10 +18,10 @@ import {
   isLive,
   isPatched,
   isSameRegistrant,
-  overrideProtocol,
+  reasonsOf,
   protocolOf,
   registrantText,
-  statusOverride,
+  statusBy,
   type InstanceKey,
   type InstanceRef,
   type RegisteredInstance,
@@ -215,8 +215,11 @@ export class PersistentInstances implements Actor {
     await this.#saveEdits(key)
     const { outcome, stored } = await definitions.put(key, definition, options)
     const verdict = verdictIn(persistent.recordOf(key), stored)
+    // Read it first, since a hold may give the record an override.
+    const hadOverride = persistent.recordOf(key).override !== null
     const { instance } = publish(this.#options, stored, verdict)
-    if (request.checksPort === true) this.#drainAsRegistered(stored, earlier, request)
+    if (request.checksPort === true)
+      this.#drainAsRegistered(stored, earlier, { ...request, hadOverride })
     return { created: outcome === 'created', isRenewal: outcome === 'same', instance }
   }
 
@@ -245,21 +248,21 @@ export class PersistentInstances implements Actor {
   #drainAsRegistered(
     { place, definition }: StoredDefinition,
     before: Definition | undefined,
-    { protocol, principal }: RegistrantFields,
+    { protocol, principal, hadOverride }: RegistrantFields & { readonly hadOverride: boolean },
   ): void {
     const { instances } = this.#options
     const record = instances.persistent.recordOf(place)
     const [isDrained, wasDrained] = [definition, before].map(
       (one) => one?.checks !== undefined && one.status === 'out_of_service',
     )
-    const own = overrideProtocol(record) === protocol ? statusOverride(record) : undefined
+    const own = statusBy(reasonsOf(record), protocol)
     const set = (value: 'out_of_service' | null): unknown =>
       instances.set(place, { statusOverride: value, protocol }, { principal })
     // The override `up` was set to enable the instance while it had no checks. It would now hide
     // the results of the checks.
     const hidesChecks = own === 'up' && definition.checks !== undefined
     if (hidesChecks || (wasDrained && !isDrained && own)) set(null)
-    else if (isDrained && (!wasDrained || !record.override)) set('out_of_service')
+    else if (isDrained && (!wasDrained || !hadOverride)) set('out_of_service')
   }
 
   /**

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
 import {
   clientValuesOf,
-  storedOverrideProtocol,
   type CheckState,
   type InstancePlane,
   type ShownInstance,
@@ -58,9 +57,6 @@ export function publish(
   })
   const { statusOverride, overrideSetBy } = edits
   if (statusOverride && !record.override)
-    instances.set(place, {
-      statusOverride,
-      protocol: storedOverrideProtocol(overrideSetBy, instance.record.content.metadata),
-    })
+    instances.persistent.restoreOverride(place, { status: statusOverride, setBy: overrideSetBy })
   return { instance, unsaved: isSaved ? undefined : edits }
 }

@@ -41,7 +41,7 @@ export function beginMaintenance(key: MaintenanceKey, reason: string): Maintenan
  */
 export function endMaintenance(key: MaintenanceKey, instance: ShownInstance): Patch {
   const isHeld = maintenanceOf(instance).some(([other]) => other !== key)
-  return { ...(!isHeld && { statusOverride: null }), metadata: { [key]: null } }
+  return { ...(!isHeld && { statusOverride: null }), metadata: { [key]: null }, protocol: 'consul' }
 }
 
 /**

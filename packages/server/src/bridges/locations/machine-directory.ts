@@ -1,30 +1,32 @@
 /**
- * The machines of this site with their IP addresses, according to the inventory and the agents.
+ * The machines of this site with their IP addresses, according to the agents and the inventory.
  *
  * @module
  */
 
-import { isLoopback, isWildcard, MACHINE_SERVICE } from '@rollcall/protocol'
-import { getOrAdd, type Steps } from '@rollcall/runtime'
+import { isLoopback, isWildcard } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
-import type { Machines, PathRights } from '../../catalog/index.ts'
+import type { Catalog, Machines, PathRights } from '../../catalog/index.ts'
 import {
   fixedInstance,
   hostKey,
   instanceKeyOf,
+  reportedAddresses,
+  type Bridge,
   type InstancePlane,
   type ServiceKey,
   type ShownInstance,
 } from '../../instances/index.ts'
-import { MACHINES_OF_NO_ENV } from '../machines/sightings.ts'
-import { hostsOfMachine } from './locations.ts'
 
 /** What a caller with limited rights may read. */
 export interface MachineViewer {
   readonly paths: PathRights
   readonly mayRead: (key: ServiceKey) => boolean
-  /** Whether the caller may read all services and all machines. */
-  readonly seesAll: boolean
+  /** Whether the caller may read all machines. */
+  readonly seesMachines: boolean
+  /** Whether the caller may read all services. */
+  readonly seesServices: boolean
 }
 
 export interface Machine {
@@ -37,7 +39,15 @@ export interface Machine {
   readonly addresses: readonly string[]
   /** The IP addresses that other machines have too. */
   readonly shared: readonly string[]
+  /** The addresses in the inventory that the machine's running agent does not report. */
+  readonly unconfirmed: readonly string[]
+  readonly bridges: readonly Bridge[]
   readonly agent: ShownInstance | undefined
+}
+
+export interface DirectorySources {
+  readonly instances: Pick<InstancePlane, 'agents' | 'metadataOfNode'>
+  readonly catalog: Pick<Catalog, 'machines' | 'drainedMachines' | 'readNow'>
 }
 
 /** Whether a host means "this machine" on every machine. */
@@ -45,43 +55,39 @@ export function isOnEveryMachine(key: string): boolean {
   return isLoopback(key) || isWildcard(key)
 }
 
-/** Serves one request, since it caches what it reads. Call `readAgents` first. */
+/** Serves one request, since it caches what it reads. Without a catalog, only the agents count. */
 export class MachineDirectory {
+  readonly #sources: DirectorySources
   readonly #inventory: Machines | undefined
   readonly #viewer: MachineViewer | undefined
-  /** The agents that the caller may read, by `hostKey`. A machine may have one in each env. */
-  readonly #agents = new Map<string, { agent: ShownInstance; ips: readonly string[] }[]>()
-  /** The `hostKey` of all agents at each IP address. */
-  readonly #agentsAt = new Map<string, Set<string>>()
   readonly #found = new Map<string, Machine>()
+  readonly #ofNodes = new Map<string, string>()
 
-  /** `inventory` is undefined while the catalog is unavailable. */
-  constructor(inventory: Machines | undefined, viewer: MachineViewer | undefined) {
-    this.#inventory = inventory
+  constructor(sources: DirectorySources, viewer?: MachineViewer) {
+    this.#sources = sources
+    this.#inventory = sources.catalog.readNow() && sources.catalog.machines
     this.#viewer = viewer
-  }
-
-  *readAgents(instances: InstancePlane): Steps {
-    for (const { env } of instances.elsewhere(MACHINES_OF_NO_ENV)) {
-      for (const agent of instances.snapshot({ env, service: MACHINE_SERVICE }).own) {
-        const key = hostKey(agent.id)
-        const ips = ipsIn(agent.record.content.metadata)
-        for (const ip of ips) getOrAdd(this.#agentsAt, ip, () => new Set<string>()).add(key)
-        if (this.#viewer?.mayRead(instanceKeyOf(agent)) !== false)
-          getOrAdd(this.#agents, key, () => []).push({ agent: fixedInstance(agent), ips })
-        yield 1
-      }
-    }
   }
 
   /** Returns the machine with a hostname or an IP address. Any other host is an unlisted machine. */
   find(host: string): Machine {
     return getOrAdd(this.#found, host, () => {
-      const ip = normalIp(host)
-      const [owner] = ip === undefined ? [] : (this.#ownersOf(ip) ?? [])
+      const owner = this.ownerOf(host)
       const machine = owner === undefined ? undefined : this.#named(owner)
       return machine?.addresses.includes(hostKey(host)) ? machine : this.#named(host)
     })
+  }
+
+  /** Returns the key of the only machine with an IP address. Much cheaper than `find`. */
+  ownerOf(host: string): string | undefined {
+    const ip = normalIp(host)
+    return ip === undefined ? undefined : this.#ownersOf(ip)?.values().next().value
+  }
+
+  /** Returns the hostname of the machine on which a node of this site runs; empty if unknown. */
+  machineOfNode(node: string): string {
+    const read = (): string => this.#sources.instances.metadataOfNode(node)['machine'] ?? ''
+    return getOrAdd(this.#ofNodes, node, read)
   }
 
   #named(host: string): Machine {
@@ -89,18 +95,38 @@ export class MachineDirectory {
     const rows = [key, `${key}.`].flatMap(
       (name) => this.#inventory?.spelled(name, this.#viewer?.paths) ?? [],
     )
-    const agents = this.#agents.get(key) ?? []
-    const agent = agents[0]?.agent
+    const agents = this.#sources.instances.agents
+      .named(key)
+      .filter(({ instance }) => this.#viewer?.mayRead(instanceKeyOf(instance)) !== false)
+    const agent = agents[0] && fixedInstance(agents[0].instance)
     const listedName = rows[0]?.properties['hostname'] ?? agent?.id
+    const reported = agents.flatMap(({ all }) => all)
+    const listed = rows.flatMap(({ properties: { ip = '' } }) => reportedAddresses({ ip }).all)
     const ips = new Set([
-      ...ipsIn({ ip: host }),
-      ...rows.flatMap(({ properties: { ip = '' } }) => ipsIn({ ip })),
-      ...agents.flatMap((one) => one.ips),
+      ...reportedAddresses({ ip: host }).all,
+      ...listed,
+      ...(agent ? reported : this.#rememberedOf(key)),
     ])
     const shared = [...ips].filter((ip) => this.#ownersOf(ip) === undefined)
-    const addresses = [...ips].filter((ip) => !shared.includes(ip))
-    const isListed = listedName !== undefined
-    return { name: listedName ?? host, key, isListed, addresses, shared, agent }
+    return {
+      name: listedName ?? host,
+      key,
+      isListed: listedName !== undefined,
+      addresses: [...ips].filter((ip) => !shared.includes(ip)),
+      shared,
+      unconfirmed:
+        reported.length > 0 ? [...new Set(listed)].filter((ip) => !reported.includes(ip)) : [],
+      bridges: agents.flatMap(({ bridges }) => bridges),
+      agent,
+    }
+  }
+
+  /** Returns the addresses that a machine had when it was drained, unless another machine has them now. */
+  #rememberedOf(key: string): string[] {
+    if (this.#viewer?.seesMachines === false) return []
+    return [...this.#sources.catalog.drainedMachines.records.of(key)]
+      .flatMap(({ addresses, undoneAtMs }) => (undoneAtMs === undefined ? addresses : []))
+      .filter((ip) => this.#ownersOf(ip)?.size === 0)
   }
 
   /**
@@ -108,14 +134,11 @@ export class MachineDirectory {
    * that the caller may not read count too. Otherwise a team would drain its instances on them.
    */
   #ownersOf(ip: string): ReadonlySet<string> | undefined {
-    const agents = this.#agentsAt.get(ip) ?? new Set<string>()
-    if (isOnEveryMachine(ip) || agents.size > 1 || this.#inventory?.isWidelyShared(ip))
-      return undefined
-    const owners = new Set([...agents, ...(this.#inventory?.namesAt(ip).map(hostKey) ?? [])])
+    if (isOnEveryMachine(ip) || this.#inventory?.isWidelyShared(ip)) return undefined
+    const owners = new Set<string>()
+    for (const { key } of this.#sources.instances.agents.at(ip))
+      if (owners.add(key).size > 1) return undefined
+    for (const name of this.#inventory?.namesAt(ip) ?? []) owners.add(hostKey(name))
     return owners.size > 1 ? undefined : owners
   }
-}
-
-function ipsIn(facts: Readonly<Record<string, string>>): string[] {
-  return hostsOfMachine(facts).flatMap((host) => normalIp(host) ?? [])
 }

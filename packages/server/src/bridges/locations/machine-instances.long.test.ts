@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { FactsRequest } from '../../instances/index.ts'
 import { accessText, as, setUpApp } from '../../testing/index.ts'
 import { testNodes } from '../../testing/instances/replication-harness.ts'
-import { drainMachine, undrainMachine } from './drain-machine.ts'
+import { drainMachine, undrainMachine } from '../drains/drain-machine.ts'
 import { MachineInstances } from './machine-instances.ts'
 
 const IP = '192.0.2.7'
@@ -142,16 +142,16 @@ test('a drain stays at its site, although another site has the same names and ad
     clock: s.clock,
   })
 
-  expect((await drainMachine(machines, 'pay-7', s.clock)).instances).toMatchObject([
+  expect((await drainMachine(machines, { name: 'pay-7' }, s.clock)).instances).toMatchObject([
     { id: 'by-name', outcome: 'uncertain', detail: expect.stringContaining('another site') },
     { id: 'own', outcome: 'changed' },
   ])
-  expect((await undrainMachine(machines, 'pay-7', s.clock)).instances).toMatchObject([
+  expect((await undrainMachine(machines, { name: 'pay-7' }, s.clock)).instances).toMatchObject([
     { id: 'own' },
   ])
   expect(await machines.survey('far')).toMatchObject({ instances: [{ id: 'far' }], gaps: ['site'] })
   expect((await machines.survey('10.0.0.1')).instances).toEqual([])
   expect((await machines.counts()).machines).toEqual([{ name: 'pay-7', instances: 1, up: 1 }])
   const machineOf = (id: string) => machines.machineOf({ env: 'default', service: 'web', id })
-  expect([await machineOf('far'), await machineOf('by-ip')]).toEqual(['far', undefined])
+  expect([machineOf('far'), machineOf('by-ip')]).toEqual(['far', undefined])
 })

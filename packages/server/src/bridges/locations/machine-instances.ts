@@ -4,7 +4,6 @@
  * @module
  */
 
-import { createHash } from 'node:crypto'
 import {
   isReserved,
   trafficStateOf,
@@ -14,13 +13,11 @@ import {
   type MachineGap,
 } from '@rollcall/protocol'
 import { getOrAdd, stepwise, type Clock, type Steps } from '@rollcall/runtime'
-import type { Catalog } from '../../catalog/index.ts'
 import {
   fixedInstance,
-  hostKey,
   instanceKeyOf,
   MachineDrains,
-  machineMarkOf,
+  reasonsOf,
   trafficFactsOf,
   type InstanceKey,
   type InstancePlane,
@@ -29,15 +26,27 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../instances/index.ts'
+import { DrainList, DrainTally, type ListedDrain } from '../drains/drain-list.ts'
+import { DrainLog, type DrainLogOptions } from '../drains/drain-log.ts'
+import { DrainRule, factsOf } from '../drains/drain-rule.ts'
+import { HoldKeeper } from '../drains/hold-keeper.ts'
+import { Holds } from '../drains/holds.ts'
+import { hashesOf } from '../drains/machine-hash.ts'
 import type { SecondFamilyOf } from './address-index.ts'
 import { MachineDirectory, type Machine, type MachineViewer } from './machine-directory.ts'
-import { cluesOf, hasNameOf, runsOn, type Clues } from './runs-on.ts'
+import { cluesOf, hasNameOf, machineOf, runsOn, type Clues } from './runs-on.ts'
 
-export interface MachineInstancesOptions {
+export interface MachineInstancesOptions extends Omit<DrainLogOptions, 'holds'> {
   readonly instances: InstancePlane
-  readonly catalog: Pick<Catalog, 'machines' | 'readNow'>
   readonly clock: Clock
   readonly secondFamilyOf?: SecondFamilyOf
+}
+
+export interface SurveyScope {
+  /** Omits the services that the caller may not write. */
+  readonly onlyWritable?: boolean | undefined
+  /** Present if the caller's rights are limited. */
+  readonly viewer?: MachineViewer & { readonly mayWrite: (key: ServiceKey) => boolean }
 }
 
 interface Findings {
@@ -49,49 +58,55 @@ interface Findings {
   readonly missing: InstanceKey[]
   /** The instances that a drain of the machine has marked, including tombstones. */
   readonly drained: InstanceKey[]
+  /** Those of `drained` that a hold in force covers. */
+  readonly held: Set<InstanceKey>
 }
 
 export interface MachineSurvey extends Readonly<Findings> {
   readonly machine: Machine
   readonly gaps: readonly MachineGap[]
-}
-
-const HASH_LENGTH = 16
-
-/** Returns the hash that marks the overrides of a drain. A hostname may be too long for a stamp. */
-export function machineHash(name: string): string {
-  return createHash('sha256').update(hostKey(name)).digest('hex').slice(0, HASH_LENGTH)
+  /** Who has drained the machine, with the number of instances that have each drain. */
+  readonly drains: readonly ListedDrain[]
 }
 
 export class MachineInstances {
   readonly drains: MachineDrains
+  readonly log: DrainLog
+  readonly list: DrainList
+  readonly keeper: HoldKeeper
   readonly #options: MachineInstancesOptions
+  readonly #holds: Holds
+  readonly #rule: DrainRule
 
   constructor(options: MachineInstancesOptions) {
+    const holds = new Holds(options)
+    const rule = new DrainRule({ ...options, holds })
+    const drains = new MachineDrains(options.instances, rule)
     this.#options = options
-    this.drains = new MachineDrains(options.instances)
+    this.#holds = holds
+    this.#rule = rule
+    this.drains = drains
+    this.log = new DrainLog({ ...options, holds })
+    this.list = new DrainList({ ...options, holds, drains, rule })
+    this.keeper = new HoldKeeper({ ...options, holds, drains, list: this.list })
   }
 
   /**
    * Returns the instances on the machine with this hostname or IP address, except those of the
    * registry's own services. It reads all instances, in slices.
    */
-  async survey(name: string, viewer?: MachineViewer): Promise<MachineSurvey> {
-    return stepwise(this.#options.clock, this.#survey(name, viewer))
+  async survey(name: string, scope: SurveyScope = {}): Promise<MachineSurvey> {
+    return stepwise(this.#options.clock, this.#survey(name, scope))
   }
 
   /** Returns the name of a machine whose survey has an instance. Throws `instance_not_found`. */
-  async machineOf(ref: InstanceRef, viewer?: MachineViewer): Promise<string | undefined> {
-    const { instances, clock } = this.#options
-    const { instance } = instances.instance(ref)
+  machineOf(ref: InstanceRef, viewer?: MachineViewer): string | undefined {
+    const { instance } = this.#options.instances.instance(ref)
     const clues = this.#cluesOf(instance)
-    const directory = await stepwise(clock, this.#directory(viewer))
-    const machines = clues.hosts
-      .map((host) => directory.find(host))
-      .filter((one) =>
-        instance.homeZone ? hasNameOf(clues, one) : runsOn(clues, one, directory) === true,
-      )
-    return (machines.find(({ isListed }) => isListed) ?? machines[0])?.name
+    const directory = new MachineDirectory(this.#options, viewer)
+    if (!instance.homeZone) return machineOf(clues, directory)?.name
+    const named = directory.find(clues.name)
+    return clues.name !== '' && hasNameOf(clues, named) ? named.name : undefined
   }
 
   /** Counts the instances that `survey` returns for each listed machine, in one pass. */
@@ -100,8 +115,8 @@ export class MachineInstances {
   }
 
   *#counts(viewer: MachineViewer | undefined): Steps<MachineCounts> {
-    const gaps = this.#gaps(viewer)
-    const directory = yield* this.#directory(viewer)
+    const gaps = this.#gaps(seesAll(viewer))
+    const directory = new MachineDirectory(this.#options, viewer)
     const counts = new Map<string, MachineCount>()
     for (const key of this.#options.instances.serviceKeys()) {
       yield 1
@@ -109,11 +124,8 @@ export class MachineInstances {
       for (const entry of this.drains.recordsOf(key)) {
         yield 1
         if (entry.homeZone || !entry.isShown()) continue
-        const clues = this.#cluesOf(entry)
-        const machine = clues.hosts
-          .map((host) => directory.find(host))
-          .find((one) => one.isListed && runsOn(clues, one, directory) === true)
-        if (!machine) continue
+        const machine = machineOf(this.#cluesOf(entry), directory)
+        if (machine?.isListed !== true) continue
         const { name } = machine
         const count = getOrAdd(counts, machine.key, () => ({ name, instances: 0, up: 0 }))
         count.instances += 1
@@ -123,59 +135,59 @@ export class MachineInstances {
     return { gaps, machines: [...counts.values()] }
   }
 
-  *#survey(name: string, viewer: MachineViewer | undefined): Steps<MachineSurvey> {
-    const gaps = this.#gaps(viewer)
-    const directory = yield* this.#directory(viewer)
+  *#survey(name: string, { viewer, onlyWritable }: SurveyScope): Steps<MachineSurvey> {
+    const holds = this.#holds
+    const directory = new MachineDirectory(this.#options, viewer)
     const machine = directory.find(name)
-    const hashes = new Set([machine.name, ...machine.addresses].map(machineHash))
+    const isNarrowed = onlyWritable === true && viewer !== undefined
+    const gaps = this.#gaps(isNarrowed ? viewer.seesMachines || machine.isListed : seesAll(viewer))
+    const hashes = hashesOf(machine)
     const own = { ...noFindings(), isKnown: machine.isListed }
     const remote = noFindings()
+    const whole = new MachineDirectory(this.#options)
+    const tally = new DrainTally(this.#rule, whole)
+    const inForce = holds.ofMachine(whole.find(name)).filter((one) => holds.isInForce(one))
     for (const key of this.#options.instances.serviceKeys()) {
       yield 1
-      if (!isSurveyed(key, viewer)) continue
+      if (!isSurveyed(key, viewer) || (isNarrowed && !viewer.mayWrite(key))) continue
+      const isHeld = inForce.some((one) => holds.covers(one, key))
       for (const entry of this.drains.recordsOf(key)) {
-        const clues = this.#cluesOf(entry)
-        if (!entry.homeZone)
-          this.#addOwn(own, entry, { verdict: runsOn(clues, machine, directory), hashes })
-        else if (entry.isShown() && hasNameOf(clues, machine))
-          add(remote, entry, { verdict: true, hashes })
         yield 1
+        const clues = this.#cluesOf(entry)
+        if (entry.homeZone) {
+          if (entry.isShown() && hasNameOf(clues, machine))
+            add(remote, entry, { verdict: true, hashes, isHeld })
+          continue
+        }
+        const verdict = runsOn(clues, machine, directory)
+        if (add(own, entry, { verdict, hashes, isHeld })) tally.count(entry, machine.name)
+        if (verdict === true && this.drains.isMissing(instanceKeyOf(entry)))
+          own.missing.push(instanceKeyOf(entry))
       }
     }
-    if (remote.isKnown && !own.isKnown) return { ...remote, machine, gaps: [...gaps, 'site'] }
+    if (remote.isKnown && !own.isKnown)
+      return { ...remote, machine, gaps: [...gaps, 'site'], drains: [] }
     for (const instance of remote.instances) own.uncertain.push({ instance, doubt: 'other_site' })
-    return { ...own, machine, gaps }
-  }
-
-  #addOwn(findings: Findings, entry: RecordedInstance, judgement: Judgement): void {
-    add(findings, entry, judgement)
-    if (judgement.verdict !== true) return
-    const key = instanceKeyOf(entry)
-    if (this.drains.isMissing(key)) findings.missing.push(key)
-  }
-
-  *#directory(viewer: MachineViewer | undefined): Steps<MachineDirectory> {
-    const { catalog, instances } = this.#options
-    const directory = new MachineDirectory(catalog.readNow() && catalog.machines, viewer)
-    yield* directory.readAgents(instances)
-    return directory
+    const maySeeHolds = own.isKnown || viewer?.seesMachines !== false
+    if (maySeeHolds) for (const hold of inForce) tally.add(factsOf(hold, holds), machine.name)
+    // The caller may know the machine only by an address.
+    const drains = tally.drains.map((drain) => ({ ...drain, name: machine.name }))
+    return { ...own, isKnown: own.isKnown || drains.length > 0, machine, gaps, drains }
   }
 
   /** The gap `rights` depends only on the rights, so that it reveals nothing about hidden services. */
-  #gaps(viewer: MachineViewer | undefined): MachineGap[] {
+  #gaps(hasRights: boolean): MachineGap[] {
     const { catalog, instances } = this.#options
     const point = catalog.readNow()
     const gaps: MachineGap[] = []
-    if (viewer?.seesAll === false) gaps.push('rights')
+    if (!hasRights) gaps.push('rights')
     if (!point || point.staleMs !== undefined) gaps.push('catalog')
     if (instances.gapToPeers !== undefined) gaps.push('node')
     return gaps
   }
 
-  #cluesOf({ record: { content } }: Pick<RecordedInstance, 'record'>): Clues {
-    return content
-      ? cluesOf(content, this.#options.secondFamilyOf?.(content))
-      : { name: '', hosts: [] }
+  #cluesOf(instance: Pick<RecordedInstance, 'id' | 'record'>): Clues {
+    return cluesOf(instance, this.#options.secondFamilyOf)
   }
 }
 
@@ -183,6 +195,11 @@ interface Judgement {
   readonly verdict: boolean | MachineDoubt
   /** The hashes of all names under which the machine may have been drained. */
   readonly hashes: ReadonlySet<string>
+  readonly isHeld: boolean
+}
+
+function seesAll(viewer: MachineViewer | undefined): boolean {
+  return viewer === undefined || (viewer.seesMachines && viewer.seesServices)
 }
 
 function isSurveyed(key: ServiceKey, viewer: MachineViewer | undefined): boolean {
@@ -190,17 +207,25 @@ function isSurveyed(key: ServiceKey, viewer: MachineViewer | undefined): boolean
 }
 
 function noFindings(): Findings {
-  return { isKnown: false, instances: [], uncertain: [], missing: [], drained: [] }
+  return { isKnown: false, instances: [], uncertain: [], missing: [], drained: [], held: new Set() }
 }
 
-function add(findings: Findings, entry: RecordedInstance, { verdict, hashes }: Judgement): void {
-  const mark = machineMarkOf(entry.record)
+/** Returns whether the instance has the drain of the machine. */
+function add(findings: Findings, entry: RecordedInstance, judgement: Judgement): boolean {
+  const { verdict, hashes, isHeld } = judgement
+  const { drain } = reasonsOf(entry.record)
   // The hash finds an instance even if the agent that knew the machine's addresses has stopped.
-  const isDrained = mark !== undefined && (verdict === true || hashes.has(mark.machine))
-  if (isDrained) findings.drained.push(instanceKeyOf(entry))
+  const isDrained = drain !== undefined && (verdict === true || hashes.has(drain.machine))
+  if (isDrained) {
+    const key = instanceKeyOf(entry)
+    findings.drained.push(key)
+    if (isHeld) findings.held.add(key)
+  }
   findings.isKnown ||= isDrained || verdict === true
-  if (verdict === false || !entry.isShown()) return
-  const instance = fixedInstance(entry)
-  if (verdict === true) findings.instances.push(instance)
-  else findings.uncertain.push({ instance, doubt: verdict })
+  if (verdict !== false && entry.isShown()) {
+    const instance = fixedInstance(entry)
+    if (verdict === true) findings.instances.push(instance)
+    else findings.uncertain.push({ instance, doubt: verdict })
+  }
+  return isDrained
 }

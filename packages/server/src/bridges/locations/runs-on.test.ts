@@ -3,18 +3,36 @@ import { expect, test } from 'vitest'
 import type { Facts } from '../../instances/index.ts'
 import { DEFAULT_FACTS } from '../../testing/instances/default-facts.ts'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
+import { MachineDrainTable } from '../../catalog/drains/drain-table.ts'
+import { liveRecord } from '../../testing/instances/replication-harness.ts'
 import { MachineDirectory } from './machine-directory.ts'
 import { cluesOf, runsOn } from './runs-on.ts'
 
+const BRIDGES = { 'rollcall.bridges': '172.17.0.1/16' }
+
 /** Returns the answers for the machines `east` and `west`, which share the address 172.17.0.1. */
-function answersFor(facts: Partial<Facts>) {
+function answersFor(facts: Partial<Facts>, id = 'a') {
   const { plane, register } = setUpPlane()
-  register({ service: MACHINE_SERVICE, id: 'east' }, { metadata: { ip: '10.0.0.1,172.17.0.1' } })
-  register({ service: MACHINE_SERVICE, id: 'west' }, { metadata: { ip: '10.0.0.2,172.17.0.1' } })
-  const directory = new MachineDirectory(undefined, undefined)
-  const reading = directory.readAgents(plane)
-  while (reading.next().done !== true) continue
-  const clues = cluesOf({ ...DEFAULT_FACTS, ...facts })
+  register(
+    { service: MACHINE_SERVICE, id: 'east' },
+    { metadata: { ip: '10.0.0.1,172.17.0.1', ...BRIDGES } },
+  )
+  register(
+    { service: MACHINE_SERVICE, id: 'west' },
+    { metadata: { ip: '10.0.0.2,172.17.0.1', ...BRIDGES } },
+  )
+  plane.registerSelf({ addresses: [], metadata: { machine: 'west' } })
+  const catalog = {
+    readNow: () => undefined,
+    drainedMachines: { records: new MachineDrainTable() },
+  }
+  const directory = new MachineDirectory({ instances: plane, catalog: catalog as never })
+  const { content } = liveRecord({ by: { node: 'n1', inc: 1 } })
+  const record = {
+    ...liveRecord(),
+    content: { ...(content ?? expect.unreachable()), ...DEFAULT_FACTS, ...facts },
+  }
+  const clues = cluesOf({ id, record })
   return {
     east: runsOn(clues, directory.find('east'), directory),
     west: runsOn(clues, directory.find('west'), directory),
@@ -48,4 +66,34 @@ test.each(['172.17.0.1', '127.0.0.1'])('the shared address %s identifies no mach
 test('a name that only adds a domain is uncertain, and a longer name does not match', () => {
   expect(answersFor({ hostname: 'east.example.com' }).east).toBe('similar_name')
   expect(answersFor({ hostname: 'eastern' }).east).toBe(false)
+})
+
+const from = (source: string, ip: string) => ({
+  hostname: '3f9c01d2e4b7',
+  addresses: [`http://${ip}:80`],
+  registrant: `native  ${source}`,
+})
+const PERSISTENT = { persistence: { revision: 1, checker: 'none' } } as const
+
+test.each<[string, Partial<Facts>, boolean | string, boolean | string]>([
+  ['a container', from('10.0.0.1', '172.17.0.2'), true, false],
+  ['a container beside the node', from('172.17.0.2', '172.17.0.2'), false, true],
+  ['a persistent container', { ...from('10.0.0.1', '172.17.0.2'), ...PERSISTENT }, true, false],
+  [
+    'a named container',
+    { ...from('10.0.0.1', '172.17.0.2'), hostname: 'west' },
+    'other_machine',
+    true,
+  ],
+  ['an unknown address', from('10.0.0.1', '10.9.0.2'), 'sent_from_machine', false],
+  ['a tool’s registration', { ...from('10.0.0.1', '10.9.0.2'), ...PERSISTENT }, false, false],
+  ['a proxy’s registration', from('10.0.0.1', '10.0.0.2'), false, true],
+  ['an unknown sender', from('10.9.0.1', '172.17.0.2'), false, false],
+  ['a sender on loopback', from('127.0.0.1', '172.17.0.2'), false, false],
+])('the sender decides for %s', (...[, facts, east, west]) => {
+  expect(answersFor(facts)).toEqual({ east, west })
+})
+
+test('the machine of a mirror does not run the programs that it copies', () => {
+  expect(answersFor(from('10.0.0.1', '172.17.0.2'), 'a-mirror-3f9c01d2e4b7').east).toBe(false)
 })

@@ -6,7 +6,9 @@
 
 import { isIP } from 'node:net'
 import { statedMachine, type MachineDoubt } from '@rollcall/protocol'
-import { hostKey, type Facts } from '../../instances/index.ts'
+import { normalIp } from '@rollcall/runtime/normal-ip'
+import { hostKey, isOnBridge, registrantOf, type InstanceRecord } from '../../instances/index.ts'
+import type { SecondFamilyOf } from './address-index.ts'
 import { foreignIpOf } from './foreign-ip.ts'
 import { placesOf } from './host-and-port.ts'
 import { isOnEveryMachine, type Machine, type MachineDirectory } from './machine-directory.ts'
@@ -17,19 +19,53 @@ export interface Clues {
   readonly name: string
   /** That name, followed by all other host names and IP addresses of the instance. */
   readonly hosts: readonly string[]
+  /** The IP address from which it was registered. Empty if that says nothing about its machine. */
+  readonly source: string
+  /** The node that received the registration. */
+  readonly node: string
+  /** A persistent instance is often registered from elsewhere, for example by a deployment tool. */
+  readonly isPersistent: boolean
 }
 
-/** `secondIp` is the address of the instance in the other IP family. */
-export function cluesOf(facts: Facts, secondIp = ''): Clues {
-  const name = statedMachine(facts) ?? facts.hostname
+/** A mirror registers its copies from its own machine. */
+const COPY_ID = /-mirror-[0-9a-f]{12}(?::|$)/
+const NO_CLUES: Clues = { name: '', hosts: [], source: '', node: '', isPersistent: false }
+
+export function cluesOf(
+  { id, record: { content } }: { readonly id: string; readonly record: InstanceRecord },
+  secondFamilyOf?: SecondFamilyOf,
+): Clues {
+  if (!content) return NO_CLUES
+  const name = statedMachine(content) ?? content.hostname
   const hosts = [
     name,
-    facts.hostname,
-    ...placesOf(facts).map(({ host }) => host),
-    secondIp,
-    foreignIpOf(facts.foreign) ?? '',
+    content.hostname,
+    ...placesOf(content).map(({ host }) => host),
+    secondFamilyOf?.(content) ?? '',
+    foreignIpOf(content.foreign) ?? '',
   ]
-  return { name, hosts: hosts.filter((host, at) => host !== '' && hosts.indexOf(host) === at) }
+  const source = normalIp(registrantOf(content).address ?? '') ?? ''
+  return {
+    name,
+    hosts: hosts.filter((host, at) => host !== '' && hosts.indexOf(host) === at),
+    source: isOnEveryMachine(source) || COPY_ID.test(id) ? '' : source,
+    node: content.clientVersion.by.node,
+    isPersistent: content.persistence !== null,
+  }
+}
+
+/** Returns the machine on which an instance of this site runs. Prefers a listed machine. */
+export function machineOf(clues: Clues, directory: MachineDirectory): Machine | undefined {
+  const senders = clues.source === '' ? [] : [clues.source, directory.machineOfNode(clues.node)]
+  let unlisted: Machine | undefined
+  for (const host of [...clues.hosts, ...senders]) {
+    const machine = directory.find(host)
+    const isWanted = machine.isListed || (!unlisted && clues.hosts.includes(host))
+    if (!isWanted || runsOn(clues, machine, directory) !== true) continue
+    if (machine.isListed) return machine
+    unlisted = machine
+  }
+  return unlisted
 }
 
 /** Returns whether an instance of this site runs on a machine, or why that is uncertain. */
@@ -40,20 +76,45 @@ export function runsOn(
 ): boolean | MachineDoubt {
   if (hasNameOf(clues, machine)) return true
   const keys = clues.hosts.map(hostKey)
-  const hasOtherMachine = (): boolean =>
-    clues.hosts.some((host) => {
-      const other = directory.find(host)
-      return other.isListed && other.key !== machine.key
-    })
+  const isOther = (host: string): boolean => {
+    const other = directory.find(host)
+    return other.isListed && other.key !== machine.key
+  }
+  const hasOtherMachine = (): boolean => clues.hosts.some(isOther)
   if (keys.some((key) => identifies(key, machine)))
     return hasOtherMachine() ? 'other_machine' : true
+  const isSent = isSentFrom(clues, machine, directory)
+  // Containers on other machines have the same addresses, so only the name can contradict this.
+  if (isSent && keys.some((key) => isBehindBridge(key, machine)))
+    return isIP(clues.name) === 0 && isOther(clues.name) ? 'other_machine' : true
+  const doubt = doubtOf(clues, machine) ?? (isSent && !clues.isPersistent && 'sent_from_machine')
+  return doubt !== false && !hasOtherMachine() && doubt
+}
+
+function doubtOf({ hosts }: Clues, machine: Machine): MachineDoubt | undefined {
+  const keys = hosts.map(hostKey)
   const isOnlyLocal = keys.length > 0 && keys.every(isOnEveryMachine)
   if (isOnlyLocal || keys.some((key) => machine.shared.includes(key) && !isOnEveryMachine(key)))
-    return !hasOtherMachine() && 'shared_address'
-  const isSimilar = clues.hosts.some(
+    return 'shared_address'
+  const isSimilar = hosts.some(
     (host) => isShortFor(host, machine.name) || isShortFor(machine.name, host),
   )
-  return isSimilar && !hasOtherMachine() && 'similar_name'
+  return isSimilar ? 'similar_name' : undefined
+}
+
+/** A container reaches a node on its own host with its own address, and other nodes with the host's. */
+function isSentFrom(
+  { source, node }: Clues,
+  machine: Machine,
+  directory: MachineDirectory,
+): boolean {
+  if (source === '') return false
+  if (machine.addresses.includes(source)) return true
+  return isBehindBridge(source, machine) && hostKey(directory.machineOfNode(node)) === machine.key
+}
+
+function isBehindBridge(key: string, { bridges }: Machine): boolean {
+  return isIP(key) !== 0 && bridges.some((bridge) => isOnBridge(key, bridge))
 }
 
 /**

@@ -23,10 +23,13 @@ import { countDeletions, type Deletions } from './deletions.ts'
 import type { RestoredEntry } from '../engine/restore-check.ts'
 import {
   DEFINITIONS_PREFIX,
+  presentEntries,
   restoredDefinitions,
   type DefinitionChoice,
   type SelfRegisteredCounts,
 } from './restored-definitions.ts'
+import { withPresentDrains } from './kept-drains.ts'
+import { MACHINE_DRAINS_PREFIX } from '../drains/drain-keys.ts'
 import { Spool } from './spool.ts'
 import { viewBytesOf } from './format.ts'
 
@@ -123,12 +126,13 @@ async function replace(
     yield page.take()
     await hold.confirm()
   }
+  const drains = await presentEntries(engine, MACHINE_DRAINS_PREFIX)
   const onProgress = (progress: number): void => {
     onStep({ state: 'writing', progress })
   }
   try {
     const pages = (): AsyncIterable<readonly RestoredEntry[]> =>
-      pagesOf(spool, { clock, saved, onProgress })
+      withPresentDrains(pagesOf(spool, { clock, saved, onProgress }), drains)
     const last = { prefix: DEFINITIONS_PREFIX, pages: definitions }
     const replaced = await engine.restore({ revision, leases, pages, last }, signal)
     invariant(selfRegistered !== undefined, 'an engine reads the last part of a source')

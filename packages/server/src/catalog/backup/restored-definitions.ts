@@ -50,7 +50,7 @@ export async function restoredDefinitions(
   choice: DefinitionChoice,
 ): Promise<RestoredDefinitions> {
   const { engine, clock, withSelfRegistered } = choice
-  const present = await classify(await presentEntries(engine), choice)
+  const present = await classify(await presentEntries(engine, DEFINITIONS_PREFIX), choice)
   const backup = await classify(saved, choice)
   const principalsOf = new Map<string, string[]>()
   const isRunning = ({ localId, principal }: SelfRegistration): boolean =>
@@ -112,11 +112,15 @@ async function classify<Entry extends RestoredEntry>(
   return classified
 }
 
-async function presentEntries(engine: Pick<Engine, 'range'>): Promise<KeyValue[]> {
+/** Reads all entries with a prefix from the engine. */
+export async function presentEntries(
+  engine: Pick<Engine, 'range'>,
+  prefix: string,
+): Promise<KeyValue[]> {
   const entries: KeyValue[] = []
   for (;;) {
     const after = entries.at(-1)?.key
-    const query = { prefix: DEFINITIONS_PREFIX, limit: PAGE_ENTRIES }
+    const query = { prefix, limit: PAGE_ENTRIES }
     const page = await engine.range(after === undefined ? query : { ...query, after })
     entries.push(...page.entries)
     if (!page.more) return entries

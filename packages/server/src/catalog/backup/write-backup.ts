@@ -19,6 +19,7 @@ import {
   STALE_GENERATION,
   type BackupLease,
 } from './format.ts'
+import { isMachineDrain } from './kept-drains.ts'
 
 /** Keys per chunk. Encoding a whole page at once would take several time slices. */
 const ENTRIES_PER_PIECE = 256
@@ -58,7 +59,9 @@ export async function* writeBackup(
     for (const piece of chunksOf(page, ENTRIES_PER_PIECE)) {
       // Reading the page may have used up the slice.
       if (slices.isOver(ENTRIES_PER_PIECE)) await slices.pause()
-      const kept = piece.filter(({ key }) => isKept(key)).map(withOwnRevision)
+      const kept = piece
+        .filter(({ key }) => isKept(key) && !isMachineDrain(key))
+        .map(withOwnRevision)
       for (const entry of kept) noteLease(used, entry)
       count += kept.length
       if (kept.length > 0) yield hashed(kept.map(entryLine).join(''))

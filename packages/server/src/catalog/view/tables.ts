@@ -1,5 +1,6 @@
 import { inSlices, type Clock } from '@rollcall/runtime'
 import { DefinitionTable } from '../definitions/definition-table.ts'
+import { MachineDrainTable } from '../drains/drain-table.ts'
 import { ElectionTable } from '../elections/election-table.ts'
 import type { Change, KeyValue } from '../engine.ts'
 import { DrainTable } from '../groups/drains.ts'
@@ -35,6 +36,7 @@ export class ViewTables {
   readonly elections = this.#add(FAMILY.election, new ElectionTable())
   readonly groups = this.#add(FAMILY.group, new GroupTable())
   readonly drains = this.#add(FAMILY.drain, new DrainTable())
+  readonly machineDrains = this.#add(FAMILY.machineDrain, new MachineDrainTable())
   readonly namespaces = this.#add(
     FAMILY.namespace,
     new NamespaceTable((id) => this.usage.noteMove(id)),

@@ -159,7 +159,7 @@ function readPatches(parameters: Parameters, count: number): readonly Patch[] {
     const pairs = metadata[at]
     const weight = pairs && weightInMetadata(pairs)
     return {
-      ...(status !== undefined && { statusOverride: status }),
+      ...(status !== undefined && { statusOverride: status, keepsMachineDrain: true }),
       ...(pairs && { metadata: pairs }),
       ...(weight !== undefined && { weight }),
     }

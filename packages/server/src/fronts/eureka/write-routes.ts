@@ -16,10 +16,9 @@ import {
 } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
 import {
-  effectiveStatus,
   instanceKeyOf,
+  ownOverride,
   ownStatus,
-  statusOverride,
   toWrite,
   toWriteSome,
   wallMsOf,
@@ -102,11 +101,11 @@ function register(request: Request): PlainAnswer {
   const staysDisabled =
     facts.status === 'out_of_service' && own?.record.content.status === facts.status
   const { instance } = instances.register({ ref, facts, protocol: 'eureka' })
-  const before = statusOverride(instance.record)
+  const before = ownOverride(instance.record)
   // As in Eureka, an override cannot keep an instance up if its client reports a problem. A client
   // that starts out of service and waits for the override only repeats its status.
   if (before === 'up' && facts.status !== 'up' && !staysDisabled)
-    instances.set(ref, { statusOverride: null })
+    instances.set(ref, { statusOverride: null, protocol: 'eureka' })
   else if (!before && override && override !== 'up')
     instances.set(ref, { statusOverride: override, protocol: 'eureka' })
   return REGISTERED
@@ -166,7 +165,8 @@ async function setStatus({ instances, found, query }: Target): Promise<void> {
 
 /** Returns the override that gives an instance this status, or null if it needs none. */
 function overrideFor({ record }: ShownInstance, status: InstanceStatus): InstanceStatus | null {
-  if (status === effectiveStatus(record)) return statusOverride(record) ?? null
+  const override = ownOverride(record)
+  if (status === (override ?? record.content.status)) return override ?? null
   // Scripts remove an override by setting `UP`. Storing an `up` override would hide the instance's
   // next problem.
   return status === 'up' && ownStatus(record) === 'up' ? null : status
@@ -174,7 +174,7 @@ function overrideFor({ record }: ShownInstance, status: InstanceStatus): Instanc
 
 async function removeOverride({ instances, found, query }: Target): Promise<void> {
   statusIn(query.get('value') ?? 'UNKNOWN')
-  await instances.setAnywhere(instanceKeyOf(found), { statusOverride: null })
+  await instances.setAnywhere(instanceKeyOf(found), { statusOverride: null, protocol: 'eureka' })
 }
 
 function setMetadata({ instances, found, query }: Target): Promise<unknown> {

@@ -25,7 +25,7 @@ export interface ReceivedFacts {
 }
 
 /** What the agents have reported about their machines. */
-export interface KnownMachines {
+interface KnownMachines {
   addressesOf(hostname: string): readonly string[]
   /** Whether several machines have this address, as with a container bridge. */
   isShared(ip: string): boolean

@@ -23,7 +23,7 @@ import {
 import { displacementOf } from '../record/displacement.ts'
 import { gapOf } from './completeness.ts'
 import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.ts'
-import { byPrincipal, cancelText, principalText, reasonText, type History } from './history.ts'
+import { byPrincipal, cancelText, reasonText, type History } from './history.ts'
 import { lastRenewedWallMs } from '../liveness/lapse.ts'
 import { whyHidden } from '../liveness/orphans.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -36,8 +36,8 @@ import {
   type LiveRecord,
 } from '../record/record.ts'
 import { checksOf, type Checker } from '../record/persistence.ts'
-import { overrideProtocol } from '../record/override-origin.ts'
 import { registrantOf } from '../record/registrant.ts'
+import { reasonsText } from './reasons-text.ts'
 import { OverdueText } from './overdue-text.ts'
 import {
   editsText,
@@ -199,19 +199,14 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
     const where = homeZone ? ` in site "${homeZone.zone}"` : ''
     return { verdict: 'visible', because: `is registered and up${where}${seen}.` }
   }
-  const because = `is registered, but its status is "${state}": ${whoSetStatus(entry.record)}. Clients do not send requests to it.`
+  const because = `is registered, but its status is "${state}": ${whoSetStatus(core, entry)}. Clients do not send requests to it.`
   const isKept = entry.heldSinceMs > 0 || homeZone?.state === 'unreachable'
   return { verdict: isKept ? 'protected' : 'held_by_status', because }
 }
 
-function whoSetStatus(record: LiveRecord): string {
-  if (statusOverride(record) !== undefined) {
-    const principal = record.override?.principal
-    const who = principal === undefined ? 'an operator' : principalText(principal)
-    const protocol = overrideProtocol(record)
-    const until = protocol === undefined ? '' : `, until it is deregistered with ${protocol}`
-    return `${who} has overridden the status of its client${until}`
-  }
+function whoSetStatus(core: PlaneCore, instance: ShownInstance): string {
+  const { record } = instance
+  if (statusOverride(record) !== undefined) return reasonsText(core, instance)
   const { statusReason, persistence } = record.content
   if (persistence && (persistence.checker !== 'none' || persistence.checks)) return statusReason
   return statusReason === '' ? 'its client set it' : `its client ${reasonText(statusReason)}`
@@ -282,13 +277,13 @@ function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
   )
   const worst = others.find((other) => stateOf(other) === 'down') ?? others[0]
   if (!worst) return ''
-  const { id, record } = worst
+  const { id } = worst
   const state = stateOf(worst)
   const which =
     others.length === 1
       ? `Its instance "${id}"`
       : `${others.length} other instances are not up. "${id}"`
-  return ` ${which} ${RESERVE[state] ?? `is "${state}": ${whoSetStatus(record)}`}.`
+  return ` ${which} ${RESERVE[state] ?? `is "${state}": ${whoSetStatus(core, worst)}`}.`
 }
 
 /** Returns the entry that is closest to being usable. */

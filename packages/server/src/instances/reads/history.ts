@@ -7,6 +7,9 @@
 import { signerOf, type HistoryEventName } from '@rollcall/protocol'
 import { HISTORY_MAX } from '../constants.ts'
 import { displacementOf } from '../record/displacement.ts'
+import { isOfUncertainOrigin } from '../record/override-origin.ts'
+import { reasonsOf } from '../record/reasons-codec.ts'
+import { statusBy, statusFor } from '../record/reasons.ts'
 import { isReleased, type InstanceRecord, type Life, type Override } from '../record/record.ts'
 import { isRepeatedOverride } from '../record/repeated-override.ts'
 
@@ -71,13 +74,31 @@ export function overrideNote(override: Override): Omit<HistoryEvent, 'atMs'> {
   return detail === '' ? { event } : { event, detail }
 }
 
-/** Returns the note for a new override of a record, or undefined if it only repeats the old one. */
+/**
+ * Returns the note for a new override of a record. Undefined if it only repeats the old one, or if
+ * the maintenance of a protocol has begun or ended without an effect on the status.
+ */
 export function changedOverrideNote(
   before: InstanceRecord,
   override: Override | null | undefined,
 ): Omit<HistoryEvent, 'atMs'> | undefined {
   if (!override || override === before.override) return undefined
-  return isRepeatedOverride(before, override) ? undefined : overrideNote(override)
+  if (isRepeatedOverride(before, override)) return undefined
+  const [was, now] = [reasonsOf(before), reasonsOf({ ...before, override })]
+  const isSameStatus = statusFor(now) !== null && override.value === before.override?.value
+  const isTakenOver = statusBy(now, undefined) !== undefined && !hasCertainOperator(before)
+  const isOfMachine = now.drain !== undefined && now.drain.machine !== was.drain?.machine
+  if (isSameStatus && !isTakenOver) return undefined
+  // The principal of the override belongs to an older reason.
+  return overrideNote(isOfMachine && now.own.length > 0 ? unsigned(override) : override)
+}
+
+function hasCertainOperator(record: InstanceRecord): boolean {
+  return statusBy(reasonsOf(record), undefined) !== undefined && !isOfUncertainOrigin(record)
+}
+
+function unsigned({ over, value }: Override): Override {
+  return { over, value }
 }
 
 /**

@@ -1,22 +1,16 @@
 /**
  * Records who set an override. The information is stored in the origin of the override's stamp, as
- * `set-by:PROTOCOL:NODE`. `docs/adr/0051-an-override-names-its-protocol.md` has the reasons.
+ * `set-by:PROTOCOL:NODE`. `reasons-codec.ts` extends this label for several reasons.
  *
  * @module
  */
 
-import {
-  LIMITS,
-  markedProtocol,
-  ONCE_UNLABELLED_PROTOCOL,
-  PROTOCOLS,
-  type Protocol,
-} from '@rollcall/protocol'
+import { LIMITS, markedProtocol, PROTOCOLS, type Protocol } from '@rollcall/protocol'
 import type { InstanceRecord } from './record.ts'
 import { protocolOf } from './registrant.ts'
 import type { Stamp } from './stamp.ts'
 
-const OPERATOR = 'operator'
+export const OPERATOR = 'operator'
 /**
  * The label of an operator's override. Release 0.5.0 reads it as `operator`. The plain label
  * `operator` is ambiguous, because that release also wrote it for one protocol.
@@ -48,13 +42,6 @@ export function overrideProtocol({ override, content }: InstanceRecord): string 
   return isLater && !content.persistence ? undefined : markedProtocol(content.metadata)
 }
 
-/** Whether a deregistration through this protocol ends the override of a record. */
-export function hasOverrideOf(record: InstanceRecord, protocol: Protocol | undefined): boolean {
-  if (protocol === undefined) return false
-  if (protocol === ONCE_UNLABELLED_PROTOCOL && isOfUncertainOrigin(record)) return true
-  return overrideProtocol(record) === protocol
-}
-
 /**
  * Whether the override was set by a release before 0.6.0, so that it may come either from an
  * operator or from `ONCE_UNLABELLED_PROTOCOL`.
@@ -69,11 +56,6 @@ export function isOfUncertainOrigin(record: InstanceRecord): boolean {
 export function disablingProtocol({ content }: InstanceRecord): Protocol | undefined {
   if (content?.persistence?.isDisabled !== true) return undefined
   return PROTOCOLS.find((protocol) => protocol === protocolOf(content))
-}
-
-/** Returns who has set the override of a record, for the catalog: a protocol, or `operator`. */
-export function overrideSetBy(record: InstanceRecord): string {
-  return overrideProtocol(record) ?? OPERATOR
 }
 
 /**

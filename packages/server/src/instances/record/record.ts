@@ -8,6 +8,7 @@
 import type { InstanceStatus, Protocol } from '@rollcall/protocol'
 import type { InstanceKey } from './instance-key.ts'
 import { isSameFacts, type Facts } from './facts.ts'
+import type { MachineReason } from './reasons.ts'
 import { sharedRegistrant } from './registrant.ts'
 import type { Origin, Stamp } from './stamp.ts'
 
@@ -216,12 +217,14 @@ export interface Patch {
   /** Replaces the metadata of the previous overlay. It applies before `metadata`. */
   readonly overlay?: Readonly<Record<string, string>> | undefined
   /**
-   * Makes `statusOverride` end when the instance is deregistered through this protocol. An
-   * operator's patch has no protocol.
+   * The protocol whose maintenance `statusOverride` begins or ends. That maintenance also ends when
+   * the instance is deregistered through this protocol. An operator's patch has no protocol.
    */
   readonly protocol?: Protocol | undefined
-  /** Marks `statusOverride` as part of the drain of a machine. See `MachineMark`. */
-  readonly machine?: string | undefined
+  /** Keeps an operator's `statusOverride` from ending the drain of the instance's machine. */
+  readonly keepsMachineDrain?: boolean
+  /** Begins or, with null, ends the drain of the instance's machine. Excludes `statusOverride`. */
+  readonly machineDrain?: MachineReason | null
 }
 
 /**

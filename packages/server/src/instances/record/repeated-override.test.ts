@@ -55,7 +55,7 @@ test.each([DRAIN, UNDRAIN])('no watcher or history shows the repetition of %j', 
 
 test.each<[Patch, Patch]>([
   [{ ...DRAIN, protocol: 'eureka' }, DRAIN],
-  [{ ...DRAIN, machine: 'abc' }, DRAIN],
+  [{ machineDrain: { machine: 'abc' } }, DRAIN],
   [DRAIN, { statusOverride: 'down' }],
 ])('after %j, the patch %j is no repetition', (first, second) => {
   const { a, b, run } = setUp(first)

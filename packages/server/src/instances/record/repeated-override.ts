@@ -7,19 +7,19 @@
  * @module
  */
 
-import { machineMarkOf } from './machine-mark.ts'
-import { isOfUncertainOrigin, overrideProtocol } from './override-origin.ts'
+import { isOfUncertainOrigin } from './override-origin.ts'
+import { reasonsOf } from './reasons-codec.ts'
+import { isSameReasons } from './reasons.ts'
 import type { InstanceRecord, Override } from './record.ts'
 
-/** Whether `override` has the same value and the same origin as the override of the record. */
+/** Whether `override` has the same value and the same reasons as the override of the record. */
 export function isRepeatedOverride(before: InstanceRecord, override: Override): boolean {
   // This value applies to the moment of its stamp, so it is always new.
   if (override.value === 'protection_ended') return false
   const after = { ...before, override }
   return (
     override.value === (before.override?.value ?? null) &&
-    overrideProtocol(after) === overrideProtocol(before) &&
     isOfUncertainOrigin(after) === isOfUncertainOrigin(before) &&
-    machineMarkOf(after)?.machine === machineMarkOf(before)?.machine
+    isSameReasons(reasonsOf(after), reasonsOf(before))
   )
 }

@@ -11,6 +11,7 @@ import { watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
 import { cancelText, changedOverrideNote } from '../reads/history.ts'
 import { stampsOf } from '../loading/load.ts'
+import { withMachineReason } from '../machines/apply-rule.ts'
 import { merge } from '../record/merge.ts'
 import { applyStanding, hide } from '../liveness/orphans.ts'
 import type { ChangeNote } from '../change-note.ts'
@@ -69,7 +70,7 @@ export function receive(
     }
     return isPartial(before) ? 'incomplete' : 'known'
   }
-  const edited = withLaterEdits(core, before, merged)
+  const edited = withMachineReason(core, entry, withLaterEdits(core, before, merged))
   if (refutes(entry, edited, nowMs)) refute(core, entry, edited)
   else applyMerged(core, { entry, merged: edited, shipped }, options)
   if (edited !== merged) core.neighbours.wrote(entry, false)

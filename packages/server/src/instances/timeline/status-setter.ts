@@ -6,7 +6,8 @@
 
 import type { ChangeNote } from '../change-note.ts'
 import { principalIn, principalText } from '../reads/history.ts'
-import { overrideProtocol } from '../record/override-origin.ts'
+import { reasonsOf } from '../record/reasons-codec.ts'
+import { signedReason } from '../record/reasons.ts'
 import { statusOverride, type InstanceRecord } from '../record/record.ts'
 
 const CLIENT = 'the client'
@@ -21,7 +22,7 @@ export function setterOf(record: InstanceRecord): string {
   }
   const signature = record.override?.principal
   const principal = signature === undefined ? undefined : principalText(signature)
-  const protocol = overrideProtocol(record)
+  const { protocol } = signedReason(reasonsOf(record)) ?? {}
   if (protocol === undefined) return principal ?? OPERATOR
   return `${principal ?? 'a caller'} with the protocol "${protocol}"`
 }

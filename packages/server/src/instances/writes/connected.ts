@@ -31,7 +31,7 @@ import {
   type RegisterRequest,
 } from './register.ts'
 import { renewAsHome } from './renew.ts'
-import { liftOwnOverride } from './set.ts'
+import { liftOwnOverride } from './overrides.ts'
 import type { CancelContext } from './write-context.ts'
 
 /** The registration of an instance by one connection. */

@@ -6,13 +6,16 @@
  */
 
 import { instanceKeyOf, type ShownInstance } from '../table/entry.ts'
+import { writeOnMachine } from '../machines/apply-rule.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
+import { reasonsOf, storedReasons, type StoredOverride } from '../record/reasons-codec.ts'
 import { contentOf, EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
 import { protocolOf } from '../record/registrant.ts'
 import { CLIENT } from '../record/stamp.ts'
 import { checkRoom } from '../table/table.ts'
+import { overrideFor, writeOverride } from './overrides.ts'
 import { applyRegistration, checkName, checkNewName } from './register.ts'
 import { renewAsHome } from './renew.ts'
 
@@ -112,10 +115,21 @@ export class PersistentRecords {
       const becomesUp = facts.status === 'up' && content.status !== 'up'
       const upSinceMs = becomesUp ? core.options.clock.wallMs() : content.upSinceMs
       const version = { ...content, contentVersion, clientVersion, upSinceMs }
-      core.write(entry, { content: contentOf(facts, version) }, { event: 'content_set' })
+      const parts = { life: null, content: contentOf(facts, version) }
+      writeOnMachine(core, entry, { parts, note: { event: 'content_set' } })
     }
     if (entry.hidden) this.renew(key)
     return entry as ShownInstance
+  }
+
+  /** Gives a live instance the override that only the catalog has. A hold's drain stays in force. */
+  restoreOverride(key: InstanceKey, stored: StoredOverride): void {
+    const core = this.#core
+    const entry = core.table.find(key)
+    if (!entry || !isLive(entry.record)) return
+    const { own, drain } = storedReasons(stored, entry.record.content.metadata)
+    const reasons = { own, drain: reasonsOf(entry.record).drain ?? drain }
+    writeOverride(core, entry, { override: overrideFor(core, entry.record, reasons) })
   }
 
   /** Renews a live instance, and makes this node its home. */

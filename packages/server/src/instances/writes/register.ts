@@ -34,6 +34,7 @@ import {
   superseded,
 } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
+import { writeOnMachine } from '../machines/apply-rule.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { WriteContext } from './write-context.ts'
 import {
@@ -218,7 +219,7 @@ function beginLife(core: PlaneCore, registration: Registration): void {
   entry.hideAtMs = UNKNOWN
   entry.appearedAtMs = nowMs
   const parts = partsOf(core, registration, { lifetime: begun, stamp })
-  core.write(entry, parts, { event: 'registered' })
+  writeOnMachine(core, entry, { parts, note: { event: 'registered' } })
   keepAlive(core, entry, nowMs)
 }
 
@@ -245,7 +246,7 @@ function replaceContent(core: PlaneCore, registration: Registration, record: Liv
   const wasHidden = entry.hidden
   const before = newer ? undefined : content
   const parts = partsOf(core, registration, { lifetime, stamp, before })
-  core.write(entry, parts, { event: newer ? 'replaced' : 'content_set' })
+  writeOnMachine(core, entry, { parts, note: { event: newer ? 'replaced' : 'content_set' } })
   entry.service.losses?.fit(facts.ttlMs, nowMs)
   entry.hideAtMs = UNKNOWN
   if (wasHidden) core.reveal(entry, nowMs)
@@ -264,7 +265,7 @@ function partsOf(
   core: PlaneCore,
   { facts, local }: Registration,
   { lifetime, stamp, before }: Version,
-): Partial<InstanceRecord> & WriteContext {
+): Pick<InstanceRecord, 'life' | 'content'> & WriteContext {
   const wallMs = core.options.clock.wallMs()
   const becomesUp = facts.status === 'up' && before?.status !== 'up'
   const home = core.stamps.origin

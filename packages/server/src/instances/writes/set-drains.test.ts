@@ -5,7 +5,7 @@ import { completeFacts } from '../record/facts.ts'
 import { overrideProtocol } from '../record/override-origin.ts'
 import type { Patch } from '../record/record.ts'
 import { PersistentRecords } from './persistent.ts'
-import { liftOwnOverride } from './set.ts'
+import { liftOwnOverride } from './overrides.ts'
 
 const KEY = { env: 'default', zone: 'z1', service: 'web', id: 'a' }
 
@@ -45,11 +45,24 @@ describe('the owner of a drain', () => {
     expect(it.events()).toEqual(['registered', 'override_set'])
   })
 
-  test('a protocol that sets another status owns the override', () => {
+  test('a protocol may set another status, which does not end the drain of an operator', () => {
     const it = setUp()
     it.set('out_of_service')
     it.set('down', 'eureka')
-    expect(it.override()).toEqual(['down', 'eureka'])
+    expect(it.override()).toEqual(['down', undefined])
+    liftOwnOverride(it.plane.core, KEY, { protocol: 'eureka' })
+    expect(it.override()).toEqual(['out_of_service', undefined])
+  })
+
+  test('a protocol first ends its own maintenance, and only then the drain of an operator', () => {
+    const it = setUp()
+    it.set('out_of_service')
+    it.set('out_of_service', 'nacos')
+    it.set(null, 'nacos')
+    expect(it.override()).toEqual(['out_of_service', undefined])
+    expect(it.events()).toEqual(['registered', 'override_set'])
+    it.set(null, 'nacos')
+    expect(it.override()).toEqual([null, undefined])
   })
 
   test('a deregistration lifts only the drain of its own protocol', () => {

@@ -5,37 +5,28 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { InstanceKey, InstanceRef, ServiceKey } from '../record/instance-key.ts'
-import { present, type ProtectionAction, type Protocol } from '@rollcall/protocol'
+import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'
+import { present, type ProtectionAction } from '@rollcall/protocol'
 import type { Entry } from '../table/entry.ts'
-import { byPrincipal, changedOverrideNote, overrideNote } from '../reads/history.ts'
+import { byPrincipal, changedOverrideNote } from '../reads/history.ts'
 import { isLatest } from '../loading/memory.ts'
 import { asRegistered, clientValuesOf, clientValuesText, withValues } from '../record/edits.ts'
 import { checkMetadata, isSameFacts, type Facts } from '../record/facts.ts'
 import { find, findMissedRemote, instanceNotFound } from '../table/find.ts'
 import type { ChangeNote } from '../change-note.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { machineLabel, machineMarkOf } from '../record/machine-mark.ts'
 import { withOverlay } from '../record/overlay.ts'
-import {
-  disablingProtocol,
-  hasOverrideOf,
-  isOfUncertainOrigin,
-  overrideProtocol,
-  stampThrough,
-} from '../record/override-origin.ts'
-import { isRepeatedOverride } from '../record/repeated-override.ts'
+import { stampThrough } from '../record/override-origin.ts'
 import { exactWeightOf } from '../record/weight.ts'
-import type { CancelContext, WriteContext } from './write-context.ts'
+import { patchedOverride } from './overrides.ts'
+import type { WriteContext } from './write-context.ts'
 import {
   EMPTY_RECORD,
   POLICY_ID,
   contentOf,
-  signed,
   type Content,
   type InstanceRecord,
   type LiveRecord,
-  type Override,
   type Patch,
 } from '../record/record.ts'
 import { checkName } from './register.ts'
@@ -63,38 +54,8 @@ export function patchedParts(
   record: LiveRecord,
   patch: Patch & WriteContext,
 ): Omit<InstanceRecord, 'life'> {
-  const { statusOverride: value, protocol, machine } = patch
-  // A protocol that repeats an undrain must not bring back a drain that has already been lifted.
-  const staysEnabled = protocol !== undefined && record.override?.value === null
-  const disabling = value === null && !staysEnabled ? disablingProtocol(record) : undefined
-  // An instance that registered as disabled can only be enabled through the same protocol. Any
-  // other undrain restores the drain that represents the registered status.
-  const override =
-    disabling !== undefined && disabling !== protocol
-      ? registeredDrain(core, record, disabling)
-      : patchedOverride(core, record, { value, protocol, machine })
   const content = patchedContent(core, record, patch) ?? null
-  if (!override) return { content, override: null }
-  const signer = isRepeatedOverride(record, override) ? record.override : patch
-  return { content, override: signed(override, signer?.principal) }
-}
-
-/**
- * Lifts the override of an instance if it was set through this protocol, whether or not the instance is
- * live. Returns whether it did.
- */
-export function liftOwnOverride(
-  core: PlaneCore,
-  key: InstanceKey,
-  context: CancelContext,
-): boolean {
-  const { protocol, principal, local } = context
-  const entry = core.table.find(key)
-  if (!entry || !hasOverrideOf(entry.record, protocol)) return false
-  const over = core.stamps.next(entry.record.override?.over)
-  const override = signed<Override>({ over, value: null }, principal)
-  core.write(entry, { override, local }, overrideNote(override))
-  return true
+  return { content, override: patchedOverride(core, record, patch) ?? null }
 }
 
 /** Ends the current protection of a service, forbids it, or allows it again. */
@@ -107,8 +68,9 @@ export function protect(core: PlaneCore, key: ServiceKey, action: ProtectionActi
   }
   const policy = { ...key, zone: core.options.zone, id: POLICY_ID }
   const known = service.get(policy.zone, POLICY_ID)?.record ?? EMPTY_RECORD
-  const override = patchedOverride(core, known, { value: VALUES[action] })
-  if (!override) return
+  const value = VALUES[action]
+  const stamp = core.stamps.next(known.override?.over)
+  const override = { over: value === null ? stamp : stampThrough(stamp), value }
   const note = changedOverrideNote(known, override)
   core.write(core.table.take(policy, core.feed.revision), { override }, note)
 }
@@ -118,45 +80,6 @@ const VALUES = {
   forbid: 'protection_forbidden',
   allow: null,
 } as const
-
-/**
- * Returns the new override, which may repeat the old one. If an operator and a protocol set the same
- * value, the override becomes the operator's, never the reverse. An operator's drain of one instance
- * also takes over from the drain of its machine.
- */
-function patchedOverride(
-  core: PlaneCore,
-  record: InstanceRecord,
-  {
-    value,
-    protocol,
-    machine,
-  }: { readonly value: Override['value'] | undefined } & Pick<Patch, 'protocol' | 'machine'>,
-): Override | undefined {
-  if (value === undefined) return undefined
-  const { override } = record
-  if (machine !== undefined)
-    return {
-      over: stampThrough(core.stamps.next(override?.over), machineLabel(record, machine)),
-      value,
-    }
-  const keepsOrigin = protocol !== undefined && override?.value === value
-  // A new stamp would change the meaning of these two origins.
-  if (keepsOrigin && (machineMarkOf(record) !== undefined || isOfUncertainOrigin(record)))
-    return undefined
-  const setBy = keepsOrigin ? overrideProtocol(record) : protocol
-  const over = core.stamps.next(override?.over)
-  return { over: value === null ? over : stampThrough(over, setBy), value }
-}
-
-/** Returns the drain that represents a disabled registration. */
-function registeredDrain(
-  core: PlaneCore,
-  { override }: InstanceRecord,
-  protocol: Protocol,
-): Override {
-  return { over: stampThrough(core.stamps.next(override?.over), protocol), value: 'out_of_service' }
-}
 
 /** Returns undefined when the patch does not change the content. Throws `limit_exceeded`. */
 function patchedContent(

@@ -6,6 +6,7 @@ const AGENT = 'write services infra.machine in default'
 const OF_AGENT = { needs: 'write services any infra.machine', as: AGENT } as const
 const ELSEWHERE = { as: 'write services infra.machine in test', lacks: AGENT } as const
 const PAY = 'read namespaces pay'
+const HOLD = { holdMs: 60_000 }
 const NEW_INSTANCE = { writes: 1, instances: 1, memory: 'instances' } as const
 
 const reportOf = (oldHostname: string, newHostname = oldHostname) => {
@@ -28,6 +29,12 @@ async function scene(t: TestNode): Promise<Cases> {
   for (const ref of [key, drained, { ...key, service: 'db' }])
     t.plane.register({ ref, facts: { addresses: ['http://10.0.0.2:80'] } })
   await t.planes.machineInstances.drains.drain(drained, 'abc')
+  await t.planes.machineInstances.log.begin('pay-1', HOLD)
+  const ofDrainer = {
+    needs: 'write services any',
+    as: 'write services pay',
+    isSigned: true,
+  } as const
   const ofWriter = { needs: 'write services pay in default', isSigned: true } as const
   const line = { operation: 'instances.set', name: 'pay', env: 'default' }
   return {
@@ -57,6 +64,18 @@ async function scene(t: TestNode): Promise<Cases> {
     'machineInstances.drains.undrain': [
       { ...ofWriter, args: [key], returns: 'kept' },
       { ...ofWriter, args: [drained], audit: [{ ...line, id: 'b', action: 'lift' }] },
+    ],
+    'machineInstances.log.begin': [
+      { ...ofDrainer, args: ['db-1.y'], audit: [{ name: 'db-1.y', action: 'drain' }] },
+      { ...ofDrainer, args: ['db-1.y', HOLD], audit: [{ name: 'db-1.y', action: 'hold' }] },
+    ],
+    'machineInstances.log.end': [
+      { needs: 'write services any', as: 'write services pay', args: ['pay-1'], returns: false },
+      { as: 'write services', args: ['pay-1'], returns: true, audit: [{ name: 'pay-1' }] },
+    ],
+    'machineInstances.list.all': [
+      { args: [], needs: 'read services any', as: 'read services pay', returns: [] },
+      { args: [], as: ['read services pay', PAY], returns: [{ name: 'pay-1' }] },
     ],
     'catalog.machines.register': [
       { ...ELSEWHERE, args: ['pay-2', {}] },

@@ -5,9 +5,15 @@
  */
 
 import { MACHINE_SERVICE } from '@rollcall/protocol'
-import type { MachineInstances, MachineReports, MachineViewer } from '../../bridges/index.ts'
+import type {
+  DrainAuthor,
+  MachineInstances,
+  MachineReports,
+  MachineViewer,
+} from '../../bridges/index.ts'
 import type { HostClaimOptions, Machines, PathRights } from '../../catalog/index.ts'
-import type { DrainOutcome, InstanceKey } from '../../instances/index.ts'
+import type { DrainOutcome, InstanceKey, ServiceKey } from '../../instances/index.ts'
+import { principalsOf } from '../../security/index.ts'
 import { costOfMachine, costOfReport } from '../costs.ts'
 import {
   allNames,
@@ -102,9 +108,17 @@ export const machineReports = {
 } satisfies Rows<MachineReports>
 
 export const machineInstances = {
-  survey: services.reads(someName, (scope, name) =>
-    scope.planes.machineInstances.survey(name, machineViewerOf(scope)),
-  ),
+  survey: services.reads(someName, (scope, name, options) => {
+    const mayWrite = (key: ServiceKey): boolean =>
+      scope.may({ name: key.service, env: key.env, may: 'write' })
+    const viewer = { ...machineViewerOf(scope), mayWrite }
+    return scope.planes.machineInstances.survey(name, { ...options, viewer })
+  }),
+  list: {
+    all: services.reads(someName, (scope) =>
+      scope.planes.machineInstances.list.all(machineViewerOf(scope)),
+    ),
+  },
   counts: services.reads(someName, (scope) =>
     scope.planes.machineInstances.counts(machineViewerOf(scope)),
   ),
@@ -119,12 +133,29 @@ export const machineInstances = {
     }),
     undrain: services.writesRoutinely(service, { audit: patchLines('lift'), signedArgIndex: 1 }),
   },
+  log: {
+    begin: services.writesRoutinely(someName, {
+      forLimitedRights: (scope, name, note) =>
+        scope.planes.machineInstances.log.begin(name, { ...note, ...limitsOf(scope) }),
+      audit: ([name, note]) => [{ name, action: note?.holdMs === undefined ? 'drain' : 'hold' }],
+      signedArgIndex: 1,
+    }),
+    end: services.writesRoutinely(someName, {
+      forLimitedRights: (scope, name) =>
+        scope.planes.machineInstances.log.end(name, limitsOf(scope)),
+      audit: ([name], hasEnded) => (hasEnded === false ? [] : [{ name }]),
+    }),
+  },
 } satisfies Rows<MachineInstances>
 
 /** Logs a change or a failure as the equivalent patch of the instance. */
 function patchLines(action: string): AuditLines<FirstArg<InstanceKey>, DrainOutcome> {
   return ([key], outcome = 'changed') =>
     outcome === 'changed' ? [{ ...lineOf(key), operation: 'instances.set', action }] : []
+}
+
+function limitsOf({ caller }: Scope): DrainAuthor {
+  return { limited: { principals: principalsOf(caller), rights: caller.rights } }
 }
 
 function machineViewerOf(scope: Scope): MachineViewer {
@@ -134,7 +165,8 @@ function machineViewerOf(scope: Scope): MachineViewer {
   return {
     paths: viewerOf(scope),
     mayRead: readableBy(scope),
-    seesAll: seesMachines && may(allNames()),
+    seesMachines,
+    seesServices: may(allNames()),
   }
 }
 

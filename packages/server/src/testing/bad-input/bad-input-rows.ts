@@ -319,7 +319,10 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${INSTANCE}/machine`]: strayPlaces('GET', '/machine'),
   [`GET ${BASE}/machine`]: [bad('a long host', `GET ${BASE}/machine?host=${'x'.repeat(256)}`)],
   [`GET ${BASE}/machine/counts`]: [bad('a host', `GET ${BASE}/machine/counts?host=a`)],
+  [`GET ${BASE}/machine/drains`]: [bad('a host', `GET ${BASE}/machine/drains?host=a`)],
   [`POST ${BASE}/machine/drain`]: [
+    bad('an endless hold', `POST ${BASE}/machine/drain?host=a&holdMs=99999999999`),
+    bad('a long reason', `POST ${BASE}/machine/drain?host=a&reason=${'x'.repeat(257)}`),
     bad('an empty host', `POST ${BASE}/machine/drain?host=`),
     bad('a shared address', `POST ${BASE}/machine/drain?host=127.0.0.1`),
     bad('a star', `POST ${BASE}/machine/drain?host=*`, 'instance_not_found'),

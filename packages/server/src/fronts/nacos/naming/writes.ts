@@ -7,7 +7,7 @@
 import { invalidArgument, unlessCode, type InstanceStatus } from '@rollcall/protocol'
 import {
   instanceKeyOf,
-  statusOverride,
+  ownOverride,
   type Operations,
   type ShownInstance,
 } from '../../../operations/index.ts'
@@ -121,7 +121,7 @@ function overrideFor(
   enabled: boolean | undefined,
 ): InstanceStatus | null | undefined {
   const isEnabledByClient = record.content.status !== 'out_of_service'
-  const override = statusOverride(record)
+  const override = ownOverride(record)
   const isEnabled = override ? override !== 'out_of_service' : isEnabledByClient
   // Clients also send `enabled: true` when they only change the weight. That must not end a drain
   // that this node has not received yet.

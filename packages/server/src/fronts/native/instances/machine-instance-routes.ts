@@ -5,7 +5,12 @@
  */
 
 import { present } from '@rollcall/protocol'
-import { drainMachine, MACHINE_LIST_MAX, undrainMachine } from '../../../operations/index.ts'
+import {
+  drainMachine,
+  MACHINE_LIST_MAX,
+  presentDrain,
+  undrainMachine,
+} from '../../../operations/index.ts'
 import { joinInSlices, jsonListPieces } from '../../shared/answers/long-text.ts'
 import { presentInstance } from '../../shared/answers/present-instance.ts'
 import { route } from '../../shared/declared-routes.ts'
@@ -17,12 +22,14 @@ const WRITE_SOME = { area: 'services', may: 'write', name: '', below: 'some' } a
 
 export const machineInstanceRoutes: Routes = async (app, { clock }) => {
   route(app, 'GET /machine', async ({ operations, query }) => {
-    const { machine, gaps, instances, uncertain, drained } =
+    const { machine, gaps, instances, uncertain, drained, drains } =
       await operations.machineInstances.survey(query.host)
     return {
       name: machine.name,
       addresses: [...machine.addresses],
+      ...(machine.unconfirmed.length > 0 && { unconfirmed: [...machine.unconfirmed] }),
       gaps: [...gaps],
+      drains: drains.map(presentDrain),
       ...(machine.agent && { agent: presentInstance(machine.agent) }),
       instances: instances.slice(0, MACHINE_LIST_MAX).map(presentInstance),
       uncertain: uncertain
@@ -40,17 +47,27 @@ export const machineInstanceRoutes: Routes = async (app, { clock }) => {
     return reply.type(JSON_TYPE).send(await joinInSlices(clock, pieces))
   })
 
+  route(app, 'GET /machine/drains', async ({ operations }, reply) => {
+    const drains = await operations.machineInstances.list.all()
+    const text = (drain: (typeof drains)[number]): string => JSON.stringify(presentDrain(drain))
+    const pieces = jsonListPieces(drains, text, ['{"drains":[', ']}'])
+    return reply.type(JSON_TYPE).send(await joinInSlices(clock, pieces))
+  })
+
   route(app, 'POST /machine/drain', ({ operations, query }) => {
     operations.demand('instances.set', [WRITE_SOME])
-    return drainMachine(operations.machineInstances, query.host, clock)
+    const { host: name, holdMs, reason } = query
+    const request = { name, holdMs, reason, onlyWritable: query.writable === '1' }
+    return drainMachine(operations.machineInstances, request, clock)
   })
 
   route(app, 'POST /machine/undrain', ({ operations, query }) => {
     operations.demand('instances.set', [WRITE_SOME])
-    return undrainMachine(operations.machineInstances, query.host, clock)
+    const request = { name: query.host, onlyWritable: query.writable === '1' }
+    return undrainMachine(operations.machineInstances, request, clock)
   })
 
-  route(app, 'GET /services/{service}/instances/{id}/machine', async (request) =>
-    present({ name: await request.operations.machineInstances.machineOf(at(request)) }),
+  route(app, 'GET /services/{service}/instances/{id}/machine', (request) =>
+    present({ name: request.operations.machineInstances.machineOf(at(request)) }),
   )
 }

@@ -91,15 +91,17 @@ test('the undo keeps other drains, from before and after the drain of the machin
   await s.drain('pay-8')
   await s.drain()
   s.plane.set(ref('after'), { statusOverride: OUT })
-  // A program that disables itself while it shuts down does not take the drain over.
+  // A program that disables itself while it shuts down ends that by its deregistration.
   s.plane.set(ref('plain'), { statusOverride: OUT, protocol: 'nacos' })
+  await s.plane.cancelAnywhere(ref('plain'), undefined, { protocol: 'nacos' })
+  s.register('plain')
 
   expect((await s.undrain()).counts).toMatchObject({ changed: 1, kept: 3 })
   expect((await s.undrain()).counts).toMatchObject({ changed: 0, kept: 3 })
   expect(s.statuses()).toEqual([OUT, OUT, OUT, 'up', OUT])
 })
 
-test("the undo restores a replaced override, but a protocol's only for the same registration", async () => {
+test("the undo restores a replaced override, but a protocol's only until its deregistration", async () => {
   await using s = await setUp()
   for (const id of ['operator', 'running', 'restarted', 'stopped']) {
     s.register(id)
@@ -110,7 +112,8 @@ test("the undo restores a replaced override, but a protocol's only for the same 
   }
   await s.drain(IP)
   await s.drain()
-  for (const id of ['operator', 'restarted', 'stopped']) s.plane.cancel(ref(id))
+  for (const id of ['operator', 'restarted', 'stopped'])
+    await s.plane.cancelAnywhere(ref(id), undefined, { protocol: 'eureka' })
   s.register('restarted')
   await s.undrain()
   for (const id of ['operator', 'stopped']) s.register(id)
@@ -202,7 +205,7 @@ test('a team drains its own instances, and is told which others it could not dra
 test('an instance that ends during the drain is no failure', async () => {
   await using s = await setUp()
   s.register('a')
-  const draining = drainMachine(s.planes.machineInstances, IP, s.clock)
+  const draining = drainMachine(s.planes.machineInstances, { name: IP }, s.clock)
   s.plane.cancel(ref('a'))
   expect((await draining).instances).toEqual([])
 })
@@ -240,7 +243,8 @@ test('a bug in the drain of one instance fails the call, which must not look com
   const machines = {
     survey: (name: string) => s.planes.machineInstances.survey(name),
     drains: { drain: fail, undrain: fail },
+    log: s.planes.machineInstances.log,
   }
 
-  await expect(drainMachine(machines, IP, s.clock)).rejects.toBe(bug)
+  await expect(drainMachine(machines, { name: IP }, s.clock)).rejects.toBe(bug)
 })

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { testNodes } from '../../testing/instances/replication-harness.ts'
 import { SHIP_WAIT_MS } from '../constants.ts'
-import { machineMarkOf } from '../record/machine-mark.ts'
 import { overrideProtocol } from '../record/override-origin.ts'
+import { reasonsOf } from '../record/reasons-codec.ts'
 import { statusOverride } from '../record/record.ts'
 import { MachineDrains } from './machine-drains.ts'
 
@@ -20,7 +20,7 @@ function setUp() {
     return {
       status: statusOverride(record),
       protocol: overrideProtocol(record),
-      machine: machineMarkOf(record)?.machine,
+      machine: reasonsOf(record).drain?.machine,
     }
   }
   return { ...harness, override, drains: new MachineDrains(harness.plane) }
@@ -51,16 +51,61 @@ test.each(['before', 'after'])(
   },
 )
 
-test('a protocol that repeats the drain does not take it over, but can set another status', async () => {
-  const { drains, plane, override } = setUp()
-  await drains.drain(KEY, 'aa')
+test.each(['out_of_service', 'down', 'up', null] as const)(
+  'a protocol that asks for %s does not end the drain, and the undo does not end its request',
+  async (statusOverride) => {
+    const { drains, plane, override } = setUp()
+    await drains.drain(KEY, 'aa')
 
-  await plane.setAnywhere(KEY, { statusOverride: 'out_of_service', protocol: 'eureka' })
-  expect(override()).toEqual(DRAINED)
+    await plane.setAnywhere(KEY, { statusOverride, protocol: 'eureka' })
+    expect(override()).toEqual(DRAINED)
 
-  await plane.setAnywhere(KEY, { statusOverride: 'down', protocol: 'eureka' })
-  expect(override()).toEqual({ status: 'down', protocol: 'eureka' })
+    await drains.undrain(KEY)
+    expect(override()).toEqual(statusOverride ? { status: statusOverride, protocol: 'eureka' } : {})
+  },
+)
+
+test('the principal of an own drain outlasts the drain of the machine', async () => {
+  const { drains, plane, record } = setUp()
+  plane.set(KEY, { statusOverride: 'out_of_service' }, { principal: 'ann' })
+  plane.set(KEY, { statusOverride: 'out_of_service', protocol: 'nacos' }, { principal: 'app' })
+  await drains.drain(KEY, 'aa', { principal: 'ops' })
+  plane.set(KEY, { statusOverride: null, protocol: 'nacos' }, { principal: 'app' })
+  await drains.undrain(KEY, { principal: 'ops' })
+
+  expect(record()?.override).toMatchObject({ value: 'out_of_service', principal: 'ann' })
 })
+
+test.each([
+  { version: '0.7.0', restored: {} },
+  { version: '0.8.0', restored: { status: 'down', protocol: 'eureka' } },
+])(
+  'a cancel at a node of $version leaves $restored below the drain',
+  async ({ version, restored }) => {
+    const nodes = testNodes()
+    const first = nodes.start('n1', ['n2']).plane
+    const second = nodes.start('n2', ['n1']).plane
+    const drains = new MachineDrains(first, {
+      hasHolds: false,
+      decide: () => {},
+      describe: () => {},
+    } as never)
+    nodes.run(5_000)
+    second.registerSelf({ addresses: [], version })
+    first.register({ ref: KEY, facts: { addresses: [] }, protocol: 'eureka' })
+    first.set(KEY, { statusOverride: 'down', protocol: 'eureka' })
+    first.set(KEY, { machineDrain: { machine: 'aa' } })
+    nodes.run(500)
+    second.cancel(KEY)
+    nodes.run(500)
+
+    await drains.undrain(KEY)
+    nodes.run(500)
+
+    const { record } = second.register({ ref: KEY, facts: { addresses: [] } }).instance
+    expect({ status: statusOverride(record), protocol: overrideProtocol(record) }).toEqual(restored)
+  },
+)
 
 test.each([
   { protocol: undefined, program: 'runs', restored: { status: 'down' } },
@@ -76,7 +121,7 @@ test.each([
     await plane.setAnywhere(KEY, { statusOverride: 'down', protocol })
     await drains.drain(KEY, 'aa')
     run(1_000)
-    if (program !== 'runs') plane.cancel(KEY)
+    if (program !== 'runs') await plane.cancelAnywhere(KEY, undefined, { protocol: 'eureka' })
     if (program === 'has restarted') register()
     expect(override()).toEqual(DRAINED)
 

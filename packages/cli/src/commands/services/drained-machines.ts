@@ -1,0 +1,21 @@
+/**
+ * Describes the drains of machines, for `drain`, `undrain` and `doctor`.
+ *
+ * @module
+ */
+
+import { countText, signerText, type DrainedMachine } from '@rollcall/protocol'
+import { plainText, timeText } from '../../io/output.ts'
+
+export function drainedMachineText(drain: DrainedMachine): string {
+  const { name, sinceMs, reason, holdUntilMs, instances } = drain
+  const signer = signerText(drain)
+  const parts = [
+    `${name} is drained since ${timeText(sinceMs)}`,
+    signer === undefined ? '' : ` by ${signer}`,
+    reason === undefined ? '' : ` for ${JSON.stringify(reason)}`,
+    ` (${countText(instances, 'instance')})`,
+    holdUntilMs === undefined ? '' : `, with a hold until ${timeText(holdUntilMs)}`,
+  ]
+  return plainText(`${parts.join('')}.`)
+}
