@@ -39,3 +39,12 @@ export function isAgentListener({ tags, metadata }: Labels): boolean {
 export function isDiscovered(labels: Labels): boolean {
   return isAgentListener(labels) && labels.tags?.includes(KEEP_LISTED_TAG) !== true
 }
+
+/** The names that Docker, Podman, libvirt, LXC, LXD and Incus give to their private bridges. */
+const CONTAINER_BRIDGE =
+  /^(?:docker_gwbridge|br-[\da-f]{12}|(?:docker|(?:cni-)?podman|virbr|lxcbr|lxdbr|incusbr)\d+)$/
+
+/** Whether a network interface has the name of a bridge for local containers or virtual machines. */
+export function isContainerBridgeName(name: string): boolean {
+  return CONTAINER_BRIDGE.test(name)
+}

@@ -351,6 +351,7 @@ export {
   BRIDGES_METADATA_KEY,
   DISPLACED_METADATA_KEY,
   isAgentListener,
+  isContainerBridgeName,
   isDiscovered,
   KEEP_LISTED_TAG,
   PORTS_METADATA_KEY,

@@ -6,8 +6,14 @@
 
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
-import { networkInterfaces } from 'node:os'
-import { inBrackets, isLoopback, isWildcard, withoutBrackets } from '@rollcall/protocol'
+import { networkInterfaces, type NetworkInterfaceInfo } from 'node:os'
+import {
+  inBrackets,
+  isContainerBridgeName,
+  isLoopback,
+  isWildcard,
+  withoutBrackets,
+} from '@rollcall/protocol'
 
 const LOOPBACK = '127.0.0.1'
 const CONNECT_WITHIN_MS = 1_000
@@ -20,9 +26,19 @@ export async function ownAddress(server: string | undefined): Promise<string> {
   const towards = server === undefined || !URL.canParse(server) ? undefined : new URL(server)
   const address = towards && (await addressTowards(towards))
   if (address !== undefined && !isLoopback(address)) return inBrackets(address)
-  const cards = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
-  const first = cards.find(({ internal, family }) => !internal && family === 'IPv4')
-  return first?.address ?? LOOPBACK
+  return firstAddress(networkInterfaces())
+}
+
+type Card = readonly Pick<NetworkInterfaceInfo, 'address' | 'family' | 'internal'>[]
+
+/** Returns the first IPv4 address. A container bridge counts only if no other card has one. */
+export function firstAddress(cards: Readonly<Record<string, Card | undefined>>): string {
+  const found = Object.entries(cards).flatMap(([name, card = []]) =>
+    card
+      .filter(({ internal, family }) => !internal && family === 'IPv4')
+      .map(({ address }) => ({ name, address })),
+  )
+  return (found.find(({ name }) => !isContainerBridgeName(name)) ?? found[0])?.address ?? LOOPBACK
 }
 
 async function addressTowards({ protocol, hostname, port }: URL): Promise<string | undefined> {
