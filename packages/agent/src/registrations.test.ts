@@ -196,3 +196,23 @@ test.each([
 
   expect(offers.map(({ registration }) => registration.id)).toEqual(ids)
 })
+
+test.each([
+  [['0.0.0.0'], '192.0.2.5', ['192.0.2.5']],
+  [['::'], '192.0.2.5', ['192.0.2.5']],
+  [['172.17.0.1', '192.0.2.5'], '192.0.2.5', ['192.0.2.5']],
+  [['172.17.0.1'], '192.0.2.5', ['172.17.0.1']],
+  [['127.0.0.1', '172.17.0.1'], '192.0.2.5', ['127.0.0.1', '172.17.0.1']],
+  [['0.0.0.0'], '2001:db8::5', ['172.17.0.1']],
+])('a listener on %j of the machine %s with a bridge has the hosts %j', (bound, real, hosts) => {
+  const { machine, scan } = surveyOf(bound.map((address) => socketOn(80, { address })))
+  const network = { addresses: [real, '172.17.0.1'], bridges: ['172.17.0.1/16'] }
+
+  const [ofMachine, listener] = registrationsOf({ machine: { ...machine, ...network }, scan })
+
+  expect(listener?.body.addresses).toEqual(hosts.map((host) => `tcp://${host}:80`))
+  expect(ofMachine?.body.metadata).toMatchObject({
+    addresses: `${real},172.17.0.1`,
+    'rollcall.bridges': '172.17.0.1/16',
+  })
+})

@@ -7,6 +7,7 @@
 import type { CommandCheck } from '@rollcall/checks'
 import type { Registration } from '@rollcall/client'
 import {
+  BRIDGES_METADATA_KEY,
   CHECKS_METADATA_KEY,
   checksText,
   inBrackets,
@@ -140,7 +141,7 @@ export function machineId(hostname: string): string {
 }
 
 function ofMachine(machine: MachineFacts): Registration {
-  const { hostname, addresses, cores, memoryBytes, os, kernel, arch } = machine
+  const { hostname, addresses, bridges, cores, memoryBytes, os, kernel, arch } = machine
   return {
     service: MACHINE_SERVICE,
     id: machineId(hostname),
@@ -154,6 +155,7 @@ function ofMachine(machine: MachineFacts): Registration {
       ttlMs: MACHINE_TTL_MS,
       metadata: {
         addresses: listed(addresses),
+        ...(bridges.length > 0 && { [BRIDGES_METADATA_KEY]: listed(bridges) }),
         cores: String(cores),
         memoryBytes: String(memoryBytes),
         os: cutToBytes(os, TEXT_MAX_BYTES),
@@ -175,7 +177,7 @@ function ofSockets(machine: MachineFacts, { service, group, ports }: Group): Off
   const { pid, command, user } = socket.process
   const { scheme = 'tcp', tags = [], metadata, ttlMs = SOCKET_TTL_MS, checks = [] } = rule ?? {}
   const bound = group.map((taken) => taken.socket.address)
-  const hosts = hostsOf(bound, machine.addresses)
+  const hosts = hostsOf(bound, machine)
   const isLocal = bound.every((address) => isLoopback(address))
   const id = `${machineId(machine.hostname)}:${port}`
   const body: Registration['body'] = {
@@ -210,16 +212,21 @@ function ofSockets(machine: MachineFacts, { service, group, ports }: Group): Off
 /**
  * Returns the hosts at which a socket is reachable: its bound address, or the machine's addresses
  * if it is bound to all addresses. Assumes that `::` includes IPv4, which is the default. The
- * kernel's socket table does not show that setting.
+ * kernel's socket table does not show that setting. Omits host-only bridges, unless other machines
+ * could use none of the remaining hosts either.
  */
-function hostsOf(bound: readonly string[], ofMachine: readonly string[]): string[] {
-  const ipv4 = ofMachine.filter((address) => !address.includes(':'))
+function hostsOf(bound: readonly string[], { addresses, bridges }: MachineFacts): string[] {
+  const ipv4 = addresses.filter((address) => !address.includes(':'))
   const hosts = bound.flatMap((address) => {
-    if (address === ANY_IPV6) return ofMachine
+    if (address === ANY_IPV6) return addresses
     if (address === ANY_IPV4) return ipv4.length > 0 ? ipv4 : ['127.0.0.1']
     return [address]
   })
-  return [...new Set(hosts)].slice(0, LIMITS.addressesMax)
+  const real = hosts.filter((host) => !bridges.some((bridge) => bridge.startsWith(`${host}/`)))
+  return [...new Set(real.every((host) => isLoopback(host)) ? hosts : real)].slice(
+    0,
+    LIMITS.addressesMax,
+  )
 }
 
 function addressOf(scheme: string, host: string, port: number): string {

@@ -4,24 +4,17 @@
  * @module
  */
 
-import {
-  arch,
-  availableParallelism,
-  hostname,
-  networkInterfaces,
-  release,
-  totalmem,
-  type NetworkInterfaceInfo,
-} from 'node:os'
+import { arch, availableParallelism, hostname, networkInterfaces, release, totalmem } from 'node:os'
 import { oneLine } from '../plain-text.ts'
+import type { InterfaceAddress, Interfaces } from './host-bridges.ts'
 
 /** The registered facts of a machine. */
 export interface MachineFacts {
   readonly hostname: string
-  /**
-   * The addresses that other machines can use, IPv4 first. If there are none, the loopback address.
-   */
+  /** All addresses, with those of host-only bridges last. If there are none, the loopback address. */
   readonly addresses: readonly string[]
+  /** The addresses of host-only bridges, each with its prefix length, such as `172.17.0.1/16`. */
+  readonly bridges: readonly string[]
   readonly cores: number
   readonly memoryBytes: number
   /** Such as `Debian GNU/Linux 12 (bookworm)`. */
@@ -35,10 +28,14 @@ const LOOPBACK = '127.0.0.1'
 /**
  * Reads the current facts. Some facts, such as the addresses, may change while the machine runs.
  */
-export function readMachineFacts(osRelease: string | undefined): MachineFacts {
+export function readMachineFacts(
+  osRelease: string | undefined,
+  bridgesAmong: (interfaces: Interfaces) => readonly string[],
+): MachineFacts {
+  const interfaces = networkInterfaces()
   return {
     hostname: hostname(),
-    addresses: reachableAddresses(Object.values(networkInterfaces()).flatMap((all) => all ?? [])),
+    ...machineAddresses(interfaces, bridgesAmong(interfaces)),
     cores: availableParallelism(),
     memoryBytes: totalmem(),
     os: osName(osRelease ?? '') ?? process.platform,
@@ -48,18 +45,36 @@ export function readMachineFacts(osRelease: string | undefined): MachineFacts {
 }
 
 /**
- * Returns the addresses that other machines can use: IPv4 first, and otherwise in the system's
- * order, which lists the first network card before bridges. Omits link-local IPv6 addresses,
+ * Orders the addresses of a machine, given the names of its host-only bridges. A machine whose only
+ * addresses are on bridges has no host-only bridge, since its uplink may be a port of any of them.
+ */
+export function machineAddresses(
+  interfaces: Interfaces,
+  bridgeNames: readonly string[],
+): Pick<MachineFacts, 'addresses' | 'bridges'> {
+  const real = usableAddresses(interfaces, (name) => !bridgeNames.includes(name))
+  const bridged = usableAddresses(interfaces, (name) => bridgeNames.includes(name)).filter(
+    ({ address }) => !real.some((one) => one.address === address),
+  )
+  const addresses = [...new Set([...real, ...bridged].map(({ address }) => address))]
+  return {
+    addresses: addresses.length > 0 ? addresses : [LOOPBACK],
+    bridges: real.length > 0 ? bridged.flatMap(({ cidr }) => cidr ?? []) : [],
+  }
+}
+
+/**
+ * Returns IPv4 first, and otherwise keeps the system's order. Omits link-local IPv6 addresses,
  * because a caller can use them only with the name of its own interface.
  */
-export function reachableAddresses(
-  interfaces: readonly Pick<NetworkInterfaceInfo, 'address' | 'family' | 'internal'>[],
-): string[] {
-  const usable = interfaces.filter(({ address, internal }) => !internal && !isLinkLocal(address))
-  const ofFamily = (wanted: string) =>
-    usable.filter(({ family }) => family === wanted).map(({ address }) => address)
-  const addresses = [...new Set([...ofFamily('IPv4'), ...ofFamily('IPv6')])]
-  return addresses.length > 0 ? addresses : [LOOPBACK]
+function usableAddresses(
+  interfaces: Interfaces,
+  isWanted: (name: string) => boolean,
+): InterfaceAddress[] {
+  const usable = Object.entries(interfaces)
+    .flatMap(([name, addresses = []]) => (isWanted(name) ? addresses : []))
+    .filter(({ address, internal }) => !internal && !isLinkLocal(address))
+  return ['IPv4', 'IPv6'].flatMap((wanted) => usable.filter(({ family }) => family === wanted))
 }
 
 /** Reads the display name from the text of `/etc/os-release`. */

@@ -5,6 +5,7 @@
  */
 
 import type { Survey } from '../registrations.ts'
+import { rememberedBridges } from './host-bridges.ts'
 import { readMachineFacts } from './machine-facts.ts'
 import { procReader } from './proc-reader.ts'
 import { parsePasswd } from './process-facts.ts'
@@ -28,6 +29,7 @@ export function machineSurveyor({
   const etc = procReader('/etc')
   const proc = procReader()
   const osRelease = etc.text('os-release')
+  const bridgesAmong = rememberedBridges({ proc, devices: procReader('/sys/class/net') })
   const users = () => parsePasswd(etc.text('passwd') ?? '')
   const scanner = new SocketScanner({
     proc,
@@ -37,7 +39,7 @@ export function machineSurveyor({
     withArguments,
   })
   return async () => {
-    const facts = readMachineFacts(osRelease)
+    const facts = readMachineFacts(osRelease, bridgesAmong)
     const machine = hostname === undefined ? facts : { ...facts, hostname }
     return { machine, scan: await scanner.scan() }
   }

@@ -13,6 +13,7 @@ import type { ListeningSocket } from '../survey/socket-scanner.ts'
 export const MACHINE: MachineFacts = {
   hostname: 'box',
   addresses: ['192.0.2.5', '2001:db8::5'],
+  bridges: [],
   cores: 4,
   memoryBytes: 8 * 2 ** 30,
   os: 'Debian GNU/Linux 12 (bookworm)',
