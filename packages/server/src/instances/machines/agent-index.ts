@@ -9,7 +9,12 @@ import { MACHINE_SERVICE } from '@rollcall/protocol'
 import { firstLabelOf, isSameHostName } from '../duplicates/endpoints.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
 import { HashedEntries } from '../table/hashed-entries.ts'
-import { hostKey, reportedAddresses, type ReportedAddresses } from './reported-addresses.ts'
+import {
+  hostKey,
+  reportedAddresses,
+  type Bridge,
+  type ReportedAddresses,
+} from './reported-addresses.ts'
 
 /** An agent, with what it reports about its machine. */
 export interface RunningAgent extends ReportedAddresses {
@@ -63,6 +68,10 @@ export class AgentIndex {
 
   addressesOf(hostname: string): readonly string[] {
     return this.ownAgentOn(hostname)?.all ?? []
+  }
+
+  bridgesOf(hostname: string): readonly Bridge[] {
+    return this.ownAgentOn(hostname)?.bridges ?? []
   }
 
   /** Whether an address is that of a host-only bridge, or several machines report it. */
