@@ -66,12 +66,9 @@ export function displaceDuplicates(core: PlaneCore, entry: Entry): void {
 
 function displace(core: PlaneCore, listener: Entry, registration: Entry): void {
   if (!listener.isShown()) return
-  const { content: facts } = listener.record
-  const displacement = displacementBy(
-    registration,
-    { ref: instanceKeyOf(listener), facts },
-    listener,
-  )
+  const { facts, node } = candidateOf(listener, listener.record.content)
+  const judged = { ref: instanceKeyOf(listener), facts, node, earlier: listener }
+  const displacement = displacementBy(core, registration, judged)
   if (!displacement) return
   // Whether an ended registration belonged to this process depends on the age that the agent reports.
   cancelListener(core, listener, registration.isShown() ? displacement : 'provisional')

@@ -12,11 +12,15 @@ import type { Facts } from '../record/facts.ts'
 import type { Content } from '../record/record.ts'
 import type { Entry, ServiceTable } from '../table/entry.ts'
 import { HashedEntries } from '../table/hashed-entries.ts'
+import type { ReceivedFacts } from './address-evidence.ts'
 import {
-  isRegistrationOf,
+  bridgeKeysOfListener,
+  bridgeKeysOfRegistration,
   keysOfListener,
   keysOfRegistration,
-  type ReceivedFacts,
+  matchOf,
+  type ComparisonContext,
+  type Match,
 } from './same-program.ts'
 
 type ServiceName = Pick<ServiceTable, 'env' | 'name'>
@@ -30,11 +34,11 @@ export class EndpointIndex {
   readonly #options: Pick<PlaneOptions, 'aliases' | 'foreignIpOf'>
   readonly #registrations = new HashedEntries()
   readonly #listeners = new HashedEntries()
-  readonly #agents: AgentIndex
+  readonly #context: ComparisonContext
 
   constructor(options: Pick<PlaneOptions, 'aliases' | 'foreignIpOf'>, agents: AgentIndex) {
     this.#options = options
-    this.#agents = agents
+    this.#context = { machines: agents, foreignIpOf: options.foreignIpOf }
   }
 
   /** The number of keys. */
@@ -55,26 +59,21 @@ export class EndpointIndex {
   }
 
   registrationsOf(listener: Candidate): Entry[] {
-    return this.#find(this.#registrations, listener, (found) => this.#isPair(found, listener))
+    const { service, facts } = listener
+    const keys = this.#keysOf(service, facts, bridgeKeysOfListener(facts, this.#context.machines))
+    return find(this.#registrations, keys, (found) => this.#isPair(found, listener))
   }
 
   listenersOf(registration: Candidate): Entry[] {
-    return this.#find(this.#listeners, registration, (found) => this.#isPair(registration, found))
+    if (this.#listeners.size === 0) return []
+    const { service, facts } = registration
+    const keys = this.#keysOf(service, facts, bridgeKeysOfRegistration(facts, this.#context))
+    return find(this.#listeners, keys, (found) => this.#isPair(registration, found))
   }
 
-  #find(
-    among: HashedEntries,
-    { service, facts }: Candidate,
-    fits: (found: Candidate) => boolean,
-  ): Entry[] {
-    const found: Entry[] = []
-    for (const key of this.#keysOf(service, facts)) {
-      for (const entry of among.get(key)) {
-        const { content } = entry.record
-        if (content && fits(candidateOf(entry, content))) found.push(entry)
-      }
-    }
-    return found
+  /** Compares the addresses of two instances, whatever their services. */
+  matchOf(registration: ReceivedFacts, listener: ReceivedFacts): Match | undefined {
+    return matchOf(registration, listener, this.#context)
   }
 
   #isPair(registration: Candidate, listener: Candidate): boolean {
@@ -82,10 +81,7 @@ export class EndpointIndex {
     return (
       service.env === listener.service.env &&
       this.#namesOf(service, facts).includes(foldName(listener.service.name)) &&
-      isRegistrationOf(registration, listener, {
-        machines: this.#agents,
-        foreignIpOf: this.#options.foreignIpOf,
-      })
+      this.matchOf(registration, listener) !== undefined
     )
   }
 
@@ -93,14 +89,14 @@ export class EndpointIndex {
     return isDiscovered(facts) ? this.#listeners : this.#registrations
   }
 
-  #keysOf(service: ServiceName, facts: Facts): string[] {
+  #keysOf(service: ServiceName, facts: Facts, further: readonly string[] = []): string[] {
     if (service.name === MACHINE_SERVICE) return []
     const places = isDiscovered(facts)
       ? keysOfListener(facts)
       : keysOfRegistration(facts, this.#options.foreignIpOf)
     const keys: string[] = []
     for (const name of this.#namesOf(service, facts)) {
-      for (const place of places) keys.push(`${name} ${place}`)
+      for (const place of [...places, ...further]) keys.push(`${name} ${place}`)
     }
     return keys
   }
@@ -109,6 +105,21 @@ export class EndpointIndex {
   #namesOf({ name }: ServiceName, { foreign }: Facts): string[] {
     return [name, ...this.#options.aliases.of(name, foreign)].map(foldName)
   }
+}
+
+function find(
+  among: HashedEntries,
+  keys: readonly string[],
+  fits: (found: Candidate) => boolean,
+): Entry[] {
+  const found = new Set<Entry>()
+  for (const key of keys) {
+    for (const entry of among.get(key)) {
+      const { content } = entry.record
+      if (content && !found.has(entry) && fits(candidateOf(entry, content))) found.add(entry)
+    }
+  }
+  return [...found]
 }
 
 export function candidateOf({ service }: Entry, content: Content): Candidate {

@@ -32,6 +32,11 @@ export function endpointsOf(facts: Facts, foreignIpOf: ForeignIpOf | undefined):
   return endpoints
 }
 
+/** Returns the addresses to which the sockets of an agent's listener are bound. */
+export function boundHostsOf({ metadata }: Facts): string[] {
+  return metadata['bind']?.split(',').map((host) => normalIp(host) ?? host) ?? []
+}
+
 function endpointAt(text: string, port: number): Endpoint {
   const ip = normalIp(text)
   const host = ip ?? text.toLowerCase()

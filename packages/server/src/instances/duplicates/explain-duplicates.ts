@@ -19,8 +19,8 @@ import type { Facts } from '../record/facts.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { effectiveStatus } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
+import { sourceOf } from './address-evidence.ts'
 import { endpointsOf, isSameHostName, isSameLocalHost, type Endpoint } from './endpoints.ts'
-import { sourceOf } from './same-program.ts'
 
 export interface Duplicate {
   readonly service: string

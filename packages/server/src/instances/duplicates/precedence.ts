@@ -15,6 +15,8 @@ import type { InstanceRef } from '../record/instance-key.ts'
 import { statusOverride } from '../record/record.ts'
 import { wallMsOf } from '../record/stamp.ts'
 import { shownStatus, type Entry } from '../table/entry.ts'
+import type { ReceivedFacts } from './address-evidence.ts'
+import { candidateOf } from './endpoint-index.ts'
 import { hasPortOf } from './same-program.ts'
 
 /** How long a new process at the port of a drained instance has to register, before the agent lists it. */
@@ -25,6 +27,13 @@ export interface DiscoveredListener {
   readonly facts: Facts
   /** Undefined if the agent does not report them. */
   readonly ages: DiscoveryAges | undefined
+}
+
+/** A discovered instance that is in the table, or that an agent is about to register. */
+export interface JudgedListener extends ReceivedFacts {
+  readonly ref: InstanceRef
+  /** The record of the instance, if the agent has registered it before. */
+  readonly earlier: Entry | undefined
 }
 
 /** Judges an agent's registration. Returns undefined if no registration of its program stands against it. */
@@ -48,7 +57,7 @@ export function displacementFor(
   const startedAtMs = ages ? options.clock.wallMs() - ages.processAgeMs : Infinity
   const isNew = (ages?.listenerAgeMs ?? 0) < DRAINED_PORT_WAIT_MS
   const verdicts = registrations.map((entry) => {
-    const displacement = displacementBy(entry, listener, earlier)
+    const displacement = displacementBy(core, entry, { ref, facts, node: options.node, earlier })
     if (lastActiveAtMs(core, entry) >= startedAtMs) return displacement
     // The registration may be left over from an earlier process, and may expire.
     const isInForce = entry.isShown() || (isNew && isDrained(entry))
@@ -63,15 +72,13 @@ export function displacementFor(
   return verdicts.includes('provisional') ? 'provisional' : undefined
 }
 
-/**
- * Returns the effect of a program's registration on a discovered instance of that program. `earlier`
- * is the record of that instance, if the agent has registered it before.
- */
+/** Returns the effect of a program's registration on a discovered instance of that program. */
 export function displacementBy(
+  core: PlaneCore,
   registration: Entry,
-  { ref, facts }: Omit<DiscoveredListener, 'ages'>,
-  earlier: Entry | undefined,
+  listener: JudgedListener,
 ): Displacement | undefined {
+  const { ref, facts, earlier } = listener
   const {
     service,
     id,
@@ -84,7 +91,10 @@ export function displacementBy(
   // that only some protocols take for the same. It then stays listed while the registration is up.
   const isSubstitute = service.name === ref.service && (id === ref.id || hasPortOf(content, facts))
   if (!isSubstitute) return shownStatus(registration) === 'up' ? undefined : 'provisional'
-  return content.status === 'starting' ? 'provisional' : 'final'
+  // A starting program has guessed its address, and a floating address may leave the machine.
+  const match = core.duplicates.index.matchOf(candidateOf(registration, content), listener)
+  const isFloating = id !== ref.id && match === 'floating'
+  return content.status === 'starting' || isFloating ? 'provisional' : 'final'
 }
 
 /**

@@ -5,11 +5,19 @@
  * @module
  */
 
-import { isLoopback, PORTS_METADATA_KEY, statedMachine } from '@rollcall/protocol'
-import { normalIp } from '@rollcall/runtime/normal-ip'
+import { PORTS_METADATA_KEY, statedMachine } from '@rollcall/protocol'
 import type { Facts } from '../record/facts.ts'
-import { registrantOf } from '../record/registrant.ts'
 import {
+  LOOPBACK_SOURCE,
+  mayFloat,
+  meansMachine,
+  runsBeside,
+  sourceOf,
+  type KnownMachines,
+  type ReceivedFacts,
+} from './address-evidence.ts'
+import {
+  boundHostsOf,
   endpointsOf,
   firstLabelOf,
   isSameHostName,
@@ -18,54 +26,48 @@ import {
   type ForeignIpOf,
 } from './endpoints.ts'
 
-/** The facts of an instance, and the node that received them from its client. */
-export interface ReceivedFacts {
-  readonly facts: Facts
-  readonly node: string
-}
-
-/** What the agents have reported about their machines. */
-interface KnownMachines {
-  addressesOf(hostname: string): readonly string[]
-  /** Whether several machines have this address, as with a container bridge. */
-  isShared(ip: string): boolean
-}
+/** `floating`: only through an address that may move to another machine. */
+export type Match = 'firm' | 'floating'
 
 export interface ComparisonContext {
   readonly machines: KnownMachines
   readonly foreignIpOf: ForeignIpOf | undefined
 }
 
-/** Stands for the source of all requests from the machine of a node. */
-const LOOPBACK_SOURCE = 'localhost'
 /** Agents list at most this many ports. The limit bounds the keys of one instance. */
 const PORTS_MAX = 16
 
-/** Whether an address of `registration` leads to the process of `listener`. Ignores their services. */
-export function isRegistrationOf(
+/**
+ * Returns how an address of `registration` leads to the process of `listener`; undefined if none
+ * does. Ignores their services.
+ */
+export function matchOf(
   registration: ReceivedFacts,
   listener: ReceivedFacts,
   { machines, foreignIpOf }: ComparisonContext,
-): boolean {
-  const { hostname, metadata } = listener.facts
+): Match | undefined {
+  const comparison = { registration, listener, machines }
+  const { hostname } = listener.facts
   const listening = endpointsOf(listener.facts, undefined)
-  const bound = metadata['bind']?.split(',') ?? []
-  const isOnMachine = (): boolean => runsBeside(registration, listener, machines)
-  return claimedEndpoints(registration.facts, foreignIpOf).some(({ kind, host, port }) => {
-    const isOtherPort = port !== listening[0]?.port
-    if (isOtherPort && !portsOfProcess(listener.facts).includes(port)) return false
-    if (kind === 'name') return isSameHostName(host, hostname)
-    // The listener does not say to which addresses the other ports of its process are bound.
-    if (kind === 'local')
-      return (
-        (isOtherPort || bound.some((one) => isSameLocalHost(normalIp(one) ?? one, host))) &&
-        isOnMachine()
-      )
-    const isBound =
-      listening.some((one) => one.host === host) ||
-      (isOtherPort && machines.addressesOf(hostname).includes(host))
-    return isBound && (!machines.isShared(host) || isOnMachine())
-  })
+  const bound = boundHostsOf(listener.facts)
+  const matches = claimedEndpoints(registration.facts, foreignIpOf).filter(
+    ({ kind, host, port }) => {
+      const isOtherPort = port !== listening[0]?.port
+      if (isOtherPort && !portsOfProcess(listener.facts).includes(port)) return false
+      if (kind === 'name') return isSameHostName(host, hostname)
+      // The listener does not say to which addresses the other ports of its process are bound.
+      const accepts = isOtherPort || bound.some((one) => isSameLocalHost(one, host))
+      if (kind === 'local') return accepts && runsBeside(comparison)
+      const isBound =
+        listening.some((one) => one.host === host) ||
+        (isOtherPort && machines.addressesOf(hostname).includes(host)) ||
+        (accepts && machines.bridgesOf(hostname).some(({ ip }) => ip === host))
+      return isBound && meansMachine(host, comparison)
+    },
+  )
+  if (matches.length === 0) return undefined
+  const isFloating = matches.every(({ kind, host }) => kind === 'ip' && mayFloat(host, comparison))
+  return isFloating ? 'floating' : 'firm'
 }
 
 function portsOfProcess({ metadata }: Facts): number[] {
@@ -78,23 +80,6 @@ export function hasPortOf(registration: Facts, listener: Facts): boolean {
   return endpointsOf(registration, undefined).some(({ port }) => port === own?.port)
 }
 
-/** Whether a registration comes from the listener's machine. Used where its address does not tell. */
-function runsBeside(
-  registration: ReceivedFacts,
-  listener: ReceivedFacts,
-  machines: KnownMachines,
-): boolean {
-  const { hostname } = listener.facts
-  const stated = statedMachine(registration.facts)
-  if (stated !== undefined) return isSameHostName(stated, hostname)
-  if (isSameHostName(registration.facts.hostname, hostname)) return true
-  const source = sourceOf(registration.facts)
-  if (source !== sourceOf(listener.facts)) return false
-  if (source === LOOPBACK_SOURCE) return registration.node === listener.node
-  // Behind a proxy or a NAT, all machines have the same source, which is none of their addresses.
-  return machines.addressesOf(hostname).includes(source)
-}
-
 /**
  * Returns the endpoints of a registration. A program that is starting may not listen yet, so its
  * registered address is a guess, and it claims the port on its whole machine.
@@ -103,12 +88,6 @@ function claimedEndpoints(facts: Facts, foreignIpOf: ForeignIpOf | undefined): E
   const endpoints = endpointsOf(facts, foreignIpOf)
   if (facts.status !== 'starting') return endpoints
   return endpoints.flatMap((one) => [one, { kind: 'name', host: facts.hostname, port: one.port }])
-}
-
-/** Returns the address from which an instance was registered; empty if it is unknown. */
-export function sourceOf(facts: Facts): string {
-  const { address = '' } = registrantOf(facts)
-  return isLoopback(address) ? LOOPBACK_SOURCE : (normalIp(address) ?? '')
 }
 
 /** Returns index keys. A registration is compared with the listeners that share one of them. */
@@ -122,13 +101,36 @@ export function keysOfRegistration(facts: Facts, foreignIpOf: ForeignIpOf | unde
 }
 
 export function keysOfListener(facts: Facts): string[] {
-  const endpoints = endpointsOf(facts, undefined)
-  const hosts = [
-    firstLabelOf(facts.hostname),
-    sourceOf(facts),
-    ...endpoints.map(({ host }) => host),
-  ]
-  const ports = [...new Set([endpoints[0]?.port, ...portsOfProcess(facts)])]
+  const hosts = endpointsOf(facts, undefined).map(({ host }) => host)
+  return keysAt(facts, [firstLabelOf(facts.hostname), sourceOf(facts), ...hosts])
+}
+
+/**
+ * Returns further keys for a search. A listener omits the bridges of its machine, but a program may
+ * register their addresses. The index does not store these keys, since bridges come and go.
+ */
+export function bridgeKeysOfListener(facts: Facts, machines: KnownMachines): string[] {
+  return keysAt(
+    facts,
+    machines.bridgesOf(facts.hostname).map(({ ip }) => ip),
+  )
+}
+
+/** The counterpart of `bridgeKeysOfListener`. */
+export function bridgeKeysOfRegistration(
+  facts: Facts,
+  { machines, foreignIpOf }: ComparisonContext,
+): string[] {
+  // A container on the machine of the node has neither the name nor the source of the agent.
+  const hints = [...machineHintsOf(facts), LOOPBACK_SOURCE]
+  return endpointsOf(facts, foreignIpOf)
+    .filter(({ kind, host }) => kind === 'ip' && machines.isShared(host))
+    .flatMap(({ port }) => hints.map((hint) => `${hint} ${port}`))
+}
+
+function keysAt(listener: Facts, hosts: readonly string[]): string[] {
+  const [own] = endpointsOf(listener, undefined)
+  const ports = [...new Set([own?.port, ...portsOfProcess(listener)])]
   return [...new Set(hosts)].flatMap((host) => ports.map((port) => `${host} ${port}`))
 }
 
