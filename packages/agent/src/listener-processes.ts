@@ -12,7 +12,10 @@ import {
   DISPLACED_METADATA_KEY,
   isAgentListener,
   isDiscovered,
+  PORT_ROLE_METADATA_KEY,
+  PORTS_METADATA_KEY,
   type DiscoveryAges,
+  type PortRole,
   type RegistryError,
 } from '@rollcall/protocol'
 import { keyOf, type Offer } from './registrations.ts'
@@ -106,6 +109,21 @@ export class ListenerProcesses {
     const identities = displaced.slice(0, DISPLACED_MAX).map(({ identity }) => identity)
     const metadata = { ...machine.body.metadata, [DISPLACED_METADATA_KEY]: identities.join(',') }
     return { ...machine, body: { ...machine.body, metadata } }
+  }
+
+  /**
+   * Marks a listener as auxiliary if a registration has displaced another port of its process. The
+   * nodes forget that registration when it moves to another address, or some time after its end.
+   */
+  withPortRole(listener: Registration): Registration {
+    const { id, body } = listener
+    if (body.metadata?.[PORT_ROLE_METADATA_KEY] !== ('unnamed' satisfies PortRole)) return listener
+    const isDisplaced = (port: string): boolean =>
+      this.#current.get(keyOf({ ...listener, id: id.replace(/\d+$/, port) }))?.withdrawal ===
+      'displaced'
+    if (body.metadata[PORTS_METADATA_KEY]?.split(',').some(isDisplaced) !== true) return listener
+    const metadata = { ...body.metadata, [PORT_ROLE_METADATA_KEY]: 'auxiliary' satisfies PortRole }
+    return { ...listener, body: { ...body, metadata } }
   }
 
   #agesOf(startUptimeMs = Infinity): () => DiscoveryAges {

@@ -216,3 +216,13 @@ test.each([
     'rollcall.bridges': '172.17.0.1/16',
   })
 })
+
+test('says which of the ports of a process a rule names', () => {
+  const sockets = [socketOn(80), socketOn(81), socketOn(82, { pid: 200 })]
+  const rules = rulesOf('match: { port: [81, 82] }', 'match: { program: api }, name: api')
+
+  const [, ...offers] = offersOf(surveyOf(sockets), { rules })
+
+  const named = offers.map(({ registration }) => registration.body.metadata?.['rollcall.port-role'])
+  expect(named).toEqual(['unnamed', 'named', undefined])
+})

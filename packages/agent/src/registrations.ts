@@ -15,8 +15,10 @@ import {
   KEEP_LISTED_TAG,
   LIMITS,
   MACHINE_SERVICE,
+  PORT_ROLE_METADATA_KEY,
   PORTS_METADATA_KEY,
   type Check,
+  type PortRole,
 } from '@rollcall/protocol'
 import type { AgentRule } from '@rollcall/protocol/agent-rules'
 import { getOrAdd } from '@rollcall/runtime'
@@ -179,6 +181,7 @@ function ofSockets(machine: MachineFacts, { service, group, ports }: Group): Off
   const bound = group.map((taken) => taken.socket.address)
   const hosts = hostsOf(bound, machine)
   const isLocal = bound.every((address) => isLoopback(address))
+  const role: PortRole = rule?.match.port ? 'named' : 'unnamed'
   const id = `${machineId(machine.hostname)}:${port}`
   const body: Registration['body'] = {
     addresses: hosts.map((host) => addressOf(scheme, host, port)),
@@ -192,7 +195,10 @@ function ofSockets(machine: MachineFacts, { service, group, ports }: Group): Off
       ...(command !== undefined && { command }),
       ...(user !== undefined && { user: cutToBytes(user, TEXT_MAX_BYTES) }),
       bind: listed(bound),
-      ...(ports.size > 1 && { [PORTS_METADATA_KEY]: [...ports].join(',') }),
+      ...(ports.size > 1 && {
+        [PORTS_METADATA_KEY]: [...ports].join(','),
+        [PORT_ROLE_METADATA_KEY]: role,
+      }),
       ...(checks.length > 0 && { [CHECKS_METADATA_KEY]: checksText(checks) }),
     },
   }

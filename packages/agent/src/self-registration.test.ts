@@ -222,3 +222,22 @@ test('registers nothing more after an invalid registration, or after a refusal d
   await clock.advance(LOOK_EVERY_MS)
   expect(told).toEqual(['put infra.machine box', 'put api box:80'])
 })
+
+test.each([
+  ['final', 'auxiliary'],
+  ['provisional', 'unnamed'],
+])('after a %s displacement, the other port of the process is %s', async (displacement, role) => {
+  const { clock, machine, self, lose, last } = setUp()
+  const roleOf = () => last('api')?.body.metadata?.['rollcall.port-role']
+  machine.survey = surveyOf([socketOn(80), socketOn(81)])
+  await using _ = start(self)
+  await clock.advance(0)
+
+  lose('api', 'already_exists', { displacement })
+  await clock.advance(LOOK_EVERY_MS)
+  expect(roleOf()).toBe(role)
+
+  machine.survey = surveyOf([socketOn(80, { pid: 200 }), socketOn(81, { pid: 200 })])
+  await clock.advance(LOOK_EVERY_MS)
+  expect(roleOf()).toBe('unnamed')
+})

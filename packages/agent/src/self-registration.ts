@@ -272,8 +272,12 @@ export class SelfRegistration implements Actor {
       const kept = isDecided
         ? registration
         : (this.#known.get(key)?.registration ?? this.#inherited.get(key))
-      const whole = kept?.service === MACHINE_SERVICE ? this.#processes.withDisplaced(kept) : kept
-      if (whole) wanted.set(key, { registration: whole, text: JSON.stringify(whole) })
+      if (!kept) continue
+      const whole =
+        kept.service === MACHINE_SERVICE
+          ? this.#processes.withDisplaced(kept)
+          : this.#processes.withPortRole(kept)
+      wanted.set(key, { registration: whole, text: JSON.stringify(whole) })
     }
     return wanted
   }

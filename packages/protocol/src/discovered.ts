@@ -10,6 +10,15 @@ export const KEEP_LISTED_TAG = 'keep-listed'
 /** If a process has several ports in one service, this metadata key of each instance lists them. */
 export const PORTS_METADATA_KEY = 'rollcall.ports'
 
+/** Accompanies `PORTS_METADATA_KEY`, with a `PortRole`. Agents up to release 0.7.0 do not send it. */
+export const PORT_ROLE_METADATA_KEY = 'rollcall.port-role'
+
+/**
+ * `named`: the listener's rule has the condition `port`. `auxiliary`: it has not, and a registration
+ * has displaced another port of the process. `unnamed`: neither.
+ */
+export type PortRole = 'named' | 'unnamed' | 'auxiliary'
+
 /**
  * The metadata key of a machine that lists its host-only bridges, such as `172.17.0.1/16`, separated
  * by commas. Their addresses are also in `addresses`, but do not lead to it from other machines.

@@ -354,8 +354,10 @@ export {
   isContainerBridgeName,
   isDiscovered,
   KEEP_LISTED_TAG,
+  PORT_ROLE_METADATA_KEY,
   PORTS_METADATA_KEY,
   STARTING_TITLE,
+  type PortRole,
 } from './discovered.ts'
 export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './text/forms.ts'
