@@ -24,6 +24,7 @@ import {
   type Duplicate,
   type DuplicatesQuery,
 } from './duplicates/explain-duplicates.ts'
+import { auxiliaryPorts, type AuxiliaryPort } from './duplicates/port-records.ts'
 import { Sweeper } from './sweeper.ts'
 import type { Entry, ShownInstance } from './table/entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
@@ -348,6 +349,11 @@ export class InstancePlane implements Actor {
   /** Finds the other instances of the same program, in slices. */
   duplicatesOf(query: DuplicatesQuery): Later<Duplicate[]> {
     return stepwise(this.core.options.clock, duplicatesOf(this.core, query))
+  }
+
+  /** The listeners that callers do not get, such as management ports. */
+  auxiliaryPorts(among?: ListQuery['among']): Iterable<AuxiliaryPort | undefined> {
+    return auxiliaryPorts(this.core, among)
   }
 
   explain(query: ExplainQuery): Explanation {

@@ -6,6 +6,7 @@
 
 import { SLICE_MS, TICK_MS } from './constants.ts'
 import { sweepDuplicates } from './duplicates/displace.ts'
+import { writePendingPorts } from './duplicates/port-records.ts'
 import { sweep } from './liveness/lapse.ts'
 import type { PlaneCore } from './plane-core.ts'
 
@@ -47,4 +48,5 @@ export class Sweeper {
 function* sweepAll(core: PlaneCore): Generator<void> {
   yield* sweep(core)
   yield* sweepDuplicates(core)
+  yield* writePendingPorts(core)
 }

@@ -13,12 +13,16 @@ import { withDisplacement, type Displacement } from '../record/displacement.ts'
 import type { InstanceRef } from '../record/instance-key.ts'
 import { instanceKeyOf, type Entry, type ShownInstance } from '../table/entry.ts'
 import { tombstoneOf, writeTombstone } from '../writes/tombstone.ts'
+import { PORT_SERVICE, portRefOf } from './auxiliary-ports.ts'
+import type { PendingPort } from './duplicate-tracker.ts'
 import { candidateOf } from './endpoint-index.ts'
 import {
   displacementBy,
   displacementFor,
+  isAuxiliaryPort,
   isOfAgent,
   type DiscoveredListener,
+  type JudgedListener,
 } from './precedence.ts'
 
 /**
@@ -26,8 +30,12 @@ import {
  * then stops renewing, so an instance that it has registered before is cancelled too.
  */
 export function refuseDuplicate(core: PlaneCore, listener: DiscoveredListener): void {
-  const { ref } = listener
-  const displacement = displacementFor(core, listener)
+  const { ref, facts } = listener
+  const verdict = displacementFor(core, listener)
+  const isAuxiliary = !verdict && isAuxiliaryPort(core, { ref, facts, node: core.options.node })
+  if (isAuxiliary) keepPort(core, { ref, facts })
+  else dropPort(core, ref)
+  const displacement = isAuxiliary ? 'provisional' : verdict
   if (!displacement) return
   for (const earlier of core.table.service(ref)?.withId(ref.id) ?? []) {
     if (earlier.isShown() && isOfAgent(earlier)) cancelListener(core, earlier, displacement)
@@ -59,19 +67,51 @@ export function displaceDuplicates(core: PlaneCore, entry: Entry): void {
   const candidate = candidateOf(entry, content)
   if (isDiscovered(content)) {
     for (const registration of index.registrationsOf(candidate)) displace(core, entry, registration)
-  } else {
-    for (const listener of index.listenersOf(candidate)) displace(core, listener, entry)
+    withdrawIfAuxiliary(core, entry)
+    return
+  }
+  for (const listener of index.listenersOf(candidate)) {
+    displace(core, listener, entry)
+    withdrawIfAuxiliary(core, listener)
   }
 }
 
 function displace(core: PlaneCore, listener: Entry, registration: Entry): void {
   if (!listener.isShown()) return
-  const { facts, node } = candidateOf(listener, listener.record.content)
-  const judged = { ref: instanceKeyOf(listener), facts, node, earlier: listener }
-  const displacement = displacementBy(core, registration, judged)
+  const displacement = displacementBy(core, registration, judged(listener))
   if (!displacement) return
   // Whether an ended registration belonged to this process depends on the age that the agent reports.
   cancelListener(core, listener, registration.isShown() ? displacement : 'provisional')
+}
+
+function withdrawIfAuxiliary(core: PlaneCore, entry: Entry): void {
+  if (!entry.isShown() || entry.service.name === PORT_SERVICE) return
+  const listener = judged(entry)
+  if (!isAuxiliaryPort(core, listener)) return
+  keepPort(core, listener)
+  cancelListener(core, entry, 'provisional')
+}
+
+function judged(listener: Entry & ShownInstance): JudgedListener {
+  const { service, facts, node } = candidateOf(listener, listener.record.content)
+  const ref = { ...instanceKeyOf(listener), service: service.name }
+  return { ref, facts, node, earlier: listener }
+}
+
+function keepPort(core: PlaneCore, { ref, facts }: PendingPort): void {
+  core.duplicates.pendingPorts.set(pendingKeyOf(ref), { ref, facts })
+}
+
+/** Ends the record of a listener that is no longer an auxiliary port, if it has one. */
+function dropPort(core: PlaneCore, ref: InstanceRef): void {
+  core.duplicates.pendingPorts.delete(pendingKeyOf(ref))
+  const records = core.table.service({ env: ref.env, service: PORT_SERVICE })
+  for (const record of records?.withId(portRefOf(ref).id) ?? [])
+    if (record.isShown()) cancelListener(core, record, 'provisional')
+}
+
+function pendingKeyOf({ env, service, id }: InstanceRef): string {
+  return `${env} ${service} ${id}`
 }
 
 function cancelListener(

@@ -7,6 +7,8 @@
 
 import type { AgentIndex } from '../machines/agent-index.ts'
 import type { PlaneOptions } from '../plane-options.ts'
+import type { Facts } from '../record/facts.ts'
+import type { InstanceRef } from '../record/instance-key.ts'
 import type { Content } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
 import type { Table } from '../table/table.ts'
@@ -15,10 +17,18 @@ import { EndpointIndex } from './endpoint-index.ts'
 /** The number of entries that the first registration of an agent indexes, in a few milliseconds. */
 const FIRST_SLICE = 2_000
 
+/** An agent's instance that a node has refused or cancelled as an auxiliary port. */
+export interface PendingPort {
+  readonly ref: InstanceRef
+  readonly facts: Facts
+}
+
 export class DuplicateTracker {
   readonly index: EndpointIndex
   /** The entries that have changed since `displaceDuplicates` last examined them. */
   readonly unexamined = new Set<Entry>()
+  /** The records that the next sweep writes, by env, service and id. */
+  readonly pendingPorts = new Map<string, PendingPort>()
   readonly #table: Table
   /** The entries from before the first agent that the index still lacks. Undefined until `activate`. */
   #unindexed: Iterator<Entry> | undefined

@@ -1,6 +1,7 @@
 /**
  * Finds the registrations of a discovered listener, and the discovered listeners of a registration.
- * It includes ended instances for as long as they keep their content.
+ * It includes ended instances for as long as they keep their content. A Sentinel machine counts as
+ * a registration of its command port, and the record of an auxiliary port as a listener.
  *
  * @module
  */
@@ -14,8 +15,15 @@ import type { Entry, ServiceTable } from '../table/entry.ts'
 import { HashedEntries } from '../table/hashed-entries.ts'
 import type { ReceivedFacts } from './address-evidence.ts'
 import {
+  isSentinelMachine,
+  mayBeCommandPort,
+  originalListenerOf,
+  PORT_SERVICE,
+} from './auxiliary-ports.ts'
+import {
   bridgeKeysOfListener,
   bridgeKeysOfRegistration,
+  hasPortOf,
   keysOfListener,
   keysOfRegistration,
   matchOf,
@@ -29,6 +37,9 @@ type ServiceName = Pick<ServiceTable, 'env' | 'name'>
 export interface Candidate extends ReceivedFacts {
   readonly service: ServiceName
 }
+
+/** Replaces the service in the keys of command ports, since an application may have any name. */
+const ANY_SERVICE = '*'
 
 export class EndpointIndex {
   readonly #options: Pick<PlaneOptions, 'aliases' | 'foreignIpOf'>
@@ -49,13 +60,13 @@ export class EndpointIndex {
   /** Adds an entry with its content. Adding it again has no effect. */
   add(entry: Entry, facts: Facts): void {
     const entries = this.#partFor(facts)
-    for (const key of this.#keysOf(entry.service, facts)) entries.add(key, entry)
+    for (const key of this.#keysOf(serviceOf(entry, facts), facts)) entries.add(key, entry)
   }
 
   /** Removes an entry. `facts` is the content with which it was added. */
   delete(entry: Entry, facts: Facts): void {
     const entries = this.#partFor(facts)
-    for (const key of this.#keysOf(entry.service, facts)) entries.delete(key, entry)
+    for (const key of this.#keysOf(serviceOf(entry, facts), facts)) entries.delete(key, entry)
   }
 
   registrationsOf(listener: Candidate): Entry[] {
@@ -78,11 +89,11 @@ export class EndpointIndex {
 
   #isPair(registration: Candidate, listener: Candidate): boolean {
     const { service, facts } = registration
-    return (
-      service.env === listener.service.env &&
-      this.#namesOf(service, facts).includes(foldName(listener.service.name)) &&
-      this.matchOf(registration, listener) !== undefined
-    )
+    const isRelated = isSentinelMachine(facts)
+      ? hasPortOf(facts, listener.facts)
+      : service.env === listener.service.env &&
+        this.#namesOf(service, facts).includes(foldName(listener.service.name))
+    return isRelated && this.matchOf(registration, listener) !== undefined
   }
 
   #partFor(facts: Facts): HashedEntries {
@@ -102,8 +113,11 @@ export class EndpointIndex {
   }
 
   /** Returns the folded names under which some protocol finds an instance. */
-  #namesOf({ name }: ServiceName, { foreign }: Facts): string[] {
-    return [name, ...this.#options.aliases.of(name, foreign)].map(foldName)
+  #namesOf({ name }: ServiceName, facts: Facts): string[] {
+    const isOfSentinel = isSentinelMachine(facts)
+    const names = isOfSentinel ? [] : [name, ...this.#options.aliases.of(name, facts.foreign)]
+    const isCommandPort = (isOfSentinel || isDiscovered(facts)) && mayBeCommandPort(facts)
+    return [...names.map(foldName), ...(isCommandPort ? [ANY_SERVICE] : [])]
   }
 }
 
@@ -122,6 +136,11 @@ function find(
   return [...found]
 }
 
-export function candidateOf({ service }: Entry, content: Content): Candidate {
-  return { service, facts: content, node: content.clientVersion.by.node }
+export function candidateOf(entry: Entry, content: Content): Candidate {
+  return { service: serviceOf(entry, content), facts: content, node: content.clientVersion.by.node }
+}
+
+function serviceOf({ service }: Entry, facts: Facts): ServiceName {
+  if (service.name !== PORT_SERVICE) return service
+  return { env: service.env, name: originalListenerOf(facts).service }
 }

@@ -20,6 +20,7 @@ import type { ServiceKey } from '../record/instance-key.ts'
 import { effectiveStatus } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
 import { sourceOf } from './address-evidence.ts'
+import { isSentinelMachine, PORT_SERVICE, portRefOf } from './auxiliary-ports.ts'
 import { endpointsOf, isSameHostName, isSameLocalHost, type Endpoint } from './endpoints.ts'
 
 export interface Duplicate {
@@ -37,6 +38,7 @@ export interface DuplicatesQuery extends ServiceKey {
 
 const DUPLICATES_MAX = 20
 const NAMED_MAX = 3
+const AUXILIARY = `is not listed by the agent, because it is Sentinel's command port, or because its program has registered another port. It is still a target for Prometheus. To list the port anyway, give it the tag "${KEEP_LISTED_TAG}" in a rule of the agent.`
 
 /**
  * Returns the other visible instances at the site, address and port of an instance, in any spelling
@@ -118,6 +120,8 @@ export function displacedFinding(
   const { life = null, content } = entry?.record ?? {}
   const isOfAgent = !content || isDiscovered(content)
   if (entry && !(life?.cancelled === true && isOfAgent)) return undefined
+  const verdict = entry ? 'cancelled' : 'never_registered'
+  if (hasPortRecord(core, query)) return { verdict, because: AUXILIARY }
   const registrations = registrationsAt(core, query, content?.metadata)
   const shown = registrations.find((one) => one.isShown())
   const wasDisplaced = displacementOf(life) !== undefined
@@ -129,9 +133,14 @@ export function displacedFinding(
     ? `is registered${named}, and that registration decides whether it gets traffic.`
     : `was registered${named}. The agent lists the port again when a new process listens there without registering.`
   return {
-    verdict: entry ? 'cancelled' : 'never_registered',
+    verdict,
     because: `is not listed by the agent, because the program at this port ${cause} To list the program anyway, give it the tag "${KEEP_LISTED_TAG}" in a rule of the agent.`,
   }
+}
+
+function hasPortRecord({ table }: PlaneCore, { env, service, id = '' }: DuplicatesQuery): boolean {
+  const records = table.service({ env, service: PORT_SERVICE })
+  return records?.withId(portRefOf({ env, service, id }).id).some((one) => one.isShown()) === true
 }
 
 /** Returns the registrations at the port of the machine that an id of the form `HOSTNAME:PORT` names. */
@@ -152,5 +161,6 @@ function registrationsAt(
       facts,
       node: machine.clientVersion.by.node,
     })
+    .filter(({ record: { content } }) => content !== null && !isSentinelMachine(content))
     .filter((one) => among?.({ env, service: one.service.name }) !== false)
 }

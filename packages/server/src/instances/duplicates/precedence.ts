@@ -16,6 +16,7 @@ import { statusOverride } from '../record/record.ts'
 import { wallMsOf } from '../record/stamp.ts'
 import { shownStatus, type Entry } from '../table/entry.ts'
 import type { ReceivedFacts } from './address-evidence.ts'
+import { isAuxiliary, isSentinelMachine, type NamedFacts } from './auxiliary-ports.ts'
 import { candidateOf } from './endpoint-index.ts'
 import { hasPortOf } from './same-program.ts'
 
@@ -84,17 +85,36 @@ export function displacementBy(
     id,
     record: { content },
   } = registration
-  if (!content || isOfAgent(registration)) return undefined
+  if (!content || isOfAgent(registration) || isSentinelMachine(content)) return undefined
   // A node has already accepted the listener despite this registration.
   if (earlier && hasEndedBefore(registration, earlier)) return undefined
-  // Some clients rely on the discovered instance if the registration has another port, or a name
-  // that only some protocols take for the same. It then stays listed while the registration is up.
+  // A registration with another port, or with a name that only some protocols take for the same,
+  // does not replace the discovered instance. The two only leave together.
   const isSubstitute = service.name === ref.service && (id === ref.id || hasPortOf(content, facts))
   if (!isSubstitute) return shownStatus(registration) === 'up' ? undefined : 'provisional'
   // A starting program has guessed its address, and a floating address may leave the machine.
   const match = core.duplicates.index.matchOf(candidateOf(registration, content), listener)
   const isFloating = id !== ref.id && match === 'floating'
   return content.status === 'starting' || isFloating ? 'provisional' : 'final'
+}
+
+/** Whether a discovered listener that no registration displaces is an auxiliary port. */
+export function isAuxiliaryPort(
+  core: PlaneCore,
+  { ref, facts, node }: Omit<JudgedListener, 'earlier'>,
+): boolean {
+  if (!isDiscovered(facts)) return false
+  const registrations: Facts[] = []
+  const heartbeats: NamedFacts[] = []
+  const service = { env: ref.env, name: ref.service }
+  for (const entry of core.duplicates.index.registrationsOf({ service, facts, node })) {
+    const { content } = entry.record
+    if (!content || isOfAgent(entry)) continue
+    // A command port stays one when its heartbeats no longer arrive.
+    if (isSentinelMachine(content)) heartbeats.push({ service: entry.service.name, facts: content })
+    else if (entry.isShown()) registrations.push(content)
+  }
+  return isAuxiliary({ service: ref.service, facts }, registrations, heartbeats)
 }
 
 /**

@@ -22,7 +22,10 @@ test('finds the agents of a machine in all envs, by its exact name', () => {
   report('WEB.east', '192.0.2.1')
   report('web.east', '192.0.2.1', { env: 'test' })
   report('web.east', '192.0.2.9', { service: 'web' })
-  expect(agents.named(hostKey('web.east')).map(({ all }) => all)).toEqual([['192.0.2.1'], ['192.0.2.1']])
+  expect(agents.named(hostKey('web.east')).map(({ all }) => all)).toEqual([
+    ['192.0.2.1'],
+    ['192.0.2.1'],
+  ])
   expect([agents.named('web'), agents.isShared('192.0.2.1')]).toEqual([[], false])
 })
 

@@ -174,6 +174,7 @@ function instanceReads(t: TestNode): Cases {
       returns: { verdict: 'other_env', elsewhere: [{ env: 'test' }] },
     },
     'instances.duplicatesOf': { args: [A], needs: READ },
+    'instances.auxiliaryPorts': { args: [], needs: READ_ANY, as: READ },
     'instances.lookBack': {
       args: [key('web', 'empty')],
       needs: 'read services web in empty',

@@ -159,6 +159,9 @@ export const instances = {
   duplicatesOf: reads(service, (scope, query) =>
     scope.planes.instances.duplicatesOf({ ...query, among: readableBy(scope) }),
   ),
+  auxiliaryPorts: reads(someName, (scope) =>
+    scope.planes.instances.auxiliaryPorts(readableBy(scope)),
+  ),
   lookBack: reads(service, (scope, query) =>
     scope.planes.instances.lookBack({ ...query, among: readableBy(scope) }),
   ),

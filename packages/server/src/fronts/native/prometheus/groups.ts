@@ -5,8 +5,10 @@
  */
 
 import {
+  BRIDGES_METADATA_KEY,
   DISPLACED_METADATA_KEY,
   inBrackets,
+  PORT_ROLE_METADATA_KEY,
   type InstanceStatus,
   type Whereabouts,
 } from '@rollcall/protocol'
@@ -31,6 +33,12 @@ export interface Subject {
 }
 
 const META = '__meta_rollcall_'
+/** What agents tell the nodes. As labels, these would start new series at a deployment or an upgrade. */
+const INTERNAL_KEYS: ReadonlySet<string> = new Set([
+  BRIDGES_METADATA_KEY,
+  DISPLACED_METADATA_KEY,
+  PORT_ROLE_METADATA_KEY,
+])
 
 /**
  * Returns the subject's target group, using its first HTTP or HTTPS address, or else its first
@@ -79,8 +87,7 @@ function joined(items: readonly string[]): string {
  */
 function addPairs(labels: Record<string, string>, prefix: string, pairs: Pairs): void {
   for (const key of Object.keys(pairs).sort()) {
-    // It changes with each deployment, which would start new series for a machine.
-    if (key === DISPLACED_METADATA_KEY) continue
+    if (INTERNAL_KEYS.has(key)) continue
     const name = key.replaceAll(/\W/g, '_')
     if (name === key || !(prefix + name in labels)) labels[prefix + name] = pairs[key] ?? ''
   }

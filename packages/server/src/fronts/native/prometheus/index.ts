@@ -11,6 +11,7 @@ import { compareText, Slices, stepwise, type Clock } from '@rollcall/runtime'
 import {
   checkComplete,
   placesOf,
+  serviceKeyText,
   toReadSome,
   type LookUps,
   type ServiceKey,
@@ -23,6 +24,7 @@ import { sorted } from '../../shared/answers/sorted.ts'
 import type { Routes } from '../../shared/front.ts'
 import { targetGroupOf, type Subject } from './groups.ts'
 import {
+  auxiliaryPortsOf,
   checkQuery,
   filterOf,
   instancesOf,
@@ -45,7 +47,9 @@ export const prometheusRoutes: Routes = async (app, options) => {
     const services = query.kind === 'machines' ? undefined : servicesOf(reading)
     if (services) note(lookUpsOf(request, 'prometheus'), reading, services)
     checkReading(reading)
-    const lists = services ? listsOf(reading, services) : [await machinesOf(reading)]
+    const lists = services
+      ? listsOf(reading, services, await auxiliaryPortsOf(reading))
+      : [await machinesOf(reading)]
     const chunks = Readable.from(encode(lists, reading, clock), { objectMode: false })
     void reply.type(JSON_TYPE).send(chunks)
     return SENT
@@ -80,11 +84,18 @@ function checkReading({
 async function* listsOf(
   reading: TargetsRequest,
   services: Iterable<ServiceKey | undefined>,
+  ports: Map<string, Subject[]>,
 ): AsyncIterable<Subject[]> {
   for (const key of services) {
-    if (key) yield await instancesOf(reading, key)
+    if (key) {
+      const text = serviceKeyText(key)
+      yield await instancesOf(reading, key, ports.get(text))
+      ports.delete(text)
+    }
     if (reading.slices.isOver()) await reading.slices.pause()
   }
+  // These services have no instances.
+  yield* ports.values()
 }
 
 /**

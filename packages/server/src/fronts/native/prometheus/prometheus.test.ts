@@ -168,3 +168,39 @@ test('answers an error instead of a list that may lack targets or labels', async
   t.plane.core.completeness.hasBegunEmpty = true
   expect(await t.ids('catalog=false')).toBe('c a b')
 })
+
+test('an auxiliary port stays the same target, for those who may read its service', async () => {
+  const access = accessText({ web: [{ area: 'services', prefix: 'web', may: 'read' }] })
+  await using t = await setUp({ access })
+  const listen = (service: string, role: string, env = 'default') => {
+    const metadata = { bind: '::', 'rollcall.ports': '80,9090', 'rollcall.port-role': role }
+    const body = { addresses: ['tcp://10.0.0.1:9090'], hostname: 'm1', tags: ['agent'], metadata }
+    return t.api(`PUT /services/${service}/instances/m1:9090?env=${env}`, { body, ...ROOT })
+  }
+  const queries = [
+    '',
+    'service=web',
+    'service=db',
+    'prefix=x',
+    'env=*',
+    'ns=shop',
+    'tag=agent',
+    'status=down',
+  ]
+  const answersWith = async (role: string): Promise<Set<TargetGroup>[]> => {
+    for (const service of ['web', 'x']) await listen(service, role)
+    await listen('y', role, 'z')
+    t.plane.tick()
+    const answers = await Promise.all([
+      ...queries.map((one) => t.groups(one)),
+      t.groups('', as('web')),
+    ])
+    return answers.map((groups) => new Set(groups))
+  }
+
+  const listed = await answersWith('named')
+
+  expect(await answersWith('auxiliary')).toEqual(listed)
+  expect((await t.api('GET /services/web', ROOT)).text).not.toContain('9090')
+  expect(await t.ids('', as('web'))).toBe('a b m1:9090')
+})

@@ -16,13 +16,14 @@ import {
   MACHINE_SERVICE,
 } from '@rollcall/protocol'
 import type { QueryOf } from '@rollcall/protocol/api'
-import type { Slices } from '@rollcall/runtime'
+import { getOrAdd, type Slices } from '@rollcall/runtime'
 import {
   effectiveStatus,
   HOSTNAME,
   hostsOfMachine,
   MACHINE,
   machineNameOf,
+  serviceKeyText,
   type Operations,
   type Resource,
   type ServiceKey,
@@ -76,18 +77,57 @@ function* withoutReserved(
   for (const key of services) yield key && isReserved(key.service) ? undefined : key
 }
 
-export async function instancesOf(reading: TargetsRequest, key: ServiceKey): Promise<Subject[]> {
-  const { operations, slices, hasCatalog } = reading
-  const { machines } = operations.catalog
+/** Returns the instances of a service, and those of its `ports` that are not also instances. */
+export async function instancesOf(
+  reading: TargetsRequest,
+  key: ServiceKey,
+  ports: readonly Subject[] = [],
+): Promise<Subject[]> {
+  const { operations, slices } = reading
   const subjects: Subject[] = []
+  const unlisted = new Map(ports.map((port) => [`${port.zone} ${port.id}`, port]))
   for (const shown of operations.instances.snapshot(key).instances) {
-    const name = machineNameOf({ id: shown.id, facts: shown.record.content })
-    // Each site has its own catalog.
-    const rows = hasCatalog && !shown.homeZone ? machines.find(name) : []
-    subjects.push(subjectOf(shown, rows.map(({ ns }) => ns).sort()))
+    const { zone, id, record, homeZone } = shown
+    const placed = { id, facts: record.content, isRemote: homeZone !== undefined }
+    subjects.push(subjectOf(shown, namespacesOf(reading, placed)))
+    if (unlisted.size > 0) unlisted.delete(`${zone} ${id}`)
     if (slices.isOver()) await slices.pause()
   }
-  return subjects
+  return subjects.concat([...unlisted.values()])
+}
+
+/**
+ * Returns the auxiliary ports of the query's services, by `serviceKeyText`. Callers of a service do
+ * not get these ports, but they often serve its metrics.
+ */
+export async function auxiliaryPortsOf(reading: TargetsRequest): Promise<Map<string, Subject[]>> {
+  const { operations, query, slices } = reading
+  const { env = operations.instances.place.env, prefix = '' } = query
+  const names = new Set(listOf(query.service))
+  const isAsked = (key: ServiceKey): boolean =>
+    (env === '*' || key.env === env) &&
+    (names.size > 0 ? names.has(key.service) : key.service.startsWith(prefix))
+  const ports = new Map<string, Subject[]>()
+  for (const port of operations.instances.auxiliaryPorts()) {
+    if (port && isAsked(port)) {
+      const subject = { ...port, namespaces: namespacesOf(reading, port) }
+      getOrAdd(ports, serviceKeyText(port), (): Subject[] => []).push(subject)
+    }
+    if (slices.isOver()) await slices.pause()
+  }
+  return ports
+}
+
+function namespacesOf(
+  { operations, hasCatalog }: TargetsRequest,
+  placed: Pick<Subject, 'id' | 'facts'> & { readonly isRemote: boolean },
+): string[] {
+  // Each site has its own catalog.
+  if (!hasCatalog || placed.isRemote) return []
+  return operations.catalog.machines
+    .find(machineNameOf(placed))
+    .map(({ ns }) => ns)
+    .sort()
 }
 
 /** Joins the instances of `infra.machine` with the resources of the same hostname. */
