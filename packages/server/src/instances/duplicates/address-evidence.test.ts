@@ -49,6 +49,7 @@ test.for<[string, unknown, Box, Sent]>([
   ['the same with Compose', 'listed', container(IN_POOL), at(IN_POOL, 'b', ELSEWHERE)],
   ['the same behind one proxy', 'listed', container(IN_DOCKER, PROXY), at(IN_DOCKER, 'b', PROXY)],
   ['the same without a NAT', 'listed', { addresses: [IN_DOCKER] }, at(IN_DOCKER, 'b', ELSEWHERE)],
+  ['the same without both', 'listed', { addresses: [IN_DOCKER] }, at(IN_DOCKER, '', ELSEWHERE)],
   ['the container itself', 'final', container(IN_DOCKER), at(IN_DOCKER, 'box', PROXY)],
   ['itself without a name', 'final', container(IN_DOCKER), at(IN_DOCKER, '', '192.0.2.1')],
   [

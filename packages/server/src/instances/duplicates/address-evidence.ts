@@ -34,8 +34,8 @@ export interface Comparison {
 
 /** Stands for the source of all requests from the machine of a node. */
 export const LOOPBACK_SOURCE = 'localhost'
-/** The default networks of Docker and Podman, which are the same on every machine. */
-const DEFAULT_CONTAINER_NETWORK = /^(?:172\.17|10\.88)\./
+/** The addresses that Docker and Podman assign first, on every machine. */
+const DEFAULT_CONTAINER_NETWORK = /^(?:172\.17|10\.88)\.0\./
 /** Docker takes further networks from 172.16.0.0/12, but so do many data centres. */
 const CONTAINER_POOL = /^172\.(?:1[6-9]|2\d|3[01])\./
 
@@ -53,9 +53,10 @@ export function meansMachine(ip: string, comparison: Comparison): boolean {
     const isCertain = statedMachine(registration.facts) !== undefined || mayFloat(ip, comparison)
     if (isCertain && machines.addressesOf(name).length > 0) return false
   }
-  if (sourceOf(registration.facts) === sourceOf(listener.facts)) return true
-  const isOfContainer = CONTAINER_POOL.test(ip) || DEFAULT_CONTAINER_NETWORK.test(ip)
-  if (isOfContainer && isBehindNat(comparison)) return false
+  const source = sourceOf(registration.facts)
+  if (source === '' || source === sourceOf(listener.facts)) return true
+  if (DEFAULT_CONTAINER_NETWORK.test(ip)) return false
+  if (CONTAINER_POOL.test(ip) && isBehindNat(comparison)) return false
   return name === undefined || !mayFloat(ip, comparison)
 }
 
