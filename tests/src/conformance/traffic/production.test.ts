@@ -1,7 +1,8 @@
 /**
  * The set-up of the production guide, with two machines that each run an agent and one program for
  * each way of registering. A caller sends orders all the time, and each program counts those that it
- * receives. The tests run in order.
+ * receives. Both machines have a container bridge, and the programs that register have a management
+ * port; an order to either fails. The tests run in order.
  *
  * @module
  */
@@ -23,8 +24,9 @@ const WEBS = ['web1', 'web2'] as const
 type Web = (typeof WEBS)[number]
 
 const WAYS = [...Object.keys(SELF_REGISTRATIONS), 'command', 'persistent', 'agent']
-/** The caller sends one order for each of five protocols and each port. */
-const ordersPerRound = ({ way }: Program) => (way === 'sdk' ? 10 : 5)
+/** The caller sends one order for each of five protocols. */
+const ORDERS_PER_ROUND = 5
+const MANAGEMENT_OFFSET = 1_000
 /** These take longer than an agent needs to renew its instances, or to repeat a refused one. */
 const QUIET_ROUNDS = 40
 
@@ -33,6 +35,12 @@ const CONFIGURE = `
   printf '%s\\n' 'dns: 0.0.0.0:8600' 'nacosGrpc: 0.0.0.0:8070' 'limits: { defaultTtlMs: 15000 }' >> config/rollcall.yaml
   sed -i -e '/^principals:/a\\  shop: { networks: [10.77.0.0/24], policies: [shop] }' \\
     -e '/^policies:/a\\  shop: [{ area: services, prefix: orders, may: write }]' config/access.yaml`
+
+const ADD_BRIDGE = `
+  ip link add name docker0 up type bridge
+  ip link add name veth0 up master docker0 type veth peer name container0
+  ip link set container0 up
+  ip address add 172.17.0.1/16 dev docker0`
 
 interface Program {
   readonly host: Web
@@ -135,7 +143,7 @@ async function untilServedBy(expected: readonly Program[]): Promise<void> {
     const end = await afterRounds(1)
     return { failures: caller.stdout[end - 1], ...received(programs, end - 1, end) }
   }
-  const counts = Object.fromEntries(expected.map((one) => [nameOf(one), ordersPerRound(one)]))
+  const counts = Object.fromEntries(expected.map((one) => [nameOf(one), ORDERS_PER_ROUND]))
   await becomes(lastRound, { failures: '0', ...counts }, 120_000)
 }
 
@@ -175,6 +183,7 @@ beforeAll(async () => {
   const mirror = 'rollcall mirror eureka http://workstation:8761/eureka --interval 500ms'
   site.start('workstation', `. ${site.path('workstation/cluster/admin.env')}; exec ${mirror}`)
   for (const host of WEBS) {
+    await site.run(host, ADD_BRIDGE)
     await admin(`cp -r agent '${site.path(host)}'`)
     await site.run(host, manualCommands('5. Connect agents and teams'))
   }
@@ -202,9 +211,29 @@ test('each program is offered once, whether it starts before or after the agent'
   await until('doctor finds no risk', () => admin(`rollcall ${DOCTOR.join(' ')}`), SLOWLY)
 })
 
+test('the machines report their bridges, and Prometheus gets the management ports', async () => {
+  const { instances } = JSON.parse(await admin('rollcall instances infra.machine --json')) as {
+    instances: Instance[]
+  }
+  expect(instances.map(({ metadata }) => metadata)).toMatchObject(
+    WEBS.map((host) => ({
+      addresses: `${site.on(host).address},172.17.0.1`,
+      'rollcall.bridges': '172.17.0.1/16',
+    })),
+  )
+  const managementPorts = WEBS.flatMap(registered).map(
+    ({ host, port }) => `${site.on(host).address}:${port + MANAGEMENT_OFFSET}`,
+  )
+  const url = 'https://node2:7070/registry/v1/prometheus/targets?service=orders'
+  const missing = async (): Promise<string[]> => {
+    const text = await site.run('workstation', asTeam(`curl -fsS --cacert "$ROLLCALL_CA" '${url}'`))
+    return managementPorts.filter((target) => !text.includes(`"${target}"`))
+  }
+  await becomes(missing, [], 30_000)
+})
+
 test('a drained program gets no order, also while it and its agent restart', async () => {
-  const isSecondPort = ({ metadata }: Instance) => 'rollcall.ports' in metadata
-  const ids = (await instancesOn('web1')).filter((one) => !isSecondPort(one)).map(({ id }) => id)
+  const ids = (await instancesOn('web1')).map(({ id }) => id)
   for (const id of ids) await admin(`rollcall drain orders '${id}'`)
   await expectOnly(running('web2'), async () => {
     await restartAgent('web1')

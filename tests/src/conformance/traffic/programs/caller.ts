@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { SrvRecord } from 'node:dns'
 import { lookup, Resolver } from 'node:dns/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { connect } from '@rollcall/client'
@@ -25,13 +26,15 @@ async function read<T>(url: string): Promise<T> {
 const LOOK_UPS: Record<string, () => Promise<string[]>> = {
   async sdk() {
     const [offered = []] = offerOf(await orders.instances())
-    return offered.map(({ addresses }) => new URL(addresses[0] ?? '').host)
+    return offered.flatMap(({ addresses }) => addresses.map((address) => new URL(address).host))
   },
   async dns() {
     const records = await resolver.resolveSrv('orders.service.rollcall')
-    const hostOf = async (name: string): Promise<string | undefined> =>
-      name.endsWith('.rollcall') ? (await resolver.resolve4(name))[0] : name
-    return await Promise.all(records.map(async ({ name, port }) => `${await hostOf(name)}:${port}`))
+    const placesOf = async ({ name, port }: SrvRecord): Promise<string[]> => {
+      const hosts = name.endsWith('.rollcall') ? await resolver.resolve4(name) : [name]
+      return hosts.map((host) => `${host}:${port}`)
+    }
+    return (await Promise.all(records.map(placesOf))).flat()
   },
   async consul() {
     type Entry = { Node: { Address: string }; Service: { Address: string; Port: number } }

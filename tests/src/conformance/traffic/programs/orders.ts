@@ -24,9 +24,10 @@ async function leave(): Promise<void> {
 process.on('SIGUSR2', () => void leave())
 process.on('SIGTERM', () => void leave().then(() => process.exit()))
 
-// The program on the SDK also has a second port, which it does not register.
-for (const offset of way === 'sdk' ? [0, 1_000] : [0]) {
+// A program that registers also has a management port, which it does not register.
+for (const offset of way === 'agent' ? [0] : [0, 1_000]) {
   const server = createServer(({ url = '' }, response) => {
+    if (url.startsWith('/order?') && offset > 0) return void response.destroy()
     if (url.startsWith('/order?')) process.stdout.write(`${url}\n`)
     response.writeHead(url === '/broken' ? 503 : 200).end()
   })
