@@ -26,10 +26,10 @@ import {
 } from './duplicates/explain-duplicates.ts'
 import { auxiliaryPorts, type AuxiliaryPort } from './duplicates/port-records.ts'
 import { Sweeper } from './sweeper.ts'
-import type { Entry, ShownInstance } from './table/entry.ts'
+import type { ShownInstance } from './table/entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
 import type { FactsRequest } from './record/facts.ts'
-import { findShown, instanceNotFound, resolve } from './table/find.ts'
+import { findShown, instanceNotFound, resolve, shownOrThrow } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
 import { evictOrHide, lastRenewedWallMs, onStall } from './liveness/lapse.ts'
 import { heardOf, type Heard } from './liveness/overdue.ts'
@@ -138,7 +138,7 @@ export class InstancePlane implements Actor {
    */
   register(request: RegisterRequest): RegisteredInstance {
     const { outcome, entry } = register(this.core, request)
-    const instance = shown(entry, request.ref)
+    const instance = shownOrThrow(entry, request.ref)
     return { created: outcome === 'created', isRenewal: outcome === 'renewed', instance }
   }
 
@@ -219,7 +219,7 @@ export class InstancePlane implements Actor {
 
   /** Applies an operator's patch. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
   set(ref: InstanceRef, patch: Patch, { local, principal }: WriteContext = {}): ShownInstance {
-    return shown(set(this.core, ref, { ...patch, local, principal }), ref)
+    return shownOrThrow(set(this.core, ref, { ...patch, local, principal }), ref)
   }
 
   /** Like `set`, but a reference with a zone may also mean an instance of another site. */
@@ -233,7 +233,7 @@ export class InstancePlane implements Actor {
     )
     if (!remote) return this.set(ref, patch, context)
     await this.core.neighbours.zones?.writes.set(remote, patch, context.principal)
-    return shown(remote, ref)
+    return shownOrThrow(remote, ref)
   }
 
   /** Like `cancel` and then `shipped`, but a reference with a zone also means the instances of other sites. */
@@ -351,7 +351,6 @@ export class InstancePlane implements Actor {
     return stepwise(this.core.options.clock, duplicatesOf(this.core, query))
   }
 
-  /** The listeners that callers do not get, such as management ports. */
   auxiliaryPorts(among?: ListQuery['among']): Iterable<AuxiliaryPort | undefined> {
     return auxiliaryPorts(this.core, among)
   }
@@ -398,9 +397,4 @@ export class InstancePlane implements Actor {
   stats(): PlaneStats {
     return statsOf(this.core)
   }
-}
-
-function shown(entry: Entry, ref: InstanceRef): ShownInstance {
-  if (!entry.isShown()) throw instanceNotFound(ref)
-  return entry
 }

@@ -7,7 +7,7 @@
 import type { Protocol } from '@rollcall/protocol'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { addressInId, type InstanceKey, type InstanceRef } from '../record/instance-key.ts'
-import type { Entry, RemoteEntry } from './entry.ts'
+import type { Entry, RemoteEntry, ShownInstance } from './entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { EMPTY_RECORD, isLive } from '../record/record.ts'
 import { protocolOf } from '../record/registrant.ts'
@@ -80,6 +80,12 @@ export function findShown(core: PlaneCore, ref: InstanceRef): Entry | undefined 
   const shown = findRemotes(core, ref).filter(({ hidden }) => !hidden)
   if (shown.length > 1) throw ambiguousZone(ref, shown.map(({ zone }) => zone).sort())
   return shown[0]
+}
+
+/** Throws `instance_not_found` for an entry that readers do not see. */
+export function shownOrThrow(entry: Entry, ref: InstanceRef): ShownInstance {
+  if (!entry.isShown()) throw instanceNotFound(ref)
+  return entry
 }
 
 /** Finds the instances that other sites list under a reference. */

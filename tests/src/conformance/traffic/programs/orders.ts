@@ -27,7 +27,10 @@ process.on('SIGTERM', () => void leave().then(() => process.exit()))
 // A program that registers also has a management port, which it does not register.
 for (const offset of way === 'agent' ? [0] : [0, 1_000]) {
   const server = createServer(({ url = '' }, response) => {
-    if (url.startsWith('/order?') && offset > 0) return void response.destroy()
+    if (url.startsWith('/order?') && offset > 0) {
+      response.destroy()
+      return
+    }
     if (url.startsWith('/order?')) process.stdout.write(`${url}\n`)
     response.writeHead(url === '/broken' ? 503 : 200).end()
   })
