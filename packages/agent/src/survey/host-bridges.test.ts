@@ -46,7 +46,7 @@ function setUp(network: Network): [Interfaces, NetworkFiles] {
   const card = (ip: string) =>
     [{ address: ip, family: 'IPv4', internal: false, mac: MAC, cidr: null }] as const
   return [
-    { eth0: card('192.0.2.1'), [name]: card(address) },
+    { eth0: card('192.0.2.1'), [name]: [...card(address), ...card('172.17.0.9')] },
     { proc: { text }, devices: { text, names } },
   ]
 }

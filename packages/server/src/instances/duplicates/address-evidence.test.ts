@@ -9,14 +9,18 @@ interface Box {
   /** Where the agent's requests come from. Default: the first address. */
   readonly from?: string
   readonly bind?: string
+  readonly bridge?: string
 }
 
 function setUp(box: Box) {
   const it = setUpPlane()
   const { addMachines, program, discover } = agentsAt(it.plane)
-  const { from = box.addresses[0] ?? '', bind = '::' } = box
+  const { from = box.addresses[0] ?? '', bind = '::', bridge = BRIDGE } = box
   const listen = (hosts = box.addresses): unknown => {
-    const metadata = { addresses: [...hosts, BRIDGE].join(), 'rollcall.bridges': `${BRIDGE}/24` }
+    const metadata = {
+      addresses: [...hosts, bridge].join(),
+      'rollcall.bridges': `${bridge}/24,10.88.0.1/16`,
+    }
     const agent = { hostname: 'box', from, tags: ['agent'] }
     program({ ...agent, service: 'infra.machine', id: 'box', addresses: [], metadata })
     const addresses = (bind === '::' ? hosts : [bind]).map((host) => `tcp://${inBrackets(host)}:80`)
@@ -30,6 +34,8 @@ function setUp(box: Box) {
 const [MAIN, FLOATING, ELSEWHERE, PROXY] = ['192.0.2.7', '192.0.2.100', '192.0.2.2', '192.0.2.99']
 const HOST: Box = { addresses: [MAIN, FLOATING] }
 const WITH_NODE: Box = { ...HOST, from: '127.0.0.1' }
+const VM_BRIDGE = '192.168.122.1'
+const WITH_VMS: Box = { ...HOST, bridge: VM_BRIDGE }
 const container = (ip: string, from = '192.0.2.1'): Box => ({ addresses: [ip], from })
 const at = (host: string, hostname: string, from: string): Sent => ({
   addresses: [`http://${host}:80`],
@@ -47,6 +53,9 @@ test.for<[string, unknown, Box, Sent]>([
   ['the same without a name', 'listed', container(IN_DOCKER), at(IN_DOCKER, '', ELSEWHERE)],
   ['the same with Podman', 'listed', container('10.88.0.2'), at('10.88.0.2', '', ELSEWHERE)],
   ['the same with Compose', 'listed', container(IN_POOL), at(IN_POOL, 'b', ELSEWHERE)],
+  ['the same in 172.18', 'listed', container('172.18.0.2'), at('172.18.0.2', '', ELSEWHERE)],
+  ['the same in 172.20', 'listed', container('172.20.0.2'), at('172.20.0.2', '', ELSEWHERE)],
+  ['the same beside the node', 'listed', container(IN_DOCKER), at(IN_DOCKER, 'b', IN_DOCKER)],
   ['the same behind one proxy', 'listed', container(IN_DOCKER, PROXY), at(IN_DOCKER, 'b', PROXY)],
   ['the same without a NAT', 'listed', { addresses: [IN_DOCKER] }, at(IN_DOCKER, 'b', ELSEWHERE)],
   ['the same without both', 'listed', { addresses: [IN_DOCKER] }, at(IN_DOCKER, '', ELSEWHERE)],
@@ -92,6 +101,8 @@ test.for<[string, unknown, Box, Sent]>([
     HOST,
     { addresses: [`http://${FLOATING}:80`, `http://${MAIN}:80`] },
   ],
+  ['a program at a second bridge', 'final', WITH_VMS, at(VM_BRIDGE, 'box', MAIN)],
+  ['that bridge elsewhere', 'listed', WITH_VMS, at(VM_BRIDGE, '', ELSEWHERE)],
   ['a program at the bridge', 'final', HOST, at(BRIDGE, 'box', PROXY)],
   ['a container at the bridge', 'final', HOST, at(BRIDGE, '3f9c', MAIN)],
   ['the same beside the node', 'final', WITH_NODE, at(BRIDGE, '3f9c', IN_DOCKER)],
@@ -114,4 +125,10 @@ test('a listener returns when the floating address has left its machine', () => 
   expect([listen([MAIN]), listen()]).toEqual(['listed', 'provisional'])
   run(1_000)
   expect(listen([MAIN])).toBe('listed')
+})
+
+test("the listener's first address is fixed before its machine is registered", () => {
+  const { program, discover } = agentsAt(setUpPlane().plane)
+  program({ hostname: 'ci', from: ELSEWHERE })
+  expect(discover({ from: PROXY })).toBe('final')
 })

@@ -170,3 +170,12 @@ test('all nodes have the record, also after the agent has changed its node', () 
     agentsAt(plane).discover(MANAGEMENT)
   }
 })
+
+test('each port of each service has its own record', () => {
+  const { program, discover, ports } = setUp()
+  for (const service of ['web', 'api']) {
+    program({ service })
+    for (const number of [9090, 8719]) discover(port(number, UNNAMED, { service }))
+  }
+  expect(ports()).toEqual(['web web-1:9090', 'web web-1:8719', 'api web-1:9090', 'api web-1:8719'])
+})
