@@ -2,7 +2,7 @@ import { API_BASE, type DrainedMachine, type Instance } from '@rollcall/protocol
 import { seededRandom } from '@rollcall/runtime'
 import { testSeed, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { call, callJson, instanceUrl, REPEATED, serviceUrl } from '../support/http.ts'
+import { call, callJson, instanceUrl, registration, REPEATED, serviceUrl } from '../support/http.ts'
 import { CLIENTS, send, type ProtocolClient } from '../support/machine-drains/programs.ts'
 import { startThree } from '../support/three-members.ts'
 
@@ -224,11 +224,15 @@ test(`a program is offered exactly if it is healthy and no reason to drain it re
     }
   }
 
-  // A hold also survives a restart of all nodes.
+  // A hold also survives a restart of all nodes, and applies before they have a majority.
   const [held = expect.unreachable()] = fleet.machines
   await fleet.changeMachine(held, 'hold')
   await nodes.stopAll(['n1', 'n2', 'n3'])
-  await Promise.all(['n1', 'n2', 'n3'].map((id) => nodes.start(id)))
+  const { url } = await nodes.start('n1')
+  const body = registration({ addresses: [`http://${held.ip}:83`] })
+  const early = await call(instanceUrl(url, 'early', 'e-1'), { method: 'PUT', body })
+  expect(early.text).toContain('out_of_service')
+  await Promise.all(['n2', 'n3'].map((id) => nodes.start(id)))
   await nodes.untilVoters('n1', 3)
   await nodes.untilVoters('n2', 3)
   await fleet.checkAll()

@@ -36,12 +36,22 @@ test('on a phone, the menu leads to a failing machine, which is drained and put 
     .getByRole('link')
     .first()
     .click()
-  expect(await act(tab, 'Drain all')).toMatch(
+  expect(await act(tab, 'Drain all', { Reason: 'new disk' })).toMatch(
     /No instance is then up in pg.* → Drained 2 instances/,
   )
   expect(await overrides()).toEqual(['a out_of_service', 'b out_of_service', 'c out_of_service'])
   await sees(tab, '3 out of service')
-  expect(await act(tab, 'Undo the drain')).toContain('→ Put back 2 instances')
+  await sees(tab, /Drained .* for .new disk., with a hold until/)
+  const late = await client.register({ service: 'pg', id: 'late' }, registration({ hostname }))
+  expect(JSON.stringify(late)).toContain('out_of_service')
+  await client.cancel({ service: 'pg', id: 'late' })
+  await tab.goBack()
+  await tab
+    .getByRole('row')
+    .filter({ hasText: /db-6.*new disk/ })
+    .waitFor()
+  await tab.goForward()
+  expect(await act(tab, 'Undo the drain')).toContain('→ Put back 3 instances')
   expect(await overrides()).toEqual(['a undefined', 'b out_of_service', 'c undefined'])
 })
 

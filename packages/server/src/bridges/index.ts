@@ -40,6 +40,7 @@ export {
   presentDrain,
   undrainMachine,
 } from './drains/drain-machine.ts'
+export { HoldFile } from './drains/hold-file.ts'
 export type { DrainAuthor } from './drains/drain-log.ts'
 export type { MachineViewer } from './locations/machine-directory.ts'
 export { MachineInstances } from './locations/machine-instances.ts'

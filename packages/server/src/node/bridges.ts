@@ -15,6 +15,7 @@ import {
   Consumers,
   GroupCoordinator,
   hasEarlierRelease,
+  HoldFile,
   needsEtcdExpiry,
   Limits,
   Locations,
@@ -143,7 +144,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     shares,
     hasEarlierRelease: () => hasEarlierRelease(parts.instances),
     needsEtcdExpiry: () => needsEtcdExpiry(parts.instances),
-    all: together(...actors, connected, memory, machineInstances.keeper),
+    all: together(...actors, connected, memory, machineInstances.keeper, new HoldFile(parts)),
   }
 }
 

@@ -44,8 +44,8 @@ export function DrainActions({ machine }: { readonly machine: MachineView }): Re
   const own = machine.instances.filter(mayChange)
   const hasHold = machine.drains?.some(({ holdUntilMs }) => holdUntilMs !== undefined) === true
   const mayHold = may({ ...readingSome('services'), may: 'write' })
-  // A machine that is shut down has no instances, but can get a hold.
-  const isEmpty = mayHold && !hasHold && machine.instances.length === 0
+  // A machine can get a hold also if it is drained or shut down.
+  const lacksHold = mayHold && !hasHold && (own.length > 0 || machine.instances.length === 0)
   const button = (label: string, planOf: typeof drainPlan): ReactNode => {
     const plan = async (): Promise<Plan> =>
       planOf(await api().machines.get(machine.name), { label, mayChange, setHasDrained })
@@ -53,7 +53,7 @@ export function DrainActions({ machine }: { readonly machine: MachineView }): Re
   }
   return (
     <>
-      {(isEmpty || own.some((one) => machine.more || !isDrained(one))) &&
+      {(lacksHold || own.some((one) => machine.more || !isDrained(one))) &&
         button('Drain all', drainPlan)}
       {hasDrained || (hasHold && mayHold) || machine.drained.some(mayChange)
         ? button('Undo the drain', undoPlan)

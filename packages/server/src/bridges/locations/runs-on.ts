@@ -110,7 +110,7 @@ function isSentFrom(
 ): boolean {
   if (source === '') return false
   if (machine.addresses.includes(source)) return true
-  return isBehindBridge(source, machine) && hostKey(directory.machineOfNode(node)) === machine.key
+  return hostKey(directory.machineOfNode(node)) === machine.key && isBehindBridge(source, machine)
 }
 
 function isBehindBridge(key: string, { bridges }: Machine): boolean {

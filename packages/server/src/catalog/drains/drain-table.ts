@@ -36,7 +36,11 @@ export class MachineDrainTable implements Reducer {
   /** The number of holds that are not undone. Their time may be over. */
   holdCount = 0
 
-  put({ key, value, modRevision: revision }: KeyValue): void {
+  put({
+    key,
+    value,
+    modRevision: revision,
+  }: Pick<KeyValue, 'key' | 'value' | 'modRevision'>): void {
     this.delete(key)
     const place = parseMachineDrainKey(key)
     const record = decodeRecord(DrainRecord, value)

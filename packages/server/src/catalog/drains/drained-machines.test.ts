@@ -33,7 +33,7 @@ test('a principal can drain a whole fleet, and its limit leaves the others alone
   for (let n = 0; n < DRAINED_MACHINES_MAX; n += 1) {
     const value = encodeJson(n === 0 ? { ...RECORD, undoneAtMs: 2 } : RECORD)
     const key = machineDrainKey({ machine: `m${n}`, owner: 'ops' })
-    table.put({ key, value, createRevision: 1, modRevision: 1, lease: 0 })
+    table.put({ key, value, modRevision: 1 })
   }
   const add = (machine: string, owner: string) => drains.update({ machine, owner }, () => RECORD)
 

@@ -1,5 +1,8 @@
 import { checkLimit } from '@rollcall/protocol/errors'
+import { Type } from 'typebox'
+import { Check } from 'typebox/value'
 import type { CatalogCore } from '../catalog-core.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import { putRecord } from '../json-record.ts'
 import { machineDrainKey, type MachineDrainPlace } from './drain-keys.ts'
 import { unavailable } from '../refusals.ts'
@@ -9,21 +12,29 @@ import { MachineDrainTable, type DrainRecord, type StoredDrain } from './drain-t
 export const DRAINED_MACHINES_MAX = 20_000
 const ATTEMPTS = 5
 
-const EMPTY = new MachineDrainTable()
+const Place = Type.Object({ machine: Type.String(), owner: Type.String() })
 
 export type DrainRecords = Omit<MachineDrainTable, 'put' | 'delete'>
 
 /** Stores who has drained which machine, and the holds. */
 export class DrainedMachines {
   readonly #core: CatalogCore
+  readonly #assumed = new MachineDrainTable()
 
   constructor(core: CatalogCore) {
     this.#core = core
   }
 
-  /** Empty until the node has a view. */
   get records(): DrainRecords {
-    return this.#core.loadedTables?.machineDrains ?? EMPTY
+    return this.#core.loadedTables?.machineDrains ?? this.#assumed
+  }
+
+  /** Makes copies of earlier `records` count until the node has a view. Skips invalid items. */
+  assume(copies: readonly unknown[]): void {
+    for (const copy of copies) {
+      if (!Check(Place, copy)) continue
+      this.#assumed.put({ key: machineDrainKey(copy), value: encodeJson(copy), modRevision: 0 })
+    }
   }
 
   /**

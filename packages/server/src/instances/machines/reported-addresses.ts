@@ -6,6 +6,7 @@
 
 import { BlockList, isIPv4 } from 'node:net'
 import { BRIDGES_METADATA_KEY, foldName } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 
 /** A host-only network of a machine, such as that of its containers. */
@@ -27,6 +28,9 @@ type Metadata = Readonly<Record<string, string>>
 /** Bounds the work and the index keys for one machine. */
 const ADDRESSES_MAX = 256
 
+/** A survey compares all instances with the same bridges. */
+const NETWORKS = new WeakMap<Bridge, BlockList>()
+
 /** Returns a text that is equal for all spellings of a host name, or of an IP address. */
 export function hostKey(host: string): string {
   return normalIp(host) ?? foldName(host.endsWith('.') ? host.slice(0, -1) : host)
@@ -44,8 +48,11 @@ export function reportedAddresses(metadata: Metadata): ReportedAddresses {
 /** Whether an IP address in its normal form belongs to the network of a bridge. */
 export function isOnBridge(ip: string, bridge: Bridge): boolean {
   const family = isIPv4(bridge.ip) ? 'ipv4' : 'ipv6'
-  const network = new BlockList()
-  network.addSubnet(bridge.ip, bridge.prefixLength, family)
+  const network = getOrAdd(NETWORKS, bridge, () => {
+    const created = new BlockList()
+    created.addSubnet(bridge.ip, bridge.prefixLength, family)
+    return created
+  })
   return network.check(ip, family)
 }
 

@@ -1,0 +1,54 @@
+import { readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { silentLog } from '@rollcall/runtime'
+import { temporaryFolder } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { effectiveStatus } from '../../instances/index.ts'
+import { setUpPlanes, type PlanesHarness } from '../../testing/planes-harness.ts'
+import { HoldFile } from './hold-file.ts'
+
+const fileOf = ({ planes: { catalog }, clock }: PlanesHarness, folder: string) =>
+  new HoldFile({ catalog, clock, folder, log: silentLog })
+
+/** Returns the status that a node without a catalog gives to a new instance on `pay-1`. */
+async function statusWithoutCatalog(folder: string) {
+  await using t = await setUpPlanes({
+    catalogOf: async ({ engine, another }) => {
+      engine.cutOff()
+      return (await another('n2')).catalog
+    },
+  })
+  await fileOf(t, folder).save()
+  const ref = { env: 'default', service: 'pay', id: 'a' }
+  const { instance } = t.plane.register({ ref, facts: { addresses: [], hostname: 'pay-1' } })
+  return effectiveStatus(instance.record)
+}
+
+test('a node that starts without the catalog applies the holds that it last knew', async () => {
+  await using folder = await temporaryFolder()
+  await using t = await setUpPlanes()
+  const { log } = t.planes.machineInstances
+  const file = fileOf(t, folder.path)
+  await log.begin('pay-2', { holdMs: 60_000 })
+  await file.save()
+  await log.end('pay-2')
+  await log.begin('pay-1', { holdMs: 60_000 })
+  await file.save()
+
+  expect(await statusWithoutCatalog(folder.path)).toBe('out_of_service')
+  expect(await statusWithoutCatalog(folder.path)).toBe('out_of_service')
+  await log.end('pay-1')
+  await log.begin('pay-3')
+  await file.save()
+  expect(readdirSync(folder.path)).toEqual([])
+})
+
+test.each(['[{"name', '{}', '[null,{"machine":"pay-1"}]'])(
+  'the file %s has no hold',
+  async (text) => {
+    await using folder = await temporaryFolder()
+    writeFileSync(join(folder.path, 'holds.json'), text)
+
+    expect(await statusWithoutCatalog(folder.path)).toBe('up')
+  },
+)
