@@ -13,6 +13,7 @@
  * y/<type>/!hold              set while a node holds the type; see `concurrency/holds.ts`
  * h/<hostname>                put whenever a machine appears in the tree; also with the folded name
  * h/%match                    put whenever a leaf gets a `match` rule
+ * a/<hostname>                the last report of a machine's agent; see `machines/ip-origin.ts`
  * k/<key>                     a user's key
  * l/<id>/!meta                a lease: name, ttl, state, kind
  * l/<id>/k/<key>              a key inside a raftd lease, under an engine lease of its own
@@ -59,6 +60,7 @@ export const FAMILY = {
   template: 't',
   type: 'y',
   host: 'h',
+  agent: 'a',
   sentinel: 'x',
   sentinelRules: 's',
   definition: 'p',

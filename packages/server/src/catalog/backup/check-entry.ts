@@ -29,6 +29,7 @@ import {
 } from '../key-schema.ts'
 import { isGroupRecord } from '../groups/group-checks.ts'
 import { StoredMeta } from '../leases/lease-meta.ts'
+import { AgentRecord } from '../machines/ip-origin.ts'
 import { isType } from '../resource-types/type-table.ts'
 import { decodeRules } from '../sentinel/rule-table.ts'
 import { SentinelRecord } from '../sentinel/sentinel-table.ts'
@@ -48,6 +49,7 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
   [FAMILY.group, checkGroup],
   [FAMILY.drain, checkDrain],
   [FAMILY.type, checkType],
+  [FAMILY.agent, ({ value }) => checkRecord(AgentRecord, value)],
   [FAMILY.sentinel, checkSentinel],
   [FAMILY.sentinelRules, checkSentinelRules],
   [FAMILY.definition, checkDefinition],

@@ -107,6 +107,23 @@ export class MachineReads {
     return [...new Set(this.#seen([...rows], viewer).map(hostnameOf))].sort()
   }
 
+  /** Like `namesAt`, but only for the rows whose `ip` did not come from the agent. */
+  namesSetAt(ip: string): readonly string[] {
+    const { ips, agents } = this.#core.tables
+    const rows = ips.rows(ip)
+    if (rows.size > SHARING_MAX) return []
+    return [...new Set([...rows].filter((row) => !agents.isSourceOf(row)).map(hostnameOf))].sort()
+  }
+
+  /** Whether the `ip` of a row came from Rollcall's agent, and therefore follows that agent. */
+  isFromAgent(row: Resource): boolean {
+    const { hosts, agents } = this.#core.tables
+    const stored = hosts
+      .rows(hostnameOf(row))
+      .find(({ nsId }) => this.#reads.pathOf(nsId) === row.ns)
+    return stored !== undefined && agents.isSourceOf(stored)
+  }
+
   /** Whether some hostname has this name as a suffix, after at least one more label. */
   hasBelow(name: string, viewer?: PathRights): boolean {
     const rows = this.#core.tables.hosts.below(name)

@@ -18,21 +18,24 @@ export type Properties = Readonly<Record<string, string>>
 interface Stored {
   readonly _id: string
   readonly props: Properties
+  readonly set?: 1
 }
 
 export interface ResourceRecord {
   readonly id: string
   readonly properties: Properties
+  /** Marks a machine whose `ip` a user has set; see `machines/ip-origin.ts`. */
+  readonly isIpFromUser?: true
 }
 
-export function encodeResource({ id, properties }: ResourceRecord): Uint8Array {
-  const stored: Stored = { _id: id, props: inOrder(properties) }
+export function encodeResource({ id, properties, isIpFromUser }: ResourceRecord): Uint8Array {
+  const stored: Stored = { _id: id, props: inOrder(properties), ...(isIpFromUser && { set: 1 }) }
   return encodeJson(stored)
 }
 
 export function decodeResource(value: Uint8Array): ResourceRecord {
-  const { _id: id, props: properties } = decodeJson(value) as Stored
-  return { id, properties }
+  const { _id: id, props: properties, set } = decodeJson(value) as Stored
+  return set === 1 ? { id, properties, isIpFromUser: true } : { id, properties }
 }
 
 function inOrder(properties: Properties): Properties {
@@ -57,13 +60,11 @@ export function isResource(value: Uint8Array): boolean {
 }
 
 /** A resource in the view. The object is immutable. */
-export interface ResourceRow {
+export interface ResourceRow extends ResourceRecord {
   readonly nsId: string
   readonly type: string
   /** The row's key as stored. It is unique within its namespace and type. */
   readonly key: string
-  readonly id: string
-  readonly properties: Properties
   readonly revision: number
 }
 

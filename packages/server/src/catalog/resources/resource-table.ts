@@ -89,7 +89,7 @@ export class ResourceTable implements Reducer {
       list.isVersioned = true
       return
     }
-    const { id, properties } = this.#ahead.get(entry) ?? decodeResource(entry.value)
+    const { id, properties, isIpFromUser } = this.#ahead.get(entry) ?? decodeResource(entry.value)
     this.#ahead.delete(entry)
     const row: ResourceRow = {
       nsId: list.nsId,
@@ -98,6 +98,7 @@ export class ResourceTable implements Reducer {
       id,
       properties,
       revision: entry.modRevision,
+      ...(isIpFromUser && { isIpFromUser }),
     }
     const before = list.rows.replace(row.key, row)
     if (before) this.#forgetId(before)

@@ -188,7 +188,9 @@ export class Resources {
     const { type, ids: objects = [] } = target
     const at = this.#at(target)
     const write = { type, family: at.family, objects, decide: decideAt(at), hosts: options?.hosts }
-    return idempotent.once(options?.idempotency, (receipt) => writer.write({ receipt, ...write }))
+    return idempotent.once(options?.idempotency, (receipt) =>
+      writer.write({ receipt, ...write, isByUser: true }),
+    )
   }
 
   #at({ ns, template, among }: Partial<Target>): WritePlace {

@@ -2,6 +2,7 @@ import { getOrAdd } from '@rollcall/runtime'
 import { COMMIT_LIMITS, type Operation } from '../engine.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { claimsOf, type HostClaimOptions } from '../machines/host-claims.ts'
+import { withIpOrigin } from '../machines/ip-origin.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
@@ -19,7 +20,9 @@ export interface RowWrite extends HostClaimOptions {
    * one after another.
    */
   readonly objects: readonly string[]
-  /** Records an idempotent request. It must be part of the commit. */
+  /** Whether a user has chosen the values, and not an agent or a backup. */
+  readonly isByUser?: boolean
+  /** Operations that must be part of the commit, such as the record of an idempotent request. */
   readonly receipt: readonly Operation[]
   /**
    * Changes the draft step by step, and yields the rows for the answer. Reads the view, and runs
@@ -79,7 +82,7 @@ export class RowAttempt {
       yield
     }
     for (const change of this.draft.changes()) {
-      this.plan.add(change)
+      this.plan.add(withIpOrigin(this.#tables, change, this.#write))
       yield
     }
   }

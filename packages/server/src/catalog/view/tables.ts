@@ -12,6 +12,7 @@ import { OwnerTable } from '../leases/lease-owners.ts'
 import { LeaseTable } from '../leases/lease-table.ts'
 import { HostIndex, type FoldName } from '../machines/host-index.ts'
 import { IpIndex } from '../machines/ip-index.ts'
+import { AgentTable } from '../machines/ip-origin.ts'
 import { NamespaceTable } from '../namespaces/namespace-table.ts'
 import { TypeTable } from '../resource-types/type-table.ts'
 import { ChangedRows, type ChangedList } from '../resources/changed-rows.ts'
@@ -43,6 +44,7 @@ export class ViewTables {
   )
   readonly hosts: HostIndex
   readonly ips = new IpIndex()
+  readonly agents = this.#add(FAMILY.agent, new AgentTable())
   /** The index for searches. */
   readonly search: SearchIndex
   readonly resources: ResourceTable
