@@ -41,7 +41,7 @@ export function compare(request: ImportRequest, stock: Stock): Comparison {
   const { matches, problems: repeats } = matchRows(entries, known, rules)
   for (const match of matches) {
     const targets = targetsOf(match, request, stock)
-    if ('length' in targets) difference.put(match, targets)
+    if ('length' in targets) difference.put(withKeptHostname(match), targets)
     else difference.refuse(match.row, targets.code, targets.message)
   }
   const problems = [...repeats, ...difference.problems]
@@ -61,6 +61,12 @@ export function compare(request: ImportRequest, stock: Stock): Comparison {
 /** Returns the path that a row names, as the registry spells it. */
 export function namespaceOf({ ns }: Row): string | undefined {
   return ns?.normalize().replace(/^\/|\/$/g, '')
+}
+
+function withKeptHostname(match: Match): Match {
+  const { row, keptHostname: hostname } = match
+  if (hostname === undefined) return match
+  return { ...match, row: { ...row, properties: { ...row.properties, hostname } } }
 }
 
 function entriesOf(request: ImportRequest, stock: Stock, difference: Difference): PlacedRow[] {

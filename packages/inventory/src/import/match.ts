@@ -7,7 +7,7 @@
 import type { Resource } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import type { ImportProblem, Properties } from './plan.ts'
-import { MACHINE, propertyOf } from './properties.ts'
+import { MACHINE, POOL, propertyOf } from './properties.ts'
 
 export interface PlacedRow {
   readonly row: Row
@@ -24,6 +24,8 @@ export interface Match extends PlacedRow {
    * namespaces.
    */
   readonly found: readonly Resource[]
+  /** The hostname that the machine keeps, although the row has it in another letter case. */
+  readonly keptHostname?: string | undefined
 }
 
 export interface MatchRules {
@@ -77,7 +79,16 @@ export function matchRows(
   for (const lookup of lookups) search(lookup, false)
   // Only a resource that no row describes in its present namespace can have moved.
   for (const lookup of lookups) if (rules.update && lookup.isGlobal) search(lookup, true)
-  const matches = distinct.map((entry) => ({ ...entry, found: found.get(entry) ?? [] }))
+  const exact = new Set(found.keys())
+  if (rules.update && rules.type === MACHINE)
+    search(caselessLookup(entries, existing, rules), false)
+  const matches = distinct.map((entry) => {
+    const resources = found.get(entry) ?? []
+    // No user has chosen the spelling of a machine that its agent has put into the pool.
+    const placed = exact.has(entry) ? undefined : resources.find(({ ns }) => ns !== POOL)
+    const keptHostname = propertyOf(placed?.properties ?? {}, rules.primaryKey)
+    return { ...entry, found: resources, keptHostname }
+  })
   if (rules.type !== MACHINE) return { matches, problems }
   const others = existing.filter((resource) => !taken.has(resource))
   return { matches: withNamesakes(matches, others, rules.primaryKey), problems }
@@ -127,6 +138,32 @@ function lookupsOf({ type, primaryKey, key }: MatchRules): readonly Lookup[] {
   const content = (item: Identified): string | undefined =>
     item.id !== undefined && 'number' in item ? undefined : contentOf(item.properties)
   return [byId, { name: undefined, of: content, isGlobal: false }]
+}
+
+/**
+ * Recognizes a machine by its hostname in any letter case. It skips a hostname that the file or the
+ * registry has in several spellings, since those may be different machines.
+ */
+function caselessLookup(
+  entries: readonly PlacedRow[],
+  existing: readonly Resource[],
+  { primaryKey: name, key }: MatchRules,
+): Lookup {
+  const of = ({ properties }: Identified): string | undefined =>
+    propertyOf(properties, name)?.toLowerCase()
+  const sides = [
+    groupBy<Identified>(
+      entries.map(({ row }) => row),
+      of,
+    ),
+    groupBy(existing, of),
+  ]
+  const spellingsIn = (items: readonly Identified[] = []): number =>
+    new Set(items.map(({ properties }) => propertyOf(properties, name))).size
+  const accepts = (resource: Resource): boolean =>
+    (key === name || propertyOf(resource.properties, key) === undefined) &&
+    sides.every((side) => spellingsIn(side.get(of(resource) ?? '')) === 1)
+  return { name, of, isGlobal: true, accepts }
 }
 
 function contentOf(properties: Properties): string {
