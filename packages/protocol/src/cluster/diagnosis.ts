@@ -21,6 +21,7 @@ export const CHECKS = [
   'catalog',
   'etcd',
   'sessions',
+  'inventory',
   'audit',
   'backups',
   'refusals',

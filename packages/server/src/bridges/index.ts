@@ -26,7 +26,7 @@ export { OverdueHeartbeats, type OverdueService } from './overdue/overdue-heartb
 export { Principals, type PrincipalsOptions } from './principals/principals.ts'
 export { isDefinition, type PersistentBody } from './checks/define.ts'
 export { PersistentInstances, type PersistentOptions } from './checks/persistent-instances.ts'
-export { machineNotFound, type AgentReport } from './machines/machine-changes.ts'
+export { isSameMachine, machineNotFound, type AgentReport } from './machines/machine-changes.ts'
 export { MachineReports, reportedIps } from './machines/machine-reports.ts'
 export { callRefusal, SentinelCallers, type Callee, type MachinePort } from './sentinel/callers.ts'
 export { Origins } from './sentinel/origin.ts'

@@ -35,6 +35,7 @@ import {
 } from './checks/certificates.ts'
 import { diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
+import { findInInventory, type InventoryParts } from './checks/inventory.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
 import {
   clockRisks,
@@ -89,7 +90,7 @@ export async function logRisks(options: DoctorOptions, log: Logger): Promise<voi
 /** Returns the function that checks the node and its cluster, and exports its findings as a metric. */
 export function openDoctor(
   options: DoctorOptions,
-  parts: ClusterParts & ProgramParts & RiskGaugeOptions,
+  parts: ClusterParts & InventoryParts & ProgramParts & RiskGaugeOptions,
 ): () => Promise<Diagnosis> {
   const { config, folder, clock } = options
   const probes: readonly Probe[] = [
@@ -97,6 +98,7 @@ export function openDoctor(
     () => Promise.resolve(findInCluster(config, parts)),
     () => findInRelease(folder, parts),
     () => findInSessions(parts),
+    () => findInInventory(parts),
     () => findInPrograms(parts),
     ...parts.records.probes,
   ]

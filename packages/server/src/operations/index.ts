@@ -40,6 +40,7 @@ export {
   presentDrain,
   undrainMachine,
   placesOf,
+  isSameMachine,
   machineNotFound,
   reportedIps,
   type Heartbeat,

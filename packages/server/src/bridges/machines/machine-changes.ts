@@ -10,7 +10,7 @@ import type { HostClaimOptions, Machines, Properties, Resource } from '../../cat
 import { STATUS } from './judgement.ts'
 
 export interface MachineChange extends HostClaimOptions {
-  readonly machines: Pick<Machines, 'find' | 'register' | 'rename'>
+  readonly machines: Pick<Machines, 'nameOf' | 'findExact' | 'register' | 'rename'>
   readonly report: AgentReport
   /** Whether another machine is present under the new hostname. */
   readonly isNameInUse: boolean
@@ -40,7 +40,7 @@ export function changeMachine(change: MachineChange): Promise<ChangedMachine | u
 async function update(change: MachineChange): Promise<ChangedMachine | undefined> {
   const { machines, report, isNameInUse, registers, hosts } = change
   const { newHostname: hostname, sn } = report
-  const rows = machines.find(hostname)
+  const rows = machines.findExact(hostname)
   const isMoved = report.isUpdate && hasNewAddresses(report)
   if (rows.length === 0) {
     if (isMoved) throw machineNotFound(hostname)
@@ -63,8 +63,8 @@ async function update(change: MachineChange): Promise<ChangedMachine | undefined
 async function rename(change: MachineChange): Promise<ChangedMachine | undefined> {
   const { machines, report, isNameInUse } = change
   const { oldHostname, newHostname, sn } = report
-  const rows = machines.find(oldHostname)
-  const holders = machines.find(newHostname)
+  const rows = machines.findExact(oldHostname)
+  const holders = machines.findExact(newHostname)
   if (rows.length === 0) {
     if (holders.length === 0) throw machineNotFound(oldHostname)
     // The report may be a retry of a rename that succeeded.

@@ -77,7 +77,7 @@ export class MachineReports {
         // Another node may have applied the same report meanwhile.
         return this.#change(report, { hosts })
       })
-      const [row] = this.#options.catalog.machines.find(newHostname)
+      const [row] = this.#options.catalog.machines.findExact(this.#storedName(newHostname, report))
       const effect = this.#keep(report, changed?.revision ?? row?.revision, signature)
       const isDropped = oldHostname !== newHostname && this.#drop(report, signature)
       return { effect: changed?.effect ?? (isDropped ? 'rename' : effect) }
@@ -97,7 +97,23 @@ export class MachineReports {
   #change(report: AgentReport, { hosts }: HostClaimOptions): Promise<ChangedMachine | undefined> {
     const { catalog, registers } = this.#options
     const isNameInUse = this.#isNameInUse(report)
-    return changeMachine({ machines: catalog.machines, report, isNameInUse, registers, hosts })
+    const oldHostname = this.#storedName(report.oldHostname, report)
+    const isRename = report.oldHostname !== report.newHostname
+    const stored = { ...report, oldHostname, ...(!isRename && { newHostname: oldHostname }) }
+    const { machines } = catalog
+    return changeMachine({ machines, report: stored, isNameInUse, registers, hosts })
+  }
+
+  /**
+   * Returns the spelling of a reported hostname in the inventory. A name in another letter case
+   * belongs to another machine if that machine has its own agent, or another serial number.
+   */
+  #storedName(hostname: string, { sn }: AgentReport): string {
+    const { machines } = this.#options.catalog
+    const name = machines.nameOf(hostname)
+    if (name === hostname || (isName(name) && this.#find(this.#keyOf(name)))) return hostname
+    const isOwn = machines.findExact(name).some(({ properties }) => isSameMachine(properties, sn))
+    return isOwn ? name : hostname
   }
 
   /** Throws `limit_exceeded` if `#keep` would, and changes nothing. */

@@ -1,6 +1,6 @@
 /**
  * Keeps the status of `machine` resources in the catalog equal to the instances of `infra.machine`,
- * whose ids are hostnames.
+ * whose ids are hostnames. `AddressFollower` does the same for their `ip`.
  *
  * ```
  *     instances ──▶ Sightings ─┐            ┌─▶ machines.register
@@ -17,7 +17,9 @@
 
 import { chunksOf, together, type Actor, type ClockAndLog } from '@rollcall/runtime'
 import { Absences } from './absences.ts'
+import { AddressFollower } from './address-follower.ts'
 import type { PresenceSettings } from './judgement.ts'
+import { MachineAgents } from './machine-agents.ts'
 import {
   reviewAll,
   reviewSeen,
@@ -30,7 +32,7 @@ import { UnplacedMachines, type UnplacedOptions } from './unplaced.ts'
 import { PresenceWriter, type NewMachine } from './writer.ts'
 
 export interface MachinePresenceSettings extends PresenceSettings {
-  /** Whether to update the status of machines. */
+  /** Whether to update the status and the addresses of machines. */
   readonly presence: boolean
   /** Whether to register machines that are in no namespace, by the rules of the namespaces. */
   readonly register: boolean
@@ -67,7 +69,9 @@ const SLICE = 500
 export class MachinePresence implements Actor {
   /** The machines that have instances. Other bridges that follow machines share this object. */
   readonly sightings: Sightings
+  readonly agents: MachineAgents
   readonly #options: MachinePresenceOptions
+  readonly #addresses: AddressFollower
   readonly #absences: Absences
   readonly #unplaced: UnplacedMachines
   readonly #writer: PresenceWriter
@@ -92,6 +96,18 @@ export class MachinePresence implements Actor {
         this.#appeared.add(shown.id)
         this.#unplaced.appeared(shown)
       },
+      onChanged: (id) => {
+        this.#addresses.changed(id)
+      },
+    })
+    this.agents = new MachineAgents(this.sightings, catalog.machines)
+    this.#addresses = new AddressFollower({
+      catalog,
+      sightings: this.sightings,
+      agents: this.agents,
+      isFollowing: () => settings.presence && options.isHearing(),
+      clock,
+      log,
     })
     this.#writer = new PresenceWriter({
       machines: catalog.machines,
@@ -113,6 +129,7 @@ export class MachinePresence implements Actor {
     return together(
       { run: (either) => this.#listen(either) },
       { run: (either) => this.#act(either) },
+      this.#addresses,
     ).run(signal)
   }
 
@@ -143,19 +160,22 @@ export class MachinePresence implements Actor {
     } while (await clock.sleep(LOOK_EVERY_MS, signal))
   }
 
-  /** Returns what to do for a machine that is present. */
-  #tasksFor(hostname: string): readonly (Task | NewMachine)[] {
+  /** Returns what to do for the machine of an instance. */
+  #tasksFor(id: string): readonly (Task | NewMachine)[] {
     const { catalog, settings } = this.#options
-    const sighting = this.sightings.of(hostname)
+    const sighting = this.sightings.of(id)
     if (!sighting) return []
-    const rows = catalog.machines.find(hostname)
+    const hostname = this.agents.hostnameOf(id)
+    const rows = catalog.machines.findExact(hostname)
     if (rows.length === 0) {
       const { shown } = sighting
       this.#unplaced.dropReport(shown, catalog.readNow()?.revision ?? 0)
       const isDue = settings.register && this.#unplaced.isAlive(shown)
       return isDue ? [{ hostname, verdict: 'register', shown }] : []
     }
-    this.#unplaced.forget(hostname)
+    this.#unplaced.forget(id)
+    if (settings.register && catalog.machines.missedLeaves(id).length > 0)
+      return [{ hostname, verdict: 'place', shown: sighting.shown }]
     if (!settings.presence) return []
     return reviewSeen(hostname, rows, this.#reviewOptions())
   }
@@ -190,8 +210,8 @@ export class MachinePresence implements Actor {
 
   #reviewOptions(): ReviewOptions {
     const { catalog, settings, clock } = this.#options
-    const { sightings } = this
-    return { catalog, sightings, absences: this.#absences, settings, wallMs: clock.wallMs() }
+    const { agents } = this
+    return { catalog, agents, absences: this.#absences, settings, wallMs: clock.wallMs() }
   }
 
   /**
@@ -215,7 +235,7 @@ export class MachinePresence implements Actor {
       )
       await this.#writer.write(due)
       for (const { hostname } of due) {
-        if (catalog.machines.find(hostname).length > 0) this.#unplaced.forget(hostname)
+        if (catalog.machines.findExact(hostname).length > 0) this.#unplaced.forget(hostname)
       }
       await clock.sleep(0, signal)
     }

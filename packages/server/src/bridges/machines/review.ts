@@ -22,12 +22,23 @@ import {
   type Sight,
   type PresenceVerdict,
 } from './judgement.ts'
-import type { Sightings } from './sightings.ts'
+import type { MachineAgents } from './machine-agents.ts'
 
 /** The parts of the catalog that the bridge uses. */
 export interface MachineCatalog {
   readonly resources: Pick<Resources, 'list'>
-  readonly machines: Pick<Machines, 'hasTeams' | 'find' | 'register' | 'merge' | 'remove'>
+  readonly machines: Pick<
+    Machines,
+    | 'hasTeams'
+    | 'nameOf'
+    | 'findExact'
+    | 'register'
+    | 'missedLeaves'
+    | 'addToMissedLeaves'
+    | 'merge'
+    | 'remove'
+    | 'addresses'
+  >
 }
 
 /**
@@ -51,7 +62,7 @@ export interface Review {
 
 export interface ReviewOptions {
   readonly catalog: MachineCatalog
-  readonly sightings: Sightings
+  readonly agents: MachineAgents
   readonly absences: Absences
   readonly settings: PresenceSettings
   readonly wallMs: number
@@ -92,7 +103,7 @@ export async function reviewAll(
       const hostname = properties[HOSTNAME] ?? ''
       if (hostname === '' || hostnames.has(hostname)) continue
       hostnames.add(hostname)
-      const parts = review(hostname, catalog.machines.find(hostname), options)
+      const parts = review(hostname, catalog.machines.findExact(hostname), options)
       for (const part of parts) subjects.add(subjectOf(part))
       if (parts.some(({ state }) => isOnline(state))) fleet.online += 1
       else if (parts.some(({ state }) => hasDiedLately(state, options.wallMs)))
@@ -155,12 +166,12 @@ function tasksOf({ hostname, ns, verdict, state: { revision } }: Reviewed): read
 
 function sightOf(
   part: Pick<Task, 'hostname' | 'ns'>,
-  { sightings, absences }: Pick<ReviewOptions, 'sightings' | 'absences'>,
+  { agents, absences }: Pick<ReviewOptions, 'agents' | 'absences'>,
 ): Sight {
-  const sighting = sightings.of(part.hostname)
+  const sightings = agents.of(part.hostname)
   const subject = subjectOf(part)
-  if (!sighting) return { kind: 'absent', forMs: absences.absent(subject) }
-  if (sighting.isHeld) {
+  if (sightings.length === 0) return { kind: 'absent', forMs: absences.absent(subject) }
+  if (sightings.every(({ isHeld }) => isHeld)) {
     // It is unknown how long the machine has been silent, so it gets a grace period when protection
     // ends.
     absences.forget(subject)

@@ -11,7 +11,7 @@ import type {
   ShownInstance,
 } from '../../instances/index.ts'
 import { MACHINE_SERVICE } from '@rollcall/protocol'
-import { Serial } from '@rollcall/runtime'
+import { getOrAdd, removeFrom, Serial } from '@rollcall/runtime'
 
 export type SeenPlane = Pick<InstancePlane, 'elsewhere' | 'subscribe' | 'snapshot'>
 
@@ -19,6 +19,8 @@ export interface SightingsOptions {
   readonly plane: SeenPlane
   /** Called for each machine that appears. */
   readonly onAppeared: (shown: ShownInstance) => void
+  /** Called for each machine that appears, or whose instance changes. */
+  readonly onChanged?: (hostname: string) => void
 }
 
 /** The last known instance of a machine in one env and zone. */
@@ -37,6 +39,8 @@ export class Sightings {
   readonly #options: SightingsOptions
   /** The sightings by hostname. A machine is rarely in more than one env or zone. */
   readonly #seen = new Map<string, readonly Sighting[]>()
+  /** The hostnames that have uppercase letters, by their lowercase form. */
+  readonly #spellings = new Map<string, Set<string>>()
   readonly #subscriptions = new Map<string, () => void>()
   readonly #following = new Serial()
 
@@ -102,6 +106,17 @@ export class Sightings {
     return places?.find(({ isHeld }) => !isHeld) ?? places?.[0]
   }
 
+  /** Returns the instances of a machine in all envs and zones. */
+  allOf(hostname: string): readonly Sighting[] {
+    return this.#seen.get(hostname) ?? []
+  }
+
+  /** Returns the machines that have an instance, and have this hostname in any letter case. */
+  spellingsOf(hostname: string): readonly string[] {
+    const lower = hostname.toLowerCase()
+    return [...(this.#seen.has(lower) ? [lower] : []), ...(this.#spellings.get(lower) ?? [])]
+  }
+
   #change({ changed }: ServiceChanges): void {
     for (const [entry, reason] of changed) {
       if (reason === undefined && !entry.homeZone && entry.isShown()) this.#put(entry)
@@ -116,14 +131,20 @@ export class Sightings {
     // Copy `isHeld` now. An instance stops being held as soon as it is removed, which may be before
     // its removal is reported.
     this.#seen.set(id, [...others, { shown, isHeld: heldSinceMs > 0 }])
+    const lower = id.toLowerCase()
+    if (lower !== id) getOrAdd(this.#spellings, lower, () => new Set<string>()).add(id)
     if (!known) this.#options.onAppeared(shown)
+    this.#options.onChanged?.(id)
   }
 
   #take(gone: SightingPlace): void {
     const known = this.#seen.get(gone.id) ?? []
     const left = known.filter(({ shown }) => !isSamePlace(shown, gone))
-    if (left.length === 0) this.#seen.delete(gone.id)
-    else this.#seen.set(gone.id, left)
+    if (left.length > 0) this.#seen.set(gone.id, left)
+    else {
+      this.#seen.delete(gone.id)
+      removeFrom(this.#spellings, gone.id.toLowerCase(), gone.id)
+    }
   }
 }
 

@@ -9,13 +9,14 @@ import { unlessBug, type ErrorCode, type RegistryError } from '@rollcall/protoco
 import { chunksOf, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import type { ShownInstance } from '../../instances/index.ts'
 import type { Absences } from './absences.ts'
+import { addressReportOf } from './address-report.ts'
 import { STATUS, writtenBy } from './judgement.ts'
 import { subjectOf, type MachineCatalog, type Task } from './review.ts'
 
-/** A machine that is in no namespace. */
+/** A machine that is in no namespace (`register`), or lacks its `missedLeaves` (`place`). */
 export interface NewMachine {
   readonly hostname: string
-  readonly verdict: 'register'
+  readonly verdict: 'register' | 'place'
   readonly shown: ShownInstance
 }
 
@@ -27,17 +28,17 @@ export interface PresenceWriterOptions {
 }
 
 /** Commits that are sent together share a write to the disk. */
-const AT_ONCE = 32
+export const AT_ONCE = 32
 
 /** These errors mean that another write came first, so they are ignored. */
-const LATE: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+export const LATE: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'revision_conflict',
   'resource_not_found',
   'already_exists',
 ])
 
 /** These errors would affect the next write, too. The next review tries again. */
-const NOT_NOW: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+export const NOT_NOW: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'unavailable',
   'generation_changed',
   'outcome_unknown',
@@ -76,11 +77,15 @@ export class PresenceWriter {
   async #do(task: Task | NewMachine): Promise<string> {
     const { machines, absences, clock, log } = this.#options
     const { hostname, verdict } = task
-    if (verdict === 'register') await machines.register(hostname, propertiesOf(task.shown))
+    if (task.verdict === 'register') {
+      const report = addressReportOf(hostname, task.shown)
+      const properties = { ...propertiesOf(task.shown), ...(report && { ip: report.ip }) }
+      await machines.register(hostname, properties, { report })
+    } else if ('shown' in task) await machines.addToMissedLeaves(task.shown.id)
     else {
       const unlessNewer = { ns: task.ns, ifRevision: task.revision }
-      if (verdict === 'remove') await machines.remove(hostname, unlessNewer)
-      else await machines.merge(hostname, writtenBy(verdict, clock.wallMs()), unlessNewer)
+      if (task.verdict === 'remove') await machines.remove(hostname, unlessNewer)
+      else await machines.merge(hostname, writtenBy(task.verdict, clock.wallMs()), unlessNewer)
       // After its sleep, the machine gets a grace period, however long it was absent.
       if (verdict === 'wake') absences.forget(subjectOf(task))
     }

@@ -57,6 +57,14 @@ export class HostIndex implements ResourceIndex {
     return 'id' in found ? [found] : found
   }
 
+  /** Returns the other hostnames that differ from this one only in letter case, sorted. */
+  namesakes(hostname: string): readonly string[] {
+    const names = this.spelled(hostname)
+      .map(hostnameOf)
+      .filter((name) => name !== hostname && name.toLowerCase() === hostname.toLowerCase())
+    return names.length < 2 ? names : [...new Set(names)].sort()
+  }
+
   /** Returns the rows whose hostname has further labels before `end`. */
   below(end: string): ReadonlySet<ResourceRow> {
     return this.#ends.get(this.fold(end)) ?? new Set()

@@ -9,7 +9,8 @@
 import { checkLimit } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
-import { AGENT_RULE } from '../resource-types/known-types.ts'
+import { POOL_ID } from '../namespaces/namespace-record.ts'
+import { AGENT_RULE, MACHINE } from '../resource-types/known-types.ts'
 import { presentRow, type Resource, type ResourceRow } from '../resources/resource-record.ts'
 import { mergeProperties } from '../resources/resource-checks.ts'
 import { hostnameOf } from './host-index.ts'
@@ -54,8 +55,54 @@ export class MachineReads {
     this.#reads = reads
   }
 
-  /** Returns every row of a hostname. */
+  /**
+   * Returns the spelling of a hostname in the inventory: the hostname itself, unless the inventory
+   * has it only in another letter case.
+   */
+  nameOf(hostname: string): string {
+    const { hosts } = this.#core.tables
+    return hosts.rows(hostname).length > 0 ? hostname : (hosts.namesakes(hostname)[0] ?? hostname)
+  }
+
+  /** Returns the other hostnames that differ from this one only in letter case, sorted. */
+  namesakesOf(hostname: string): readonly string[] {
+    return this.#core.tables.hosts.namesakes(hostname)
+  }
+
+  /**
+   * Returns the ids of the leaves that a machine lacks only because of its spelling: it is only in
+   * the pool, and their rules match the name that its agent reports, but not its stored hostname.
+   */
+  missedLeaves(id: string): readonly string[] {
+    const { tables, placement } = this.#core
+    const hostname = this.nameOf(id)
+    if (hostname === id || tables.hosts.rows(hostname).some(({ nsId }) => nsId !== POOL_ID))
+      return []
+    const leaves = placement.matching(id, tables.namespaces)
+    return leaves
+      .filter((leaf) => leaf.id !== POOL_ID && !placement.finds(leaf.match, hostname))
+      .map((leaf) => leaf.id)
+  }
+
+  /** Yields the rows of all machines. The caller may pause, and then misses concurrent changes. */
+  *all(): Generator<Resource, void, undefined> {
+    const { resources, namespaces } = this.#core.tables
+    for (const nsId of Array.from(resources.namespacesOf(MACHINE))) {
+      const node = namespaces.get(nsId)
+      if (!node) continue
+      const path = namespaces.path(node)
+      for (const row of Array.from(resources.rows(MACHINE, nsId)))
+        yield presentRow(row, path, row.revision)
+    }
+  }
+
+  /** Returns every row of the machine that a hostname refers to; see `nameOf`. */
   find(hostname: string, viewer?: PathRights): readonly Resource[] {
+    return this.findExact(this.nameOf(hostname), viewer)
+  }
+
+  /** Returns every row with exactly this hostname. */
+  findExact(hostname: string, viewer?: PathRights): readonly Resource[] {
     const rows = this.#seen(this.#core.tables.hosts.rows(hostname), viewer)
     return rows.map((row) => this.#present(row))
   }
@@ -134,14 +181,15 @@ export class MachineReads {
    * Returns a machine's namespaces and the agent rules in them. For a new machine, uses the
    * namespaces in which it would be placed. Throws `limit_exceeded`.
    */
-  agentRules(hostname: string, viewer?: Pick<PathRights, 'mayWrite'>): AgentRules {
+  agentRules(id: string, viewer?: Pick<PathRights, 'mayWrite'>): AgentRules {
+    const hostname = this.nameOf(id)
     const { tables, placement } = this.#core
     const { namespaces, resources, hosts } = tables
     const rows = hosts.rows(hostname)
     const places = (
       rows.length > 0
-        ? rows.map(({ nsId }) => nsId)
-        : placement.of(hostname, namespaces).map(({ id }) => id)
+        ? [...rows.map(({ nsId }) => nsId), ...this.missedLeaves(id)]
+        : placement.of(hostname, namespaces).map((leaf) => leaf.id)
     )
       .sort()
       .map((nsId) => ({ nsId, hostname }))

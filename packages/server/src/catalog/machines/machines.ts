@@ -19,6 +19,7 @@ import { mergeProperties } from '../resources/resource-checks.ts'
 import type { Patch } from '../resources/resource-writes.ts'
 import type { RowWrite } from '../resources/row-attempt.ts'
 import { drawUuid } from '../uuid.ts'
+import { AgentAddresses, type AddressReport } from './agent-addresses.ts'
 import { claimsOf, type HostClaimOptions } from './host-claims.ts'
 import { MachineReads } from './machine-reads.ts'
 
@@ -32,10 +33,12 @@ interface SomeRows {
 
 /** Machines by hostname. A machine has a row in each namespace that contains it. */
 export class Machines extends MachineReads {
+  readonly addresses: AgentAddresses
   readonly #parts: RowParts
 
   constructor(parts: RowParts) {
     super(parts.core, parts.reads)
+    this.addresses = new AgentAddresses(parts)
     this.#parts = parts
   }
 
@@ -47,25 +50,40 @@ export class Machines extends MachineReads {
   /**
    * Adds a machine to every leaf whose `match` rule matches its hostname, or to the pool if none
    * does. A machine that is already in the tree is left unchanged. Returns the ids of its rows by
-   * namespace path.
+   * namespace path. `report` is the agent's report from which the `ip` was taken.
    */
   async register(
     hostname: string,
     properties: Properties,
-    { idempotency }: WriteOptions = {},
+    { idempotency, report }: WriteOptions & { readonly report?: AddressReport | undefined } = {},
   ): Promise<
     WriteOutcome & { readonly places: ReadonlyMap<string, string>; readonly created: boolean }
   > {
-    const known = this.find(hostname)
+    const known = this.findExact(hostname)
     if (known.length > 0) {
       const { revision } = this.#parts.core.view
       return { places: placesOf(known), created: false, revision, isBehind: false }
     }
+    const origin = report ? [this.addresses.recordOf(report)] : []
     // Answers are stored as JSON for repeated requests, and JSON has no maps.
     const { resources, ...written } = await this.#parts.idempotent.once(idempotency, (receipt) =>
-      this.#place(hostname, properties, receipt),
+      this.#place(hostname, properties, [...receipt, ...origin]),
     )
     return { ...written, places: placesOf(resources) }
+  }
+
+  /** Copies the machine of an agent from the pool into its `missedLeaves`. */
+  async addToMissedLeaves(id: string): Promise<ResourceWritten> {
+    return this.#write([this.nameOf(id)], {}, (draft) =>
+      this.#asSeen(this.nameOf(id)).flatMap((row) =>
+        this.missedLeaves(id).map((leaf) =>
+          draft.add(leaf, {
+            id: drawUuid(this.#parts.core.options.random),
+            properties: row.properties,
+          }),
+        ),
+      ),
+    )
   }
 
   /** Returns the paths at which `register` would place each hostname if it were new. */

@@ -13,8 +13,8 @@ export const MachinesSchema = closedObject({
   presence: toggle({
     default: true,
     description:
-      'Updates the `status` of `machine` resources. A machine is `online` while the instance of `infra.machine` with the same name is registered, and `dead` once that instance has been absent for `machines.deadAfterMs`. The node never changes the status `offline`, which an operator sets.',
-    changing: 'When false, only clients change the status of machines.',
+      'Updates the `status` of `machine` resources. A machine is `online` while the instance of `infra.machine` with the same name is registered, and `dead` once that instance has been absent for `machines.deadAfterMs`. The node never changes the status `offline`, which an operator sets. Also updates an `ip` that came from the agent.',
+    changing: 'When false, only clients change the status and the `ip` of machines.',
   }),
   register: toggle({
     default: true,

@@ -8,7 +8,13 @@ import { invalidArgument, isAtOrBelow, RegistryError } from '@rollcall/protocol'
 import { inSlices, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { URGENT } from '../../http/order/urgent-routes.ts'
-import { reportedIps, type Operations, type ShownInstance } from '../../operations/index.ts'
+import {
+  HOSTNAME,
+  isSameMachine,
+  reportedIps,
+  type Operations,
+  type ShownInstance,
+} from '../../operations/index.ts'
 import { FormFields } from '../shared/requests/form-fields.ts'
 import { jsonListPieces } from '../shared/answers/long-text.ts'
 import { Body, propertiesOf } from '../shared/requests/json-body.ts'
@@ -24,7 +30,12 @@ export function addAgentWrites(api: FastifyInstance): void {
     const machine = propertiesOf('body', body ?? {})
     const hostname = requiredHostname(machine)
     const { properties: given } = resourceOf(machine)
-    const { places } = await machines.register(hostname, asMachine(withIp(given)))
+    // The inventory may have the machine in another letter case.
+    const known = machines
+      .find(hostname)
+      .find((row) => isSameMachine(row.properties, given['sn'] ?? ''))
+    const name = known?.properties[HOSTNAME] ?? hostname
+    const { places } = await machines.register(name, asMachine(withIp(given)))
     operations.machineReports.renew(hostname)
     const ids = Array.from(places, ([path, id]) => [nsOf(path, namespaces), id] as const)
     return sendData(reply, Object.fromEntries(ids))

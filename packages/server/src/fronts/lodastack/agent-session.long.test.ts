@@ -290,3 +290,13 @@ test.each<[string, unknown, string]>([
   const message = expect.stringContaining(msg)
   expect(await s.json('POST /agent/ns', body)).toEqual({ status: 400, data: null, msg: message })
 })
+
+test('gets the namespaces of its machine if the inventory has another letter case', async () => {
+  await using s = await setUpAgent()
+  await s.add('all.p.loda', 'machine', { hostname: 'WEB-1', sn: 'SN1' })
+  expect(Object.keys(await s.boot())).toEqual(['all.p.loda'])
+  await s.report(reportOf('web-1'))
+  expect(await s.list('all.p.loda', 'machine')).toMatchObject([{ hostname: 'WEB-1' }])
+  expect(await s.list('web.p.loda', 'machine')).toEqual([])
+  expect(Object.keys(await s.register({ hostname: 'web-1', sn: 'SN2' }))).toContain('web.p.loda')
+})

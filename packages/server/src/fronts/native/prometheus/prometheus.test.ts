@@ -204,3 +204,16 @@ test('an auxiliary port stays the same target, for those who may read its servic
   expect((await t.api('GET /services/web', ROOT)).text).not.toContain('9090')
   expect(await t.ids('', as('web'))).toBe('a b m1:9090')
 })
+
+test('a machine is one target if its agent reports the hostname in another letter case', async () => {
+  await using t = await setUp()
+  await t.put('infra.machine', 'M1', { addresses: [], metadata: { addresses: '10.0.0.9' } })
+  await t.put('infra.machine', 'M2', { addresses: [], metadata: { addresses: '10.0.0.2' } })
+  const machines = 'kind=machines&port=9100'
+  expect((await t.ids(machines)).split(' ').sort()).toEqual(['M1', 'M2', 'm1', 'm3'])
+  for (const prefix of ['m2', 'M2']) {
+    expect(await t.groups(`${machines}&ns=pool&prefix=${prefix}`)).toMatchObject([
+      { targets: ['10.0.0.2:9100'], labels: { __meta_rollcall_status: 'up' } },
+    ])
+  }
+})

@@ -138,7 +138,7 @@ export async function machinesOf(reading: TargetsRequest): Promise<Subject[]> {
   const resources = await resourcesOf(reading)
   const machines = new Map<string, Subject>()
   const add = (key: string, subject: Subject, rows: readonly Resource[] = []): void => {
-    if (subject.id.startsWith(prefix) && !machines.has(key))
+    if ([subject.id, key].some((name) => name.startsWith(prefix)) && !machines.has(key))
       machines.set(key, asMachine(subject, rows))
   }
   // The right to read the namespace tree is enough to see the machines in it.
@@ -146,13 +146,24 @@ export async function machinesOf(reading: TargetsRequest): Promise<Subject[]> {
     ? operations.machineReports.envs()
     : instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })
   const isSkipped = envs === undefined
+  const unlisted: Subject[] = []
   for (const found of envs?.filter((each) => env === '*' || each.env === env) ?? []) {
     for (const shown of instances.snapshot({ env: found.env, service: MACHINE_SERVICE })
       .instances) {
       if (shown.homeZone) add(`${shown.id} ${shown.zone}`, subjectOf(shown, []))
+      else if (!resources.has(shown.id)) unlisted.push(subjectOf(shown, []))
       else add(shown.id, subjectOf(shown, []), resources.get(shown.id))
       if (slices.isOver()) await slices.pause()
     }
+  }
+  // The inventory may have a hostname in another letter case. Its exact agent has come first.
+  for (const subject of unlisted) {
+    const [row] = resources.size > 0 ? operations.catalog.machines.find(subject.id) : []
+    const name = row?.properties[HOSTNAME] ?? subject.id
+    const isFree = (machines.get(name)?.id ?? subject.id) === subject.id
+    if (isFree) add(name, subject, resources.get(name))
+    else add(subject.id, subject)
+    if (slices.isOver()) await slices.pause()
   }
   const { zone } = instances.place
   for (const [id, rows] of env === '*' ? resources : []) {
