@@ -63,7 +63,14 @@ describe('an ip that came from the agent', () => {
     const s = await setUpAgents()
     const atMs = s.clock.wallMs() - 1
     await s.runs('pay-1', '10.0.0.2')
-    const older = { ...PAY, ip: '10.0.0.1', atMs, isReachable: true, isListedIn: () => false }
+    const older = {
+      ...PAY,
+      id: 'pay-1',
+      ip: '10.0.0.1',
+      atMs,
+      isReachable: true,
+      isListedIn: () => false,
+    }
     expect(s.catalog.machines.addresses.plan(older, () => false)).toBeUndefined()
     await s.pass(300_000)
     expect(s.catalog.machines.addresses.plan(older, () => false)).toBeDefined()
@@ -73,7 +80,13 @@ describe('an ip that came from the agent', () => {
     const s = await setUpAgents()
     await s.runs('pay-1', '10.0.0.1')
     const { addresses } = s.catalog.machines
-    const report = { ...PAY, ip: '10.0.0.7', atMs: s.clock.wallMs(), isReachable: true }
+    const report = {
+      ...PAY,
+      id: 'pay-1',
+      ip: '10.0.0.7',
+      atMs: s.clock.wallMs(),
+      isReachable: true,
+    }
     const late = addresses.plan({ ...report, isListedIn: () => false }, () => false)
     if (!late) expect.fail('a new address is a change')
     await s.runs('pay-1', '10.0.0.2')

@@ -11,7 +11,7 @@ import type { AddressReport } from '../../catalog/index.ts'
 import { reportedAddresses, wallMsOf, type ShownInstance } from '../../instances/index.ts'
 
 type Metadata = Readonly<Record<string, string>>
-type Addresses = Omit<AddressReport, 'hostname' | 'atMs'>
+type Addresses = Omit<AddressReport, 'hostname' | 'id' | 'atMs'>
 
 /** Every review reads all agents, and their metadata rarely changes. */
 const PARSED = new WeakMap<Metadata, Addresses>()
@@ -22,13 +22,13 @@ const PARSED = new WeakMap<Metadata, Addresses>()
  */
 export function addressReportOf(
   hostname: string,
-  { record }: ShownInstance,
+  { id, record }: ShownInstance,
 ): AddressReport | undefined {
   const { metadata, contentVersion } = record.content
   if (metadata['ip'] !== undefined) return undefined
   const addresses = getOrAdd(PARSED, metadata, () => addressesOf(metadata))
   if (addresses.ip === '') return undefined
-  return { ...addresses, hostname, atMs: wallMsOf(contentVersion) }
+  return { ...addresses, hostname, id, atMs: wallMsOf(contentVersion) }
 }
 
 function addressesOf(metadata: Metadata): Addresses {

@@ -45,6 +45,15 @@ describe('a hostname in another letter case', () => {
     expect(s.rows('web-4')[1]).toEqual({ hostname: 'WEB-4', rack: 'r1', status: 'online' })
   })
 
+  test('stays online if a node of an earlier release registers its agent again', async () => {
+    const s = await setUpAgents({ deadAfterMs: 5_000 })
+    await s.add('a', { hostname: 'WEB-4' })
+    await s.runs('web-4', '10.0.0.4')
+    await s.addAsEarlierRelease({ hostname: 'web-4', ip: '10.0.0.4', status: 'online' })
+    await s.pass(MINUTE_MS / 2)
+    expect([s.statuses('WEB-4'), await s.risks()]).toEqual([['online'], [PAIR]])
+  })
+
   test('is the same machine if the instance with the previous name has its address', async () => {
     const s = await setUpAgents()
     await s.runs('WEB-4', '10.0.0.4')

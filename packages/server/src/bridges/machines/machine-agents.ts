@@ -13,9 +13,9 @@ import type { Sighting, Sightings } from './sightings.ts'
 
 export class MachineAgents {
   readonly #sightings: Sightings
-  readonly #machines: Pick<Machines, 'nameOf'>
+  readonly #machines: Pick<Machines, 'nameOf' | 'addresses'>
 
-  constructor(sightings: Sightings, machines: Pick<Machines, 'nameOf'>) {
+  constructor(sightings: Sightings, machines: Pick<Machines, 'nameOf' | 'addresses'>) {
     this.#sightings = sightings
     this.#machines = machines
   }
@@ -30,8 +30,7 @@ export class MachineAgents {
     return ownAddresses(other).some((ip) => own.includes(ip)) ? name : id
   }
 
-  /** Returns the instances of a machine in the inventory. */
-  of(hostname: string): Sighting[] {
+  #of(hostname: string): Sighting[] {
     return this.#sightings
       .spellingsOf(hostname)
       .filter((id) => id === hostname || this.hostnameOf(id) === hostname)
@@ -39,11 +38,21 @@ export class MachineAgents {
   }
 
   /**
+   * Returns the instances of a machine, or else those of its last agent. A node of an earlier
+   * release registers the agent `web-4` beside `WEB-4`, which must not then be declared dead.
+   */
+  of(hostname: string): readonly Sighting[] {
+    const own = this.#of(hostname)
+    const last = own.length > 0 ? undefined : this.#machines.addresses.agentOf(hostname)
+    return last === undefined ? own : this.#sightings.allOf(last)
+  }
+
+  /**
    * Returns what the agents of a machine report. Agents in several envs or zones may claim one
    * hostname. If they disagree, none of them is believed.
    */
   reportOf(hostname: string): AddressReport | undefined {
-    const reports = this.of(hostname)
+    const reports = this.#of(hostname)
       .filter(({ isHeld }) => !isHeld)
       .map(({ shown }) => addressReportOf(hostname, shown))
     const [first] = reports

@@ -18,7 +18,7 @@ import type { RowParts } from '../resources/row-writer.ts'
 import { agentKey, type AgentRecord } from './ip-origin.ts'
 
 /** What the agent of a machine reports. */
-export interface AddressReport extends Pick<AgentRecord, 'ip' | 'atMs'> {
+export interface AddressReport extends Pick<AgentRecord, 'id' | 'ip' | 'atMs'> {
   /** The name of the machine in the inventory. */
   readonly hostname: string
   /** False while the machine's network is down. Such a report replaces no earlier report. */
@@ -124,6 +124,11 @@ export class AgentAddresses {
     await this.#commit(writes)
   }
 
+  /** Returns the name of the agent whose report was last stored for a machine. */
+  agentOf(hostname: string): string | undefined {
+    return this.#parts.core.tables.agents.get(hostname)?.id
+  }
+
   /** Returns the operation that stores a report. */
   recordOf(report: AddressReport): Operation {
     return put(report, this.#parts.core.tables.hosts.namesakes(report.hostname).length > 0)
@@ -171,6 +176,6 @@ interface RecordWrite {
   readonly operation: Operation
 }
 
-function put({ hostname, ip, atMs }: AddressReport, hasNamesake: boolean): Operation {
-  return putRecord(agentKey(hostname), { ip, atMs, hasNamesake } satisfies AgentRecord)
+function put({ hostname, id, ip, atMs }: AddressReport, hasNamesake: boolean): Operation {
+  return putRecord(agentKey(hostname), { id, ip, atMs, hasNamesake } satisfies AgentRecord)
 }

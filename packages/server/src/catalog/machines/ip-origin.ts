@@ -21,6 +21,8 @@ import type { ViewTables } from '../view/tables.ts'
 import { hostnameOf } from './host-index.ts'
 
 export const AgentRecord = Type.Object({
+  /** The hostname as the agent spells it. */
+  id: Type.String(),
   /** The agent's addresses, in the form of the property `ip`. */
   ip: Type.String(),
   /** When the agent reported them, in epoch milliseconds. */
@@ -45,8 +47,8 @@ export class AgentTable implements Reducer {
   readonly #records = new Map<string, StoredAgentRecord>()
 
   put({ key, value, modRevision: revision }: KeyValue): void {
-    const { ip, atMs, hasNamesake } = decodeJson(value) as AgentRecord
-    this.#records.set(key.slice(PREFIX.length), { ip, atMs, hasNamesake, revision })
+    const { id, ip, atMs, hasNamesake } = decodeJson(value) as AgentRecord
+    this.#records.set(key.slice(PREFIX.length), { id, ip, atMs, hasNamesake, revision })
   }
 
   delete(key: string): void {
