@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { setUpAgents } from './testing/agents.ts'
+import { setUpAgents } from '../../testing/catalog/machine-agents.ts'
 
 const PAY = { hostname: 'pay-1' }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { MachineReports } from './machine-reports.ts'
-import { setUpAgents } from './testing/agents.ts'
+import { setUpAgents } from '../../testing/catalog/machine-agents.ts'
 import { MINUTE_MS } from './testing/set-up.ts'
 
 const PAIR =

@@ -15,10 +15,10 @@ import { decodeJson } from '../engine/json-value.ts'
 import { FAMILY } from '../key-schema.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceRow } from '../resources/resource-record.ts'
+import type { ResourceTable } from '../resources/resource-table.ts'
 import type { DraftRow, RowChange } from '../resources/row-draft.ts'
 import type { Reducer } from '../view/reducer.ts'
-import type { ViewTables } from '../view/tables.ts'
-import { hostnameOf } from './host-index.ts'
+import { hostnameOf, type HostIndex } from './host-index.ts'
 
 export const AgentRecord = Type.Object({
   /** The hostname as the agent spells it. */
@@ -75,13 +75,19 @@ export class AgentTable implements Reducer {
   }
 }
 
+interface MachineTables {
+  readonly resources: ResourceTable
+  readonly hosts: HostIndex
+  readonly agents: AgentTable
+}
+
 /**
  * Marks the row of a change if its `ip` is from a user. A value that the row already had keeps its
  * origin, also if the row is moved or renamed. A user who writes the agent's last report returns
  * the value to the agent.
  */
 export function withIpOrigin(
-  { resources, hosts, agents }: ViewTables,
+  { resources, hosts, agents }: MachineTables,
   change: RowChange,
   { isByUser = false }: { readonly isByUser?: boolean },
 ): RowChange {

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { FAMILY, keyOfPrimary, rowKey } from '../../../catalog/key-schema.ts'
-import { POOL_ID } from '../../../catalog/namespaces/namespace-record.ts'
-import { encodeResource, type Properties } from '../../../catalog/resources/resource-record.ts'
-import { findInInventory } from '../../../node/checks/inventory.ts'
-import { setUp } from './set-up.ts'
+import { FAMILY, keyOfPrimary, rowKey } from '../../catalog/key-schema.ts'
+import { POOL_ID } from '../../catalog/namespaces/namespace-record.ts'
+import { encodeResource, type Properties } from '../../catalog/resources/resource-record.ts'
+import { findInInventory } from '../../node/checks/inventory.ts'
+import { setUp } from '../../bridges/machines/testing/set-up.ts'
 
 interface AgentOptions {
   readonly env?: string
