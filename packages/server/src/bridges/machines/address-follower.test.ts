@@ -28,14 +28,17 @@ describe('an ip that came from the agent', () => {
     expect(s.ips('pay-1')).toEqual(['10.0.0.2', '10.0.0.2', '10.0.0.2'])
   })
 
-  test('follows if the machine was registered before its network was up', async () => {
-    const s = await setUpAgents()
-    s.report('pay-1', '127.0.0.1')
-    while (s.rows('pay-1').length === 0) await s.clock.advance(100)
-    expect(s.origins('pay-1')).toEqual([true])
-    await s.runs('pay-1', '10.0.0.1')
-    expect(s.ips('pay-1')).toEqual(['10.0.0.1'])
-  })
+  test.each(['127.0.0.1', '172.17.0.1'])(
+    'follows if the agent had only %s at first',
+    async (ip) => {
+      const s = await setUpAgents()
+      s.report('pay-1', ip, { metadata: { 'rollcall.bridges': '172.17.0.1/16' } })
+      while (s.rows('pay-1').length === 0) await s.clock.advance(100)
+      expect([s.ips('pay-1'), s.origins('pay-1')]).toEqual([['127.0.0.1'], [true]])
+      await s.runs('pay-1', '10.0.0.1')
+      expect(s.ips('pay-1')).toEqual(['10.0.0.1'])
+    },
+  )
 
   test('stays while the agent has only loopback or bridges, and omits bridges', async () => {
     const s = await setUpAgents()

@@ -86,8 +86,9 @@ describe('two machines stay apart', () => {
     ['WEB-4', [PAIR]],
   ])('if %s and web-4 each have an agent', async (other, risks) => {
     const s = await setUpAgents()
-    await s.runs('web-4', '10.0.0.1')
-    await s.runs(other, '10.0.0.2')
+    const metadata = { 'rollcall.bridges': '172.17.0.1/16' }
+    await s.runs('web-4', '10.0.0.1,172.17.0.1', { metadata })
+    await s.runs(other, '10.0.0.2,172.17.0.1', { metadata })
     expect([s.ips('web-4'), s.ips(other)]).toEqual([['10.0.0.1'], ['10.0.0.2']])
     expect(await s.risks()).toEqual(risks)
   })
