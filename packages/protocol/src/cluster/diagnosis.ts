@@ -21,7 +21,6 @@ export const CHECKS = [
   'catalog',
   'etcd',
   'sessions',
-  'inventory',
   'audit',
   'backups',
   'refusals',
@@ -47,5 +46,11 @@ export const Diagnosis = Type.Object({
   nowMs: Field.Integer("The node's wall clock, in epoch milliseconds."),
   checks: Field.Array(Check, 'The completed checks. A node omits checks that do not apply to it.'),
   risks: Type.Array(Risk),
+  notes: Type.Optional(
+    Field.Array(
+      Type.String(),
+      'Findings in the inventory that may be intended, and so are no risks.',
+    ),
+  ),
 })
 export type Diagnosis = Static<typeof Diagnosis>

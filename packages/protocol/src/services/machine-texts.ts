@@ -21,5 +21,6 @@ export const MACHINE_DOUBT_TEXTS: Readonly<Record<MachineDoubt, string>> = {
   similar_name: 'Its host name matches only without the domain.',
   other_machine: 'It also has the name or address of another machine.',
   other_site: 'It has this hostname, but is registered at another site.',
+  unconfirmed_address: "The inventory has its address, but the machine's agent does not report it.",
   sent_from_machine: 'It was registered from this machine, with an address that no machine has.',
 }

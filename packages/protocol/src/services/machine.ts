@@ -14,7 +14,14 @@ const MachineGap = Type.Enum(['rights', 'catalog', 'node', 'site', 'hold'], {
 export type MachineGap = Static<typeof MachineGap>
 
 const MachineDoubt = Type.Enum(
-  ['shared_address', 'similar_name', 'other_machine', 'other_site', 'sent_from_machine'],
+  [
+    'shared_address',
+    'similar_name',
+    'other_machine',
+    'other_site',
+    'sent_from_machine',
+    'unconfirmed_address',
+  ],
   {
     description: 'Why the node cannot tell whether the instance runs on the machine.',
   },

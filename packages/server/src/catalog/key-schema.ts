@@ -44,6 +44,8 @@
  * @module
  */
 
+import { escapeName, unescapeName } from './key-escapes.ts'
+
 /** The key families in the view: the letter before the first slash. */
 export const FAMILY = {
   kv: 'k',
@@ -390,12 +392,4 @@ export const MATCH_RULES_KEY: string = `${FAMILY.host}/%match`
 
 export function hostKey(hostname: string): string {
   return `${FAMILY.host}/${escapeName(hostname)}`
-}
-
-export function escapeName(name: string): string {
-  return /[%/]/.test(name) ? name.replaceAll('%', '%25').replaceAll('/', '%2F') : name
-}
-
-export function unescapeName(escaped: string): string {
-  return escaped.includes('%') ? escaped.replaceAll('%2F', '/').replaceAll('%25', '%') : escaped
 }

@@ -28,6 +28,7 @@ export {
   reportedAddresses,
   type Bridge,
 } from './machines/reported-addresses.ts'
+export { sourceOf } from './duplicates/address-evidence.ts'
 export { fixedInstance } from './table/fixed-instance.ts'
 export { inCapitals } from './names/service-names.ts'
 export {

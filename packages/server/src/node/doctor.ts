@@ -35,7 +35,7 @@ import {
 } from './checks/certificates.ts'
 import { diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
-import { findInInventory, type InventoryParts } from './checks/inventory.ts'
+import { inventoryNotes, type InventoryParts } from './checks/inventory.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
 import {
   clockRisks,
@@ -98,14 +98,15 @@ export function openDoctor(
     () => Promise.resolve(findInCluster(config, parts)),
     () => findInRelease(folder, parts),
     () => findInSessions(parts),
-    () => findInInventory(parts),
     () => findInPrograms(parts),
     ...parts.records.probes,
   ]
   gaugeRisks(probes, parts)
   return async () => {
     const checked = checkedOf(...(await Promise.all(probes.map((probe) => probe()))))
-    return { node: config.id, nowMs: Math.round(clock.wallMs()), ...checked }
+    const notes = await inventoryNotes(parts)
+    const nowMs = Math.round(clock.wallMs())
+    return { node: config.id, nowMs, ...checked, ...(notes.length > 0 && { notes }) }
   }
 }
 

@@ -43,16 +43,19 @@ export function addDoctor(program: Command, context: CommandContext): void {
     const risks = examined.flatMap((one) => one.risks).filter(({ check }) => isWanted(check))
     const memory = isWanted('memory') ? examined.flatMap((one) => one.memory ?? []) : []
     const drainedMachines = examined.find((one) => one.drainedMachines)?.drainedMachines ?? []
+    const notes = [...new Set(examined.flatMap((one) => one.notes ?? []))]
     const { out, err } = context.io
     if (flags.json ?? wantsJson(context.env)) {
       const facts = {
         ...(memory.length > 0 && { memory }),
+        ...(notes.length > 0 && { notes }),
         ...(drainedMachines.length > 0 && { drainedMachines }),
       }
       out(jsonLine({ checks: checks.length, risks, ...facts }))
     } else {
       // Scripts read each line of stdout as a risk.
       for (const line of memory.flatMap(memoryLines)) err(line)
+      for (const note of notes) err(note)
       for (const drain of drainedMachines) err(drainedMachineText(drain))
       if (risks.length === 0) out(`No risks found in ${countText(checks.length, 'check')}.`)
       for (const { node, message } of risks) out(node === null ? message : `${node}: ${message}`)

@@ -34,6 +34,7 @@ export interface NodeExamination {
     readonly message: string
   }[]
   readonly memory?: NodeMemory | undefined
+  readonly notes?: readonly string[] | undefined
   /** Undefined if the node does not list them, or the caller may not read services. */
   readonly drainedMachines?: readonly DrainedMachine[] | undefined
 }
@@ -58,6 +59,7 @@ export async function examineNode(
     const ofUpgrade = memory ? upgradeRisks(memory) : []
     return {
       memory,
+      notes: diagnosis.notes,
       drainedMachines: await ifAnswered(client.machines.drains()),
       checks: [ANSWER, 'clocks', ...certificate.checks, ...checks],
       risks: [

@@ -141,7 +141,7 @@ function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags)
   if (addresses.length === 0)
     yield `No IP address is known to belong only to ${name}, so instances were matched only by hostname. Run an agent on the machine, or set its "ip" in the inventory.`
   if (unconfirmed)
-    yield `The inventory has ${unconfirmed.join(', ')} for ${name}, which its agent does not report. If another machine has that address now, its instances were drained too; correct "ip" in the inventory.`
+    yield `The inventory has ${unconfirmed.join(', ')} for ${name}, which its agent does not report. If another machine has that address now, its instances may be drained too; correct "ip" in the inventory.`
   if (flags.hold === undefined && holds.length === 0)
     yield `A program that registers on ${name} with a new id gets traffic. To drain it too, add --hold DURATION.`
 }

@@ -106,6 +106,11 @@ export function ClusterPage(): ReactNode {
                   <Sentence text={message} />
                 </p>
               ))}
+              {diagnosis.notes?.map((note) => (
+                <p key={note} className="soft">
+                  <Sentence text={note} />
+                </p>
+              ))}
             </Card>
           )}
         </>

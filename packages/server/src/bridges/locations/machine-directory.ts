@@ -13,6 +13,7 @@ import {
   hostKey,
   instanceKeyOf,
   reportedAddresses,
+  sourceOf,
   type Bridge,
   type InstancePlane,
   type ServiceKey,
@@ -101,21 +102,30 @@ export class MachineDirectory {
     const agent = agents[0] && fixedInstance(agents[0].instance)
     const listedName = rows[0]?.properties['hostname'] ?? agent?.id
     const reported = agents.flatMap(({ all }) => all)
-    const listed = rows.flatMap(({ properties: { ip = '' } }) => reportedAddresses({ ip }).all)
+    const isReporting = reported.some((ip) => !isOnEveryMachine(ip))
+    // A value that came from the agent may be older than its report.
+    const listed = rows
+      .filter((row) => !isReporting || this.#inventory?.isFromAgent(row) === false)
+      .flatMap(({ properties: { ip = '' } }) => reportedAddresses({ ip }).all)
+    // Behind a NAT, the agent calls from an address that it does not know.
+    const confirmed = [
+      ...reported,
+      ...agents.map(({ instance }) => sourceOf(instance.record.content)),
+    ]
     const ips = new Set([
       ...reportedAddresses({ ip: host }).all,
       ...listed,
       ...(agent ? reported : this.#rememberedOf(key)),
     ])
+    const isOwn = (ip: string): boolean => ip === key || (this.ownerOf(ip) ?? key) === key
     const shared = [...ips].filter((ip) => this.#ownersOf(ip) === undefined)
     return {
       name: listedName ?? host,
       key,
       isListed: listedName !== undefined,
-      addresses: [...ips].filter((ip) => !shared.includes(ip)),
+      addresses: [...ips].filter((ip) => !shared.includes(ip) && isOwn(ip)),
       shared,
-      unconfirmed:
-        reported.length > 0 ? [...new Set(listed)].filter((ip) => !reported.includes(ip)) : [],
+      unconfirmed: isReporting ? [...new Set(listed)].filter((ip) => !confirmed.includes(ip)) : [],
       bridges: agents.flatMap(({ bridges }) => bridges),
       agent,
     }
@@ -138,7 +148,9 @@ export class MachineDirectory {
     const owners = new Set<string>()
     for (const { key } of this.#sources.instances.agents.at(ip))
       if (owners.add(key).size > 1) return undefined
-    for (const name of this.#inventory?.namesAt(ip) ?? []) owners.add(hostKey(name))
+    // An agent that has the address now outranks one that had it when its machine went down.
+    const names = owners.size > 0 ? this.#inventory?.namesSetAt(ip) : this.#inventory?.namesAt(ip)
+    for (const name of names ?? []) owners.add(hostKey(name))
     return owners.size > 1 ? undefined : owners
   }
 }

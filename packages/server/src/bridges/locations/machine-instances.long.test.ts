@@ -155,3 +155,50 @@ test('a drain stays at its site, although another site has the same names and ad
   const machineOf = (id: string) => machines.machineOf({ env: 'default', service: 'web', id })
   expect([machineOf('far'), machineOf('by-ip')]).toEqual(['far', undefined])
 })
+
+test.each([
+  {
+    source: IP,
+    agentSource: '2001:db8::7',
+    verdict: 'unconfirmed_address',
+    unconfirmed: [IP, '192.0.2.100'],
+  },
+  {
+    source: '2001:db8::7',
+    agentSource: '2001:db8::7',
+    verdict: 'on',
+    unconfirmed: [IP, '192.0.2.100'],
+  },
+  { source: IP, agentSource: IP, verdict: 'on', unconfirmed: ['192.0.2.100'] },
+])(
+  'an address that only the inventory has gives "$verdict" for a registration from $source, if the agent calls from $agentSource',
+  async ({ source, agentSource, verdict, unconfirmed }) => {
+    await using s = await setUp()
+    const agent = request(MACHINE_SERVICE, 'pay-7', { metadata: { addresses: '2001:db8::7' } })
+    s.plane.register({ ...agent, protocol: 'native', address: agentSource })
+    s.plane.register({ ...request('web', 'a', at(IP)), protocol: 'native', address: source })
+
+    const view = await s.get('pay-7')
+
+    expect([verdictsOf(view), view.unconfirmed]).toEqual([verdict, unconfirmed])
+  },
+)
+
+test('an address that came from an agent belongs to the machine that reports it now', async () => {
+  await using s = await setUp()
+  const report = { id: 'old', hostname: 'old', ip: '10.0.0.1', atMs: 1, isReachable: true }
+  await s.machines.register(
+    'old',
+    { ip: report.ip },
+    { report: { ...report, isListedIn: () => true } },
+  )
+  const addressesOf = async (name: string) => (await s.get(name)).addresses
+  expect(await addressesOf('old')).toEqual(['10.0.0.1'])
+
+  s.register(MACHINE_SERVICE, 'new', { metadata: { addresses: '10.0.0.1' } })
+  expect([await addressesOf('old'), await addressesOf('new')]).toEqual([[], ['10.0.0.1']])
+
+  s.plane.cancel(request(MACHINE_SERVICE, 'new', {}).ref)
+  s.register(MACHINE_SERVICE, 'old', { metadata: { addresses: '10.0.0.2' } })
+  expect(await addressesOf('old')).toEqual(['10.0.0.2'])
+})

@@ -81,8 +81,13 @@ export function runsOn(
     return other.isListed && other.key !== machine.key
   }
   const hasOtherMachine = (): boolean => clues.hosts.some(isOther)
-  if (keys.some((key) => identifies(key, machine)))
-    return hasOtherMachine() ? 'other_machine' : true
+  const matches = keys.filter((key) => identifies(key, machine))
+  if (matches.length > 0) {
+    if (hasOtherMachine()) return 'other_machine'
+    // Whoever sends from an address that the agent lacks has probably taken that address over.
+    const isTakenOver = [...matches, clues.source].every((key) => machine.unconfirmed.includes(key))
+    return isTakenOver ? 'unconfirmed_address' : true
+  }
   const isSent = isSentFrom(clues, machine, directory)
   // Containers on other machines have the same addresses, so only the name can contradict this.
   if (isSent && keys.some((key) => isBehindBridge(key, machine)))
@@ -109,7 +114,7 @@ function isSentFrom(
   directory: MachineDirectory,
 ): boolean {
   if (source === '') return false
-  if (machine.addresses.includes(source)) return true
+  if (machine.addresses.includes(source)) return !machine.unconfirmed.includes(source)
   return hostKey(directory.machineOfNode(node)) === machine.key && isBehindBridge(source, machine)
 }
 

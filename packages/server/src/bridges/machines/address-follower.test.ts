@@ -104,7 +104,7 @@ describe('an ip that came from the agent', () => {
     const schema = { properties: { ip: { pattern: '^[^,]*$' } } }
     await s.catalog.types.put('machine', { primaryKey: 'hostname', schema })
     await s.runs('pay-1', '10.0.0.2,10.0.0.3')
-    expect(await s.risks()).toEqual([expect.stringContaining('the node has not written')])
+    expect(await s.notes()).toEqual([expect.stringContaining('the node has not written')])
     await s.runs('pay-1', '10.0.0.2')
     expect(s.ips('pay-1')).toEqual(['10.0.0.2'])
   })
@@ -135,12 +135,12 @@ describe('an ip that a user has set', () => {
     const s = await setUpAgents()
     await s.add('a', { ...PAY, ip: '10.0.0.1' })
     await s.runs('pay-1', '10.0.0.1')
-    expect(await s.risks()).toEqual([])
+    expect(await s.notes()).toEqual([])
     await s.catalog.resources.move({ type: 'machine', ids: [s.idOf('pay-1')], from: 'a', to: 'b' })
     expect(s.catalog.machines.namesSetAt('10.0.0.1')).toEqual(['pay-1'])
     await s.runs('pay-1', '10.0.0.2')
     expect([s.ips('pay-1'), s.origins('pay-1')]).toEqual([['10.0.0.1'], [false]])
-    expect(await s.risks()).toEqual([
+    expect(await s.notes()).toEqual([
       `The machine "pay-1" in "b" has the ip 10.0.0.1, but its agent reports 10.0.0.2; if the agent is right, run "rollcall resource set machine ${s.idOf('pay-1')} ip=10.0.0.2".`,
     ])
   })
@@ -168,7 +168,7 @@ describe('an ip that a user has set', () => {
       const s = await setUpAgents()
       await s.add('a', { ...PAY, ip })
       await s.runs('pay-1', '10.0.0.1,10.0.0.2')
-      expect([s.ips('pay-1'), await s.risks()]).toEqual([[ip], []])
+      expect([s.ips('pay-1'), await s.notes()]).toEqual([[ip], []])
     },
   )
 })
@@ -199,7 +199,7 @@ test('a row without an ip gets none', async () => {
   const s = await setUpAgents()
   await s.add('a', PAY)
   await s.runs('pay-1', '10.0.0.1')
-  expect([s.rows('pay-1'), await s.risks()]).toEqual([[{ ...PAY, status: 'online' }], []])
+  expect([s.rows('pay-1'), await s.notes()]).toEqual([[{ ...PAY, status: 'online' }], []])
 })
 
 test("the ip of lodastack's agent changes only with its reports", async () => {

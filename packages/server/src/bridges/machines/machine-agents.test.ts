@@ -51,7 +51,7 @@ describe('a hostname in another letter case', () => {
     await s.runs('web-4', '10.0.0.4')
     await s.addAsEarlierRelease({ hostname: 'web-4', ip: '10.0.0.4', status: 'online' })
     await s.pass(MINUTE_MS / 2)
-    expect([s.statuses('WEB-4'), await s.risks()]).toEqual([['online'], [PAIR]])
+    expect([s.statuses('WEB-4'), await s.notes()]).toEqual([['online'], [PAIR]])
   })
 
   test('is the same machine if the instance with the previous name has its address', async () => {
@@ -84,13 +84,13 @@ describe('two machines stay apart', () => {
   test.each([
     ['web.4', []],
     ['WEB-4', [PAIR]],
-  ])('if %s and web-4 each have an agent', async (other, risks) => {
+  ])('if %s and web-4 each have an agent', async (other, notes) => {
     const s = await setUpAgents()
     const metadata = { 'rollcall.bridges': '172.17.0.1/16' }
     await s.runs('web-4', '10.0.0.1,172.17.0.1', { metadata })
     await s.runs(other, '10.0.0.2,172.17.0.1', { metadata })
     expect([s.ips('web-4'), s.ips(other)]).toEqual([['10.0.0.1'], ['10.0.0.2']])
-    expect(await s.risks()).toEqual(risks)
+    expect(await s.notes()).toEqual(notes)
   })
 
   test('if an earlier release has stored both, until one is deleted', async () => {
@@ -100,7 +100,7 @@ describe('two machines stay apart', () => {
     await s.runs('web-4', '10.0.0.4')
     await s.clock.advance(12_000)
     expect([s.statuses('WEB-4'), s.statuses('web-4')]).toEqual([[undefined], ['online']])
-    expect(await s.risks()).toEqual([PAIR])
+    expect(await s.notes()).toEqual([PAIR])
     await s.catalog.machines.remove('web-4')
     await s.runs('web-4', '10.0.0.4')
     expect([s.inventory(), s.statuses('WEB-4')]).toEqual([['a WEB-4'], ['online']])

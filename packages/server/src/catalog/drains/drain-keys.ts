@@ -1,4 +1,5 @@
-import { escapeName, FAMILY, unescapeName } from '../key-schema.ts'
+import { escapeName, unescapeName } from '../key-escapes.ts'
+import { FAMILY } from '../key-schema.ts'
 
 export const MACHINE_DRAINS_PREFIX = `${FAMILY.machineDrain}/`
 

@@ -1,5 +1,6 @@
 /**
  * Finds the machines whose entry in the inventory contradicts their agent, or that are listed twice.
+ * Either may be intended, as with the outer address of a NAT, so these are notes and not risks.
  *
  * @module
  */
@@ -8,8 +9,6 @@ import { inSlices, type Clock } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import type { MachinePresence } from '../../bridges/index.ts'
 import { HOSTNAME, type Catalog, type Resource } from '../../catalog/index.ts'
-import type { Findings } from './findings.ts'
-import { shortened } from './programs.ts'
 
 export interface InventoryParts {
   readonly catalog: Pick<Catalog, 'machines' | 'readNow'>
@@ -17,19 +16,23 @@ export interface InventoryParts {
   readonly clock: Clock
 }
 
-export async function findInInventory(parts: InventoryParts): Promise<Findings> {
+const NOTES_MAX = 20
+
+export async function inventoryNotes(parts: InventoryParts): Promise<string[]> {
   const { catalog, clock } = parts
-  if (catalog.readNow() === undefined) return {}
-  const risks = new Set<string>()
+  if (catalog.readNow() === undefined) return []
+  const notes = new Set<string>()
   await inSlices(clock, catalog.machines.all(), (row) => {
-    for (const risk of [namesakeRisk(row, parts), addressRisk(row, parts)]) {
-      if (risk !== undefined) risks.add(risk)
+    for (const note of [namesakeNote(row, parts), addressNote(row, parts)]) {
+      if (note !== undefined) notes.add(note)
     }
   })
-  return risks.size > 0 ? { inventory: shortened('inventory', [...risks]) } : {}
+  const more = notes.size - NOTES_MAX
+  if (more <= 1) return [...notes]
+  return [...[...notes].slice(0, NOTES_MAX), `The inventory has ${more} more such cases.`]
 }
 
-function namesakeRisk({ properties }: Resource, { catalog }: InventoryParts): string | undefined {
+function namesakeNote({ properties }: Resource, { catalog }: InventoryParts): string | undefined {
   const hostname = properties[HOSTNAME] ?? ''
   const others = catalog.machines.namesakesOf(hostname)
   if (others.length === 0) return undefined
@@ -38,7 +41,7 @@ function namesakeRisk({ properties }: Resource, { catalog }: InventoryParts): st
 }
 
 /** An `ip` that has at least one of the agent's addresses is a selection, and no contradiction. */
-function addressRisk(row: Resource, { catalog, presence }: InventoryParts): string | undefined {
+function addressNote(row: Resource, { catalog, presence }: InventoryParts): string | undefined {
   const { [HOSTNAME]: hostname = '', ip = '' } = row.properties
   const report = presence.agents.reportOf(hostname)
   if (!report?.isReachable || report.ip === ip) return undefined

@@ -48,7 +48,7 @@ export async function findInPrograms(parts: ProgramParts): Promise<Findings> {
   )
 }
 
-export function shortened(check: CheckName, risks: readonly string[]): readonly string[] {
+function shortened(check: CheckName, risks: readonly string[]): readonly string[] {
   const more = risks.length - NAMED_MAX
   if (more <= 1) return risks
   return [...risks.slice(0, NAMED_MAX), `The check "${check}" finds ${more} more such cases.`]

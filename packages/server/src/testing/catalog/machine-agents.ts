@@ -7,7 +7,7 @@
 import { FAMILY, keyOfPrimary, rowKey } from '../../catalog/key-schema.ts'
 import { POOL_ID } from '../../catalog/namespaces/namespace-record.ts'
 import { encodeResource, type Properties } from '../../catalog/resources/resource-record.ts'
-import { findInInventory } from '../../node/checks/inventory.ts'
+import { inventoryNotes } from '../../node/checks/inventory.ts'
 import { setUp } from '../../bridges/machines/testing/set-up.ts'
 
 interface AgentOptions {
@@ -60,7 +60,6 @@ export async function setUpAgents(...options: Parameters<typeof setUp>) {
     /** Returns `NAMESPACE HOSTNAME` for every row. */
     inventory: (): string[] =>
       Array.from(catalog.machines.all(), (row) => `${row.ns} ${row.properties['hostname']}`).sort(),
-    risks: async (): Promise<readonly string[]> =>
-      (await findInInventory({ catalog, presence, clock })).inventory ?? [],
+    notes: (): Promise<readonly string[]> => inventoryNotes({ catalog, presence, clock }),
   }
 }
