@@ -45,4 +45,44 @@ const DEFAULT_WEIGHT_KEY: IntendedDifference = {
   triedWith: ['Kratos 2.8.3 with Eureka'],
 }
 
-export const INTENDED: readonly IntendedDifference[] = [...MORE_IN_VARY, DEFAULT_WEIGHT_KEY]
+const NEW_DRAIN_PARAMETER =
+  /POST \/registry\/v1\/machine\/(?:un)?drain.* \[(?:query (?:holdMs|reason|writable)=|an endless hold|a long reason)/
+
+const MACHINE_DRAINS: readonly IntendedDifference[] = [
+  {
+    reason: 'The route is new.',
+    call: /GET \/registry\/v1\/machine\/drains/,
+    place: 'status',
+    old: 404,
+    new: /^[24]00$/,
+  },
+  ...[
+    { place: 'status', old: 400, new: 200 },
+    { place: /^body\.(?:detail|details\.reason)$/, old: /cannot have the/, new: /must be/ },
+    { place: 'body.details.field', old: 'query', new: /^"query\./ },
+    { place: 'body.details.unknown', old: /holdMs|reason|writable/, new: undefined },
+  ].map((entry) => ({ reason: 'The parameter is new.', call: NEW_DRAIN_PARAMETER, ...entry })),
+  {
+    reason: 'The message lists the new parameters too.',
+    call: /POST \/registry\/v1\/machine\/(?:un)?drain.* \[query unknown=1\]/,
+    place: /^body\.(?:detail|details\.reason)$/,
+    old: /are: host\.?"$/,
+    new: /are: host, (?:holdMs, reason, )?writable\.?"$/,
+  },
+  ...[
+    { place: 'body.counts.changed', old: 1, new: 0 },
+    { place: 'body.counts.unchanged', old: 0, new: 1 },
+    { place: 'body.instances[0].outcome', old: 'changed', new: 'unchanged' },
+    { place: 'body.instances', old: /"outcome":"changed"/, new: [] },
+  ].map((entry) => ({
+    reason: 'An earlier variant with a new parameter has already made the change.',
+    call: /^native services: POST \/registry\/v1\/machine\/(?:un)?drain.* \[again\]/,
+    ...entry,
+  })),
+]
+
+export const INTENDED: readonly IntendedDifference[] = [
+  ...MORE_IN_VARY,
+  DEFAULT_WEIGHT_KEY,
+  ...MACHINE_DRAINS,
+]
