@@ -23,11 +23,14 @@ export type {
   RecordChange,
 } from './machines/machine-rule.ts'
 export {
+  bridgeOf,
+  bridgeText,
   hostKey,
   isOnBridge,
   reportedAddresses,
   type Bridge,
 } from './machines/reported-addresses.ts'
+export { PORT_SERVICE } from './duplicates/auxiliary-ports.ts'
 export { sourceOf } from './duplicates/address-evidence.ts'
 export { fixedInstance } from './table/fixed-instance.ts'
 export { inCapitals } from './names/service-names.ts'
@@ -51,7 +54,13 @@ export type { WeightKind } from './reads/traffic-text.ts'
 export { exactWeightOf, WEIGHT_KEY, weighted } from './record/weight.ts'
 export { overrideProtocol } from './record/override-origin.ts'
 export { overrideSetBy, ownOverride, reasonsOf } from './record/reasons-codec.ts'
-export { returned, statusBy, withDrain, type Reasons } from './record/reasons.ts'
+export {
+  returned,
+  statusBy,
+  withDrain,
+  type MachineReason,
+  type Reasons,
+} from './record/reasons.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {
   isSameRegistrant,

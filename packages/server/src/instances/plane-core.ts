@@ -43,6 +43,7 @@ import { LapseLog } from './liveness/lapse-log.ts'
 import { LeadingClock } from './leading-clock.ts'
 import { AgentIndex } from './machines/agent-index.ts'
 import type { MachineRule } from './machines/machine-rule.ts'
+import { isCountable, isProtectable } from './protection/protectable.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom, Table } from './table/table.ts'
 import { merge } from './record/merge.ts'
@@ -328,10 +329,10 @@ export class PlaneCore {
    * set has the entries whose lapse this node decides.
    */
   updateProtection(entry: Entry): void {
-    const isCounted = entry.isShown() && this.canLapse(entry)
+    const isCounted = entry.isShown() && this.canLapse(entry) && isCountable(entry)
     if (!isCounted && entry.countedIn === 0) return
     const ttlMs = entry.record.content?.ttlMs ?? 0
-    const isOurs = isCounted && this.decidesLapse(entry) && !entry.record.content?.persistence
+    const isOurs = isCounted && this.decidesLapse(entry) && isProtectable(entry)
     this.protection.count(entry, { isCounted, isOurs, ttlMs }, this.time.lastMs)
   }
 

@@ -15,10 +15,11 @@ import { revisionConflict } from '../refusals.ts'
 import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import type { Properties, ResourceRow } from '../resources/resource-record.ts'
 import type { RowParts } from '../resources/row-writer.ts'
+import { followedIp } from './followed-ip.ts'
 import { agentKey, type AgentRecord } from './ip-origin.ts'
 
 /** What the agent of a machine reports. */
-export interface AddressReport extends Pick<AgentRecord, 'id' | 'ip' | 'atMs'> {
+export interface AddressReport extends Pick<AgentRecord, 'id' | 'ip' | 'atMs' | 'replacedAtMs'> {
   /** The name of the machine in the inventory. */
   readonly hostname: string
   /** False while the machine's network is down. Such a report replaces no earlier report. */
@@ -53,11 +54,15 @@ export class AgentAddresses {
    * Returns what a report changes, or undefined if the catalog is current. `hasAgent` tells whether
    * an agent runs under exactly that hostname.
    */
-  plan(report: AddressReport, hasAgent: (hostname: string) => boolean): AddressChange | undefined {
+  plan(given: AddressReport, hasAgent: (hostname: string) => boolean): AddressChange | undefined {
     const { tables, options } = this.#parts.core
-    const { hostname, ip, atMs, isReachable } = report
+    const { hostname, atMs, isReachable } = given
     const known = tables.agents.get(hostname)
-    if (tables.hosts.rows(hostname).length === 0) return undefined
+    const rows = tables.hosts.rows(hostname)
+    if (rows.length === 0) return undefined
+    const isFollowed = known !== undefined && rows.some((row) => tables.agents.isSourceOf(row))
+    const report = isFollowed ? { ...given, ...followedIp(known, given.ip, atMs) } : given
+    const { ip } = report
     if (known && known.ip !== ip) {
       const isRecent = Math.abs(options.clock.wallMs() - known.atMs) < OUTDATES_FOR_MS
       if (!isReachable || (isRecent && atMs < known.atMs)) return undefined
@@ -176,6 +181,8 @@ interface RecordWrite {
   readonly operation: Operation
 }
 
-function put({ hostname, id, ip, atMs }: AddressReport, hasNamesake: boolean): Operation {
-  return putRecord(agentKey(hostname), { id, ip, atMs, hasNamesake } satisfies AgentRecord)
+function put(report: AddressReport, hasNamesake: boolean): Operation {
+  const { hostname, id, ip, atMs, replacedAtMs } = report
+  const record = { id, ip, atMs, hasNamesake, ...(replacedAtMs !== undefined && { replacedAtMs }) }
+  return putRecord(agentKey(hostname), record satisfies AgentRecord)
 }

@@ -1,7 +1,7 @@
 /**
  * Remembers whether the `ip` of a machine came from its agent or from a user.
  *
- * The key `a/<hostname>` stores the agent's last report, and a row with that `ip` is the agent's.
+ * The key `a/<hostname>` stores the `ip` that follows the agent, and a row with that value is the agent's.
  * This is a separate key, because a node of an earlier release drops unknown fields whenever it
  * writes a row. An agent may later report the very value that a user has set, so such a row has a
  * mark. The mark is in the row, because a commit of 4,000 rows has no room for further keys.
@@ -23,9 +23,11 @@ import { hostnameOf, type HostIndex } from './host-index.ts'
 export const AgentRecord = Type.Object({
   /** The hostname as the agent spells it. */
   id: Type.String(),
-  /** The agent's addresses, in the form of the property `ip`. */
+  /** The `ip` of the rows that follow the agent. If there are none, the agent's addresses. */
   ip: Type.String(),
-  /** When the agent reported them, in epoch milliseconds. */
+  /** See `FollowedIp`. */
+  replacedAtMs: Type.Optional(Type.Number()),
+  /** When the agent made the report, in epoch milliseconds. */
   atMs: Type.Number(),
   /** Whether the inventory also had the hostname in another letter case. */
   hasNamesake: Type.Boolean(),
@@ -47,8 +49,7 @@ export class AgentTable implements Reducer {
   readonly #records = new Map<string, StoredAgentRecord>()
 
   put({ key, value, modRevision: revision }: KeyValue): void {
-    const { id, ip, atMs, hasNamesake } = decodeJson(value) as AgentRecord
-    this.#records.set(key.slice(PREFIX.length), { id, ip, atMs, hasNamesake, revision })
+    this.#records.set(key.slice(PREFIX.length), { ...(decodeJson(value) as AgentRecord), revision })
   }
 
   delete(key: string): void {

@@ -75,6 +75,8 @@ test.for<[string, unknown, Box, Sent]>([
   ['a tool elsewhere', 'final', HOST, at(MAIN, 'web-2', ELSEWHERE)],
   ['the same in 172.16.0.0/12', 'final', { addresses: [IN_POOL] }, at(IN_POOL, 'ci', ELSEWHERE)],
   ['the same beside the node', 'final', container(IN_POOL, '::1'), at(IN_POOL, 'ci', ELSEWHERE)],
+  ['a load balancer', 'final', container(IN_POOL, '172.31.9.1'), at(IN_POOL, '', '172.31.9.2')],
+  ['the same in another network', 'final', container('172.31.5.2'), at('172.31.5.2', '', PROXY)],
   ['the same for a NAT', 'final', container(MAIN), at(MAIN, 'ci', ELSEWHERE)],
   ['the same for IPv6', 'final', { addresses: [MAIN, 'fd00::7'] }, at('[fd00::7]', 'ci', PROXY)],
   [
@@ -131,4 +133,12 @@ test("the listener's first address is fixed before its machine is registered", (
   const { program, discover } = agentsAt(setUpPlane().plane)
   program({ hostname: 'ci', from: ELSEWHERE })
   expect(discover({ from: PROXY })).toBe('final')
+})
+
+test("a tool's persistent instance at a second address displaces the listener", () => {
+  const { program, listen } = setUp(HOST)
+  const persistence = { revision: 1, checker: 'none' } as const
+  program({ ...at(FLOATING, 'orders.example.org', ELSEWHERE), persistence })
+
+  expect(listen()).toBe('provisional')
 })

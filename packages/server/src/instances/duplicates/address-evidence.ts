@@ -37,7 +37,7 @@ export const LOOPBACK_SOURCE = 'localhost'
 /** The addresses that Docker and Podman assign first, on every machine. */
 const DEFAULT_CONTAINER_NETWORK = /^(?:172\.17|10\.88)\.0\./
 /** Docker takes further networks from 172.16.0.0/12, but so do many data centres. */
-const CONTAINER_POOL = /^172\.(?:1[6-9]|2\d|3[01])\./
+const CONTAINER_POOL = /^172\.(?:1[6-9]|2\d|3[01])\.(?=0\.)/
 
 /** Whether a registration at `ip`, which is an address of the listener's machine, means that machine. */
 export function meansMachine(ip: string, comparison: Comparison): boolean {
@@ -56,8 +56,9 @@ export function meansMachine(ip: string, comparison: Comparison): boolean {
   const source = sourceOf(registration.facts)
   if (source === '' || source === sourceOf(listener.facts)) return true
   if (DEFAULT_CONTAINER_NETWORK.test(ip)) return false
-  if (CONTAINER_POOL.test(ip) && isBehindNat(comparison)) return false
-  return name === undefined || !mayFloat(ip, comparison)
+  if (isInPooledContainer(ip, comparison)) return false
+  // Tools register persistent instances, with any hostname.
+  return name === undefined || registration.facts.persistence !== null || !mayFloat(ip, comparison)
 }
 
 /**
@@ -104,10 +105,16 @@ function isSentFromMachine({ registration, listener, machines }: Comparison): bo
   return isLocal && registration.node === listener.node
 }
 
-/** Whether the agent's requests arrive from an address that its machine does not have. */
-function isBehindNat(comparison: Comparison): boolean {
+/**
+ * Whether the agent's requests arrive from another network than that of `ip`, as they do through
+ * the host of a container. A proxy in a data centre with such addresses is in the same network.
+ */
+function isInPooledContainer(ip: string, comparison: Comparison): boolean {
+  const [network] = CONTAINER_POOL.exec(ip) ?? []
   const source = sourceOf(comparison.listener.facts)
-  return source !== LOOPBACK_SOURCE && !addressesOfMachine(comparison).includes(source)
+  if (network === undefined || source === LOOPBACK_SOURCE || source.startsWith(network))
+    return false
+  return !addressesOfMachine(comparison).includes(source)
 }
 
 /** The listener's own addresses stand in until its machine is registered. */

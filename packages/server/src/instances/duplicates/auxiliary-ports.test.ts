@@ -4,7 +4,7 @@ import { agentsAt, type Listening, type Sent } from '../../testing/instances/age
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { testNodes } from '../../testing/instances/replication-harness.ts'
 import type { InstancePlane } from '../plane.ts'
-import { PORT_TTL_MIN_MS } from './port-records.ts'
+import { PORT_TTL_MS } from './port-records.ts'
 
 const SEVERAL = { 'rollcall.ports': '80,9090,8719' }
 const UNNAMED = { ...SEVERAL, 'rollcall.port-role': 'unnamed' }
@@ -113,8 +113,8 @@ test('a record lasts for as long as the agent repeats its registration', () => {
   const { run, program, discover, ports } = setUp()
   program({ ttlMs: 600_000 })
   for (let round = 0; round < 3; round += 1) {
-    discover({ ...MANAGEMENT, ttlMs: 9_000 })
-    run(PORT_TTL_MIN_MS - 5_000)
+    discover({ ...MANAGEMENT, ttlMs: round === 0 ? 9_000 : 600_000 })
+    run(PORT_TTL_MS - 5_000)
     expect(ports()).toHaveLength(1)
   }
   run(15_000)
@@ -178,4 +178,54 @@ test('each port of each service has its own record', () => {
     for (const number of [9090, 8719]) discover(port(number, UNNAMED, { service }))
   }
   expect(ports()).toEqual(['web web-1:9090', 'web web-1:8719', 'api web-1:9090', 'api web-1:8719'])
+})
+
+test('expiring records start no protection, and are not held by it', () => {
+  const { plane, ref, run, program, discover, ports } = setUp()
+  for (let n = 0; n < 30; n += 1) {
+    program({ service: `app-${n}`, ttlMs: 600_000 })
+    discover({ ...MANAGEMENT, service: `app-${n}` })
+  }
+  program({ service: 'victim', ttlMs: 60_000 })
+  expect(ports()).toHaveLength(30)
+
+  run(PORT_TTL_MS + 2_000)
+  expect(ports()).toEqual([])
+  run(20_000)
+  expect(plane.explain(ref({ service: 'victim' })).verdict).toBe('evicted')
+})
+
+test.for([
+  ['cart', 1_000, 'listed'],
+  ['cart', 600_000, 'provisional'],
+  ['web', 1_000, 'provisional'],
+] as const)(
+  'after the last heartbeat of %s, the port of a process that is %i ms old is %s',
+  ([app, processAgeMs, verdict]) => {
+    const { plane, run, beat, discover, ids } = setUp()
+    beat(app, '192.0.2.1:8720')
+    plane.cancel({ env: 'infra.sentinel', service: app, id: '192.0.2.1:8720' })
+    run(10_000)
+    const ages = { processAgeMs, listenerAgeMs: 0 }
+
+    expect(discover(port(8720, { 'rollcall.ports': '8720,8721' }, { ages }))).toBe(verdict)
+    run(1_000)
+    expect(ids().includes('web-1:8720')).toBe(verdict === 'listed')
+  },
+)
+
+test.for([
+  ['0.7.0', true],
+  ['0.8.0', false],
+] as const)('a port that a node of %s has accepted stays listed: %s', ([version, isListed]) => {
+  const { start, run } = testNodes()
+  const [a, b] = [start('a', ['b']), start('b', ['a'])]
+  run(8_000)
+  for (const { plane } of [a, b]) plane.registerSelf({ addresses: [], version })
+  run(1_000)
+  agentsAt(a.plane).discover(MANAGEMENT)
+  agentsAt(b.plane).program()
+  run(2_000)
+
+  expect(b.ids().includes('web-1:9090')).toBe(isListed)
 })

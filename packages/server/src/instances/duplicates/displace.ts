@@ -12,6 +12,7 @@ import { cancelText } from '../reads/history.ts'
 import { withDisplacement, type Displacement } from '../record/displacement.ts'
 import type { InstanceRef } from '../record/instance-key.ts'
 import { instanceKeyOf, type Entry, type ShownInstance } from '../table/entry.ts'
+import { isOfEarlierRelease } from '../table/node-release.ts'
 import { tombstoneOf, writeTombstone } from '../writes/tombstone.ts'
 import { PORT_SERVICE, portRefOf } from './auxiliary-ports.ts'
 import type { PendingPort } from './duplicate-tracker.ts'
@@ -32,7 +33,7 @@ import {
 export function refuseDuplicate(core: PlaneCore, listener: DiscoveredListener): void {
   const { ref, facts } = listener
   const verdict = displacementFor(core, listener)
-  const isAuxiliary = !verdict && isAuxiliaryPort(core, { ref, facts, node: core.options.node })
+  const isAuxiliary = !verdict && isAuxiliaryPort(core, { ...listener, node: core.options.node })
   if (isAuxiliary) keepPort(core, { ref, facts })
   else dropPort(core, ref)
   const displacement = isAuxiliary ? 'provisional' : verdict
@@ -87,7 +88,8 @@ function displace(core: PlaneCore, listener: Entry, registration: Entry): void {
 function withdrawIfAuxiliary(core: PlaneCore, entry: Entry): void {
   if (!entry.isShown() || entry.service.name === PORT_SERVICE) return
   const listener = judged(entry)
-  if (!isAuxiliaryPort(core, listener)) return
+  // An earlier release would accept the agent's next attempt, so the port would come and go.
+  if (!isAuxiliaryPort(core, listener) || isOfEarlierRelease(core, listener.node)) return
   keepPort(core, listener)
   cancelListener(core, entry, 'provisional')
 }

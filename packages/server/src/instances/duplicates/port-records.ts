@@ -31,7 +31,7 @@ export interface AuxiliaryPort extends OriginalListener {
 }
 
 /** An agent repeats a refused registration about every 12 seconds, so it may miss two attempts. */
-export const PORT_TTL_MIN_MS = 45_000
+export const PORT_TTL_MS = 45_000
 
 /** Writes or renews the pending records. Yields after each step. */
 export function* writePendingPorts(core: PlaneCore): Generator<void> {
@@ -47,7 +47,7 @@ export function* writePendingPorts(core: PlaneCore): Generator<void> {
 }
 
 function writePort(core: PlaneCore, { ref, facts: given }: PendingPort): void {
-  const ttlMs = Math.max(given.ttlMs, PORT_TTL_MIN_MS)
+  const ttlMs = PORT_TTL_MS
   const facts = completeFacts({ ...portFactsOf({ ...ref, facts: given }), ttlMs }, ttlMs)
   const portRef = portRefOf(ref)
   const found = find(core, portRef)

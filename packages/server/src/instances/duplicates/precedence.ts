@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isAgentListener, isDiscovered, type DiscoveryAges } from '@rollcall/protocol'
+import { foldName, isAgentListener, isDiscovered, type DiscoveryAges } from '@rollcall/protocol'
 import { lastRenewedWallMs } from '../liveness/lapse.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { displacementOf, type Displacement } from '../record/displacement.ts'
@@ -55,7 +55,7 @@ export function displacementFor(
     ...withSameId,
   ]
   const earlier = withSameId.find(isOfAgent)
-  const startedAtMs = ages ? options.clock.wallMs() - ages.processAgeMs : Infinity
+  const startedAtMs = startOf(core, ages)
   const isNew = (ages?.listenerAgeMs ?? 0) < DRAINED_PORT_WAIT_MS
   const verdicts = registrations.map((entry) => {
     const displacement = displacementBy(core, entry, { ref, facts, node: options.node, earlier })
@@ -101,7 +101,7 @@ export function displacementBy(
 /** Whether a discovered listener that no registration displaces is an auxiliary port. */
 export function isAuxiliaryPort(
   core: PlaneCore,
-  { ref, facts, node }: Omit<JudgedListener, 'earlier'>,
+  { ref, facts, node, ages }: Omit<JudgedListener, 'earlier'> & Partial<DiscoveredListener>,
 ): boolean {
   if (!isDiscovered(facts)) return false
   const registrations: Facts[] = []
@@ -110,9 +110,17 @@ export function isAuxiliaryPort(
   for (const entry of core.duplicates.index.registrationsOf({ service, facts, node })) {
     const { content } = entry.record
     if (!content || isOfAgent(entry)) continue
-    // A command port stays one when its heartbeats no longer arrive.
-    if (isSentinelMachine(content)) heartbeats.push({ service: entry.service.name, facts: content })
-    else if (entry.isShown()) registrations.push(content)
+    if (!isSentinelMachine(content)) {
+      if (entry.isShown()) registrations.push(content)
+      continue
+    }
+    // A command port stays one when its heartbeats stop, but another program may take the port over.
+    const { name } = entry.service
+    const isOfProgram =
+      entry.isShown() ||
+      foldName(name) === foldName(ref.service) ||
+      lastActiveAtMs(core, entry) >= startOf(core, ages)
+    if (isOfProgram) heartbeats.push({ service: name, facts: content })
   }
   return isAuxiliary({ service: ref.service, facts }, registrations, heartbeats)
 }
@@ -128,6 +136,11 @@ function lastActiveAtMs(core: PlaneCore, entry: Entry): number {
   // It outlives processes by design, and only its home sees the renewals of its keeper.
   if (entry.isShown() && entry.record.content.persistence) return core.options.clock.wallMs()
   return Math.max(wallMsOf(life.lifeVersion), lastRenewedWallMs(core, entry) ?? 0)
+}
+
+/** Returns when the process of a listener has started; infinity if its agent does not say. */
+function startOf({ options }: PlaneCore, ages: DiscoveredListener['ages']): number {
+  return ages ? options.clock.wallMs() - ages.processAgeMs : Infinity
 }
 
 /** Whether an agent has registered an entry, whatever an operator has changed in its metadata. */

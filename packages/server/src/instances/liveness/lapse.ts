@@ -18,6 +18,7 @@ import type { Entry } from '../table/entry.ts'
 import { applyStanding, hide, orphanDue } from './orphans.ts'
 import { postponeLapse } from './grace.ts'
 import type { PlaneCore } from '../plane-core.ts'
+import { isProtectable } from '../protection/protectable.ts'
 import { isLive, type Life } from '../record/record.ts'
 
 /**
@@ -66,10 +67,8 @@ function handleDue(core: PlaneCore, entry: Entry, nowMs: number): void {
 
 function deadlineDue(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (postponeLapse(core, entry, { dueAtMs: deadlineOf(entry), nowMs })) return
-  // Protection guards against a network failure of clients. A persistent instance is renewed by a
-  // node, so it is not protected.
-  if (entry.record.content?.persistence) evictOrHide(core, entry)
-  else core.protection.lapse(entry, nowMs)
+  if (isProtectable(entry)) core.protection.lapse(entry, nowMs)
+  else evictOrHide(core, entry)
 }
 
 /** Removes a tombstone first from the digest, and later from the table. */

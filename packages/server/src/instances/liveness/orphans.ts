@@ -13,6 +13,7 @@ import { watchDeadline } from './deadline.ts'
 import type { Entry } from '../table/entry.ts'
 import { postponeLapse } from './grace.ts'
 import type { PlaneCore } from '../plane-core.ts'
+import { isProtectable } from '../protection/protectable.ts'
 import { isLive } from '../record/record.ts'
 import { ageLeftMs, isNearHorizon } from '../retention/horizon.ts'
 
@@ -56,7 +57,7 @@ export function orphanDue(core: PlaneCore, entry: Entry, nowMs: number): void {
     return
   }
   // No other node will decide, so protection decides as for an instance of this node.
-  if (isHideDue && core.decidesLapse(entry) && !entry.record.content?.persistence) {
+  if (isHideDue && core.decidesLapse(entry) && isProtectable(entry)) {
     core.updateProtection(entry)
     core.protection.lapse(entry, nowMs)
   } else if (ageLeftMs(core, entry) <= 0) {

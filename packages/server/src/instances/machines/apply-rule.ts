@@ -6,7 +6,6 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { PlaneCore } from '../plane-core.ts'
 import { changedOverrideNote } from '../reads/history.ts'
 import { reasonsOf } from '../record/reasons-codec.ts'
@@ -16,6 +15,7 @@ import { signed, type InstanceRecord, type Override } from '../record/record.ts'
 import { protocolOf } from '../record/registrant.ts'
 import type { ChangeNote } from '../change-note.ts'
 import type { Entry } from '../table/entry.ts'
+import { isOfEarlierRelease } from '../table/node-release.ts'
 import { overrideFor, overrideOfMachine } from '../writes/overrides.ts'
 import type { WriteContext } from '../writes/write-context.ts'
 
@@ -88,10 +88,4 @@ function endedByEarlierRelease(
   if (!isCovered || reasons.own.length === before.own.length) return undefined
   const signer = reasons.own.length > 0 ? override?.principal : undefined
   return signed(overrideFor(core, record, reasons), signer)
-}
-
-function isOfEarlierRelease({ table, options }: PlaneCore, node: string): boolean {
-  const { env, zone } = options
-  const own = table.find({ env, zone, service: DISCOVERY_SERVICE, id: node })
-  return /^0\.[1-7]\./.test(own?.record.content?.version ?? '')
 }

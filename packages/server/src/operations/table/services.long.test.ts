@@ -158,7 +158,10 @@ function instanceReads(t: TestNode): Cases {
   const inTwoEnvs = [READ, 'read services web in test'] as const
   return {
     'instances.instance': { args: [A], needs: READ },
-    'instances.snapshot': ofService,
+    'instances.snapshot': [
+      ...ofService,
+      { args: [{ ...WEB, service: 'infra.port' }], needs: 'read services all in default' },
+    ],
     'instances.revisionOf': ofService,
     'instances.flush': ofService,
     'instances.zonesWith': ofService,

@@ -7,6 +7,7 @@
 import { DISCOVERY_SERVICE, NODE_MAINTENANCE_KEY } from '@rollcall/protocol'
 import { aliasesOf, omittedAliasesOf, withoutAliases } from '../../bridges/index.ts'
 import {
+  PORT_SERVICE,
   type InstancePlane,
   type InstanceRef,
   type Patch,
@@ -40,7 +41,9 @@ import {
 
 const { reads, readsAsWriter, removes, writes, writesRoutinely } = area('services')
 
-export const service = ({ service: name, env }: ServiceKey): RowNeed => ({ name, env })
+/** The records of auxiliary ports describe the listeners of all services. */
+export const service = ({ service: name, env }: ServiceKey): Exclude<RowNeed, string> =>
+  name === PORT_SERVICE ? { name: '', env, below: 'all' } : { name, env }
 const namesOf = ({ planes }: Scope): InstancePlane['names'] => planes.instances.names
 
 export const lineOf = ({ service: name, env, id }: InstanceRef): AuditSubject => ({ name, env, id })
@@ -292,7 +295,7 @@ function serviceOrNodes(key: ServiceKey): RowNeed {
 }
 
 export function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
-  return ({ service: name, env }) => may({ area: 'services', may: 'read', name, env })
+  return (key) => may({ ...service(key), area: 'services', may: 'read' })
 }
 
 /**
