@@ -47,3 +47,25 @@ test("a Eureka status that equals the client's own does not outlast it", async (
 
   expect(await instanceAt(t)).toMatchObject({ status: 'UP' })
 })
+
+test.for<[string, (t: NacosHarness) => Promise<unknown>, string | null]>([
+  ['a new weight', (t) => nacosUpdate(t, { weight: 5 }), null],
+  ['new metadata', (t) => nacosUpdate(t, { metadata: '{"a":"1"}' }), null],
+  ['the same weight', (t) => nacosUpdate(t, { weight: 1 }), 'out_of_service'],
+  ['a registration', (t) => register(t, { overriddenStatus: 'OUT_OF_SERVICE' }), null],
+])("after a machine's drain is written back with %s, its undo leaves %s", async (row) => {
+  const [what, writeBack, expected] = row
+  await using t = await setUpNacos({ fronts: ['eureka', 'nacos'] })
+  await CLIENTS[what === 'a registration' ? 'Eureka' : 'Nacos'].register(t)
+  const [{ id }] = (await t.api('GET /services/orders')).body['instances'] as [{ id: string }]
+  const ref = { env: 'default', service: 'orders', id }
+  t.planes.instances.set(ref, { machineDrain: { machine: 'abc' } })
+
+  await writeBack(t)
+
+  expect(t.planes.instances.set(ref, { machineDrain: null }).record.override?.value).toBe(expected)
+})
+
+function nacosUpdate(t: NacosHarness, fields: Record<string, string | number>) {
+  return t.nacos('PUT /v1/ns/instance', { ...ORDERS, enabled: false, ...fields })
+}

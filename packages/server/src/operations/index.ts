@@ -134,6 +134,8 @@ export {
   metadataWithWeight,
   weightKeySourceOf,
   ownOverride,
+  reasonsOf,
+  statusBy,
   ownStatus,
   trafficFactsOf,
   WEIGHT_KEY,

@@ -40,6 +40,16 @@ test('the maintenance is not passed on after an operator has lifted its drain', 
   expect(t.stored('pay')).toEqual([`pay:${A} up`])
 })
 
+test('a maintenance that an operator has lifted does not return with the next one', async () => {
+  await using t = await setUp()
+  await t.a.register(ORDERS)
+  await t.a.put('agent/maintenance?enable=true')
+  t.plane.set({ env: 'default', service: 'orders', id: `orders:${A}` }, { statusOverride: null })
+  for (const enable of [true, false])
+    await t.a.put(`agent/service/maintenance/orders?enable=${enable}`)
+  expect([t.metadata(), t.stored()]).toEqual([{}, [`orders:${A} up`]])
+})
+
 test('the maintenance ends with the service, so that its next process gets traffic', async () => {
   await using t = await setUp()
   await t.a.register(ORDERS)

@@ -25,12 +25,19 @@ export type MaintenanceKey = (typeof MAINTENANCE_KEYS)[number]
 /** `kind` tells the operations that the registrar has checked the rights for the services of the node. */
 type MaintenancePatch = Patch & { readonly kind: MaintenanceKey }
 
-export function beginMaintenance(key: MaintenanceKey, reason: string): MaintenancePatch {
+/** Also removes the reason of a maintenance of `instance` that `rollcall undrain` has ended. */
+export function beginMaintenance(
+  key: MaintenanceKey,
+  reason: string,
+  instance?: ShownInstance,
+): MaintenancePatch {
+  const isIdle = instance !== undefined && maintenanceOf(instance).length === 0
+  const ended = MAINTENANCE_KEYS.filter((one) => isIdle && one in instance.record.content.metadata)
   const text = reason.slice(0, LIMITS.statusReasonMaxLength).replace(/\p{Cs}$/u, '')
   return {
     kind: key,
     statusOverride: 'out_of_service',
-    metadata: { [key]: text },
+    metadata: { ...Object.fromEntries(ended.map((one) => [one, null])), [key]: text },
     protocol: 'consul',
   }
 }

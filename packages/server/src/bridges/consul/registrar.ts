@@ -316,8 +316,8 @@ export class Registrar {
   ): Promise<void> {
     const instances = this.#instances
     for (const { key, instance } of all) {
-      const isOver = reason === undefined
-      instances.set(key, isOver ? endMaintenance(kind, instance) : beginMaintenance(kind, reason))
+      if (reason === undefined) instances.set(key, endMaintenance(kind, instance))
+      else instances.set(key, beginMaintenance(kind, reason, instance))
     }
     await Promise.all(all.map(({ key }) => instances.shipped(key)))
   }

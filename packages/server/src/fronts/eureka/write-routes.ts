@@ -19,6 +19,7 @@ import {
   instanceKeyOf,
   ownOverride,
   ownStatus,
+  statusOverride,
   toWrite,
   toWriteSome,
   wallMsOf,
@@ -106,7 +107,8 @@ function register(request: Request): PlainAnswer {
   // that starts out of service and waits for the override only repeats its status.
   if (before === 'up' && facts.status !== 'up' && !staysDisabled)
     instances.set(ref, { statusOverride: null, protocol: 'eureka' })
-  else if (!before && override && override !== 'up')
+  // A registration may repeat the override that its sender has read from this registry.
+  else if (!statusOverride(instance.record) && override && override !== 'up')
     instances.set(ref, { statusOverride: override, protocol: 'eureka' })
   return REGISTERED
 }

@@ -6,8 +6,12 @@
 
 import { invalidArgument, unlessCode, type InstanceStatus } from '@rollcall/protocol'
 import {
+  exactWeightOf,
   instanceKeyOf,
   ownOverride,
+  reasonsOf,
+  statusBy,
+  statusOverride,
   type Operations,
   type ShownInstance,
 } from '../../../operations/index.ts'
@@ -101,15 +105,30 @@ export async function deregister(
 export async function update(
   { instances }: Operations,
   instance: ShownInstance,
-  { weight, enabled, metadata }: Update,
+  wanted: Update,
 ): Promise<void> {
-  const override = overrideFor(instance, enabled)
+  const { weight, enabled, metadata } = wanted
+  const override = isEcho(instance, wanted) ? undefined : overrideFor(instance, enabled)
   await instances.setAnywhere(instanceKeyOf(instance), {
     protocol: 'nacos',
     overlay: metadata,
     ...(weight !== undefined && { weight }),
     ...(override !== undefined && { statusOverride: override }),
   })
+}
+
+/**
+ * Whether an update only repeats the `enabled: false` of an instance that is drained in another way.
+ * Consoles and scripts read an instance, change its weight or metadata, and write all fields back.
+ */
+function isEcho({ record }: ShownInstance, { weight, enabled, metadata = {} }: Update): boolean {
+  const isDrained = statusOverride(record) === 'out_of_service'
+  if (enabled !== false || !isDrained || statusBy(reasonsOf(record), 'nacos')) return false
+  const { content } = record
+  return (
+    (weight !== undefined && weight !== exactWeightOf(content)) ||
+    Object.entries(metadata).some(([key, value]) => content.metadata[key] !== value)
+  )
 }
 
 /**
