@@ -46,7 +46,7 @@ const DEFAULT_WEIGHT_KEY: IntendedDifference = {
 }
 
 const NEW_DRAIN_PARAMETER =
-  /POST \/registry\/v1\/machine\/(?:un)?drain.* \[(?:query (?:holdMs|reason|writable)=|an endless hold|a long reason)/
+  /POST \/registry\/v1\/machine\/(?:un)?drain.* \[(?:query (?:holdMs|reason|writable|allHolds)=|an endless hold|a long reason)/
 
 const MACHINE_DRAINS: readonly IntendedDifference[] = [
   {
@@ -60,14 +60,14 @@ const MACHINE_DRAINS: readonly IntendedDifference[] = [
     { place: 'status', old: 400, new: 200 },
     { place: /^body\.(?:detail|details\.reason)$/, old: /cannot have the/, new: /must be/ },
     { place: 'body.details.field', old: 'query', new: /^"query\./ },
-    { place: 'body.details.unknown', old: /holdMs|reason|writable/, new: undefined },
+    { place: 'body.details.unknown', old: /holdMs|reason|writable|allHolds/, new: undefined },
   ].map((entry) => ({ reason: 'The parameter is new.', call: NEW_DRAIN_PARAMETER, ...entry })),
   {
     reason: 'The message lists the new parameters too.',
     call: /POST \/registry\/v1\/machine\/(?:un)?drain.* \[query unknown=1\]/,
     place: /^body\.(?:detail|details\.reason)$/,
     old: /are: host\.?"$/,
-    new: /are: host, (?:holdMs, reason, )?writable\.?"$/,
+    new: /are: host, (?:holdMs, reason, writable|writable, allHolds)\.?"$/,
   },
   ...[
     { place: 'body.counts.changed', old: 1, new: 0 },

@@ -195,5 +195,5 @@ test('compressed, the scripts of the first page, of the editor and all the rest 
   const isEditor = (name: string) => editor.has(name)
   expect(bytesOf((name) => firstPage.includes(name))).toBeLessThan(85_000)
   expect(bytesOf(isEditor)).toBeLessThan(171_000)
-  expect(bytesOf((name) => !isEditor(name))).toBeLessThan(266_000)
+  expect(bytesOf((name) => !isEditor(name))).toBeLessThan(268_000)
 })

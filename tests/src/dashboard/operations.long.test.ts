@@ -41,7 +41,7 @@ test('on a phone, the menu leads to a failing machine, which is drained and put 
   )
   expect(await overrides()).toEqual(['a out_of_service', 'b out_of_service', 'c out_of_service'])
   await sees(tab, '3 out of service')
-  await sees(tab, /Drained .* for .new disk., with a hold until/)
+  await sees(tab, /Drained .* for .+new disk.+, with a hold until/)
   const late = await client.register({ service: 'pg', id: 'late' }, registration({ hostname }))
   expect(JSON.stringify(late)).toContain('out_of_service')
   await client.cancel({ service: 'pg', id: 'late' })

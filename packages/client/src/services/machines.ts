@@ -7,12 +7,17 @@ import type {
 } from '@rollcall/protocol'
 import type { Calls } from '../http/calls.ts'
 
-export interface MachineUndrainOptions {
+interface MachineScope {
   /** Leaves out the services that you may not write, instead of reporting them as failed. */
   readonly onlyWritable?: boolean | undefined
 }
 
-export interface MachineDrainOptions extends MachineUndrainOptions {
+export interface MachineUndrainOptions extends MachineScope {
+  /** Also ends the holds of other principals, if you may write all their services. */
+  readonly allHolds?: boolean | undefined
+}
+
+export interface MachineDrainOptions extends MachineScope {
   /** For this time, or until the undo, whatever registers on the machine is drained too. */
   readonly holdMs?: number | undefined
   readonly reason?: string | undefined
@@ -60,7 +65,8 @@ export class Machines {
 
   /** Undoes `drain`, also for instances that have not registered again yet. Other drains stay. */
   async undrain(host: string, options: MachineUndrainOptions = {}): Promise<MachineDrain> {
-    return (await this.#calls.send('POST /machine/undrain', { query: scopeOf(host, options) })).body
+    const query = { ...scopeOf(host, options), ...(options.allHolds && { allHolds: '1' as const }) }
+    return (await this.#calls.send('POST /machine/undrain', { query })).body
   }
 
   /** Lists the drained machines. Nodes before 0.8.0 answer `route_not_found`. */
@@ -71,7 +77,7 @@ export class Machines {
 
 function scopeOf(
   host: string,
-  { onlyWritable }: MachineUndrainOptions,
+  { onlyWritable }: MachineScope,
 ): { readonly host: string; readonly writable: '1' | undefined } {
   return { host, writable: onlyWritable ? '1' : undefined }
 }

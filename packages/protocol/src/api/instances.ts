@@ -178,7 +178,11 @@ After \`instance_not_found\`, register again; the node returns this code even if
     description:
       'It ends your hold, and also covers instances that have stopped and have not registered again yet. An instance that was drained separately stays drained.',
     needs: 'write services',
-    query: { ...MACHINE, writable },
+    query: {
+      ...MACHINE,
+      writable,
+      allHolds: switchFor('also end the holds of principals whose services you may all write'),
+    },
     answers: { 200: MachineDrain },
     errors: ['instance_not_found'],
     example: ON_MACHINE,

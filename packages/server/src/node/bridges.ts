@@ -115,6 +115,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     usesMax: config.limits.consumersMax,
   })
   const machineInstances = new MachineInstances({ ...parts, secondFamilyOf, nodes: callers })
+  const holdFile = new HoldFile({ ...parts, holds: machineInstances.holds })
   const connected = new ConnectedInstances(parts)
   const memory = createMemoryRoom({
     ...parts,
@@ -144,7 +145,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     shares,
     hasEarlierRelease: () => hasEarlierRelease(parts.instances),
     needsEtcdExpiry: () => needsEtcdExpiry(parts.instances),
-    all: together(...actors, connected, memory, machineInstances.keeper, new HoldFile(parts)),
+    all: together(...actors, connected, memory, machineInstances.keeper, holdFile),
   }
 }
 

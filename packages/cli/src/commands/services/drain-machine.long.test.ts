@@ -194,7 +194,7 @@ test('a hold drains a new id, and the doctor and explain say why', async () => {
   s.register('web', 'new', 'pay-7')
 
   expect([code, err]).toEqual([0, []])
-  expect(out[0]).toMatch(/^Drained 2 instances on pay-7 .* has a hold until /)
+  expect(out[1]).toMatch(/^pay-7 is drained since .* with a hold until /)
   expect((await s.cli('explain web new')).out.join()).toMatch(/the machine "pay-7".*"kernel".*hold/)
   const doctor = await s.cli('doctor --ignore clocks')
   expect(doctor.code).toBe(0)

@@ -19,8 +19,8 @@ import {
 } from '@rollcall/protocol'
 import type { Call } from '../../action.ts'
 import { ifOlder } from '../../errors.ts'
-import { sectionLines, timeText, withUsed } from '../../io/output.ts'
-import { checkDuration, durationOption } from '../../options/durations.ts'
+import { sectionLines, withUsed } from '../../io/output.ts'
+import { durationOption } from '../../options/durations.ts'
 import { drainedMachineText } from './drained-machines.ts'
 
 export type DrainKind = 'drain' | 'undrain'
@@ -30,6 +30,7 @@ export interface MachineFlags {
   readonly allowHidden?: boolean
   readonly allowUncertain?: boolean
   readonly onlyWritable?: boolean
+  readonly allHolds?: boolean
   readonly hold?: number
   readonly reason?: string
 }
@@ -39,10 +40,12 @@ const MACHINE_OPTIONS = {
   allowHidden: '--allow-hidden',
   allowUncertain: '--allow-uncertain',
   onlyWritable: '--only-writable',
+  allHolds: '--all-holds',
 } as const
 
+const DAY_MS = 86_400_000
 const WITHOUT_HOLDS =
-  'The node runs a release before 0.8.0, which lacks --hold, --reason and --only-writable, so nothing was changed. Upgrade the node, or omit these options.'
+  'The node runs a release before 0.8.0, which lacks --hold, --reason, --only-writable and --all-holds, so nothing was changed. Upgrade the node, or omit these options.'
 const OLDER =
   'The node runs a release before 0.7.0, which lacks --machine, so nothing was changed. Upgrade the node, or name each instance by its service and id.'
 
@@ -63,7 +66,8 @@ export function withMachineOptions(command: Command, kind: DrainKind): Command {
       'with --machine: succeed although you may not read all services and machines',
     )
     .option('--only-writable', 'with --machine: only the services that you may write')
-  if (kind === 'undrain') return command
+  if (kind === 'undrain')
+    return command.option('--all-holds', 'with --machine: also end the holds of other principals')
   return command
     .option(
       '--allow-uncertain',
@@ -99,12 +103,15 @@ export async function changeMachine(
   const answer = await send(call, kind, name)
   const rows = answer.instances.map(({ service, id, env, outcome, detail = '-' }) => [
     ...[service, id, env].map(shownName),
-    RESULTS[outcome === 'changed' ? kind : outcome],
+    outcome === 'kept' && detail !== '-'
+      ? 'stays drained'
+      : RESULTS[outcome === 'changed' ? kind : outcome],
     detail,
   ])
   const table = withUsed(['SERVICE', 'ID', 'ENV', 'RESULT'], ['REASON'], rows)
   call.print(answer, () => [
-    summary(kind, answer) + holdText(kind, answer),
+    summary(kind, answer),
+    ...(kind === 'drain' ? (answer.holds?.map(drainedMachineText) ?? []) : []),
     ...sectionLines(...table, call.io),
   ])
   for (const warning of warningsOf(answer, kind, call.flags)) call.warn(warning)
@@ -112,21 +119,22 @@ export async function changeMachine(
 }
 
 async function send(
-  { client, flags: { hold: holdMs, reason, onlyWritable } }: Call<MachineFlags>,
+  { client, flags: { hold: holdMs, reason, onlyWritable, allHolds } }: Call<MachineFlags>,
   kind: DrainKind,
   name: string,
 ): Promise<MachineDrain> {
-  checkDuration('--hold', holdMs, [1_000, LIMITS.holdMaxMs])
+  if (holdMs !== undefined && (holdMs < 1_000 || holdMs > LIMITS.holdMaxMs))
+    throw invalidArgument(`--hold must be from 1s to ${LIMITS.holdMaxMs / DAY_MS}d.`)
   if (reason !== undefined && (reason === '' || reason.length > LIMITS.statusReasonMaxLength))
     throw invalidArgument(`--reason must have 1 to ${LIMITS.statusReasonMaxLength} characters.`)
   const request =
     kind === 'drain'
       ? client.machines.drain(name, { holdMs, reason, onlyWritable })
-      : client.machines.undrain(name, { onlyWritable })
+      : client.machines.undrain(name, { onlyWritable, allHolds })
   return request.catch(ifOlder('precondition_failed', OLDER)).catch((cause: unknown) => {
     // The values were checked above, so the node does not know these parameters.
     const isUnknown =
-      hasCode(cause, 'invalid_argument') && /holdMs|reason|writable/.test(cause.message)
+      hasCode(cause, 'invalid_argument') && /holdMs|reason|writable|allHolds/.test(cause.message)
     throw isUnknown ? new RegistryError('precondition_failed', WITHOUT_HOLDS, { cause }) : cause
   })
 }
@@ -135,15 +143,17 @@ function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags)
   const { name, addresses, unconfirmed, holds = [], gaps, warning } = answer
   if (warning !== undefined && !gaps.includes('hold')) yield warning
   if (kind === 'undrain') {
-    for (const hold of holds) yield `${drainedMachineText(hold)} That hold stays in force.`
+    const advice = flags.allHolds || gaps.includes('hold') ? '' : '; --all-holds ends it'
+    for (const hold of holds) yield `${drainedMachineText(hold)} That hold stays in force${advice}.`
     return
   }
   if (addresses.length === 0)
     yield `No IP address is known to belong only to ${name}, so instances were matched only by hostname. Run an agent on the machine, or set its "ip" in the inventory.`
   if (unconfirmed)
     yield `The inventory has ${unconfirmed.join(', ')} for ${name}, which its agent does not report. If another machine has that address now, its instances may be drained too; correct "ip" in the inventory.`
-  if (flags.hold === undefined && holds.length === 0)
-    yield `A program that registers on ${name} with a new id gets traffic. To drain it too, add --hold DURATION.`
+  const unless = holds.length > 0 ? ', unless a listed hold covers its service' : ''
+  if (flags.hold === undefined)
+    yield `A program that registers on ${name} with a new id gets traffic${unless}. To drain it too, add --hold DURATION.`
 }
 
 function summary(kind: DrainKind, { name, addresses, counts }: MachineDrain): string {
@@ -154,12 +164,6 @@ function summary(kind: DrainKind, { name, addresses, counts }: MachineDrain): st
   if (kind === 'drain')
     return `Drained ${changed}${others > 0 ? `; ${others} already drained` : ''}.`
   return `Undrained ${changed}${others > 0 ? `; ${others} still drained` : ''}.`
-}
-
-function holdText(kind: DrainKind, { holds = [] }: MachineDrain): string {
-  if (kind === 'undrain' || holds.length === 0) return ''
-  const untilMs = Math.max(...holds.map(({ holdUntilMs = 0 }) => holdUntilMs))
-  return ` The machine has a hold until ${timeText(untilMs)}.`
 }
 
 /** Throws `precondition_failed` unless the change has covered all instances of the machine. */

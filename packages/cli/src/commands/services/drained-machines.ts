@@ -14,7 +14,7 @@ export function drainedMachineText(drain: DrainedMachine): string {
     `${name} is drained since ${timeText(sinceMs)}`,
     signer === undefined ? '' : ` by ${signer}`,
     reason === undefined ? '' : ` for ${JSON.stringify(reason)}`,
-    ` (${countText(instances, 'instance')})`,
+    instances === 0 ? '' : ` (${countText(instances, 'instance')})`,
     holdUntilMs === undefined ? '' : `, with a hold until ${timeText(holdUntilMs)}`,
   ]
   return plainText(`${parts.join('')}.`)

@@ -13,11 +13,12 @@ import {
   MACHINE_GAP_TEXTS,
   originalName,
   type DrainedInstance,
+  type DrainedMachine,
   type MachineDrain,
   type MachineView,
 } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
-import { readingSome, useMay } from '../../live/identity.ts'
+import { identity, readingSome, useMay } from '../../live/identity.ts'
 import { roll } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { drainOf, emptiedBy, isDrained, returnOf } from '../../model/drain.ts'
@@ -26,6 +27,7 @@ import { count, number, some } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
 import { NAMES_MAX, override, report } from '../services/drain.tsx'
 import { needOf } from '../services/weight.tsx'
+import { DrainNote } from './drain-note.tsx'
 
 /** The choices for a hold. The first is the default. */
 const HOLDS = ['4h', '1h', '1d', '7d', 'none']
@@ -42,10 +44,11 @@ export function DrainActions({ machine }: { readonly machine: MachineView }): Re
   const [hasDrained, setHasDrained] = useState(false)
   const mayChange = (instance: DrainedInstance): boolean => may(needOf(instance))
   const own = machine.instances.filter(mayChange)
-  const hasHold = machine.drains?.some(({ holdUntilMs }) => holdUntilMs !== undefined) === true
+  const holds = holdsOf(machine)
   const mayHold = may({ ...readingSome('services'), may: 'write' })
   // A machine can get a hold also if it is drained or shut down.
-  const lacksHold = mayHold && !hasHold && (own.length > 0 || machine.instances.length === 0)
+  const lacksHold =
+    mayHold && !holds.some(isOwn) && (own.length > 0 || machine.instances.length === 0)
   const button = (label: string, planOf: typeof drainPlan): ReactNode => {
     const plan = async (): Promise<Plan> =>
       planOf(await api().machines.get(machine.name), { label, mayChange, setHasDrained })
@@ -55,7 +58,7 @@ export function DrainActions({ machine }: { readonly machine: MachineView }): Re
     <>
       {(lacksHold || own.some((one) => machine.more || !isDrained(one))) &&
         button('Drain all', drainPlan)}
-      {hasDrained || (hasHold && mayHold) || machine.drained.some(mayChange)
+      {hasDrained || (holds.length > 0 && mayHold) || machine.drained.some(mayChange)
         ? button('Undo the drain', undoPlan)
         : own.some(isDrained) && button('Put all back in service', returnPlan)}
     </>
@@ -93,14 +96,22 @@ function drainPlan(machine: MachineView, context: Context): Plan {
   }
 }
 
-function undoPlan({ name, drained }: MachineView, context: Context): Plan {
+function undoPlan(machine: MachineView, context: Context): Plan {
+  const { name, drained } = machine
+  const others = holdsOf(machine).filter((hold) => !isOwn(hold))
   const own = drained.filter(context.mayChange)
   const names = own.length > 0 ? `: ${namesOf(own)}` : ''
   return {
     label: context.label,
     effect: `This puts the instances that were drained with ${name} back in service${names}, and ends your hold. Instances that were drained separately stay drained.${deniedText(drained, context)}`,
-    async run() {
-      const answer = await api().machines.undrain(name)
+    fields: others.length > 0 ? [{ label: 'Holds of others', kind: ['keep', 'end'] }] : [],
+    children: others.map((hold) => (
+      <p key={hold.principal} className="caution">
+        <DrainNote drain={hold} />
+      </p>
+    )),
+    async run([holds]) {
+      const answer = await api().machines.undrain(name, { allHolds: holds === 'end' })
       context.setHasDrained(false)
       return resultText('Put back', answer, context)
     },
@@ -133,6 +144,14 @@ function resultText(verb: string, answer: MachineDrain, context: Context): strin
   throw new Error(
     `${verb} only ${number(counts.changed)} of ${all}. It failed for ${namesOf(own)}: ${own[0].detail}`,
   )
+}
+
+function holdsOf({ drains = [] }: MachineView): DrainedMachine[] {
+  return drains.filter(({ holdUntilMs }) => holdUntilMs !== undefined)
+}
+
+function isOwn({ principal }: DrainedMachine): boolean {
+  return principal === undefined || principal === identity.value?.principal
 }
 
 function deniedText(instances: readonly DrainedInstance[], { mayChange }: Context): string {

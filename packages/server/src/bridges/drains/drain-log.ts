@@ -8,7 +8,7 @@ import { present, RegistryError, signerOf } from '@rollcall/protocol'
 import { unlessBug } from '@rollcall/protocol/errors'
 import { within, type Clock } from '@rollcall/runtime'
 import type { DrainRecord, StoredDrain } from '../../catalog/index.ts'
-import type { InstancePlane } from '../../instances/index.ts'
+import { bridgeText, type InstancePlane } from '../../instances/index.ts'
 import type { AccessList, Rights } from '../../security/index.ts'
 import { MachineDirectory, type DirectorySources } from '../locations/machine-directory.ts'
 import { lacksHolds } from '../releases.ts'
@@ -35,6 +35,17 @@ export interface DrainNote extends DrainAuthor {
   readonly reason?: string | undefined
 }
 
+export interface UndoNote extends DrainAuthor {
+  /** Also ends the holds of other principals, as far as the caller's rights cover theirs. */
+  readonly allHolds?: boolean | undefined
+}
+
+export interface EndedDrains {
+  readonly count: number
+  /** Those that other principals had set. */
+  readonly ofOthers: readonly StoredDrain[]
+}
+
 /** How long a drain and its undo wait for a record without a hold, which they can do without. */
 export const RECORD_WAIT_MS = 1_000
 /** More addresses would only make the record large. */
@@ -50,24 +61,21 @@ export class DrainLog {
   /**
    * Records a drain. A repetition keeps the start, and also the hold and the reason unless it gives
    * new ones. Returns what the hold cannot cover, if anything. Rejects with `precondition_failed`
-   * for a hold beside nodes that would ignore it, or as a write to the catalog does.
+   * after it has omitted a hold that some nodes would ignore, or as a write to the catalog does.
    */
   async begin(name: string, note: DrainNote = {}): Promise<string | undefined> {
     const { catalog, instances, nodes, clock } = this.#options
-    const { holdMs, reason, principal: signature, limited } = note
-    if (holdMs !== undefined && lacksHolds(instances)) {
-      const message = 'A node runs a release before 0.8.0, which ignores holds; upgrade all nodes.'
-      throw new RegistryError('precondition_failed', message)
-    }
+    const { reason, principal: signature, limited } = note
+    const holdMs = note.holdMs !== undefined && lacksHolds(instances) ? undefined : note.holdMs
     checkCurrent(catalog)
     const machine = new MachineDirectory(this.#options).find(name)
     const nowMs = Math.floor(clock.wallMs())
-    const owner = signature === undefined ? '' : signerOf(signature).principal
-    await catalog.drainedMachines.update({ machine: machine.key, owner }, (stored): DrainRecord => {
-      const before = stored?.undoneAtMs === undefined ? stored : undefined
+    const place = { machine: machine.key, owner: ownerOf(note) }
+    await catalog.drainedMachines.update(place, (before): DrainRecord => {
       return {
         name: machine.name,
         addresses: machine.addresses.slice(0, ADDRESSES_MAX),
+        bridges: machine.bridges.slice(0, ADDRESSES_MAX).map(bridgeText),
         sinceMs: before?.sinceMs ?? nowMs,
         ...present({
           signature,
@@ -77,26 +85,32 @@ export class DrainLog {
         }),
       }
     })
+    if (holdMs !== note.holdMs) {
+      const message = 'A node runs a release before 0.8.0, which ignores holds; upgrade all nodes.'
+      throw new RegistryError('precondition_failed', message)
+    }
     if (holdMs === undefined || nodes?.areSeparate !== true) return undefined
     return `The nodes do not share a catalog, so only the node "${instances.place.node}" has the hold. Another node lists a new instance until it has reached that node. Send the undo to that node too.`
   }
 
-  /** Ends the drains of a machine that the caller may end. Returns whether there was one. */
-  async end(name: string, author: DrainAuthor = {}): Promise<boolean> {
+  /**
+   * Ends the drains of a machine that the caller may end. A hold in force belongs to its principal,
+   * so that the reboot script of one operator does not end the hold of another.
+   */
+  async end(name: string, note: UndoNote = {}): Promise<EndedDrains> {
     const { catalog, holds, clock } = this.#options
+    const isOwn = ({ owner }: StoredDrain): boolean => owner === ownerOf(note)
     const drains = holds
       .ofMachine(new MachineDirectory(this.#options).find(name))
-      .filter((one) => one.undoneAtMs === undefined && this.#mayEnd(one, author))
-    if (drains.some(({ holdUntilMs }) => holdUntilMs !== undefined)) checkCurrent(catalog)
-    const undoneAtMs = Math.floor(clock.wallMs())
+      .filter((one) => isOwn(one) || note.allHolds === true || !holds.isInForce(one))
+      .filter((one) => this.#mayEnd(one, note))
+    if (drains.some((one) => holds.isInForce(one))) checkCurrent(catalog)
     for (const drain of drains) {
-      const update = catalog.drainedMachines.update(drain, (now) =>
-        now?.holdUntilMs === undefined ? undefined : { ...now, undoneAtMs },
-      )
-      if (drain.holdUntilMs !== undefined) await update
-      else await within(update.catch(unlessBug), { clock, ms: RECORD_WAIT_MS })
+      const removal = catalog.drainedMachines.update(drain, () => undefined)
+      if (holds.isInForce(drain)) await removal
+      else await within(removal.catch(unlessBug), { clock, ms: RECORD_WAIT_MS })
     }
-    return drains.length > 0
+    return { count: drains.length, ofOthers: drains.filter((one) => !isOwn(one)) }
   }
 
   /** A caller may end its own drain, and the drain of a principal whose services it may all write. */
@@ -112,6 +126,10 @@ export class DrainLog {
       )
     return principals?.every(isCovered) ?? mayWrite('')
   }
+}
+
+function ownerOf({ principal }: DrainAuthor): string {
+  return principal === undefined ? '' : signerOf(principal).principal
 }
 
 /** Refuses at once, since a write would wait for a majority before it fails. */

@@ -17,6 +17,7 @@ import {
 } from '@rollcall/protocol'
 import { unlessBug } from '@rollcall/protocol/errors'
 import { Slices, within, type Clock } from '@rollcall/runtime'
+import type { StoredDrain } from '../../catalog/index.ts'
 import {
   effectiveStatus,
   hasOwnDrain,
@@ -43,13 +44,17 @@ interface MachineOperations extends Pick<MachineInstances, 'survey'> {
   readonly log: Pick<DrainLog, 'begin' | 'end'>
 }
 
-export interface UndrainRequest {
+interface MachineRequest {
   /** The hostname of the machine, or one of its IP addresses. */
   readonly name: string
   readonly onlyWritable?: boolean | undefined
 }
 
-export interface DrainRequest extends UndrainRequest {
+export interface UndrainRequest extends MachineRequest {
+  readonly allHolds?: boolean | undefined
+}
+
+export interface DrainRequest extends MachineRequest {
   readonly holdMs?: number | undefined
   readonly reason?: string | undefined
 }
@@ -99,20 +104,22 @@ export async function drainMachine(
 /** Throws `instance_not_found` for an unknown machine. */
 export async function undrainMachine(
   machines: MachineOperations,
-  { name, onlyWritable }: UndrainRequest,
+  { name, onlyWritable, allHolds }: UndrainRequest,
   clock: Clock,
 ): Promise<MachineDrain> {
   // The hold ends first, so that the survey finds all instances that it has drained.
-  const ended = await machines.log.end(name).catch(unlessBug)
+  const ended = await machines.log.end(name, { allHolds }).catch(unlessBug)
+  const hasFailed = ended instanceof RegistryError
   const found = await machines.survey(name, { onlyWritable })
-  if (ended === false) checkKnown(found)
+  if (!hasFailed && ended.count === 0) checkKnown(found)
   // The undo finds its instances by their marks, so it does not need the addresses of the machine.
   const gaps = found.gaps.filter((gap) => gap !== 'rights' || !onlyWritable)
   const survey = { ...found, gaps }
   const report = new DrainReport(survey)
-  const hasFailed = ended instanceof RegistryError
   const isStuck = hasFailed && report.answer.holds !== undefined
   if (isStuck) report.warn(`The hold has not ended. ${ended.message}`, true)
+  if (!hasFailed && ended.ofOthers.length > 0)
+    report.warn(ended.ofOthers.map(endedText).join(' '), false)
   for (const instance of survey.instances) {
     if (hasOwnDrain(instance.record) && !reasonsOf(instance.record).drain)
       report.add(instanceKeyOf(instance), 'kept')
@@ -133,6 +140,11 @@ export function presentDrain(drain: ListedDrain): DrainedMachine {
     ...present({ reason, holdUntilMs }),
     instances,
   }
+}
+
+function endedText({ owner, reason }: StoredDrain): string {
+  const why = reason === undefined ? '' : ` for ${JSON.stringify(reason)}`
+  return `This has also ended the drain by the principal ${JSON.stringify(owner)}${why}.`
 }
 
 function keysOf({ instances, missing }: MachineSurvey): InstanceKey[] {

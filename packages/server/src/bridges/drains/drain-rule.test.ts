@@ -170,20 +170,82 @@ describe('a hold', () => {
     expect([s.statusOf('a'), s.register('b')]).toEqual([OUT, 'up'])
   })
 
-  test('covers a container on the machine', async () => {
+  test.each([
+    ['while the agent runs', OUT],
+    ['before the agent has returned', OUT],
+    ['unless the machine is a proxy for others', 'up'],
+  ])('covers a container on the machine, %s', async (when, expected) => {
     await using s = await setUp()
+    const from = (address: string) => ({ protocol: 'native', address }) as const
     const metadata = { addresses: '10.0.0.1', 'rollcall.bridges': '172.17.0.1/16' }
-    s.plane.register({ ref: ref('pay-1', MACHINE_SERVICE), facts: { addresses: [], metadata } })
-    await s.drain({ holdMs: HOUR_MS })
-    for (const address of ['10.0.0.1', '10.0.0.2'])
+    const agent = (id: string, facts: object) =>
       s.plane.register({
-        ref: ref(address),
-        facts: at('172.17.0.2', 'c1'),
-        protocol: 'native',
-        address,
+        ref: ref(id, MACHINE_SERVICE),
+        facts: { addresses: [], ...facts },
+        ...from('10.0.0.1'),
       })
+    agent('pay-1', { metadata })
+    if (when.includes('proxy')) agent('pay-3', {})
+    await s.drain({ holdMs: HOUR_MS })
+    if (when.includes('returned')) s.plane.cancel(ref('pay-1', MACHINE_SERVICE))
+    for (const address of ['10.0.0.1', '10.0.0.2'])
+      s.plane.register({ ref: ref(address), facts: at('172.17.0.2', 'c1'), ...from(address) })
 
-    expect([s.statusOf('10.0.0.1'), s.statusOf('10.0.0.2')]).toEqual([OUT, 'up'])
+    expect([s.statusOf('10.0.0.1'), s.statusOf('10.0.0.2')]).toEqual([expected, 'up'])
+  })
+
+  test.each([{ status: 'starting' }, { addresses: ['http://10.0.0.1:81'] }] as const)(
+    'drains a returned instance again if it registers with %j',
+    async (facts) => {
+      await using s = await setUp()
+      await s.drain({ holdMs: HOUR_MS })
+      s.register('a')
+      s.plane.set(ref('a'), { statusOverride: null })
+
+      expect(s.register('a', { ...at('10.0.0.1'), ...facts })).toBe(OUT)
+    },
+  )
+
+  test('ends with the address that began it, although the machine has a new one', async () => {
+    await using s = await setUp()
+    await s.drain({ name: '10.0.0.1', holdMs: HOUR_MS })
+    s.agent('pay-1', '10.9.9.9')
+    s.register('a', at('10.9.9.9'))
+
+    await s.undrain('10.0.0.1')
+    await s.machines.keeper.review()
+
+    expect([s.statusOf('a'), s.recordCount()]).toEqual(['up', 0])
+  })
+
+  test("is not applied to a peer's instances before the node has read the catalog", async () => {
+    await using s = await setUp()
+    await s.drain({ holdMs: HOUR_MS })
+    const nodes = testNodes()
+    const [holder, plain] = [nodes.start('n1', ['n2']).plane, nodes.start('n2', ['n1']).plane]
+    const { machines, drainedMachines } = s.planes.catalog
+    const catalog = { machines, drainedMachines, readNow: () => undefined }
+    const starting = new MachineInstances({ instances: holder, catalog, clock: s.clock })
+    nodes.run(5_000)
+
+    holder.register({ ref: ref('own'), facts: at('10.0.0.1') })
+    plain.register({ ref: ref('a'), facts: at('10.0.0.1') })
+    nodes.run(500)
+    await starting.keeper.review()
+
+    const statusOf = (id: string) => effectiveStatus(holder.instance(ref(id)).instance.record)
+    expect([statusOf('own'), statusOf('a')]).toEqual([OUT, 'up'])
+  })
+
+  test('is refused beside a node of 0.7.0, but its reason is stored', async () => {
+    await using s = await setUp()
+    s.plane.registerSelf({ addresses: [], version: '0.7.0' })
+    s.register('a')
+
+    expect((await s.drain({ holdMs: HOUR_MS, reason: 'kernel' })).gaps).toEqual(['hold'])
+    expect(await s.machines.list.all()).toMatchObject([
+      { reason: 'kernel', holdUntilMs: undefined },
+    ])
   })
 
   test('is applied to the registrations of a node that lacks it, and reverted by one that learns of the undo', async () => {
@@ -292,7 +354,8 @@ describe('two teams', () => {
       ...s,
       hold: (who: string) =>
         drainMachine(machinesOf(who), { ...request, holdMs: HOUR_MS }, s.clock),
-      undo: (who: string) => undrainMachine(machinesOf(who), request, s.clock),
+      undo: (who: string, allHolds = false) =>
+        undrainMachine(machinesOf(who), { ...request, allHolds }, s.clock),
       both: (id: string) => ['pay', 'hr'].map((service) => s.register(id, undefined, service)),
     }
   }
@@ -316,18 +379,41 @@ describe('two teams', () => {
     { holder: 'pay', undoer: 'ops', left: ['up', 'up'] },
     { holder: 'ops', undoer: 'pay', left: [OUT, OUT] },
   ])(
-    'after $undoer undoes the hold of $holder, $left is left',
+    'after $undoer undoes all holds, and $holder has one, $left is left',
     async ({ holder, undoer, left }) => {
       await using s = await setUpTeams()
       await s.hold(holder)
       s.both('a')
 
-      const { holds = [] } = await s.undo(undoer)
+      const { holds = [] } = await s.undo(undoer, true)
 
       expect([[s.statusOf('a'), s.statusOf('a', 'hr')], s.both('b')]).toEqual([left, left])
       expect(holds.map(({ principal }) => principal)).toEqual(left.includes(OUT) ? [holder] : [])
     },
   )
+
+  test("one operator's reboot leaves the hold of another, until that is over", async () => {
+    await using s = await setUpTeams()
+    await s.hold('pay')
+    await s.hold('ci')
+    s.both('a')
+
+    await s.undo('ci')
+    expect(await s.undo('ci')).toMatchObject({ holds: [{ principal: 'pay' }], counts: { kept: 1 } })
+    await s.machines.keeper.review()
+    expect([s.statusOf('a'), s.register('b')]).toEqual([OUT, OUT])
+    s.pass(HOUR_MS)
+    expect((await s.undo('ci')).warning).toContain('ended the drain by the principal "pay"')
+    expect(s.statusOf('a')).toBe('up')
+  })
+
+  test('the hold of a principal that no longer exists is not listed', async () => {
+    await using s = await setUpTeams()
+    await s.hold('pay')
+    s.accessFile?.write(accessText({ ops: RULES.ops }))
+
+    expect(await s.machines.list.all()).toEqual([])
+  })
 
   test('the undo of a team does not return what another hold covers', async () => {
     await using s = await setUpTeams()
@@ -383,8 +469,6 @@ describe('the record of a drain', () => {
     await s.drain()
     await s.drain({ name: 'pay-2', holdMs: 48 * HOUR_MS })
     expect([await countAfter(0), await countAfter(HOUR_MS)]).toEqual([2, 1])
-
-    await s.undrain('pay-2')
-    expect([await countAfter(23 * HOUR_MS), await countAfter(2 * HOUR_MS)]).toEqual([1, 0])
+    expect([await countAfter(46 * HOUR_MS), await countAfter(HOUR_MS)]).toEqual([1, 0])
   })
 })

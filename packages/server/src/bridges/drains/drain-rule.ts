@@ -14,6 +14,7 @@ import {
   returned,
   wallMsOf,
   withDrain,
+  type InstancePlane,
   type InstanceRecord,
   type MachineDecision,
   type MachineDrainFacts,
@@ -24,11 +25,12 @@ import {
 import type { SecondFamilyOf } from '../locations/address-index.ts'
 import { MachineDirectory, type DirectorySources } from '../locations/machine-directory.ts'
 import { cluesOf, type Clues } from '../locations/runs-on.ts'
-import { holdIdOf, type Holds, type PlacedInstance } from './holds.ts'
-import { hashesOf, machineHash } from './machine-hash.ts'
+import { markOf, type Holds } from './holds.ts'
+import { hashesOf } from './machine-hash.ts'
 import { drainedMachineOf, hasLeft } from './moves.ts'
 
 export interface DrainRuleOptions extends DirectorySources {
+  readonly instances: InstancePlane
   readonly holds: Holds
   readonly secondFamilyOf?: SecondFamilyOf
 }
@@ -59,16 +61,18 @@ export class DrainRule implements MachineRule {
     if ((!drain && !this.hasHolds) || isReserved(env) || isReserved(service)) return undefined
     const directory = new MachineDirectory(this.#options)
     const instance = { env, service, clues: this.#cluesOf(change) }
-    const isUndone = drain?.hold !== undefined && this.#isUndone(drain.hold, instance, directory)
-    const hold = isLive(record) ? holds.holding(instance, directory) : undefined
+    const isUndone = drain?.hold !== undefined && holds.isUndone(drain)
+    const hold = this.#mayHold(record, instance.clues)
+      ? holds.holding(instance, directory)
+      : undefined
     if (hold) {
       const hashes = hashesOf(directory.find(hold.name))
       const isSettled = drain
         ? hashes.has(drain.machine) && !isUndone
         : isExempt(change, reasons, { hold, hashes })
       if (isSettled) return undefined
-      const mark = { machine: machineHash(hold.name), hold: holdIdOf(hold) }
-      return { reasons: withDrain(reasons, mark), principal: hold.signature }
+      holds.noteApplied(hold)
+      return { reasons: withDrain(reasons, markOf(hold)), principal: hold.signature }
     }
     if (isUndone) return { reasons: returned(reasons) }
     const hasMoved = drain && this.#hasMoved(change, { drained: drain.machine, directory })
@@ -86,12 +90,7 @@ export class DrainRule implements MachineRule {
     const clues = this.#cluesOf(change)
     const candidates = holds
       .near(clues, directory)
-      .filter(
-        (one) =>
-          one.undoneAtMs === undefined &&
-          holds.covers(one, change) &&
-          hashesOf(one).has(drain.machine),
-      )
+      .filter((one) => holds.covers(one, change) && hashesOf(one).has(drain.machine))
     const stored = candidates.find((one) => holds.isInForce(one)) ?? candidates[0]
     if (stored) return factsOf(stored, holds)
     return {
@@ -102,10 +101,10 @@ export class DrainRule implements MachineRule {
     }
   }
 
-  #isUndone(holdId: string, { clues }: PlacedInstance, directory: MachineDirectory): boolean {
-    return this.#options.holds
-      .near(clues, directory)
-      .some((one) => one.undoneAtMs !== undefined && holdIdOf(one) === holdId)
+  /** Until a node has read the catalog, its holds may be outdated, so it trusts its peers. */
+  #mayHold(record: InstanceRecord, { node }: Clues): boolean {
+    const { catalog, instances } = this.#options
+    return isLive(record) && (catalog.readNow() !== undefined || node === instances.place.node)
   }
 
   /** Only a registration counts, since the address of a machine that is down may pass to another. */
@@ -135,13 +134,21 @@ export function factsOf(stored: StoredDrain, holds: Holds): DescribedDrain {
 
 /** Whether an operator has returned this process to service since the hold began. */
 function isExempt(
-  { record }: RecordChange,
+  { before, record }: RecordChange,
   { returnedFrom }: Reasons,
   { hold, hashes }: { readonly hold: StoredDrain; readonly hashes: ReadonlySet<string> },
 ): boolean {
   if (returnedFrom === undefined || !hashes.has(returnedFrom) || !record.override) return false
+  if (hasRestarted(before, record)) return false
   const startMs = Math.max(hold.sinceMs, record.content?.registeredAtMs ?? 0)
   return wallMsOf(record.override.over) >= startMs
+}
+
+/** Some clients restart without a new life, and show it only by their status or a new port. */
+function hasRestarted({ content: before }: InstanceRecord, { content }: InstanceRecord): boolean {
+  if (!before || !content) return false
+  const isStarting = content.status === 'starting' && before.status !== 'starting'
+  return isStarting || !isDeepStrictEqual(content.addresses, before.addresses)
 }
 
 function isNewLife({ before, record }: Pick<RecordChange, 'before' | 'record'>): boolean {

@@ -6,9 +6,10 @@ import { expect, test } from 'vitest'
 import { effectiveStatus } from '../../instances/index.ts'
 import { setUpPlanes, type PlanesHarness } from '../../testing/planes-harness.ts'
 import { HoldFile } from './hold-file.ts'
+import { markOf } from './holds.ts'
 
-const fileOf = ({ planes: { catalog }, clock }: PlanesHarness, folder: string) =>
-  new HoldFile({ catalog, clock, folder, log: silentLog })
+const fileOf = ({ planes: { catalog, machineInstances }, clock }: PlanesHarness, folder: string) =>
+  new HoldFile({ catalog, holds: machineInstances.holds, clock, folder, log: silentLog })
 
 /** Returns the status that a node without a catalog gives to a new instance on `pay-1`. */
 async function statusWithoutCatalog(folder: string) {
@@ -52,3 +53,24 @@ test.each(['[{"name', '{}', '[null,{"machine":"pay-1"}]'])(
     expect(await statusWithoutCatalog(folder.path)).toBe('up')
   },
 )
+
+test('a node reverts what it has drained with a hold that was undone while it was down', async () => {
+  await using folder = await temporaryFolder()
+  await using before = await setUpPlanes()
+  await before.planes.machineInstances.log.begin('pay-1', { holdMs: 60_000 })
+  await fileOf(before, folder.path).save()
+  const [hold] = before.planes.catalog.drainedMachines.records.all()
+  await using t = await setUpPlanes()
+  const ref = { env: 'default', service: 'pay', id: 'a' }
+  t.plane.register({ ref, facts: { addresses: [], hostname: 'pay-1' } })
+  t.plane.set(ref, { machineDrain: markOf(hold ?? expect.unreachable()) })
+  const statusAfterReview = async () => {
+    await t.planes.machineInstances.keeper.review()
+    return effectiveStatus(t.plane.instance(ref).instance.record)
+  }
+
+  expect(await statusAfterReview()).toBe('out_of_service')
+  fileOf(t, folder.path)
+  expect(await statusAfterReview()).toBe('up')
+  expect(t.planes.machineInstances.holds.undone()).toEqual([])
+})

@@ -17,11 +17,13 @@ import {
 } from '@rollcall/runtime'
 import { replaceFile } from '@rollcall/runtime/replace-file'
 import type { Catalog, StoredDrain } from '../../catalog/index.ts'
+import type { Holds } from './holds.ts'
 
 export interface HoldFileOptions extends ClockAndLog {
   /** The data folder. */
   readonly folder: string
   readonly catalog: Pick<Catalog, 'drainedMachines' | 'readNow'>
+  readonly holds: Pick<Holds, 'noteApplied'>
 }
 
 const NAME = 'holds.json'
@@ -38,7 +40,9 @@ export class HoldFile implements Actor {
     this.#options = options
     this.#path = join(options.folder, NAME)
     const holds = tryOr<unknown>([], () => JSON.parse(readFileSync(this.#path, 'utf8')))
-    options.catalog.drainedMachines.assume(Array.isArray(holds) ? holds : [])
+    const assumed = options.catalog.drainedMachines.assume(Array.isArray(holds) ? holds : [])
+    // The previous process may have drained instances with them.
+    for (const hold of assumed) options.holds.noteApplied(hold)
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -59,7 +63,7 @@ export class HoldFile implements Actor {
     const { catalog } = this.#options
     if (!catalog.readNow()) return
     const holds = [...catalog.drainedMachines.records.all()].filter(
-      ({ holdUntilMs, undoneAtMs }) => holdUntilMs !== undefined && undoneAtMs === undefined,
+      ({ holdUntilMs }) => holdUntilMs !== undefined,
     )
     const saved = this.#saved
     if (saved?.length === holds.length && holds.every((hold, at) => hold === saved[at])) return

@@ -7,7 +7,6 @@
 
 import { unlessBug } from '@rollcall/protocol/errors'
 import { stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
-import type { StoredDrain } from '../../catalog/index.ts'
 import type { InstancePlane, MachineDrains } from '../../instances/index.ts'
 import { MachineDirectory, type DirectorySources } from '../locations/machine-directory.ts'
 import type { DrainList } from './drain-list.ts'
@@ -25,8 +24,6 @@ const LOOK_EVERY_MS = 1_000
 /** The pause after a review is this many times as long as the review. */
 const PAUSE_FACTOR = 4
 const CLEAN_EVERY_MS = 60_000
-/** How long the record of an undone hold waits for nodes that were cut off from the catalog. */
-const UNDONE_KEPT_MS = 24 * 3_600_000
 
 export class HoldKeeper implements Actor {
   readonly #options: HoldKeeperOptions
@@ -62,13 +59,8 @@ export class HoldKeeper implements Actor {
     const old = [...holds.records.all()].filter((one) => one.sinceMs < oldestMs)
     const isSure = instances.gapToPeers === undefined && catalog.readNow()?.staleMs === undefined
     if (!isSure || old.every((one) => holds.isInForce(one))) return
-    const isAnyOpen = old.some((one) => !holds.isInForce(one) && one.undoneAtMs === undefined)
-    const listed = new Set((isAnyOpen ? await list.all() : []).map(({ stored }) => stored))
-    const isOver = (one: StoredDrain): boolean =>
-      one.undoneAtMs === undefined
-        ? !holds.isInForce(one) && !listed.has(one)
-        : one.undoneAtMs < clock.wallMs() - UNDONE_KEPT_MS
-    for (const drain of old.filter(isOver)) {
+    const listed = new Set((await list.all()).map(({ stored }) => stored))
+    for (const drain of old.filter((one) => !holds.isInForce(one) && !listed.has(one))) {
       const removal = catalog.drainedMachines.update(drain, (now) =>
         now === drain ? undefined : now,
       )
@@ -82,12 +74,12 @@ export class HoldKeeper implements Actor {
     const states = new Set<string>()
     for (const drain of Array.from(holds.records.all())) {
       yield 1
-      if (holds.isInForce(drain)) {
-        const { addresses, bridges } = directory.find(drain.name)
-        states.add(JSON.stringify([drain.machine, drain.revision, addresses, bridges]))
-      } else if (drain.undoneAtMs !== undefined) states.add(`${drain.machine} ${drain.revision}`)
+      if (!holds.isInForce(drain)) continue
+      const { addresses, bridges } = directory.find(drain.name)
+      states.add(JSON.stringify([drain.machine, drain.revision, addresses, bridges]))
     }
-    const hasNews = [...states].some((state) => !this.#reviewed.has(state))
+    const undone = holds.undone()
+    const hasNews = undone.length > 0 || [...states].some((state) => !this.#reviewed.has(state))
     this.#reviewed = states
     if (!hasNews) return
     for (const key of instances.serviceKeys()) {
@@ -97,5 +89,6 @@ export class HoldKeeper implements Actor {
       }
       yield 1
     }
+    for (const hold of undone) holds.forget(hold)
   }
 }

@@ -6,10 +6,11 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { DrainRecords, StoredDrain } from '../../catalog/index.ts'
-import { hostKey, type ServiceKey } from '../../instances/index.ts'
+import { hostKey, type MachineReason, type ServiceKey } from '../../instances/index.ts'
 import type { AccessList } from '../../security/index.ts'
 import type { DirectorySources, Machine, MachineDirectory } from '../locations/machine-directory.ts'
 import { runsOn, type Clues } from '../locations/runs-on.ts'
+import { machineHash } from './machine-hash.ts'
 
 export interface HoldsOptions {
   readonly catalog: Pick<DirectorySources['catalog'], 'drainedMachines'>
@@ -21,13 +22,15 @@ export interface PlacedInstance extends ServiceKey {
   readonly clues: Clues
 }
 
-/** Returns the id with which a hold marks the instances that it drains. */
-export function holdIdOf({ sinceMs }: StoredDrain): string {
-  return sinceMs.toString(36)
+/** Returns the reason with which a hold drains an instance. */
+export function markOf({ name, sinceMs }: StoredDrain): MachineReason {
+  return { machine: machineHash(name), hold: sinceMs.toString(36) }
 }
 
 export class Holds {
   readonly #options: HoldsOptions
+  /** The holds with which this node may have drained instances. Each node reverts its own drains. */
+  readonly #applied = new Map<string, StoredDrain>()
 
   constructor(options: HoldsOptions) {
     this.#options = options
@@ -37,8 +40,30 @@ export class Holds {
     return this.#options.catalog.drainedMachines.records
   }
 
-  isInForce({ holdUntilMs = 0, undoneAtMs }: StoredDrain): boolean {
-    return undoneAtMs === undefined && holdUntilMs > this.#options.clock.wallMs()
+  /** A hold has no effect if the access file no longer has its principal. */
+  isInForce({ holdUntilMs = 0, principals }: StoredDrain): boolean {
+    const { clock, access } = this.#options
+    const isKnown = principals?.some((name) => access?.current.principals.has(name)) ?? true
+    return isKnown && holdUntilMs > clock.wallMs()
+  }
+
+  noteApplied(hold: StoredDrain): void {
+    this.#applied.set(textOf(markOf(hold)), hold)
+  }
+
+  /** Whether this node has applied the hold of a mark, and that hold has been undone since. */
+  isUndone(mark: MachineReason): boolean {
+    const hold = this.#applied.get(textOf(mark))
+    return hold !== undefined && !this.#isStored(hold)
+  }
+
+  /** Returns the applied holds that have been undone. Their drains must be reverted before `forget`. */
+  undone(): StoredDrain[] {
+    return [...this.#applied.values()].filter((hold) => !this.#isStored(hold))
+  }
+
+  forget(hold: StoredDrain): void {
+    this.#applied.delete(textOf(markOf(hold)))
   }
 
   /** Whether the principal of a drain may write a service, according to the current access file. */
@@ -48,9 +73,11 @@ export class Holds {
     return principals?.some((name) => known?.get(name)?.rights.allows(need)) ?? true
   }
 
-  /** Returns the drains of a machine, including those that are undone. */
-  ofMachine({ key, addresses }: Machine): StoredDrain[] {
-    return [...new Set([key, ...addresses])].flatMap((one) => [...this.records.of(one)])
+  /** Returns the drains of a machine. An address that no machine has now may name a drained one. */
+  ofMachine({ key, addresses, isListed }: Machine): StoredDrain[] {
+    const { records } = this
+    const named = [key, ...addresses].flatMap((one) => [...records.of(one)])
+    return [...new Set([...named, ...(isListed ? [] : records.withAddress(key))])]
   }
 
   /** Returns a hold in force that covers an instance. */
@@ -80,4 +107,14 @@ export class Holds {
     }
     return found
   }
+
+  #isStored({ machine, owner, sinceMs }: StoredDrain): boolean {
+    return [...this.records.of(machine)].some(
+      (one) => one.owner === owner && one.sinceMs === sinceMs,
+    )
+  }
+}
+
+function textOf({ machine, hold }: MachineReason): string {
+  return `${machine} ${hold}`
 }

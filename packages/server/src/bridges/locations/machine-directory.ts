@@ -7,8 +7,9 @@
 import { isLoopback, isWildcard } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
-import type { Catalog, Machines, PathRights } from '../../catalog/index.ts'
+import type { Catalog, Machines, PathRights, StoredDrain } from '../../catalog/index.ts'
 import {
+  bridgeOf,
   fixedInstance,
   hostKey,
   instanceKeyOf,
@@ -85,6 +86,13 @@ export class MachineDirectory {
     return ip === undefined ? undefined : this.#ownersOf(ip)?.values().next().value
   }
 
+  /** Whether the agent of another machine calls through this address, as with a proxy or a NAT. */
+  isRelay(ip: string, { key }: Machine): boolean {
+    for (const agent of this.#sources.instances.agents.callingFrom(ip))
+      if (agent.key !== key) return true
+    return false
+  }
+
   /** Returns the hostname of the machine on which a node of this site runs; empty if unknown. */
   machineOfNode(node: string): string {
     const read = (): string => this.#sources.instances.metadataOfNode(node)['machine'] ?? ''
@@ -112,10 +120,16 @@ export class MachineDirectory {
       ...reported,
       ...agents.map(({ instance }) => sourceOf(instance.record.content)),
     ]
+    const drains = agent ? [] : this.#drainsOf(key)
+    // A drained machine keeps its addresses while its agent is down, unless another machine has them.
+    const remembered = drains
+      .flatMap(({ addresses }) => addresses)
+      .filter((ip) => this.#ownersOf(ip)?.size === 0)
     const ips = new Set([
       ...reportedAddresses({ ip: host }).all,
       ...listed,
-      ...(agent ? reported : this.#rememberedOf(key)),
+      ...reported,
+      ...remembered,
     ])
     const isOwn = (ip: string): boolean => ip === key || (this.ownerOf(ip) ?? key) === key
     const shared = [...ips].filter((ip) => this.#ownersOf(ip) === undefined)
@@ -126,17 +140,16 @@ export class MachineDirectory {
       addresses: [...ips].filter((ip) => !shared.includes(ip) && isOwn(ip)),
       shared,
       unconfirmed: isReporting ? [...new Set(listed)].filter((ip) => !confirmed.includes(ip)) : [],
-      bridges: agents.flatMap(({ bridges }) => bridges),
+      bridges: agent
+        ? agents.flatMap(({ bridges }) => bridges)
+        : (drains[0]?.bridges?.flatMap((text) => bridgeOf(text) ?? []) ?? []),
       agent,
     }
   }
 
-  /** Returns the addresses that a machine had when it was drained, unless another machine has them now. */
-  #rememberedOf(key: string): string[] {
+  #drainsOf(key: string): StoredDrain[] {
     if (this.#viewer?.seesMachines === false) return []
     return [...this.#sources.catalog.drainedMachines.records.of(key)]
-      .flatMap(({ addresses, undoneAtMs }) => (undoneAtMs === undefined ? addresses : []))
-      .filter((ip) => this.#ownersOf(ip)?.size === 0)
   }
 
   /**

@@ -71,11 +71,11 @@ export interface MachineSurvey extends Readonly<Findings> {
 
 export class MachineInstances {
   readonly drains: MachineDrains
+  readonly holds: Holds
   readonly log: DrainLog
   readonly list: DrainList
   readonly keeper: HoldKeeper
   readonly #options: MachineInstancesOptions
-  readonly #holds: Holds
   readonly #rule: DrainRule
 
   constructor(options: MachineInstancesOptions) {
@@ -83,7 +83,7 @@ export class MachineInstances {
     const rule = new DrainRule({ ...options, holds })
     const drains = new MachineDrains(options.instances, rule)
     this.#options = options
-    this.#holds = holds
+    this.holds = holds
     this.#rule = rule
     this.drains = drains
     this.log = new DrainLog({ ...options, holds })
@@ -136,7 +136,7 @@ export class MachineInstances {
   }
 
   *#survey(name: string, { viewer, onlyWritable }: SurveyScope): Steps<MachineSurvey> {
-    const holds = this.#holds
+    const { holds } = this
     const directory = new MachineDirectory(this.#options, viewer)
     const machine = directory.find(name)
     const isNarrowed = onlyWritable === true && viewer !== undefined

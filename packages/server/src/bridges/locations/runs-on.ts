@@ -114,7 +114,8 @@ function isSentFrom(
   directory: MachineDirectory,
 ): boolean {
   if (source === '') return false
-  if (machine.addresses.includes(source)) return !machine.unconfirmed.includes(source)
+  if (machine.addresses.includes(source))
+    return !machine.unconfirmed.includes(source) && !directory.isRelay(source, machine)
   return hostKey(directory.machineOfNode(node)) === machine.key && isBehindBridge(source, machine)
 }
 

@@ -10,6 +10,8 @@ const DrainRecord = Type.Object({
   name: Type.String(),
   /** The addresses that the machine had, for the time in which it has no agent. */
   addresses: Type.Array(Type.String()),
+  /** Likewise its host-only bridges, such as `172.17.0.1/16`. */
+  bridges: Type.Optional(Type.Array(Type.String())),
   sinceMs: Type.Number(),
   /** The caller, as an override names it. */
   signature: Type.Optional(Type.String()),
@@ -17,8 +19,6 @@ const DrainRecord = Type.Object({
   principals: Type.Optional(Type.Array(Type.String())),
   reason: Type.Optional(Type.String()),
   holdUntilMs: Type.Optional(Type.Number()),
-  /** A hold stays stored after its undo, so that nodes which learn of it late can revert their drains. */
-  undoneAtMs: Type.Optional(Type.Number()),
 })
 export type DrainRecord = Static<typeof DrainRecord>
 
@@ -33,7 +33,7 @@ export class MachineDrainTable implements Reducer {
   readonly #byKey = new Map<string, StoredDrain>()
   readonly #byMachine: Index = new Map()
   readonly #byAddress: Index = new Map()
-  /** The number of holds that are not undone. Their time may be over. */
+  /** The number of records with a hold, whose time may be over. */
   holdCount = 0
 
   put({
@@ -78,6 +78,6 @@ export class MachineDrainTable implements Reducer {
   }
 }
 
-function isHold({ holdUntilMs, undoneAtMs }: DrainRecord): boolean {
-  return holdUntilMs !== undefined && undoneAtMs === undefined
+function isHold({ holdUntilMs }: DrainRecord): boolean {
+  return holdUntilMs !== undefined
 }

@@ -30,8 +30,8 @@ test('a principal can drain a whole fleet, and its limit leaves the others alone
   await using t = await setUpCatalog()
   const drains = t.catalog.drainedMachines
   const table = drains.records as MachineDrainTable
-  for (let n = 0; n < DRAINED_MACHINES_MAX; n += 1) {
-    const value = encodeJson(n === 0 ? { ...RECORD, undoneAtMs: 2 } : RECORD)
+  for (let n = 1; n < DRAINED_MACHINES_MAX; n += 1) {
+    const value = encodeJson(RECORD)
     const key = machineDrainKey({ machine: `m${n}`, owner: 'ops' })
     table.put({ key, value, modRevision: 1 })
   }

@@ -8,7 +8,7 @@ import { machineDrainKey, type MachineDrainPlace } from './drain-keys.ts'
 import { unavailable } from '../refusals.ts'
 import { MachineDrainTable, type DrainRecord, type StoredDrain } from './drain-table.ts'
 
-/** The most drains of one principal that are not undone. */
+/** The most drains of one principal. */
 export const DRAINED_MACHINES_MAX = 20_000
 const ATTEMPTS = 5
 
@@ -29,12 +29,13 @@ export class DrainedMachines {
     return this.#core.loadedTables?.machineDrains ?? this.#assumed
   }
 
-  /** Makes copies of earlier `records` count until the node has a view. Skips invalid items. */
-  assume(copies: readonly unknown[]): void {
+  /** Makes copies of earlier `records` count until the node has a view. Returns the valid ones. */
+  assume(copies: readonly unknown[]): Iterable<StoredDrain> {
     for (const copy of copies) {
       if (!Check(Place, copy)) continue
       this.#assumed.put({ key: machineDrainKey(copy), value: encodeJson(copy), modRevision: 0 })
     }
+    return this.#assumed.all()
   }
 
   /**
@@ -54,7 +55,7 @@ export class DrainedMachines {
       if (!before) this.#checkRoom(place.owner)
       const { succeeded, revision } = await core.commit({
         compares: [{ kind: 'revision', key, of: 'mod', is: '=', revision: before?.revision ?? 0 }],
-        then: [record ? putRecord(key, stored(record)) : { kind: 'delete', key }],
+        then: [record ? putRecord(key, record) : { kind: 'delete', key }],
       })
       await core.written(revision)
       if (succeeded) return
@@ -64,14 +65,7 @@ export class DrainedMachines {
 
   #checkRoom(owner: string): void {
     let count = 1
-    for (const one of this.records.all())
-      if (one.owner === owner && one.undoneAtMs === undefined) count += 1
+    for (const one of this.records.all()) if (one.owner === owner) count += 1
     checkLimit('drained machines of a principal', DRAINED_MACHINES_MAX, count)
   }
-}
-
-/** Omits the fields that the table adds. */
-function stored(record: DrainRecord & Partial<StoredDrain>): DrainRecord {
-  const { machine: _machine, owner: _owner, revision: _revision, ...fields } = record
-  return fields
 }

@@ -6,6 +6,7 @@
  */
 
 import { MACHINE_SERVICE } from '@rollcall/protocol'
+import { sourceOf } from '../duplicates/address-evidence.ts'
 import { firstLabelOf, isSameHostName } from '../duplicates/endpoints.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
 import { HashedEntries } from '../table/hashed-entries.ts'
@@ -23,7 +24,7 @@ export interface RunningAgent extends ReportedAddresses {
   readonly key: string
 }
 
-export type Agents = Pick<AgentIndex, 'named' | 'at'>
+export type Agents = Pick<AgentIndex, 'named' | 'at' | 'callingFrom'>
 
 interface Indexed {
   readonly agent: RunningAgent
@@ -42,7 +43,7 @@ export class AgentIndex {
     if (!entry.isShown()) return
     const { hostname, metadata } = entry.record.content
     const agent = { instance: entry, key: hostKey(entry.id), ...reportedAddresses(metadata) }
-    const keys = [agent.key, firstLabelOf(hostname), ...agent.all]
+    const keys = [agent.key, firstLabelOf(hostname), sourceKeyOf(agent), ...agent.all]
     for (const key of keys) this.#entries.add(key, entry)
     this.#indexed.set(entry, { agent, keys })
   }
@@ -55,6 +56,12 @@ export class AgentIndex {
   /** Yields the agents that report an IP address. With a container bridge, these may be all agents. */
   *at(ip: string): Iterable<RunningAgent> {
     for (const agent of this.#candidates(ip)) if (agent.all.includes(ip)) yield agent
+  }
+
+  /** Yields the agents that have registered from an IP address. */
+  *callingFrom(ip: string): Iterable<RunningAgent> {
+    const key = `from ${ip}`
+    for (const agent of this.#candidates(key)) if (sourceKeyOf(agent) === key) yield agent
   }
 
   /** Returns Rollcall's own agent on a machine, whose name may lack or add a domain. */
@@ -90,4 +97,8 @@ export class AgentIndex {
       if (indexed) yield indexed.agent
     }
   }
+}
+
+function sourceKeyOf({ instance }: RunningAgent): string {
+  return `from ${sourceOf(instance.record.content)}`
 }

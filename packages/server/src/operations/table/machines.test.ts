@@ -70,8 +70,13 @@ async function scene(t: TestNode): Promise<Cases> {
       { ...ofDrainer, args: ['db-1.y', HOLD], audit: [{ name: 'db-1.y', action: 'hold' }] },
     ],
     'machineInstances.log.end': [
-      { needs: 'write services any', as: 'write services pay', args: ['pay-1'], returns: false },
-      { as: 'write services', args: ['pay-1'], returns: true, audit: [{ name: 'pay-1' }] },
+      { ...ofDrainer, args: ['pay-1', { allHolds: true }], returns: { count: 0 } },
+      {
+        as: 'write services',
+        args: ['pay-1', { allHolds: true }],
+        isSigned: true,
+        audit: [{ name: 'pay-1', action: 'lift' }],
+      },
     ],
     'machineInstances.list.all': [
       { args: [], needs: 'read services any', as: 'read services pay', returns: [] },

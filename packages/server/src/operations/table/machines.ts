@@ -141,9 +141,10 @@ export const machineInstances = {
       signedArgIndex: 1,
     }),
     end: services.writesRoutinely(someName, {
-      forLimitedRights: (scope, name) =>
-        scope.planes.machineInstances.log.end(name, limitsOf(scope)),
-      audit: ([name], hasEnded) => (hasEnded === false ? [] : [{ name }]),
+      forLimitedRights: (scope, name, note) =>
+        scope.planes.machineInstances.log.end(name, { ...note, ...limitsOf(scope) }),
+      audit: ([name], ended) => (ended?.count === 0 ? [] : [{ name, action: 'lift' }]),
+      signedArgIndex: 1,
     }),
   },
 } satisfies Rows<MachineInstances>

@@ -63,7 +63,8 @@ export const machineInstanceRoutes: Routes = async (app, { clock }) => {
 
   route(app, 'POST /machine/undrain', ({ operations, query }) => {
     operations.demand('instances.set', [WRITE_SOME])
-    const request = { name: query.host, onlyWritable: query.writable === '1' }
+    const { host: name, writable, allHolds } = query
+    const request = { name, onlyWritable: writable === '1', allHolds: allHolds === '1' }
     return undrainMachine(operations.machineInstances, request, clock)
   })
 
