@@ -52,6 +52,7 @@ test.for<[string, (t: NacosHarness) => Promise<unknown>, string | null]>([
   ['a new weight', (t) => nacosUpdate(t, { weight: 5 }), null],
   ['new metadata', (t) => nacosUpdate(t, { metadata: '{"a":"1"}' }), null],
   ['the same weight', (t) => nacosUpdate(t, { weight: 1 }), 'out_of_service'],
+  ['the weight 0', (t) => nacosUpdate(t, { weight: 0 }), 'out_of_service'],
   ['a registration', (t) => register(t, { overriddenStatus: 'OUT_OF_SERVICE' }), null],
 ])("after a machine's drain is written back with %s, its undo leaves %s", async (row) => {
   const [what, writeBack, expected] = row

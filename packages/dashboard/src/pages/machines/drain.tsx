@@ -103,7 +103,7 @@ function undoPlan(machine: MachineView, context: Context): Plan {
   const names = own.length > 0 ? `: ${namesOf(own)}` : ''
   return {
     label: context.label,
-    effect: `This puts the instances that were drained with ${name} back in service${names}, and ends your hold. Instances that were drained separately stay drained.${deniedText(drained, context)}`,
+    effect: `This puts the instances that were drained with ${name} back in service${names}, and ends your hold. Instances that were drained separately${others.length > 0 ? ', or have the hold of another principal,' : ''} stay drained.${deniedText(drained, context)}`,
     fields: others.length > 0 ? [{ label: 'Holds of others', kind: ['keep', 'end'] }] : [],
     children: others.map((hold) => (
       <p key={hold.principal} className="caution">
@@ -113,7 +113,8 @@ function undoPlan(machine: MachineView, context: Context): Plan {
     async run([holds]) {
       const answer = await api().machines.undrain(name, { allHolds: holds === 'end' })
       context.setHasDrained(false)
-      return resultText('Put back', answer, context)
+      const stays = answer.holds ? ' The hold of another principal stays in force.' : ''
+      return resultText('Put back', answer, context) + (answer.gaps.includes('hold') ? '' : stays)
     },
   }
 }

@@ -1,6 +1,6 @@
-import { readdirSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { silentLog } from '@rollcall/runtime'
+import { silentLog, start } from '@rollcall/runtime'
 import { temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { effectiveStatus } from '../../instances/index.ts'
@@ -73,4 +73,19 @@ test('a node reverts what it has drained with a hold that was undone while it wa
   fileOf(t, folder.path)
   expect(await statusAfterReview()).toBe('up')
   expect(t.planes.machineInstances.holds.undone()).toEqual([])
+})
+
+test('the running file follows a change of one of several holds', async () => {
+  await using folder = await temporaryFolder()
+  await using t = await setUpPlanes()
+  const { log } = t.planes.machineInstances
+  const file = fileOf(t, folder.path)
+  for (const name of ['pay-1', 'pay-2']) await log.begin(name, { holdMs: 60_000 })
+  await file.save()
+  const running = start(file)
+
+  await log.begin('pay-2', { reason: 'disk' })
+  await running[Symbol.asyncDispose]()
+
+  expect(readFileSync(join(folder.path, 'holds.json'), 'utf8')).toContain('disk')
 })

@@ -89,10 +89,14 @@ export function runsOn(
     return isTakenOver ? 'unconfirmed_address' : true
   }
   const isSent = isSentFrom(clues, machine, directory)
-  // Containers on other machines have the same addresses, so only the name can contradict this.
-  if (isSent && keys.some((key) => isBehindBridge(key, machine)))
-    return isIP(clues.name) === 0 && isOther(clues.name) ? 'other_machine' : true
-  const doubt = doubtOf(clues, machine) ?? (isSent && !clues.isPersistent && 'sent_from_machine')
+  const isRelayed = isSent && directory.isRelay(clues.source, machine)
+  if (isSent && keys.some((key) => isBehindBridge(key, machine))) {
+    // Containers on other machines have the same addresses, so only the name can contradict this.
+    if (isIP(clues.name) === 0 && isOther(clues.name)) return 'other_machine'
+    return isRelayed ? 'sent_from_machine' : true
+  }
+  const isFromMachine = isSent && !isRelayed && !clues.isPersistent
+  const doubt = doubtOf(clues, machine) ?? (isFromMachine && 'sent_from_machine')
   return doubt !== false && !hasOtherMachine() && doubt
 }
 
@@ -114,8 +118,7 @@ function isSentFrom(
   directory: MachineDirectory,
 ): boolean {
   if (source === '') return false
-  if (machine.addresses.includes(source))
-    return !machine.unconfirmed.includes(source) && !directory.isRelay(source, machine)
+  if (machine.addresses.includes(source)) return !machine.unconfirmed.includes(source)
   return hostKey(directory.machineOfNode(node)) === machine.key && isBehindBridge(source, machine)
 }
 

@@ -9,7 +9,7 @@ describe('an ip that came from the agent', () => {
     await s.runs('pay-1', '10.0.0.1')
     s.report('pay-1', '10.0.0.2,fd00::2')
     await s.clock.advance(2_000)
-    expect(s.rows('pay-1')).toEqual([{ ...PAY, ip: '10.0.0.2', status: 'online' }])
+    expect(s.rows('pay-1')).toEqual([{ ...PAY, ip: '10.0.0.2,fd00::2', status: 'online' }])
     expect(s.origins('pay-1')).toEqual([true])
     expect(s.catalog.machines.namesSetAt('10.0.0.2')).toEqual([])
   })

@@ -19,7 +19,7 @@ import { followedIp } from './followed-ip.ts'
 import { agentKey, type AgentRecord } from './ip-origin.ts'
 
 /** What the agent of a machine reports. */
-export interface AddressReport extends Pick<AgentRecord, 'id' | 'ip' | 'atMs' | 'replacedAtMs'> {
+export interface AddressReport extends Pick<AgentRecord, 'id' | 'ip' | 'atMs' | 'formerIp'> {
   /** The name of the machine in the inventory. */
   readonly hostname: string
   /** False while the machine's network is down. Such a report replaces no earlier report. */
@@ -61,7 +61,7 @@ export class AgentAddresses {
     const rows = tables.hosts.rows(hostname)
     if (rows.length === 0) return undefined
     const isFollowed = known !== undefined && rows.some((row) => tables.agents.isSourceOf(row))
-    const report = isFollowed ? { ...given, ...followedIp(known, given.ip, atMs) } : given
+    const report = isFollowed ? { ...given, ...followedIp(known, given) } : given
     const { ip } = report
     if (known && known.ip !== ip) {
       const isRecent = Math.abs(options.clock.wallMs() - known.atMs) < OUTDATES_FOR_MS
@@ -182,7 +182,7 @@ interface RecordWrite {
 }
 
 function put(report: AddressReport, hasNamesake: boolean): Operation {
-  const { hostname, id, ip, atMs, replacedAtMs } = report
-  const record = { id, ip, atMs, hasNamesake, ...(replacedAtMs !== undefined && { replacedAtMs }) }
+  const { hostname, id, ip, atMs, formerIp } = report
+  const record = { id, ip, atMs, hasNamesake, ...(formerIp !== undefined && { formerIp }) }
   return putRecord(agentKey(hostname), record satisfies AgentRecord)
 }

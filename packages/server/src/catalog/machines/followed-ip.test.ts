@@ -1,24 +1,38 @@
 import { expect, test } from 'vitest'
-import { followedIp, SETTLE_MS } from './followed-ip.ts'
+import { followedIp, SETTLE_MS, type FollowedIp } from './followed-ip.ts'
 
+const IPS: Readonly<Record<string, string>> = {
+  A: '10.1.0.1',
+  a: '10.9.0.2',
+  B: '10.2.0.1',
+  b: '10.2.7.9',
+  S: '192.168.5.1',
+  V: 'fd00::1',
+  v: 'fd01::1',
+}
+const ipOf = (letters: string) => Array.from(letters, (letter) => IPS[letter]).join()
+
+/** Each word is a report, with a letter for each address. `-` lets the machine settle. */
 test.each([
-  ['a new address', '10.0.0.1', '10.0.0.2', '10.0.0.2', true],
-  ['a further card', '10.0.0.1', '192.168.5.1,10.0.0.1', '10.0.0.1', false],
-  ['a further family', '10.0.0.1', '10.0.0.1,fd00::1', '10.0.0.1', false],
-  ['a floating address that left', '10.0.0.1,10.0.0.9', '10.0.0.1,10.0.0.8', '10.0.0.1', false],
-  ['a new IPv6 prefix', '10.0.0.1,fd00::1', '10.0.0.9,10.0.0.1,fd01::1', '10.0.0.1,fd01::1', true],
-  ['only another family', '127.0.0.1', 'fd00::1', 'fd00::1', true],
-])('with %s, %s and the report %s give %s', (...[, ip, reported, expected, isReplaced]) => {
-  expect(followedIp({ ip }, reported, 7)).toEqual({
-    ip: expected,
-    ...(isReplaced && { replacedAtMs: 7 }),
-  })
-})
+  ['a new address', 'A a', 'a'],
+  ['a further card', 'A SA', 'A'],
+  ['a further family', 'A AV', 'A'],
+  ['a second address that leaves', 'AB SA', 'A'],
+  ['a second address that returns', 'AB A - A - SAB', 'AB'],
+  ['the successor of a second address', 'AB A - SbA', 'Ab'],
+  ['a new IPv6 prefix', 'AV SAv', 'Av'],
+  ['a late successor of the first address', 'AS S - aS', 'aS'],
+  ['a further card that starts first', 'A S SA', 'A'],
+  ['a further card soon after a move', 'A a Sa', 'Sa'],
+  ['a further card long after a move', 'A a - Sa', 'a'],
+])('with %s, the reports %s give %s', (_, reports, expected) => {
+  const [first = '', ...later] = reports.split(' ')
+  let followed: FollowedIp = { ip: ipOf(first), atMs: 1e9 }
+  let atMs = followed.atMs
+  for (const word of later) {
+    if (word === '-') atMs += SETTLE_MS
+    else followed = followedIp(followed, { ip: ipOf(word), atMs })
+  }
 
-test('the successor of a lost address may come later', () => {
-  const lost = followedIp({ ip: '10.0.0.1,192.168.5.1' }, '192.168.5.1', 1_000)
-  const after = (ms: number) => followedIp(lost, '10.0.0.2,192.168.5.1', 1_000 + ms)
-
-  expect(after(SETTLE_MS - 1)).toEqual({ ip: '10.0.0.2,192.168.5.1', replacedAtMs: 1_000 })
-  expect(after(SETTLE_MS)).toEqual({ ip: '192.168.5.1' })
+  expect(followed.ip).toBe(ipOf(expected))
 })

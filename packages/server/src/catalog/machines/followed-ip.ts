@@ -1,6 +1,6 @@
 /**
  * Computes the `ip` of a machine that follows its agent. An address that appears later may belong to
- * a storage network or a cluster of machines, so it does not join addresses that are still valid. Pure.
+ * a storage network or float between machines, so it enters only as the successor of a lost one. Pure.
  *
  * @module
  */
@@ -8,29 +8,34 @@
 export interface FollowedIp {
   /** Addresses, separated by commas. */
   readonly ip: string
-  /** When the machine last lost the first address of an IP family, in epoch milliseconds. */
-  readonly replacedAtMs?: number
+  /** The value before addresses were lost. They may return, or get their successors later. */
+  readonly formerIp?: string
+  /** The time of the agent's report, in epoch milliseconds. */
+  readonly atMs: number
 }
 
-/** A machine may lose an address some time before it gets the successor. */
+/** After this time without a change, the successors count as the machine's own addresses. */
 export const SETTLE_MS = 600_000
 
-/** Returns the value that follows `before` when the agent reports `reported` at `atMs`. */
-export function followedIp(before: FollowedIp, reported: string, atMs: number): FollowedIp {
+/** Returns the value that follows `before` after a report. */
+export function followedIp(before: FollowedIp, { ip: reported, atMs }: FollowedIp): FollowedIp {
   const stored = before.ip.split(',')
+  const former = before.formerIp?.split(',') ?? stored
+  const isSettled = atMs - before.atMs >= SETTLE_MS && stored.length >= former.length
+  const own = isSettled ? stored : former
   const present = reported.split(',')
-  const families = [false, true].map((isIpv6) => {
-    const ofFamily = (all: string[]): string[] => all.filter((ip) => ip.includes(':') === isIpv6)
-    const [first] = ofFamily(stored)
-    const isReplaced = first !== undefined && !present.includes(first)
-    const kept = ofFamily(stored).filter((ip) => present.includes(ip))
-    return { isReplaced, ips: isReplaced ? ofFamily(present) : kept }
-  })
-  const { replacedAtMs } = before
-  if (replacedAtMs !== undefined && atMs - replacedAtMs < SETTLE_MS)
-    return { ip: reported, replacedAtMs }
-  return {
-    ip: families.flatMap(({ ips }) => ips).join() || reported,
-    ...(families.some(({ isReplaced }) => isReplaced) && { replacedAtMs: atMs }),
-  }
+  const kept = own.filter((ip) => present.includes(ip))
+  const lost = own.filter((ip) => !present.includes(ip))
+  if (lost.length === 0) return { ip: own.join(), atMs }
+  const successors = present.filter(
+    (ip) => !own.includes(ip) && lost.some((one) => networkOf(one) === networkOf(ip)),
+  )
+  // Without its first address, the machine may have moved to any network.
+  const ip = kept[0] === own[0] ? [...kept, ...successors].join() : reported
+  return { ip, formerIp: own.join(), atMs }
+}
+
+/** Providers change IPv6 prefixes, so all IPv6 addresses count as one network. */
+function networkOf(ip: string): string {
+  return ip.includes(':') ? '' : ip.split('.', 2).join()
 }

@@ -26,7 +26,7 @@ export const AgentRecord = Type.Object({
   /** The `ip` of the rows that follow the agent. If there are none, the agent's addresses. */
   ip: Type.String(),
   /** See `FollowedIp`. */
-  replacedAtMs: Type.Optional(Type.Number()),
+  formerIp: Type.Optional(Type.String()),
   /** When the agent made the report, in epoch milliseconds. */
   atMs: Type.Number(),
   /** Whether the inventory also had the hostname in another letter case. */

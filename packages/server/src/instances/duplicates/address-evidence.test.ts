@@ -76,6 +76,7 @@ test.for<[string, unknown, Box, Sent]>([
   ['the same in 172.16.0.0/12', 'final', { addresses: [IN_POOL] }, at(IN_POOL, 'ci', ELSEWHERE)],
   ['the same beside the node', 'final', container(IN_POOL, '::1'), at(IN_POOL, 'ci', ELSEWHERE)],
   ['a load balancer', 'final', container(IN_POOL, '172.31.9.1'), at(IN_POOL, '', '172.31.9.2')],
+  ['the same for the program only', 'final', container(IN_POOL), at(IN_POOL, '', '172.31.9.2')],
   ['the same in another network', 'final', container('172.31.5.2'), at('172.31.5.2', '', PROXY)],
   ['the same for a NAT', 'final', container(MAIN), at(MAIN, 'ci', ELSEWHERE)],
   ['the same for IPv6', 'final', { addresses: [MAIN, 'fd00::7'] }, at('[fd00::7]', 'ci', PROXY)],

@@ -112,8 +112,9 @@ function isSentFromMachine({ registration, listener, machines }: Comparison): bo
 function isInPooledContainer(ip: string, comparison: Comparison): boolean {
   const [network] = CONTAINER_POOL.exec(ip) ?? []
   const source = sourceOf(comparison.listener.facts)
-  if (network === undefined || source === LOOPBACK_SOURCE || source.startsWith(network))
-    return false
+  if (network === undefined || source === LOOPBACK_SOURCE) return false
+  const sources = [source, sourceOf(comparison.registration.facts)]
+  if (sources.some((one) => one !== ip && one.startsWith(network))) return false
   return !addressesOfMachine(comparison).includes(source)
 }
 

@@ -125,10 +125,9 @@ function isEcho({ record }: ShownInstance, { weight, enabled, metadata = {} }: U
   const isDrained = statusOverride(record) === 'out_of_service'
   if (enabled !== false || !isDrained || statusBy(reasonsOf(record), 'nacos')) return false
   const { content } = record
-  return (
-    (weight !== undefined && weight !== exactWeightOf(content)) ||
-    Object.entries(metadata).some(([key, value]) => content.metadata[key] !== value)
-  )
+  // The weight 0 is another way to ask for no traffic.
+  if (weight !== undefined && weight !== exactWeightOf(content)) return weight > 0
+  return Object.entries(metadata).some(([key, value]) => content.metadata[key] !== value)
 }
 
 /**
