@@ -128,3 +128,21 @@ test('without a current catalog, a hold is neither set nor ended', async () => {
   await expect(log.end('pay-1')).rejects.toMatchObject({ code: 'unavailable' })
   expect(s.recordCount()).toBe(1)
 })
+
+test.each([
+  [
+    'a right in another area',
+    { pay: [...RULES.pay, { area: 'keys', prefix: '', may: 'write' }] },
+    0,
+  ],
+  ['an exception', { ci: [...RULES.ci, { area: 'services', prefix: 'pay-x', may: 'read' }] }, 1],
+  ['only the right to read', { ci: [...RULES.hr, ...RULES.ci.slice(1)] }, 1],
+] as const)('with %s, the undo of all holds follows the rights', async (_, changed, left) => {
+  await using s = await setUpTeams()
+  s.accessFile?.write(accessText({ ...RULES, ...changed }))
+  await s.hold('pay')
+
+  await s.undo('ci', true)
+
+  expect(s.recordCount()).toBe(left)
+})
