@@ -3,7 +3,6 @@ import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { testNodes } from '../../testing/instances/replication-harness.ts'
 import { reasonsOf } from '../record/reasons-codec.ts'
 import { withDrain } from '../record/reasons.ts'
-import { MachineDrains } from './machine-drains.ts'
 import type { MachineRule } from './machine-rule.ts'
 
 const KEY = { env: 'default', zone: 'z1', service: 'web', id: 'a' }
@@ -28,7 +27,7 @@ test.each([
   { hasHolds: false, hostname: 'held', events: ['registered'] },
 ])('the rule judges a registration on $hostname if it has holds: $hasHolds', (row) => {
   const { plane, register, record } = setUpPlane()
-  const _ = new MachineDrains(plane, ruleOf(row.hasHolds))
+  plane.core.machineRule = ruleOf(row.hasHolds)
 
   register({}, { hostname: row.hostname })
 
@@ -44,7 +43,7 @@ test.each([
 ] as const)('if a node of 0.7.0 $what an instance of $protocol, $left is left', (row) => {
   const nodes = testNodes()
   const [first, old] = [nodes.start('n1', ['n2']).plane, nodes.start('n2', ['n1']).plane]
-  const _ = new MachineDrains(first, ruleOf(false))
+  first.core.machineRule = ruleOf(false)
   nodes.run(5_000)
   old.registerSelf({ addresses: [], version: '0.7.0' })
   const { protocol } = row
