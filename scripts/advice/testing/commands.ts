@@ -35,6 +35,7 @@ const OWNERS: readonly (readonly [start: string, commands: readonly string[]])[]
   ['packages/server/src/node/members/recovery.ts', ['server', 'members recover']],
   ['packages/protocol/src/coordination/group-setting-texts.ts', ['group set']],
   ['packages/cli/src/raftd.ts', ['server']],
+  ['packages/cli/src/commands/services/drain-machine.ts', ['drain', 'undrain']],
 ]
 
 /** Returns a sentence for each `rollcall …` in the text that would not run. */

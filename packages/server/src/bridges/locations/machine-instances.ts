@@ -122,7 +122,8 @@ export class MachineInstances {
       yield 1
       if (!isSurveyed(key, viewer)) continue
       for (const entry of this.drains.recordsOf(key)) {
-        yield 1
+        // Finding the machine of an instance takes several look-ups.
+        yield 4
         if (entry.homeZone || !entry.isShown()) continue
         const machine = machineOf(this.#cluesOf(entry), directory)
         if (machine?.isListed !== true) continue

@@ -59,7 +59,10 @@ export function patchedOverride(
  */
 function withRequest(record: InstanceRecord, before: Reasons, request: StatusRequest): Reasons {
   const { status, protocol } = request
-  const reasons = withStatus(before, request)
+  // A disabled registration is no maintenance, so enabling it also ends an operator's drain.
+  const isEnabling = (status ?? 'up') === 'up' && protocol !== undefined
+  const isOfRegistration = isEnabling && protocol === disablingProtocol(record)
+  const reasons = withStatus(isOfRegistration ? withoutProtocol(before, protocol) : before, request)
   // A protocol that repeats an undrain must not bring back a drain that has already been lifted.
   const staysEnabled = protocol !== undefined && record.override !== null && before.own.length === 0
   const disabling = status === null && !staysEnabled ? disablingProtocol(record) : undefined
