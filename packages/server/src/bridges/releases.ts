@@ -6,27 +6,27 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import type { InstancePlane } from '../instances/index.ts'
+import { isReleaseBefore, type InstancePlane } from '../instances/index.ts'
 
 type Instances = Pick<InstancePlane, 'place' | 'snapshot'>
 
 /** Whether a node of this zone runs a release before 0.4.0. */
 export function hasEarlierRelease(instances: Instances): boolean {
-  return hasRelease(instances, /^0\.[1-3]\./)
+  return hasReleaseBefore(instances, 4)
 }
 
 /** Whether a node of this zone runs a release before 0.7.0, which relies on etcd to expire leases. */
 export function needsEtcdExpiry(instances: Instances): boolean {
-  return hasRelease(instances, /^0\.[1-6]\./)
+  return hasReleaseBefore(instances, 7)
 }
 
 /** Whether a node of this zone runs a release before 0.8.0, which neither applies nor ends holds. */
 export function lacksHolds(instances: Instances): boolean {
-  return hasRelease(instances, /^0\.[1-7]\./)
+  return hasReleaseBefore(instances, 8)
 }
 
 /** Each node registers with its version. */
-function hasRelease(instances: Instances, versions: RegExp): boolean {
+function hasReleaseBefore(instances: Instances, minor: number): boolean {
   const { own } = instances.snapshot({ env: instances.place.env, service: DISCOVERY_SERVICE })
-  return [...own].some(({ record }) => versions.test(record.content.version))
+  return [...own].some(({ record }) => isReleaseBefore(record.content.version, minor))
 }

@@ -32,6 +32,8 @@ export {
 } from './machines/reported-addresses.ts'
 export { PORT_SERVICE } from './duplicates/auxiliary-ports.ts'
 export { sourceOf } from './duplicates/address-evidence.ts'
+export { isReleaseBefore } from './table/node-release.ts'
+export { echoesDrain } from './record/echoed-drain.ts'
 export { fixedInstance } from './table/fixed-instance.ts'
 export { inCapitals } from './names/service-names.ts'
 export {

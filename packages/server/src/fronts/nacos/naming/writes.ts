@@ -6,12 +6,9 @@
 
 import { invalidArgument, unlessCode, type InstanceStatus } from '@rollcall/protocol'
 import {
-  exactWeightOf,
+  echoesDrain,
   instanceKeyOf,
   ownOverride,
-  reasonsOf,
-  statusBy,
-  statusOverride,
   type Operations,
   type ShownInstance,
 } from '../../../operations/index.ts'
@@ -108,26 +105,15 @@ export async function update(
   wanted: Update,
 ): Promise<void> {
   const { weight, enabled, metadata } = wanted
-  const override = isEcho(instance, wanted) ? undefined : overrideFor(instance, enabled)
+  const isEcho =
+    enabled === false && echoesDrain(instance.record, { protocol: 'nacos', weight, metadata })
+  const override = isEcho ? undefined : overrideFor(instance, enabled)
   await instances.setAnywhere(instanceKeyOf(instance), {
     protocol: 'nacos',
     overlay: metadata,
     ...(weight !== undefined && { weight }),
     ...(override !== undefined && { statusOverride: override }),
   })
-}
-
-/**
- * Whether an update only repeats the `enabled: false` of an instance that is drained in another way.
- * Consoles and scripts read an instance, change its weight or metadata, and write all fields back.
- */
-function isEcho({ record }: ShownInstance, { weight, enabled, metadata = {} }: Update): boolean {
-  const isDrained = statusOverride(record) === 'out_of_service'
-  if (enabled !== false || !isDrained || statusBy(reasonsOf(record), 'nacos')) return false
-  const { content } = record
-  // The weight 0 is another way to ask for no traffic.
-  if (weight !== undefined && weight !== exactWeightOf(content)) return weight > 0
-  return Object.entries(metadata).some(([key, value]) => content.metadata[key] !== value)
 }
 
 /**

@@ -1,0 +1,31 @@
+/**
+ * Consoles and scripts read an instance, change its weight or metadata, and write all fields back.
+ * If the instance is drained, they repeat that status without meaning it. Taken as a reason of its
+ * own, it would outlast the drain. Pure.
+ *
+ * @module
+ */
+
+import type { Protocol } from '@rollcall/protocol'
+import { reasonsOf } from './reasons-codec.ts'
+import { statusBy } from './reasons.ts'
+import { statusOverride, type LiveRecord } from './record.ts'
+import { exactWeightOf } from './weight.ts'
+
+/** An update that also asks for the status `out_of_service`. */
+export interface DisablingUpdate {
+  readonly protocol: Protocol
+  readonly weight: number | undefined
+  readonly metadata: Readonly<Record<string, string>> | undefined
+}
+
+/** Whether the update changes something else, and only repeats a drain of another party. */
+export function echoesDrain(record: LiveRecord, update: DisablingUpdate): boolean {
+  const { protocol, weight, metadata = {} } = update
+  const isDrained = statusOverride(record) === 'out_of_service'
+  if (!isDrained || statusBy(reasonsOf(record), protocol)) return false
+  const { content } = record
+  // The weight 0 is another way to ask for no traffic.
+  if (weight !== undefined && weight !== exactWeightOf(content)) return weight > 0
+  return Object.entries(metadata).some(([key, value]) => content.metadata[key] !== value)
+}
