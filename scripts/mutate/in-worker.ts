@@ -56,6 +56,8 @@ switches.hitCount = 0
 switches.hitLimit = mutant?.hitsMax
 
 if (mutant === null) {
+  // The runs with mutants have counted all their hits here, which would pass for hits at load.
+  counted.static = {}
   beforeEach(() => {
     switches.currentTestId = 'current'
   })
