@@ -63,3 +63,34 @@ test('a team sees only the drains of the machines and instances that it may read
 
   expect(await namesFor('pay')).toEqual(['pay-1 1'])
 })
+
+test('the list is sorted by name, whatever the order of the drains', async () => {
+  await using s = await setUp()
+  for (const name of ['pay-2', 'pay-3', 'pay-1']) await s.machines.log.begin(name, { holdMs: 1_000 })
+  s.register('a', at('10.0.0.2'))
+
+  const names = (await s.machines.list.all()).map(({ name }) => name)
+
+  expect(names).toEqual(['pay-1', 'pay-2', 'pay-3'])
+})
+
+test('a drain without a record names no principal that has only drained the instance', async () => {
+  await using s = await setUp()
+  s.register('a')
+  await s.machines.drains.drain(ref('a'), machineHash('pay-1'), { principal: 'ann' })
+  s.plane.set(ref('a'), { statusOverride: OUT }, { principal: 'bob' })
+
+  expect(await s.machines.list.all()).toMatchObject([{ name: 'pay-1', principal: undefined }])
+})
+
+test("an instance counts for the hold that covers it, and not for another team's", async () => {
+  await using s = await setUpTeams()
+  await s.machinesOf('ci').log.begin('pay-1', { reason: 'disk' })
+  await s.hold('hr')
+  await s.hold('pay')
+  s.register('a')
+
+  const counts = (await s.machines.list.all()).map((one) => `${one.principal} ${one.instances}`)
+
+  expect(counts.sort()).toEqual(['hr 0', 'pay 1'])
+})

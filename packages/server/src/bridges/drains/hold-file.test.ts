@@ -1,8 +1,8 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLog, start } from '@rollcall/runtime'
 import { temporaryFolder } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { effectiveStatus } from '../../instances/index.ts'
 import { setUpPlanes, type PlanesHarness } from '../../testing/planes-harness.ts'
 import { HoldFile } from './hold-file.ts'
@@ -88,4 +88,40 @@ test('the running file follows a change of one of several holds', async () => {
   await running[Symbol.asyncDispose]()
 
   expect(readFileSync(join(folder.path, 'holds.json'), 'utf8')).toContain('disk')
+})
+
+test('a folder that cannot be written gives a warning, and the next change is saved', async () => {
+  await using parent = await temporaryFolder()
+  await using t = await setUpPlanes()
+  const { catalog, machineInstances } = t.planes
+  const folder = join(parent.path, 'data')
+  writeFileSync(folder, '')
+  const warn = vi.fn()
+  const log = { ...silentLog, warn }
+  const file = new HoldFile({ catalog, holds: machineInstances.holds, clock: t.clock, folder, log })
+  await machineInstances.log.begin('pay-1', { holdMs: 60_000 })
+
+  await start(file)[Symbol.asyncDispose]()
+  expect(warn.mock.calls).toMatchObject([
+    [{ path: join(folder, 'holds.json') }, 'cannot save the holds of machines'],
+  ])
+
+  rmSync(folder)
+  mkdirSync(folder)
+  await file.save()
+  expect(readdirSync(folder)).toEqual(['holds.json'])
+})
+
+test('unchanged holds are not written again', async () => {
+  await using folder = await temporaryFolder()
+  await using t = await setUpPlanes()
+  const file = fileOf(t, folder.path)
+  await file.save()
+  await t.planes.machineInstances.log.begin('pay-1', { holdMs: 60_000 })
+  await file.save()
+  rmSync(join(folder.path, 'holds.json'))
+
+  await file.save()
+
+  expect(readdirSync(folder.path)).toEqual([])
 })

@@ -1,5 +1,6 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { setUpAgents } from '../../testing/catalog/machine-agents.ts'
+import { AT_ONCE } from './writer.ts'
 
 const PAY = { hostname: 'pay-1' }
 
@@ -217,4 +218,38 @@ test("the ip of lodastack's agent changes only with its reports", async () => {
   await s.addAsEarlierRelease({ ...PAY, ip: '10.0.0.1' })
   for (const ip of ['10.0.0.1', '10.0.0.2']) await s.runs('pay-1', '', { metadata: { ip } })
   expect([s.ips('pay-1'), await s.agentKeys()]).toEqual([['10.0.0.1'], []])
+})
+
+test('the log has each new address, and a lasting failure once', async () => {
+  const s = await setUpAgents()
+  await s.runs('pay-1', '10.0.0.1')
+  const schema = { properties: { ip: { pattern: '^[^,]*$' } } }
+  await s.catalog.types.put('machine', { primaryKey: 'hostname', schema })
+  s.logged.length = 0
+
+  for (const addresses of ['10.0.0.2,10.0.0.3', '10.0.0.4', '10.0.0.5,10.0.0.6']) {
+    await s.runs('pay-1', addresses)
+    await s.clock.advance(15_000)
+  }
+
+  const failure = { code: 'schema_violation', message: expect.stringContaining('failed to write') }
+  const change = { machine: 'pay-1', ip: '10.0.0.4', message: expect.stringContaining('updated') }
+  expect(s.logged).toMatchObject([failure, change, failure])
+})
+
+test('a pass ends at a catalog that refuses writes, and a later one writes all addresses', async () => {
+  const s = await setUpAgents()
+  const numbers = Array.from({ length: 3 * AT_ONCE }, (_, at) => at + 1)
+  for (const n of numbers) s.report(`m${n}`, `10.0.0.${n}`)
+  await s.clock.advance(7_000)
+  s.engine.breakWrites('The disk is full.')
+  const commit = vi.spyOn(s.engine, 'commit')
+
+  for (const n of numbers) s.report(`m${n}`, `10.0.1.${n}`)
+  await s.clock.advance(1_000)
+  expect(commit.mock.calls.length).toBeLessThanOrEqual(AT_ONCE)
+
+  s.engine.mend()
+  await s.clock.advance(7_000)
+  expect(numbers.flatMap((n) => s.ips(`m${n}`))).toEqual(numbers.map((n) => `10.0.1.${n}`))
 })

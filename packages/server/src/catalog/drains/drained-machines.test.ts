@@ -43,3 +43,23 @@ test('a principal can drain a whole fleet, and its limit leaves the others alone
   await expect(add('last', 'ops')).resolves.toBeUndefined()
   await expect(add('more', 'pay')).resolves.toBeUndefined()
 })
+
+test('copies count until the node has a view, and invalid ones never', async () => {
+  await using t = await setUpCatalog()
+  t.engine.cutOff()
+  const drains = (await t.another('n2')).catalog.drainedMachines
+
+  const valid = drains.assume([null, RECORD, PLACE, { ...RECORD, ...PLACE, owner: 'pay' }])
+
+  expect([...valid]).toMatchObject([{ ...RECORD, owner: 'pay' }])
+  expect([...drains.records.of(PLACE.machine)]).toHaveLength(1)
+  expect([...drains.records.of('other')]).toEqual([])
+  expect(drains.records.holdCount).toBe(0)
+})
+
+test('the end of a drain that has no record writes nothing', async () => {
+  await using t = await setUpCatalog()
+  t.engine.breakWrites('The disk is full.')
+
+  await expect(t.catalog.drainedMachines.update(PLACE, () => undefined)).resolves.toBeUndefined()
+})

@@ -41,6 +41,8 @@ export async function setUp(
   const { catalog, engine, another, ...rest } = await setUpCatalog({ ...node, clock })
   disposeAfterTest(rest, start(plane))
   const hearing = { is: true }
+  const logged: { readonly message: string }[] = []
+  const note = (fields: object, message: string): void => void logged.push({ ...fields, message })
   const follow = (of = catalog, instances = plane) => {
     const presence = new MachinePresence({
       instances,
@@ -48,7 +50,7 @@ export async function setUp(
       isHearing: () => hearing.is,
       settings: { ...SETTINGS, ...settings },
       clock,
-      log: silentLog,
+      log: { ...silentLog, info: note, warn: note },
     })
     const running = start(presence)
     disposeAfterTest(running)
@@ -67,6 +69,7 @@ export async function setUp(
     engine,
     another,
     hearing,
+    logged,
     follow,
     beat,
     cancel: (id: string) => {
