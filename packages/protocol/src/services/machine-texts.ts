@@ -22,5 +22,5 @@ export const MACHINE_DOUBT_TEXTS: Readonly<Record<MachineDoubt, string>> = {
   other_machine: 'It also has the name or address of another machine.',
   other_site: 'It has this hostname, but is registered at another site.',
   unconfirmed_address: "The inventory has its address, but the machine's agent does not report it.",
-  sent_from_machine: 'It was registered from this machine, with an address that no machine has.',
+  sent_from_machine: 'It was registered from this machine, but has none of its addresses.',
 }

@@ -143,7 +143,10 @@ function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags)
   const { name, addresses, unconfirmed, holds = [], gaps, warning } = answer
   if (warning !== undefined && !gaps.includes('hold')) yield warning
   if (kind === 'undrain') {
-    const advice = flags.allHolds || gaps.includes('hold') ? '' : '; --all-holds ends it'
+    const cause = flags.allHolds
+      ? ', since you may not write all its services'
+      : '; --all-holds ends it'
+    const advice = gaps.includes('hold') ? '' : cause
     for (const hold of holds) yield `${drainedMachineText(hold)} That hold stays in force${advice}.`
     return
   }

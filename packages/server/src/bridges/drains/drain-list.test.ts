@@ -66,7 +66,8 @@ test('a team sees only the drains of the machines and instances that it may read
 
 test('the list is sorted by name, whatever the order of the drains', async () => {
   await using s = await setUp()
-  for (const name of ['pay-2', 'pay-3', 'pay-1']) await s.machines.log.begin(name, { holdMs: 1_000 })
+  for (const name of ['pay-2', 'pay-3', 'pay-1'])
+    await s.machines.log.begin(name, { holdMs: 1_000 })
   s.register('a', at('10.0.0.2'))
 
   const names = (await s.machines.list.all()).map(({ name }) => name)

@@ -10,7 +10,7 @@ describe('an ip that came from the agent', () => {
     await s.runs('pay-1', '10.0.0.1')
     s.report('pay-1', '10.0.0.2,fd00::2')
     await s.clock.advance(2_000)
-    expect(s.rows('pay-1')).toEqual([{ ...PAY, ip: '10.0.0.2,fd00::2', status: 'online' }])
+    expect(s.rows('pay-1')).toEqual([{ ...PAY, ip: '10.0.0.2', status: 'online' }])
     expect(s.origins('pay-1')).toEqual([true])
     expect(s.catalog.machines.namesSetAt('10.0.0.2')).toEqual([])
   })
@@ -22,7 +22,7 @@ describe('an ip that came from the agent', () => {
     expect([s.ips('pay-1'), s.origins('pay-1')]).toEqual([['10.0.0.1'], [true]])
     await s.runs('pay-1', '192.168.5.1')
     await s.runs('pay-1', '10.0.0.2,192.168.5.1')
-    expect(s.ips('pay-1')).toEqual(['10.0.0.2,192.168.5.1'])
+    expect(s.ips('pay-1')).toEqual(['10.0.0.2'])
   })
 
   test('follows after a move, a copy, a restart of the bridge and a write of 0.7.0', async () => {

@@ -23,6 +23,10 @@ test.each([
   ['a new IPv6 prefix', 'AV SAv', 'Av'],
   ['a late successor of the first address', 'AS S - aS', 'aS'],
   ['a further card that starts first', 'A S SA', 'A'],
+  ['a first address that returns late', 'A SA S - SA', 'A'],
+  ['a second address that returns after a floating one', 'AB ABb Ab - AbB', 'AB'],
+  ['a further card and a successor of the first address', 'B SB Sb', 'b'],
+  ['a successor of the first of two addresses', 'BA SAb', 'bA'],
   ['a further card soon after a move', 'A a Sa', 'Sa'],
   ['a further card long after a move', 'A a - Sa', 'a'],
 ])('with %s, the reports %s give %s', (_, reports, expected) => {

@@ -21,17 +21,21 @@ export const SETTLE_MS = 600_000
 export function followedIp(before: FollowedIp, { ip: reported, atMs }: FollowedIp): FollowedIp {
   const stored = before.ip.split(',')
   const former = before.formerIp?.split(',') ?? stored
-  const isSettled = atMs - before.atMs >= SETTLE_MS && stored.length >= former.length
-  const own = isSettled ? stored : former
   const present = reported.split(',')
+  const hasReturned = former.some((ip) => !stored.includes(ip) && present.includes(ip))
+  const isSettled = atMs - before.atMs >= SETTLE_MS && stored.length >= former.length
+  const own = isSettled && !hasReturned ? stored : former
   const kept = own.filter((ip) => present.includes(ip))
   const lost = own.filter((ip) => !present.includes(ip))
   if (lost.length === 0) return { ip: own.join(), atMs }
-  const successors = present.filter(
-    (ip) => !own.includes(ip) && lost.some((one) => networkOf(one) === networkOf(ip)),
-  )
-  // Without its first address, the machine may have moved to any network.
-  const ip = kept[0] === own[0] ? [...kept, ...successors].join() : reported
+  const successorsOf = (some: readonly string[]): string[] =>
+    present.filter(
+      (ip) => !own.includes(ip) && some.some((one) => networkOf(one) === networkOf(ip)),
+    )
+  const first = kept[0] === own[0] ? kept : successorsOf(own.slice(0, 1))
+  // Without its first address or a successor of it, the machine may have moved to any network.
+  const ip =
+    first.length > 0 ? [...new Set([...first, ...kept, ...successorsOf(lost)])].join() : reported
   return { ip, formerIp: own.join(), atMs }
 }
 

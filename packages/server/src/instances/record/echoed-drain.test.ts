@@ -4,11 +4,14 @@ import { echoesDrain } from './echoed-drain.ts'
 import { isLive, type Patch } from './record.ts'
 
 const OUT = 'out_of_service'
-const PATCHES: Readonly<Record<string, Patch>> = {
-  nobody: { weight: 5 },
-  operator: { weight: 5, statusOverride: OUT },
-  machine: { weight: 5, machineDrain: { machine: 'aa' } },
-  nacos: { weight: 5, statusOverride: OUT, protocol: 'nacos' },
+const MACHINE = { machineDrain: { machine: 'aa' } }
+const PATCHES: Readonly<Record<string, Patch[]>> = {
+  nobody: [],
+  operator: [{ statusOverride: OUT }],
+  machine: [MACHINE],
+  nacos: [{ statusOverride: OUT, protocol: 'nacos' }],
+  'machine, once enabled': [{ statusOverride: 'up', protocol: 'nacos' }, MACHINE],
+  'machine, with an overlay': [{ overlay: { b: '2' } }, MACHINE],
 }
 
 test.each([
@@ -19,12 +22,17 @@ test.each([
   ['machine', { weight: 5, metadata: { a: '1' } }, false],
   ['machine', { weight: 0, metadata: { a: '2' } }, false],
   ['machine', {}, false],
+  ['machine, once enabled', { weight: 7 }, true],
+  ['machine, with an overlay', { metadata: { a: '1' } }, true],
+  ['machine, with an overlay', { metadata: { a: '1', b: '2' } }, false],
+  ['machine, with an overlay', {}, false],
   ['nacos', { weight: 7 }, false],
   ['nobody', { weight: 7 }, false],
 ])('drained by %s, a disabling update with %j is an echo: %s', (who, fields, expected) => {
   const { plane, ref, register, record } = setUpPlane()
   register({}, { metadata: { a: '1' } })
-  plane.set(ref(), PATCHES[who] ?? expect.unreachable())
+  for (const patch of [{ weight: 5 }, ...(PATCHES[who] ?? expect.unreachable())])
+    plane.set(ref(), patch)
   const stored = record()
   if (!stored || !isLive(stored)) expect.unreachable()
 

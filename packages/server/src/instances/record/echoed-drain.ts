@@ -6,7 +6,9 @@
  * @module
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import type { Protocol } from '@rollcall/protocol'
+import { withOverlay } from './overlay.ts'
 import { reasonsOf } from './reasons-codec.ts'
 import { statusBy } from './reasons.ts'
 import { statusOverride, type LiveRecord } from './record.ts'
@@ -21,11 +23,12 @@ export interface DisablingUpdate {
 
 /** Whether the update changes something else, and only repeats a drain of another party. */
 export function echoesDrain(record: LiveRecord, update: DisablingUpdate): boolean {
-  const { protocol, weight, metadata = {} } = update
+  const { protocol, weight, metadata } = update
   const isDrained = statusOverride(record) === 'out_of_service'
-  if (!isDrained || statusBy(reasonsOf(record), protocol)) return false
+  if (!isDrained || statusBy(reasonsOf(record), protocol) === 'out_of_service') return false
   const { content } = record
   // The weight 0 is another way to ask for no traffic.
   if (weight !== undefined && weight !== exactWeightOf(content)) return weight > 0
-  return Object.entries(metadata).some(([key, value]) => content.metadata[key] !== value)
+  if (metadata === undefined) return false
+  return !isDeepStrictEqual(withOverlay(content, metadata).metadata, { ...content.metadata })
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { reasonsOf } from '../record/reasons-codec.ts'
-import type { Patch } from '../record/record.ts'
+import { effectiveStatus, isLive, type Patch } from '../record/record.ts'
 
 const OUT = 'out_of_service'
 const PATCHES: Readonly<Record<string, Patch>> = {
@@ -13,6 +13,7 @@ const PATCHES: Readonly<Record<string, Patch>> = {
   'eureka-out': { statusOverride: OUT, protocol: 'eureka' },
   'eureka-in': { statusOverride: null, protocol: 'eureka' },
   'nacos-out': { statusOverride: OUT, protocol: 'nacos' },
+  'nacos-up': { statusOverride: 'up', protocol: 'nacos' },
   'nacos-in': { statusOverride: null, protocol: 'nacos' },
 }
 
@@ -44,4 +45,23 @@ test.each([
     ...own.map(({ protocol }) => protocol ?? 'operator'),
   ]
   expect([names.join(' '), stored.override?.principal]).toEqual([expected, principal])
+})
+
+test.each([
+  ['nacos-up', 'up'],
+  ['drain nacos-up', 'up'],
+  ['nacos-out drain nacos-up', OUT],
+  ['nacos-out drain nacos-out', OUT],
+  ['machine nacos-up', OUT],
+  ['machine nacos-up undo', 'up'],
+  ['lift', OUT],
+  ['eureka-in', OUT],
+])('after a disabled registration with Nacos, "%s" leaves the status %s', (requests, expected) => {
+  const { plane, ref, record } = setUpPlane()
+  plane.register({ ref: ref(), facts: { addresses: [], status: OUT }, protocol: 'nacos' })
+
+  for (const name of requests.split(' ')) plane.set(ref(), PATCHES[name] ?? expect.unreachable())
+
+  const stored = record()
+  expect(stored && isLive(stored) && effectiveStatus(stored)).toBe(expected)
 })
