@@ -96,7 +96,7 @@ test('a folder that cannot be written gives a warning, and the next change is sa
   const { catalog, machineInstances } = t.planes
   const folder = join(parent.path, 'data')
   writeFileSync(folder, '')
-  const warn = vi.fn()
+  const warn = vi.fn<typeof silentLog.warn>()
   const log = { ...silentLog, warn }
   const file = new HoldFile({ catalog, holds: machineInstances.holds, clock: t.clock, folder, log })
   await machineInstances.log.begin('pay-1', { holdMs: 60_000 })
