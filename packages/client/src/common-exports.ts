@@ -33,6 +33,10 @@ export {
   type RegistrationResult,
   type RegistrationsAnswer,
   type Resource,
+  type ResourceChange,
+  type ResourceChangeList,
+  type ResourceChangePage,
+  type ResourceEdit,
   type ResourceType,
   type SearchCondition,
   type SearchHit,
@@ -86,9 +90,12 @@ export type {
 } from './resources/ns-watch.ts'
 export type { ResourceTypes } from './resources/resource-types.ts'
 export type {
+  ChangeOptions,
+  ChangePageQuery,
   IfRevision,
   PropertiesPatch,
   ResourceAt,
+  ResourceHistoryQuery,
   ResourceListQuery,
   ResourcePlace,
   Resources,

@@ -28,6 +28,8 @@ export const HEADERS = {
   minRevision: 'x-rollcall-min-revision',
   /** In requests: a repeated write with the same key is applied once. */
   idempotencyKey: 'idempotency-key',
+  /** In requests: writes of resources with the same value are one change in the history. */
+  change: 'x-rollcall-change',
   /**
    * In requests: the sequence number of a checkpoint for its owner. A late checkpoint is ignored.
    */

@@ -42,6 +42,7 @@ export {
   PAGE_MAX,
   PORT_MAX,
   WATCH_SERVICES_MAX,
+  RESOURCE_HISTORY_DEFAULTS,
 } from './limits.ts'
 export {
   ADDRESS_PATTERN,
@@ -258,6 +259,8 @@ export {
   IS_MISSING,
   isFieldRequired,
 } from './resources/field-faults.ts'
+export * from './resources/change-text.ts'
+export type * from './resources/resource-change.ts'
 export { namespaceDoubt } from './resources/namespace-spelling.ts'
 export { propertyDoubt, propertyWarnings } from './resources/property-doubts.ts'
 export {

@@ -124,3 +124,9 @@ export const FAILURE_LIMITS = {
   perGroup: 100,
   errorCharacters: 300,
 } as const
+
+/** How much of the history of resources a node keeps by default. */
+export const RESOURCE_HISTORY_DEFAULTS = {
+  maxAgeMs: 90 * 86_400_000,
+  maxBytes: 32 * 1_024 * 1_024,
+} as const

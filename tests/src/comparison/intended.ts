@@ -81,8 +81,19 @@ const MACHINE_DRAINS: readonly IntendedDifference[] = [
   })),
 ]
 
+const RESOURCE_HISTORY: readonly IntendedDifference[] = [
+  {
+    reason: 'The routes are new.',
+    call: /\/registry\/v1\/resource-changes/,
+    place: 'status',
+    old: 404,
+    new: /^[24]\d\d$/,
+  },
+]
+
 export const INTENDED: readonly IntendedDifference[] = [
   ...MORE_IN_VARY,
   DEFAULT_WEIGHT_KEY,
   ...MACHINE_DRAINS,
+  ...RESOURCE_HISTORY,
 ]

@@ -43,9 +43,11 @@ test('the first example of each command works, and prints only JSON with --json'
   })
   const { text: lease } = await registry.run(['lease', 'grant', '--ttl', '10m'])
   const session = String((await registry.t.ask('PUT /v1/session/create')).body['ID'])
+  const history = await registry.run(['resource', 'history'])
   const real = (word: string) => {
     if (/\.(json|ndjson)$/.test(word)) return join(folder, word)
     if (/^[\da-f-]{36}$/.test(word)) return session
+    if (/^[\da-f]{12}$/.test(word)) return history.text.slice(0, word.length)
     return /^\d{16}$/.test(word) ? lease : word
   }
 

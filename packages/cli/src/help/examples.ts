@@ -170,6 +170,15 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall resource import queue --ns shop/db --file queues.json',
     'rollcall resource import queue --ns shop/db --file queues.json --key name --update --dry-run',
   ],
+  'resource history': [
+    'rollcall resource history --ns shop',
+    'rollcall resource history machine web-4',
+  ],
+  'resource undo': [
+    'rollcall resource undo 3f9c1a7be204',
+    'rollcall resource undo 3f9c1a7be204 --yes',
+  ],
+  'resource purge': ['rollcall resource purge 3f9c1a7be204'],
   'resource types': ['rollcall resource types', 'rollcall resource types alarm'],
   'resource export': [
     'rollcall resource export queue --ns shop --file shop.json',

@@ -80,11 +80,12 @@ export class Calls {
   async write<L extends KeyedLine>(
     line: L,
     request: NoInfer<RequestTo<L>>,
-    options: WriteOptions,
+    options: WriteOptions & { readonly change?: string },
   ): Promise<AnswerTo<L>> {
     const { transport, clock, random } = this.#options
     const { idempotencyKey = drawIdempotencyKey(random, clock.wallMs()), signal } = options
-    const headers = { [HEADERS.idempotencyKey]: idempotencyKey }
+    const headers: Record<string, string> = { [HEADERS.idempotencyKey]: idempotencyKey }
+    if (options.change !== undefined) headers[HEADERS.change] = options.change
     try {
       const answer = await transport.callOnce({ headers, signal, ...callTo(line, request) })
       if (!(PREPARATORY in options)) this.#warnIfLocal(line, answer)

@@ -142,20 +142,25 @@ const NAMESPACES: Table<Client['namespaces']> = {
   watch: [only('path', 'from', 'signal')],
 }
 
+const CHANGE = only(...WRITE.names, 'change')
+
 const RESOURCES: Table<Client['resources']> = {
   list: [only(...READ.names, 'type', 'ns', 'template', ...PAGE)],
   every: [only(...READ.names, 'type', 'ns', 'template')],
   rows: [_, READ],
   agentRules: [_, only(...READ.names, 'after')],
-  add: [_, _, WRITE],
-  replace: [_, _, COMPARED],
-  merge: [_, _, COMPARED],
-  delete: [_, WRITE],
-  batch: [_, _, only(...WRITE.names, 'template')],
+  add: [_, _, CHANGE],
+  replace: [_, _, only(...CHANGE.names, 'ifRevision')],
+  merge: [_, _, only(...CHANGE.names, 'ifRevision')],
+  delete: [_, CHANGE],
+  batch: [_, _, only(...CHANGE.names, 'template')],
   check: [_, _, SIGNAL],
   placements: [_, SIGNAL],
-  move: [_, _, WRITE],
-  copy: [_, _, WRITE],
+  move: [_, _, CHANGE],
+  copy: [_, _, CHANGE],
+  history: [only(...READ.names, ...PAGE, 'type', 'name', 'ns')],
+  change: [_, only(...READ.names, ...PAGE)],
+  purge: [_, SIGNAL],
 }
 
 const TYPES: Table<Client['types']> = {

@@ -14,6 +14,8 @@ import {
   type PlacementAnswer,
   type ReplaceAnswer,
   type Resource,
+  type ResourceChangeList,
+  type ResourceChangePage,
   type ResourceList,
   type ResourceOperation,
   type ResourceRows,
@@ -66,6 +68,29 @@ export interface ResourceListQuery extends ReadOptions {
 export interface IfRevision extends WriteOptions {
   /** Requires this revision. Otherwise the write throws `revision_conflict`. */
   readonly ifRevision?: number
+}
+
+export interface ChangeOptions extends WriteOptions {
+  /**
+   * Makes several writes one change in the history, with this id. It has up to 64 letters, digits,
+   * dots, hyphens and underscores. Default: each write is a change.
+   */
+  readonly change?: string
+}
+
+export interface ChangePageQuery extends ReadOptions {
+  /** The page size: up to 1,000, default 100. */
+  readonly limit?: number
+  readonly cursor?: string
+}
+
+export interface ResourceHistoryQuery extends ChangePageQuery {
+  /** Default: every type. */
+  readonly type?: string
+  /** The primary key or the id of a resource, which may be deleted. */
+  readonly name?: string
+  /** Only the edits in this namespace and its descendants. */
+  readonly ns?: string
 }
 
 /** Null removes a property. */
@@ -131,7 +156,7 @@ export class Resources {
   async add(
     place: ResourcePlace,
     resource: NewResource,
-    options: WriteOptions = {},
+    options: ChangeOptions = {},
   ): Promise<Resource> {
     const request = { ...urlPartsOf(place), body: resource }
     return (await this.#calls.write('POST /resources/{type}', request, options)).body
@@ -141,7 +166,7 @@ export class Resources {
   async replace(
     place: ResourcePlace,
     resources: readonly NewResource[],
-    options: IfRevision = {},
+    options: IfRevision & ChangeOptions = {},
   ): Promise<ReplaceAnswer> {
     const request = { ...urlPartsOf(place), body: { resources, ifRevision: options.ifRevision } }
     return (await this.#calls.write('PUT /resources/{type}', request, options)).body
@@ -154,14 +179,14 @@ export class Resources {
   async merge(
     at: ResourceAt,
     properties: PropertiesPatch,
-    options: IfRevision = {},
+    options: IfRevision & ChangeOptions = {},
   ): Promise<readonly Resource[]> {
     const request = { ...targetOf(at), body: { properties, ifRevision: options.ifRevision } }
     return rowsOf((await this.#calls.write('PATCH /resources/{type}/{id}', request, options)).body)
   }
 
   /** Deletes a resource. Without `ns`, deletes it from every namespace that has it. */
-  async delete(at: ResourceAt, options: WriteOptions = {}): Promise<Deleted> {
+  async delete(at: ResourceAt, options: ChangeOptions = {}): Promise<Deleted> {
     const write = this.#calls.write('DELETE /resources/{type}/{id}', targetOf(at), options)
     return await deletion('resource_not_found', write)
   }
@@ -170,7 +195,7 @@ export class Resources {
   async batch(
     type: string,
     ops: readonly ResourceOperation[],
-    options: WriteOptions & { readonly template?: boolean } = {},
+    options: ChangeOptions & { readonly template?: boolean } = {},
   ): Promise<BatchAnswer> {
     const query = { template: flagOf(options.template) }
     const request = { params: { type }, query, body: { ops } }
@@ -200,7 +225,7 @@ export class Resources {
   async move(
     type: string,
     transfer: TransferBody,
-    options: WriteOptions = {},
+    options: ChangeOptions = {},
   ): Promise<TransferAnswer> {
     const request = { params: { type }, body: transfer }
     return (await this.#calls.write('POST /resources/{type}/move', request, options)).body
@@ -210,10 +235,28 @@ export class Resources {
   async copy(
     type: string,
     transfer: TransferBody,
-    options: WriteOptions = {},
+    options: ChangeOptions = {},
   ): Promise<TransferAnswer> {
     const request = { params: { type }, body: transfer }
     return (await this.#calls.write('POST /resources/{type}/copy', request, options)).body
+  }
+
+  /** Reads one page of the changes of resources, newest first, each with its first 10 edits. */
+  async history(query: ResourceHistoryQuery = {}): Promise<ResourceChangeList> {
+    const { type, name, ns, limit, cursor } = query
+    const request = { query: { type, name, ns, limit, cursor } }
+    return (await this.#calls.read('GET /resource-changes', request, query)).body
+  }
+
+  /** Reads a change with one page of its edits, oldest first. Throws `resource_not_found`. */
+  async change(id: string, query: ChangePageQuery = {}): Promise<ResourceChangePage> {
+    const request = { params: { id }, query: { limit: query.limit, cursor: query.cursor } }
+    return (await this.#calls.read('GET /resource-changes/{id}', request, query)).body
+  }
+
+  /** Deletes the edits of a change from the history. Throws `resource_not_found`. */
+  async purge(id: string, { signal }: Pick<ReadOptions, 'signal'> = {}): Promise<void> {
+    await this.#calls.send('DELETE /resource-changes/{id}', { params: { id }, signal })
   }
 }
 

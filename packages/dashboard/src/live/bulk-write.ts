@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, type Resource } from '@rollcall/protocol'
+import { hasCode, newChangeId, type Resource } from '@rollcall/protocol'
 import {
   batchesOf,
   operationsOf,
@@ -24,6 +24,11 @@ interface WriteOptions {
   /** Stops the work before the next batch. */
   readonly signal: AbortSignal
   readonly onProgress: (rows: number) => void
+}
+
+interface BulkAction extends Pick<BulkPlan, 'change'> {
+  /** Makes all batches one change in the history. */
+  readonly changeId: string
 }
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -61,6 +66,7 @@ export async function writePlan(
 ): Promise<BulkResult> {
   const written: WrittenRow[] = []
   const remaining = [...plan.refusals]
+  const changeId = newChangeId()
   let hasFailed = false
   for (const batch of batchesOf(plan)) {
     if (hasFailed || signal.aborted) {
@@ -68,7 +74,7 @@ export async function writePlan(
       continue
     }
     try {
-      const result = await writeBatch(type, batch, { change: plan.change, signal })
+      const result = await writeBatch(type, batch, { change: plan.change, changeId, signal })
       written.push(...result.written)
       remaining.push(...result.remaining)
       onProgress(written.length)
@@ -84,15 +90,15 @@ export async function writePlan(
 async function writeBatch(
   type: string,
   batch: readonly Resource[],
-  { change, signal }: Pick<BulkPlan, 'change'> & Pick<WriteOptions, 'signal'>,
+  { signal, ...action }: BulkAction & Pick<WriteOptions, 'signal'>,
 ): Promise<BulkResult> {
   for (let attempt = 1; ; attempt += 1) {
-    const remaining = await check(type, batch, change)
+    const remaining = await check(type, batch, action.change)
     if (signal.aborted) return { written: [], remaining: notTried(batch) }
     const refused = new Set(remaining.map(({ row }) => row))
     const accepted = batch.filter((row) => !refused.has(row))
     try {
-      return { written: await write(type, accepted, change), remaining }
+      return { written: await write(type, accepted, action), remaining }
     } catch (error) {
       if (attempt === ATTEMPTS_MAX || !RACES.some((code) => hasCode(error, code))) throw error
     }
@@ -120,12 +126,12 @@ async function check(
 async function write(
   type: string,
   rows: readonly Resource[],
-  change: BulkChange,
+  { change, changeId }: BulkAction,
 ): Promise<WrittenRow[]> {
   if (rows.length === 0) return []
   const operations = rows.flatMap((row) => operationsOf(row, change))
   const perRow = operations.length / rows.length
-  const { results } = await api().resources.batch(type, operations)
+  const { results } = await api().resources.batch(type, operations, { change: changeId })
   return rows.map((before, at) => ({
     before,
     after: change.kind === 'delete' ? undefined : results[(at + 1) * perRow - 1],

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { localTime, queryOf, universalTime } from './audit.ts'
+import { detailsOf, editIn, localTime, queryOf, universalTime } from './audit.ts'
 
 test('a time is local in the form, and universal in the address', () => {
   vi.stubEnv('TZ', 'Asia/Kolkata')
@@ -20,4 +20,23 @@ test('a search includes its last second, and omits empty filters', () => {
 test('rejects times that would find nothing', () => {
   expect(() => queryOf({ since: 'noon 1' })).toThrow('invalid')
   expect(() => queryOf({ since: '2026-02-01', until: '2026-01-01' })).toThrow('is after')
+})
+
+const LINE = { time: '', node: 'n1', principal: 'ann', by: 'token', result: 'ok', type: 'machine' }
+
+test.each([
+  [
+    { operation: 'catalog.resources.batch', action: 'delete', key: 'web-4' },
+    'deleted machine web-4',
+  ],
+  [{ operation: 'catalog.resources.merge', id: 'm-1' }, 'changed machine m-1'],
+  [{ operation: 'catalog.resources.copy', key: 'web-4' }, 'copied machine web-4'],
+  [{ operation: 'catalog.resources.delete', id: 'm-1', result: 'forbidden' }, undefined],
+  [{ operation: 'catalog.resources.batch', action: 'add' }, undefined],
+  [{ operation: 'catalog.leases.delete', id: '7' }, undefined],
+])('the line %j reads as %s, and otherwise keeps its type', (fields, expected) => {
+  const line = { ...LINE, ...fields }
+
+  expect(editIn(line)).toBe(expected)
+  expect(detailsOf(line).some(([field]) => field === 'type')).toBe(expected === undefined)
 })

@@ -5,6 +5,7 @@
  */
 
 import {
+  ACTION_WORDS,
   AUDIT_AREAS,
   originalName,
   type AuditLine,
@@ -20,6 +21,10 @@ type Filter = Exclude<keyof ClusterAuditQuery, 'limit'>
 export type AuditParams = Readonly<Partial<Record<Filter, string>>>
 
 const DETAILS = ['env', 'type', 'id', 'to', 'action', 'origin', 'via'] as const
+
+const EDIT_WORDS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ ...ACTION_WORDS, merge: ACTION_WORDS.update, copy: 'copied' }),
+)
 
 /** Returns the API query. Throws an error with a message for the user if a time is invalid. */
 export function queryOf(params: AuditParams): ClusterAuditQuery {
@@ -68,8 +73,26 @@ export function shownIn({ env }: AuditLine, text: string): string {
   return env === undefined ? text : originalName(text)
 }
 
+/**
+ * Returns the write of a resource as a phrase, such as `deleted machine web-4`. Returns undefined
+ * for other lines, and for a write that has failed.
+ */
+export function editIn({
+  operation,
+  action,
+  type,
+  id,
+  key = id,
+  result,
+}: AuditLine): string | undefined {
+  const [, method] = /^catalog\.resources\.(\w+)$/.exec(operation) ?? []
+  const word = method === undefined ? undefined : EDIT_WORDS.get(action ?? method)
+  return word && key && result === 'ok' ? `${word} ${type} ${key}` : undefined
+}
+
 export function detailsOf(line: AuditLine): (readonly [field: string, text: string])[] {
-  return DETAILS.flatMap((field) => {
+  const shown: readonly string[] = editIn(line) === undefined ? [] : ['type', 'action']
+  return DETAILS.filter((field) => !shown.includes(field)).flatMap((field) => {
     const text = line[field]
     const isSamePath = field === 'to' && text === line.name
     return text === undefined || isSamePath ? [] : [[field, shownIn(line, text)] as const]

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { newChangeId } from '@rollcall/protocol'
 import { RegistryError, unlessCode } from '@rollcall/protocol/errors'
 import { checkBatches } from './check.ts'
 import type { ImportClient, ImportOptions, ImportPlan, ImportStep } from './plan.ts'
@@ -30,7 +31,7 @@ export async function applyImport(
   if (refusal) throw refusal
   if (plan.namespaces.length > 0) await createNamespaces(client, plan, { onProgress, signal })
   const { type, work } = plan
-  const options = signal && { signal }
+  const options = { change: newChangeId(), ...(signal && { signal }) }
   if (work.replaces !== undefined) {
     const resources = plan.adds.map(({ id, properties }) => ({
       properties,

@@ -27,6 +27,7 @@ export const AuditLine = Type.Object({
     'The type of a resource, the kind of a Sentinel rule, or the check whose result a client reports.',
   ),
   id: Optional.String('The instance, resource, lease, candidate or worker.'),
+  key: Optional.String('The primary key of a resource, such as a hostname.'),
   to: Optional.String('The target of a move, a copy or a rename.'),
   action: Optional.String('What exactly was done, if the operation can have several effects.'),
   needs: Optional.String('The missing right, such as `keys:write`.'),

@@ -107,6 +107,12 @@ export {
   RenewedLease,
 } from '../keys/lease.ts'
 export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from '../keys/txn.ts'
+export {
+  ResourceChange,
+  ResourceChangeList,
+  ResourceChangePage,
+  ResourceEdit,
+} from '../resources/resource-change.ts'
 export { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '../resources/namespace.ts'
 export {
   ResourceField,

@@ -22,6 +22,7 @@ import { SEARCH_MODES } from '../resources/search-conditions.ts'
 import { Field, Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
 import { FRESHNESS, PAGING, switchFor } from './parameters.ts'
+import { CHANGE_HEADERS } from './resource-changes.ts'
 import type { Routes } from './route.ts'
 
 const params = {
@@ -51,8 +52,9 @@ const OneOrAll = Type.Union([Resource, ResourceRows])
 
 const READ = { needs: 'read namespaces', params } as const
 const WRITE = { needs: 'write namespaces', isKeyed: true, params } as const
+const CHANGE = { ...WRITE, headers: CHANGE_HEADERS } as const
 const TRANSFER = {
-  ...WRITE,
+  ...CHANGE,
   body: TransferBody,
   answers: { 200: TransferAnswer },
   errors: ['resource_not_found', 'already_exists'],
@@ -119,7 +121,7 @@ export const RESOURCE_ROUTES = {
     summary: 'Add a resource',
     description:
       'The header `Location` contains the URL of the new resource. The request returns `invalid_parent` if the namespace is not a leaf, and `already_exists` if the namespace already contains the id or the primary key.',
-    ...WRITE,
+    ...CHANGE,
     query: IN_ONE,
     body: NewResource,
     answers: { 201: Resource },
@@ -156,7 +158,7 @@ export const RESOURCE_ROUTES = {
     id: 'mergeResource',
     summary: 'Merge properties into a resource, in one namespace or in all that contain it',
     description: 'The answer has the same form as the answer of `GET` on this path.',
-    ...WRITE,
+    ...CHANGE,
     params: withId,
     query: IN_ONE_OR_ALL,
     body: ResourcePatch,
@@ -169,7 +171,7 @@ export const RESOURCE_ROUTES = {
     summary: 'Replace all resources of a type in a namespace',
     description:
       'Resources that have an id in the request keep that id. One request may add, change and delete at most 4,000 resources in total.',
-    ...WRITE,
+    ...CHANGE,
     query: IN_ONE,
     body: ReplaceBody,
     answers: { 200: ReplaceAnswer },
@@ -185,7 +187,7 @@ export const RESOURCE_ROUTES = {
     summary: 'Add, update and delete up to 4,000 resources in one transaction',
     description:
       'An operation can change the result of an earlier operation. A change of a primary key counts as two operations.',
-    ...WRITE,
+    ...CHANGE,
     query: { template },
     body: BatchBody,
     answers: { 200: BatchAnswer },
@@ -281,7 +283,7 @@ A regular expression skips values that are too long for it. The maximum length i
   'DELETE /resources/{type}/{id}': {
     id: 'deleteResource',
     summary: 'Delete a resource from one namespace, or from all that contain it',
-    ...WRITE,
+    ...CHANGE,
     params: withId,
     query: IN_ONE_OR_ALL,
     answers: { 204: null },

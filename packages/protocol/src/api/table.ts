@@ -16,6 +16,7 @@ import { KV_ROUTES } from './kv.ts'
 import { LEASE_ROUTES } from './leases.ts'
 import { LOCK_ROUTES } from './locks.ts'
 import { NAMESPACE_ROUTES } from './namespaces.ts'
+import { RESOURCE_CHANGE_ROUTES } from './resource-changes.ts'
 import { RESOURCE_ROUTES } from './resources.ts'
 import type { Media, Route } from './route.ts'
 import { SENTINEL_ROUTES } from './sentinel.ts'
@@ -33,7 +34,7 @@ const SECTIONS = {
   elections: ELECTION_ROUTES,
   groups: GROUP_ROUTES,
   namespaces: NAMESPACE_ROUTES,
-  resources: RESOURCE_ROUTES,
+  resources: { ...RESOURCE_ROUTES, ...RESOURCE_CHANGE_ROUTES },
   sentinel: SENTINEL_ROUTES,
   watch: WATCH_ROUTES,
   overview: OVERVIEW_ROUTES,

@@ -97,6 +97,8 @@ export interface CatalogOptions extends Surroundings {
    * Default: no history.
    */
   readonly defaultHistory?: readonly RetentionRule[]
+  /** The limits of the history of resources. They should be the same on all nodes. */
+  readonly resourceHistory?: { readonly maxAgeMs: number; readonly maxBytes: number }
   /** Recognizes the keys whose flags store the type of their value. Default: no key has a type. */
   readonly typeFlagsOf?: TypeFlagsOf
   /** Rejects if one of the values is not valid in its format. Default: all are valid. */

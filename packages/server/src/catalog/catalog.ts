@@ -1,4 +1,4 @@
-import { allOf, type Actor, type MemoryHolder } from '@rollcall/runtime'
+import { allOf, start, type Actor, type MemoryHolder } from '@rollcall/runtime'
 import { Backups } from './backup/backups.ts'
 import { CatalogCore, type CatalogOptions, type ReadPoint, type ReadQuery } from './catalog-core.ts'
 import { Definitions } from './definitions/definitions.ts'
@@ -23,6 +23,9 @@ import { NativeLeases } from './leases/native-leases.ts'
 import { Machines } from './machines/machines.ts'
 import { NamespaceReads } from './namespaces/namespace-reads.ts'
 import { Namespaces } from './namespaces/namespaces.ts'
+import { Recorder } from './resource-history/recorder.ts'
+import { ResourceHistory } from './resource-history/resource-history.ts'
+import { Retention } from './resource-history/retention.ts'
 import { ResourceTypes } from './resource-types/resource-types.ts'
 import { SchemaChecks } from './resource-types/schema-checks.ts'
 import { Resources } from './resources/resources.ts'
@@ -101,6 +104,7 @@ export class Catalog implements Actor {
   readonly backups: Backups
   readonly subtrees: Subtrees
   readonly resources: Resources
+  readonly resourceHistory: ResourceHistory
   readonly machines: Machines
   readonly drainedMachines: DrainedMachines
   readonly types: ResourceTypes
@@ -113,6 +117,7 @@ export class Catalog implements Actor {
   readonly #ruleHistory: History
   readonly #kvParts: KvParts
   readonly #sweeper: Sweeper
+  readonly #retention: Retention
 
   constructor(options: CatalogOptions) {
     const core = new CatalogCore(options)
@@ -138,6 +143,8 @@ export class Catalog implements Actor {
     this.leaders = new Leaders(core, this.elections)
     this.locks = new Locks(core, this.elections)
     this.backups = new Backups(core)
+    this.#retention = new Retention(core)
+    this.resourceHistory = new ResourceHistory(core, this.#retention)
     const tree = {
       core,
       idempotent,
@@ -145,6 +152,7 @@ export class Catalog implements Actor {
       holds: new Holds(core),
       queue: new WriteQueue(),
       schemas: new SchemaChecks(),
+      recorder: new Recorder(core, this.#retention),
     }
     const rows = { ...tree, writer: new RowWriter(tree) }
     this.namespaces = new Namespaces(tree)
@@ -178,6 +186,7 @@ export class Catalog implements Actor {
     }
     const stopLooking = engine.onStatus(look)
     look()
+    const retention = start(this.#retention)
     try {
       await new ViewFollower({ ...options, view, freshness }).run(signal)
     } finally {
@@ -185,6 +194,7 @@ export class Catalog implements Actor {
       waiters.stop()
       this.#core.stopping.abort()
       await this.#sweeper.stop()
+      await retention[Symbol.asyncDispose]()
       await this.#kvParts.idempotent.settled()
       await this.#history.settled()
       await this.#ruleHistory.settled()

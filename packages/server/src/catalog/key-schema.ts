@@ -36,6 +36,7 @@
  * p/<env>/<service>/<zone>/<id>/edits  what operators have changed of it
  * v/!keep/<prefix>            how many versions are kept of the stored keys with this prefix
  * v/<id>/<key>                a version of a stored key
+ * j/<record>/…                the history of resources; see `resource-history/record-format.ts`
  * c/<prefix>                  the users' keys with this prefix refuse broken values
  * w/<machine>/<principal>     who has drained a machine, and its hold
  * m/…, u/…                    marks of users' keys, and sessions; see `sessions/records.ts`
@@ -67,6 +68,7 @@ export const FAMILY = {
   sentinelRules: 's',
   definition: 'p',
   history: 'v',
+  resourceHistory: 'j',
   syntax: 'c',
   machineDrain: 'w',
   /** Sorts after `kv`, so that a restore writes a key before its marks. */

@@ -47,6 +47,8 @@ test('has the limits of the contract, with its defaults', () => {
     watcherQueueMaxChanges: 1_000,
     watcherQueueMaxBytes: 1_048_576,
     changeRingSize: 100_000,
+    resourceHistoryKeepMs: 7_776_000_000,
+    resourceHistoryMaxBytes: 33_554_432,
     timelineKeepMs: 86_400_000,
     timelineMaxBytes: 67_108_864,
     auditMaxBytes: 268_435_456,

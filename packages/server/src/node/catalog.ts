@@ -79,6 +79,10 @@ export class NodeCatalog implements AsyncDisposable {
       hasPrincipals: config.access !== undefined,
       foldName,
       defaultHistory: [NACOS_HISTORY],
+      resourceHistory: {
+        maxAgeMs: config.limits.resourceHistoryKeepMs,
+        maxBytes: config.limits.resourceHistoryMaxBytes,
+      },
       typeFlagsOf,
       checkSyntax: new SyntaxChecks(clock).check,
       checkAgentRule,

@@ -33,7 +33,7 @@ const DEFAULT_LIMIT = 100
 const HEADINGS = ['TIME', 'NODE', 'PRINCIPAL', 'ADDRESS', 'OPERATION', 'NAME', 'DETAILS', 'RESULT']
 const DETAILS = [
   ...(['user', 'subject', 'token'] as const),
-  ...(['env', 'type', 'id', 'to', 'action', 'needs', 'origin', 'via'] as const),
+  ...(['env', 'type', 'key', 'id', 'to', 'action', 'needs', 'origin', 'via'] as const),
 ]
 
 const HELP = `

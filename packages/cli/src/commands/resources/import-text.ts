@@ -87,7 +87,7 @@ function firstLines<T>(verb: string, items: readonly T[], textOf: (item: T) => s
   return texts.map((text) => `${verb.padEnd(6)} ${text}`)
 }
 
-function changesText(changes: PropertyChanges): string {
+export function changesText(changes: PropertyChanges): string {
   const text = (value: string | null): string => (value === null ? 'none' : JSON.stringify(value))
   const entries = Object.entries(changes)
   return entries.map(([name, { from, to }]) => `${name} ${text(from)} -> ${text(to)}`).join(', ')

@@ -24,6 +24,7 @@ import { pathOf, pathText } from '../../options/namespace-path.ts'
 import { ifRevisionOption } from '../../options/numbers.ts'
 import { contentText, propertiesOf } from '../../options/properties.ts'
 import { addResourceExport } from './resource-export.ts'
+import { addResourceHistory } from './resource-history.ts'
 import { addResourceImport } from './resource-import.ts'
 import { addDescribe, addTypes } from './resource-types.ts'
 
@@ -59,6 +60,7 @@ export function addResource(program: Command, context: CommandContext): void {
   addTransfer(resource, 'copy', context)
   addResourceImport(resource, context)
   addResourceExport(resource, context)
+  addResourceHistory(resource, context)
   addTypes(resource, context)
   addDescribe(resource, context)
 }

@@ -17,6 +17,7 @@ import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import {
   detailsOf,
+  editIn,
   localTime,
   queryOf,
   shownIn,
@@ -212,9 +213,16 @@ function credentialsIn({ principal, by, subject, user, token, address }: AuditLi
 
 function whatIn(line: AuditLine): ReactNode {
   const { operation, name, env } = line
+  const edit = editIn(line)
   return (
     <>
-      <code>{name?.startsWith('/') ? operation.split(' ')[0] : operation}</code>{' '}
+      {edit ? (
+        <>
+          <bdi>{edit}</bdi> in
+        </>
+      ) : (
+        <code>{name?.startsWith('/') ? operation.split(' ')[0] : operation}</code>
+      )}{' '}
       {name !== undefined && (
         <a href={to('audit', env === undefined ? { name } : { name, area: 'services', env })}>
           {shownIn(line, name)}

@@ -35,6 +35,7 @@ import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
 import { refine, to, toInstance, toResource, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number } from '../../parts/text.tsx'
+import { History } from '../resources/history.tsx'
 import { EditResource } from '../resources/resource-form.tsx'
 import { DrainNote } from './drain-note.tsx'
 import { DrainActions } from './drain.tsx'
@@ -129,6 +130,12 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
         <p className="empty">You may not read services.</p>
       )}
       {found && <Uncertain rows={found.uncertain} />}
+      {seesCatalog && (
+        <>
+          <h2>History</h2>
+          <History type="machine" name={name} />
+        </>
+      )}
     </Page>
   )
 }

@@ -20,6 +20,7 @@ import { Choice, Facts, Filter, Page } from '../../parts/page.tsx'
 import { refine, to, toResource, type Params } from '../../parts/route.ts'
 import { count, number, quoted } from '../../parts/text.tsx'
 import { SideTree } from './compact-tree.tsx'
+import { History } from './history.tsx'
 import { NamespaceActions } from './namespace-actions.tsx'
 import { Tree, useBranches } from './namespace-tree.tsx'
 import { AddResource } from './resource-form.tsx'
@@ -34,6 +35,7 @@ interface View {
   readonly ns: string
   readonly type: string | undefined
   readonly template: boolean
+  readonly isHistory: boolean
   readonly q: string
   readonly mode: SearchMode
 }
@@ -45,13 +47,14 @@ export function NamespacesPage({ ns = '', q = '', ...params }: Params): ReactNod
   )
   const template = params.template !== undefined
   const types = tree ? countsOf(tree).map(([name]) => name) : []
-  const type = params.type ?? (tree?.kind === 'leaf' && !q ? types[0] : undefined)
+  const isHistory = params.tab === 'history'
+  const type = params.type ?? (tree?.kind === 'leaf' && !q && !isHistory ? types[0] : undefined)
   // Put a leaf's first type into the URL, so that its table stays while the user filters or empties it.
   useLayoutEffect(() => {
     if (type && !params.type) refine({ type })
   }, [type, params.type])
   const mode = MODES.find((one) => one === params.mode) ?? 'contains'
-  const view = { ns, type, template, q, mode }
+  const view = { ns, type, template, isHistory, q, mode }
   const parts = ns.split('/')
   const above = parts.map((_, at) => (
     <Fragment key={at}>
@@ -74,7 +77,7 @@ export function NamespacesPage({ ns = '', q = '', ...params }: Params): ReactNod
             <Transfer
               ns={ns}
               types={type && q ? [type] : [...new Set([type ?? [], types].flat())]}
-              part={q ? filteredPart(view) : undefined}
+              part={q && !isHistory ? filteredPart(view) : undefined}
             />
             <NamespaceActions tree={tree} />
             <AuditLink area="namespaces" name={ns} />
@@ -85,6 +88,7 @@ export function NamespacesPage({ ns = '', q = '', ...params }: Params): ReactNod
       <div className="beside-tree">
         {(type || template || tree?.kind === 'leaf') && <SideTree type={type} current={ns} />}
         {tree && <Content {...view} tree={tree} />}
+        {tree === null && <History ns={ns} />}
       </div>
     </Page>
   )
@@ -106,7 +110,7 @@ function filteredPart(view: View): ExportPart {
 }
 
 function Content(props: View & { readonly tree: Subtree }): ReactNode {
-  const { tree, mode } = props
+  const { tree, ns, isHistory, q, mode } = props
   return (
     <div className="content">
       <Facts
@@ -121,11 +125,11 @@ function Content(props: View & { readonly tree: Subtree }): ReactNode {
         }}
       />
       <div className="actions">
-        <Filter label="Filter or search" />
-        <Choice label="Kind of search" param="mode" value={mode} options={MODES} />
+        <Filter label={isHistory ? 'A whole hostname, name or id' : 'Filter or search'} />
+        {!isHistory && <Choice label="Kind of search" param="mode" value={mode} options={MODES} />}
       </div>
       <Tabs {...props} />
-      <List {...props} />
+      {isHistory ? <History ns={ns} {...(q.trim() && { name: q.trim() })} /> : <List {...props} />}
     </div>
   )
 }
@@ -209,14 +213,17 @@ function Templates({ tree }: { readonly tree: Subtree }): ReactNode {
 }
 
 /** The tab of a type keeps the filter, so that a search leads to a table of its matches. */
-function Tabs({ tree, ns, type, template, q, mode }: View & { readonly tree: Subtree }): ReactNode {
+function Tabs(props: View & { readonly tree: Subtree }): ReactNode {
+  const { tree, ns, type, template, isHistory, q, mode } = props
   const { kind } = tree
   const filter = { q, mode: mode === 'contains' ? '' : mode }
   const tab = (text: string, sum: number | undefined, params: Params): ReactNode => (
     <a
       key={to('namespaces', params)}
       href={to('namespaces', { ns, ...params })}
-      aria-current={params.type === type && template === 'template' in params}
+      aria-current={
+        params.type === type && template === 'template' in params && isHistory === 'tab' in params
+      }
     >
       {text} {sum !== undefined && <b>{number(sum)}</b>}
     </a>
@@ -227,6 +234,7 @@ function Tabs({ tree, ns, type, template, q, mode }: View & { readonly tree: Sub
       {kind === 'inner' && tab('Namespaces', ifWhole(everyBelow(tree).length - 1), {})}
       {countsOf(tree).map(([name, sum]) => tab(name, ifWhole(sum), { type: name, ...filter }))}
       {kind === 'inner' && tab('Templates', templatesOf(tree), { template: '1' })}
+      {tab('History', undefined, { tab: 'history' })}
     </div>
   )
 }

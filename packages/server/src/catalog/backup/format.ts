@@ -118,6 +118,8 @@ export function viewBytesOf(key: string, valueBytes: number): number {
   const bytes = key.length + valueBytes
   if (family === FAMILY.kv) return bytes + KEY_BYTES
   if (family === FAMILY.history) return bytes + RECORD.bytes
+  // The view keeps only the summaries of these records.
+  if (family === FAMILY.resourceHistory) return valueBytes / RECORD.factor + KEY_BYTES
   return RECORD.factor * bytes + (family === FAMILY.definition ? INSTANCE_BYTES : RECORD.bytes)
 }
 

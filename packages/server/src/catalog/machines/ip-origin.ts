@@ -14,7 +14,6 @@ import type { KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import { FAMILY } from '../key-schema.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
-import type { ResourceRow } from '../resources/resource-record.ts'
 import type { ResourceTable } from '../resources/resource-table.ts'
 import type { DraftRow, RowChange } from '../resources/row-draft.ts'
 import type { Reducer } from '../view/reducer.ts'
@@ -65,7 +64,7 @@ export class AgentTable implements Reducer {
   }
 
   /** Whether the `ip` of a row came from the agent. */
-  isSourceOf(row: ResourceRow): boolean {
+  isSourceOf(row: DraftRow): boolean {
     return row.isIpFromUser !== true && this.hasIpOf(row)
   }
 

@@ -1,6 +1,7 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { WriteOutcome } from '../catalog-core.ts'
-import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
+import { Lost, untilWon } from '../concurrency/lost-races.ts'
+import type { Commit } from '../engine.ts'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
 import {
   FAMILY,
@@ -11,7 +12,10 @@ import {
   siblingPrefix,
 } from '../key-schema.ts'
 import type { HostClaimOptions } from '../machines/host-claims.ts'
+import type { EditedList } from '../resource-history/part-builder.ts'
+import type { ChangeAuthor } from '../resource-history/recorder.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
+import type { ResourceTable } from '../resources/resource-table.ts'
 import type { RestartReason } from '../view/view.ts'
 import type { AmongPaths, NamespaceTree, NamespaceReads } from './namespace-reads.ts'
 import {
@@ -108,9 +112,12 @@ export class Namespaces {
   }
 
   /** Rejects with `not_empty` (there are namespaces or machines below) or `forbidden` (the root). */
-  delete(path: string, { idempotency }: WriteOptions = {}): Promise<WriteOutcome> {
+  delete(
+    path: string,
+    { idempotency, ...author }: WriteOptions & ChangeAuthor = {},
+  ): Promise<WriteOutcome> {
     return this.#parts.idempotent.once(idempotency, (receipt) =>
-      deleteNamespace({ ...this.#parts, receipt }, path),
+      deleteNamespace({ ...this.#parts, receipt }, path, author),
     )
   }
 
@@ -137,17 +144,21 @@ export class Namespaces {
   }
 }
 
-async function deleteNamespace(write: NamespaceWrite, path: string): Promise<WriteOutcome> {
-  const { core, reads } = write
+async function deleteNamespace(
+  write: NamespaceWrite,
+  path: string,
+  author: ChangeAuthor,
+): Promise<WriteOutcome> {
+  const { core, reads, recorder } = write
   return untilWon(core, path, async () => {
     const node = reads.get(path)
     checkNotBuiltIn(node, path)
-    const { namespaces, resources } = core.tables
+    const { namespaces, resources, templates } = core.tables
     const children = namespaces.childCount(node.id)
     if (children > 0) throw notEmpty(path, 'namespaces', children)
     const machines = resources.countOf(MACHINE, node.id)
     if (machines > 0) throw notEmpty(path, 'machines', machines)
-    const revision = await commitOrLose(core, {
+    const commit: Commit = {
       compares: [
         isAsSeen(node),
         { kind: 'empty', prefix: siblingPrefix(node.id) },
@@ -160,10 +171,20 @@ async function deleteNamespace(write: NamespaceWrite, path: string): Promise<Wri
         { kind: 'delete_prefix', prefix: heldPrefix(FAMILY.template, node.id) },
         ...write.receipt,
       ],
-    })
+    }
+    const lists = [resources, templates].flatMap((table) => deletedLists(table, node.id))
+    const revision = await recorder.commit(commit, { author, lists })
     if (revision instanceof Lost) return revision
     return { revision, isBehind: !(await core.waitForView(revision)) }
   })
+}
+
+function deletedLists(table: ResourceTable, nsId: string): EditedList[] {
+  return Array.from(table.counts(nsId).keys(), (type) => ({
+    family: table.family,
+    type,
+    changes: Array.from(table.rows(type, nsId), (before) => ({ before, after: undefined })),
+  }))
 }
 
 function notEmpty(path: string, what: string, count: number): RegistryError {

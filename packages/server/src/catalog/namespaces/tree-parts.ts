@@ -2,6 +2,7 @@ import type { CatalogCore } from '../catalog-core.ts'
 import type { Holds } from '../concurrency/holds.ts'
 import type { WriteQueue } from '../concurrency/write-queue.ts'
 import type { IdempotentWrites } from '../idempotency/idempotency.ts'
+import type { Recorder } from '../resource-history/recorder.ts'
 import type { SchemaChecks } from '../resource-types/schema-checks.ts'
 import type { NamespaceReads } from './namespace-reads.ts'
 
@@ -13,4 +14,5 @@ export interface TreeParts {
   readonly holds: Holds
   readonly queue: WriteQueue
   readonly schemas: SchemaChecks
+  readonly recorder: Recorder
 }

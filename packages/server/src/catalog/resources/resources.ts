@@ -4,6 +4,7 @@ import { FAMILY, type ListFamily } from '../key-schema.ts'
 import type { HostClaimOptions } from '../machines/host-claims.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { checkRevision } from '../refusals.ts'
+import type { ChangeAuthor } from '../resource-history/recorder.ts'
 import {
   addResource,
   batchResources,
@@ -41,7 +42,7 @@ export interface ResourceTarget {
   readonly template?: boolean | undefined
 }
 
-type RowOptions = WriteOptions & HostClaimOptions
+type RowOptions = WriteOptions & HostClaimOptions & ChangeAuthor
 type IfRevision = { readonly ifRevision?: number | undefined }
 
 /**
@@ -189,7 +190,7 @@ export class Resources {
     const at = this.#at(target)
     const write = { type, family: at.family, objects, decide: decideAt(at), hosts: options?.hosts }
     return idempotent.once(options?.idempotency, (receipt) =>
-      writer.write({ receipt, ...write, isByUser: true }),
+      writer.write({ receipt, ...write, isByUser: true, author: options ?? {} }),
     )
   }
 

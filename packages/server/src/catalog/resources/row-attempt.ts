@@ -6,11 +6,12 @@ import { withIpOrigin } from '../machines/ip-origin.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
+import type { ChangeAuthor } from '../resource-history/recorder.ts'
 import { agentRuleCheck } from '../resource-types/schema-checks.ts'
 import type { ViewTables } from '../view/tables.ts'
 import type { ResourceRow } from './resource-record.ts'
 import { RowPlan } from './row-commit.ts'
-import { RowDraft, type DraftRow } from './row-draft.ts'
+import { RowDraft, type DraftRow, type RowChange } from './row-draft.ts'
 
 export interface RowWrite extends HostClaimOptions {
   readonly type: string
@@ -22,6 +23,8 @@ export interface RowWrite extends HostClaimOptions {
   readonly objects: readonly string[]
   /** Whether a user has chosen the values, and not an agent or a backup. */
   readonly isByUser?: boolean
+  /** The client that the history names. Absent for a write of the node itself. */
+  readonly author?: ChangeAuthor | undefined
   /** Operations that must be part of the commit, such as the record of an idempotent request. */
   readonly receipt: readonly Operation[]
   /**
@@ -45,6 +48,8 @@ export class RowAttempt {
   readonly draft: RowDraft
   readonly plan: RowPlan
   readonly answered: AnsweredRow[] = []
+  /** The changes of the draft that the plan writes. */
+  readonly written: RowChange[] = []
   readonly #parts: TreeParts
   readonly #write: RowWrite
   readonly #tables: ViewTables
@@ -83,6 +88,7 @@ export class RowAttempt {
     }
     for (const change of this.draft.changes()) {
       this.plan.add(withIpOrigin(this.#tables, change, this.#write))
+      if (!change.isSame) this.written.push(change)
       yield
     }
   }

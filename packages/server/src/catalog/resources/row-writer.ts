@@ -1,11 +1,11 @@
 import { checkLimit } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { WriteOutcome } from '../catalog-core.ts'
-import { COMMIT_LIMITS, type Compare } from '../engine.ts'
+import { COMMIT_LIMITS, type Commit, type Compare } from '../engine.ts'
 import { checkCommit } from '../engine/check-commit.ts'
 import type { Hold } from '../concurrency/holds.ts'
 import { FAMILY } from '../key-schema.ts'
-import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
+import { Lost, untilWon } from '../concurrency/lost-races.ts'
 import { guardHosts } from '../machines/host-guards.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
 import { presentRow, type Resource } from './resource-record.ts'
@@ -14,6 +14,8 @@ import { RowAttempt, type RowWrite } from './row-attempt.ts'
 
 export interface ResourceWritten extends WriteOutcome {
   readonly resources: readonly Resource[]
+  /** The property that is the primary key of their type. */
+  readonly primaryKey?: string | undefined
 }
 
 export interface RowParts extends TreeParts {
@@ -79,11 +81,8 @@ export class RowWriter {
     const hosts = guardHosts(core, changes, { isClaimChecked: write.hosts !== undefined })
     const compares = [holds.isAsSeen(write.type), ...places, ...seen, ...hosts.compares]
     if (compares.length > COMMIT_LIMITS.compares) return TOO_WIDE
-    const revision = await commitOrLose(core, {
-      compares,
-      then: [...operations, ...hosts.operations, ...write.receipt],
-    })
-    return revision instanceof Lost ? revision : this.#answer(attempt, revision)
+    const then = [...operations, ...hosts.operations, ...write.receipt]
+    return this.#commit({ compares, then }, write, attempt)
   }
 
   /** Releases the type in any case. */
@@ -95,7 +94,16 @@ export class RowWriter {
     checkPlaces(places)
     const compares = [hold.compare, ...places]
     const then = [...attempt.plan.operations, hold.release, ...write.receipt]
-    const revision = await commitOrLose(core, { compares, then })
+    return this.#commit({ compares, then }, write, attempt)
+  }
+
+  async #commit(
+    commit: Commit,
+    { author, family, type }: RowWrite,
+    attempt: RowAttempt,
+  ): Promise<ResourceWritten | Lost> {
+    const lists = [{ family, type, changes: attempt.written }]
+    const revision = await this.#parts.recorder.commit(commit, { author, lists })
     return revision instanceof Lost ? revision : this.#answer(attempt, revision)
   }
 
@@ -125,7 +133,7 @@ export class RowWriter {
       resources.push(presentRow(row, path, draft.revisionOf(row) ?? revision))
       if (slices.isOver()) await slices.pause()
     }
-    return { resources, revision, isBehind }
+    return { resources, primaryKey: draft.type.primaryKey, revision, isBehind }
   }
 }
 

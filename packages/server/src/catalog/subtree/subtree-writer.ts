@@ -15,6 +15,8 @@ import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import { claimMatch, isFree, isThere, putName, putNode } from '../namespaces/namespace-write.ts'
 import type { Namespaces } from '../namespaces/namespaces.ts'
 import { unavailable } from '../refusals.ts'
+import { drawChangeId } from '../resource-history/record-format.ts'
+import type { ChangeAuthor } from '../resource-history/recorder.ts'
 import type { ResourceTypes } from '../resource-types/resource-types.ts'
 import { encodeResource } from '../resources/resource-record.ts'
 import type { DraftRow } from '../resources/row-draft.ts'
@@ -46,8 +48,10 @@ const KEY_BYTES = 200
 export class SubtreeWriter {
   readonly #parts: SubtreeParts
   readonly #path: string
+  readonly #author: ChangeAuthor
 
-  constructor(parts: SubtreeParts, path: string) {
+  constructor(parts: SubtreeParts, path: string, author: ChangeAuthor) {
+    this.#author = { ...author, change: drawChangeId(parts.core.options.random) }
     this.#parts = parts
     this.#path = path
   }
@@ -64,7 +68,7 @@ export class SubtreeWriter {
     for (const list of rows.changes.values()) await this.#writeRows(list, 'removals')
     for (const { id } of tree.surplus.toReversed()) {
       if (!core.tables.namespaces.get(id)) continue
-      await this.#seen(namespaces.delete(reads.path(this.#inside(id))))
+      await this.#seen(namespaces.delete(reads.path(this.#inside(id)), this.#author))
     }
   }
 
@@ -123,6 +127,7 @@ export class SubtreeWriter {
         family,
         objects: [],
         receipt: [],
+        author: this.#author,
         hosts: this.#parts.hosts,
         *decide(draft) {
           for (const row of batch) {

@@ -9,6 +9,7 @@ import { RowsPlan } from './rows-plan.ts'
 import { readSubtree, type SavedNode, type SavedSubtree } from './saved-subtree.ts'
 import { SubtreeReport } from './subtree-report.ts'
 import { SubtreeWriter, type SubtreeParts } from './subtree-writer.ts'
+import type { VersionAuthor } from '../history/history-record.ts'
 import { planTree } from './tree-plan.ts'
 
 /**
@@ -21,7 +22,7 @@ interface SubtreeGuard extends HostClaimOptions {
   readonly readable: AmongPaths
 }
 
-export interface SubtreeOptions {
+export interface SubtreeOptions extends VersionAuthor {
   /** The path of the subtree, in the backup and in the catalog. */
   readonly ns: string
   /** Reports the changes without making them. */
@@ -65,7 +66,7 @@ export class Subtrees {
 
   async #restore(
     upload: AsyncIterable<Uint8Array>,
-    { ns, isDryRun = false, guard }: SubtreeOptions,
+    { ns, isDryRun = false, guard, principal, bearer }: SubtreeOptions,
   ): Promise<SubtreeAnswer> {
     const { core } = this.#parts
     const { clock, engine } = core.options
@@ -89,7 +90,7 @@ export class Subtrees {
     await rows.build()
     for (const type of rows.types.keys()) guard?.describeType(type)
     if (!isDryRun)
-      await new SubtreeWriter({ ...this.#parts, hosts }, ns)
+      await new SubtreeWriter({ ...this.#parts, hosts }, ns, { principal, bearer })
         .apply(tree, rows)
         .catch(throwUnfinished)
     return {

@@ -14,6 +14,7 @@ import { HostIndex, type FoldName } from '../machines/host-index.ts'
 import { IpIndex } from '../machines/ip-index.ts'
 import { AgentTable } from '../machines/ip-origin.ts'
 import { NamespaceTable } from '../namespaces/namespace-table.ts'
+import { RecordTable } from '../resource-history/record-table.ts'
 import { TypeTable } from '../resource-types/type-table.ts'
 import { ChangedRows, type ChangedList } from '../resources/changed-rows.ts'
 import type { ResourceIndex } from '../resources/resource-record.ts'
@@ -54,6 +55,7 @@ export class ViewTables {
   readonly sentinelRules = this.#add(FAMILY.sentinelRules, new RuleTable())
   readonly definitions = this.#add(FAMILY.definition, new DefinitionTable())
   readonly history: HistoryTable
+  readonly resourceHistory = this.#add(FAMILY.resourceHistory, new RecordTable())
   readonly syntax = this.#add(FAMILY.syntax, new SyntaxTable())
   readonly sessions = this.#add(FAMILY.session, new SessionTable())
   readonly marks: MarkTable

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { closedObject, LIMITS } from '@rollcall/protocol'
+import { closedObject, LIMITS, RESOURCE_HISTORY_DEFAULTS } from '@rollcall/protocol'
 import { limit } from '../field-notes.ts'
 
 const KIB = 1_024
@@ -139,6 +139,21 @@ export const LimitsSchema = closedObject({
     unit: 'bytes',
     raising: 'The timeline uses more space in the data directory, and answers take longer.',
     lowering: 'Busy nodes drop events before `limits.timelineKeepMs`.',
+  }),
+  resourceHistoryKeepMs: limit(RESOURCE_HISTORY_DEFAULTS.maxAgeMs, {
+    description:
+      'How long the history of resources keeps a change. In a cluster, the lowest value applies.',
+    unit: 'ms',
+    raising: 'Old values stay readable for longer, as far as the size allows.',
+    lowering: 'Older changes are deleted, and cannot be undone.',
+  }),
+  resourceHistoryMaxBytes: limit(RESOURCE_HISTORY_DEFAULTS.maxBytes, {
+    minimum: 0,
+    description:
+      'Largest size of the history of resources in the catalog. A node caps this value at 3 % of its memory limit. 0 turns the history off, and deletes it. In a cluster, the lowest value applies.',
+    unit: 'bytes',
+    raising: 'The catalog and its backups grow, and each node needs more memory.',
+    lowering: 'The oldest changes are deleted sooner, and cannot be undone.',
   }),
   auditMaxBytes: limit(256 * MIB, {
     minimum: 1 * MIB,

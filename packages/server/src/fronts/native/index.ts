@@ -29,6 +29,7 @@ import { kvHistoryRoutes } from './kv/kv-history-routes.ts'
 import { kvRoutes } from './kv/kv-routes.ts'
 import { leaseRoutes } from './coordination/lease-routes.ts'
 import { lockRoutes } from './coordination/lock-routes.ts'
+import { historyRoutes } from './resources/history-routes.ts'
 import { namespaceRoutes } from './resources/namespace-routes.ts'
 import { resourceBulkRoutes } from './resources/resource-bulk-routes.ts'
 import { searchRoutes } from './resources/search-routes.ts'
@@ -86,6 +87,7 @@ const catalogRoutes: Routes = async (app, options) => {
   await app.register(typeRoutes, options)
   await app.register(resourceRoutes, options)
   await app.register(resourceBulkRoutes, options)
+  await app.register(historyRoutes, options)
   await app.register(searchRoutes, options)
   await app.register(agentRuleRoutes)
   await app.register(appRoutes, options)

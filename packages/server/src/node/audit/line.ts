@@ -38,6 +38,7 @@ export function fieldsOf(event: AuditEvent): string {
     env: bounded(event.env),
     type: bounded(event.type),
     id: bounded(event.id),
+    key: bounded(event.key),
     to: bounded(event.to),
     action: event.action,
     needs: event.needs,

@@ -19,19 +19,32 @@ const BARE_PAY = { path: 'pay', comment: '', revision: 0 }
 const FOREIGN_HOST = { properties: { hostname: 'db-1' } }
 const FOREIGN = { fails: 'forbidden' } as const
 
+/** The history names the caller of these writes. */
+const signed = <Case extends object>(cases: readonly NoInfer<Case>[]): readonly Case[] =>
+  cases.map((one) => ({ ...one, isSigned: true }))
+
 /** The branch `pay` has the leaves `api` and `db`. Each has a note with the id `shared`. */
 async function fill({ namespaces, resources, types }: Catalog): Promise<void> {
   await namespaces.create('', { name: 'pay', kind: 'inner', comment: 'secret' })
   await types.put(type, { primaryKey: 'name' })
   for (const name of ['api', 'db']) {
     await namespaces.create('pay', { name, kind: 'leaf', comment: 'secret' })
-    await resources.add({ type, ns: `pay/${name}` }, { id: 'shared', ...named(name) })
+    await resources.add(
+      { type, ns: `pay/${name}` },
+      { id: 'shared', ...named(name) },
+      { change: name },
+    )
   }
 }
 
 async function scene({ planes: { catalog } }: TestNode): Promise<Cases> {
   await fill(catalog)
-  return { ...(await namespaceCases(catalog)), ...(await resourceCases(catalog)), ...otherCases() }
+  return {
+    ...(await namespaceCases(catalog)),
+    ...(await resourceCases(catalog)),
+    ...otherCases(),
+    ...historyCases(),
+  }
 }
 
 async function namespaceCases({ namespaces }: Catalog): Promise<Cases> {
@@ -114,6 +127,7 @@ async function namespaceCases({ namespaces }: Catalog): Promise<Cases> {
       needs: all('empty'),
       audit: [{ name: 'empty' }],
       cost: 'removal',
+      isSigned: true,
     },
     'catalog.namespaces.version': { ...READ_ANY, args: [] },
     'catalog.namespaces.get': [
@@ -155,7 +169,10 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
   const machines = { ...api, type: 'machine' }
   for (const id of ['one', 'two']) await resources.add(api, { id, ...named(id) })
   await resources.add(machines, { id: 'own', properties: { hostname: 'api-1' } })
-  const line = (id: string, { ns: name } = api) => ({ name, type, id })
+  const line = (id: string, { ns: name } = api) => {
+    const key = id === 'shared' ? name.slice('pay/'.length) : id
+    return { name, type, id, key }
+  }
   const shared = { type, id: 'shared' }
   const transfer = { type, from: api.ns, to: db.ns, ids: ['one', 'two'] }
   const transferred = {
@@ -166,7 +183,7 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
   const machineLine = { name: api.ns, type: 'machine' }
   const toOwn = 'write namespaces pay/db'
   return {
-    'catalog.resources.add': [
+    'catalog.resources.add': signed([
       { ...taking, args: [machines, FOREIGN_HOST], audit: [machineLine] },
       {
         args: [api, { id: 'new', ...named('new') }],
@@ -174,8 +191,8 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
         audit: [line('new')],
         cost: records(1),
       },
-    ],
-    'catalog.resources.replace': [
+    ]),
+    'catalog.resources.replace': signed([
       { ...taking, args: [machines, [FOREIGN_HOST]], audit: [machineLine] },
       {
         args: [api, [named('a'), named('b')]],
@@ -184,8 +201,8 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
         cost: records(2),
       },
       { args: [api, []], needs: WRITE, audit: [{ name: api.ns, type }] },
-    ],
-    'catalog.resources.merge': [
+    ]),
+    'catalog.resources.merge': signed([
       {
         ...taking,
         args: [{ ...machines, id: 'own' }, FOREIGN_HOST.properties],
@@ -206,12 +223,12 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
         audit: [line('shared', db)],
         cost: records(1),
       },
-    ],
-    'catalog.resources.delete': [
+    ]),
+    'catalog.resources.delete': signed([
       { args: [{ ...api, id: 'one' }], needs: WRITE, audit: [line('one')], cost: 'removal' },
       { args: [shared], as: WRITE, audit: [line('shared')], cost: 'removal' },
-    ],
-    'catalog.resources.batch': [
+    ]),
+    'catalog.resources.batch': signed([
       { args: [type, []], as: READ, lacks: 'write namespaces any' },
       {
         ...taking,
@@ -229,13 +246,13 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
         ],
         needs: ['write namespaces empty', WRITE, toOwn],
         audit: [
-          { name: 'empty', type, id: 'new', action: 'add' },
+          { name: 'empty', type, id: 'new', key: 'new', action: 'add' },
           { ...line('one'), action: 'update' },
           { ...line('shared', db), action: 'delete' },
         ],
         cost: records(2),
       },
-    ],
+    ]),
     'catalog.resources.check': [
       {
         ...READ_ANY,
@@ -249,7 +266,7 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
         returns: [{ error: { code: 'forbidden' } }],
       },
     ],
-    'catalog.resources.copy': [
+    'catalog.resources.copy': signed([
       {
         ...taking,
         args: [{ type: 'machine', from: api.ns, to: db.ns, ids: ['own'] }],
@@ -257,12 +274,13 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
         audit: [{ ...machineLine, id: 'own', to: db.ns }],
       },
       { ...transferred, args: [transfer], needs: [READ, toOwn] },
-    ],
+    ]),
     'catalog.resources.move': {
       ...transferred,
       args: [transfer],
       needs: [WRITE, toOwn],
       returns: { resources: [{ ns: db.ns }, { ns: db.ns }] },
+      isSigned: true,
     },
     'catalog.resources.list': {
       ...READ_BELOW,
@@ -277,6 +295,24 @@ async function resourceCases({ resources }: Catalog): Promise<Cases> {
   }
 }
 
+const historyCases = (): Cases => ({
+  'catalog.resourceHistory.list': {
+    ...READ_BELOW,
+    args: [{ ns: 'pay', name: 'shared', limit: 9 }],
+    returns: { changes: [{ id: 'api' }] },
+    cost: { writes: 0, isUnrated: true, searches: 1 },
+  },
+  'catalog.resourceHistory.get': [
+    { ...READ_ANY, args: ['api', { limit: 9 }], returns: { change: { edits: [{ key: 'api' }] } } },
+    { args: ['db', { limit: 9 }], as: READ, fails: 'resource_not_found' },
+  ],
+  'catalog.resourceHistory.purge': {
+    args: ['db'],
+    needs: 'write operator db',
+    audit: [{ name: 'db' }],
+  },
+})
+
 const OF_OPERATOR = { needs: 'write operator other', audit: [{ name: 'other' }] } as const
 
 const noBackup = () => inPieces(Buffer.from('no backup\n'))
@@ -288,7 +324,7 @@ const otherCases = (): Cases => ({
     returns: { hits: [], scanned: 0 },
     cost: { writes: 0, isUnrated: true, searches: 1 },
   },
-  'catalog.subtrees.restore': [
+  'catalog.subtrees.restore': signed([
     {
       args: [noBackup(), { ns: 'pay' }],
       needs: 'write namespaces all pay',
@@ -302,7 +338,7 @@ const otherCases = (): Cases => ({
       fails: 'invalid_backup',
       cost: records(1),
     },
-  ],
+  ]),
   'catalog.types.put': { ...OF_OPERATOR, args: ['other', { primaryKey: 'name' }] },
   'catalog.types.delete': { ...OF_OPERATOR, args: ['other'], fails: 'resource_not_found' },
   'catalog.types.get': { ...READ_ANY, args: [type] },

@@ -4,14 +4,16 @@
  * @module
  */
 
-import { KIND_WORDS } from '@rollcall/protocol'
+import { KIND_WORDS, present } from '@rollcall/protocol'
 import type {
   Catalog,
   NamespacePatch,
   Namespaces,
+  ResourceHistory,
   ResourceOperation,
   Resources,
   ResourceTarget,
+  ResourceWritten,
   Transfer,
 } from '../../catalog/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
@@ -59,7 +61,7 @@ const namespaces = {
       { name, to: written?.namespace.path, ...(kind && { action: KIND_WORDS[kind] }) },
     ],
   }),
-  delete: removes(allBelow),
+  delete: removes(allBelow, { signedArgIndex: 1 }),
   get: reads(someBelow, (scope, path) => readablePart(scope, treeOf(scope).get(path))),
   find: reads(someName, (scope, path) => viewOf(scope, treeOf(scope).find(path))),
   byId: reads(someName, (scope, id) => viewOf(scope, treeOf(scope).byId(id))),
@@ -90,29 +92,35 @@ const resources = {
     forLimitedRights: (scope, ...[place, resource, options]) =>
       resourcesOf(scope).add(place, resource, withHostRights(scope, options)),
     audit: resourceLines,
+    signedArgIndex: 2,
   }),
   replace: writes(inNs, {
     forLimitedRights: (scope, ...[place, list, options]) =>
       resourcesOf(scope).replace(place, list, withHostRights(scope, options)),
     audit: ([{ ns, type }]) => [{ name: ns, type }],
     cost: (_, _place, list) => costOfCount(list.length),
+    signedArgIndex: 2,
   }),
   merge: writes(inNs, {
     forLimitedRights: (scope, ...[target, patch, options]) =>
       resourcesOf(scope).merge(amongReadable(scope, target), patch, withHostRights(scope, options)),
     audit: resourceLines,
+    signedArgIndex: 2,
   }),
   delete: removes(inNs, {
     forLimitedRights: (scope, target, options) =>
       resourcesOf(scope).delete(amongReadable(scope, target), options),
     audit: resourceLines,
+    signedArgIndex: 1,
   }),
   batch: writes((_type, operations) => [...operations.map(nsOf), someName()], {
     forLimitedRights: (scope, ...[type, operations, options]) =>
       resourcesOf(scope).batch(type, operations, withHostRights(scope, options)),
-    audit: ([type, operations]) => operations.map((one) => ({ type, ...operationLine(one) })),
+    audit: ([type, operations], written) =>
+      operations.map((one, at) => ({ type, ...operationLine(one), ...namesAt(written, at) })),
     cost: (_, _type, operations) =>
       costOfCount(operations.filter((one) => !('delete' in one)).length),
+    signedArgIndex: 2,
   }),
   // An operation that the caller may not make gets the refusal as its problem, and is not checked.
   check: reads(someName, (scope, type, operations) =>
@@ -128,12 +136,14 @@ const resources = {
       resourcesOf(scope).copy(transfer, withHostRights(scope, options)),
     audit: transferLines,
     cost: (_, { ids }) => costOfCount(ids.length),
+    signedArgIndex: 1,
   }),
   move: writes(({ from, to }) => [from, to], {
     forLimitedRights: (scope, transfer, options) =>
       resourcesOf(scope).move(transfer, withHostRights(scope, options)),
     audit: transferLines,
     cost: (_, { ids }) => costOfCount(ids.length),
+    signedArgIndex: 1,
   }),
   list: reads(
     ({ ns }) => someBelow(ns),
@@ -146,9 +156,27 @@ const resources = {
   ),
 } satisfies Rows<Resources>
 
+const resourceHistory = {
+  list: reads(({ ns }) => someBelow(ns ?? ''), {
+    forLimitedRights: (scope, query) =>
+      scope.planes.catalog.resourceHistory.list({ ...query, among: readablePaths(scope) }),
+    cost: () => SEARCH,
+  }),
+  get: reads(someName, (scope, id, query) =>
+    scope.planes.catalog.resourceHistory.get(id, { ...query, among: readablePaths(scope) }),
+  ),
+  purge: operator.writes(oneName),
+} satisfies Rows<ResourceHistory>
+
+/** Returns undefined for a caller that may read all namespaces. */
+function readablePaths({ may }: Scope): ((path: string) => boolean) | undefined {
+  return may(allBelow('')) ? undefined : may
+}
+
 export const tree = {
   namespaces,
   resources,
+  resourceHistory,
   machines,
   search: reads(({ ns }) => someBelow(ns), {
     forLimitedRights: async ({ planes, may }, query, ending) => {
@@ -160,6 +188,7 @@ export const tree = {
   }),
   subtrees: {
     restore: writes((_upload, { ns }) => allBelow(ns), {
+      signedArgIndex: 1,
       audit: ([, { ns, isDryRun }]) => (isDryRun === true ? [] : [{ name: ns }]),
       forLimitedRights: (scope, upload, options) =>
         scope.planes.catalog.subtrees.restore(upload, {
@@ -247,14 +276,24 @@ interface RowPlace {
  */
 function resourceLines(
   [place]: FirstArg<RowPlace & { readonly type: string }>,
-  written: { readonly resources: readonly RowPlace[] } | undefined,
+  written: ResourceWritten | undefined,
 ): AuditSubject[] {
   const rows = written?.resources.length ? written.resources : [place]
-  return rows.map(({ ns, id }) => ({ name: ns, type: place.type, id }))
+  return rows.map(({ ns, id }, at) => ({ name: ns, type: place.type, id, ...namesAt(written, at) }))
 }
 
-function transferLines([{ type, from, to, ids }]: FirstArg<Transfer>): AuditSubject[] {
-  return ids.map((id) => ({ name: from, type, id, to }))
+function transferLines(
+  [{ type, from, to, ids }]: FirstArg<Transfer>,
+  written: ResourceWritten | undefined,
+): AuditSubject[] {
+  return ids.map((id, at) => ({ name: from, type, ...namesAt(written, at), id, to }))
+}
+
+/** Returns the id and the primary key of a written resource. The log has no other values. */
+function namesAt(written: ResourceWritten | undefined, index: number): AuditSubject {
+  const { id, properties } = written?.resources[index] ?? {}
+  const key = written?.primaryKey === undefined ? undefined : properties?.[written.primaryKey]
+  return present({ id, key })
 }
 
 function operationLine(operation: ResourceOperation): AuditSubject {

@@ -72,7 +72,7 @@ const TOPICS = {
   leases: /^catalog\.(leases|keyedLeases|holders)\./,
   sessions: /^catalog\.(marked|sessions)\./,
   coordination: /^catalog\.(leaders|locks|groups)\./,
-  namespaces: /^catalog\.(namespaces|resources|search|subtrees|types)/,
+  namespaces: /^catalog\.(namespaces|resources|resourceHistory|search|subtrees|types)/,
   machines: /^(catalog\.machines|machineReports|machineInstances)\./,
 }
 

@@ -28,6 +28,8 @@ export interface CatalogSetUp {
   readonly rootName?: string | undefined
   readonly hasPrincipals?: boolean
   readonly nodes?: () => CatalogNodes
+  readonly memoryLimitBytes?: number
+  readonly resourceHistory?: { readonly maxAgeMs: number; readonly maxBytes: number }
   /** A clock that the test shares with other parts. */
   readonly clock?: FakeClock
   readonly metrics?: Partial<Metrics>
@@ -63,6 +65,8 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       rootName,
       hasPrincipals: setUp.hasPrincipals,
       nodes: setUp.nodes,
+      ...(setUp.resourceHistory && { resourceHistory: setUp.resourceHistory }),
+      memoryLimitBytes: setUp.memoryLimitBytes,
       foldName,
       defaultHistory: [NACOS_HISTORY],
       typeFlagsOf,

@@ -8,7 +8,7 @@
 import type { FastifyPluginAsync } from 'fastify'
 import { route } from '../../shared/declared-routes.ts'
 import { presentResource } from './present-resources.ts'
-import { commit } from '../catalog-reads.ts'
+import { commitChange } from './history-routes.ts'
 import { isTemplate } from './resource-routes.ts'
 
 /** Resources whose id is `batch`, `check`, `move` or `copy` stay reachable. */
@@ -18,7 +18,7 @@ export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
   route(app, 'PUT /resources/{type}', async ({ operations, params, query, body }, reply) => {
     const { resources, ifRevision } = body
     const place = { type: params.type, ns: query.ns, template: isTemplate(query.template) }
-    const written = await commit(reply, (how) =>
+    const written = await commitChange(reply, (how) =>
       operations.catalog.resources.replace(place, resources, { ifRevision, ...how }),
     )
     return { revision: written.revision, ids: written.resources.map(({ id }) => id) }
@@ -28,7 +28,7 @@ export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
     config,
     handle: async ({ operations, params, query, body }, reply) => {
       const template = isTemplate(query.template)
-      const written = await commit(reply, (how) =>
+      const written = await commitChange(reply, (how) =>
         operations.catalog.resources.batch(params.type, body.ops, { template, ...how }),
       )
       return { revision: written.revision, results: written.resources.map(presentResource) }
@@ -59,7 +59,7 @@ export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
       handle: async (request, reply) => {
         const { resources } = request.operations.catalog
         const transfer = { type: request.params.type, ...request.body }
-        const written = await commit(reply, (how) => resources[kind](transfer, how))
+        const written = await commitChange(reply, (how) => resources[kind](transfer, how))
         return { revision: written.revision, resources: written.resources.map(presentResource) }
       },
     })

@@ -17,7 +17,8 @@ import {
   type RequestTo,
 } from '../../shared/declared-routes.ts'
 import type { Routes } from '../../shared/front.ts'
-import { commit, readRoute } from '../catalog-reads.ts'
+import { readRoute } from '../catalog-reads.ts'
+import { commitChange } from './history-routes.ts'
 import { presentResource } from './present-resources.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
@@ -35,7 +36,9 @@ export const resourceRoutes: Routes = async (app, options) => {
 
   route(app, 'POST /resources/{type}', async ({ operations, params, query, body }, reply) => {
     const place = { type: params.type, ns: query.ns, template: isTemplate(query.template) }
-    const written = await commit(reply, (how) => operations.catalog.resources.add(place, body, how))
+    const written = await commitChange(reply, (how) =>
+      operations.catalog.resources.add(place, body, how),
+    )
     const [added] = written.resources
     invariant(added !== undefined, 'The catalog added a resource but returned none.')
     const resource = presentResource(added)
@@ -54,7 +57,7 @@ export const resourceRoutes: Routes = async (app, options) => {
     const { resources } = request.operations.catalog
     const { properties, ifRevision } = request.body
     const target = targetOf(request)
-    const written = await commit(reply, (how) =>
+    const written = await commitChange(reply, (how) =>
       resources.merge(target, properties, { ifRevision, ...how }),
     )
     return oneOrAll(written.resources, target.ns)
@@ -62,7 +65,7 @@ export const resourceRoutes: Routes = async (app, options) => {
 
   route(app, 'DELETE /resources/{type}/{id}', async (request, reply) => {
     const { resources } = request.operations.catalog
-    await commit(reply, (how) => resources.delete(targetOf(request), how))
+    await commitChange(reply, (how) => resources.delete(targetOf(request), how))
     return NO_CONTENT
   })
 }

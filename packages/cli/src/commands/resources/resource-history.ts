@@ -1,0 +1,120 @@
+/**
+ * `rollcall resource history`, `undo` and `purge`: the changes of resources.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { UndoPlan } from '@rollcall/inventory'
+import {
+  countText,
+  invalidArgument,
+  present,
+  RegistryError,
+  type ResourceChange,
+} from '@rollcall/protocol'
+import { setAction, setRead, type Call, type Read } from '../../action.ts'
+import type { CommandContext } from '../../context.ts'
+import { pathOf } from '../../options/namespace-path.ts'
+import { numberOption } from '../../options/numbers.ts'
+import { changeLines, conflictLine, editLine } from './history-text.ts'
+
+interface HistoryFlags {
+  readonly ns?: string
+  readonly limit?: number
+  readonly change?: string
+}
+
+const DEFAULT_LIMIT = 20
+/** A node reads the values of each change from its engine, so pages are short. */
+const PAGE_SIZE = 100
+const PREVIEWED_EDITS = 20
+
+const UNDO_HELP = `
+Without --yes, the command only shows what it would do. Resources return with their ids, into their
+namespaces. A value that somebody has changed since stays, and is listed as a conflict; the exit code
+is then 1. The undo is a change too, which you can undo.`
+
+export function addResourceHistory(resource: Command, context: CommandContext): void {
+  const history = resource
+    .command('history')
+    .description('show who has changed resources, with the old and new values, newest first')
+    .argument('[type]', 'default: all types')
+    .argument('[name]', 'a primary key, such as a hostname, or an id; it may be deleted')
+    .option('--ns <PATH>', 'only this namespace and its descendants')
+    .addOption(numberOption('--limit <N>', `number of changes (default: ${DEFAULT_LIMIT})`))
+    .option('--change <ID>', 'show all edits of one change, instead of the first 10 of each')
+  setRead(history, context, showHistory)
+
+  const undo = resource
+    .command('undo')
+    .description('reverse a change that "resource history" lists')
+    .argument('<change>')
+    .option('--yes', 'write the changes')
+    .addHelpText('after', UNDO_HELP)
+  setAction(undo, context, runUndo)
+
+  const purge = resource
+    .command('purge')
+    .description('delete the values of a change from the history, such as a secret')
+    .argument('<change>')
+  setAction(purge, context, async ({ client, print }: Call, change: string) => {
+    await client.resources.purge(change)
+    print({ purged: change }, `Deleted the edits of the change ${change} from the history.`)
+  })
+}
+
+async function showHistory(read: Read<HistoryFlags>, type?: string, name?: string): Promise<void> {
+  const { client, flags, freshness, print, warn } = read
+  const { ns, limit = DEFAULT_LIMIT, change: id } = flags
+  if (id !== undefined) {
+    if (type !== undefined || ns !== undefined)
+      throw invalidArgument('--change shows a whole change; omit the type, the name and --ns.')
+    const { readChange } = await import('@rollcall/inventory')
+    const change = await readChange(client, id)
+    return print({ changes: [change] }, () => changeLines(change))
+  }
+  const query = { ...present({ type, name, ns: ns && pathOf(ns) }), ...freshness }
+  const changes: ResourceChange[] = []
+  let cursor: string | null | undefined
+  while (cursor !== null && changes.length < limit) {
+    const size = Math.min(PAGE_SIZE, limit - changes.length)
+    const page = await client.resources.history({ ...query, limit: size, ...present({ cursor }) })
+    if (!page.isRecording)
+      warn('The history is turned off, since limits.resourceHistoryMaxBytes is 0.')
+    changes.push(...page.changes)
+    cursor = page.next
+  }
+  print({ changes }, () => (changes.length > 0 ? changes.flatMap(changeLines) : ['No changes.']))
+}
+
+async function runUndo(call: Call<{ readonly yes?: true }>, id: string): Promise<void> {
+  const { planUndo, applyUndo } = await import('@rollcall/inventory')
+  const plan = await planUndo(call.client, id)
+  const { edits, conflicts } = plan
+  if (plan.change.hasGap) call.warn('The history lacks some edits of this change, so they stay.')
+  const isDue = call.flags.yes === true && edits.length > 0
+  const change = isDue ? await applyUndo(call.client, plan) : undefined
+  call.print({ ...present({ change }), edits, conflicts }, () => undoLines(plan, change))
+  if (call.flags.yes === true && conflicts.length > 0) {
+    const message = `${countText(conflicts.length, 'edit')} could not be undone; see the conflicts.`
+    throw new RegistryError('revision_conflict', message)
+  }
+}
+
+function undoLines({ edits, conflicts }: UndoPlan, change: string | undefined): string[] {
+  const more = edits.length - PREVIEWED_EDITS
+  const count = countText(edits.length, 'edit')
+  const result =
+    change === undefined
+      ? `Would make ${count}; repeat with --yes.`
+      : `Made ${count}, as the change ${change}.`
+  return [
+    ...edits
+      .slice(0, PREVIEWED_EDITS)
+      .map((edit) => editLine(edit, change === undefined ? 'planned' : 'done')),
+    ...(more > 0 ? [`${more} more; --json lists all`] : []),
+    ...conflicts.map(conflictLine),
+    edits.length > 0 ? result : 'There is nothing to undo.',
+  ]
+}

@@ -1,0 +1,137 @@
+import type { Resource, ResourceEdit } from '@rollcall/protocol'
+import { expect, test } from 'vitest'
+import { reverseEdits } from './reverse.ts'
+
+type Values = ResourceEdit['before']
+
+const type = 'machine'
+const edit = (action: ResourceEdit['action'], before: Values, after: Values): ResourceEdit => ({
+  action,
+  type,
+  id: '1',
+  key: 'web',
+  ns: 'a',
+  before,
+  after,
+})
+const row = (ns: string, properties: Resource['properties'], id = '1'): Resource => ({
+  type,
+  id,
+  ns,
+  properties,
+  revision: 1,
+})
+
+const WEB = { hostname: 'web' }
+const ADD = edit('add', {}, { ...WEB, rack: 'r1' })
+const SET = edit('update', { rack: 'r1', owner: null }, { rack: 'r2', owner: 'ann' })
+const MOVE = { ...edit('move', {}, {}), from: 'b' }
+const DELETE = edit('delete', { ...WEB, ip: '1' }, {})
+
+/** Each row of the result is `NAMESPACE NAME=VALUE…`, without the hostname. */
+function undo(edits: readonly ResourceEdit[], rows: readonly Resource[]) {
+  const { reversals, conflicts } = reverseEdits(edits, rows)
+  const texts = reversals.flatMap(({ wanted, replaced }) => {
+    if (!wanted) return []
+    const { hostname: _, ...properties } = wanted.properties
+    const pairs = Object.entries(properties).map((pair) => pair.join('='))
+    return [wanted.ns, ...pairs.sort(), ...(replaced ? [`replaces ${replaced.ns}`] : [])].join(' ')
+  })
+  return [...texts, ...conflicts.map(({ reason }) => reason)]
+}
+
+test.each<[string, ResourceEdit[], Resource[], string[]]>([
+  ['an add', [ADD], [row('a', { ...WEB, rack: 'r1' })], []],
+  ['an add that is undone', [ADD], [], []],
+  [
+    'an add whose machine has died',
+    [ADD],
+    [row('a', { ...WEB, rack: 'r1', status: 'dead', deadSince: '5' })],
+    [],
+  ],
+  [
+    'an add that was set offline',
+    [ADD],
+    [row('a', { ...WEB, rack: 'r1', status: 'offline' })],
+    ['a rack=r1 status=offline', 'Its "status" has been changed since.'],
+  ],
+  [
+    'an add that was edited',
+    [ADD],
+    [row('a', { ...WEB, owner: 'ann' })],
+    ['a owner=ann', 'Its "owner", "rack" have been changed since.'],
+  ],
+  ['an add that was moved', [ADD], [row('b', WEB)], ['b', 'It has been moved to b since.']],
+  ['an update', [SET], [row('a', { rack: 'r2', owner: 'ann', os: 'bsd' })], ['a os=bsd rack=r1']],
+  ['an update that is undone', [SET], [row('a', { rack: 'r1' })], ['a rack=r1']],
+  ['an update of a row that was moved', [SET], [row('b', { rack: 'r2' })], ['b rack=r1']],
+  [
+    'an update that was overwritten in part',
+    [SET],
+    [row('a', { rack: 'r3', owner: 'ann' })],
+    ['a rack=r3', 'Its "rack" has been changed since.'],
+  ],
+  ['an update of a deleted row', [SET], [], ['It has been deleted since.']],
+  [
+    'an update of one id in two namespaces, of which one is deleted',
+    [SET, { ...SET, ns: 'b' }],
+    [row('b', { rack: 'r2' })],
+    ['b rack=r1', 'It has been deleted since.'],
+  ],
+  [
+    'the end of a manual status, after the node has written its own',
+    [edit('update', { status: 'offline' }, { status: 'online' })],
+    [row('a', { status: 'dead' })],
+    ['a status=offline'],
+  ],
+  ['a move', [MOVE], [row('a', { os: 'bsd' })], ['b os=bsd']],
+  ['a move that is undone', [MOVE], [row('b', {})], ['b']],
+  ['a move that went on', [MOVE], [row('c', {})], ['c', 'It has been moved to c since.']],
+  [
+    'a move whose id is in both places',
+    [MOVE],
+    [row('a', {}), row('b', {})],
+    ['a', 'b', 'It is in b too.'],
+  ],
+  [
+    'a move from a hidden namespace',
+    [{ ...MOVE, from: null }],
+    [row('a', {})],
+    ['a', 'You may not read the other namespace of its move.'],
+  ],
+  ['a delete', [DELETE], [], ['a ip=1']],
+  ['a delete that is undone', [DELETE], [row('a', { ip: '2' })], ['a ip=2']],
+  ['a delete from one of two namespaces', [DELETE], [row('b', {})], ['b', 'a ip=1']],
+  [
+    'a delete and a later add of its id',
+    [DELETE, ADD],
+    [row('a', { ...WEB, rack: 'r1' })],
+    ['a ip=1'],
+  ],
+  ['an add and a later delete', [ADD, edit('delete', ADD.after, {})], [], []],
+  [
+    'an update and a later move',
+    [{ ...SET, ns: 'b' }, MOVE],
+    [row('a', { rack: 'r2' })],
+    ['b rack=r1'],
+  ],
+])('reverses %s', (...[, edits, rows, expected]) => {
+  expect(undo(edits, rows)).toEqual(expected)
+})
+
+test.each([
+  ['pool', {}, {}, 'a ip=1 replaces pool'],
+  ['pool', {}, { ipFromAgent: true }, 'a ip=2 replaces pool'],
+  ['a', { hostname: 'WEB' }, {}, 'a ip=1 replaces a'],
+  ['b', {}, {}, 'a ip=1'],
+  ['pool', { owner: 'ann' }, {}, 'a ip=1'],
+  ['pool', { status: 'offline' }, {}, 'a ip=1'],
+  ['pool', { hostname: 'other' }, {}, 'a ip=1'],
+])(
+  'a machine that is registered in %s with %j, after the delete %j: %s',
+  (...[ns, more, origin, expected]) => {
+    const registered = row(ns, { ...WEB, ip: '2', status: 'online', ...more }, 'new')
+
+    expect(undo([{ ...DELETE, ...origin }], [registered])).toEqual([expected])
+  },
+)

@@ -1,0 +1,198 @@
+/**
+ * Applies the opposite of each edit, from the last to the first, to a copy of the present rows. An
+ * edit is reversed only where its result is still there, so later edits stay. Pure.
+ *
+ * @module
+ */
+
+import type { Resource, ResourceEdit } from '@rollcall/protocol'
+import type { Properties } from '../import/plan.ts'
+import { MACHINE, MAINTAINED, POOL, propertyOf } from '../import/properties.ts'
+
+type Row = Pick<Resource, 'id' | 'ns' | 'properties'>
+
+/** One resource, as it is stored and as it will be after the undo. */
+export interface Reversal {
+  readonly name: string
+  readonly stored: Resource | undefined
+  wanted: Row | undefined
+  /** The row with which an agent has registered this deleted machine again. */
+  replaced?: Resource | undefined
+  ipFromAgent?: boolean
+}
+
+/** An edit, or a part of it, that stays as it is. */
+export interface UndoConflict {
+  readonly type: string
+  readonly name: string
+  readonly ns: string | null
+  /** A sentence. */
+  readonly reason: string
+}
+
+export interface ReversedEdits {
+  readonly reversals: readonly Reversal[]
+  readonly conflicts: readonly UndoConflict[]
+}
+
+/** The properties with which an agent registers its machine. */
+const REGISTERED: ReadonlySet<string> = new Set(['hostname', 'ip', 'sn', ...MAINTAINED])
+/** The values of `status` that the node writes. */
+const OBSERVED: ReadonlySet<string | null> = new Set([null, 'online', 'dead'])
+
+/**
+ * `edits` are of one type, oldest first. `rows` must include those with the id of an edit, and the
+ * machines with the hostname of a deleted one.
+ */
+export function reverseEdits(
+  edits: readonly ResourceEdit[],
+  rows: readonly Resource[],
+): ReversedEdits {
+  const copy = new WorkingCopy(edits, rows)
+  const conflicts: UndoConflict[] = []
+  for (const edit of edits.toReversed()) {
+    const { type, id, key: name = id, ns } = edit
+    const reason = copy.reverse(edit)
+    if (reason !== undefined) conflicts.push({ type, name, ns, reason })
+  }
+  const { reversals } = copy
+  if (edits[0]?.type === MACHINE) replaceRegistered(reversals, rows)
+  return { reversals, conflicts: conflicts.reverse() }
+}
+
+class WorkingCopy {
+  readonly #byId = new Map<string, Reversal[]>()
+  /** The places that the edits name, as `ID NAMESPACE`. */
+  readonly #edited = new Set<string>()
+
+  constructor(edits: readonly ResourceEdit[], rows: readonly Resource[]) {
+    const names = new Map(edits.map(({ id, key = id }) => [id, key]))
+    for (const { id, ns } of edits) this.#edited.add(`${id} ${ns}`)
+    for (const stored of rows) {
+      const name = names.get(stored.id)
+      if (name !== undefined) this.#add(stored.id, { name, stored, wanted: stored })
+    }
+  }
+
+  get reversals(): Reversal[] {
+    return [...this.#byId.values()].flat()
+  }
+
+  /** Returns why the edit, or a part of it, stays. */
+  reverse(edit: ResourceEdit): string | undefined {
+    const { action, id, ns, from } = edit
+    if (ns === null || from === null) return 'You may not read the other namespace of its move.'
+    const rows = (this.#byId.get(id) ?? []).filter(({ wanted }) => wanted)
+    const at = (path: string | undefined) => rows.find(({ wanted }) => wanted?.ns === path)
+    const here = at(ns)
+    // One id may be in several namespaces, but only one that the change has not edited is a move.
+    const others = rows.filter(({ wanted }) => !this.#edited.has(`${id} ${wanted?.ns}`))
+    const moved = others.length === 1 ? others[0] : undefined
+    if (action === 'delete') return here ? undefined : this.#restore(edit, ns)
+    if (action === 'add') return here ? remove(here, edit) : moved && movedText(moved)
+    const found = here ?? at(from) ?? moved
+    if (!found?.wanted) return 'It has been deleted since.'
+    const kept = revert(found, found.wanted, edit)
+    if (from === undefined || found.wanted.ns === from) return kept
+    if (found !== here) return movedText(found)
+    if (at(from)) return `It is in ${from} too.`
+    found.wanted = { ...found.wanted, ns: from }
+    return kept
+  }
+
+  #restore(
+    { id, key: name = id, before, ipFromAgent = false }: ResourceEdit,
+    ns: string,
+  ): undefined {
+    const wanted = { id, ns, properties: withValues({}, before) }
+    // The change may have added it again later, and this undo has just removed that row.
+    const removed = this.#byId.get(id)?.find((one) => !one.wanted && one.stored?.ns === ns)
+    if (removed) removed.wanted = wanted
+    else this.#add(id, { name, stored: undefined, wanted, ipFromAgent })
+    return undefined
+  }
+
+  #add(id: string, reversal: Reversal): void {
+    this.#byId.set(id, [...(this.#byId.get(id) ?? []), reversal])
+  }
+}
+
+/** A delete would also lose the properties that others have added since, so they count too. */
+function remove(reversal: Reversal, edit: ResourceEdit): string | undefined {
+  const { properties = {} } = reversal.wanted ?? {}
+  const changed = Object.keys({ ...properties, ...edit.after }).filter(
+    (name) => !isAsWritten(properties, edit, name),
+  )
+  if (changed.length > 0) return changedText(changed)
+  reversal.wanted = undefined
+  return undefined
+}
+
+function revert(reversal: Reversal, row: Row, edit: ResourceEdit): string | undefined {
+  const due = Object.entries(edit.before).filter(
+    ([name, old]) => valueIn(row.properties, name) !== old,
+  )
+  const free = due.filter(([name]) => isAsWritten(row.properties, edit, name))
+  reversal.wanted = { ...row, properties: withValues(row.properties, Object.fromEntries(free)) }
+  const changed = due.filter((one) => !free.includes(one)).map(([name]) => name)
+  return changed.length > 0 ? changedText(changed) : undefined
+}
+
+/** Whether a property has the value that the edit gave it. The node's own updates do not count. */
+function isAsWritten(properties: Properties, { type, after }: ResourceEdit, name: string): boolean {
+  const values = [valueIn(properties, name), valueIn(after, name)]
+  if (values[0] === values[1]) return true
+  if (type !== MACHINE) return false
+  return name === 'deadSince' || (name === 'status' && values.every((one) => OBSERVED.has(one)))
+}
+
+/**
+ * A running agent registers a deleted machine again, in the pool or by a hostname pattern. The
+ * restored row replaces that one, unless somebody has edited it.
+ */
+function replaceRegistered(reversals: readonly Reversal[], rows: readonly Resource[]): void {
+  const edited = new Set(reversals.map(({ stored }) => stored))
+  const placeOf = (ns: string, { properties }: Row): string =>
+    `${ns} ${propertyOf(properties, 'hostname')?.toLowerCase()}`
+  const registered = new Map(
+    rows
+      .filter((row) => !edited.has(row) && isAsRegistered(row))
+      .map((row) => [placeOf(row.ns, row), row]),
+  )
+  for (const reversal of reversals) {
+    const { stored, wanted, ipFromAgent } = reversal
+    if (stored || !wanted) continue
+    const row = registered.get(placeOf(wanted.ns, wanted)) ?? registered.get(placeOf(POOL, wanted))
+    if (!row) continue
+    registered.delete(placeOf(row.ns, row))
+    reversal.replaced = row
+    const { ip } = row.properties
+    if (ipFromAgent === true && ip !== undefined)
+      reversal.wanted = { ...wanted, properties: { ...wanted.properties, ip } }
+  }
+}
+
+function isAsRegistered({ properties }: Resource): boolean {
+  const status = valueIn(properties, 'status')
+  const isObserved = status !== null && OBSERVED.has(status)
+  return isObserved && Object.keys(properties).every((name) => REGISTERED.has(name))
+}
+
+/** Reads only own properties, because a property may be named `constructor`. */
+export function valueIn(values: ResourceEdit['before'], name: string): string | null {
+  return Object.hasOwn(values, name) ? (values[name] ?? null) : null
+}
+
+function withValues(properties: Properties, values: ResourceEdit['before']): Properties {
+  const entries = Object.entries({ ...properties, ...values })
+  return Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null))
+}
+
+function changedText(names: readonly string[]): string {
+  const verb = names.length === 1 ? 'has' : 'have'
+  return `Its ${names.map((name) => JSON.stringify(name)).join(', ')} ${verb} been changed since.`
+}
+
+function movedText({ wanted }: Reversal): string {
+  return `It has been moved to ${wanted?.ns} since.`
+}

@@ -1,0 +1,160 @@
+/**
+ * Reads one change of the history, as far as a caller may see it. A namespace counts with its
+ * present path, as it does for the resources in it.
+ *
+ * @module
+ */
+
+import { getOrAdd } from '@rollcall/runtime'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { AmongPaths } from '../namespaces/namespace-reads.ts'
+import type { EditCount, ResourceChange, ResourceEdit } from './changes.ts'
+import {
+  editsIn,
+  groupsOf,
+  nameToken,
+  recordKey,
+  timeOf,
+  type EditGroup,
+  type Place,
+  type StoredEdit,
+} from './record-format.ts'
+import type { ConfirmedRecord } from './record-table.ts'
+
+export interface EditFilter {
+  readonly type?: string | undefined
+  /** Ids and primary keys in lower case, of which an edit must have one. */
+  readonly names?: readonly string[] | undefined
+  /** A path. Selects the edits in that namespace and below it. */
+  readonly ns?: string | undefined
+  /** The namespaces that the caller may read. Undefined if it may read all. */
+  readonly among?: AmongPaths | undefined
+}
+
+/** A group with the paths that the caller sees. Null is a namespace that it may not read. */
+type SeenGroup = Pick<ResourceEdit, 'action' | 'type' | 'template' | 'ns' | 'from'>
+
+interface SeenPart {
+  readonly key: string
+  /** By the index of the group. Undefined for a group that the filter excludes. */
+  readonly groups: readonly (SeenGroup | undefined)[]
+}
+
+export interface PlacedEdit {
+  readonly edit: ResourceEdit
+  /** The key of its part and its index there. */
+  readonly place: string
+}
+
+export class ChangeReader {
+  readonly #core: CatalogCore
+  readonly #records: readonly ConfirmedRecord[]
+  readonly #filter: EditFilter
+  readonly #counts = new Map<string, EditCount>()
+  readonly #parts: SeenPart[] = []
+  #hasGap: boolean
+
+  constructor(core: CatalogCore, records: readonly ConfirmedRecord[], filter: EditFilter) {
+    this.#core = core
+    this.#records = records
+    this.#filter = filter
+    this.#hasGap = records[0]?.head.continues === true
+  }
+
+  /** Reads the summaries, and yields after each. Call it before any other method. */
+  *survey(): Generator<number, void, unknown> {
+    const tokens = this.#filter.names?.map(nameToken)
+    for (const { id, head, parts } of this.#records) {
+      if (parts.length < head.parts) this.#hasGap = true
+      for (const [index, part] of parts.entries()) {
+        const groups = part && groupsOf(part.summary)
+        if (!groups) this.#hasGap = true
+        const seen = (groups ?? []).map((group) => this.#see(group))
+        const mayMatch = tokens?.some((token) => part?.summary.includes(token)) ?? true
+        if (mayMatch && seen.some(Boolean))
+          this.#parts.push({ key: recordKey(id, index), groups: seen })
+        yield 1 + seen.length
+      }
+    }
+  }
+
+  /** Whether the summaries show edits that the filter may select. */
+  get mayHaveEdits(): boolean {
+    return this.#parts.length > 0
+  }
+
+  /** The counts cover all edits that the caller may read, whatever the filter selects. */
+  summary(): Omit<ResourceChange, 'edits'> {
+    const { id, head } = this.#records.at(-1) as ConfirmedRecord
+    return {
+      id: head.change,
+      at: timeOf(id),
+      origin: head.author ? 'client' : 'node',
+      ...head.author,
+      counts: [...this.#counts.values()],
+      hasGap: this.#hasGap,
+    }
+  }
+
+  /** Yields the selected edits after a place, oldest first. Rejects as a read of the engine does. */
+  async *edits(after = ''): AsyncGenerator<PlacedEdit, void, undefined> {
+    const [lastKey, lastIndex] = after.split(' ')
+    const start = this.#parts.findIndex(({ key }) => key === lastKey)
+    for (const { key, groups } of this.#parts.slice(Math.max(start, 0))) {
+      for (const [index, stored] of (await this.#read(key)).entries()) {
+        const group = groups[stored.group]
+        if (!group || (key === lastKey && index <= Number(lastIndex))) continue
+        const edit = presentEdit(group, stored)
+        if (this.#hasName(edit, stored)) yield { edit, place: `${key} ${index}` }
+      }
+    }
+  }
+
+  async #read(key: string): Promise<readonly StoredEdit[]> {
+    const { entries } = await this.#core.options.engine.range({ prefix: key, limit: 1 })
+    const edits = entries[0]?.key === key ? editsIn(entries[0].value) : undefined
+    if (!edits) this.#hasGap = true
+    return edits ?? []
+  }
+
+  #hasName({ id, key, from }: ResourceEdit, { oldKey }: StoredEdit): boolean {
+    const own = [id, key, from === null ? undefined : oldKey].map((name) => name?.toLowerCase())
+    return this.#filter.names?.some((name) => own.includes(name)) ?? true
+  }
+
+  /** Counts a group that the caller may read, and returns it if the filter selects it. */
+  #see({ action, type, template, count, ...places }: EditGroup): SeenGroup | undefined {
+    const ns = this.#pathOf(places.ns)
+    const from = places.from && this.#pathOf(places.from)
+    const paths = [ns, from].filter((path) => typeof path === 'string')
+    if (paths.length === 0) return undefined
+    const kind = { action, type, ...(template && { template }) }
+    getOrAdd(this.#counts, JSON.stringify(kind), () => ({ ...kind, count: 0 })).count += count
+    const { type: wanted = type, ns: top = '' } = this.#filter
+    const isBelow = (path: string): boolean => top === '' || `${path}/`.startsWith(`${top}/`)
+    if (wanted !== type || !paths.some(isBelow)) return undefined
+    return { ...kind, ns, ...(from !== undefined && { from }) }
+  }
+
+  #pathOf({ id, path: last }: Place): string | null {
+    const { namespaces } = this.#core.tables
+    const node = namespaces.get(id)
+    const path = node ? namespaces.place(node).path : last
+    return this.#filter.among?.(path) === false ? null : path
+  }
+}
+
+/** Of a move, the caller sees the values in the namespaces that it may read. */
+function presentEdit(group: SeenGroup, stored: StoredEdit): ResourceEdit {
+  const { id, key, oldKey = key, before, after, ipFromAgent } = stored
+  const isGone = group.ns === null
+  const seenKey = isGone ? oldKey : key
+  return {
+    ...group,
+    id,
+    ...(seenKey !== undefined && { key: seenKey }),
+    ...(ipFromAgent && { ipFromAgent }),
+    before: group.from === null ? {} : before,
+    after: isGone ? {} : after,
+  }
+}

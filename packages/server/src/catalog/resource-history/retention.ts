@@ -1,0 +1,96 @@
+/**
+ * Keeps the history of resources within its age and its size.
+ *
+ * @module
+ */
+
+import { unlessBug } from '@rollcall/protocol/errors'
+import { RESOURCE_HISTORY_DEFAULTS } from '@rollcall/protocol/limits'
+import { chunksOf, repeating, SharedRun, type Actor } from '@rollcall/runtime'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { Operation } from '../engine.ts'
+import { HEAD, recordKey, timeOf } from './record-format.ts'
+import { bytesOf, compareRecords, type RecordTable, type StoredRecord } from './record-table.ts'
+
+export interface HistoryLimits {
+  readonly maxAgeMs: number
+  /** 0 turns the history off. */
+  readonly maxBytes: number
+}
+
+/** The summaries take less memory than their records count, so they stay below this share. */
+const MEMORY_SHARE = 0.03
+const PASS_EVERY_MS = 600_000
+/** A full history is trimmed to this share of its limit, so that few writes have to sort it. */
+const TRIMMED_SHARE = 0.9
+/** After this time, no commit will confirm the parts of a record. */
+const UNCONFIRMED_MS = 600_000
+/** Below the 128 operations that an etcd with default options accepts. */
+const DELETES_PER_COMMIT = 100
+
+/** Deletes the records that exceed a limit. Every node does so, which needs no coordination. */
+export class Retention implements Actor {
+  readonly limits: HistoryLimits
+  readonly #core: CatalogCore
+  readonly #passes = new SharedRun(() => this.#pass())
+
+  constructor(core: CatalogCore) {
+    this.#core = core
+    const { resourceHistory = RESOURCE_HISTORY_DEFAULTS, memoryLimitBytes = Infinity } =
+      core.options
+    const maxBytes = Math.min(resourceHistory.maxBytes, memoryLimitBytes * MEMORY_SHARE)
+    this.limits = { ...resourceHistory, maxBytes }
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { options, view } = this.#core
+    const request = (): Promise<void> => this.#passes.request()
+    const stopFollowing = view.replacements.add(() => void request())
+    await repeating(options.clock, PASS_EVERY_MS, request).run(signal)
+    stopFollowing()
+    await this.#passes.idle()
+  }
+
+  /** Starts a pass if the history is too large. */
+  check(): void {
+    if (this.#core.tables.resourceHistory.bytes > this.limits.maxBytes) void this.#passes.request()
+  }
+
+  /** If a commit fails, the next pass repeats it. */
+  async #pass(): Promise<void> {
+    const table = this.#core.loadedTables?.resourceHistory
+    if (!table) return
+    const surplus = surplusOf(table, this.limits, this.#core.options.clock.wallMs())
+    const keys = surplus.flatMap((record) => [...partKeysOf(record), recordKey(record.id, HEAD)])
+    await deleteKeys(this.#core, keys).catch(unlessBug)
+  }
+}
+
+/** Returns the records to delete, oldest first. */
+function surplusOf(
+  table: RecordTable,
+  { maxAgeMs, maxBytes }: HistoryLimits,
+  nowMs: number,
+): StoredRecord[] {
+  const isExpired = ({ id, head }: StoredRecord): boolean =>
+    nowMs - timeOf(id) > (head ? maxAgeMs : UNCONFIRMED_MS)
+  const records = [...table.records()]
+  const surplus = records.filter(isExpired)
+  let bytes = surplus.reduce((left, record) => left - bytesOf(record), table.bytes)
+  if (bytes <= maxBytes) return surplus
+  for (const record of records.filter((one) => one.head && !isExpired(one)).sort(compareRecords)) {
+    if (bytes <= maxBytes * TRIMMED_SHARE) break
+    surplus.push(record)
+    bytes -= bytesOf(record)
+  }
+  return surplus
+}
+
+export function partKeysOf({ id, parts }: StoredRecord): string[] {
+  return parts.flatMap((part, index) => (part ? [recordKey(id, index)] : []))
+}
+
+export async function deleteKeys(core: CatalogCore, keys: readonly string[]): Promise<void> {
+  for (const some of chunksOf(keys, DELETES_PER_COMMIT))
+    await core.write(some.map((key): Operation => ({ kind: 'delete', key })))
+}
