@@ -12,3 +12,8 @@ export function normalIp(text: string): string | undefined {
     '',
   )
 }
+
+/** Removes the prefix length from an address such as `10.0.0.1/24`, as inventories write it. */
+export function withoutPrefixLength(text: string): string {
+  return text.replace(/\/\d{1,3}$/, '')
+}

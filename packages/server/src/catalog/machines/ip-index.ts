@@ -1,4 +1,4 @@
-import { normalIp } from '@rollcall/runtime/normal-ip'
+import { normalIp, withoutPrefixLength } from '@rollcall/runtime/normal-ip'
 import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-record.ts'
 import { ShardedMap } from '../collections/sharded-map.ts'
@@ -35,5 +35,7 @@ export class IpIndex implements ResourceIndex {
 
 function ipsOf({ type, properties }: ResourceRow): string[] {
   if (type !== MACHINE) return []
-  return (properties['ip'] ?? '').split(',', IPS_MAX).flatMap((text) => normalIp(text.trim()) ?? [])
+  return (properties['ip'] ?? '')
+    .split(',', IPS_MAX)
+    .flatMap((text) => normalIp(withoutPrefixLength(text.trim())) ?? [])
 }

@@ -9,6 +9,7 @@ import { isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { domainToUnicode } from 'node:url'
 import { isLoopback } from '@rollcall/protocol'
+import { withoutPrefixLength } from '@rollcall/runtime/normal-ip'
 import { MACHINE, type Operations, type Resource } from '../../operations/index.ts'
 import type { ConsulCalls } from '../../bridges/consul/index.ts'
 import { serverNamed } from '../shared/servers.ts'
@@ -112,7 +113,9 @@ function isPunycode(label: string): boolean {
 }
 
 function hostsOf({ properties }: Resource): DnsHost[] {
-  return (properties['ip'] ?? '').split(',').flatMap((text) => parseHost(text.trim()) ?? [])
+  return (properties['ip'] ?? '')
+    .split(',')
+    .flatMap((text) => parseHost(withoutPrefixLength(text.trim())) ?? [])
 }
 
 /**

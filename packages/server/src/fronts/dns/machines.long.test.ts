@@ -14,7 +14,7 @@ async function withMachines(access?: string): Promise<DnsHarness> {
   const { namespaces } = dns.app.catalog.catalog
   await namespaces.create('', { name: 'shop', kind: 'inner' })
   for (const name of ['web', 'db']) await namespaces.create('shop', { name, kind: 'leaf' })
-  await add(dns, 'web', { hostname: 'web-1', ip: '10.0.0.1,172.17.0.1,10.1.0.1,2001:db8::1' })
+  await add(dns, 'web', { hostname: 'web-1', ip: '10.0.0.1/24,172.17.0.1,10.1.0.1,2001:db8::1/64' })
   await add(dns, 'web', { hostname: 'web-2', ip: '10.0.0.2', status: 'dead' })
   await add(dns, 'db', { hostname: 'DB1.example.org', ip: '192.168.0.3' })
   return dns

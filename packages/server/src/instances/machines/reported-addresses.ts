@@ -7,7 +7,7 @@
 import { BlockList, isIPv4 } from 'node:net'
 import { BRIDGES_METADATA_KEY, foldName } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
-import { normalIp } from '@rollcall/runtime/normal-ip'
+import { normalIp, withoutPrefixLength } from '@rollcall/runtime/normal-ip'
 
 /** A host-only network of a machine, such as that of its containers. */
 export interface Bridge {
@@ -40,7 +40,7 @@ export function hostKey(host: string): string {
 export function reportedAddresses(metadata: Metadata): ReportedAddresses {
   const listed = itemsOf(`${metadata['addresses'] ?? ''},${metadata['ip'] ?? ''}`)
   return {
-    all: [...new Set(listed.flatMap((text) => normalIp(text) ?? []))],
+    all: [...new Set(listed.flatMap((text) => normalIp(withoutPrefixLength(text)) ?? []))],
     bridges: itemsOf(metadata[BRIDGES_METADATA_KEY] ?? '').flatMap((text) => bridgeOf(text) ?? []),
   }
 }

@@ -6,7 +6,7 @@
  */
 
 import { inSlices, type Clock } from '@rollcall/runtime'
-import { normalIp } from '@rollcall/runtime/normal-ip'
+import { normalIp, withoutPrefixLength } from '@rollcall/runtime/normal-ip'
 import type { MachinePresence } from '../../bridges/index.ts'
 import { HOSTNAME, type Catalog, type Resource } from '../../catalog/index.ts'
 
@@ -45,7 +45,7 @@ function addressNote(row: Resource, { catalog, presence }: InventoryParts): stri
   const { [HOSTNAME]: hostname = '', ip = '' } = row.properties
   const report = presence.agents.reportOf(hostname)
   if (!report?.isReachable || report.ip === ip) return undefined
-  const listed = ip.split(/[\s,]+/).flatMap((one) => normalIp(one.replace(/\/\d+$/, '')) ?? [])
+  const listed = ip.split(/[\s,]+/).flatMap((one) => normalIp(withoutPrefixLength(one)) ?? [])
   const reported = report.ip.split(',')
   if (listed.length === 0 || listed.some((one) => reported.includes(one))) return undefined
   const remedy = catalog.machines.isFromAgent(row)
