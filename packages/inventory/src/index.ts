@@ -16,7 +16,16 @@ export type {
 } from './import/plan.ts'
 export { checkImportOptions, knownProperties, planImport } from './import/plan-import.ts'
 export { refusalOf } from './import/problems.ts'
-export { formatOfName, readRows } from './formats/read-rows.ts'
+export {
+  checkPartialOptions,
+  hasValidRows,
+  planValidRows,
+  rejectedCount,
+  writeRejected,
+  type PartialPlan,
+} from './import/valid-rows.ts'
+export type { Workbook } from './workbook/workbook.ts'
+export { formatOfName, openFile, readRows } from './formats/read-rows.ts'
 export { writeResources, type ExportFormat } from './formats/write-resources.ts'
 export { parseDocuments } from './formats/yaml-values.ts'
 export { readSettled } from './read-settled.ts'

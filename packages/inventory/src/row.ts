@@ -21,7 +21,7 @@ export interface Row {
 }
 
 export interface Rows {
-  readonly format: Format
+  readonly format: Format | 'xlsx'
   /** The names of all properties for which the file has a column or a field, even an empty one. */
   readonly columns: readonly string[]
   readonly rows: readonly Row[]

@@ -29,9 +29,14 @@ export interface ZippedFile {
 }
 
 /**
- * Lists the files without unpacking them. `name` names the archive at the start of error messages.
+ * Lists the files without unpacking them. `name` names the archive at the start of error messages,
+ * and `advice` says what to do if the archive is too large.
  */
-export async function filesIn(bytes: Uint8Array, name: string): Promise<ZippedFile[]> {
+export async function filesIn(
+  bytes: Uint8Array,
+  name: string,
+  advice: string,
+): Promise<ZippedFile[]> {
   const damaged = (error: Error): never => {
     if (isRegistryError(error)) throw error
     const cause =
@@ -42,9 +47,9 @@ export async function filesIn(bytes: Uint8Array, name: string): Promise<ZippedFi
       `${name} is a damaged or incomplete zip archive (${cause}). Export or copy it again.`,
     )
   }
-  const entries = await entriesOf(bytes, name).catch(damaged)
+  const entries = await entriesOf(bytes, name, advice).catch(damaged)
   const actual = entries.reduce((sum, { uncompressedSize }) => sum + uncompressedSize, 0)
-  demandAtMost(name, { what: 'unpacked bytes', limit: UNPACKED_MAX_BYTES, actual })
+  demandAtMost(name, { what: 'unpacked bytes', limit: UNPACKED_MAX_BYTES, actual }, advice)
   return entries.flatMap((entry) => {
     const given = entry.filename.replaceAll('\\', '/')
     if (entry.directory || given.endsWith('/')) return []
@@ -62,7 +67,7 @@ export async function filesIn(bytes: Uint8Array, name: string): Promise<ZippedFi
   })
 }
 
-async function entriesOf(bytes: Uint8Array, name: string): Promise<Entry[]> {
+async function entriesOf(bytes: Uint8Array, name: string, advice: string): Promise<Entry[]> {
   const zip = new ZipReader(new Uint8ArrayReader(bytes), {
     checkCrc32: true,
     decodeText: nameOf,
@@ -76,7 +81,7 @@ async function entriesOf(bytes: Uint8Array, name: string): Promise<Entry[]> {
     actual = total
   }
   for await (const entry of zip.getEntriesGenerator({ onprogress })) {
-    demandAtMost(name, { what: 'entries', limit: ENTRIES_MAX, actual })
+    demandAtMost(name, { what: 'entries', limit: ENTRIES_MAX, actual }, advice)
     entries.push(entry)
   }
   return entries
@@ -99,12 +104,14 @@ export function isUtf8(bytes: Uint8Array): boolean {
   }
 }
 
-function demandAtMost(
+/** Throws `limit_exceeded` for a file that is too large. */
+export function demandAtMost(
   name: string,
   details: { readonly what: string; readonly limit: number; readonly actual: number },
+  advice: string,
 ): void {
   const { what, limit, actual } = details
   if (actual <= limit) return
-  const message = `${name} has ${actual} ${what}, and the limit is ${limit}. Export the configurations in parts.`
+  const message = `${name} has ${actual} ${what}, and the limit is ${limit}. ${advice}`
   throw new RegistryError('limit_exceeded', message, { details })
 }

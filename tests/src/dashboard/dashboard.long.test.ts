@@ -164,6 +164,25 @@ test('a spreadsheet is imported only after its preview, and exported', async () 
   expect(readFileSync(await download.path(), 'utf8')).toMatch(/k-1,.*Köln/)
 })
 
+test('the valid rows of a workbook are imported, and the others are saved', async () => {
+  const { path: ns } = await client.namespaces.create('sites', { name: 'bonn', kind: 'leaf' })
+  await client.resources.add({ type: 'machine', ns }, { properties: { hostname: 'web-2' } })
+  const tab = await open(`import?ns=${ns}`)
+  const file = '../../../packages/inventory/src/testing/libreoffice.xlsx'
+  await tab.getByLabel('File', { exact: true }).setInputFiles(`${import.meta.dirname}/${file}`)
+  await sees(tab, 'Choose one with “Sheet”')
+  await tab.getByLabel('Sheet').selectOption('Machines')
+  await tab.getByLabel('Skip').check()
+  await press(tab, 'Preview')
+  const [saved] = await Promise.all([
+    tab.waitForEvent('download'),
+    press(tab, 'Save the rejected rows'),
+  ])
+  expect(readFileSync(await saved.path(), 'utf8')).toMatch(/web-2,.*Row 6: .*already exists/)
+  await press(tab, 'Import')
+  await sees(tab, 'Imported: 2 added. Skipped 1 row.')
+})
+
 test('an escaped name is shown and found as its original', async () => {
   const at = { service: escapeName('订单 v2'), id: escapeName('主机+1') }
   await client.register(at, registration())

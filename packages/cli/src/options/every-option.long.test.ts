@@ -40,7 +40,7 @@ const LATER: readonly RegExp[] = [
   // It filters the answer: `access.long.test.ts`.
   /^access tokens --principal$/,
   // It reads the type before the file: `resource-import.long.test.ts`.
-  /^resource import --(ns|file|format|encoding|delimiter|map|update|key|place|create-namespaces|prune|prune-max|replace|dry-run)$/,
+  /^resource import --(ns|file|format|encoding|delimiter|sheet|rejects|map|update|key|place|create-namespaces|prune|prune-max|replace|dry-run)$/,
   /^lock --wait$/,
   /^kv rollback --(to|if-revision)$/,
   // `sentinel.long.test.ts` and `sentinel-input.test.ts`.

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ImportPlan, ImportRequest, PropertyChanges } from '@rollcall/inventory'
+import type { ImportPlan, ImportRequest, PartialPlan, PropertyChanges } from '@rollcall/inventory'
 import { faultsText, KIND_WORDS } from '@rollcall/protocol'
 import { pairsOf } from './filter.ts'
 import { parentOf } from './tree.ts'
@@ -14,11 +14,22 @@ export interface Choices {
   readonly place: boolean
   readonly createNamespaces?: boolean
   readonly prune: boolean
+  /** Imports the valid rows of a file that has problems. It has no effect with `prune`. */
+  readonly skip?: boolean
   /** The property that identifies a resource. If empty, the id is used, then the primary key. */
   readonly key: string
 }
 
-export const KINDS = ['problem', 'incomplete', 'remove', 'create', 'move', 'change', 'add'] as const
+export const KINDS = [
+  'problem',
+  'rejected',
+  'incomplete',
+  'remove',
+  'create',
+  'move',
+  'change',
+  'add',
+] as const
 export type ChangeKind = (typeof KINDS)[number]
 
 export interface PlanLine {
@@ -39,6 +50,10 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
     'To omit it, write $2 into “Omitted columns”',
   ],
   [/(?<=whose sample is right): .*/g, '.'],
+  [/--update --map (\S+)=ip/g, '“Update”, and rename $1 to ip under “Columns”'],
+  [/use --map status=\w+/g, 'rename it under “Columns”'],
+  [/--sheet\b/g, '“Sheet”'],
+  [/ \| rollcall resource import machine --ns LEAF/g, ' > hosts.json, and choose that file'],
   [/--map\b( COLUMN=\w*)?/g, '“Columns”'],
   [/--update\b/g, '“Update”'],
   [/--create-namespaces\b/g, '“Create”'],
@@ -78,7 +93,9 @@ export function optionsOf(
 }
 
 /** Returns the lines of the preview, starting with the lines that need attention. */
-export function planLines(plan: Omit<ImportPlan, 'work'>): PlanLine[] {
+export function planLines(
+  plan: Omit<ImportPlan, 'work'> & Partial<Pick<PartialPlan, 'rejected'>>,
+): PlanLine[] {
   const shown = (value: string | null): string => (value === null ? 'none' : `“${value}”`)
   const line = (
     kind: ChangeKind,
@@ -87,11 +104,14 @@ export function planLines(plan: Omit<ImportPlan, 'work'>): PlanLine[] {
   ): PlanLine => ({ kind, rows: row === undefined ? [] : [row], name, ns, details })
   const changesOf = (changes: PropertyChanges): string[] =>
     Object.entries(changes).map(([name, { from, to }]) => `${name}: ${shown(from)} → ${shown(to)}`)
-  return [
-    ...plan.problems.map(({ rows, message }) => ({
-      ...line('problem', { name: '', ns: '' }, [inWordsOfPage(message)]),
+  const problemLines = (kind: ChangeKind, problems: ImportPlan['problems'] = []): PlanLine[] =>
+    problems.map(({ rows, message }) => ({
+      ...line(kind, { name: '', ns: '' }, [inWordsOfPage(message)]),
       rows,
-    })),
+    }))
+  return [
+    ...problemLines('problem', plan.problems),
+    ...problemLines('rejected', plan.rejected),
     ...plan.incomplete.map((one) => line('incomplete', one, [faultsText(one.faults)])),
     ...plan.removals.map((one) => line('remove', one, [])),
     ...plan.namespaces.map(({ path, kind }) =>

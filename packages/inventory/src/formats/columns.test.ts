@@ -58,3 +58,10 @@ test('a property named "id" stays separate from the id of its row', () => {
     properties: { id: '007' },
   })
 })
+
+test('a column keeps its spelling if another column is mapped to the known name', () => {
+  const columns = ['IP', 'Address'].map((header) => ({ header, isExact: false }))
+  const options = { name: 'The file', known: ['ip'], columns: { Address: 'ip' } }
+
+  expect(targetsOf(columns, options)).toEqual(['IP', 'ip'])
+})

@@ -33,6 +33,9 @@ export interface Column {
 /** `id`, `ns`, the header of a property as `headerOf` writes it, or `''` for a dropped column. */
 export type ColumnTarget = string
 
+/** The column that says why a row was rejected. It is dropped, so that the corrected file imports. */
+export const REASON_COLUMN = 'rollcall: rejected because'
+
 const PREFIX = 'properties.'
 const RESERVED: readonly string[] = ['_id', '__proto__']
 const HEADERS_SHOWN = 30
@@ -57,7 +60,7 @@ export function folded(header: string): string {
 /** Returns one target for each column. Throws `invalid_argument` if the mapping is invalid. */
 export function targetsOf(columns: readonly Column[], options: ColumnOptions): ColumnTarget[] {
   const mapped = mappedColumns(columns, options)
-  const headers = new Set(columns.map(({ header }) => header))
+  const taken = new Set([...columns.map(({ header }) => header), ...mapped.values()])
   // An "ID" column from another system is a property. It is taken as Rollcall's id only if the file
   // also has a namespace column.
   const hasNamespaces = columns.some(({ header }) => folded(header) === 'ns')
@@ -66,7 +69,8 @@ export function targetsOf(columns: readonly Column[], options: ColumnOptions): C
     const { header, isExact } = column
     const isSettled = isExact || known.includes(header)
     const other = isSettled ? undefined : known.find((name) => folded(name) === folded(header))
-    const target = mapped.get(column) ?? (other && !headers.has(other) ? other : header)
+    const own = header === REASON_COLUMN ? '' : header
+    const target = mapped.get(column) ?? (other && !taken.has(other) ? other : own)
     const property = propertyOf(target)
     if (RESERVED.includes(property)) {
       throw invalidArgument(

@@ -69,8 +69,8 @@ test.each<[string, RegExp, Options?]>([
   ['- a: 1\n- a: 1\n  a: 2\n', /not valid YAML in line 3/],
   ['- a: !vault x\n', /not valid YAML in line 1/],
   ['- &a\n  b: *a\n', /row 1: it has more than/],
-  ['all:\n  hosts:\n    a:\n', /must hold a list/],
-  ['# ours\n[web]\nweb-[01:02]\n', /INI.*CSV, TSV, JSON, JSON Lines and YAML/],
+  ['all:\n  name: a\n', /must hold a list/],
+  ['# ours\n[web]\nweb-[01:02]\n', /INI.*ansible-inventory/],
 ])('refuses %j', (text, message, options) => {
   expect(() => read(text, options)).toThrow(message)
 })

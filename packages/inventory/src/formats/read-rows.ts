@@ -11,12 +11,15 @@ import {
   type RegistryError,
 } from '@rollcall/protocol'
 import { FORMATS, type Format, type Rows } from '../row.ts'
+import type { Workbook } from '../workbook/workbook.ts'
 import { parseJsonValues } from './json-values.ts'
+import { readAnsible, unresolvedInventory } from './read-ansible.ts'
 import { listIn, numbered, readList, readObjects } from './read-objects.ts'
-import { readTable, type TableOptions } from './read-table.ts'
+import { readSheet, type SheetOptions } from './read-sheet.ts'
+import { readTable } from './read-table.ts'
 import { parseYamlValues } from './yaml-values.ts'
 
-export interface ReadRowsOptions extends TableOptions {
+export interface ReadRowsOptions extends SheetOptions {
   /** The name of the file. Its extension selects the format. */
   readonly fileName?: string | undefined
   /** By default, the format is detected from `fileName`, or else from the content. */
@@ -30,17 +33,38 @@ const EXTENSIONS: ReadonlyMap<string, Format> = new Map([
   ['ndjson', 'jsonl'],
   ['yml', 'yaml'],
 ])
+const ZIP_MARK = [0x50, 0x4b, 3, 4]
+const OLD_WORKBOOK_MARK = [0xd0, 0xcf, 0x11, 0xe0]
 const SNIFFED_CHARACTERS = 64 * 1_024
+
+/**
+ * Prepares a file for `readRows`: unpacks a workbook, and returns any other file unchanged. The
+ * libraries for workbooks are loaded only when one is opened.
+ */
+export async function openFile(bytes: Uint8Array, name: string): Promise<Uint8Array | Workbook> {
+  const startsWith = (mark: readonly number[]): boolean =>
+    mark.every((byte, at) => bytes[at] === byte)
+  if (startsWith(OLD_WORKBOOK_MARK)) {
+    throw invalidArgument(
+      `${name} is an .xls workbook, or has a password. Save it as .xlsx without a password, or as CSV.`,
+    )
+  }
+  if (!startsWith(ZIP_MARK)) return bytes
+  const { openWorkbook } = await import('../workbook/open-workbook.ts')
+  return await openWorkbook(bytes, name)
+}
 
 /**
  * Parses a file into rows. If the file is malformed or ambiguous, throws `invalid_argument` with
  * the row or line.
  */
-export function readRows(bytes: Uint8Array, options: ReadRowsOptions): Rows {
+export function readRows(file: Uint8Array | Workbook, options: ReadRowsOptions): Rows {
+  if ('sheets' in file) return readSheet(file, options)
   const { name, encoding } = options
+  if (options.sheet !== undefined) throw invalidArgument(`${name} is not a workbook. Omit --sheet.`)
   const decoding = { name, encoding, option: '--encoding', keepsLineEnds: true }
-  const rows = parseRows(decodeText(bytes, decoding), options)
-  const warning = encodingWarning(bytes, decoding)
+  const rows = parseRows(decodeText(file, decoding), options)
+  const warning = encodingWarning(file, decoding)
   return warning === undefined ? rows : { ...rows, notes: [warning, ...rows.notes] }
 }
 
@@ -51,7 +75,7 @@ function parseRows(raw: string, options: ReadRowsOptions): Rows {
   const format = options.format ?? formatOfName(options.fileName) ?? formatOfContent(raw, options)
   if (format === 'csv' || format === 'tsv') {
     const delimiter = options.delimiter ?? (options.format === 'tsv' ? 'tab' : undefined)
-    return readTable(raw, { ...options, delimiter })
+    return withNoteIfEmpty(readTable(raw, { ...options, delimiter }))
   }
   if (options.delimiter !== undefined) {
     throw invalidArgument(
@@ -60,8 +84,10 @@ function parseRows(raw: string, options: ReadRowsOptions): Rows {
   }
   const text = raw.replaceAll(/\r\n?/g, '\n')
   if (format === 'yaml') {
+    if (/^[\w-]+:\n +(?:hosts|children|vars):$/m.test(text) && /: +!vault /.test(text))
+      throw unresolvedInventory(name)
     const documents = parseYamlValues(text, name)
-    if (documents.length < 2) return { format, ...readList(documents[0], options) }
+    if (documents.length < 2) return { format, ...readDocument(documents[0], options) }
     const all = documents.flatMap((document) => listIn(document) ?? [document])
     return { format, ...readObjects(numbered(all), options) }
   }
@@ -72,7 +98,20 @@ function parseRows(raw: string, options: ReadRowsOptions): Rows {
     })
     return { format: 'jsonl', ...readObjects(items, options) }
   }
-  return { format, ...readList(parseJsonValues(text, name), options) }
+  return { format, ...readDocument(parseJsonValues(text, name), options) }
+}
+
+function readDocument(document: unknown, options: ReadRowsOptions): Omit<Rows, 'format'> {
+  const inventory = listIn(document) === undefined ? readAnsible(document, options) : undefined
+  return inventory ?? readList(document, options)
+}
+
+/** A list with a single name is read as a header. */
+function withNoteIfEmpty(table: Rows): Rows {
+  const [only, second] = table.columns
+  if (table.rows.length > 0 || only === undefined || second !== undefined) return table
+  const note = `The file has no rows, since "${only}" was read as its header. If it is an Ansible inventory, import the output of ansible-inventory -i FILE --list.`
+  return { ...table, notes: [...table.notes, note] }
 }
 
 /** Returns the format that the extension of a file stands for. */
@@ -91,9 +130,9 @@ function formatOfContent(text: string, options: ReadRowsOptions): Format {
   const hasSections = content.some((line) =>
     /^\[(?!(?:true|false|null|\d+)\])[\w.:-]+\]$/.test(line),
   )
-  if (hasSections || /\.ini$/i.test(options.fileName ?? '')) {
-    throw otherFormat(options.name, 'an INI file, such as an Ansible inventory')
-  }
+  const hasHostVariables = /^[\w.:[\]-]+(?:\s+\w+=\S+)*\s+ansible_\w+=/.test(first)
+  if (hasSections || hasHostVariables || /\.ini$/i.test(options.fileName ?? ''))
+    throw unresolvedInventory(options.name)
   if (first.startsWith('<')) throw otherFormat(options.name, 'XML or HTML')
   if (/^[[{]/.test(first)) return 'json'
   if (/^(?:---(?:\s|$)|%YAML|-(?:\s|$))/.test(first)) return 'yaml'
@@ -108,11 +147,13 @@ function isJsonLines(text: string, name: string): boolean {
   const [first = '', second] = text.trim().split(/\n+/, 2)
   if (!first.startsWith('{') || !first.trimEnd().endsWith('}')) return false
   if (second !== undefined) return second.trimStart().startsWith('{')
-  return !first.startsWith('{"resources":') && listIn(parseJsonValues(text, name)) === undefined
+  return (
+    !/^\{"(?:resources|_meta)":/.test(first) && listIn(parseJsonValues(text, name)) === undefined
+  )
 }
 
 function otherFormat(name: string, what: string): RegistryError {
   return invalidArgument(
-    `${name} looks like ${what}. The formats that are read are CSV, TSV, JSON, JSON Lines and YAML. If it has one of them, name it with --format.`,
+    `${name} looks like ${what}. The formats that are read are .xlsx, CSV, TSV, JSON, JSON Lines and YAML. If it has one of them, name it with --format.`,
   )
 }

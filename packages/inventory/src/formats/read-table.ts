@@ -6,7 +6,7 @@
 
 import { countText, invalidArgument } from '@rollcall/protocol'
 import type { Rows } from '../row.ts'
-import { splitCells, cellValue } from './cells.ts'
+import { splitCells, cellValue, type Cells } from './cells.ts'
 import {
   propertiesAmong,
   rowFault,
@@ -36,7 +36,6 @@ interface Line {
 interface Table {
   readonly header: Line
   readonly body: readonly Line[]
-  readonly delimiter: string
 }
 
 /** Excel takes the delimiter from this line, and does not show it as a row. */
@@ -54,6 +53,16 @@ export function readTable(whole: string, options: TableOptions): Rows {
     const problem = `a cell starts with a quote that is not closed at its end. Put the cell in quotes, and double the quotes in it`
     throw rowFault(options, brokenRow + 1, problem)
   }
+  const format = delimiter === '\t' ? 'tsv' : 'csv'
+  return { format, ...readCells({ rows, wasPadded }, { ...options, delimiter }) }
+}
+
+/** Reads the cells of a text file or a sheet. A sheet has no `delimiter`, and rows of one width. */
+export function readCells(
+  { rows, wasPadded }: Omit<Cells, 'brokenRow'>,
+  options: TableOptions,
+): Omit<Rows, 'format'> {
+  const { delimiter } = options
   const { at } = findHeader(rows, options)
   const lines = rows
     .map((cells, index) => ({ number: index + 1, cells }))
@@ -64,21 +73,21 @@ export function readTable(whole: string, options: TableOptions): Rows {
     header.cells.every((cell, index) => cell === cells[index]?.replace(/^\uFEFF/, ''))
   const totals = isExport(header) ? undefined : below.slice(1).slice(-1).find(isTotals)
   const body = below.filter((line) => line !== totals && !isHeader(line))
-  const table = { header, body, delimiter }
-  checkWidths(table, options)
+  const table = { header, body }
+  if (delimiter !== undefined) checkWidths(table, delimiter, options)
   const targets = tableTargets(table, options)
   const repeated = below.find(isHeader)
-  const merged = table.body.find((line) => holdsRows(line, delimiter))
+  const merged = body.find((line) => delimiter !== undefined && holdsRows(line, delimiter))
   const notes = [
     lines[0] !== header && `Row ${header.number} is the header; the rows above it were skipped.`,
     repeated && `Rows that repeat the header were skipped, the first in row ${repeated.number}.`,
     totals && `Row ${totals.number} has totals, and was skipped.`,
-    wasPadded && 'Spaces around cells without quotes were removed.',
+    wasPadded &&
+      `Spaces around cells ${delimiter === undefined ? '' : 'without quotes '}were removed.`,
     merged &&
       `A cell in row ${merged.number} has lines that look like rows. Check that its quotes are intended.`,
   ]
   return {
-    format: delimiter === '\t' ? 'tsv' : 'csv',
     columns: propertiesAmong(targets),
     rows: table.body.map(({ number, cells }) =>
       rowFromCells(number, targets, cells.map(cellValue)),
@@ -101,7 +110,7 @@ function isTotals({ cells }: Line): boolean {
  * in the wrong columns, even if its last cells are empty. The exception is a table whose rows all
  * have the same width, and differ from the header only by trailing delimiters.
  */
-function checkWidths({ header, body, delimiter }: Table, options: TableOptions): void {
+function checkWidths({ header, body }: Table, delimiter: string, options: TableOptions): void {
   const widthOf = ({ cells }: Line): number => cells.findLastIndex((cell) => cell !== '') + 1
   const named = widthOf(header)
   const common = body[0]?.cells.length ?? 0

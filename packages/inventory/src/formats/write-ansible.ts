@@ -33,6 +33,8 @@ const RESERVED_VARIABLE = new RegExp(
   ].join('|')})$)`,
 )
 const TEMPLATE = /\{[{%#]|^#jinja2:/
+/** The variable with the properties whose names Ansible does not allow, under these names. */
+export const ORIGINAL_NAMES = 'rollcall_properties'
 
 export function writeAnsible(resources: readonly Resource[], hostProperty: string): string {
   const hostOf = ({ id, properties }: Resource): string => properties[hostProperty] ?? id
@@ -54,16 +56,23 @@ export function writeAnsible(resources: readonly Resource[], hostProperty: strin
     if (group.resources.length > 0) lines.push(`${indent}  hosts:`)
     for (const resource of group.resources) {
       lines.push(`${indent}    ${yamlText(hostName(hostOf(resource)))}:`)
-      for (const [variable, value] of variablesOf(resource, variableName)) {
-        const tag = TEMPLATE.test(value) ? '!unsafe ' : ''
-        lines.push(`${indent}      ${yamlText(variable)}: ${tag}${yamlText(value)}`)
-      }
+      for (const pair of variablesOf(resource, variableName))
+        lines.push(`${indent}      ${pairText(pair)}`)
+      const renamed = Object.entries(resource.properties).filter(
+        ([property]) => ![property, `rollcall_${property}`].includes(variableName(property)),
+      )
+      if (renamed.length > 0) lines.push(`${indent}      ${ORIGINAL_NAMES}:`)
+      for (const pair of renamed) lines.push(`${indent}        ${pairText(pair)}`)
     }
     if (group.children.size > 0) lines.push(`${indent}  children:`)
     for (const [path, child] of group.children) write(groupName(path), child, `${indent}    `)
   }
   write('all', root, '')
   return resources.length === 0 ? 'all: {}\n' : `${lines.join('\n')}\n`
+}
+
+function pairText([name, value]: readonly [string, string]): string {
+  return `${yamlText(name)}: ${TEMPLATE.test(value) ? '!unsafe ' : ''}${yamlText(value)}`
 }
 
 /** Creates the missing groups, and adds their paths to `paths`. */
@@ -89,7 +98,7 @@ function variablesOf({ properties }: Resource, variableName: Namer): (readonly [
   ]
 }
 
-function variableOf(property: string): string {
+export function variableOf(property: string): string {
   const name = property.replaceAll(/\W/g, '_')
   return RESERVED_VARIABLE.test(name) ? `rollcall_${name}` : name
 }

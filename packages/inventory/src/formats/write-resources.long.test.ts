@@ -81,6 +81,8 @@ test('an inventory has valid names, and no property controls Ansible', () => {
               ip: "10.0.0.1/24,10.0.0.2"
               a_b: "no"
               a_b_2: !unsafe "{{ x }}"
+              rollcall_properties:
+                "a b": !unsafe "{{ x }}"
     shop_db:
       hosts:
         w_1_3_:

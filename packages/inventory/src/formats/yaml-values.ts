@@ -34,7 +34,7 @@ export function parseDocuments(text: string, name: string): unknown[] {
   const documents = parseAllDocuments(text, {
     lineCounter,
     schema: 'failsafe',
-    customTags: ['null'],
+    customTags: ['null', { tag: '!unsafe', resolve: (value: string) => value }],
     resolveKnownTags: false,
     merge: true,
     stringKeys: true,

@@ -16,7 +16,7 @@ test.each([
   ['ip', '192,168,100,200', 'is not an IP address'],
   ['ip', '2001:db8:::1', 'is not an IP address'],
   ['ip', '010.000.000.001', 'has leading zeros'],
-  ['ip', '10.0.0.1/24', 'is ignored by DNS'],
+  ['status', 'active', 'use --map status=lifecycle'],
   ['ip', '10.0.0.1; 10.0.0.2', 'is ignored by DNS'],
   ['IP Address', 'n/a', 'is not an IP address'],
   ['mgmtIp2', '10.0.0.0/33', 'is not an IP address'],
@@ -38,7 +38,8 @@ test.each([
 test('is silent about values that are right, and columns that it does not know', () => {
   const right = {
     hostname: 'DB_1.example.org.',
-    ip: '10.0.0.1, 2001:db8::1,fe80::1%eth0,::ffff:10.0.0.1',
+    status: 'offline',
+    ip: '10.0.0.1/24, 2001:db8::1,fe80::1%eth0,::ffff:10.0.0.1',
     bmc_ip: '10.0.0.0/24 10.1.0.1',
     ipv6: 'true',
     mac: '00-1B-44-11-3A-B7,001b.4411.3ab7',

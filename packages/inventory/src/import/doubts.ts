@@ -7,11 +7,13 @@
  */
 
 import {
+  countText,
   isLoopback,
   PORT_MAX,
   propertyDoubt,
   trimmedName,
   visiblyQuoted,
+  type Resource,
   type TextDoubt,
 } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
@@ -74,6 +76,24 @@ export function doubtsAbout(type: string, rows: readonly Row[]): string[] {
   return [...notes.slice(0, NOTES_MAX), `And ${notes.length - NOTES_MAX} more doubtful values.`]
 }
 
+/** Warns of stored machines whose address is in a property such as `IP`, unless a row gives them an `ip`. */
+export function misspelledIps(stored: readonly Resource[], rows: readonly Row[]): string[] {
+  const hasIp = ({ properties }: Row | Resource): boolean =>
+    propertyOf(properties, 'ip') !== undefined
+  const hostnameOf = ({ properties }: Row | Resource): string | undefined =>
+    propertyOf(properties, 'hostname')
+  const repaired = new Set(rows.filter(hasIp).map(hostnameOf))
+  const byName = groupBy(
+    stored.filter((machine) => !hasIp(machine) && !repaired.has(hostnameOf(machine))),
+    ({ properties }) => Object.keys(properties).find((name) => name !== 'ip' && /^ip$/i.test(name)),
+  )
+  return Array.from(
+    byName,
+    ([name, { length }]) =>
+      `The property "${name}" of ${countText(length, 'stored machine')} is not read by DNS and Ansible, which need "ip". Import the addresses again with --update --map ${name}=ip.`,
+  )
+}
+
 function noteOf(same: readonly [Doubt, ...Doubt[]]): string {
   const [{ column, value, reason, suggestion }] = same
   const question = suggestion === undefined ? '' : ` Did you mean ${quoted(suggestion)}?`
@@ -88,6 +108,7 @@ function noteOf(same: readonly [Doubt, ...Doubt[]]): string {
 function checkOf(type: string, column: string): Check | undefined {
   if (type === MACHINE && column === 'hostname') return hostnameFault
   if (type === MACHINE && column === 'ip') return machineIpFault
+  if (type === MACHINE && column === 'status') return statusFault
   if (column.toLowerCase() === 'port') return portFault
   const words = column.replaceAll(/([a-z])([A-Z])/g, '$1 $2').toLowerCase()
   const last = words
@@ -119,8 +140,13 @@ function ipFault(value: string): string | undefined {
  */
 function machineIpFault(value: string): string | undefined {
   const fault = ipFault(value)
-  if (fault !== undefined || !/[/;]|[^\s,]\s+[^\s,]/.test(value)) return fault
-  return 'is ignored by DNS, which needs addresses without a network length, separated by commas'
+  if (fault !== undefined || !/;|[^\s,]\s+[^\s,]/.test(value)) return fault
+  return 'is ignored by DNS, which needs addresses that are separated by commas'
+}
+
+function statusFault(value: string): string | undefined {
+  if (['online', 'dead', 'offline'].includes(value)) return undefined
+  return 'is a manual status, so the machine never becomes dead when its agent stops. To store the column under another name, use --map status=lifecycle'
 }
 
 function isIp(text: string): boolean {

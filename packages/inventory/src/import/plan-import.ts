@@ -6,10 +6,11 @@
  */
 
 import { faultsText, invalidArgument, LIMITS, type Resource } from '@rollcall/protocol'
+import { folded } from '../formats/columns.ts'
 import { batchesOf } from './batches.ts'
 import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
 import { compare, namespaceOf } from './compare.ts'
-import { doubtsAbout } from './doubts.ts'
+import { doubtsAbout, misspelledIps } from './doubts.ts'
 import { planNamespaces } from './plan-namespaces.ts'
 import type { ImportClient, ImportPlan, ImportRequest, IncompleteRow } from './plan.ts'
 import { joinProblems } from './problems.ts'
@@ -78,6 +79,7 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
   const notes = [
     ...rows.notes,
     ...doubtsAbout(type, rows.rows),
+    ...(type === MACHINE ? misspelledIps(existing, rows.rows) : []),
     ...notesOn(incomplete),
     ...tree.notes,
   ]
@@ -127,8 +129,8 @@ export function checkImportOptions(options: Omit<ImportRequest, 'rows'>): void {
 
 /**
  * Returns the property names of a type, for the option `known` of `readRows`. They come from the
- * type's description and from its first resources. The properties that the registry maintains for
- * machines are omitted, so that a column `Status` does not become a machine's status.
+ * type's description and from its first resources. A column `Status` must not become a machine's
+ * status, so a property that the registry maintains is known only beside another spelling of it.
  */
 export async function knownProperties(client: ImportClient, type: string): Promise<string[]> {
   const described = await client.types.get(type)
@@ -136,11 +138,14 @@ export async function knownProperties(client: ImportClient, type: string): Promi
   const declared = described?.schema?.['properties']
   const names = new Set([
     ...(described?.primaryKey ? [described.primaryKey] : []),
+    ...(type === MACHINE ? ['ip'] : []),
     ...Object.keys(typeof declared === 'object' ? (declared ?? {}) : {}),
     ...resources.flatMap(({ properties }) => Object.keys(properties)),
     ...(described?.fields ?? []).map(({ name }) => name),
   ])
-  return [...names].filter((name) => type !== MACHINE || !MAINTAINED.includes(name))
+  if (type !== MACHINE) return [...names]
+  const own = [...names].filter((name) => !MAINTAINED.includes(name))
+  return [...own, ...MAINTAINED.filter((name) => own.some((one) => folded(one) === folded(name)))]
 }
 
 function checkColumns(request: ImportRequest, primaryKey: string | undefined): void {

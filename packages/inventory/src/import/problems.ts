@@ -34,6 +34,7 @@ export function problemText({ rows, message }: Pick<ImportProblem, 'rows' | 'mes
 export function refusalOf(
   problems: readonly ImportProblem[],
   outcome = 'nothing was written',
+  advice?: string,
 ): RegistryError | undefined {
   const [first] = problems
   if (!first) return undefined
@@ -45,6 +46,7 @@ export function refusalOf(
     ...(count > shown.length
       ? [`And ${count - shown.length} more; --dry-run --json lists all.`]
       : []),
+    ...(advice === undefined ? [] : [advice]),
   ]
   const details = { count, problems: shown.map((problem) => ({ ...problem })) }
   return new RegistryError(first.code, lines.join('\n'), { details })

@@ -13,6 +13,7 @@ import {
   nacosKey,
 } from '@rollcall/protocol'
 import { decodeYaml, YamlReader } from '@rollcall/protocol/yaml'
+import { filesIn, isUtf8, type ZippedFile } from '../zip.ts'
 import { demandNoProblems, type FileKey } from '../keys/key-file.ts'
 import {
   isOfTheSystem,
@@ -22,7 +23,6 @@ import {
   type Configuration,
   type SkippedFile,
 } from './layout.ts'
-import { filesIn, isUtf8, type ZippedFile } from './zip.ts'
 
 const METADATA_MAX_BYTES = 16 * 1_024 * 1_024
 const SKIPPED_SHOWN = 20
@@ -52,7 +52,7 @@ export async function readNacosExport(
   const { name, namespace, env } = options
   // Validate the namespace first, so that an invalid namespace is not reported once for each file.
   nacosKey({ namespace, group: 'g', dataId: 'd' }, env)
-  const all = await filesIn(bytes, name)
+  const all = await filesIn(bytes, name, 'Export the configurations in parts.')
   const added = all.filter(({ path }) => isOfTheSystem(path))
   const files = all.filter(({ path }) => !isOfTheSystem(path))
   const paths = files.map(({ path }) => path)

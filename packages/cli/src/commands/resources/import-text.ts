@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ImportPlan, ImportProgress, PropertyChanges } from '@rollcall/inventory'
+import type { ImportPlan, ImportProgress, PartialPlan, PropertyChanges } from '@rollcall/inventory'
 import { countText, faultsText, KIND_WORDS } from '@rollcall/protocol'
 import { propertiesText } from '../../options/properties.ts'
 
@@ -37,7 +37,7 @@ export function summaryText(plan: ImportPlan, tense: keyof typeof VERBS): string
   return `${add} ${namespaces}${countText(plan.adds.length, 'resource')}${others.join('')}${unchanged}.`
 }
 
-export function previewLines(plan: ImportPlan): string[] {
+export function previewLines(plan: PartialPlan): string[] {
   return [
     ...firstLines('create', plan.namespaces, ({ path, kind }) => `${KIND_WORDS[kind]} ${path}`),
     ...firstLines(
@@ -61,6 +61,10 @@ export function previewLines(plan: ImportPlan): string[] {
       plan.incomplete,
       (one) => `row ${one.row}, ${one.name} in ${one.ns}: ${faultsText(one.faults)}`,
     ),
+    ...firstLines('reject', plan.rejected, ({ rows, message }) => {
+      const more = rows.length > 1 ? ` and ${rows.length - 1} more` : ''
+      return `row ${rows[0]}${more}: ${message}`
+    }),
     summaryText(plan, 'planned'),
   ]
 }

@@ -26,7 +26,7 @@ const FORMATS: readonly ExportFormat[] = ['csv', 'tsv', 'json', 'jsonl', 'yaml',
 const HELP = `
 Each resource is written with its id and namespace, so that "resource import" finds it again. In CSV
 and TSV, a value that begins like a formula gets an apostrophe, which the import removes. The format
-ansible is a YAML inventory with a group for each namespace; it cannot be imported.`
+ansible is a YAML inventory with a group for each namespace; an import of it ignores the groups.`
 
 export function addResourceExport(resource: Command, context: CommandContext): void {
   const format = new Option(

@@ -322,3 +322,32 @@ test('warns about a doubtful value, and finds a namespace in any normal form', a
   const { bytes } = await r.line('resource export machine --format ansible')
   expect(bytes.toString()).toContain('shop__spare__caf\u00e9_订单')
 })
+
+test('a column IP is the address, and exact names keep their meaning beside other spellings', async () => {
+  await using r = await withShop()
+
+  await r.put('machine --ns pool', 'Hostname,IP,Status|a,10.0.0.1,active')
+  await r.put('machine --ns pool', 'hostname,ip,status|b,10.0.0.2,offline')
+  await r.put('machine --ns pool', 'hostname,STATUS|c,spare')
+
+  expect(await r.properties()).toEqual([
+    { hostname: 'a', ip: '10.0.0.1', Status: 'active' },
+    { hostname: 'b', ip: '10.0.0.2', status: 'offline' },
+    { hostname: 'c', Status: 'spare' },
+  ])
+})
+
+test('a stored property IP keeps its name, and the import names the step that repairs it', async () => {
+  await using r = await withShop()
+  await r.line('resource add machine hostname=a IP=10.0.0.1 --ns pool')
+  const csv = 'hostname,IP|a,10.0.0.2'
+
+  const warned = await r.put('machine --update', csv)
+  const repaired = await r.put('machine --update --map IP=ip', csv)
+
+  expect([warned.err.join(), repaired.err]).toEqual([
+    expect.stringContaining('--update --map IP=ip'),
+    [],
+  ])
+  expect(await r.properties()).toEqual([{ hostname: 'a', IP: '10.0.0.2', ip: '10.0.0.2' }])
+})

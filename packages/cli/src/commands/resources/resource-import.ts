@@ -4,19 +4,34 @@
  * @module
  */
 
+import { statSync } from 'node:fs'
 import { Option, type Command } from 'commander'
-import type { Format, ImportPlan, ImportProgress, ImportResult } from '@rollcall/inventory'
+import type {
+  Format,
+  ImportPlan,
+  ImportProgress,
+  ImportResult,
+  PartialPlan,
+} from '@rollcall/inventory'
 import { countText, invalidArgument, present } from '@rollcall/protocol'
+import { tryOr } from '@rollcall/runtime'
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { filePath, readInput } from '../../io/input-file.ts'
+import { outputPath, writeOutput } from '../../io/output-file.ts'
 import { jsonLine } from '../../io/output.ts'
+import { isSameFile } from '../../io/whole-file.ts'
 import { pathOf, pathText } from '../../options/namespace-path.ts'
 import { numberOption } from '../../options/numbers.ts'
 import { previewLines, progressTexts, summaryText } from './import-text.ts'
 
 type Columns = Readonly<Record<string, string>>
+
+interface Rejections {
+  /** The number of rejected rows. Only with `--rejects`. */
+  readonly rejected?: number
+}
 
 interface Flags extends ClientFlags {
   readonly ns?: string
@@ -24,7 +39,9 @@ interface Flags extends ClientFlags {
   readonly format?: Format
   readonly encoding?: string
   readonly delimiter?: string
+  readonly sheet?: string
   readonly map?: Columns
+  readonly rejects?: string
   readonly update?: true
   readonly key?: string
   readonly place?: true
@@ -40,10 +57,12 @@ const INPUT_MAX_BYTES = 256 * 1_024 * 1_024
 /** Listed here, because the package with the parsers is loaded only when the command runs. */
 const FORMATS = ['csv', 'tsv', 'json', 'jsonl', 'yaml'] satisfies Format[]
 
+const OFFER = 'To import the valid rows and save the others with their reasons, add --rejects FILE.'
+
 const HELP = `
 Reads standard input unless --file names a file. Each row or object is a resource: "id" and "ns"
-are its id and namespace, and all other columns its properties. The output of "resource export" and
-"resource list --json" is accepted too.
+are its id and namespace, and all other columns its properties. An .xlsx workbook and the output of
+"resource export", "resource list --json" and "ansible-inventory --list" are accepted too.
 
 The whole file is checked before the first write. Rows that are already stored are skipped, so you
 can repeat an import that was interrupted.`
@@ -69,6 +88,7 @@ export function addResourceImport(resource: Command, context: CommandContext): v
       'the encoding of a file that is not Unicode, such as gbk or windows-1252',
     )
     .option('--delimiter <CHARACTER>', 'the character between CSV cells (default: detected)')
+    .option('--sheet <NAME>', 'the sheet of an .xlsx workbook that has several')
     .option('--map <COLUMN=PROPERTY>', 'rename a column; COLUMN= drops it (repeatable)', withColumn)
     .option('--update', 'update existing resources; only the columns in the file change')
     .option(
@@ -91,6 +111,10 @@ export function addResourceImport(resource: Command, context: CommandContext): v
       ),
     )
     .option('--replace', 'replace all resources of this type in --ns, in one transaction')
+    .option(
+      '--rejects <FILE>',
+      'import the valid rows, and save the others with their reasons to this CSV file',
+    )
     .option('--dry-run', 'check the file and show the changes, but write nothing')
     .addHelpText('after', HELP)
   withClientOptions(command).action((type: string, flags: Flags) => runImport(type, flags, context))
@@ -98,39 +122,71 @@ export function addResourceImport(resource: Command, context: CommandContext): v
 
 async function runImport(type: string, flags: Flags, context: CommandContext): Promise<void> {
   const inventory = await import('@rollcall/inventory')
-  const { format, encoding, delimiter, map: columns } = flags
+  const { format, encoding, delimiter, sheet, map: columns } = flags
   const file = filePath(flags.file)
   const { key, update, place, prune, pruneMax, replace, createNamespaces } = flags
   const ns = flags.ns === undefined ? undefined : pathOf(flags.ns)
   const options = { type, ns, key, update, place, prune, pruneMax, replace, createNamespaces }
   inventory.checkImportOptions(options)
+  if (flags.rejects !== undefined) {
+    inventory.checkPartialOptions(options)
+    checkRejectsPath(flags.rejects, file)
+  }
   const { bytes, name } = await readInput(file, INPUT_MAX_BYTES, context)
+  const opened = await inventory.openFile(bytes, name)
   await using call = await openCall(flags, context)
   const { client } = call
   const known = await inventory.knownProperties(client, type)
-  const rows = inventory.readRows(bytes, {
+  const rows = inventory.readRows(opened, {
     name,
     known: key === undefined ? known : [key, ...known],
-    ...present({ fileName: file, format, encoding, delimiter, columns }),
+    ...present({ fileName: file, format, encoding, delimiter, sheet, columns }),
   })
-  const plan = await inventory.planImport(client, {
-    ...options,
-    rows,
-    onProgress: progressPrinter(call),
-  })
+  const request = { ...options, rows, onProgress: progressPrinter(call) }
+  const plan =
+    flags.rejects === undefined
+      ? { ...(await inventory.planImport(client, request)), rejected: [] }
+      : await inventory.planValidRows(client, request)
   for (const note of plan.notes) context.warn(note)
-  if (flags.dryRun !== true) {
-    await write(plan, call)
+  const { problems, rejected } = plan
+  const mayOffer = flags.rejects === undefined && inventory.hasValidRows(request, problems)
+  const refusal = inventory.refusalOf(problems, undefined, mayOffer ? OFFER : undefined)
+  if (flags.dryRun === true) printPreview(plan, call)
+  if (refusal) throw refusal
+  const count = inventory.rejectedCount(rejected)
+  if (flags.dryRun === true) {
+    if (count > 0) context.warn(`Would reject ${countText(count, 'row')}.`)
     return
   }
-  const refusal = inventory.refusalOf(plan.problems)
-  const { adds, updates, moves, removals, unchanged, incomplete, problems } = plan
-  const preview = { adds, updates, moves, removals, unchanged, problems, ...newNamespaces(plan) }
-  call.print({ ...preview, ...(incomplete.length > 0 && { incomplete }) }, () => previewLines(plan))
-  if (refusal) throw refusal
+  if (flags.rejects !== undefined) {
+    // The file is saved first, so that no row is skipped without a record.
+    await writeOutput([inventory.writeRejected(rows, rejected)], flags.rejects, call.io)
+    if (count > 0)
+      context.warn(`Rejected ${countText(count, 'row')}; ${flags.rejects} has the reasons.`)
+  }
+  await write(plan, call, flags.rejects === undefined ? {} : { rejected: count })
 }
 
-async function write(plan: ImportPlan, call: Call): Promise<void> {
+function checkRejectsPath(rejects: string, input: string | undefined): void {
+  if (rejects === '' || outputPath(rejects) === undefined)
+    throw invalidArgument('--rejects needs the name of a file, such as rejected.csv.')
+  if (input !== undefined && tryOr(false, () => isSameFile(statSync(rejects), statSync(input))))
+    throw invalidArgument(
+      '--rejects would overwrite the file that is imported. Choose another name.',
+    )
+}
+
+function printPreview(plan: PartialPlan, { print }: Call): void {
+  const { adds, updates, moves, removals, unchanged, incomplete, problems, rejected } = plan
+  const preview = { adds, updates, moves, removals, unchanged, problems, ...newNamespaces(plan) }
+  const rare = {
+    ...(incomplete.length > 0 && { incomplete }),
+    ...(rejected.length > 0 && { rejected }),
+  }
+  print({ ...preview, ...rare }, () => previewLines(plan))
+}
+
+async function write(plan: ImportPlan, call: Call, extra: Rejections): Promise<void> {
   const { applyImport } = await import('@rollcall/inventory')
   const print = progressPrinter(call)
   let written: ImportProgress | undefined
@@ -139,7 +195,7 @@ async function write(plan: ImportPlan, call: Call): Promise<void> {
     print(progress)
   }
   try {
-    printResult(plan, await applyImport(call.client, plan, { onProgress }), call)
+    printResult(plan, { ...(await applyImport(call.client, plan, { onProgress })), ...extra }, call)
   } catch (error) {
     if (written) {
       const { done, total } = written
@@ -153,7 +209,11 @@ async function write(plan: ImportPlan, call: Call): Promise<void> {
   }
 }
 
-function printResult(plan: ImportPlan, { ids, revision }: ImportResult, { print }: Call): void {
+function printResult(
+  plan: ImportPlan,
+  { ids, revision, rejected }: ImportResult & Rejections,
+  { print }: Call,
+): void {
   const { type, adds, updates, moves, removals, unchanged, work } = plan
   if (work.replaces !== undefined) {
     const sentence = `${pathText(work.replaces)} has ${countText(ids.length, 'resource')} of type ${type} at revision ${revision}.`
@@ -167,7 +227,7 @@ function printResult(plan: ImportPlan, { ids, revision }: ImportResult, { print 
     unchanged,
   }
   print(
-    { ids, ...present({ revision }), ...counts, ...newNamespaces(plan) },
+    { ids, ...present({ revision }), ...counts, ...present({ rejected }), ...newNamespaces(plan) },
     summaryText(plan, 'done'),
   )
 }

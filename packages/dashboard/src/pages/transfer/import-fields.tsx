@@ -5,7 +5,7 @@
  */
 
 import { useMemo, type ReactNode } from 'react'
-import { FORMATS, type Rows } from '@rollcall/inventory'
+import { FORMATS, type Rows, type Workbook } from '@rollcall/inventory'
 import { likelyEncodings } from '@rollcall/protocol'
 import type { Choices } from '../../model/import-choices.ts'
 import {
@@ -34,23 +34,45 @@ const ENCODINGS = {
 }
 const DELIMITERS = { '': 'automatic', ',': 'comma', ';': 'semicolon', tab: 'tab', '|': 'bar' }
 
-type How = Readonly<Record<'encoding' | 'format' | 'delimiter' | 'omitted', string>>
+type How = Readonly<Record<'encoding' | 'format' | 'delimiter' | 'sheet' | 'omitted', string>>
 
 /** The fields that control how the file is parsed. `rows` is undefined if parsing failed. */
 export function FileOptions({
   rows,
+  workbook,
   value: how,
   onChange,
-}: ControlledProps<How> & { readonly rows: Rows | undefined }): ReactNode {
+}: ControlledProps<How> & {
+  readonly rows: Rows | undefined
+  readonly workbook: Workbook | undefined
+}): ReactNode {
   const field = (name: keyof How): ControlledProps<string> => ({
     value: how[name],
     onChange: (value) => onChange({ ...how, [name]: value }),
   })
   return (
     <>
-      <SelectField label="Encoding" options={Object.entries(ENCODINGS)} {...field('encoding')} />
-      <SelectField label="Format" options={[['', 'automatic'], ...FORMATS]} {...field('format')} />
-      {/^[ct]sv$/.test(rows?.format ?? 'csv') && (
+      {workbook ? (
+        <SelectField
+          label="Sheet"
+          options={[['', 'automatic'], ...workbook.sheets.map(({ name }) => name)]}
+          {...field('sheet')}
+        />
+      ) : (
+        <>
+          <SelectField
+            label="Encoding"
+            options={Object.entries(ENCODINGS)}
+            {...field('encoding')}
+          />
+          <SelectField
+            label="Format"
+            options={[['', 'automatic'], ...FORMATS]}
+            {...field('format')}
+          />
+        </>
+      )}
+      {!workbook && /^[ct]sv$/.test(rows?.format ?? 'csv') && (
         <SelectField
           label="Separator"
           options={Object.entries(DELIMITERS)}
@@ -162,6 +184,7 @@ export function Options(props: OptionsProps): ReactNode {
         'Remove',
         `the resources of this type in ${ns || 'the whole tree'} that the file lacks`,
       )}
+      {!choices.prune && box('skip', 'Skip', 'the rows that have problems, and import the others')}
       <div className="pairs">
         <SelectField
           label="Identify by"

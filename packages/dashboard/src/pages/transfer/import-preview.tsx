@@ -7,9 +7,13 @@
 import { useEffect, useMemo, useRef, type ReactNode } from 'react'
 import {
   applyImport,
+  rejectedCount,
+  writeRejected,
   type ImportOptions,
   type ImportPlan,
   type ImportProgress,
+  type PartialPlan,
+  type Rows,
 } from '@rollcall/inventory'
 import { api } from '../../live/connection.ts'
 import {
@@ -19,9 +23,17 @@ import {
   type ChangeKind,
   type PlanLine,
 } from '../../model/import-choices.ts'
+import { saveFile } from '../../parts/dom.ts'
 import type { Column } from '../../parts/table.tsx'
 import { count, number, some } from '../../parts/text.tsx'
 import { KindTable, Preview, RESUME, type PlanProps, type Work } from './preview.tsx'
+
+export interface FilePlan extends PartialPlan {
+  /** All rows of the file, including the rejected rows. */
+  readonly rows: Rows
+  /** Whether the option “Skip” would let the file be imported. */
+  readonly maySkip: boolean
+}
 
 const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   reading: 'Reading the resources that exist',
@@ -31,7 +43,7 @@ const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   writing: 'Writing the changes',
 }
 const ROWS_SHOWN = 100
-const STRESSED: ReadonlySet<ChangeKind> = new Set(['problem', 'incomplete', 'remove'])
+const STRESSED: ReadonlySet<ChangeKind> = new Set(['problem', 'rejected', 'incomplete', 'remove'])
 
 const COLUMNS: readonly Column<PlanLine>[] = [
   {
@@ -45,7 +57,7 @@ const COLUMNS: readonly Column<PlanLine>[] = [
   {
     title: 'Details',
     cell: ({ kind, name, ns, details }) =>
-      kind === 'problem' ? (
+      kind === 'problem' || kind === 'rejected' ? (
         details
       ) : (
         <>
@@ -68,14 +80,16 @@ export function ImportPreview({
   makePlan,
   doneHref,
 }: {
-  readonly makePlan: (work: ImportOptions) => Promise<ImportPlan>
+  readonly makePlan: (work: ImportOptions) => Promise<FilePlan>
   readonly doneHref: string
 }): ReactNode {
-  const apply = async (plan: ImportPlan, work: Work): Promise<string> => {
+  const apply = async (plan: FilePlan, work: Work): Promise<string> => {
     await applyImport(api(), plan, optionsOf(work)).catch(({ message }: Error) => {
       throw new Error(`${message} ${RESUME}`)
     })
-    return `Imported: ${sumsOf(plan, ['added', 'changed', 'moved', 'removed'])}.`
+    const skipped = rejectedCount(plan.rejected)
+    const rest = skipped > 0 ? ` Skipped ${count(skipped, 'row')}.` : ''
+    return `Imported: ${sumsOf(plan, ['added', 'changed', 'moved', 'removed'])}.${rest}`
   }
   return (
     <Preview
@@ -104,8 +118,11 @@ function sumsOf(
     .join(', ')
 }
 
-function Changes({ plan, onApply }: PlanProps<ImportPlan>): ReactNode {
-  const { problems, removals, unchanged, notes } = plan
+function Changes({ plan, onApply }: PlanProps<FilePlan>): ReactNode {
+  const { problems, removals, unchanged, notes, rejected } = plan
+  const faults = [...problems, ...rejected]
+  const faulty = rejectedCount(faults)
+  const save = (): void => saveFile(new Blob([writeRejected(plan.rows, faults)]), 'rejected.csv')
   const all = useMemo(() => planLines(plan), [plan])
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
@@ -120,6 +137,8 @@ function Changes({ plan, onApply }: PlanProps<ImportPlan>): ReactNode {
           {problems.length > 0 && (
             <b>The file has {count(problems.length, 'problem')}, so it cannot be imported. </b>
           )}
+          {plan.maySkip && 'Choose “Skip” to import the valid rows. '}
+          {rejected.length > 0 && <b>{count(faulty, 'row')} will be skipped. </b>}
           {sums ? `${sums}. ` : problems.length === 0 && 'The import would change nothing. '}
           {unchanged > 0 && `${count(unchanged, 'row')} without a change.`}
         </p>
@@ -128,6 +147,7 @@ function Changes({ plan, onApply }: PlanProps<ImportPlan>): ReactNode {
             {removals.length > 0 ? `Import and remove ${number(removals.length)}` : 'Import'}
           </button>
         )}
+        {faulty > 0 && <button onClick={save}>Save the rejected rows</button>}
       </div>
       {notes.map((note) => (
         <p key={note} className="caution">

@@ -4,8 +4,19 @@
  * @module
  */
 
-import { useMemo, useState, type ReactNode } from 'react'
-import { knownProperties, planImport, readRows, type Format, type Rows } from '@rollcall/inventory'
+import { useEffect, useMemo, useState, type ReactNode } from 'react'
+import {
+  hasValidRows,
+  knownProperties,
+  openFile,
+  planImport,
+  planValidRows,
+  readRows,
+  type Format,
+  type ImportRequest,
+  type Rows,
+  type Workbook,
+} from '@rollcall/inventory'
 import { hasCode, type NamespaceTree } from '@rollcall/protocol'
 import { readTypes } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
@@ -19,10 +30,14 @@ import { to, type Params } from '../../parts/route.ts'
 import { count, quoted } from '../../parts/text.tsx'
 import { TypeChoice } from '../../parts/type-choice.tsx'
 import { Columns, EncodingSamples, Options, FileOptions } from './import-fields.tsx'
-import { ImportPreview } from './import-preview.tsx'
-import { useFile } from './preview.tsx'
+import { ImportPreview, type FilePlan } from './import-preview.tsx'
+import { useFile, type Chosen } from './preview.tsx'
 
 type ReadFile = (columns?: Readonly<Record<string, string>>) => Rows
+
+interface Opened extends Chosen {
+  readonly content: Uint8Array | Workbook
+}
 
 export function ImportPage({ ns = '', type = MACHINE }: Params): ReactNode {
   const mayImport = useMay()(writing('namespaces', ns, { below: 'some' }))
@@ -33,7 +48,7 @@ export function ImportPage({ ns = '', type = MACHINE }: Params): ReactNode {
   const lead = [
     !mayImport && 'You may not write here.',
     value && !tree && 'This namespace does not exist.',
-    `Reads resources for ${ns || 'the whole tree'} from CSV, TSV, JSON, JSON Lines or YAML. Nothing changes before you have seen the preview.`,
+    `Reads resources for ${ns || 'the whole tree'} from an .xlsx workbook, CSV, TSV, JSON, JSON Lines or YAML. Nothing changes before you have seen the preview.`,
   ].find(Boolean)
   return (
     <Page
@@ -66,8 +81,17 @@ function Source({
   readonly first: string
 }): ReactNode {
   const [type, setType] = useState(first)
-  const [{ value: file, error }, fileField] = useFile('rollcall resource import')
-  const [how, setHow] = useState({ encoding: '', format: '', delimiter: '', omitted: '' })
+  const [{ value: chosen, error }, fileField] = useFile('rollcall resource import')
+  const [how, setHow] = useState({
+    encoding: '',
+    format: '',
+    delimiter: '',
+    sheet: '',
+    omitted: '',
+  })
+  const { value: file, error: damage } = useOpened(chosen)
+  const workbook = file && 'sheets' in file.content ? file.content : undefined
+  const sheet = workbook?.sheets.find(({ name }) => name === how.sheet)?.name
   const described = types.find((one) => one.type === type)
   const known = useKnown(described?.type)
   const read: ReadFile | undefined = useMemo(
@@ -75,7 +99,8 @@ function Source({
       file &&
       known &&
       ((columns = {}) =>
-        readRows(file.bytes, {
+        readRows(file.content, {
+          sheet,
           name: `The file "${file.name}"`,
           fileName: file.name,
           known,
@@ -92,9 +117,15 @@ function Source({
       <div className="pairs">
         {fileField}
         <TypeChoice types={types} value={type} onChange={setType} />
-        {file && <FileOptions value={how} rows={rows} onChange={setHow} />}
+        {file && (
+          <FileOptions
+            {...{ rows, workbook }}
+            value={{ ...how, sheet: sheet ?? '' }}
+            onChange={setHow}
+          />
+        )}
       </div>
-      <Failure error={error ?? refusal} />
+      <Failure error={error ?? damage ?? refusal} />
       {file && isEncodingError(refusal?.cause) && (
         <EncodingSamples bytes={file.bytes} onChoose={(encoding) => setHow({ ...how, encoding })} />
       )}
@@ -109,6 +140,27 @@ function Source({
       )}
     </div>
   )
+}
+
+/** Unpacks a workbook. Until then it returns the previous file, so that the form keeps its state. */
+function useOpened(file: Chosen | undefined): Read<Opened> {
+  const [opened, setOpened] = useState<Read<Opened>>({})
+  useEffect(() => {
+    let isWanted = true
+    const show = (read: Read<Opened>): void => {
+      if (isWanted) setOpened(read)
+    }
+    if (!file) show({})
+    else
+      openFile(file.bytes, `The file "${file.name}"`).then(
+        (content) => show({ value: { ...file, content } }),
+        (error: Error) => show({ error }),
+      )
+    return () => {
+      isWanted = false
+    }
+  }, [file])
+  return opened
 }
 
 /**
@@ -171,6 +223,7 @@ function Steps(props: StepsProps): ReactNode {
     ...choices,
     key: properties.includes(choices.key) ? choices.key : '',
   })
+  const skips = choices.skip === true && !choices.prune
   return (
     <>
       <h2>Columns</h2>
@@ -187,14 +240,21 @@ function Steps(props: StepsProps): ReactNode {
         onChange={setChoices}
       />
       <ImportPreview
-        key={JSON.stringify([source, columns, options])}
+        key={JSON.stringify([source, columns, options, skips])}
         doneHref={to('namespaces', { ns: options.ns ?? '', type })}
         makePlan={async (work) =>
-          await planImport(api(), { type, rows: read(columns), ...options, ...work })
+          await planFile({ type, rows: read(columns), ...options, ...work }, skips)
         }
       />
     </>
   )
+}
+
+async function planFile(request: ImportRequest, skips: boolean): Promise<FilePlan> {
+  const plan = skips
+    ? await planValidRows(api(), request)
+    : { ...(await planImport(api(), request)), rejected: [] }
+  return { ...plan, rows: request.rows, maySkip: !skips && hasValidRows(request, plan.problems) }
 }
 
 function namesNamespace(mapping: ReadonlyMap<string, string>): boolean {

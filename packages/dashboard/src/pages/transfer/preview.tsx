@@ -13,7 +13,7 @@ import { Failure, Progress } from '../../parts/page.tsx'
 import { Table, type TableProps } from '../../parts/table.tsx'
 import { number, size } from '../../parts/text.tsx'
 
-interface Chosen {
+export interface Chosen {
   readonly name: string
   readonly bytes: Uint8Array
   /** Increases each time the user chooses a file. */

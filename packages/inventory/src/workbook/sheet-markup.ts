@@ -1,0 +1,79 @@
+/**
+ * Finds what `read-excel-file` does not report in the XML of a workbook: hidden sheets, merged
+ * cells, formulas without a result, and the size of a sheet before it is read.
+ *
+ * @module
+ */
+
+import type { CellRange } from './workbook.ts'
+
+export interface SheetEntry {
+  /** The path of the sheet's XML in the archive. */
+  readonly path: string
+  readonly isHidden: boolean
+}
+
+export interface SheetMarkup {
+  readonly merges: readonly CellRange[]
+  /** The highest row number, also of a row that has only a format. */
+  readonly lastRow: number
+  /** The number of cells in the rectangle from A1 that contains all values. */
+  readonly cellCount: number
+  /** The addresses of the formulas whose result is not stored, such as `B2`. */
+  readonly uncalculated: readonly string[]
+}
+
+const CELL_WITH_CONTENT = /<(?:\w+:)?c\s([^<>]*[^<>/])>/g
+const FORMULA_WITHOUT_RESULT = /<c\s([^<>]*)><f\b[^<>]*>(?:[^<]*<\/f>)?(?:<v\s*\/>|<v><\/v>)?<\/c>/g
+
+/** Lists the sheets in the order of the workbook. */
+export function sheetEntries(workbook: string, relations: string): SheetEntry[] {
+  const targets = new Map(
+    tagsOf(relations, 'Relationship').map((tag) => [valueOf(tag, 'Id'), valueOf(tag, 'Target')]),
+  )
+  return tagsOf(workbook, 'sheet').map((tag) => {
+    const target = targets.get(valueOf(tag, 'id')) ?? ''
+    const path = target.startsWith('/') ? target.slice(1) : `xl/${target}`
+    return { path, isHidden: /hidden/i.test(valueOf(tag, 'state')) }
+  })
+}
+
+export function markupOf(sheet: string): SheetMarkup {
+  let [height, width] = [0, 0]
+  for (const [, tag = ''] of sheet.matchAll(CELL_WITH_CONTENT)) {
+    const [row, column] = indexesOf(valueOf(tag, 'r'))
+    height = Math.max(height, row + 1)
+    width = Math.max(width, column + 1)
+  }
+  const rowNumbers = tagsOf(sheet, 'row').map((tag) => Number(valueOf(tag, 'r')) || 0)
+  const merges = tagsOf(sheet, 'mergeCell').map((tag): CellRange => {
+    const [from = '', to = from] = valueOf(tag, 'ref').split(':')
+    const [[top, left], [bottom, right]] = [indexesOf(from), indexesOf(to)]
+    return { top, left, bottom, right }
+  })
+  const uncalculated = Array.from(sheet.matchAll(FORMULA_WITHOUT_RESULT), ([, tag = '']) => tag)
+    // The result of a formula of the type `str` may be an empty text.
+    .filter((tag) => valueOf(tag, 't') !== 'str')
+    .map((tag) => valueOf(tag, 'r'))
+  const lastRow = rowNumbers.reduce((last, number) => Math.max(last, number), height)
+  return { merges, lastRow, cellCount: height * width, uncalculated }
+}
+
+/** Returns the attributes of each element with this name, as text. */
+function tagsOf(xml: string, name: string): string[] {
+  const tags = xml.matchAll(new RegExp(`<(?:\\w+:)?${name}\\s([^<]*)`, 'g'))
+  return Array.from(tags, ([, tag = '']) => tag)
+}
+
+function valueOf(tag: string, attribute: string): string {
+  for (const [, name, double, single] of tag.matchAll(/\b(\w+)\s*=\s*(?:"([^"]*)"|'([^']*)')/g)) {
+    if (name === attribute) return double ?? single ?? ''
+  }
+  return ''
+}
+
+function indexesOf(address: string): [row: number, column: number] {
+  const [, letters = 'A', digits = '1'] = /^([A-Z]+)(\d+)$/.exec(address) ?? []
+  const column = Array.from(letters).reduce((sum, letter) => sum * 26 + parseInt(letter, 36) - 9, 0)
+  return [Number(digits) - 1, column - 1]
+}
