@@ -44,6 +44,8 @@ const FOREIGN = new Set([
   '--data-binary',
   '--password',
   '--replicas',
+  // Of `ansible-inventory`.
+  '--list',
   // Prometheus' `--web.enable-remote-write-receiver`.
   '--web',
 ])

@@ -12,12 +12,12 @@ import { readCells, type TableOptions } from './read-table.ts'
 import { filledCount, findHeader } from './table-layout.ts'
 
 export interface SheetOptions extends TableOptions {
-  /** The name of a sheet. Default: the only visible sheet that has values. */
+  /** The name of a sheet. Default: the only visible sheet with values, or with a known column. */
   readonly sheet?: string | undefined
 }
 
 export function readSheet(workbook: Workbook, options: SheetOptions): Rows {
-  const sheet = chosenSheet(workbook, options)
+  const [sheet, ...others] = chosenSheet(workbook, options)
   const rows = sheet.rows.map((row) => row.map((cell) => cell.trim()))
   const wasPadded = sheet.rows.some((row) => row.some((cell) => cell !== cell.trim()))
   const merges = sheet.merges.filter(({ top, left }) => Boolean(rows[top]?.[left]))
@@ -27,15 +27,24 @@ export function readSheet(workbook: Workbook, options: SheetOptions): Rows {
   }
   const header = joinHeader(rows, merges, options)
   const notes = clearHeadings(rows, header, merges)
+  if (others.length > 0)
+    notes.push(
+      `Only the sheet "${sheet.name}" was read, and not ${namesOf(others)}. Choose another with --sheet.`,
+    )
   const table = readCells({ rows, wasPadded }, { ...options, delimiter: undefined })
   return { ...table, format: 'xlsx', notes: [...table.notes, ...notes, ...sheet.notes] }
 }
 
-function chosenSheet({ sheets }: Workbook, { name, sheet: wanted }: SheetOptions): Sheet {
-  const namesOf = (some: readonly Sheet[]): string => some.map((one) => `"${one.name}"`).join(', ')
+function namesOf(sheets: readonly Sheet[]): string {
+  return sheets.map(({ name }) => `"${name}"`).join(', ')
+}
+
+/** Returns the sheet to read, followed by the sheets that the user might have meant instead. */
+function chosenSheet({ sheets }: Workbook, options: SheetOptions): [Sheet, ...Sheet[]] {
+  const { name, sheet: wanted } = options
   if (wanted !== undefined) {
     const found = sheets.find((one) => folded(one.name) === folded(wanted))
-    if (found) return found
+    if (found) return [found]
     throw invalidArgument(`${name} has no sheet "${wanted}". It has ${namesOf(sheets)}.`)
   }
   const filled = sheets.filter(({ rows }) => rows.some((row) => filledCount(row) > 0))
@@ -43,7 +52,9 @@ function chosenSheet({ sheets }: Workbook, { name, sheet: wanted }: SheetOptions
   const candidates = visible.length > 0 ? visible : filled
   const [only, second] = candidates
   if (!only) throw invalidArgument(`${name} has only empty cells.`)
-  if (!second) return only
+  if (!second) return [only]
+  const [table, rival] = candidates.filter(({ rows }) => findHeader(rows, options).isKnown)
+  if (table && !rival) return [table, ...candidates.filter((one) => one !== table)]
   throw invalidArgument(
     `${name} has several sheets: ${namesOf(candidates)}. Choose one with --sheet.`,
   )

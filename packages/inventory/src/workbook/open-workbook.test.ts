@@ -75,6 +75,13 @@ test('reads the only visible sheet that has values', async () => {
   expect(rows).toEqual([{ number: 2, properties: { hostname: 'lab-1', spare: 'TRUE' } }])
 })
 
+test('reads the only sheet with a known column, and names the others', async () => {
+  const { rows, notes } = await read(sample('openpyxl'), { known: ['spare'] })
+
+  expect(rows).toHaveLength(1)
+  expect(notes).toEqual([expect.stringContaining('"R&D" was read, and not "Machines"')])
+})
+
 test('warns that a cell which is merged across columns fills only the first', async () => {
   const { notes } = await read(edited(SHEET, 'D5:D6', 'B5:C5'), { sheet: 'Machines' })
 
