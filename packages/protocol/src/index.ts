@@ -313,6 +313,7 @@ export {
   type SentinelFigures,
   type SentinelSortField,
 } from './sentinel/activity.ts'
+export { loggedName } from './sentinel/logged-name.ts'
 export { sentinelNameWarnings } from './sentinel/name-warnings.ts'
 export { readSentinelRules } from './sentinel/rules.ts'
 export {

@@ -51,11 +51,6 @@ const LINE =
  */
 const LINES_MAX = 24_000
 
-/** Returns the name that a resource has in the metric log, where `|` separates the fields. */
-export function loggedName(resource: string): string {
-  return resource.replaceAll('|', '_')
-}
-
 /** Returns undefined if the text is not an answer of `metric`. */
 export function metricPageOf(text: string): MetricPage | undefined {
   // Early Sentinel versions answer "No metrics" instead of an empty body.

@@ -15,7 +15,6 @@ export {
   GARBLES,
   isGarbled,
   knownResourcesOf,
-  loggedName,
   metricPageOf,
   NOT_SENTINEL,
   secondOf,
@@ -50,3 +49,4 @@ export {
 export { statisticsOf, type Counters, type Statistic } from './statistics.ts'
 export { WaitingResources, type SavedCalls } from './waiting-resources.ts'
 export { SeriesStore, type StoreAnswer, type StoreSettings } from './series-store.ts'
+export { loggedName } from '@rollcall/protocol'

@@ -8,6 +8,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
 import type { SentinelRuleKind } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
 import { SentinelStandIn, temporaryFolder } from '@rollcall/runtime/testing'
 import type { Page } from 'playwright-core'
 import { afterAll, expect, test } from 'vitest'
@@ -169,4 +170,52 @@ test('with a node of an earlier release, the tab still has the names and the for
   await tab.locator('.rates').waitFor({ state: 'detached' })
   await press(tab, 'Save')
   await expect.poll(() => stored('flow'), POLL).toContainEqual({ resource: ORDER, count: 5 })
+})
+
+test('the button of a chart limits the resource under its real name, and asks if there are two', async () => {
+  await using machine = await SentinelStandIn.open()
+  machine.resources = ['支付|pay', 'a|b', 'a_b']
+  const at = systemClock.wallMs() - 90_000
+  machine.seconds = ['支付_pay', 'a_b'].map((resource) => ({ at, resource, passed: 5 }))
+  await call(server.url + machine.heartbeat('shop-bars'), {
+    headers: { authorization: `Bearer ${ROOT_TOKEN}` },
+  })
+  const tab = await open('writer')
+  await tab.getByRole('link', { name: 'Call tree' }).waitFor()
+  await tab.goto(`${server.url}/ui/#application?name=shop-bars`)
+  const cardOf = (hasText: string) => tab.locator('section.card', { hasText })
+  for (const [chart, choice] of [['支付_pay'], ['a_b', 'a|b']] as const) {
+    await cardOf(chart).getByRole('button', { name: 'Limit this resource' }).click()
+    if (choice) await tab.getByRole('dialog').getByRole('button', { name: choice }).click()
+    await tab.getByRole('dialog').getByLabel('Limit', { exact: true }).fill('77')
+    await press(tab, 'Save')
+    await expect.poll(() => cardOf(chart).locator('h2').innerText(), POLL).toContain('77')
+  }
+  const { rules } = await client.sentinel.rules({ app: 'shop-bars', kind: 'flow' })
+  expect(rules).toMatchObject([{ resource: '支付|pay' }, { resource: 'a|b' }])
+})
+
+test('the charts, the list and the form warn of a process that reports the log of another', async () => {
+  await using idle = await SentinelStandIn.open()
+  await using busy = await SentinelStandIn.open()
+  for (const machine of [idle, busy]) {
+    machine.now = () => NOW_MS
+    machine.resources = [ORDER, STOCK, CART]
+    load(machine, 2)
+    const path = machine.heartbeat('shop-twice').replace(/host-\d+/, 'web-1')
+    await call(server.url + path, { headers: { authorization: `Bearer ${ROOT_TOKEN}` } })
+  }
+  const counters = JSON.stringify([{ resource: ORDER, oneMinutePass: 1_200, timestamp: NOW_MS }])
+  busy.script = (name) => (name === 'clusterNode' ? [200, counters] : undefined)
+  const warning = `${busy.id}: its metric log contradicts its counters`
+  const tab = await open('writer')
+  await tab.getByRole('link', { name: 'Call tree' }).waitFor()
+  await tab.goto(`${server.url}/ui/#application?name=shop-twice`)
+  await sees(tab, warning)
+  await tab.getByRole('link', { name: 'Resources' }).click()
+  await expect.poll(() => figuresOf(tab, ORDER), POLL).toMatch(/^22 /)
+  await sees(tab, warning)
+  await fillRule(tab, 'Limit', {})
+  await tab.locator('.rates').getByText(warning).waitFor()
+  expect(await flawsOf(tab, 'shared-log')).toEqual([])
 })

@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest'
-import { exceedsLimit, figureText, measuredResource, orderOf, visibleRows } from './activity.ts'
+import {
+  exceedsLimit,
+  figureText,
+  measuredResource,
+  orderOf,
+  visibleRows,
+  namesLoggedAs,
+} from './activity.ts'
 
 test('only small figures have a decimal', () => {
   expect([undefined, 0, 99.7, 1_234.7].map(figureText)).toEqual(['–', '0', '99.7', '1,235'])
@@ -50,4 +57,9 @@ test.each([
   ['constructor', 'minutePassed', 'descending'],
 ])('reads the order %j as %s, %s', (parameter, column, direction) => {
   expect(orderOf(parameter)).toEqual({ column, direction })
+})
+
+test('finds the resources of a chart, whose name has an underscore for each bar', () => {
+  expect(namesLoggedAs('支付_pay', ['支付|pay', '支付|pay', '支付|pay2'])).toEqual(['支付|pay'])
+  expect(namesLoggedAs('a_b_c', ['a|b_c', 'a_b_c', 'a b c'])).toEqual(['a|b_c', 'a_b_c'])
 })

@@ -4,12 +4,13 @@
  * @module
  */
 
-import type {
-  SentinelActivity,
-  SentinelFigures,
-  SentinelRule,
-  SentinelRuleKind,
-  SentinelSortField,
+import {
+  loggedName,
+  type SentinelActivity,
+  type SentinelFigures,
+  type SentinelRule,
+  type SentinelRuleKind,
+  type SentinelSortField,
 } from '@rollcall/protocol'
 import { resourceOf } from './rule-form.ts'
 import { parseSorting, type Sorting } from './sorting.ts'
@@ -83,4 +84,9 @@ export function exceedsLimit(
   // The blocked calls of a related resource stay blocked, whatever this rule allows.
   const rate = strategy === 1 ? load.passedQps : load.passedQps + load.blockedQps
   return (grade === 0 ? load.threads : rate) > Number(count)
+}
+
+/** Returns the distinct names whose calls are in the chart with the name `logged`. */
+export function namesLoggedAs(logged: string, names: readonly string[]): string[] {
+  return [...new Set(names)].filter((name) => loggedName(name) === logged)
 }

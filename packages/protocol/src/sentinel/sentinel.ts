@@ -161,9 +161,16 @@ export const SentinelApp = Type.Object({
 })
 export type SentinelApp = Static<typeof SentinelApp>
 
-export const Missing = Type.Array(Type.Object({ machine: MachineId, reason: Type.String() }), {
-  description: 'Healthy machines whose data is missing from this answer.',
-})
+export const Missing = Type.Array(
+  Type.Object({
+    machine: MachineId,
+    reason: Type.String(),
+    sharedLog: Optional.Boolean(
+      'True if the machine answers, but probably with the metric log of another process.',
+    ),
+  }),
+  { description: 'Healthy machines whose data is missing from this answer, or is inexact.' },
+)
 
 export const SentinelResources = Type.Object({
   app: Type.String(),

@@ -55,6 +55,7 @@ test.each([
 ])('says why %s finds no calls in %j', async (filter, { source, stored }, advice) => {
   await using node = await standIn(({ target }) => {
     const { pathname, searchParams } = new URL(target, 'http://node')
+    if (pathname.endsWith('activity')) return refusal(404, 'route_not_found')
     if (!pathname.endsWith('history')) return { status: 200, body: { machines: [{}], rules: [] } }
     const wanted = searchParams.get('resource') ?? searchParams.get('search') ?? ''
     const total = stored.filter((name) => name.includes(wanted)).length
@@ -65,17 +66,22 @@ test.each([
   expect([code, err]).toEqual([0, [expect.stringContaining(advice)]])
 })
 
-test('asks until the sums are whole, and reports lost seconds', async () => {
+test('asks until the sums are whole, and reports lost seconds and shared logs', async () => {
   const changes = [
     { at: 0, kind: 'flow', revision: 3, principal: 'ann', resources: 'a b c d e f'.split(' ') },
   ]
   const body = { source: 'query', points: [], resources: [], total: 1, changes, lostSeconds: 36 }
-  const answers = [{ ...body, incomplete: 'Slow.' }, { ...body, incomplete: 'Slow.' }, body]
+  const missing = [
+    { machine: 'a:1', reason: 'it is down' },
+    { machine: 'a:2', reason: 'its log is shared', sharedLog: true },
+  ]
+  const slow = { ...body, incomplete: 'Slow.' }
+  const answers = [slow, slow, body, { missing }]
   await using node = await standIn(() => ({ status: 200, body: answers.shift() }))
   const { code, text, err } = await run([...METRICS, '1h', '--server', node.url])
   expect([code, answers]).toEqual([0, []])
   expect(text).toContain('flow rules of a, b, c, d, e and 1 more, revision 3 by ann')
-  expect(err.join('\n')).toMatch(/Slow\. Waiting.*\n.*\n.*omit 36 seconds/)
+  expect(err.join('\n')).toMatch(/Slow\. Waiting.*\n.*\na:2: its log is shared\n.*omit 36 seconds/)
 })
 
 test.each([

@@ -38,10 +38,14 @@ export function printListing(
       `Shows ${resources.length} of ${countText(total, 'resource')}. Use --search, or a greater --limit.`,
     )
   }
-  for (const { machine, reason } of missing.slice(0, MISSING_SHOWN)) {
-    warn(`${machine} is missing: ${reason}`)
+  warnOfMissing(missing, warn)
+}
+
+export function warnOfMissing(missing: Listing['missing'], warn: CommandContext['warn']): void {
+  for (const { machine, reason, sharedLog } of missing.slice(0, MISSING_SHOWN)) {
+    warn(sharedLog ? `${machine}: ${reason}` : `${machine} is missing: ${reason}`)
   }
   if (missing.length > MISSING_SHOWN) {
-    warn(`${countText(missing.length, 'machine')} are missing; --json lists all.`)
+    warn(`${countText(missing.length, 'machine')} are missing or inexact; --json lists all.`)
   }
 }

@@ -24,7 +24,13 @@ import { ifOlder, patientlyUntil } from '../../errors.ts'
 import { jsonLine, sectionLines, tableLines, timeText } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
 import { demandKnown } from './sentinel-delivery.ts'
-import { asListing, isEmpty, NO_SUCH_RESOURCE, printListing } from './sentinel-listing.ts'
+import {
+  asListing,
+  isEmpty,
+  NO_SUCH_RESOURCE,
+  printListing,
+  warnOfMissing,
+} from './sentinel-listing.ts'
 
 interface Flags {
   readonly search?: string
@@ -110,6 +116,9 @@ async function showHistory(call: Call<Flags>, app: string): Promise<void> {
     const advice = await adviceWithoutCalls(call, answer)
     warn(`No such calls are stored since ${timeText(answer.from)}. ${advice}`)
   }
+  // The fetchers have read the same logs. If this request fails, only the warning is missing.
+  const current = await sentinel.activity(app, { limit: 1 }).catch(() => undefined)
+  warnOfMissing(current?.missing.filter(({ sharedLog }) => sharedLog) ?? [], warn)
   if (answer.lostSeconds > 0) {
     const lost = countText(answer.lostSeconds, 'second')
     warn(`The sums omit ${lost} of machine data; the fetchers' log has the reasons.`)

@@ -13,6 +13,7 @@ import { to } from '../../parts/route.ts'
 import { count, some } from '../../parts/text.tsx'
 import { CHARTS, ResourceCards, type CallsProps } from './cards.tsx'
 import { KeptCalls } from './kept-calls.tsx'
+import { SharedLogs } from './shared-logs.tsx'
 
 const METRICS_MS = 2_000
 /**
@@ -85,10 +86,18 @@ function LiveCalls(props: CallsProps): ReactNode {
   )
 }
 
-export function Missing({
-  missing,
-  from,
-}: Pick<SentinelMetrics, 'missing'> & { from: string }): ReactNode {
+type MissingProps = Pick<SentinelMetrics, 'missing'> & { readonly from: string }
+
+export function Missing({ missing, from }: MissingProps): ReactNode {
+  return (
+    <>
+      <SharedLogs missing={missing} />
+      <Absent missing={missing.filter(({ sharedLog }) => !sharedLog)} from={from} />
+    </>
+  )
+}
+
+function Absent({ missing, from }: MissingProps): ReactNode {
   const byReason = new Map<string, string[]>()
   for (const { machine, reason } of missing) {
     byReason.set(reason, [...(byReason.get(reason) ?? []), machine])

@@ -4,7 +4,12 @@
  * @module
  */
 
-import type { SentinelMetrics, SentinelPoint, SentinelRules } from '@rollcall/protocol'
+import {
+  loggedName,
+  type SentinelMetrics,
+  type SentinelPoint,
+  type SentinelRules,
+} from '@rollcall/protocol'
 import { Fragment, type ReactNode } from 'react'
 import type { Span } from '../../model/chart.ts'
 import { resourceOf } from '../../model/rule-form.ts'
@@ -15,7 +20,7 @@ import { closeDialog, openDialog } from '../../parts/dialog.tsx'
 import { to } from '../../parts/route.ts'
 import { useSteadyRows } from '../../parts/steady-rows.ts'
 import { count, some } from '../../parts/text.tsx'
-import { AddRule } from './editor.tsx'
+import { ChartLimit } from './chart-limit.tsx'
 import { openHistory } from './history.tsx'
 
 export interface TabProps {
@@ -77,12 +82,10 @@ export function ResourceCards({
             <small>
               {resource === OTHERS
                 ? 'Rarely used resources beyond the limit on the number of resources'
-                : rulesOn(resource, stored)}
+                : rulesOn(loggedName(resource), stored, loggedName)}
             </small>
           </h2>
-          {resource !== OTHERS && (
-            <AddRule {...{ app, resource }} kind="flow" label="Limit this resource" />
-          )}
+          {resource !== OTHERS && <ChartLimit {...{ app, resource }} />}
         </CallsCard>
       ))}
       {total > all.length && limit < CHARTS_MAX && (
@@ -114,9 +117,16 @@ export function CallsCard({
   )
 }
 
-export function rulesOn(resource: string, stored: readonly SentinelRules[]): string {
+/** `nameOf` converts the resource of a rule before it is compared. */
+export function rulesOn(
+  resource: string,
+  stored: readonly SentinelRules[],
+  nameOf: (name: string) => string = (name) => name,
+): string {
   const sentences = stored.flatMap(({ kind, rules }) =>
-    rules.filter((rule) => resourceOf(rule) === resource).map((rule) => ruleSentence(kind, rule)),
+    rules
+      .filter((rule) => nameOf(resourceOf(rule)) === resource)
+      .map((rule) => ruleSentence(kind, rule)),
   )
   return sentences.join('. ')
 }

@@ -50,14 +50,16 @@ export function AddRule({
     <LoadedAction
       needs={writing('sentinel', at.app)}
       label={label}
-      load={async () => {
-        const base = await readLatest(at)
-        const index = resource ? mainRuleIndex(base, resource) : -1
-        const rule = base.rules[index] ?? (resource ? { resource } : {})
-        return <Editor first={{ base, index, rule }} />
-      }}
+      load={async () => editorFor(await readLatest(at), resource)}
     />
   )
+}
+
+/** Returns the form for the main rule of a resource, or for a new rule if it has none. */
+export function editorFor(base: SentinelRules, resource: string | undefined): ReactNode {
+  const index = resource ? mainRuleIndex(base, resource) : -1
+  const rule = base.rules[index] ?? (resource ? { resource } : {})
+  return <Editor first={{ base, index, rule }} />
 }
 
 export function editRule(base: SentinelRules, index: number): void {

@@ -6,12 +6,13 @@
 
 import { hasCode } from '@rollcall/client/browser'
 import { useEffect, useState, type ReactNode } from 'react'
-import { readKeptMetrics } from '../../live/sentinel.ts'
+import { readActivity, readKeptMetrics } from '../../live/sentinel.ts'
 import { useRead } from '../../live/use-read.ts'
 import { finishedSpan, pauseAfter } from '../../model/chart.ts'
 import { Card, Failure } from '../../parts/page.tsx'
 import { count, span } from '../../parts/text.tsx'
 import { CallsCard, CHARTS, ResourceCards, type CallsProps } from './cards.tsx'
+import { SharedLogs } from './shared-logs.tsx'
 
 const MANUAL = 'manual/docs/use/sentinel.html#keep-metrics'
 const OLD_NODE = {
@@ -40,6 +41,7 @@ export function KeptCalls(props: CallsProps): ReactNode {
   const last = `last ${range.replace('1 ', '')}`
   return (
     <>
+      <CurrentSharedLogs app={app} />
       {incomplete && (
         <p className="notice" role="status">
           The sums are not complete yet. {incomplete}
@@ -76,6 +78,12 @@ export function KeptCalls(props: CallsProps): ReactNode {
       <ResourceCards {...shown} {...{ resources, total, limit, setLimit }} />
     </>
   )
+}
+
+/** The fetchers have read the logs that the machines report now. */
+function CurrentSharedLogs({ app }: Pick<CallsProps, 'app'>): ReactNode {
+  const { value } = useRead(() => readActivity(app, { limit: 1 }), [app])
+  return <SharedLogs missing={value?.missing ?? []} />
 }
 
 function HowToKeep(): ReactNode {

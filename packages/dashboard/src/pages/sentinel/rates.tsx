@@ -12,6 +12,7 @@ import { useEvery, useRead } from '../../live/use-read.ts'
 import { exceedsLimit, FIGURE_TITLES, figureText, measuredResource } from '../../model/activity.ts'
 import { State } from '../../parts/squares.tsx'
 import { count, quoted, some } from '../../parts/text.tsx'
+import { SharedLogs } from './shared-logs.tsx'
 
 type RatesProps = RulesAt & { readonly rule: SentinelRule }
 type MachineRow = NonNullable<SentinelActivity['byMachine']>[number]
@@ -31,12 +32,14 @@ export function CurrentRates(props: RatesProps): ReactNode {
     [resource, useEvery(RATES_MS)],
   )
   if (!resource || hasCode(error, 'route_not_found')) return null
+  const absent = value ? value.missing.filter(({ sharedLog }) => !sharedLog) : []
   return (
     <div className="rates" role="group" aria-label="Current calls" tabIndex={0}>
       {error && <small>The current calls are unknown. {error.message}</small>}
-      {value && value.missing.length > 0 && (
-        <small>Missing or incomplete: {some(value.missing.map(({ machine }) => machine))}</small>
+      {absent.length > 0 && (
+        <small>Missing or incomplete: {some(absent.map(({ machine }) => machine))}</small>
       )}
+      <SharedLogs missing={value ? value.missing : []} />
       {value && value.total === 0 && (
         <small>No machine has reported a call of {quoted(value.resource)}.</small>
       )}

@@ -115,3 +115,38 @@ test('keeps the logged failures of a client whose counters have no exceptions', 
   const nodes = [{ resource: 'pay', oneMinutePass: 30 }]
   expect(listOf(nodes, [line('pay', 30, { failed: 6 })])).toMatchObject([{ failedQps: 2 }])
 })
+
+function timesOf(api: object, batch: object): string[] {
+  const below = (parentId: string, counters: object) => [
+    { id: parentId, parentId: 'root', resource: parentId },
+    { id: `${parentId}>pay`, parentId, resource: 'pay', ...counters },
+  ]
+  const nodes = [{ id: 'root', resource: 'root' }, ...below('api', api), ...below('batch', batch)]
+  const tallies = treeTallies(rowsOf(nodes), [line('pay', 30, { responseMs: 56 })])
+  const rows = treeRows(tallies, { sort: 'resource' }, () => true)
+  return rows.map(({ responseMs }) => String(responseMs))
+}
+
+test.each([
+  [
+    'its own time',
+    { successQps: 8, averageRt: 20 },
+    { successQps: 2, averageRt: 200 },
+    '20 20 200 200',
+  ],
+  [
+    'its own time, even with few calls',
+    { successQps: 900, averageRt: 20 },
+    { successQps: 1, averageRt: 200 },
+    '20 20 200 200',
+  ],
+  ['no time without a recent call', { oneMinutePass: 8 }, { oneMinutePass: 2 }, '0 0 0 0'],
+  ['the logged time if the other is unused', { oneMinutePass: 8 }, {}, '56 56 0 0'],
+])('one of two entrances of a resource has %s', (...[, api, batch, expected]) => {
+  expect(timesOf(api, batch).join(' ')).toBe(expected)
+})
+
+test('with the log of another process, a rate is the higher one of the second and the minute', () => {
+  const rows = listRows(listTallies(rowsOf([BUSY]), 'foreign'), {})
+  expect(rows).toMatchObject([{ passedQps: 10, blockedQps: 2, responseMs: 9 }])
+})

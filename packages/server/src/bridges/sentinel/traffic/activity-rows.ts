@@ -12,8 +12,15 @@
 import { createHash } from 'node:crypto'
 import type { SentinelActivity, SentinelSortField } from '@rollcall/protocol'
 import { compareText, getOrAdd } from '@rollcall/runtime'
-import type { MetricLine, Statistic } from '@rollcall/sentinel'
-import { addTally, emptyTally, figuresOf, talliesOf, type Tally } from './figures.ts'
+import type { Statistic } from '@rollcall/sentinel'
+import {
+  addTally,
+  emptyTally,
+  figuresOf,
+  talliesOf,
+  type RecentLog,
+  type Tally,
+} from './figures.ts'
 
 export type Tallies = ReadonlyMap<string, Tally>
 type Row = SentinelActivity['resources'][number]
@@ -39,12 +46,12 @@ export function sumByKey(tallies: Iterable<readonly [string, Tally]>): Tallies {
   return sums
 }
 
-export function listTallies(rows: readonly Statistic[], lines: readonly MetricLine[]): Tallies {
+export function listTallies(rows: readonly Statistic[], lines: RecentLog): Tallies {
   return sumByKey(Array.from(talliesOf(rows, lines), ([row, tally]) => [row.resource, tally]))
 }
 
 /** Omits the root, and entrances without resources. An entrance has the sums of its children. */
-export function treeTallies(rows: readonly Statistic[], lines: readonly MetricLine[]): Tallies {
+export function treeTallies(rows: readonly Statistic[], lines: RecentLog): Tallies {
   const keys = new Map<Statistic | undefined, string>()
   const ids = new Map<string, string>()
   const parentKeys = new Map<Statistic, string>()

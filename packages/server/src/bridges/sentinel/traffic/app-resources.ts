@@ -10,9 +10,10 @@ import type { CalledMachine } from '../callers.ts'
 import type { Reading } from './machine-readings.ts'
 import { Polls } from './polls.ts'
 import { nodeCoverageOf, type NodeCoverage, type TrafficOptions } from './share.ts'
+import { SharedLogs } from './shared-logs.ts'
 
 export interface ResourceSource {
-  readonly read: (call: CallMachine) => Promise<Reading>
+  readonly read: (call: CallMachine, isLogShared: () => Promise<boolean>) => Promise<Reading>
   /** Returns how long a reading is reused, given the number of rows of all machines. */
   readonly everyMs: (rows: number) => number
 }
@@ -43,6 +44,7 @@ const REFERENCE_BYTES = 8
 const NO_NUMBERS = new Float64Array()
 
 export class AppResources {
+  readonly sharedLogs: SharedLogs
   readonly #options: AppResourcesOptions
   readonly #polls: Polls
   readonly #names = new Map<string, KnownName>()
@@ -54,6 +56,7 @@ export class AppResources {
 
   constructor(options: AppResourcesOptions) {
     this.#options = options
+    this.sharedLogs = new SharedLogs(options.clock)
     const everyMs = (): number => options.everyMs(this.#references)
     this.#polls = new Polls({ fetch: this.#fetch.bind(this), everyMs, clock: options.clock })
   }
@@ -82,7 +85,8 @@ export class AppResources {
 
   async #fetch(machine: CalledMachine): Promise<string | undefined> {
     const { read, port } = this.#options
-    const reading = await read((command) => port.call(machine, command))
+    const call: CallMachine = (command) => port.call(machine, command)
+    const reading = await read(call, () => this.sharedLogs.isShared(machine.id, call))
     const { names, numbers = NO_NUMBERS, problem } = reading
     this.#remove(machine.id)
     if (!names || !this.#own.has(machine.id)) return problem

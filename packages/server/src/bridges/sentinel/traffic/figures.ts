@@ -37,6 +37,9 @@ const COUNTERS = {
 } as const
 type Count = keyof typeof COUNTERS
 
+/** The lines of `RATE_SECONDS`, or `foreign` if the log has the calls of another process. */
+export type RecentLog = readonly MetricLine[] | 'foreign'
+
 export function emptyTally(): Tally {
   return [0, 0, 0, 0, 0, 0, 0, 0]
 }
@@ -60,13 +63,11 @@ export function figuresOf(tally: Tally): SentinelFigures {
 }
 
 /**
- * Returns the tally of each row. `lines` are the log of `RATE_SECONDS`. Without any line, the
- * machine may be unable to write its log, so its QPS counters serve as an estimate.
+ * Returns the tally of each row. Without any line, the machine may be unable to write its log, so
+ * its QPS counters serve as an estimate.
  */
-export function talliesOf(
-  rows: readonly Statistic[],
-  lines: readonly MetricLine[],
-): Map<Statistic, Tally> {
+export function talliesOf(rows: readonly Statistic[], lines: RecentLog): Map<Statistic, Tally> {
+  if (lines === 'foreign') return new Map(rows.map((row) => [row, steadyEstimateOf(row.counters)]))
   if (lines.length === 0) return new Map(rows.map((row) => [row, estimateOf(row.counters)]))
   const logged = byLoggedName(lines)
   const groups = [...byLoggedName(rows)]
@@ -94,10 +95,35 @@ function divide(lines: readonly MetricLine[], rows: readonly Statistic[]): [Stat
   const allEnded = sumOf(lines, (line) => line.ended)
   const meanMs = sumOf(lines, (line) => line.ended * line.responseMs) / Math.max(1, allEnded)
   const parts = { passed, blocked, failed, ended }
-  return rows.map((row) => [
-    row,
-    tallyOf(row.counters, (count) => parts[count](row.counters), meanMs),
-  ])
+  const isMixed = rows.filter(({ counters }) => isActive(counters)).length > 1
+  return rows.map((row) => {
+    const { counters } = row
+    const callsOf = (count: Count): number => parts[count](counters)
+    if (!isMixed) return [row, tallyOf(counters, callsOf, meanMs)]
+    // The logged time is the mean of all rows. Only the counters have the time of this row, and
+    // only if one of its calls has ended in the last second.
+    const timed = counters.successQps > 0 ? Math.max(1, callsOf('ended')) : 0
+    const ownCallsOf = (count: Count): number => (count === 'ended' ? timed : callsOf(count))
+    return [row, tallyOf(counters, ownCallsOf, counters.averageRt)]
+  })
+}
+
+function isActive({ oneMinutePass, successQps }: Counters): boolean {
+  return oneMinutePass > 0 || successQps > 0
+}
+
+/**
+ * Takes the higher of two rates that both tend to be too low: the QPS counter covers only a part of
+ * a second, and the mean of the minute lags behind a rising load.
+ */
+function steadyEstimateOf(counters: Counters): Tally {
+  const callsOf = (count: Count): number => {
+    const [ofSecond, ofMinute] = COUNTERS[count]
+    // `averageRt` covers only the calls that ended in the last second.
+    const meanRate = count === 'ended' ? 0 : counters[ofMinute] / 60
+    return Math.round(RATE_SECONDS * Math.max(counters[ofSecond], meanRate))
+  }
+  return tallyOf(counters, callsOf, counters.averageRt)
 }
 
 function estimateOf(counters: Counters): Tally {
@@ -118,7 +144,7 @@ function tallyOf(counters: Counters, callsOf: (count: Count) => number, meanMs: 
   ]
 }
 
-function byLoggedName<Item extends { readonly resource: string }>(
+export function byLoggedName<Item extends { readonly resource: string }>(
   items: readonly Item[],
 ): Map<string, Item[]> {
   const groups = new Map<string, Item[]>()
@@ -126,7 +152,7 @@ function byLoggedName<Item extends { readonly resource: string }>(
   return groups
 }
 
-function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
+export function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
   return items.reduce((sum, item) => sum + valueOf(item), 0)
 }
 

@@ -17,6 +17,7 @@ import {
 } from '@rollcall/sentinel'
 import { listTallies, treeTallies } from './activity-rows.ts'
 import { RATE_SECONDS } from './figures.ts'
+import { SHARED_LOG } from './shared-logs.ts'
 
 export interface Reading {
   /** The keys of the rows. Undefined if the machine has not answered. */
@@ -42,7 +43,11 @@ export async function readNames(call: CallMachine): Promise<Reading> {
   return { names, problem: names.some(isGarbled) ? GARBLES : undefined }
 }
 
-export async function readActivity(call: CallMachine, view: ActivityView): Promise<Reading> {
+export async function readActivity(
+  call: CallMachine,
+  view: ActivityView,
+  checkSharing: () => Promise<boolean>,
+): Promise<Reading> {
   const result = await call({ name: view === 'tree' ? 'jsonTree' : 'clusterNode' })
   if (view === 'tree' && result.outcome === 'rejected') {
     return {
@@ -53,15 +58,21 @@ export async function readActivity(call: CallMachine, view: ActivityView): Promi
   const statistics = statisticsOf(result.text)
   if (!statistics) return { problem: NOT_SENTINEL }
   const { rows, nowMs } = statistics
-  const log = nowMs === undefined ? [] : await readRecentLog(call, nowMs)
+  const isLogShared = await checkSharing()
+  const log = nowMs === undefined || isLogShared ? [] : await readRecentLog(call, nowMs)
   const hasLog = typeof log !== 'string'
-  const tallies = (view === 'tree' ? treeTallies : listTallies)(rows, hasLog ? log : [])
+  const lines = hasLog ? log : []
+  const tallies = (view === 'tree' ? treeTallies : listTallies)(
+    rows,
+    isLogShared ? 'foreign' : lines,
+  )
   const names = [...tallies.keys()]
   const garbling = names.some(isGarbled) ? GARBLES : undefined
+  const doubt = isLogShared ? SHARED_LOG : garbling
   return {
     names,
     numbers: Float64Array.from([...tallies.values()].flat()),
-    problem: hasLog ? garbling : `its rates may be too low, since /metric has failed: ${log}`,
+    problem: hasLog ? doubt : `its rates may be too low, since /metric has failed: ${log}`,
   }
 }
 

@@ -6,13 +6,15 @@
 
 import type { Clock } from '@rollcall/runtime'
 import { GARBLES, MetricLog, secondOf, type CallMachine, type MetricLine } from '@rollcall/sentinel'
-import type { Callee, MachinePort } from '../callers.ts'
+import type { CalledMachine, MachinePort } from '../callers.ts'
+import { SHARED_LOG, type SharedLogs } from './shared-logs.ts'
 import type { Sums } from './sums.ts'
 
 export interface MetricFeedOptions {
   readonly port: Pick<MachinePort, 'call'>
   readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>
   readonly sums: Sums
+  readonly sharedLogs: Pick<SharedLogs, 'isShared'>
   /** Returns by how many points the sums may still grow. */
   readonly room: () => number
 }
@@ -38,6 +40,7 @@ export class MetricFeed {
   readonly #log: MetricLog
   #reading: Promise<string | undefined> | undefined
   #summedAtMs = -Infinity
+  #isLogShared = false
   #loss: { readonly atMs: number; readonly reason: string } | undefined
   /** How many points the lines of each minute have added to the sums. */
   readonly #growth = new Map<number, number>()
@@ -58,24 +61,26 @@ export class MetricFeed {
   }
 
   /**
-   * Returns why the sums lack some lines of this machine from `fromMs` on, or undefined if none are
+   * Returns why the sums lack some calls of this machine from `fromMs` on, or undefined if none are
    * missing.
    */
   loss(fromMs: number): string | undefined {
+    if (this.#isLogShared) return SHARED_LOG
     return this.#loss && this.#loss.atMs >= fromMs ? this.#loss.reason : undefined
   }
 
   /** Reads the log to its end. Returns the reason if that fails. */
-  fetch(machine: Callee): Promise<string | undefined> {
+  fetch(machine: CalledMachine): Promise<string | undefined> {
     return (this.#reading ??= this.#read(machine).finally(() => (this.#reading = undefined)))
   }
 
-  async #read(machine: Callee): Promise<string | undefined> {
-    const { port, clock } = this.#options
+  async #read(machine: CalledMachine): Promise<string | undefined> {
+    const { port, clock, sharedLogs } = this.#options
     const log = this.#log
     const call: CallMachine = (command) => port.call(machine, command)
     const uncompared = await log.compareClocks(call)
     if (uncompared) return uncompared.problem
+    this.#isLogShared = await sharedLogs.isShared(machine.id, call)
     for (let pages = 0; pages < PAGES_MAX; pages += 1) {
       const oldestMs = secondOf(clock.wallMs() - KEEP_MS) + log.offsetMs
       if (log.position.atMs < oldestMs) log.position = { atMs: oldestMs, lines: 0 }

@@ -90,8 +90,12 @@ export class SentinelActivitySums {
   async #ownShare(question: Question): Promise<ActivityShare> {
     const { app, view, machine, resource } = question
     const { callers, clock } = this.#options
-    const source: ResourceSource = { read: (call) => readActivity(call, view), everyMs }
+    const source: ResourceSource = {
+      read: (call, checkSharing) => readActivity(call, view, checkSharing),
+      everyMs,
+    }
     const readings = this.#readingsOf(JSON.stringify([app, view, machine]), source)
+    readings.sharedLogs.setMachines(callers.all(app))
     const coverage = await readings.refresh(selected(callers.own(app), machine))
     const keys = readings.names().map(({ name }) => name)
     const sums = new Map(keys.filter(filterOf(question)).map((key) => [key, emptyTally()]))

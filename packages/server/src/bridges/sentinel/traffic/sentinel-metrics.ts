@@ -32,6 +32,7 @@ import {
   type SumCoverage,
   type TrafficOptions,
 } from './share.ts'
+import { SharedLogs } from './shared-logs.ts'
 import { addPoint, Sums, type Point, type Window } from './sums.ts'
 import { Polls } from './polls.ts'
 
@@ -109,6 +110,7 @@ export class SentinelMetricSums {
     if (hasLost) this.#apps.forget(app)
     const room = () => NODE_POINTS_MAX - this.#apps.size
     const metrics = this.#apps.use(app, () => new AppMetrics(this.#options, room))
+    metrics.sharedLogs.setMachines(machines)
     await metrics.refresh(own)
     const hasWords = matcherOf(loggedName(search))
     const wanted = resource === undefined ? undefined : loggedName(resource)
@@ -140,6 +142,7 @@ const FETCH_EVERY_MS = 1_000
 /** The share of this node in the metrics of one application: the sums over the machines that it calls. */
 class AppMetrics {
   readonly sums = new Sums()
+  readonly sharedLogs: SharedLogs
   readonly #clock: TrafficOptions['clock']
   readonly #feeds = new Map<string, MetricFeed>()
   readonly #polls: Polls
@@ -147,9 +150,11 @@ class AppMetrics {
   /** `roomOfNode` returns by how much the sums of all applications may grow. */
   constructor({ port, clock }: TrafficOptions, roomOfNode: () => number) {
     const room = () => Math.min(APP_POINTS_MAX - this.size, roomOfNode())
-    const newFeed = () => new MetricFeed({ port, clock, sums: this.sums, room })
+    const sharedLogs = new SharedLogs(clock)
+    const newFeed = () => new MetricFeed({ port, clock, sums: this.sums, sharedLogs, room })
     const fetch = (machine: CalledMachine) =>
       getOrAdd(this.#feeds, machine.id, newFeed).fetch(machine)
+    this.sharedLogs = sharedLogs
     this.#clock = clock
     this.#polls = new Polls({ fetch, everyMs: () => FETCH_EVERY_MS, clock })
   }

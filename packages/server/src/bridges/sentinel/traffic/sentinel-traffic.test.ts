@@ -23,6 +23,7 @@ async function setUp(...callers: string[]) {
   const links = new LinkedShares()
   /** Who calls each machine, as each node sees it. An empty name: the machine is unhealthy. */
   const views = { a: callers, b: callers }
+  const hostnames: string[] = []
   const create = (node: 'a' | 'b') => {
     const all = (app: string) =>
       standIns
@@ -31,7 +32,7 @@ async function setUp(...callers: string[]) {
           id,
           ip,
           port: at,
-          hostname: '',
+          hostname: hostnames[index] ?? '',
           reportsGateway: false,
           version: '1.8.8',
           origin: { address: ip, machine: 'here' },
@@ -58,7 +59,18 @@ async function setUp(...callers: string[]) {
   /** The passed calls of all resources, as `[second, calls]`. */
   const passed = ({ resources }: SentinelMetrics) =>
     resources.flatMap(({ points }) => points.map((one) => [(one.at - startMs) / 1_000, one.passed]))
-  return { a: create('a'), b: create('b'), clock, startMs, links, views, machine, log, passed }
+  return {
+    a: create('a'),
+    b: create('b'),
+    clock,
+    startMs,
+    links,
+    views,
+    hostnames,
+    machine,
+    log,
+    passed,
+  }
 }
 
 const pay = (at: number, passed: number): SentinelSecond => ({ at, resource: '/pay', passed })
@@ -370,4 +382,19 @@ test('machines with 6,000 resources each are complete, and are read less often',
   await clock.advance(1_000)
   await a.activity('shop', ALL)
   expect(machine(0).commands).toEqual(['clusterNode', 'metric'])
+})
+
+test('a process that reports the log of its neighbour is named, and has its own rates', async () => {
+  const { a, clock, startMs, hostnames, log, machine } = await setUp('a', 'b')
+  hostnames.push('web-1', 'web-1')
+  for (const index of [0, 1]) log(index, ...steady(pay(0, 2)))
+  const own = JSON.stringify([{ resource: '/pay', oneMinutePass: 1_200, timestamp: startMs }])
+  machine(1).script = (name) => (name === 'metric' ? undefined : [200, own])
+  const missing = [{ machine: machine(1).id, sharedLog: true }]
+  expect(await a.activity('shop', ALL)).toMatchObject({ resources: [{ passedQps: 22 }], missing })
+  expect(await a.metrics('shop', ALL)).toMatchObject({ missing })
+  machine(1).script = () => undefined
+  await clock.advance(5_000)
+  expect(await a.activity('shop', ALL)).toMatchObject({ missing: [] })
+  expect(await a.metrics('shop', ALL)).toMatchObject({ missing: [] })
 })

@@ -11,6 +11,7 @@ import type { CalledMachine, MachinePort, SentinelCallers } from '../callers.ts'
 import type { WorkingMemory } from '../../memory/working-memory.ts'
 import type { KeptLimits } from '../kept.ts'
 import { WAIT_MS } from './polls.ts'
+import { SHARED_LOG } from './shared-logs.ts'
 
 export interface TrafficOptions {
   /** The id of this node. */
@@ -67,7 +68,9 @@ export function nodeCoverageOf(problems: ReadonlyMap<string, string | undefined>
   return {
     complete: all.flatMap(([machine, reason]) => (reason === undefined ? [machine] : [])),
     missing: all.flatMap(([machine, reason]) =>
-      reason === undefined ? [] : [{ machine, reason }],
+      reason === undefined
+        ? []
+        : [{ machine, reason, ...(reason === SHARED_LOG && { sharedLog: true }) }],
     ),
   }
 }

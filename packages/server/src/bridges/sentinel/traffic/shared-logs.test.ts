@@ -1,0 +1,73 @@
+import { FakeClock } from '@rollcall/runtime/testing'
+import { secondOf, type CallMachine, type Command } from '@rollcall/sentinel'
+import { expect, test } from 'vitest'
+import { SharedLogs } from './shared-logs.ts'
+
+/** The machine `a` has these counters, and a log with `rate` calls a second until two seconds ago. */
+function setUp(counters: object[], rate: number, neighbourIp = '10.0.0.1') {
+  const clock = new FakeClock()
+  const nowMs = secondOf(clock.wallMs())
+  const commands: Command[] = []
+  const lines = Array.from(
+    { length: 58 },
+    (_, at) => `${nowMs - 60_000 + 1_000 * at}|GET_/pay|${rate}|0|${rate}|0|1|0|0|0`,
+  )
+  const rows = counters.map((own) => ({ resource: 'GET|/pay', timestamp: nowMs, ...own }))
+  const call: CallMachine = async (command) => {
+    commands.push(command)
+    const text = command.name === 'metric' ? lines.join('\n') : JSON.stringify(rows)
+    return { outcome: 'answered', text }
+  }
+  const logs = new SharedLogs(clock)
+  logs.setMachines([
+    { id: 'a', ip: '10.0.0.1', hostname: 'web' },
+    { id: 'b', ip: neighbourIp, hostname: 'web' },
+  ])
+  return { clock, commands, lines, logs, isShared: () => logs.isShared('a', call) }
+}
+
+test.each([
+  ['a steady load', [{ oneMinutePass: 1_200, passQps: 10 }], 20, false],
+  ['a load that has just risen', [{ oneMinutePass: 2_600, passQps: 500 }], 2, false],
+  ['a log with too few calls', [{ oneMinutePass: 1_200, passQps: 20 }], 2, true],
+  ['a log with too many calls', [{ oneMinutePass: 120, passQps: 2 }], 20, true],
+  ['a log without the blocked calls', [{ oneMinutePass: 120, oneMinuteBlock: 900 }], 2, true],
+  ['a log of a process that has had no call', [], 2, true],
+])(
+  'for %s, the counters %j and a logged rate of %i give %s',
+  async (...[, counters, rate, expected]) => {
+    expect(await setUp(counters, rate).isShared()).toBe(expected)
+  },
+)
+
+test('does not call a machine that is alone on its host', async () => {
+  const { commands, isShared } = setUp([], 2, '10.0.0.2')
+  expect(await isShared()).toBe(false)
+  expect(commands).toEqual([])
+})
+
+test('reuses a result for five seconds, and keeps it while the machine does not answer', async () => {
+  const { clock, commands, logs, isShared } = setUp([], 2)
+  await isShared()
+  await clock.advance(4_999)
+  await isShared()
+  expect(commands).toHaveLength(2)
+  await clock.advance(1)
+  expect(await logs.isShared('a', async () => ({ outcome: 'answered', text: '<html>' }))).toBe(true)
+})
+
+test('compares only the busiest of 6,000 active resources', async () => {
+  const others = Array.from({ length: 5_999 }, (_, at) => ({
+    resource: `/${at}`,
+    oneMinutePass: 9,
+  }))
+  const { commands, isShared } = setUp([...others, { oneMinutePass: 120 }], 2)
+  expect(await isShared()).toBe(false)
+  expect(commands[1]?.params).toMatchObject({ identity: 'GET_/pay' })
+})
+
+test('a log whose times go backwards is shared, even if its sum fits the counters', async () => {
+  const { lines, isShared } = setUp([{ oneMinutePass: 240 }], 2)
+  lines.push(...lines)
+  expect(await isShared()).toBe(true)
+})
