@@ -103,7 +103,8 @@ test('all machines of a rack, and no others, move to a picked leaf and get an ow
   const tab = await open('machines')
   await tab.getByLabel('Filter machines').fill('rack=r2 机房')
   expect(await exported(tab)).toHaveLength(40)
-  await tab.getByRole('link', { name: 'Select and edit' }).click()
+  await tab.goto(`${server.url}/ui/#namespaces?type=machine&q=rack%3Dr2+机房`)
+  await tab.getByRole('table', { name: 'Resources' }).waitFor()
   await tab.getByLabel('Select all').check()
   await moveTo(tab, '机房/订单')
   await sees(tab, '40 to move')
@@ -131,7 +132,7 @@ test('a link keeps the filter, columns and order, and an export follows the filt
   await register('web', 'V-2')
   const tab = await open('namespaces?ns=view')
   await lists(tab, ['v-2', 'v-3', 'v-10'])
-  await tab.getByRole('row', { name: 'v-2 offline 1 of 1 up' }).waitFor()
+  await tab.getByRole('row', { name: 'v-2 offline 10.0.0.10 1 of 1 up' }).waitFor()
   await register('db', '10.0.0.10', 'down')
   await sees(tab, '1 of 2 up')
   expect(await flawsOf(tab, 'table')).toEqual([])
@@ -146,8 +147,8 @@ test('a link keeps the filter, columns and order, and an export follows the filt
   expect(await tab.locator('th').allTextContents()).toEqual([
     'hostname',
     'status',
-    'Instances',
     'ip',
+    'Instances',
   ])
   expect(await exported(tab)).toEqual(['v-10', 'v-2'])
   await tab.getByLabel('Select all').check()
@@ -157,6 +158,39 @@ test('a link keeps the filter, columns and order, and an export follows the filt
   expect(await exported(tab)).toEqual(['v-2'])
   expect(await act(tab, 'Delete')).toContain('→ Deleted 1 resource.')
   expect(await stored('view', 'hostname')).toEqual(['v-10', 'v-3'])
+})
+
+test('the page Machines finds a pasted list, and changes a range in all its leaves', async () => {
+  const active = { status: 'active', owner: 'Ann Lee', rack: 'q1' }
+  await leaf('day')
+  await leaf('day/a', { 'd-1': active, 'd-2': active, 'd-3': { rack: 'q10' }, 'd-4': {} })
+  await leaf('day/b', { 'd-2': active })
+  const agent = { addresses: [], hostname: 'd-1', ttlMs: 3_600_000 }
+  await client.register({ service: 'infra.machine', id: 'd-1' }, agent)
+  const tab = await open('namespaces?ns=day&q=rack%3Dq1')
+  await sees(tab, 'Rows where rack is “q1”.')
+  expect(await exported(tab)).toHaveLength(3)
+  await tab.getByRole('link', { name: 'Machines' }).click()
+  await tab.locator('.outcome').waitFor({ state: 'detached' })
+  const filter = tab.getByLabel('Filter machines')
+  await filter.focus()
+  await tab.keyboard.insertText('d-4\nd-1\nd-2\nd-3\nd-9\n')
+  await sees(tab, '1 not found: d-9')
+  await tab.getByRole('row', { name: /d-2 active no agent .*day\/a, day\/b/ }).waitFor()
+  expect(await tab.getByText('no agent').count()).toBe(1)
+  await tab.getByLabel('Select all').check()
+  await filter.fill('day owner!=Ann Lee')
+  await lists(tab, ['d-3', 'd-4'])
+  await tab.getByLabel('Select all').uncheck()
+  await filter.fill('day/')
+  await tab.getByLabel('Select d-1').check()
+  await sees(tab, '1 selected')
+  await tab.getByLabel('Select d-3').click({ modifiers: ['Shift'] })
+  await setProperty(tab, 'Owner', 'Bob')
+  await tab.getByRole('button', { name: /^Use .*owner/ }).click()
+  await press(tab, 'Set a property')
+  await sees(tab, 'Set owner on 4 resources.')
+  expect(await stored('day', 'owner')).toEqual(['Bob', 'Bob', 'Bob', undefined, 'Bob'])
 })
 
 test('the edits of a colleague stay, and their rows are named and remain selected', async () => {
@@ -200,13 +234,17 @@ test('if a later batch fails, repeating the action finishes the remaining rows',
   expect(await stored('half', 'hostname')).toEqual([])
 })
 
-test('closing the dialog stops a change after the batch in flight', async () => {
+test('a reload asks first, and closing the dialog stops a change after the batch in flight', async () => {
+  let asksBeforeReload = false
   await leaf('stopped', many('p', 502))
   const tab = await open('namespaces?ns=stopped')
   await tab.getByLabel('Select all').check()
   await tab.route(
     '**/batch',
     async (call) => {
+      asksBeforeReload = await tab.evaluate(
+        '!dispatchEvent(new Event("beforeunload", { cancelable: true }))',
+      )
       await tab.keyboard.press('Escape')
       await tab.locator('dialog').waitFor({ state: 'detached' })
       await call.continue()
@@ -217,6 +255,7 @@ test('closing the dialog stops a change after the batch in flight', async () => 
   await press(tab, 'Delete')
   expect(await tab.locator('.outcome').innerText()).toContain('Deleted 500 resources.')
   expect(await stored('stopped', 'hostname')).toEqual(['p-500', 'p-501'])
+  expect(asksBeforeReload).toBe(true)
 })
 
 test('a team sees and changes only its part, and the preview names the other rows', async () => {

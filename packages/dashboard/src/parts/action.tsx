@@ -7,12 +7,13 @@
 
 import { hasCode } from '@rollcall/client/browser'
 import type { Need } from '@rollcall/protocol'
-import { useState, type ReactNode } from 'react'
+import { useRef, useState, type ReactNode } from 'react'
 import { useMay } from '../live/identity.ts'
 import { Store } from '../live/store.ts'
 import { Attempts, type Attempt } from '../model/attempts.ts'
 import { inPageTerms } from '../model/page-terms.ts'
 import { closeDialog, openDialog, type DialogOptions } from './dialog.tsx'
+import { useDraft } from './drafts.ts'
 import { optionsOf, submitting, VERBATIM } from './fields.tsx'
 import { Failure } from './page.tsx'
 import { route } from './route.ts'
@@ -49,6 +50,8 @@ export type Plan = Work & {
   /** The page to open afterwards. */
   readonly next?: string
   readonly progress?: ReactNode
+  /** True if leaving the page would stop the action halfway. The page then asks first. */
+  readonly isStoppable?: boolean
   /** Shown above the buttons: further facts, or fields that keep their own state. */
   readonly children?: ReactNode
 }
@@ -56,8 +59,25 @@ export type Plan = Work & {
 const CONFLICT =
   'Another client has changed it meanwhile, so nothing was saved. Copy your text, cancel, and begin again with the current version.'
 
-/** The message that reports the result of the last action. */
+const STOP_QUESTION = 'Stop the action? It has not finished yet.'
+const DESTRUCTIVE = /^(?:Delete|Remove|Revoke|End|Cancel)\b/
+
+/** The message that reports the result of the last action. It ends when the user leaves its page. */
 export const outcome = new Store('')
+
+// An action may open a page just before it reports. The address has then changed, and the route not yet.
+let hashOfOutcome = ''
+let lastVisit = route.value.visit
+outcome.subscribe(() => (hashOfOutcome = location.hash))
+route.subscribe(() => {
+  if (route.value.visit !== lastVisit && location.hash !== hashOfOutcome) outcome.set('')
+  lastVisit = route.value.visit
+})
+
+/** Returns the class of the button that confirms an action. The verb decides its colour. */
+export function confirmingClass(label: string): string {
+  return DESTRUCTIVE.test(label) ? 'primary destructive' : 'primary'
+}
 
 export function ask(plan: Plan, options?: DialogOptions): void {
   outcome.set('')
@@ -99,7 +119,7 @@ export function LoadedAction({
 export function Outcome(): ReactNode {
   const text = outcome.use()
   return (
-    <div role="status">
+    <div role="status" className="outcome-place">
       {text && (
         <p className="outcome">
           {inPageTerms(text)} <button onClick={() => outcome.set('')}>Close</button>
@@ -114,9 +134,12 @@ export function Form(plan: Plan): ReactNode {
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const [attempts] = useState(() => new Attempts())
+  const isWorking = useRef(false)
+  useDraft(() => plan.isStoppable === true && isWorking.current, STOP_QUESTION)
   const submit = async (form: HTMLFormElement): Promise<void> => {
     const inputs = form.querySelectorAll<HTMLInputElement>('input, textarea, select')
     setRunning(true)
+    isWorking.current = true
     try {
       const values = Array.from(inputs, ({ value }) => value)
       const result = await attempts.run<unknown>((attempt) => run(values, attempt))
@@ -128,6 +151,7 @@ export function Form(plan: Plan): ReactNode {
       if (form.isConnected) setError(failure)
       else outcome.set(`${label} failed: ${failure.message}`)
     }
+    isWorking.current = false
     setRunning(false)
   }
   return (
@@ -145,7 +169,7 @@ export function Form(plan: Plan): ReactNode {
         <button type="button" onClick={closeDialog}>
           {isRunning ? 'Close' : 'Cancel'}
         </button>
-        <button className="primary" aria-disabled={isRunning}>
+        <button className={confirmingClass(label)} aria-disabled={isRunning}>
           {attempts.isUnconfirmed ? 'Try again' : label}
         </button>
       </div>

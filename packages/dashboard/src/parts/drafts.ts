@@ -8,7 +8,8 @@ import { useLayoutEffect } from 'react'
 
 const QUESTION = 'Discard your input? It is not saved yet.'
 
-const editors = new Set<() => boolean>()
+/** The question of each guarded component, by the function that says whether to ask it. */
+const editors = new Map<() => boolean, string>()
 let isDiscarding = false
 
 addEventListener('beforeunload', (event) => {
@@ -16,9 +17,9 @@ addEventListener('beforeunload', (event) => {
 })
 
 /** Guards a component while it is shown. `isUnsaved` is called when the user is about to leave. */
-export function useDraft(isUnsaved: () => boolean): void {
+export function useDraft(isUnsaved: () => boolean, question = QUESTION): void {
   useLayoutEffect(() => {
-    editors.add(isUnsaved)
+    editors.set(isUnsaved, question)
     return () => void editors.delete(isUnsaved)
   })
 }
@@ -29,7 +30,8 @@ export function mayLeave(): boolean {
 }
 
 export function mayDiscard(): boolean {
-  return confirm(QUESTION)
+  const questions = [...editors].flatMap(([isUnsaved, question]) => (isUnsaved() ? question : []))
+  return confirm(questions.find((question) => question !== QUESTION) ?? QUESTION)
 }
 
 /** Lets the next reload happen without a question. */
@@ -38,5 +40,5 @@ export function discardDrafts(): void {
 }
 
 export function hasDraft(): boolean {
-  return [...editors].some((isUnsaved) => isUnsaved())
+  return [...editors.keys()].some((isUnsaved) => isUnsaved())
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { useState, type ReactNode } from 'react'
+import { useRef, useState, type ReactNode } from 'react'
 import { number } from './text.tsx'
 
 export interface Selection<Row> {
@@ -39,24 +39,44 @@ export function useSelection<Row>(
   return { rows, nameOf, has, set, clear: () => setKeys(new Set()) }
 }
 
-interface TickProps<Row> {
-  readonly selection: Selection<Row>
-  readonly rows: readonly Row[]
+interface TickProps {
   readonly label: string
+  readonly isTicked: boolean
+  /** `isRange` is true if the user holds Shift. */
+  readonly onTick: (tick: { readonly isTicked: boolean; readonly isRange: boolean }) => void
 }
 
-/** The checkbox for one row, or for all rows of a table. */
-export function Tick<Row>({ selection, rows, label }: TickProps<Row>): ReactNode {
+export function Tick({ label, isTicked, onTick }: TickProps): ReactNode {
+  // Only the click says which keys are held, and it precedes the change.
+  const isRange = useRef(false)
   return (
     <label>
       <input
         type="checkbox"
         aria-label={label}
-        checked={rows.every(selection.has)}
-        onChange={({ target }) => selection.set(rows, target.checked)}
+        checked={isTicked}
+        onClick={({ shiftKey }) => (isRange.current = shiftKey)}
+        onChange={({ target }) => onTick({ isTicked: target.checked, isRange: isRange.current })}
       />
     </label>
   )
+}
+
+/** The checkbox for all rows of a table. Unticking it also forgets the ticks that a filter hides. */
+export function TickAll<Row>(props: {
+  readonly selection: Selection<Row>
+  readonly rows: readonly Row[]
+}): ReactNode {
+  const { selection, rows } = props
+  const onTick: TickProps['onTick'] = ({ isTicked }) => {
+    if (!isTicked) {
+      selection.clear()
+      // The table may show only one tab of the listed rows.
+      selection.set(selection.rows, true)
+    }
+    selection.set(rows, isTicked)
+  }
+  return <Tick label="Select all" isTicked={rows.every(selection.has)} onTick={onTick} />
 }
 
 /**

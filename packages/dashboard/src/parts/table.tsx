@@ -8,7 +8,7 @@ import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { memo, useLayoutEffect, useRef, useState, type ReactNode } from 'react'
 import { SCAN_MAX, type ListRead } from '../live/use-read.ts'
 import { Failure } from './page.tsx'
-import { Tick, type Selection } from './selection.tsx'
+import { Tick, TickAll, type Selection } from './selection.tsx'
 import { useSteadyRows } from './steady-rows.ts'
 import { number } from './text.tsx'
 
@@ -68,7 +68,7 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
           <tr aria-rowindex={1}>
             {props.selection && (
               <td className="tick">
-                <Tick selection={props.selection} rows={value} label="Select all" />
+                <TickAll selection={props.selection} rows={value} />
               </td>
             )}
             {props.columns.map(({ title, heading = title, sorted, width, look }) => (
@@ -111,6 +111,14 @@ function Body<Row>({
     scrollMargin: top,
   })
   const items = list.getVirtualItems()
+  const lastTicked = useRef<string | number>(undefined)
+  const rowsOfTick = (index: number, isRange: boolean): readonly Row[] => {
+    const keyAt = (at: number): string | number => keyOf?.(all[at] as Row) ?? at
+    const last = isRange ? all.findIndex((_, at) => keyAt(at) === lastTicked.current) : -1
+    const start = last === -1 ? index : last
+    lastTicked.current = keyAt(index)
+    return all.slice(Math.min(start, index), Math.max(start, index) + 1)
+  }
   return (
     <tbody ref={body} onPointerMove={isOrderFixed ? undefined : hold} onPointerLeave={release}>
       <tr aria-hidden style={{ height: (items[0]?.start ?? top) - top }} />
@@ -126,9 +134,11 @@ function Body<Row>({
             {selection && (
               <td className="tick">
                 <Tick
-                  selection={selection}
-                  rows={[row]}
                   label={`Select ${selection.nameOf(row)}`}
+                  isTicked={selection.has(row)}
+                  onTick={({ isTicked, isRange }) =>
+                    selection.set(rowsOfTick(index, isRange), isTicked)
+                  }
                 />
               </td>
             )}

@@ -143,9 +143,9 @@ function Shell({ isHidden }: { readonly isHidden: boolean }): ReactNode {
         <button className="find" onClick={openSearch}>
           Find a service, instance, machine or key <kbd>/</kbd>
         </button>
+        <Outcome />
         <Warning />
         {hasAnswered && <Current env={env} {...params} key={visit} />}
-        <Outcome />
       </main>
       <Dialog />
     </div>

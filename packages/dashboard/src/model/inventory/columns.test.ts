@@ -16,7 +16,7 @@ const SHAPE = {
 }
 
 test('a table starts with each property once, and a leaf omits the namespace', () => {
-  expect(shownColumns(SHAPE, undefined).join()).toBe('_name,status,_instances,_ns,ip')
+  expect(shownColumns(SHAPE, undefined).join()).toBe('_name,status,ip,_instances,_ns')
   expect(shownColumns({ ...SHAPE, type: 'rack', isLeaf: true }, '').join()).toBe('_name,ip,status')
 })
 

@@ -25,6 +25,8 @@ const WIDE = /[\u2E80-\uFFFF]/g
 export interface TableShape {
   readonly type: string
   readonly isLeaf: boolean
+  /** True if a machine has one row for all its leaves. */
+  readonly isByMachine?: boolean | undefined
   /** The properties that the rows have. */
   readonly names: readonly string[]
   /** The property in the first column. */
@@ -41,7 +43,8 @@ export function propertyIn(column: string): string {
 }
 
 export function offeredColumns({ type, names, nameProperty }: TableShape): string[] {
-  const ofMachine = type === MACHINE ? [STATUS, INSTANCES] : []
+  const ofMachine =
+    type === MACHINE ? [STATUS, ...names.filter((name) => name === 'ip'), INSTANCES] : []
   const properties = names.filter((name) => name !== nameProperty).map(columnOf)
   return [...new Set([NAME, ...ofMachine, NAMESPACE, ...properties, ID])]
 }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { resourceOf } from '../testing/resources.ts'
-import { filterRows, parseFilter } from './row-filter.ts'
-import { propertyNamesOf } from './rows.ts'
+import { filterRows, meaningOf, parseFilter } from './row-filter.ts'
 
 const ROWS = [
   resourceOf('X1', { rack: 'R7', owner: 'Ann Lee', url: '/?a=b' }),
@@ -29,6 +28,23 @@ test.each([
   ['owner= rack^=r', 'X2'],
   ['owner="ann lee" pool', 'X1'],
   ['owner="ann lee', 'X1'],
+  ['"owner=ann lee"', 'X1'],
+  ['owner!=Ann Lee', 'X2 X3'],
+  ['owner!=Ann Lee shop', 'X2'],
+  ['owner^=ann l rack=r7', 'X1'],
+  ['owner!="Ann" Lee', 'X1'],
+  ['owner="Ann Lee" "pool"', 'X1'],
+  ['rack!=r7 shop', 'X2'],
+  ['rack=r7,r70', 'X1 X2'],
+  ['rack=r9, r7，br7 pool', 'X1 X3'],
+  ['rack=r7, rack!=r7', ''],
+  ['rack=r7,', 'X1'],
+  ['rack="r7,r70"', ''],
+  ['rack!=r7,r70', 'X3'],
+  ['rack^=b,r70', 'X2 X3'],
+  ['owner!=Bob,Ann Lee', 'X2 X3'],
+  ['owner=Ann Lee,Bob', 'X1'],
+  ['owner="Bob Ray","Ann Lee"', 'X1'],
   ['机房＝“北京 一区”\u3000r7', 'X2'],
   ['url=/?a=b', 'X1'],
   ['a=b', 'X1'],
@@ -37,6 +53,42 @@ test.each([
   ['x2', 'X2'],
   ['x', ''],
 ])('the filter %j finds %j', (typed, ids) => {
-  const found = filterRows(ROWS, parseFilter(typed, propertyNamesOf(ROWS)))
+  const found = filterRows(ROWS, parseFilter(typed, ROWS))
   expect(found.map(({ id }) => id).join(' ')).toBe(ids)
+})
+
+const HOSTS = [
+  resourceOf('a', { hostname: 'web-1', ip: '10.0.0.1,10.0.0.2', rack: 'r7' }),
+  resourceOf('b', { hostname: 'web-10', ip: '10.0.0.1', status: 'dead' }),
+  resourceOf('c', { hostname: 'db-1', rack: 'r8' }),
+]
+
+test.each([
+  ['status=unknown', 'a c', []],
+  ['status!=unknown', 'b', []],
+  ['status=', 'a c', []],
+  ['status!=', 'b', []],
+  ['unknown', 'a c', []],
+  ['ip=10.0.0.1,10.0.0.2', 'a', []],
+  ['WEB-1 db-1 Gone-1', 'a c', ['Gone-1']],
+  ['web-1, web-10;gone', 'a b', ['gone']],
+  ['web-1 gone', 'a', ['gone']],
+  ['web-1 db-1 rack=r8', 'c', []],
+  ['hostname=x,y', '', ['x', 'y']],
+  ['web-1 r7', 'a', []],
+  ['web-1 r8', '', []],
+  ['web-1', 'a b', []],
+])('among machines, the filter %j finds %j and misses %j', (typed, ids, missing) => {
+  const filter = parseFilter(typed, HOSTS)
+  const found = filterRows(HOSTS, filter).map(({ id }) => id)
+  expect([found.join(' '), filter.missing]).toEqual([ids, missing])
+})
+
+test.each([
+  ['r7', ''],
+  ['Owner!=Ann Lee rack=r7,r8', 'Rows where owner is not “Ann Lee”, and rack is “r7” or “r8”.'],
+  ['owner= rack=1,2,3,4,5,6', 'Rows where owner is empty, and rack is one of 6 values.'],
+  ['onwer=ann', 'Rows where any value contains “onwer=ann”.'],
+])('the filter %j is explained as %j', (typed, meaning) => {
+  expect(meaningOf(parseFilter(typed, ROWS))).toBe(meaning)
 })

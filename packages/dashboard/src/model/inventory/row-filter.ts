@@ -1,64 +1,144 @@
 /**
- * The filter of a table of resources: words, and conditions such as `rack=r7`.
+ * The filter of a list of resources: words, conditions such as `rack=r7`, or a list of hostnames.
  *
  * @module
  */
 
-import type { Resource } from '@rollcall/protocol'
-import { propertyOf } from './rows.ts'
+import type { Texts } from '../filter.ts'
+import { MACHINE } from '../tree.ts'
+import { STATUS } from './columns.ts'
+import { QUOTES, readValues, storedIn, testOf, UNKNOWN, type Condition } from './conditions.ts'
+import { propertyNamesOf, resourcesOf, valuesOf, type TableRow } from './rows.ts'
 
 export interface RowFilter {
   /** The terms that are not conditions, in lowercase. */
   readonly words: readonly string[]
-  readonly meetsConditions: (row: Resource) => boolean
+  readonly conditions: readonly Condition[]
+  /** The values in lists that no row has. */
+  readonly missing: readonly string[]
 }
 
 /** Chinese input methods type curly quotes and a full-width equals sign. */
 const TERM = /(?:["“”][^"“”]*["“”]?|[^\s"“”])+/g
-const QUOTES = /["“”]/g
 const CONDITION = /^(.+?)([!^*]?)[=＝](.*)$/
+const HOSTNAME = { name: 'hostname', sign: '' } as const
+const VERBS: Readonly<Record<string, string>> = {
+  '!': 'is not',
+  '^': 'starts with',
+  '*': 'contains',
+}
 /** Shorter words occur in random ids by chance. */
 const ID_PART_MIN_LENGTH = 8
+const NAMED_VALUES_MAX = 5
 
 /**
- * Parses a filter. A term is a condition only if it starts with one of the property `names`. So a
- * misspelled `onwer!=ann` selects no row instead of all rows.
+ * Parses a filter. A term is a condition only if it starts with a property of one of the `rows`. So
+ * a misspelled `onwer!=ann` selects no row instead of all rows.
  */
-export function parseFilter(typed: string, names: readonly string[]): RowFilter {
+export function parseFilter(typed: string, rows: readonly TableRow[]): RowFilter {
+  const names = /[=＝]/.test(typed) ? namesIn(rows) : []
+  const terms = Array.from(typed.match(TERM) ?? [])
   const words: string[] = []
-  const conditions: ((row: Resource) => boolean)[] = []
-  for (const quotedTerm of typed.match(TERM) ?? []) {
-    const term = quotedTerm.replaceAll(QUOTES, '')
-    const [, key, sign = '', value = ''] = CONDITION.exec(term) ?? []
-    const name =
-      names.find((one) => one === key) ??
-      names.find((one) => one.toLowerCase() === key?.toLowerCase())
-    if (name === undefined) words.push(term.toLowerCase())
-    else {
-      const sought = value.toLowerCase()
-      conditions.push((row) => holds((propertyOf(row, name) ?? '').toLowerCase(), sign, sought))
+  const conditions: Condition[] = []
+  for (let term = terms.shift(); term !== undefined; term = terms.shift()) {
+    const start = startOfCondition(term, names)
+    if (!start) {
+      words.push(term.replaceAll(QUOTES, ''))
+      continue
     }
+    const next = terms.findIndex((one) => startOfCondition(one, names))
+    const following = next === -1 ? terms : terms.slice(0, next)
+    const { values, used } = readValues(start.rest, following, storedIn(rows, start))
+    terms.splice(0, used)
+    conditions.push({ name: start.name, sign: start.sign, values })
   }
-  return { words, meetsConditions: (row) => conditions.every((condition) => condition(row)) }
-}
-
-function holds(value: string, sign: string, sought: string): boolean {
-  if (sign === '^') return value.startsWith(sought)
-  if (sign === '*') return value.includes(sought)
-  return sign === '!' ? value !== sought : value === sought
-}
-
-export function filterRows(rows: readonly Resource[], filter: RowFilter): Resource[] {
-  const { words, meetsConditions } = filter
-  const candidates = rows.filter(meetsConditions)
-  if (words.length === 0) return candidates
-  return candidates.filter(({ id, ns, properties, incomplete }) => {
-    const texts = [ns, incomplete && 'incomplete', ...Object.values(properties)]
-    const text = texts.join('\n').toLowerCase()
-    return words.every((word) => text.includes(word) || matchesId(id.toLowerCase(), word))
+  const hostnames = hostnamesIn(words, rows)
+  if (hostnames) conditions.push({ ...HOSTNAME, values: hostnames })
+  const missing = conditions.flatMap((condition) => {
+    if (condition.values.length === 1) return []
+    const isStored = storedIn(rows, condition)
+    return condition.values.filter((value) => !isStored(value))
   })
+  return { words: hostnames ? [] : words.map((word) => word.toLowerCase()), conditions, missing }
+}
+
+/** A machine always has the cell of its status. */
+function namesIn(rows: readonly TableRow[]): string[] {
+  const names = propertyNamesOf(rows.flatMap(resourcesOf))
+  return rows.some(({ type }) => type === MACHINE) ? [...names, STATUS] : names
+}
+
+function startOfCondition(
+  term: string,
+  names: readonly string[],
+): (Pick<Condition, 'name' | 'sign'> & { readonly rest: string }) | undefined {
+  const [, quotedKey = '', sign = '', rest = ''] = CONDITION.exec(term) ?? []
+  const key = quotedKey.replaceAll(QUOTES, '')
+  const name =
+    names.find((one) => one === key) ?? names.find((one) => one.toLowerCase() === key.toLowerCase())
+  if (name === undefined) return undefined
+  // In `"owner=Ann Lee"`, the quote that opens the value stands before the name.
+  const isOpen = (quotedKey.length - key.length) % 2 === 1
+  return { name, sign, rest: isOpen ? `"${rest}` : rest }
+}
+
+/**
+ * Returns the words as a list of hostnames, if two of them are hostnames, or if one is and no row
+ * has any of the others.
+ */
+function hostnamesIn(words: readonly string[], rows: readonly TableRow[]): string[] | undefined {
+  const listed = [...new Set(words.flatMap((word) => word.match(/[^,，;]+/g) ?? []))]
+  if (listed.length < 2 || listed.some((word) => /[=＝]/.test(word))) return undefined
+  const isHostname = storedIn(rows, HOSTNAME)
+  const others = listed.filter((word) => !isHostname(word)).map((word) => word.toLowerCase())
+  const found = listed.length - others.length
+  if (found !== 1) return found > 1 ? listed : undefined
+  const hasOther = (row: TableRow): boolean => others.some(finderIn(row, []))
+  return rows.some(hasOther) ? undefined : listed
+}
+
+/** `moreTextsOf` returns what a row shows besides its values and namespaces. */
+export function filterRows<Row extends TableRow>(
+  rows: readonly Row[],
+  { words, conditions }: RowFilter,
+  moreTextsOf: (row: Row) => Texts = () => [],
+): Row[] {
+  const tests = conditions.map(testOf)
+  const candidates = rows.filter((row) => tests.every((test) => test(row)))
+  if (words.length === 0) return candidates
+  return candidates.filter((row) => words.every(finderIn(row, moreTextsOf(row))))
+}
+
+/** Returns a function that says whether the row has a word. */
+function finderIn(row: TableRow, moreTexts: Texts): (word: string) => boolean {
+  const resources = resourcesOf(row)
+  const texts = [...moreTexts]
+  if (row.type === MACHINE && valuesOf(row, STATUS).length === 0) texts.push(UNKNOWN)
+  for (const { ns, properties, incomplete } of resources)
+    texts.push(ns, incomplete && 'incomplete', ...Object.values(properties))
+  const text = texts.join('\n').toLowerCase()
+  return (word) =>
+    text.includes(word) || resources.some(({ id }) => matchesId(id.toLowerCase(), word))
 }
 
 function matchesId(id: string, word: string): boolean {
   return word.length < ID_PART_MIN_LENGTH ? id === word : id.includes(word)
+}
+
+/** Says how a filter was understood. Empty for plain words. */
+export function meaningOf({ words, conditions }: RowFilter): string {
+  if (conditions.length === 0 && !words.some((word) => /[=＝]/.test(word))) return ''
+  const parts = [
+    ...conditions.map(conditionText),
+    ...words.map((word) => `any value contains “${word}”`),
+  ]
+  return `Rows where ${parts.join(', and ')}.`
+}
+
+function conditionText({ name, sign, values }: Condition): string {
+  const list =
+    values.length > NAMED_VALUES_MAX
+      ? `one of ${values.length.toLocaleString('en-US')} values`
+      : values.map((value) => (value === '' ? 'empty' : `“${value}”`)).join(' or ')
+  return `${name} ${VERBS[sign] ?? 'is'} ${list}`
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { resourceOf } from '../testing/resources.ts'
-import { propertyNamesOf, propertyOf, withWrites } from './rows.ts'
+import { newNameDoubt, propertyNamesOf, propertyOf, withWrites } from './rows.ts'
 
 const at = (ns: string, revision: number) => resourceOf('a', {}, { ns, revision })
 
@@ -26,4 +26,14 @@ test('lists frequent properties first, and finds no inherited one', () => {
   const rows = [resourceOf('a', { os: '', ip: '', rack: '' }), resourceOf('b', { rack: '' })]
   expect(propertyNamesOf(rows)).toEqual(['rack', 'ip', 'os'])
   expect(propertyOf(resourceOf('a'), 'constructor')).toBeUndefined()
+})
+
+test.each([
+  ['Owner', 'owner'],
+  ['cost center', 'cost_center'],
+  ['owner', undefined],
+  ['OS', undefined],
+  ['owners', undefined],
+])('for the property %j, a form suggests %j', (name, suggestion) => {
+  expect(newNameDoubt(name, ['owner', 'cost_center', 'os', 'OS'])?.suggestion).toBe(suggestion)
 })

@@ -1,10 +1,15 @@
 /**
- * The identity of the rows in a table of resources.
+ * The identity and the values of the rows in a table of resources.
  *
  * @module
  */
 
-import type { Resource } from '@rollcall/protocol'
+import type { Resource, TextDoubt } from '@rollcall/protocol'
+
+/** A resource, or a machine that stands for its resources in several leaves. */
+export interface TableRow extends Resource {
+  readonly copies?: readonly Resource[]
+}
 
 /** A row that this tab has written. `after` is undefined for a deleted row. */
 export interface WrittenRow {
@@ -20,6 +25,18 @@ export function keyOfRow({ ns, id }: Resource): string {
 /** Reads a property. A name such as `constructor` does not find an inherited member. */
 export function propertyOf({ properties }: Resource, name: string): string | undefined {
   return Object.hasOwn(properties, name) ? properties[name] : undefined
+}
+
+export function resourcesOf(row: TableRow): readonly Resource[] {
+  return row.copies ?? [row]
+}
+
+/** Returns the values in the cell of a property. A machine has one status for all its leaves. */
+export function valuesOf(row: TableRow, name: string): string[] {
+  if (row.copies && name !== 'status')
+    return [...new Set(row.copies.flatMap((copy) => valuesOf(copy, name)))]
+  const value = propertyOf(row, name)
+  return value ? [value] : []
 }
 
 /**
@@ -52,4 +69,12 @@ export function propertyNamesOf(rows: readonly Resource[]): string[] {
   }
   const countOf = (name: string): number => counts.get(name) ?? 0
   return [...counts.keys()].sort().sort((left, right) => countOf(right) - countOf(left))
+}
+
+/** Doubts a new property whose name differs from one of `names` only in letter case or separators. */
+export function newNameDoubt(name: string, names: readonly string[]): TextDoubt | undefined {
+  const folded = (text: string): string => text.toLowerCase().replaceAll(/[\s_-]/g, '')
+  const suggestion = names.find((one) => folded(one) === folded(name))
+  if (suggestion === undefined || names.includes(name)) return undefined
+  return { reason: 'is new, but rows have one that is spelled almost the same', suggestion }
 }

@@ -16,6 +16,7 @@ import {
 } from '@rollcall/inventory/keys'
 import { api } from '../../live/connection.ts'
 import { foldersAbove } from '../../model/key-text.ts'
+import { confirmingClass } from '../../parts/action.tsx'
 import { Checkbox } from '../../parts/fields.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'
@@ -125,7 +126,7 @@ function Changes({ plan, onApply }: PlanProps<KeyPlan>): ReactNode {
           {request.kind === 'delete' && 'Only a key with a history can be brought back.'}
         </p>
         {problems.length === 0 && writes.length > 0 && (
-          <button className="primary" onClick={onApply}>
+          <button className={confirmingClass(label ?? '')} onClick={onApply}>
             {label} {count(writes.length, 'key')}
             {changed > 0 && !request.skipsChanged && ` and overwrite ${number(changed)}`}
           </button>

@@ -5,7 +5,6 @@
  */
 
 import {
-  foldName,
   MACHINE_GAP_TEXTS,
   type DrainedMachine,
   type MachineCount,
@@ -16,6 +15,7 @@ import { api } from '../../live/connection.ts'
 import { readingSome, useMay } from '../../live/identity.ts'
 import { roll, useVersion } from '../../live/roll.ts'
 import { useRead, type Read } from '../../live/use-read.ts'
+import { hostKeyOf } from '../../model/inventory/machine-rows.ts'
 import { to } from '../../parts/route.ts'
 import { number } from '../../parts/text.tsx'
 import { DrainNote } from './drain-note.tsx'
@@ -39,19 +39,29 @@ const GAP_TEXTS: typeof MACHINE_GAP_TEXTS = {
 /** Reads the counts, and reads them again after services or machines have changed. */
 export function useInstanceCounts(isWanted = true): Read<InstanceCounts | undefined> {
   const isRead = useMay()(readingSome('services')) && isWanted
-  const latest = [roll.useOnly((all) => isRead && all), useVersion('namespaces')]
+  const versions = [roll.useOnly((all) => isRead && all), useVersion('namespaces')]
+  return useRestedRead(async () => (isRead ? await readCounts() : undefined), versions)
+}
+
+/** Like `useRead`, for a costly read. A read that returns undefined is not followed by a rest. */
+export function useRestedRead<Value>(
+  load: () => Promise<Value | undefined>,
+  latest: readonly unknown[],
+): Read<Value | undefined> {
   const versions = useRef(latest)
   const [isResting, setResting] = useState(false)
   if (!isResting) versions.current = latest
   return useRead(async () => {
-    if (!isRead) return undefined
     const sinceMs = performance.now()
+    let isSkipped = false
     setResting(true)
     try {
-      return await readCounts()
+      const value = await load()
+      isSkipped = value === undefined
+      return value
     } finally {
       const restMs = Math.max(REST_MIN_MS, REST_FACTOR * (performance.now() - sinceMs))
-      setTimeout(() => setResting(false), Math.min(restMs, REST_MAX_MS))
+      setTimeout(() => setResting(false), isSkipped ? 0 : Math.min(restMs, REST_MAX_MS))
     }
   }, versions.current)
 }
@@ -61,15 +71,17 @@ async function readCounts(): Promise<InstanceCounts> {
     api().machines.counts(),
     api().machines.drains(),
   ])
-  const keyOf = (hostname: string): string => foldName(hostname.replace(/\.$/, ''))
-  const counts = new Map(machines.map((machine) => [keyOf(machine.name), machine]))
+  const counts = new Map(machines.map((machine) => [hostKeyOf(machine.name), machine]))
   const drainsByKey = new Map<string, DrainedMachine[]>()
   for (const drain of drains)
-    drainsByKey.set(keyOf(drain.name), [...(drainsByKey.get(keyOf(drain.name)) ?? []), drain])
+    drainsByKey.set(hostKeyOf(drain.name), [
+      ...(drainsByKey.get(hostKeyOf(drain.name)) ?? []),
+      drain,
+    ])
   return {
     gaps,
-    of: (hostname) => counts.get(keyOf(hostname)),
-    drainsOf: (hostname) => drainsByKey.get(keyOf(hostname)) ?? [],
+    of: (hostname) => counts.get(hostKeyOf(hostname)),
+    drainsOf: (hostname) => drainsByKey.get(hostKeyOf(hostname)) ?? [],
   }
 }
 

@@ -7,8 +7,10 @@
 import { doubtText, paddingDoubt, trimmedName } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
+import { newNameDoubt, resourcesOf } from '../../model/inventory/rows.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { outcome } from '../../parts/action.tsx'
+import { Correction } from '../../parts/correction.tsx'
 import { openDialog } from '../../parts/dialog.tsx'
 import { Checkbox, Suggestions, TextField } from '../../parts/fields.tsx'
 import { SelectionBar } from '../../parts/selection.tsx'
@@ -22,10 +24,14 @@ interface ActionProps extends BulkTask {
   readonly ns: string
   /** The properties to suggest. */
   readonly names: readonly string[]
+  /** True if a selected row stands for the resources of a machine in several leaves. */
+  readonly hasCopies?: boolean
 }
 
-export function BulkActions(props: ActionProps): ReactNode {
-  const { ns, described, selection } = props
+export function BulkActions(given: ActionProps): ReactNode {
+  const { ns, described, selection: ticked } = given
+  const selection = { ...ticked, rows: ticked.rows.flatMap(resourcesOf) }
+  const props = { ...given, selection, hasCopies: selection.rows.length > ticked.rows.length }
   const may = useMay()
   const mayWrite = selection.rows.some((row) => may(writing('namespaces', row.ns)))
   const button = (label: string, Content: (props: ActionProps) => ReactNode): ReactNode => {
@@ -38,7 +44,7 @@ export function BulkActions(props: ActionProps): ReactNode {
   }
   const part = { text: selected(props), read: async () => selection.rows }
   return (
-    <SelectionBar selection={selection}>
+    <SelectionBar selection={ticked}>
       {button('Move', Move)}
       {button('Set a property', SetProperty)}
       <button onClick={() => askToExport({ ns, types: [described.type], part })}>Export</button>
@@ -47,8 +53,10 @@ export function BulkActions(props: ActionProps): ReactNode {
   )
 }
 
-function selected({ selection }: BulkTask): string {
-  return count(selection.rows.length, 'selected resource')
+function selected({ selection: { rows }, hasCopies }: ActionProps): string {
+  return hasCopies
+    ? `the ${count(rows.length, 'resource')} of the selected machines, from all their namespaces`
+    : count(rows.length, 'selected resource')
 }
 
 function Move(props: ActionProps): ReactNode {
@@ -57,7 +65,7 @@ function Move(props: ActionProps): ReactNode {
     <BulkForm
       {...props}
       label="Move"
-      effect={`This moves ${selected(props)} to one leaf. Ids and properties stay.`}
+      effect={`This moves ${selected(props)}${props.hasCopies ? ',' : ''} to one leaf. Ids and properties stay.`}
       change={to ? { kind: 'move', to } : 'Choose the target leaf.'}
     >
       <LeafPicker type={props.described.type} current={props.ns} value={to} onChange={setTo} />
@@ -84,6 +92,12 @@ function SetProperty(props: ActionProps): ReactNode {
         <TextField label="Property" required list="properties" value={typed} onChange={setTyped} />
         <TextField label="Value" required disabled={removes} value={text} onChange={setText} />
       </div>
+      <Correction
+        subject="This property"
+        check={(one) => newNameDoubt(one, props.names)}
+        value={name}
+        onChange={setTyped}
+      />
       <Suggestions id="properties" of={props.names} />
       {doubt && <p className="caution">{doubtText('The value', text, doubt)}</p>}
       <Checkbox value={removes} onChange={setRemoves}>
@@ -98,7 +112,7 @@ function Delete(props: ActionProps): ReactNode {
     <BulkForm
       {...props}
       label="Delete"
-      effect={`This deletes ${selected(props)}. Copies in other namespaces are kept.`}
+      effect={`This deletes ${selected(props)}.${props.hasCopies ? '' : ' Copies in other namespaces are kept.'}`}
       change={{ kind: 'delete' }}
     >
       {props.described.type === MACHINE && (

@@ -64,7 +64,7 @@ export function BulkForm(props: BulkFormProps): ReactNode {
     </Progress>
   )
   return (
-    <Form {...{ label, effect, run, progress }}>
+    <Form {...{ label, effect, run, progress }} isStoppable>
       {children}
       {typeof plan !== 'string' && (
         <BulkPreview type={described.type} plan={plan} nameOf={selection.nameOf} />

@@ -6,25 +6,26 @@
 
 import type { SearchQuery } from '@rollcall/client/browser'
 import { KIND_WORDS, type NamespaceTree, type Resource, type SearchMode } from '@rollcall/protocol'
-import { Fragment, useLayoutEffect, type ReactNode } from 'react'
+import { Fragment, useLayoutEffect, useMemo, type ReactNode } from 'react'
 import { readTree, type Subtree } from '../../live/catalog.ts'
 import { useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
-import { useFiltered, useList, useRead } from '../../live/use-read.ts'
-import { matcher } from '../../model/filter.ts'
+import { SCAN_MAX, useList, useRead } from '../../live/use-read.ts'
+import type { Texts } from '../../model/filter.ts'
 import { filterRows, parseFilter } from '../../model/inventory/row-filter.ts'
-import { propertyNamesOf } from '../../model/inventory/rows.ts'
 import { countsOf, everyBelow, leavesOf, templatesOf } from '../../model/tree.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Choice, Facts, Filter, Page } from '../../parts/page.tsx'
 import { refine, to, toResource, type Params } from '../../parts/route.ts'
 import { count, number, quoted } from '../../parts/text.tsx'
 import { SideTree } from './compact-tree.tsx'
+import { FilterMeaning } from './filter-meaning.tsx'
 import { History } from './history.tsx'
 import { NamespaceActions } from './namespace-actions.tsx'
 import { Tree, useBranches } from './namespace-tree.tsx'
 import { AddResource } from './resource-form.tsx'
-import { everyRow, ResourceTable } from './resource-table.tsx'
+import { readMatches } from './resource-rows.ts'
+import { ResourceTable } from './resource-table.tsx'
 import { Resources, textsOfResource } from './resources.tsx'
 import { readAll, Transfer, type ExportPart } from '../transfer/transfer.tsx'
 
@@ -77,7 +78,7 @@ export function NamespacesPage({ ns = '', q = '', ...params }: Params): ReactNod
             <Transfer
               ns={ns}
               types={type && q ? [type] : [...new Set([type ?? [], types].flat())]}
-              part={q && !isHistory ? filteredPart(view) : undefined}
+              part={q && !isHistory ? filteredPart(view, tree) : undefined}
             />
             <NamespaceActions tree={tree} />
             <AuditLink area="namespaces" name={ns} />
@@ -95,16 +96,16 @@ export function NamespacesPage({ ns = '', q = '', ...params }: Params): ReactNod
 }
 
 /** The export reads the resources again, since the page may list only the first matches. */
-function filteredPart(view: View): ExportPart {
-  const { q, mode } = view
+function filteredPart(view: View, tree: NamespaceTree): ExportPart {
+  const { ns, q, mode } = view
   return {
     text: `the resources of one type that match the filter ${quoted(q)}`,
     async read(type) {
-      const rows = await readAll(everyRow({ ...view, type }))
-      if (mode !== 'contains') return rows
-      if (view.type) return filterRows(rows, parseFilter(q, propertyNamesOf(rows)))
-      const matches = matcher(q, textsOfResource)
-      return rows.filter((row) => matches(row) || row.id.includes(q))
+      if (view.type || mode !== 'contains') return await readMatches({ ...view, type })
+      // The properties of all types decide what the filter means.
+      const all = await readAll(everyResource(leavesOf(tree), { ns }))
+      const ofType = all.filter((row) => row.type === type)
+      return filterRows(ofType, parseFilter(q, all), textsOfMatch)
     },
   }
 }
@@ -144,9 +145,13 @@ function List({ tree, ns, type, template, q, mode }: View & { readonly tree: Sub
   return !isLeaf && <Tree branches={branches} />
 }
 
+function textsOfMatch(row: Resource): Texts {
+  return [row.id, ...textsOfResource(row)]
+}
+
 /**
- * Shows what the filter finds. The node searches values and ids. This component searches the other
- * texts that the page shows.
+ * Shows what the filter finds among all types. Beyond the resources that the page reads, the node
+ * searches values and ids.
  */
 function Matches({
   tree,
@@ -156,26 +161,26 @@ function Matches({
   readonly typed: string
 }): ReactNode {
   const { path: ns, kind } = tree
-  const leaves = leavesOf(tree)
-  const resources = useFiltered<Resource>(
-    {
-      typed,
-      all: () => everyResource(leaves, { ns }),
-      indexed: [() => api().everyHit({ ns, value: typed, mode: 'contains' }), 'values and ids'],
-      textsOf: textsOfResource,
-      keyOf: toResource,
-    },
-    [tree],
-  )
+  const read = useList(() => everyResource(leavesOf(tree), { ns }), [tree], SCAN_MAX)
+  const hits = useList(() => api().everyHit({ ns, value: typed, mode: 'contains' }), [typed, tree])
+  const { filter, value } = useMemo(() => {
+    const both = [...(hits.value ?? []), ...(read.value ?? [])]
+    const known = [...new Map(both.map((row) => [toResource(row), row])).values()]
+    const parsed = parseFilter(typed, known)
+    return { filter: parsed, value: read.value && filterRows(known, parsed, textsOfMatch) }
+  }, [read.value, hits.value, typed])
+  const beyondScan = read.more && 'values and ids'
+  const resources = { value, error: read.error, more: read.more && hits.more, beyondScan }
   const { value: all = [] } = useList(
     () => everyResource(kind === 'inner' ? [tree] : [], { ns, template: true }),
     [tree],
   )
-  const templates = all.filter(matcher(typed, textsOfResource))
+  const templates = filterRows(all, parseFilter(typed, all), textsOfResource)
   const namespaces = useBranches(tree, typed)
   const hasOthers = namespaces.length + templates.length > 0
   return (
     <>
+      {value && <FilterMeaning filter={filter} isCut={read.more !== undefined} />}
       {namespaces.length > 0 && <Tree branches={namespaces} typed={typed} />}
       {!(hasOthers && resources.value?.length === 0) && <Resources rows={resources} />}
       {templates.length > 0 && (

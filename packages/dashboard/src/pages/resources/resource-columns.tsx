@@ -4,7 +4,7 @@
  * @module
  */
 
-import { faultsText, type Resource } from '@rollcall/protocol'
+import { faultsText } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import {
   ID,
@@ -17,29 +17,51 @@ import {
   STATUS,
   type TableShape,
 } from '../../model/inventory/columns.ts'
-import { propertyOf } from '../../model/inventory/rows.ts'
+import type { MachineNotes } from '../../model/inventory/machine-rows.ts'
+import { propertyOf, resourcesOf, valuesOf, type TableRow } from '../../model/inventory/rows.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { closeDialog } from '../../parts/dialog.tsx'
 import { Checkbox } from '../../parts/fields.tsx'
-import { refine, route, toResource } from '../../parts/route.ts'
+import { refine, route, to, toResource } from '../../parts/route.ts'
 import { InstancesUp, type InstanceCounts } from '../machines/instance-counts.tsx'
-import { MachineState } from '../machines/machines.tsx'
+import { StateCell } from '../machines/machine-notes.tsx'
 import { nameOf } from './resource-form.tsx'
 
 export interface ColumnContent {
   readonly title: string
   /** The text by which the column is sorted. */
-  readonly valueOf: (row: Resource) => string
-  readonly cell: (row: Resource) => ReactNode
+  readonly valueOf: (row: TableRow) => string
+  readonly cell: (row: TableRow) => ReactNode
+}
+
+/** What the page knows of machines besides their resources. */
+export interface MachineFacts {
+  readonly counts?: InstanceCounts | undefined
+  readonly notes?: MachineNotes
+}
+
+const NAMESPACE_COLUMN: ColumnContent = {
+  title: 'Namespace',
+  valueOf: (row) =>
+    resourcesOf(row)
+      .map(({ ns }) => ns)
+      .join(', '),
+  cell: (row) =>
+    resourcesOf(row).flatMap(({ ns }, at) => [
+      at > 0 && ', ',
+      <a key={ns} href={to('namespaces', { ns })}>
+        <bdi>{ns}</bdi>
+      </a>,
+    ]),
 }
 
 export function contentOf(
   column: string,
-  { type, nameProperty }: TableShape,
-  counts?: InstanceCounts,
+  shape: TableShape,
+  { counts, notes }: MachineFacts = {},
 ): ColumnContent {
-  if (column === NAME) return nameColumn(nameProperty)
-  if (column === NAMESPACE) return textColumn('Namespace', ({ ns }) => ns)
+  if (column === NAME) return nameColumn(shape)
+  if (column === NAMESPACE) return NAMESPACE_COLUMN
   if (column === ID) return textColumn('Id', ({ id }) => id)
   if (column === INSTANCES) {
     return {
@@ -53,19 +75,21 @@ export function contentOf(
     }
   }
   const name = propertyIn(column)
-  const plain = textColumn(name, (row) => propertyOf(row, name) ?? '')
-  if (type !== MACHINE || column !== STATUS) return plain
-  return { ...plain, cell: (row) => <MachineState status={plain.valueOf(row)} /> }
+  const plain = textColumn(name, (row) => valuesOf(row, name).join(', '))
+  if (shape.type !== MACHINE || column !== STATUS) return plain
+  return { ...plain, cell: (row) => <StateCell {...{ row, notes, counts }} /> }
 }
 
-function nameColumn(property: string | undefined): ColumnContent {
-  const valueOf = (row: Resource): string => (property && propertyOf(row, property)) || nameOf(row)
+function nameColumn({ nameProperty: property, isByMachine }: TableShape): ColumnContent {
+  const valueOf = (row: TableRow): string => (property && propertyOf(row, property)) || nameOf(row)
   return {
     title: property ?? 'Name',
     valueOf,
     cell: (row) => (
       <>
-        <a href={toResource(row)}>{valueOf(row)}</a>
+        <a href={isByMachine ? to('machine', { name: nameOf(row) }) : toResource(row)}>
+          {valueOf(row)}
+        </a>
         {row.incomplete && (
           <small className="reason">Incomplete: {faultsText(row.incomplete)}</small>
         )}

@@ -5,84 +5,87 @@
  * @module
  */
 
-import type { Resource, SearchMode } from '@rollcall/protocol'
 import { useMemo, useState, type ReactNode } from 'react'
 import type { BulkResult } from '../../live/bulk-write.ts'
 import { undescribed } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
-import { useVersion } from '../../live/roll.ts'
-import { useList, useRead } from '../../live/use-read.ts'
+import { useRead } from '../../live/use-read.ts'
 import type { Refusal } from '../../model/inventory/bulk-plan.ts'
 import {
   INSTANCES,
   NAME,
   shownColumns,
   sortingIn,
+  STATUS,
   widthOf,
   type TableShape,
 } from '../../model/inventory/columns.ts'
+import { rankOfMachine } from '../../model/inventory/machine-rows.ts'
 import { inNaturalOrder } from '../../model/inventory/natural-order.ts'
 import { filterRows, parseFilter } from '../../model/inventory/row-filter.ts'
 import {
   keyOfRow,
   propertyNamesOf,
-  withWrites,
-  type WrittenRow,
+  resourcesOf,
+  type TableRow,
 } from '../../model/inventory/rows.ts'
+import { byRank } from '../../model/order.ts'
+import type { Sorting } from '../../model/sorting.ts'
+import { MACHINE } from '../../model/tree.ts'
 import { openDialog } from '../../parts/dialog.tsx'
 import { route, to } from '../../parts/route.ts'
 import { useSelection } from '../../parts/selection.tsx'
 import { sortHeading } from '../../parts/sort-heading.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number } from '../../parts/text.tsx'
-import { CountGaps, useInstanceCounts, type InstanceCounts } from '../machines/instance-counts.tsx'
+import { CountGaps, useInstanceCounts } from '../machines/instance-counts.tsx'
 import { BulkActions } from './bulk-actions.tsx'
 import { Remaining } from './bulk-preview.tsx'
-import { ColumnChoice, contentOf } from './resource-columns.tsx'
+import { FilterMeaning } from './filter-meaning.tsx'
+import { ColumnChoice, contentOf, type MachineFacts } from './resource-columns.tsx'
+import { useRows, type RowQuery, type Rows } from './resource-rows.ts'
 import { Sideways } from './sideways.tsx'
 
-export interface RowQuery {
-  readonly type: string
-  readonly ns: string
-  readonly q: string
-  readonly mode: SearchMode
+interface TableQuery extends RowQuery {
+  readonly isLeaf: boolean
 }
 
-/** A longer list is read only on request, since the page reads it again after each change. */
-const FIRST_ROWS = 50_000
 const SAMPLE_ROWS = 500
+/** The order of the page Machines until the user chooses a column. */
+const BY_TROUBLE: Sorting = { column: '', direction: 'ascending' }
+/** Leaves room for the notes below a status. */
+const NOTES_SAMPLE = 'failing: a long name'
 
-/** Yields the rows that the node selects. In the mode `contains`, the caller applies the filter. */
-export function everyRow({ type, ns, q, mode }: RowQuery): AsyncIterable<Resource> {
-  return q && mode !== 'contains'
-    ? api().everyHit({ type, ns, value: q, mode })
-    : api().resources.every({ type, ns })
+export function ResourceTable(props: TableQuery): ReactNode {
+  return <RowTable {...props} rows={useRows(props)} />
 }
 
-export function ResourceTable(props: RowQuery & { readonly isLeaf: boolean }): ReactNode {
-  const { type, ns, q, mode, isLeaf } = props
+export function RowTable(props: TableQuery & { readonly rows: Rows }): ReactNode {
+  const { type, ns, q, mode, isLeaf, isByMachine } = props
+  const { list, all, notes, addWrites } = props.rows
   const typed = mode === 'contains' ? q : ''
-  const versions = [q === typed ? '' : `${mode} ${q}`, useVersion('namespaces')]
-  const list = useList(() => everyRow(props), versions, FIRST_ROWS)
   const { value: described = undescribed(type) } = useRead(() => api().types.get(type), [])
-  const [written, setWritten] = useState<readonly WrittenRow[]>([])
   const [remaining, setRemaining] = useState<readonly Refusal[]>([])
-  const all = useMemo(() => withWrites(list.value ?? [], written, ns), [list.value, written])
   const shape = useMemo(() => {
-    const names = propertyNamesOf(all)
+    const names = propertyNamesOf(all.flatMap(resourcesOf))
     const usual = ['hostname', 'name'].find((name) => names.includes(name))
-    return { type, isLeaf, names, nameProperty: described.primaryKey ?? usual }
+    return { type, isLeaf, isByMachine, names, nameProperty: described.primaryKey ?? usual }
   }, [all, isLeaf, described.primaryKey])
   const { columns: chosen, sort } = route.use().params
   const used = [...shownColumns(shape, chosen), sortingIn(sort).column]
-  const counts = useInstanceCounts(used.includes(INSTANCES))
-  const sorted = useSorted(all, shape, counts.value)
-  const rows = useMemo(() => filterRows(sorted, parseFilter(typed, shape.names)), [sorted, typed])
-  const columns = useColumns(all, shape, counts.value)
+  const counts = useInstanceCounts(
+    used.includes(INSTANCES) || (type === MACHINE && used.includes(STATUS)),
+  )
+  const facts = { counts: counts.value, notes }
+  const sorted = useSorted(all, shape, facts)
+  const filter = useMemo(() => parseFilter(typed, all), [all, typed])
+  const rows = useMemo(() => filterRows(sorted, filter, notes.textsOf), [sorted, filter, notes])
+  const columns = useColumns(all, shape, facts)
   const nameOf = contentOf(NAME, shape).valueOf
-  const selection = useSelection(rows, keyOfRow, nameOf)
+  const keyOf = isByMachine ? nameOf : keyOfRow
+  const selection = useSelection(rows, keyOf, nameOf)
   const onDone = (result: BulkResult): void => {
-    setWritten((earlier) => [...earlier, ...result.written])
+    addWrites(result.written)
     setRemaining(result.remaining)
   }
   return (
@@ -90,21 +93,25 @@ export function ResourceTable(props: RowQuery & { readonly isLeaf: boolean }): R
       <Remaining refusals={remaining} nameOf={nameOf} onClose={() => setRemaining([])} />
       {list.more && (
         <p className="notice">
-          <span>Filter, order and selection cover only the first {count(all.length, 'row')}.</span>
+          <span>
+            Conditions, order and selection cover only the first {number(list.value?.length ?? 0)}{' '}
+            resources. In the others, the filter finds only one text.
+          </span>
           <button onClick={list.more}>Read more</button>
         </p>
       )}
       {list.value && <Summary {...props} shape={shape} shown={rows.length} total={all.length} />}
+      {list.value && <FilterMeaning filter={filter} isCut={list.more !== undefined} />}
       <CountGaps {...counts} />
       <BulkActions {...{ ns, described, selection, onDone }} names={shape.names} />
       <Sideways columns={rows.length > 0 ? columns : []}>
         <Table
-          label="Resources"
+          label={isByMachine ? 'Machines' : 'Resources'}
           rows={{ value: list.value && rows, error: list.error }}
           columns={columns}
-          keyOf={keyOfRow}
+          keyOf={keyOf}
           selection={selection}
-          empty="No resource matches."
+          empty={isByMachine ? 'No machine matches.' : 'No resource matches.'}
         />
       </Sideways>
     </>
@@ -125,41 +132,57 @@ function Summary(
           {count(total, 'row')}.
         </b>{' '}
         {q && <a href={to('namespaces', { ns, q, mode })}>Search all types</a>}
-        {!q && mode === 'contains' && 'Filter by words, or by conditions such as rack=r7.'}
+        {!q &&
+          mode === 'contains' &&
+          `Filter by words, or by conditions such as rack=r7,r8.${shape.type === MACHINE ? ' You can also paste hostnames.' : ''}`}
       </span>
       <button onClick={choose}>Columns</button>
     </div>
   )
 }
 
+function useSorting({ isByMachine }: TableShape): Sorting {
+  const { sort } = route.use().params
+  return isByMachine && !sort ? BY_TROUBLE : sortingIn(sort)
+}
+
 /** Sorts by the column in the URL, and then by name. */
 function useSorted(
-  all: readonly Resource[],
+  all: readonly TableRow[],
   shape: TableShape,
-  counts: InstanceCounts | undefined,
-): readonly Resource[] {
-  const { column, direction } = sortingIn(route.use().params.sort)
+  facts: Required<MachineFacts>,
+): readonly TableRow[] {
+  const sorting = useSorting(shape)
+  const { column, direction } = sorting
   const byName = useMemo(() => inNaturalOrder(all, contentOf(NAME, shape).valueOf), [all, shape])
   return useMemo(() => {
+    if (sorting === BY_TROUBLE) return byRank(byName, (row) => rankOfMachine(row, facts.notes))
     if (column === NAME) return direction === 'ascending' ? byName : byName.toReversed()
-    return inNaturalOrder(byName, contentOf(column, shape, counts).valueOf, direction)
-  }, [byName, column, direction, column === INSTANCES && counts])
+    return inNaturalOrder(byName, contentOf(column, shape, facts).valueOf, direction)
+  }, [
+    byName,
+    column,
+    direction,
+    column === INSTANCES && facts.counts,
+    sorting === BY_TROUBLE && facts.notes,
+  ])
 }
 
 /** The widths come from a sample of all rows, so that they stay while the user filters and scrolls. */
 function useColumns(
-  all: readonly Resource[],
+  all: readonly TableRow[],
   shape: TableShape,
-  counts: InstanceCounts | undefined,
-): readonly Column<Resource>[] {
+  facts: MachineFacts,
+): readonly Column<TableRow>[] {
   const { columns, sort } = route.use().params
+  const sorting = useSorting(shape)
   return useMemo(() => {
-    const sorting = sortingIn(sort)
     const step = Math.ceil(all.length / SAMPLE_ROWS)
     const sample = all.filter((_, at) => at % step === 0)
     return shownColumns(shape, columns).map((column) => {
-      const { title, valueOf, cell } = contentOf(column, shape, counts)
+      const { title, valueOf, cell } = contentOf(column, shape, facts)
       const texts = column === INSTANCES ? [] : sample.map(valueOf)
+      if (column === STATUS && shape.type === MACHINE) texts.push(NOTES_SAMPLE)
       return {
         title: column,
         ...sortHeading(title, sorting, { column, direction: 'ascending' }),
@@ -167,5 +190,5 @@ function useColumns(
         cell,
       }
     })
-  }, [all, shape, counts, columns, sort])
+  }, [all, shape, facts.counts, facts.notes, columns, sort])
 }

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest'
+import { nameOf } from '../names.ts'
+import { byRank } from '../order.ts'
+import { group, machine, service } from '../testing/rows.ts'
+import { notesOf, rankOfMachine, rowForEachMachine } from './machine-rows.ts'
+import { filterRows, parseFilter } from './row-filter.ts'
+
+const ROWS = rowForEachMachine([
+  machine('a', 'shop/web', { ip: '10.0.0.1', status: 'online', owner: 'ann' }),
+  machine('b', 'shop/web', { status: 'dead' }),
+  machine('C', 'pool'),
+  machine('a', 'shop/db', { ip: '10.0.0.1', status: 'offline', owner: 'bob' }),
+  machine('a', 'shop/db', { ip: '10.0.0.1', status: 'offline', owner: 'bob' }),
+])
+const NOTES = notesOf(ROWS, [
+  service('orders', [
+    group('down', 2, { hostnames: ['c', 'x'] }),
+    group('held', 1, { hostnames: ['c'] }),
+  ]),
+])
+
+test('a machine in two namespaces counts once', () => {
+  expect(ROWS).toMatchObject([
+    { properties: { hostname: 'a', status: 'offline' }, copies: { length: 2 } },
+    { properties: { hostname: 'b' } },
+    { properties: { hostname: 'C' } },
+  ])
+})
+
+test('machines with failing services come first, then dead ones', () => {
+  const ranked = byRank(ROWS, (row) => rankOfMachine(row, NOTES))
+  expect(ranked.map((row) => [nameOf(row), ...NOTES.failingOn(row)])).toEqual([
+    ['C', 'orders'],
+    ['b'],
+    ['a'],
+  ])
+})
+
+test.each([
+  ['shop/db shop/web', 'a'],
+  ['10.0.0', 'a'],
+  ['Dead', 'b'],
+  ['failing', 'C'],
+  ['orders', 'C'],
+  ['owner=bob', 'a'],
+  ['owner!=bob', 'b C'],
+  ['status=online', 'C'],
+])('the filter %j finds the machines %j', (typed, hostnames) => {
+  const found = filterRows(ROWS, parseFilter(typed, ROWS), NOTES.textsOf)
+  expect(found.map(nameOf).join(' ')).toBe(hostnames)
+})
+
+test('a failure at an address counts for the only machine that has the address', () => {
+  const rows = [
+    machine('a', 'pool', { ip: '10.0.0.1,10.0.0.9' }),
+    machine('a', 'shop', { ip: '10.0.0.1' }),
+    machine('b', 'pool', { ip: '10.0.0.9,127.0.0.1' }),
+  ]
+  const hostnames = ['10.0.0.1', '10.0.0.9', '127.0.0.1']
+  const notes = notesOf(rows, [service('orders', [group('down', 3, { hostnames })])])
+  expect(rows.map(notes.failingOn)).toEqual([['orders'], ['orders'], []])
+})
+
+test('a missing agent is noted if the status hides it and the agents are known', () => {
+  const rows = ['active', 'dead', 'offline', ''].map((status) => machine('a', 'pool', { status }))
+  rows.push(machine('B', 'pool', { status: 'active' }))
+  expect(rows.filter(notesOf(rows, [], new Set(['b'])).lacksAgent)).toEqual([rows[0]])
+  expect(rows.filter(notesOf(rows, []).lacksAgent)).toEqual([])
+})
