@@ -30,6 +30,8 @@ const VERBS: Readonly<Record<string, string>> = {
 /** Shorter words occur in random ids by chance. */
 const ID_PART_MIN_LENGTH = 8
 const NAMED_VALUES_MAX = 5
+/** More words were pasted, and searching all rows for each of them would be slow. */
+const PLAIN_WORDS_MAX = 20
 
 /**
  * Parses a filter. A term is a condition only if it starts with a property of one of the `rows`. So
@@ -83,8 +85,8 @@ function startOfCondition(
 }
 
 /**
- * Returns the words as a list of hostnames, if two of them are hostnames, or if one is and no row
- * has any of the others.
+ * Returns the words as a list of hostnames, if two of them are hostnames, or if one is and the
+ * others are many or occur in no row.
  */
 function hostnamesIn(words: readonly string[], rows: readonly TableRow[]): string[] | undefined {
   const listed = [...new Set(words.flatMap((word) => word.match(/[^,，;]+/g) ?? []))]
@@ -92,7 +94,8 @@ function hostnamesIn(words: readonly string[], rows: readonly TableRow[]): strin
   const isHostname = storedIn(rows, HOSTNAME)
   const others = listed.filter((word) => !isHostname(word)).map((word) => word.toLowerCase())
   const found = listed.length - others.length
-  if (found !== 1) return found > 1 ? listed : undefined
+  if (found === 0) return undefined
+  if (found > 1 || listed.length > PLAIN_WORDS_MAX) return listed
   const hasOther = (row: TableRow): boolean => others.some(finderIn(row, []))
   return rows.some(hasOther) ? undefined : listed
 }

@@ -32,14 +32,14 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
         </>
       }
     >
-      <div className="actions">
+      <div className="actions machine-tools">
         <Filter label="Filter machines" />
+        <CommandCard title="With the agent">
+          <p>The agent registers its machine, and the services that listen there.</p>
+          <Command verb="agent" />
+        </CommandCard>
       </div>
       <RowTable {...query} rows={rows} isLeaf={false} />
-      <CommandCard title="With the agent">
-        <p>The agent registers its machine, and the services that listen there.</p>
-        <Command verb="agent" />
-      </CommandCard>
     </Page>
   )
 }

@@ -46,6 +46,7 @@ export function UndoForm({ id }: { readonly id: string }): ReactNode {
       effect="This reverses the whole change. Resources return with their ids, and later edits stay."
       warning={plan?.change.hasGap ? 'The history lacks some edits, so they stay.' : undefined}
       run={run}
+      isStoppable
       progress={<Progress>{number(done)} written. Closing this dialog stops the undo.</Progress>}
     >
       <Failure error={error} />
