@@ -1,6 +1,7 @@
 import { hasCode, newChangeId, present, RegistryError } from '@rollcall/protocol'
 import type { ImportOptions } from '../import/plan.ts'
-import type { UndoClient, UndoPlan } from './plan-undo.ts'
+import type { UndoPlan } from './plan-undo.ts'
+import type { UndoClient } from './reads.ts'
 
 /**
  * Writes the plan batch by batch, and returns the id of this change. If a batch fails, the earlier

@@ -5,21 +5,13 @@
  * @module
  */
 
-import type { RollcallClient } from '@rollcall/client/browser'
-import {
-  LIMITS,
-  present,
-  type Resource,
-  type ResourceChange,
-  type ResourceEdit,
-} from '@rollcall/protocol'
+import { present, type ResourceChange, type ResourceEdit } from '@rollcall/protocol'
 import { batchesOf } from '../import/batches.ts'
 import { checkBatches } from '../import/check.ts'
-import type { ImportClient, ImportOptions, ImportProblem, ImportStep } from '../import/plan.ts'
-import { MACHINE, propertyOf } from '../import/properties.ts'
+import type { ImportOptions, ImportProblem, ImportStep } from '../import/plan.ts'
+import { propertyOf } from '../import/properties.ts'
+import { readChange, readPresentRows, type UndoClient } from './reads.ts'
 import { reverseEdits, valueIn, type Reversal, type UndoConflict } from './reverse.ts'
-
-export type UndoClient = ImportClient & Pick<RollcallClient, 'search'>
 
 interface List {
   readonly type: string
@@ -41,11 +33,9 @@ export interface UndoPlan {
 
 interface Planning extends List, ImportOptions {
   readonly client: UndoClient
+  readonly change: string
   readonly primaryKey: string | undefined
 }
-
-/** With more edits, it is faster to read all resources of the type. */
-const LOOK_UPS_MAX = 50
 
 /** Reads the change and the present resources, and writes nothing. Throws `resource_not_found`. */
 export async function planUndo(
@@ -63,7 +53,9 @@ export async function planUndo(
   for (const edits of lists.values()) {
     const { type, template = false } = edits[0] as ResourceEdit
     const primaryKey = (await client.types.get(type))?.primaryKey ?? undefined
-    plans.push(await planList(edits, { ...options, client, type, template, primaryKey }))
+    plans.push(
+      await planList(edits, { ...options, client, change: id, type, template, primaryKey }),
+    )
   }
   return {
     change,
@@ -73,29 +65,12 @@ export async function planUndo(
   }
 }
 
-/** Reads a change with all its edits. Throws `resource_not_found`. */
-export async function readChange(
-  client: Pick<UndoClient, 'resources'>,
-  id: string,
-  { onProgress, signal }: ImportOptions = {},
-): Promise<ResourceChange> {
-  const edits: ResourceEdit[] = []
-  for (let cursor: string | undefined; ;) {
-    const query = { limit: LIMITS.pageMax, ...present({ cursor, signal }) }
-    const { change, next } = await client.resources.change(id, query)
-    edits.push(...change.edits)
-    if (next === null) return { ...change, edits }
-    onProgress?.({ phase: 'reading', done: edits.length, total: undefined })
-    cursor = next
-  }
-}
-
 async function planList(
   edits: readonly ResourceEdit[],
   planning: Planning,
 ): Promise<Omit<UndoPlan, 'change'>> {
   const { type, template, primaryKey } = planning
-  const reversed = reverseEdits(edits, await presentRows(edits, planning))
+  const reversed = reverseEdits(edits, await readPresentRows(edits, planning))
   const conflicts = [...reversed.conflicts]
   let reversals = reversed.reversals
   // Without a refused write, another one may lack its primary key, so the check is repeated.
@@ -140,29 +115,6 @@ async function missingPlaces(
     problems.push({ rows, message: `The namespace "${path}" does not exist; create it first.` })
   }
   return problems
-}
-
-async function presentRows(
-  edits: readonly ResourceEdit[],
-  planning: Planning,
-): Promise<Resource[]> {
-  const { client, type, template, signal } = planning
-  const read = present({ signal })
-  const rows = new Map<string, Resource>()
-  const add = (row: Resource): unknown => rows.set(`${row.id} ${row.ns}`, row)
-  if (!template && edits.length > LOOK_UPS_MAX) {
-    for await (const row of client.resources.every({ type, ...read })) add(row)
-    return [...rows.values()]
-  }
-  for (const id of new Set(edits.map((edit) => edit.id)))
-    for (const row of await client.resources.rows({ type, id, template }, read)) add(row)
-  const hostnames = edits.flatMap(({ action, key }) =>
-    type === MACHINE && action === 'delete' && key !== undefined ? [key, key.toLowerCase()] : [],
-  )
-  for (const value of template ? [] : new Set(hostnames))
-    for (const row of (await client.search({ type, key: 'hostname', value, ...read })).hits)
-      add(row)
-  return [...rows.values()]
 }
 
 /** A rename is a delete and an add, so that two resources can swap their primary keys. */

@@ -28,9 +28,12 @@ const SET = edit('update', { rack: 'r1', owner: null }, { rack: 'r2', owner: 'an
 const MOVE = { ...edit('move', {}, {}), from: 'b' }
 const DELETE = edit('delete', { ...WEB, ip: '1' }, {})
 
-/** Each row of the result is `NAMESPACE NAME=VALUE…`, without the hostname. */
+/**
+ * A later change has moved the id 1 to `c`. Each row of the result is `NAMESPACE NAME=VALUE…`, without
+ * the hostname.
+ */
 function undo(edits: readonly ResourceEdit[], rows: readonly Resource[]) {
-  const { reversals, conflicts } = reverseEdits(edits, rows)
+  const { reversals, conflicts } = reverseEdits(edits, { rows, movedTo: new Set(['1 c']) })
   const texts = reversals.flatMap(({ wanted, replaced }) => {
     if (!wanted) return []
     const { hostname: _, ...properties } = wanted.properties
@@ -61,10 +64,17 @@ test.each<[string, ResourceEdit[], Resource[], string[]]>([
     [row('a', { ...WEB, owner: 'ann' })],
     ['a owner=ann', 'Its "owner", "rack" have been changed since.'],
   ],
-  ['an add that was moved', [ADD], [row('b', WEB)], ['b', 'It has been moved to b since.']],
+  ['an add that was moved', [ADD], [row('c', WEB)], ['c', 'It has been moved to c since.']],
+  ['an add that is undone, whose id is elsewhere too', [ADD], [row('b', WEB)], ['b']],
   ['an update', [SET], [row('a', { rack: 'r2', owner: 'ann', os: 'bsd' })], ['a os=bsd rack=r1']],
   ['an update that is undone', [SET], [row('a', { rack: 'r1' })], ['a rack=r1']],
-  ['an update of a row that was moved', [SET], [row('b', { rack: 'r2' })], ['b rack=r1']],
+  ['an update of a row that was moved', [SET], [row('c', { rack: 'r2' })], ['c rack=r1']],
+  [
+    'an update of a deleted row, whose id is elsewhere too',
+    [SET],
+    [row('b', { rack: 'r2' })],
+    ['b rack=r2', 'It has been deleted since.'],
+  ],
   [
     'an update that was overwritten in part',
     [SET],
@@ -100,7 +110,25 @@ test.each<[string, ResourceEdit[], Resource[], string[]]>([
     ['a', 'You may not read the other namespace of its move.'],
   ],
   ['a delete', [DELETE], [], ['a ip=1']],
-  ['a delete that is undone', [DELETE], [row('a', { ip: '2' })], ['a ip=2']],
+  ['a delete that is undone', [DELETE], [row('a', { ...WEB, ip: '1' })], ['a ip=1']],
+  [
+    'a delete whose id has other values',
+    [DELETE],
+    [row('a', { ...WEB, ip: '2' })],
+    ['a ip=2', 'It exists again, with other values.'],
+  ],
+  [
+    'a delete that was undone and moved',
+    [DELETE],
+    [row('c', WEB)],
+    ['c', 'It exists again, in c.'],
+  ],
+  [
+    'a delete beside another spelling',
+    [DELETE],
+    [row('a', { hostname: 'WEB' }, '2')],
+    ['Another machine with this hostname already exists; delete it first.'],
+  ],
   ['a delete from one of two namespaces', [DELETE], [row('b', {})], ['b', 'a ip=1']],
   [
     'a delete and a later add of its id',

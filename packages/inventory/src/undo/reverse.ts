@@ -40,15 +40,27 @@ const REGISTERED: ReadonlySet<string> = new Set(['hostname', 'ip', 'sn', ...MAIN
 /** The values of `status` that the node writes. */
 const OBSERVED: ReadonlySet<string | null> = new Set([null, 'online', 'dead'])
 
-/**
- * `edits` are of one type, oldest first. `rows` must include those with the id of an edit, and the
- * machines with the hostname of a deleted one.
- */
-export function reverseEdits(
-  edits: readonly ResourceEdit[],
-  rows: readonly Resource[],
-): ReversedEdits {
-  const copy = new WorkingCopy(edits, rows)
+/** The stored resources that an undo concerns. */
+export interface PresentRows {
+  /** Must include those with the id of an edit, and those with the `uniqueNameOf` a deleted one. */
+  readonly rows: readonly Resource[]
+  /** The `placeOf` each row that a later change has moved there. */
+  readonly movedTo: ReadonlySet<string>
+}
+
+export function placeOf({ id, ns }: Pick<ResourceEdit, 'id' | 'ns'>): string {
+  return `${id} ${ns}`
+}
+
+/** Returns the property that must be unique in a namespace, although the node accepts a duplicate. */
+export function uniqueNameOf(type: string): string | undefined {
+  if (type === MACHINE) return 'hostname'
+  return type === 'lodastack-group' || type === 'lodastack-user' ? 'name' : undefined
+}
+
+/** `edits` are of one type, oldest first. */
+export function reverseEdits(edits: readonly ResourceEdit[], present: PresentRows): ReversedEdits {
+  const copy = new WorkingCopy(edits, present)
   const conflicts: UndoConflict[] = []
   for (const edit of edits.toReversed()) {
     const { type, id, key: name = id, ns } = edit
@@ -56,18 +68,21 @@ export function reverseEdits(
     if (reason !== undefined) conflicts.push({ type, name, ns, reason })
   }
   const { reversals } = copy
-  if (edits[0]?.type === MACHINE) replaceRegistered(reversals, rows)
-  return { reversals, conflicts: conflicts.reverse() }
+  const type = edits[0]?.type ?? ''
+  if (type === MACHINE) replaceRegistered(reversals, present.rows)
+  return {
+    reversals,
+    conflicts: [...conflicts.reverse(), ...dropNamesakes(type, reversals, present.rows)],
+  }
 }
 
 class WorkingCopy {
   readonly #byId = new Map<string, Reversal[]>()
-  /** The places that the edits name, as `ID NAMESPACE`. */
-  readonly #edited = new Set<string>()
+  readonly #movedTo: ReadonlySet<string>
 
-  constructor(edits: readonly ResourceEdit[], rows: readonly Resource[]) {
+  constructor(edits: readonly ResourceEdit[], { rows, movedTo }: PresentRows) {
     const names = new Map(edits.map(({ id, key = id }) => [id, key]))
-    for (const { id, ns } of edits) this.#edited.add(`${id} ${ns}`)
+    this.#movedTo = movedTo
     for (const stored of rows) {
       const name = names.get(stored.id)
       if (name !== undefined) this.#add(stored.id, { name, stored, wanted: stored })
@@ -85,10 +100,12 @@ class WorkingCopy {
     const rows = (this.#byId.get(id) ?? []).filter(({ wanted }) => wanted)
     const at = (path: string | undefined) => rows.find(({ wanted }) => wanted?.ns === path)
     const here = at(ns)
-    // One id may be in several namespaces, but only one that the change has not edited is a move.
-    const others = rows.filter(({ wanted }) => !this.#edited.has(`${id} ${wanted?.ns}`))
-    const moved = others.length === 1 ? others[0] : undefined
-    if (action === 'delete') return here ? undefined : this.#restore(edit, ns)
+    // One id may be in several namespaces, so only the history tells that a row has moved.
+    const moved = rows.find(({ stored }) => stored && this.#movedTo.has(placeOf(stored)))
+    if (action === 'delete') {
+      const again = here ?? moved
+      return again ? existsText(again, edit) : this.#restore(edit, ns)
+    }
     if (action === 'add') return here ? remove(here, edit) : moved && movedText(moved)
     const found = here ?? at(from) ?? moved
     if (!found?.wanted) return 'It has been deleted since.'
@@ -128,6 +145,17 @@ function remove(reversal: Reversal, edit: ResourceEdit): string | undefined {
   return undefined
 }
 
+/** Returns undefined if the row is as it was before its delete, as after an earlier undo. */
+function existsText({ wanted }: Reversal, edit: ResourceEdit): string | undefined {
+  const { properties = {}, ns } = wanted ?? {}
+  const restored = { ...edit, after: edit.before }
+  const isSame = Object.keys({ ...properties, ...edit.before }).every(
+    (name) => isAsWritten(properties, restored, name) || (name === 'ip' && edit.ipFromAgent),
+  )
+  if (ns !== edit.ns) return `It exists again, in ${ns}.`
+  return isSame ? undefined : 'It exists again, with other values.'
+}
+
 function revert(reversal: Reversal, row: Row, edit: ResourceEdit): string | undefined {
   const due = Object.entries(edit.before).filter(
     ([name, old]) => valueIn(row.properties, name) !== old,
@@ -152,24 +180,48 @@ function isAsWritten(properties: Properties, { type, after }: ResourceEdit, name
  */
 function replaceRegistered(reversals: readonly Reversal[], rows: readonly Resource[]): void {
   const edited = new Set(reversals.map(({ stored }) => stored))
-  const placeOf = (ns: string, { properties }: Row): string =>
-    `${ns} ${propertyOf(properties, 'hostname')?.toLowerCase()}`
   const registered = new Map(
     rows
       .filter((row) => !edited.has(row) && isAsRegistered(row))
-      .map((row) => [placeOf(row.ns, row), row]),
+      .map((row) => [slotOf(MACHINE, row), row]),
   )
   for (const reversal of reversals) {
     const { stored, wanted, ipFromAgent } = reversal
     if (stored || !wanted) continue
-    const row = registered.get(placeOf(wanted.ns, wanted)) ?? registered.get(placeOf(POOL, wanted))
+    const row =
+      registered.get(slotOf(MACHINE, wanted)) ??
+      registered.get(slotOf(MACHINE, { ...wanted, ns: POOL }))
     if (!row) continue
-    registered.delete(placeOf(row.ns, row))
+    registered.delete(slotOf(MACHINE, row))
     reversal.replaced = row
     const { ip } = row.properties
     if (ipFromAgent === true && ip !== undefined)
       reversal.wanted = { ...wanted, properties: { ...wanted.properties, ip } }
   }
+}
+
+/** Restores no row beside a newer one with the same name in any letter case. */
+function dropNamesakes(
+  type: string,
+  reversals: readonly Reversal[],
+  rows: readonly Resource[],
+): UndoConflict[] {
+  const property = uniqueNameOf(type)
+  if (property === undefined) return []
+  const known = new Set(reversals.flatMap(({ stored, replaced }) => [stored, replaced]))
+  const taken = new Set(rows.filter((row) => !known.has(row)).map((row) => slotOf(type, row)))
+  const reason = `Another ${type} with this ${property} already exists; delete it first.`
+  return reversals.flatMap((reversal) => {
+    const { name, stored, wanted } = reversal
+    if (stored || !wanted || !taken.has(slotOf(type, wanted))) return []
+    reversal.wanted = undefined
+    reversal.replaced = undefined
+    return [{ type, name, ns: wanted.ns, reason }]
+  })
+}
+
+function slotOf(type: string, { ns, properties }: Row): string {
+  return `${ns} ${propertyOf(properties, uniqueNameOf(type))?.toLowerCase()}`
 }
 
 function isAsRegistered({ properties }: Resource): boolean {

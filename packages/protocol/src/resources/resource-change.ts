@@ -29,7 +29,7 @@ export const ResourceEdit = Type.Object(
     key: Optional.String('The primary key, such as a hostname. Absent if the type has none.'),
     ns: nullable(Type.String(), {
       description:
-        'The present path of the namespace, or its last path if it was deleted. Null for a move to a namespace that the caller may not read.',
+        'The present path of the namespace. A deleted one counts as a child of its last parent. Null for a move to a namespace that the caller may not read.',
     }),
     from: Type.Optional(
       nullable(Type.String(), {

@@ -190,3 +190,35 @@ test('a team sees and undoes its part of a change, and leaves the row in the poo
   ])
   expect((await run('pay', `resource purge ${text.slice(0, 12)}`)).err.join()).toContain('may not')
 })
+
+test('follows a resource that has moved, and leaves another one with its id alone', async () => {
+  await using r = await withShop()
+  await r.put('note', 'id,ns,size|moved,db,1|twin,db,1|twin,web,2')
+  await r.put('note --ns db --update', 'id,size|moved,2|twin,2')
+  const change = await r.last()
+  await r.line('resource move note moved --from db --to web')
+  await r.line('resource delete note twin --ns db')
+
+  const { out } = await r.line(`resource undo ${change} --yes`)
+
+  expect(out.slice(0, 2)).toEqual([
+    'changed note moved in web: size "2" -> "1"',
+    'conflict: note twin in db: It has been deleted since.',
+  ])
+})
+
+test('restores no second group of lodastack with the same name', async () => {
+  await using r = await withShop()
+  await r.line('resource add lodastack-group name=op members=ann --ns db')
+  await r.line('ns delete db')
+  const change = await r.last()
+  await r.line('ns create db')
+  await r.line('resource add lodastack-group name=op members=zed --ns db')
+
+  const { out } = await r.line(`resource undo ${change} --yes`)
+
+  expect(out).toEqual([
+    expect.stringMatching(/^conflict: lodastack-group op in db/),
+    'Nothing can be undone.',
+  ])
+})

@@ -85,7 +85,10 @@ async function showHistory(read: Read<HistoryFlags>, type?: string, name?: strin
     changes.push(...page.changes)
     cursor = page.next
   }
-  print({ changes }, () => (changes.length > 0 ? changes.flatMap(changeLines) : ['No changes.']))
+  const hint = type !== undefined && name === undefined ? ` of the type "${type}"` : ''
+  print({ changes }, () =>
+    changes.length > 0 ? changes.flatMap(changeLines) : [`No changes${hint}.`],
+  )
 }
 
 async function runUndo(call: Call<{ readonly yes?: true }>, id: string): Promise<void> {
@@ -103,6 +106,7 @@ async function runUndo(call: Call<{ readonly yes?: true }>, id: string): Promise
 }
 
 function undoLines({ edits, conflicts }: UndoPlan, change: string | undefined): string[] {
+  const nothing = conflicts.length > 0 ? 'Nothing can be undone.' : 'There is nothing to undo.'
   const more = edits.length - PREVIEWED_EDITS
   const count = countText(edits.length, 'edit')
   const result =
@@ -115,6 +119,6 @@ function undoLines({ edits, conflicts }: UndoPlan, change: string | undefined): 
       .map((edit) => editLine(edit, change === undefined ? 'planned' : 'done')),
     ...(more > 0 ? [`${more} more; --json lists all`] : []),
     ...conflicts.map(conflictLine),
-    edits.length > 0 ? result : 'There is nothing to undo.',
+    edits.length > 0 ? result : nothing,
   ]
 }

@@ -173,7 +173,8 @@ async function deleteNamespace(
       ],
     }
     const lists = [resources, templates].flatMap((table) => deletedLists(table, node.id))
-    const revision = await recorder.commit(commit, { author, lists })
+    const deleted = { id: node.id, parent: node.parent, name: node.name }
+    const revision = await recorder.commit(commit, { author, lists, deleted })
     if (revision instanceof Lost) return revision
     return { revision, isBehind: !(await core.waitForView(revision)) }
   })

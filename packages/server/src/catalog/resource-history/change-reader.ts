@@ -8,6 +8,7 @@
 import { getOrAdd } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
+import type { ViewTables } from '../view/tables.ts'
 import type { EditCount, ResourceChange, ResourceEdit } from './changes.ts'
 import {
   editsIn,
@@ -136,12 +137,29 @@ export class ChangeReader {
     return { ...kind, ns, ...(from !== undefined && { from }) }
   }
 
-  #pathOf({ id, path: last }: Place): string | null {
-    const { namespaces } = this.#core.tables
-    const node = namespaces.get(id)
-    const path = node ? namespaces.place(node).path : last
-    return this.#filter.among?.(path) === false ? null : path
+  /** If the history lacks the delete of a namespace, only readers of all namespaces see its edits. */
+  #pathOf({ id, path: earlier }: Place): string | null {
+    const { among } = this.#filter
+    const path = lastPathOf(this.#core.tables, id)
+    if (path === undefined) return among ? null : earlier
+    return among?.(path) === false ? null : path
   }
+}
+
+/** Returns the path of a namespace. A deleted one follows its last parent. */
+function lastPathOf({ namespaces, resourceHistory }: ViewTables, nsId: string): string | undefined {
+  const names: string[] = []
+  const visited = new Set<string>()
+  for (let id = nsId; !visited.has(id);) {
+    visited.add(id)
+    const node = namespaces.get(id)
+    if (node) return [namespaces.path(node), ...names].filter((name) => name !== '').join('/')
+    const deleted = resourceHistory.deleted(id)
+    if (!deleted) break
+    names.unshift(deleted.name)
+    id = deleted.parent
+  }
+  return undefined
 }
 
 /** Of a move, the caller sees the values in the namespaces that it may read. */

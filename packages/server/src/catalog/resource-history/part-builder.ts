@@ -6,7 +6,7 @@
 
 import { getOrAdd, type Steps } from '@rollcall/runtime'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
-import { MACHINE } from '../resource-types/known-types.ts'
+import { MACHINE, OWN_TYPES } from '../resource-types/known-types.ts'
 import type { DraftRow } from '../resources/row-draft.ts'
 import type { ViewTables } from '../view/tables.ts'
 import type { Action } from './changes.ts'
@@ -32,6 +32,8 @@ export interface PartOptions {
   readonly maxBytes: number
 }
 
+/** These types have no primary key, but their records have unique names. */
+const NAMED_TYPES: ReadonlySet<string> = new Set([OWN_TYPES.user, OWN_TYPES.group])
 /** A part ends after this much JSON, which takes about two milliseconds to deflate or to parse. */
 const PART_CHARACTERS = 128 * 1_024
 /** Long enough to make the work look at the clock. */
@@ -79,7 +81,9 @@ class PartBuilder {
   add(list: EditedList, edit: RowEdit, difference: Difference): void {
     const { before, after } = edit
     const row = (after ?? before) as DraftRow
-    const { primaryKey } = this.#tables.types.get(list.type)
+    const { primaryKey = NAMED_TYPES.has(list.type) ? 'name' : undefined } = this.#tables.types.get(
+      list.type,
+    )
     const keyOf = (one: DraftRow = row): string | undefined =>
       primaryKey === undefined ? undefined : (valueOf(one, primaryKey) ?? undefined)
     const [key, oldKey] = [keyOf(), keyOf(before)]

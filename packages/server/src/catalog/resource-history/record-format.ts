@@ -35,11 +35,15 @@ export const RecordHead = Type.Object({
       user: Type.Optional(Type.String()),
     }),
   ),
-  parts: Type.Integer({ minimum: 1 }),
+  parts: Type.Integer({ minimum: 0 }),
+  /** The namespace that the transaction has deleted. Its last place decides who reads its history. */
+  deleted: Type.Optional(
+    Type.Object({ id: Type.String(), parent: Type.String(), name: Type.String() }),
+  ),
 })
 export type RecordHead = Static<typeof RecordHead>
 
-/** A namespace, with the path that applies once it is deleted. */
+/** A namespace, with its path at the time of the edit. */
 const Place = Type.Object({ id: Type.String(), path: Type.String() })
 export type Place = Static<typeof Place>
 

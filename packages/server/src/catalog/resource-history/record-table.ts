@@ -30,6 +30,7 @@ const RECORD_BYTES = 1_024
 export class RecordTable implements Reducer {
   readonly #records = new Map<string, StoredRecord>()
   readonly #changes = new Map<string, ConfirmedRecord[]>()
+  readonly #deleted = new Map<string, RecordHead['deleted']>()
   #bytes = 0
 
   /** The size of all records, as the limit counts it. */
@@ -49,6 +50,11 @@ export class RecordTable implements Reducer {
   /** Returns the records of a change, oldest first. */
   of(change: string): readonly ConfirmedRecord[] {
     return this.#changes.get(change) ?? []
+  }
+
+  /** Returns the last place of a deleted namespace. */
+  deleted(nsId: string): RecordHead['deleted'] {
+    return this.#deleted.get(nsId)
   }
 
   put({ key, value }: KeyValue): void {
@@ -80,7 +86,8 @@ export class RecordTable implements Reducer {
   }
 
   #setHead(record: StoredRecord, head: RecordHead | undefined): void {
-    const { change } = record.head ?? {}
+    const { change, deleted } = record.head ?? {}
+    if (deleted && this.#deleted.get(deleted.id) === deleted) this.#deleted.delete(deleted.id)
     if (change !== undefined) {
       const records: StoredRecord[] = this.#changes.get(change) ?? []
       records.splice(records.indexOf(record), 1)
@@ -88,6 +95,7 @@ export class RecordTable implements Reducer {
     }
     record.head = head
     if (!head) return
+    if (head.deleted) this.#deleted.set(head.deleted.id, head.deleted)
     const records: StoredRecord[] = getOrAdd(this.#changes, head.change, () => [])
     const earlier = countOfFirst(records, (one) => compareRecords(one, record) < 0)
     records.splice(earlier, 0, record)

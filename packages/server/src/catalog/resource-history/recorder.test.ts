@@ -158,6 +158,15 @@ describe('the history refuses no write', () => {
     expect(await t.storedKeys()).toEqual([])
   })
 
+  test('and keeps nothing of one that the engine refuses', async () => {
+    await using t = await setUp()
+    refuse(t, 'limit_exceeded', ({ compares }) => compares.length > 0)
+
+    await expect(t.add('web-1')).rejects.toMatchObject({ code: 'limit_exceeded' })
+
+    expect(await t.storedKeys()).toEqual([])
+  })
+
   test('that leaves no room for the head', async () => {
     await using t = await setUp()
     const hasFamily = ({ then }: Commit, family: string) =>

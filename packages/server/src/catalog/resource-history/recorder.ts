@@ -15,7 +15,7 @@ import type { VersionAuthor } from '../history/history-record.ts'
 import { putRecord } from '../json-record.ts'
 import { buildParts, type EditedList } from './part-builder.ts'
 import { drawChangeId, drawRecordId, HEAD, recordKey, type RecordHead } from './record-format.ts'
-import type { Retention } from './retention.ts'
+import { deleteKeys, type Retention } from './retention.ts'
 
 /** The client that makes a change. */
 export interface ChangeAuthor extends VersionAuthor {
@@ -24,13 +24,15 @@ export interface ChangeAuthor extends VersionAuthor {
 }
 
 export interface RecordedWrite {
+  /** The namespace that the write deletes. */
+  readonly deleted?: RecordHead['deleted']
   /** Undefined for a write of the node itself. */
   readonly author: ChangeAuthor | undefined
   readonly lists: readonly EditedList[]
 }
 
 interface RecordWrites {
-  readonly parts: readonly Operation[]
+  readonly parts: readonly Extract<Operation, { kind: 'put' }>[]
   readonly head: Operation
 }
 
@@ -49,33 +51,52 @@ export class Recorder {
   }
 
   /** As `commitOrLose`. It may pause before the commit, so the compares must be complete. */
-  async commit(commit: Commit, { author, lists }: RecordedWrite): Promise<number | Lost> {
+  async commit(commit: Commit, { author, lists, deleted }: RecordedWrite): Promise<number | Lost> {
     const core = this.#core
     const { clock, random } = core.options
     const maxBytes = this.#retention.limits.maxBytes * RECORD_MAX_SHARE
     if (maxBytes === 0) return commitOrLose(core, commit)
     const options = { tables: core.tables, isOfNode: !author, maxBytes }
     const values = await stepwise(clock, buildParts(lists, options))
-    if (values?.length === 0) return commitOrLose(core, commit)
+    if (values?.length === 0 && !deleted) return commitOrLose(core, commit)
     const id = drawRecordId(clock.wallMs(), random)
+    const head = { ...this.#headOf(author, values?.length ?? 1), ...(deleted && { deleted }) }
     this.#retention.check()
     return this.#commitWith(commit, {
       parts: (values ?? []).map((value, at) => ({ kind: 'put', key: recordKey(id, at), value })),
-      head: putRecord(recordKey(id, HEAD), this.#headOf(author, values?.length ?? 1)),
+      head: putRecord(recordKey(id, HEAD), head),
     })
   }
 
-  /** If the record does not fit, its parts go ahead. As a last resort, its head follows. */
+  /** If the record does not fit, its parts go ahead. They are deleted again unless the write succeeds. */
   async #commitWith(commit: Commit, { parts, head }: RecordWrites): Promise<number | Lost> {
     const inOne = await this.#attempt(commit, [...parts, head])
     if (!(inOne instanceof RegistryError)) return inOne
     checkCommit(commit)
     // On a full engine, the parts could take the room that the write needs.
-    if (inOne.code !== 'engine_full') {
-      await this.#store(parts)
+    if (inOne.code === 'engine_full') return this.#commitBefore(commit, head)
+    await this.#store(parts)
+    let isInVain = true
+    try {
       const confirmed = await this.#attempt(commit, [head])
-      if (!(confirmed instanceof RegistryError)) return confirmed
+      const revision =
+        confirmed instanceof RegistryError ? await this.#commitBefore(commit, head) : confirmed
+      isInVain = revision instanceof Lost
+      return revision
+    } catch (error) {
+      isInVain = !hasCode(error, 'outcome_unknown')
+      throw error
+    } finally {
+      if (isInVain)
+        await deleteKeys(
+          this.#core,
+          parts.map(({ key }) => key),
+        ).catch(unlessBug)
     }
+  }
+
+  /** The last resort: the head follows the write. */
+  async #commitBefore(commit: Commit, head: Operation): Promise<number | Lost> {
     const revision = await commitOrLose(this.#core, commit)
     if (!(revision instanceof Lost)) await this.#store([head])
     return revision

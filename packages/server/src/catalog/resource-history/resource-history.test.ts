@@ -139,6 +139,36 @@ describe('a reader of one namespace', () => {
     expect(await t.list({ ...only('b'), name: 'old' })).toEqual([])
   })
 
+  test('follows a deleted namespace to its last parent', async () => {
+    await using t = await setUp()
+    const { namespaces } = t.catalog
+    await namespaces.create('', { name: 'shop', kind: 'inner' })
+    await t.add('web-1')
+    await t.resources.delete({ type, id: 'id-web-1' })
+    await namespaces.change('a', { parent: 'shop' })
+    await namespaces.delete('shop/a')
+    await namespaces.change('shop', { name: 'store' })
+    await namespaces.delete('store')
+
+    expect(await t.list(only('a'))).toEqual([])
+    expect(await t.list(only('store/a'))).toHaveLength(2)
+    expect(await t.list()).toHaveLength(2)
+  })
+
+  test('does not see a namespace whose delete the history lacks', async () => {
+    await using t = await setUp()
+    await t.add('web-1')
+    await t.resources.delete({ type, id: 'id-web-1' })
+    const before = await t.storedKeys()
+    await t.catalog.namespaces.delete('a')
+    const keys = (await t.storedKeys()).filter((key) => !before.includes(key))
+    await t.engine.commit({ compares: [], then: keys.map((key) => ({ kind: 'delete', key })) })
+    await t.clock.advance(0)
+
+    expect(await t.list(only('a'))).toEqual([])
+    expect(await t.texts({ ns: 'a' })).toHaveLength(2)
+  })
+
   test('loses the history with the namespace, and gets none with its old path', async () => {
     await using t = await setUp()
     await t.add('web-1')

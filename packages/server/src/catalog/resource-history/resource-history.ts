@@ -95,8 +95,9 @@ export class ResourceHistory {
       yield* reader.survey()
       if (!reader.mayHaveEdits && !showsGaps) continue
       const page = yield* awaited(pageOf(reader.edits(), LISTED_EDITS))
-      if (page.edits.length === 0 && !showsGaps) continue
-      changes.push({ ...reader.summary(), edits: page.edits })
+      const summary = reader.summary()
+      if (page.edits.length === 0 && !(showsGaps && summary.hasGap)) continue
+      changes.push({ ...summary, edits: page.edits })
       characters += page.characters
       next = `${last.head.after} ${last.id}`
     }

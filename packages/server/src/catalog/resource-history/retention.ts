@@ -76,9 +76,11 @@ function surplusOf(
     nowMs - timeOf(id) > (head ? maxAgeMs : UNCONFIRMED_MS)
   const records = [...table.records()]
   const surplus = records.filter(isExpired)
-  let bytes = surplus.reduce((left, record) => left - bytesOf(record), table.bytes)
+  // Parts without a head may belong to a write that fails, so they displace no record.
+  const kept = records.filter((record) => record.head && !isExpired(record))
+  let bytes = kept.reduce((sum, record) => sum + bytesOf(record), 0)
   if (bytes <= maxBytes) return surplus
-  for (const record of records.filter((one) => one.head && !isExpired(one)).sort(compareRecords)) {
+  for (const record of kept.sort(compareRecords)) {
     if (bytes <= maxBytes * TRIMMED_SHARE) break
     surplus.push(record)
     bytes -= bytesOf(record)
