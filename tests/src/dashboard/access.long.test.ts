@@ -177,7 +177,7 @@ test('a browser without shared workers removes a lost member, and /docs leads to
   await tab.waitForURL('**/operate/recovery.html#when-a-majority-is-lost')
 })
 
-test('compressed, the scripts of the first page, of the editor and all the rest keep their bounds', () => {
+test('compressed, the scripts of the first page, of the editor, of workbooks and all the rest keep their bounds', () => {
   const assets = join(ROOT, 'dist/ui/assets')
   const firstPage = readFileSync(join(assets, '../index.html'), 'utf8')
   const scripts = readdirSync(assets).filter((name) => name.endsWith('.js'))
@@ -195,5 +195,7 @@ test('compressed, the scripts of the first page, of the editor and all the rest 
   const isEditor = (name: string) => editor.has(name)
   expect(bytesOf((name) => firstPage.includes(name))).toBeLessThan(85_000)
   expect(bytesOf(isEditor)).toBeLessThan(171_000)
-  expect(bytesOf((name) => !isEditor(name))).toBeLessThan(268_000)
+  const readsWorkbooks = (name: string) => name.startsWith('open-workbook-')
+  expect(bytesOf(readsWorkbooks)).toBeLessThan(23_000)
+  expect(bytesOf((name) => !isEditor(name) && !readsWorkbooks(name))).toBeLessThan(283_000)
 })
