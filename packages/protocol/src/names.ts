@@ -114,3 +114,6 @@ export const KUBERNETES_KEYS = {
   service: 'kubernetes-service',
   pod: 'kubernetes-pod',
 } as const
+
+/** The id of a change in the history of resources. */
+export const CHANGE_ID_PATTERN = '^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$'

@@ -41,6 +41,8 @@ const LATER: readonly RegExp[] = [
   /^access tokens --principal$/,
   // It reads the type before the file: `resource-import.long.test.ts`.
   /^resource import --(ns|file|format|encoding|delimiter|sheet|rejects|map|update|key|place|create-namespaces|prune|prune-max|replace|dry-run)$/,
+  // It reads the change first: `resource-history.long.test.ts`.
+  /^resource undo --yes$/,
   /^lock --wait$/,
   /^kv rollback --(to|if-revision)$/,
   // `sentinel.long.test.ts` and `sentinel-input.test.ts`.

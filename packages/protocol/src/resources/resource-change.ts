@@ -7,10 +7,11 @@
 
 import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
+import { CHANGE_ID_PATTERN } from '../names.ts'
 import { Field, nullable, Optional, pageOf } from '../schemas.ts'
 
 export const ChangeId = Type.String({
-  pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$',
+  pattern: CHANGE_ID_PATTERN,
   description: 'Up to 64 letters, digits, dots, hyphens and underscores.',
 })
 

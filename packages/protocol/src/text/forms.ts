@@ -8,6 +8,7 @@
 import { LIMITS } from '../limits.ts'
 import {
   ADDRESS_PATTERN,
+  CHANGE_ID_PATTERN,
   HOST_NAME_PATTERN,
   LEASE_ID_PATTERN,
   NAME_PATTERN,
@@ -57,6 +58,10 @@ export const FORMS: Readonly<Record<string, Form>> = {
   [ADDRESS_PATTERN]: {
     words: 'an address of the form scheme://host:port',
     example: 'http://10.0.0.5:8080',
+  },
+  [CHANGE_ID_PATTERN]: {
+    words: 'an id of 1 to 64 letters, digits and . _ - that starts with a letter or a digit',
+    example: '3f9c1a7be204',
   },
   [HOST_NAME_PATTERN]: { words: 'a host name without a port', example: 'shop.example' },
   [NAMESPACE_NAME_PATTERN]: {

@@ -68,7 +68,7 @@ const FAILING: readonly RegExp[] = [
   /v1\/(services\/(none|web\/instances)|kv\/config|leases\/|sessions\/|(cluster\/)?audit|resources\/.*databases)/,
   /v1\/(agent\/(health\/)?service\/|(perm|event)\/(group|user)\?)/,
   /\/eureka.*\/h\/?$|\/lease\/timetolive|\/join/,
-  /v1\/(locks|elections|groups)\//,
+  /v1\/(locks|elections|groups|resource-changes)\//,
   /\/nacos\/v\d\/ns\/instance\?/,
 ]
 

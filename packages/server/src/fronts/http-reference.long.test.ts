@@ -45,6 +45,7 @@ test('its examples work', async () => {
   let lease = ''
   let token = ''
   let inc = ''
+  let change = ''
   let backup = ''
   for (const { operation, body } of sections) {
     const command = /^```sh\n(curl .*)\n```$/m.exec(body)?.[1]
@@ -53,6 +54,7 @@ test('its examples work', async () => {
       (command ?? '')
         .replace('$LEASE', lease)
         .replace('$SESSION', session)
+        .replace('$CHANGE', change)
         .replace('$TOKEN', token)
         .replace('$INC', inc),
     )
@@ -83,6 +85,8 @@ test('its examples work', async () => {
       inc = String(answer.body['inc'])
       token = String(await grantShards(t, 'fetchers'))
     }
+    if (operation.endsWith('/resource-changes'))
+      change = (answer.body['changes'] as { id: string }[])[0]?.id ?? ''
     if (operation.endsWith('/backup')) backup = answer.text
     const isRefused = NOT_A_CLUSTER.has(operation)
     expect(`${operation} ${answer.status}`).toMatch(isRefused ? / 409$/ : / 20[014]$/)

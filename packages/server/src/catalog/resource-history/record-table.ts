@@ -20,6 +20,12 @@ export interface ConfirmedRecord extends StoredRecord {
   readonly head: RecordHead
 }
 
+/** A place in the order of the records. */
+export interface RecordPlace {
+  readonly id: string
+  readonly head: Pick<RecordHead, 'after'>
+}
+
 /** What a record counts besides its parts. It limits the number of records in memory. */
 const RECORD_BYTES = 1_024
 
@@ -29,6 +35,7 @@ const RECORD_BYTES = 1_024
  */
 export class RecordTable implements Reducer {
   readonly #records = new Map<string, StoredRecord>()
+  readonly #ordered: ConfirmedRecord[] = []
   readonly #changes = new Map<string, ConfirmedRecord[]>()
   readonly #deleted = new Map<string, RecordHead['deleted']>()
   #bytes = 0
@@ -42,9 +49,14 @@ export class RecordTable implements Reducer {
     return this.#records.values()
   }
 
-  /** Returns the ids of all changes. */
-  changes(): Iterable<string> {
-    return this.#changes.keys()
+  /** The confirmed records, oldest first. */
+  get ordered(): readonly ConfirmedRecord[] {
+    return this.#ordered
+  }
+
+  /** Returns the newest confirmed record before a place in the order. */
+  before(end: RecordPlace): ConfirmedRecord | undefined {
+    return this.#ordered[indexFor(this.#ordered, end) - 1]
   }
 
   /** Returns the records of a change, oldest first. */
@@ -86,20 +98,29 @@ export class RecordTable implements Reducer {
   }
 
   #setHead(record: StoredRecord, head: RecordHead | undefined): void {
-    const { change, deleted } = record.head ?? {}
-    if (deleted && this.#deleted.get(deleted.id) === deleted) this.#deleted.delete(deleted.id)
-    if (change !== undefined) {
-      const records: StoredRecord[] = this.#changes.get(change) ?? []
-      records.splice(records.indexOf(record), 1)
-      if (records.length === 0) this.#changes.delete(change)
-    }
+    if (isConfirmed(record)) this.#unlist(record)
     record.head = head
-    if (!head) return
-    if (head.deleted) this.#deleted.set(head.deleted.id, head.deleted)
-    const records: StoredRecord[] = getOrAdd(this.#changes, head.change, () => [])
-    const earlier = countOfFirst(records, (one) => compareRecords(one, record) < 0)
-    records.splice(earlier, 0, record)
+    if (isConfirmed(record)) this.#list(record)
   }
+
+  #list(record: ConfirmedRecord): void {
+    const { change, deleted } = record.head
+    if (deleted) this.#deleted.set(deleted.id, deleted)
+    for (const list of [this.#ordered, getOrAdd(this.#changes, change, () => [])])
+      list.splice(indexFor(list, record), 0, record)
+  }
+
+  #unlist(record: ConfirmedRecord): void {
+    const { change, deleted } = record.head
+    if (deleted && this.#deleted.get(deleted.id) === deleted) this.#deleted.delete(deleted.id)
+    const ofChange = this.#changes.get(change) ?? []
+    for (const list of [this.#ordered, ofChange]) list.splice(indexFor(list, record), 1)
+    if (ofChange.length === 0) this.#changes.delete(change)
+  }
+}
+
+function isConfirmed(record: StoredRecord): record is ConfirmedRecord {
+  return record.head !== undefined
 }
 
 export function bytesOf({ head, parts }: StoredRecord): number {
@@ -107,10 +128,10 @@ export function bytesOf({ head, parts }: StoredRecord): number {
   return head || parts.some(Boolean) ? RECORD_BYTES + bytes : 0
 }
 
-/** Orders records from old to new. The clocks of the nodes may differ, so revisions come first. */
-export function compareRecords(
-  left: Pick<StoredRecord, 'id'> & { readonly head: Pick<RecordHead, 'after'> | undefined },
-  right: typeof left,
-): number {
-  return (left.head?.after ?? 0) - (right.head?.after ?? 0) || compareText(left.id, right.id)
+/** Counts the older records. The clocks of the nodes may differ, so revisions decide first. */
+function indexFor(records: readonly ConfirmedRecord[], { id, head }: RecordPlace): number {
+  return countOfFirst(
+    records,
+    (one) => (one.head.after - head.after || compareText(one.id, id)) < 0,
+  )
 }

@@ -5,7 +5,7 @@ import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { ChangeReader, type EditFilter, type PlacedEdit } from './change-reader.ts'
 import type { ResourceChange, ResourceEdit } from './changes.ts'
 import { nameToken } from './record-format.ts'
-import { compareRecords, type ConfirmedRecord } from './record-table.ts'
+import type { ConfirmedRecord, RecordPlace } from './record-table.ts'
 import { deleteKeys, partKeysOf, type Retention } from './retention.ts'
 
 export interface HistoryPageQuery {
@@ -33,6 +33,8 @@ export interface EditPage {
 
 /** The number of edits that a list shows of each change. */
 const LISTED_EDITS = 10
+/** Finding a record takes a binary search. */
+const STEPS_PER_RECORD = 16
 /** A page ends after the edit that reaches this size. */
 const PAGE_CHARACTERS = 4 * 1_024 * 1_024
 
@@ -82,10 +84,11 @@ export class ResourceHistory {
     let characters = 0
     let next: string | undefined
     for (const last of this.#newestFirst(query.after)) {
+      const stored = this.#core.tables.resourceHistory.of(last.head.change)
+      const records = stored.at(-1) === last ? [...stored] : undefined
+      yield STEPS_PER_RECORD
+      if (!records || (tokens && !mentions(records, tokens))) continue
       if (changes.length === limit || characters > PAGE_CHARACTERS) return { changes, next }
-      const records = [...this.#core.tables.resourceHistory.of(last.head.change)]
-      yield 1
-      if (records.length === 0 || (tokens && !mentions(records, tokens))) continue
       const reader = new ChangeReader(this.#core, records, {
         type,
         ns: ns?.normalize(),
@@ -104,14 +107,16 @@ export class ResourceHistory {
     return { changes, next: undefined }
   }
 
-  /** Returns the last record of each change that comes after a cursor. */
-  #newestFirst(cursor: string | undefined): ConfirmedRecord[] {
-    const table = this.#core.tables.resourceHistory
+  /** Yields the records after a cursor. The history may change between two of them. */
+  *#newestFirst(cursor: string | undefined): Generator<ConfirmedRecord, void, undefined> {
     const [after = Infinity, id = ''] = cursor?.split(' ') ?? []
-    const end = { id, head: { after: Number(after) } }
-    return Array.from(table.changes(), (change) => table.of(change).at(-1) as ConfirmedRecord)
-      .filter((record) => compareRecords(record, end) < 0)
-      .sort((left, right) => compareRecords(right, left))
+    let end: RecordPlace = { id, head: { after: Number(after) } }
+    for (;;) {
+      const record = this.#core.tables.resourceHistory.before(end)
+      if (!record) return
+      yield record
+      end = record
+    }
   }
 
   /** The ids of a machine also find the edits from before it got this hostname. */

@@ -10,7 +10,7 @@ import { chunksOf, repeating, SharedRun, type Actor } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { HEAD, recordKey, timeOf } from './record-format.ts'
-import { bytesOf, compareRecords, type RecordTable, type StoredRecord } from './record-table.ts'
+import { bytesOf, type RecordTable, type StoredRecord } from './record-table.ts'
 
 export interface HistoryLimits {
   readonly maxAgeMs: number
@@ -21,7 +21,7 @@ export interface HistoryLimits {
 /** The summaries take less memory than their records count, so they stay below this share. */
 const MEMORY_SHARE = 0.03
 const PASS_EVERY_MS = 600_000
-/** A full history is trimmed to this share of its limit, so that few writes have to sort it. */
+/** A full history is trimmed to this share of its limit, so that few writes start a pass. */
 const TRIMMED_SHARE = 0.9
 /** After this time, no commit will confirm the parts of a record. */
 const UNCONFIRMED_MS = 600_000
@@ -74,13 +74,12 @@ function surplusOf(
 ): StoredRecord[] {
   const isExpired = ({ id, head }: StoredRecord): boolean =>
     nowMs - timeOf(id) > (head ? maxAgeMs : UNCONFIRMED_MS)
-  const records = [...table.records()]
-  const surplus = records.filter(isExpired)
+  const surplus = [...table.records()].filter(isExpired)
   // Parts without a head may belong to a write that fails, so they displace no record.
-  const kept = records.filter((record) => record.head && !isExpired(record))
+  const kept = table.ordered.filter((record) => !isExpired(record))
   let bytes = kept.reduce((sum, record) => sum + bytesOf(record), 0)
   if (bytes <= maxBytes) return surplus
-  for (const record of kept.sort(compareRecords)) {
+  for (const record of kept) {
     if (bytes <= maxBytes * TRIMMED_SHARE) break
     surplus.push(record)
     bytes -= bytesOf(record)

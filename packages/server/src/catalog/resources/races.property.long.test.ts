@@ -140,6 +140,8 @@ test('concurrent moves create no cycle, and concurrent deletes leave nothing beh
       await endings(harness.clock, [namespaces.delete(path)])
     }
   }
+  // A node that has paused between two slices stops only after the clock has moved.
+  await harness.clock.advance(0)
 })
 
 test('concurrent changes of one resource on two nodes are all applied', async () => {

@@ -43,6 +43,7 @@ export class Sequence {
     let { path } = sound
     if (name.includes('/leases/{id}')) path = { id: String(id) }
     if (name.includes('/sessions/{id}')) path = await newSession(this.#t)
+    if (name.includes('/resource-changes/{id}')) path = await newChange(this.#t)
     this.#group = path?.['name'] ?? 'g'
     const line = lineOf(name, path ? { ...sound, path } : sound)
     const { body } = withIds(sound, { lease: id, token: this.#token, inc: this.#inc })
@@ -62,6 +63,13 @@ export class Sequence {
 /** Creates a session without an owner. */
 export function newSession({ catalog: { catalog } }: AppHarness): Promise<{ readonly id: string }> {
   return catalog.sessions.create({ ttlMs: undefined, atEnd: 'release', lockDelayMs: 0, note: '' })
+}
+
+/** Makes a change in the history of resources. */
+async function newChange({ catalog: { catalog } }: AppHarness): Promise<{ readonly id: string }> {
+  const id = `change-${catalog.status().revision}`
+  await catalog.resources.add({ type: 'note', ns: 'pool' }, { properties: { id } }, { change: id })
+  return { id }
 }
 
 /** The content of the catalog for the rows. */
