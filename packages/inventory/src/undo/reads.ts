@@ -66,8 +66,10 @@ async function* candidatesOf(
 ): AsyncIterable<Resource> {
   const { client, type, template, signal } = reading
   const read = present({ signal })
-  if (!template && edits.length > LOOK_UPS_MAX)
-    return yield* client.resources.every({ type, ...read })
+  if (!template && edits.length > LOOK_UPS_MAX) {
+    yield* client.resources.every({ type, ...read })
+    return
+  }
   for (const id of new Set(edits.map((edit) => edit.id)))
     yield* await client.resources.rows({ type, id, template }, read)
   const property = uniqueNameOf(type)
