@@ -60,11 +60,13 @@ for (const machine of [first, second]) {
 second.script = (name) => (name === 'jsonTree' ? [401, ''] : undefined)
 
 function load(machine: SentinelStandIn, orders: number): void {
-  machine.seconds = Array.from({ length: 60 }, (_, ago) => NOW_MS - 1_000 * ago).flatMap((at) => [
-    { at, resource: ORDER, passed: orders, responseMs: 100 },
-    { at, resource: STOCK, passed: 9, failed: 1 },
-    { at, resource: CART, passed: 2, blocked: 7 },
-  ])
+  machine.seconds = Array.from({ length: 60 }, (_, n) => NOW_MS - 1_000 * (59 - n)).flatMap(
+    (at) => [
+      { at, resource: ORDER, passed: orders, responseMs: 100 },
+      { at, resource: STOCK, passed: 9, failed: 1 },
+      { at, resource: CART, passed: 2, blocked: 7 },
+    ],
+  )
 }
 
 async function open(token: string): Promise<Page> {
@@ -217,5 +219,6 @@ test('the charts, the list and the form warn of a process that reports the log o
   await sees(tab, warning)
   await fillRule(tab, 'Limit', {})
   await tab.locator('.rates').getByText(warning).waitFor()
+  expect(await tab.locator('.rates .notice').innerText()).not.toContain(idle.id)
   expect(await flawsOf(tab, 'shared-log')).toEqual([])
 })
