@@ -89,6 +89,27 @@ const RESOURCE_HISTORY: readonly IntendedDifference[] = [
     old: 404,
     new: /^[24]\d\d$/,
   },
+  {
+    reason: 'The routes are new, and refuse an unknown change.',
+    call: /\/registry\/v1\/resource-changes\/.*\[path id=/,
+    place: /^body\.(?:type|code|title|detail)$/,
+    old: /route/i,
+    new: /resource.not.found|has no change/i,
+  },
+  {
+    reason: 'A backup contains the history of resources.',
+    call: /GET .*\/backup\b/,
+    place: /^body\[\d+\]\.count$/,
+    old: /^\d+$/,
+    new: /^\d+$/,
+  },
+  {
+    reason: 'The catalog contains the history of resources.',
+    call: /^lodastack: GET \/api\/v1\/stats/,
+    place: 'body.data.sizeBytes',
+    old: /^\d+$/,
+    new: /^\d+$/,
+  },
 ]
 
 export const INTENDED: readonly IntendedDifference[] = [

@@ -43,6 +43,8 @@ export const VOLATILE_PLACES: readonly (PlaceRule & { readonly what: string })[]
 export const VOLATILE_ITEMS: readonly (PlaceRule & { readonly item: RegExp })[] = [
   // A removal in a delta of Eureka may lack the changes of the instance's last second.
   { call: /apps\/delta/, place: /\.application$/, item: /"DELETED"/ },
+  // A record of the history of resources has a random name, and contains its time.
+  { call: /\/backup\b/, place: /^body$/, item: /"k":"j\// },
   // The first page has the smallest of the random ids.
   { call: /\[query limit=1\]/, place: /^body\.(?:leases|holders)$/, item: /./ },
 ]

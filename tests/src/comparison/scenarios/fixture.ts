@@ -12,6 +12,7 @@ import { isSuccess, type Subject } from '../recording.ts'
 import { untilAssigned } from './worker-groups.ts'
 import type { Example } from './variants.ts'
 
+const CHANGE = 'change-1'
 const DAY_MS = 86_400_000
 /** The group and the member in the examples. */
 const GROUP = 'fetchers'
@@ -48,6 +49,7 @@ export class Fixture {
     if (name.includes('/leases/{id}')) path['id'] = await this.#grantLease()
     if (name.includes('{lease}')) path['lease'] = await this.#grantRaftdLease()
     if (name.includes('/sessions/{id}')) path['id'] = await this.#createSession()
+    if (name.includes('/resource-changes/{id}')) path['id'] = await this.#makeChange()
     if (isObject(body) && 'lease' in body) this.#ids['lease'] = Number(await this.#grantLease())
     const ids = Object.entries(this.#ids).filter(([field]) => isObject(body) && field in body)
     return {
@@ -136,6 +138,15 @@ export class Fixture {
   async #grantRaftdLease(): Promise<string> {
     const { headers } = await this.#node.send({ line: 'POST /lease/grant?ttl=3600&name=n' })
     return headers['x-lease-id'] ?? ''
+  }
+
+  async #makeChange(): Promise<string> {
+    await this.#node.send({
+      line: `POST ${API_BASE}/resources/note?ns=pool`,
+      headers: { 'x-rollcall-change': CHANGE },
+      body: { properties: { text: 'a' } },
+    })
+    return CHANGE
   }
 
   async #createSession(): Promise<string> {
