@@ -91,7 +91,7 @@ const RESOURCE_HISTORY: readonly IntendedDifference[] = [
   },
   {
     reason: 'The routes are new, and refuse an unknown change.',
-    call: /\/registry\/v1\/resource-changes\/.*\[path id=/,
+    call: /\/registry\/v1\/resource-changes\/.*\[(?:path id=|as )/,
     place: /^body\.(?:type|code|title|detail)$/,
     old: /route/i,
     new: /resource.not.found|has no change/i,

@@ -58,7 +58,7 @@ const NATIVE_PATTERNS = {
   'native services': /\/v1\/(?:services|instances|machine|heartbeats|explain|prometheus)/,
   'native keys': /\/v1\/(?:kv|txn|leases|holders|held-keys|sessions)/,
   'native coordination': /\/v1\/(?:locks|elections|groups)/,
-  'native resources': /\/v1\/(?:namespaces|types|resources|placements|search|agent-rules)/,
+  'native resources': /\/v1\/(?:namespaces|types|resource|placements|search|agent-rules)/,
   'native operation': /./,
 }
 
