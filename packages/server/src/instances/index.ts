@@ -23,8 +23,6 @@ export type {
   RecordChange,
 } from './machines/machine-rule.ts'
 export {
-  bridgeOf,
-  bridgeText,
   hostKey,
   isOnBridge,
   reportedAddresses,

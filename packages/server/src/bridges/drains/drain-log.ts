@@ -8,7 +8,7 @@ import { present, RegistryError, signerOf } from '@rollcall/protocol'
 import { unlessBug } from '@rollcall/protocol/errors'
 import { within, type Clock } from '@rollcall/runtime'
 import type { DrainRecord, StoredDrain } from '../../catalog/index.ts'
-import { bridgeText, type InstancePlane } from '../../instances/index.ts'
+import type { InstancePlane } from '../../instances/index.ts'
 import type { AccessList, Rights } from '../../security/index.ts'
 import { MachineDirectory, type DirectorySources } from '../locations/machine-directory.ts'
 import { lacksHolds } from '../releases.ts'
@@ -75,7 +75,6 @@ export class DrainLog {
       return {
         name: machine.name,
         addresses: machine.addresses.slice(0, ADDRESSES_MAX),
-        bridges: machine.bridges.slice(0, ADDRESSES_MAX).map(bridgeText),
         sinceMs: before?.sinceMs ?? nowMs,
         ...present({
           signature,

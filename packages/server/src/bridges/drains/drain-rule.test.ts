@@ -69,29 +69,19 @@ describe('a hold', () => {
     expect(s.register('c')).toBe('up')
   })
 
-  test.each([
-    ['while the agent runs', OUT],
-    ['before the agent has returned', OUT],
-    ['unless the machine is a proxy for others', 'up'],
-  ])('covers a container on the machine, %s', async (when, expected) => {
+  test('covers a container only if it names the machine, which may be a relay for others', async () => {
     await using s = await setUp()
-    const from = (address: string) => ({ protocol: 'native', address }) as const
+    const from = { protocol: 'native', address: '10.0.0.1' } as const
     const metadata = { addresses: '10.0.0.1', 'rollcall.bridges': '172.17.0.1/16' }
-    const agent = (id: string, facts: object) =>
-      s.plane.register({
-        ref: ref(id, MACHINE_SERVICE),
-        facts: { addresses: [], ...facts },
-        ...from('10.0.0.1'),
-      })
-    agent('pay-1', { metadata })
-    if (when.includes('proxy')) agent('pay-3', {})
+    s.plane.register({ ref: ref('pay-1', MACHINE_SERVICE), facts: { addresses: [], metadata } })
     await s.drain({ holdMs: HOUR_MS })
-    if (when.includes('returned')) s.plane.cancel(ref('pay-1', MACHINE_SERVICE))
-    for (const address of ['10.0.0.1', '10.0.0.2'])
-      s.plane.register({ ref: ref(address), facts: at('172.17.0.2', 'c1'), ...from(address) })
+    const named = { ...at('172.17.0.2', 'c1'), metadata: { 'rollcall.machine': 'pay-1' } }
+    s.plane.register({ ref: ref('named'), facts: named, ...from })
+    s.plane.register({ ref: ref('unnamed'), facts: at('172.17.0.3', 'c2'), ...from })
 
-    expect([s.statusOf('10.0.0.1'), s.statusOf('10.0.0.2')]).toEqual([expected, 'up'])
-    expect((await s.drain()).counts.uncertain).toBe(expected === 'up' ? 1 : 0)
+    expect([s.statusOf('named'), s.statusOf('unnamed')]).toEqual([OUT, 'up'])
+    expect((await s.drain()).counts.uncertain).toBe(1)
+    expect(s.statusOf('unnamed')).toBe('up')
   })
 
   test.each([{ status: 'starting' }, { addresses: ['http://10.0.0.1:81'] }] as const)(

@@ -75,8 +75,8 @@ export class HoldKeeper implements Actor {
     for (const drain of Array.from(holds.records.all())) {
       yield 1
       if (!holds.isInForce(drain)) continue
-      const { addresses, bridges } = directory.find(drain.name)
-      states.add(JSON.stringify([drain.machine, drain.revision, addresses, bridges]))
+      const { addresses } = directory.find(drain.name)
+      states.add(JSON.stringify([drain.machine, drain.revision, addresses]))
     }
     const undone = holds.undone()
     const hasNews = undone.length > 0 || [...states].some((state) => !this.#reviewed.has(state))

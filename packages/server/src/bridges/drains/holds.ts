@@ -92,12 +92,10 @@ export class Holds {
   }
 
   /** Returns the drains of all machines on which an instance may run, by a few look-ups. */
-  near({ hosts, source, node }: Clues, directory: MachineDirectory): StoredDrain[] {
+  near({ hosts }: Clues, directory: MachineDirectory): StoredDrain[] {
     const { records } = this
     const found: StoredDrain[] = []
-    // A container's requests come from its host, or reach a node on that host.
-    const senders = source === '' ? [] : [source, directory.machineOfNode(node)]
-    for (const host of [...hosts, ...senders]) {
+    for (const host of hosts) {
       const key = hostKey(host)
       const owner = directory.ownerOf(key)
       found.push(

@@ -9,7 +9,6 @@ import { getOrAdd } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import type { Catalog, Machines, PathRights, StoredDrain } from '../../catalog/index.ts'
 import {
-  bridgeOf,
   fixedInstance,
   hostKey,
   instanceKeyOf,
@@ -140,9 +139,7 @@ export class MachineDirectory {
       addresses: [...ips].filter((ip) => !shared.includes(ip) && isOwn(ip)),
       shared,
       unconfirmed: isReporting ? [...new Set(listed)].filter((ip) => !confirmed.includes(ip)) : [],
-      bridges: agent
-        ? agents.flatMap(({ bridges }) => bridges)
-        : (drains[0]?.bridges?.flatMap((text) => bridgeOf(text) ?? []) ?? []),
+      bridges: agents.flatMap(({ bridges }) => bridges),
       agent,
     }
   }

@@ -11,16 +11,18 @@ import { cluesOf, runsOn } from './runs-on.ts'
 const BRIDGES = { 'rollcall.bridges': '172.17.0.1/16' }
 
 /** Returns the answers for the machines `east` and `west`, which share the address 172.17.0.1. */
-function answersFor(facts: Partial<Facts>, id = 'a') {
+function answersFor(facts: Partial<Facts>, { id = 'a', isEastRelay = false } = {}) {
   const { plane, register } = setUpPlane()
   register(
     { service: MACHINE_SERVICE, id: 'east' },
     { metadata: { ip: '10.0.0.1,172.17.0.1', ...BRIDGES } },
   )
-  register(
-    { service: MACHINE_SERVICE, id: 'west' },
-    { metadata: { ip: '10.0.0.2,172.17.0.1', ...BRIDGES } },
-  )
+  plane.register({
+    ref: { env: 'default', service: MACHINE_SERVICE, id: 'west' },
+    facts: { addresses: [], metadata: { ip: '10.0.0.2,172.17.0.1', ...BRIDGES } },
+    protocol: 'native',
+    address: isEastRelay ? '10.0.0.1' : '10.0.0.2',
+  })
   plane.registerSelf({ addresses: [], metadata: { machine: 'west' } })
   const catalog = {
     readNow: () => undefined,
@@ -73,27 +75,34 @@ const from = (source: string, ip: string) => ({
   addresses: [`http://${ip}:80`],
   registrant: `native  ${source}`,
 })
+const SENT = 'sent_from_machine'
 const PERSISTENT = { persistence: { revision: 1, checker: 'none' } } as const
 
 test.each<[string, Partial<Facts>, boolean | string, boolean | string]>([
-  ['a container', from('10.0.0.1', '172.17.0.2'), true, false],
-  ['a container beside the node', from('172.17.0.2', '172.17.0.2'), false, true],
-  ['a persistent container', { ...from('10.0.0.1', '172.17.0.2'), ...PERSISTENT }, true, false],
+  ['a container', from('10.0.0.1', '172.17.0.2'), SENT, false],
+  ['a container beside the node', from('172.17.0.2', '172.17.0.2'), false, SENT],
+  ['a persistent container', { ...from('10.0.0.1', '172.17.0.2'), ...PERSISTENT }, SENT, false],
   [
     'a named container',
     { ...from('10.0.0.1', '172.17.0.2'), hostname: 'west' },
     'other_machine',
     true,
   ],
-  ['an unknown address', from('10.0.0.1', '10.9.0.2'), 'sent_from_machine', false],
+  ['an unknown address', from('10.0.0.1', '10.9.0.2'), SENT, false],
   ['a tool’s registration', { ...from('10.0.0.1', '10.9.0.2'), ...PERSISTENT }, false, false],
   ['a proxy’s registration', from('10.0.0.1', '10.0.0.2'), false, true],
   ['an unknown sender', from('10.9.0.1', '172.17.0.2'), false, false],
   ['a sender on loopback', from('127.0.0.1', '172.17.0.2'), false, false],
-])('the sender decides for %s', (...[, facts, east, west]) => {
+])('the sender raises a doubt at most: %s', (...[, facts, east, west]) => {
   expect(answersFor(facts)).toEqual({ east, west })
 })
 
 test('the machine of a mirror does not run the programs that it copies', () => {
-  expect(answersFor(from('10.0.0.1', '172.17.0.2'), 'a-mirror-3f9c01d2e4b7').east).toBe(false)
+  const id = 'a-mirror-3f9c01d2e4b7'
+  expect(answersFor(from('10.0.0.1', '172.17.0.2'), { id }).east).toBe(false)
+})
+
+test("a machine that relays another machine's agent raises a doubt only for containers", () => {
+  const relayed = (ip: string) => answersFor(from('10.0.0.1', ip), { isEastRelay: true }).east
+  expect([relayed('10.9.0.2'), relayed('172.17.0.2')]).toEqual([false, SENT])
 })

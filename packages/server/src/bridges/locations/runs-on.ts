@@ -56,12 +56,10 @@ export function cluesOf(
 
 /** Returns the machine on which an instance of this site runs. Prefers a listed machine. */
 export function machineOf(clues: Clues, directory: MachineDirectory): Machine | undefined {
-  const senders = clues.source === '' ? [] : [clues.source, directory.machineOfNode(clues.node)]
   let unlisted: Machine | undefined
-  for (const host of [...clues.hosts, ...senders]) {
+  for (const host of clues.hosts) {
     const machine = directory.find(host)
-    const isWanted = machine.isListed || (!unlisted && clues.hosts.includes(host))
-    if (!isWanted || runsOn(clues, machine, directory) !== true) continue
+    if ((unlisted && !machine.isListed) || runsOn(clues, machine, directory) !== true) continue
     if (machine.isListed) return machine
     unlisted = machine
   }
@@ -89,13 +87,10 @@ export function runsOn(
     return isTakenOver ? 'unconfirmed_address' : true
   }
   const isSent = isSentFrom(clues, machine, directory)
-  const isRelayed = isSent && directory.isRelay(clues.source, machine)
-  if (isSent && keys.some((key) => isBehindBridge(key, machine))) {
-    // Containers on other machines have the same addresses, so only the name can contradict this.
-    if (isIP(clues.name) === 0 && isOther(clues.name)) return 'other_machine'
-    return isRelayed ? 'sent_from_machine' : true
-  }
-  const isFromMachine = isSent && !isRelayed && !clues.isPersistent
+  // The sender proves nothing: a relay on this machine may forward for the containers of another.
+  if (isSent && keys.some((key) => isBehindBridge(key, machine)))
+    return isIP(clues.name) === 0 && isOther(clues.name) ? 'other_machine' : 'sent_from_machine'
+  const isFromMachine = isSent && !clues.isPersistent && !directory.isRelay(clues.source, machine)
   const doubt = doubtOf(clues, machine) ?? (isFromMachine && 'sent_from_machine')
   return doubt !== false && !hasOtherMachine() && doubt
 }

@@ -10,8 +10,6 @@ const DrainRecord = Type.Object({
   name: Type.String(),
   /** The addresses that the machine had, for the time in which it has no agent. */
   addresses: Type.Array(Type.String()),
-  /** Likewise its host-only bridges, such as `172.17.0.1/16`. */
-  bridges: Type.Optional(Type.Array(Type.String())),
   sinceMs: Type.Number(),
   /** The caller, as an override names it. */
   signature: Type.Optional(Type.String()),

@@ -60,13 +60,8 @@ function itemsOf(list: string): string[] {
   return list.split(/[\s,]+/, ADDRESSES_MAX)
 }
 
-/** Reverses `bridgeOf`. */
-export function bridgeText({ ip, prefixLength }: Bridge): string {
-  return `${ip}/${prefixLength}`
-}
-
 /** Parses a text such as `172.17.0.1/16`. */
-export function bridgeOf(text: string): Bridge | undefined {
+function bridgeOf(text: string): Bridge | undefined {
   const [, address = '', length] = /^(.+)\/(\d{1,3})$/.exec(text) ?? []
   const ip = normalIp(address)
   const prefixLength = Number(length)
