@@ -12,15 +12,20 @@ export const POOL = 'pool'
 /** The registry sets or removes these properties of a machine. */
 export const MAINTAINED: readonly string[] = ['status', 'deadSince', 'sleep']
 /** The statuses that the registry derives from heartbeats. */
-const OBSERVED: ReadonlySet<string> = new Set(['', 'online', 'dead'])
+export const OBSERVED: ReadonlySet<string> = new Set(['', 'online', 'dead'])
 
-/**
- * Returns a property's value, or undefined if it is absent or empty. Reads only own properties,
- * because a column may be named `constructor`.
- */
+/** Values by the name of their property. Null stands for an absent property. */
+type Patch = Readonly<Record<string, string | null>>
+
+/** Reads only own properties, because a property may be named `constructor`. */
+export function valueIn(values: Patch, name: string): string | null {
+  return Object.hasOwn(values, name) ? (values[name] ?? null) : null
+}
+
+/** Returns a property's value, or undefined if it is absent or empty. */
 export function propertyOf(properties: Properties, name: string | undefined): string | undefined {
-  if (name === undefined || !Object.hasOwn(properties, name)) return undefined
-  return properties[name] === '' ? undefined : properties[name]
+  const value = name === undefined ? null : valueIn(properties, name)
+  return value === null || value === '' ? undefined : value
 }
 
 /**
@@ -39,10 +44,8 @@ export function changesOf(
       !(type === MACHINE && isMaintained(name, stored, wanted)),
   )
   if (names.length === 0) return undefined
-  const at = (properties: Properties, name: string): string | null =>
-    Object.hasOwn(properties, name) ? (properties[name] ?? null) : null
   return Object.fromEntries(
-    names.map((name) => [name, { from: at(stored, name), to: at(wanted, name) }]),
+    names.map((name) => [name, { from: valueIn(stored, name), to: valueIn(wanted, name) }]),
   )
 }
 
@@ -51,8 +54,11 @@ export function patchOf(changes: PropertyChanges): Record<string, string | null>
 }
 
 export function withChanges(stored: Properties, changes: PropertyChanges | undefined): Properties {
-  if (!changes) return stored
-  const entries = Object.entries({ ...stored, ...patchOf(changes) })
+  return changes ? withPatch(stored, patchOf(changes)) : stored
+}
+
+export function withPatch(properties: Properties, patch: Patch): Properties {
+  const entries = Object.entries({ ...properties, ...patch })
   return Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null))
 }
 

@@ -8,10 +8,11 @@
 import { present, type ResourceChange, type ResourceEdit } from '@rollcall/protocol'
 import { batchesOf } from '../import/batches.ts'
 import { checkBatches } from '../import/check.ts'
+import { groupBy } from '../import/match.ts'
 import type { ImportOptions, ImportProblem, ImportStep } from '../import/plan.ts'
-import { propertyOf } from '../import/properties.ts'
+import { propertyOf, valueIn } from '../import/properties.ts'
 import { readChange, readPresentRows, type UndoClient } from './reads.ts'
-import { reverseEdits, valueIn, type Reversal, type UndoConflict } from './reverse.ts'
+import { reverseEdits, type Reversal, type UndoConflict } from './reverse.ts'
 
 interface List {
   readonly type: string
@@ -44,11 +45,7 @@ export async function planUndo(
   options: ImportOptions = {},
 ): Promise<UndoPlan> {
   const change = await readChange(client, id, options)
-  const lists = new Map<string, ResourceEdit[]>()
-  for (const edit of change.edits) {
-    const name = JSON.stringify([edit.type, edit.template])
-    if (!lists.get(name)?.push(edit)) lists.set(name, [edit])
-  }
+  const lists = groupBy(change.edits, ({ type, template }) => JSON.stringify([type, template]))
   const plans: Omit<UndoPlan, 'change'>[] = []
   for (const edits of lists.values()) {
     const { type, template = false } = edits[0] as ResourceEdit

@@ -74,17 +74,18 @@ async function* candidatesOf(
     yield* await client.resources.rows({ type, id, template }, read)
   const property = uniqueNameOf(type)
   if (property === undefined) return
-  for (const { action, ns, key = '' } of edits) {
-    if (action !== 'delete' || ns === null) continue
-    if (template) {
+  const deleted = edits.filter(({ action }) => action === 'delete')
+  if (template) {
+    for (const ns of new Set(deleted.flatMap((edit) => edit.ns ?? []))) {
       const query = { type, ns, template, limit: LIMITS.pageMax, ...read }
       const page = await unlessCode('namespace_not_found', () => client.resources.list(query))
       yield* page?.resources ?? []
-    } else {
-      for (const value of new Set([key, key.toLowerCase(), key.toUpperCase()]))
-        yield* (await client.search({ type, key: property, value, ...read })).hits
     }
+    return
   }
+  const spellings = deleted.flatMap(({ key = '' }) => [key, key.toLowerCase(), key.toUpperCase()])
+  for (const value of new Set(spellings))
+    yield* (await client.search({ type, key: property, value, ...read })).hits
 }
 
 /** Returns the places to which later changes have moved resources of the type. */

@@ -6,8 +6,17 @@
  */
 
 import type { Resource, ResourceEdit } from '@rollcall/protocol'
+import { appendTo } from '@rollcall/runtime'
 import type { Properties } from '../import/plan.ts'
-import { MACHINE, MAINTAINED, POOL, propertyOf } from '../import/properties.ts'
+import {
+  MACHINE,
+  MAINTAINED,
+  OBSERVED,
+  POOL,
+  propertyOf,
+  valueIn,
+  withPatch,
+} from '../import/properties.ts'
 
 type Row = Pick<Resource, 'id' | 'ns' | 'properties'>
 
@@ -37,8 +46,6 @@ export interface ReversedEdits {
 
 /** The properties with which an agent registers its machine. */
 const REGISTERED: ReadonlySet<string> = new Set(['hostname', 'ip', 'sn', ...MAINTAINED])
-/** The values of `status` that the node writes. */
-const OBSERVED: ReadonlySet<string | null> = new Set([null, 'online', 'dead'])
 
 /** The stored resources that an undo concerns. */
 export interface PresentRows {
@@ -52,7 +59,10 @@ export function placeOf({ id, ns }: Pick<ResourceEdit, 'id' | 'ns'>): string {
   return `${id} ${ns}`
 }
 
-/** Returns the property that must be unique in a namespace, although the node accepts a duplicate. */
+/**
+ * Returns the property that names a row, for the types of which the node would accept a duplicate:
+ * a hostname in another letter case, or a user or group of lodastack, which have no primary key.
+ */
 export function uniqueNameOf(type: string): string | undefined {
   if (type === MACHINE) return 'hostname'
   return type === 'lodastack-group' || type === 'lodastack-user' ? 'name' : undefined
@@ -85,7 +95,7 @@ class WorkingCopy {
     this.#movedTo = movedTo
     for (const stored of rows) {
       const name = names.get(stored.id)
-      if (name !== undefined) this.#add(stored.id, { name, stored, wanted: stored })
+      if (name !== undefined) appendTo(this.#byId, stored.id, { name, stored, wanted: stored })
     }
   }
 
@@ -121,16 +131,12 @@ class WorkingCopy {
     { id, key: name = id, before, ipFromAgent = false }: ResourceEdit,
     ns: string,
   ): undefined {
-    const wanted = { id, ns, properties: withValues({}, before) }
+    const wanted = { id, ns, properties: withPatch({}, before) }
     // The change may have added it again later, and this undo has just removed that row.
     const removed = this.#byId.get(id)?.find((one) => !one.wanted && one.stored?.ns === ns)
     if (removed) removed.wanted = wanted
-    else this.#add(id, { name, stored: undefined, wanted, ipFromAgent })
+    else appendTo(this.#byId, id, { name, stored: undefined, wanted, ipFromAgent })
     return undefined
-  }
-
-  #add(id: string, reversal: Reversal): void {
-    this.#byId.set(id, [...(this.#byId.get(id) ?? []), reversal])
   }
 }
 
@@ -161,7 +167,7 @@ function revert(reversal: Reversal, row: Row, edit: ResourceEdit): string | unde
     ([name, old]) => valueIn(row.properties, name) !== old,
   )
   const free = due.filter(([name]) => isAsWritten(row.properties, edit, name))
-  reversal.wanted = { ...row, properties: withValues(row.properties, Object.fromEntries(free)) }
+  reversal.wanted = { ...row, properties: withPatch(row.properties, Object.fromEntries(free)) }
   const changed = due.filter((one) => !free.includes(one)).map(([name]) => name)
   return changed.length > 0 ? changedText(changed) : undefined
 }
@@ -171,7 +177,9 @@ function isAsWritten(properties: Properties, { type, after }: ResourceEdit, name
   const values = [valueIn(properties, name), valueIn(after, name)]
   if (values[0] === values[1]) return true
   if (type !== MACHINE) return false
-  return name === 'deadSince' || (name === 'status' && values.every((one) => OBSERVED.has(one)))
+  return (
+    name === 'deadSince' || (name === 'status' && values.every((one) => OBSERVED.has(one ?? '')))
+  )
 }
 
 /**
@@ -225,19 +233,9 @@ function slotOf(type: string, { ns, properties }: Row): string {
 }
 
 function isAsRegistered({ properties }: Resource): boolean {
-  const status = valueIn(properties, 'status')
-  const isObserved = status !== null && OBSERVED.has(status)
+  const status = propertyOf(properties, 'status')
+  const isObserved = status !== undefined && OBSERVED.has(status)
   return isObserved && Object.keys(properties).every((name) => REGISTERED.has(name))
-}
-
-/** Reads only own properties, because a property may be named `constructor`. */
-export function valueIn(values: ResourceEdit['before'], name: string): string | null {
-  return Object.hasOwn(values, name) ? (values[name] ?? null) : null
-}
-
-function withValues(properties: Properties, values: ResourceEdit['before']): Properties {
-  const entries = Object.entries({ ...properties, ...values })
-  return Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null))
 }
 
 function changedText(names: readonly string[]): string {
