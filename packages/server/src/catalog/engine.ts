@@ -262,6 +262,8 @@ export interface EngineStatus {
   readonly sizeBytes: number
   /** The size that the engine may grow to; undefined: limited by the disk only. */
   readonly quotaBytes: number | undefined
+  /** The bytes that are left under the quota, if the engine reports one. */
+  readonly freeBytes?: number | undefined
   /** The generation of the current content. */
   readonly generation: number
   /** Whether the engine still has to delete replaced content, or content of a failed restore. */

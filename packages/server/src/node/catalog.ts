@@ -20,7 +20,7 @@ import {
   RegistryError,
 } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
-import { deferred, start, untilAborted, type RunningActor } from '@rollcall/runtime'
+import { deferred, holderOf, start, untilAborted, type RunningActor } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { selfRegistrationOf } from '../bridges/consul/index.ts'
 import {
@@ -100,6 +100,10 @@ export class NodeCatalog implements AsyncDisposable {
       spoolFolder: join(options.folder, SPOOL),
     })
     for (const feed of this.catalog.changeFeeds) workingMemory.add('changeFeeds', feed)
+    workingMemory.add(
+      'resourceHistory',
+      holderOf(() => this.catalog.resourceHistory.heldBytes),
+    )
     gaugeCatalog(metrics, this.catalog)
     const { promise: served, resolve: serve } = deferred()
     this.serve = serve

@@ -33,6 +33,7 @@ const PARTS = {
   requestBodies: { kind: 'transfer', share: 0.01 },
   grpcBuffers: { kind: 'transfer', share: 0.01 },
   backlogs: { kind: 'safety', share: 0 },
+  resourceHistory: { kind: 'safety', share: 0 },
   tombstones: { kind: 'safety', share: 0.02 },
   connections: { kind: 'client', share: 0.03 },
   waiters: { kind: 'client', share: 0.03 },

@@ -26,7 +26,7 @@ export interface RecordPlace {
   readonly head: Pick<RecordHead, 'after'>
 }
 
-/** What a record counts besides its parts. It limits the number of records in memory. */
+/** What a record counts besides its parts. It is more than the memory of its head and its indexes. */
 const RECORD_BYTES = 1_024
 
 /**
@@ -39,10 +39,16 @@ export class RecordTable implements Reducer {
   readonly #changes = new Map<string, ConfirmedRecord[]>()
   readonly #deleted = new Map<string, RecordHead['deleted']>()
   #bytes = 0
+  #heldBytes = 0
 
   /** The size of all records, as the limit counts it. */
   get bytes(): number {
     return this.#bytes
+  }
+
+  /** An upper estimate of the table's memory. */
+  get heldBytes(): number {
+    return this.#heldBytes
   }
 
   records(): Iterable<StoredRecord> {
@@ -90,9 +96,11 @@ export class RecordTable implements Reducer {
   #edit(id: string, edit: (record: StoredRecord) => void): void {
     const record = this.#records.get(id) ?? { id: ownText(id), head: undefined, parts: [] }
     this.#bytes -= bytesOf(record)
+    this.#heldBytes -= heldBytesOf(record)
     edit(record)
     const bytes = bytesOf(record)
     this.#bytes += bytes
+    this.#heldBytes += heldBytesOf(record)
     if (bytes === 0) this.#records.delete(id)
     else this.#records.set(record.id, record)
   }
@@ -123,8 +131,17 @@ function isConfirmed(record: StoredRecord): record is ConfirmedRecord {
   return record.head !== undefined
 }
 
-export function bytesOf({ head, parts }: StoredRecord): number {
-  const bytes = parts.reduce((sum, part) => sum + (part?.bytes ?? 0), 0)
+export function bytesOf(record: StoredRecord): number {
+  return sizeOf(record, ({ bytes }) => bytes)
+}
+
+/** A character takes up to two bytes. */
+function heldBytesOf(record: StoredRecord): number {
+  return sizeOf(record, ({ summary }) => 2 * summary.length)
+}
+
+function sizeOf({ head, parts }: StoredRecord, bytesOfPart: (part: StoredPart) => number): number {
+  const bytes = parts.reduce((sum, part) => sum + (part ? bytesOfPart(part) : 0), 0)
   return head || parts.some(Boolean) ? RECORD_BYTES + bytes : 0
 }
 

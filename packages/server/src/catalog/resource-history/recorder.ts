@@ -54,8 +54,8 @@ export class Recorder {
   async commit(commit: Commit, { author, lists, deleted }: RecordedWrite): Promise<number | Lost> {
     const core = this.#core
     const { clock, random } = core.options
+    if (this.#retention.isOff) return commitOrLose(core, commit)
     const maxBytes = this.#retention.limits.maxBytes * RECORD_MAX_SHARE
-    if (maxBytes === 0) return commitOrLose(core, commit)
     const options = { tables: core.tables, isOfNode: !author, maxBytes }
     const values = await stepwise(clock, buildParts(lists, options))
     if (values?.length === 0 && !deleted) return commitOrLose(core, commit)

@@ -51,10 +51,15 @@ export class ResourceHistory {
     this.#retention = retention
   }
 
+  /** The memory of the summaries. */
+  get heldBytes(): number {
+    return this.#core.loadedTables?.resourceHistory.heldBytes ?? 0
+  }
+
   /** Returns the changes with an edit that the query selects, newest first. */
   async list(query: HistoryQuery): Promise<ChangePage> {
     const page = await stepwise(this.#core.options.clock, this.#list(query))
-    return { ...page, isRecording: this.#retention.limits.maxBytes > 0 }
+    return { ...page, isRecording: !this.#retention.isOff }
   }
 
   /** Returns a change with a page of its edits, oldest first. Rejects with `resource_not_found`. */

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { backupOf, restoreFile } from '../../testing/catalog/backup-files.ts'
 import { drawRecordId, recordKey } from './record-format.ts'
 import { noise, setUp } from './testing/set-up.ts'
@@ -29,6 +29,37 @@ test.each([
 
   expect([change?.hasGap, others]).toEqual([true, []])
   expect(change?.edits.map(({ key }) => key).join(' ')).toMatch(/^(m4 )?m5 m6 m7 m8 m9$/)
+})
+
+test('gives way when the engine nears its quota, and records again when there is room', async () => {
+  await using t = await setUp()
+  const status = t.engine.status()
+  const leave = (freeBytes: number) =>
+    vi.spyOn(t.engine, 'status').mockReturnValue({ ...status, freeBytes })
+  for (let n = 1; n <= 9; n += 1) await t.add(`m${n}`)
+
+  leave(64_000)
+  await t.clock.advance(HOUR_MS / 4)
+  expect(await t.texts()).toEqual(['added machine m9', 'added machine m8'])
+
+  leave(0)
+  await t.clock.advance(HOUR_MS / 4)
+  await t.add('unrecorded')
+  await t.clock.advance(HOUR_MS / 4)
+  expect([await t.storedKeys(), t.history.heldBytes]).toEqual([[], 0])
+
+  leave(1e9)
+  await t.add('later')
+  expect(await t.texts()).toEqual(['added machine later'])
+})
+
+test('counts the memory of the summaries, and not that of the values', async () => {
+  await using t = await setUp()
+
+  await t.add('web-1', { note: noise(20_000) })
+
+  expect(t.history.heldBytes).toBeGreaterThan(1_024)
+  expect(t.history.heldBytes).toBeLessThan(2_048)
 })
 
 test('a node without a history records nothing, and deletes what a backup brings', async () => {

@@ -20,6 +20,8 @@ export interface HistoryLimits {
 
 /** The summaries take less memory than their records count, so they stay below this share. */
 const MEMORY_SHARE = 0.03
+/** The history leaves the rest of the engine's free space to other data. */
+const FREE_SPACE_SHARE = 1 / 16
 const PASS_EVERY_MS = 600_000
 /** A full history is trimmed to this share of its limit, so that few writes start a pass. */
 const TRIMMED_SHARE = 0.9
@@ -30,7 +32,7 @@ const DELETES_PER_COMMIT = 100
 
 /** Deletes the records that exceed a limit. Every node does so, which needs no coordination. */
 export class Retention implements Actor {
-  readonly limits: HistoryLimits
+  readonly #configured: HistoryLimits
   readonly #core: CatalogCore
   readonly #passes = new SharedRun(() => this.#pass())
 
@@ -39,7 +41,18 @@ export class Retention implements Actor {
     const { resourceHistory = RESOURCE_HISTORY_DEFAULTS, memoryLimitBytes = Infinity } =
       core.options
     const maxBytes = Math.min(resourceHistory.maxBytes, memoryLimitBytes * MEMORY_SHARE)
-    this.limits = { ...resourceHistory, maxBytes }
+    this.#configured = { ...resourceHistory, maxBytes }
+  }
+
+  get isOff(): boolean {
+    return this.#configured.maxBytes === 0
+  }
+
+  /** The present limits. The size shrinks when the engine nears its quota. */
+  get limits(): HistoryLimits {
+    const { maxAgeMs, maxBytes } = this.#configured
+    const { freeBytes = Infinity } = this.#core.options.engine.status()
+    return { maxAgeMs, maxBytes: Math.min(maxBytes, freeBytes * FREE_SPACE_SHARE) }
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -270,7 +270,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
 
   status(): EngineStatus {
     const { broken, seen } = this.#health
-    const { sizeBytes = 0, quotaBytes, version = '', term = 0, leader } = seen ?? {}
+    const { sizeBytes = 0, quotaBytes, freeBytes, version = '', term = 0, leader } = seen ?? {}
     const generation = this.#local.isOpen ? this.#local.generation.number : 0
     const { isPending: isCleaning } = this.#sweeper
     const expiry = {
@@ -279,7 +279,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     }
     const cluster = { version, members: this.#probes.view(), term, leader, ...expiry }
     const isUnreadable = this.#options.own?.isDisplaced() === true
-    const size = { sizeBytes, quotaBytes }
+    const size = { sizeBytes, quotaBytes, freeBytes }
     return { name: 'etcd', broken, isUnreadable, ...size, generation, isCleaning, cluster }
   }
 
