@@ -4,9 +4,10 @@
  * @module
  */
 
+import type { Resource } from '@rollcall/protocol'
 import { MACHINE } from '../tree.ts'
 import { STATUS } from './columns.ts'
-import { valuesOf, type TableRow } from './rows.ts'
+import { propertyOf, resourcesOf, type TableRow } from './rows.ts'
 
 export interface Condition {
   readonly name: string
@@ -25,11 +26,14 @@ const ALTERNATIVE = /(?:["“”][^"“”]*["“”]?|[^,，"“”])+/g
 /** The most words that a value without quotes may have. */
 const VALUE_WORDS_MAX = 6
 
-/** Returns the values of a row in lowercase. A row without a value has the empty text. */
-function cellOf(row: TableRow, name: string): string[] {
-  const values = valuesOf(row, name)
-  if (values.length > 0) return values.map((value) => value.toLowerCase())
-  return row.type === MACHINE && name === STATUS ? ['', UNKNOWN] : ['']
+/**
+ * Returns the lowercase texts that a condition compares with in one resource of a row. A missing
+ * value is the empty text. A machine has one status for all its leaves.
+ */
+function comparedValues(row: TableRow, resource: Resource, name: string): string[] {
+  const isStatus = row.type === MACHINE && name === STATUS
+  const value = propertyOf(isStatus ? row : resource, name)?.toLowerCase() ?? ''
+  return isStatus && value === '' ? ['', UNKNOWN] : [value]
 }
 
 /** Returns a function that compares a stored value with the alternatives. It ignores the sign `!`. */
@@ -41,9 +45,23 @@ function finderOf(sign: string, values: readonly string[]): (stored: string) => 
   return (stored) => all.has(stored)
 }
 
-export function testOf({ name, sign, values }: Condition): (row: TableRow) => boolean {
-  const finds = finderOf(sign, values)
-  return (row) => cellOf(row, name).some(finds) !== (sign === '!')
+/** Returns a function that counts the resources of a row that meet all conditions. */
+export function matchCounter(conditions: readonly Condition[]): (row: TableRow) => number {
+  const tests = conditions.map(({ name, sign, values }) => {
+    const finds = finderOf(sign, values)
+    return (row: TableRow, resource: Resource): boolean =>
+      comparedValues(row, resource, name).some(finds) !== (sign === '!')
+  })
+  return (row) => resourcesOf(row).filter((one) => tests.every((test) => test(row, one))).length
+}
+
+/** Returns the machines that meet the conditions in some of their leaves, but not in all. */
+export function partialMatches(
+  rows: readonly TableRow[],
+  conditions: readonly Condition[],
+): TableRow[] {
+  const countIn = matchCounter(conditions)
+  return rows.filter((row) => ![0, resourcesOf(row).length].includes(countIn(row)))
 }
 
 /** Returns a function that says whether any of the rows has a value, in the sense of the `sign`. */
@@ -52,7 +70,10 @@ export function storedIn(
   { name, sign }: Pick<Condition, 'name' | 'sign'>,
 ): (value: string) => boolean {
   const stored = new Set<string>()
-  for (const row of rows) for (const value of cellOf(row, name)) stored.add(value)
+  for (const row of rows) {
+    for (const resource of resourcesOf(row))
+      for (const value of comparedValues(row, resource, name)) stored.add(value)
+  }
   if (sign === '' || sign === '!') return (value) => stored.has(value.toLowerCase())
   const all = [...stored]
   return (value) => all.some(finderOf(sign, [value]))

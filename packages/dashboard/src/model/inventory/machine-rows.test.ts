@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { nameOf } from '../names.ts'
 import { byRank } from '../order.ts'
 import { group, machine, service } from '../testing/rows.ts'
+import { partialMatches } from './conditions.ts'
 import { notesOf, rankOfMachine, rowForEachMachine } from './machine-rows.ts'
 import { filterRows, parseFilter } from './row-filter.ts'
 
@@ -43,11 +44,19 @@ test.each([
   ['failing', 'C'],
   ['orders', 'C'],
   ['owner=bob', 'a'],
-  ['owner!=bob', 'b C'],
+  ['owner!=bob', 'a b C'],
+  ['owner!=ann,bob', 'b C'],
+  ['owner=ann owner=bob', ''],
   ['status=online', 'C'],
 ])('the filter %j finds the machines %j', (typed, hostnames) => {
   const found = filterRows(ROWS, parseFilter(typed, ROWS), NOTES.textsOf)
   expect(found.map(nameOf).join(' ')).toBe(hostnames)
+})
+
+test('a machine that meets a condition in only one of its leaves is a partial match', () => {
+  const partial = (typed: string): string[] =>
+    partialMatches(ROWS, parseFilter(typed, ROWS).conditions).map(nameOf)
+  expect(['owner!=bob', 'ip=10.0.0.1', 'status=offline'].map(partial)).toEqual([['a'], [], []])
 })
 
 test('a failure at an address counts for the only machine that has the address', () => {

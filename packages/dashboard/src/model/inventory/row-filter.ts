@@ -7,7 +7,14 @@
 import type { Texts } from '../filter.ts'
 import { MACHINE } from '../tree.ts'
 import { STATUS } from './columns.ts'
-import { QUOTES, readValues, storedIn, testOf, UNKNOWN, type Condition } from './conditions.ts'
+import {
+  matchCounter,
+  QUOTES,
+  readValues,
+  storedIn,
+  UNKNOWN,
+  type Condition,
+} from './conditions.ts'
 import { propertyNamesOf, resourcesOf, valuesOf, type TableRow } from './rows.ts'
 
 export interface RowFilter {
@@ -106,8 +113,8 @@ export function filterRows<Row extends TableRow>(
   { words, conditions }: RowFilter,
   moreTextsOf: (row: Row) => Texts = () => [],
 ): Row[] {
-  const tests = conditions.map(testOf)
-  const candidates = rows.filter((row) => tests.every((test) => test(row)))
+  const countIn = matchCounter(conditions)
+  const candidates = rows.filter((row) => countIn(row) > 0)
   if (words.length === 0) return candidates
   return candidates.filter((row) => words.every(finderIn(row, moreTextsOf(row))))
 }
