@@ -13,9 +13,14 @@ export function matcher<Row>(typed: string, textsOf: (row: Row) => Texts): (row:
   const words = typed.toLowerCase().match(/\S+/g)
   if (!words) return () => true
   return (row) => {
-    const text = textsOf(row).map(inBothForms).join('\n').toLowerCase()
+    const text = searchedText(textsOf(row))
     return words.every((word) => text.includes(word))
   }
+}
+
+/** Joins texts in lowercase, with escaped names in both forms. */
+export function searchedText(texts: Texts): string {
+  return texts.map(inBothForms).join('\n').toLowerCase()
 }
 
 /** Returns `NAME=VALUE` for each property. */

@@ -43,13 +43,14 @@ test.each([
   ['Dead', 'b'],
   ['failing', 'C'],
   ['orders', 'C'],
+  ['b failing', ''],
   ['owner=bob', 'a'],
   ['owner!=bob', 'a b C'],
   ['owner!=ann,bob', 'b C'],
   ['owner=ann owner=bob', ''],
   ['status=online', 'C'],
 ])('the filter %j finds the machines %j', (typed, hostnames) => {
-  const found = filterRows(ROWS, parseFilter(typed, ROWS), NOTES.textsOf)
+  const found = filterRows(ROWS, parseFilter(typed, ROWS, NOTES.textsOf), NOTES.textsOf)
   expect(found.map(nameOf).join(' ')).toBe(hostnames)
 })
 

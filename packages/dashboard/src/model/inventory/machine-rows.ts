@@ -32,7 +32,7 @@ const TELLING_STATUSES: ReadonlySet<string> = new Set(['', 'online', 'dead', 'of
 export function rowForEachMachine(resources: readonly Resource[]): TableRow[] {
   return machinesOf(resources).flatMap(({ status = '', resources: copies }) => {
     const [first] = copies
-    if (!first || copies.length === 1) return copies
+    if (!first) return []
     return { ...first, properties: { ...first.properties, [STATUS]: status }, copies }
   })
 }

@@ -1,5 +1,8 @@
+import { escapeName } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
+import { nameOf } from '../names.ts'
 import { resourceOf } from '../testing/resources.ts'
+import { rowForEachMachine } from './machine-rows.ts'
 import { filterRows, meaningOf, parseFilter } from './row-filter.ts'
 
 const ROWS = [
@@ -8,11 +11,32 @@ const ROWS = [
   resourceOf('X3', { rack: 'br7', owner: '' }, { incomplete: [] }),
 ]
 
-test('finds a resource by a part of its id, unless the part is short enough to match by chance', () => {
-  const rows = [resourceOf('7F3A90C2-51be', {}), ...ROWS]
-  const find = (typed: string) => filterRows(rows, parseFilter(typed, []))
-  expect([find('7f3a90c2'), find('7f3a90c')]).toEqual([[rows[0]], []])
+test.each([
+  ['7f3a', 'web-1', 'Rows where the id contains “7f3a”.'],
+  ['web C2-51', 'web-1', 'Rows where the id contains “c2-51”, and any value contains “web”.'],
+  ['7f3a90c2-51be-4db0-8000-00000000dead', 'web-1', ''],
+  ['db', 'db-12', ''],
+  ['dead', 'db-12', ''],
+  ['m12', 'app', ''],
+  ['12', 'db-12 app', ''],
+])('among the ids of machines, the filter %j finds %j', (typed, hostnames, meaning) => {
+  const rows = rowForEachMachine([
+    resourceOf('7F3A90C2-51be-4db0-8000-00000000dead', { hostname: 'web-1' }),
+    resourceOf('a', { hostname: 'db-12', status: 'dead' }),
+    resourceOf('m123', { hostname: 'app' }),
+  ])
+  const filter = parseFilter(typed, rows)
+  const found = filterRows(rows, filter).map(nameOf)
+  expect([found.join(' '), meaningOf(filter)]).toEqual([hostnames, meaning])
 })
+
+test.each(['"port":80', '订单'])(
+  'the word %j finds a value with quotes or an escaped name',
+  (typed) => {
+    const rows = [resourceOf('a', { json: '{"port":80}', service: escapeName('订单') })]
+    expect(filterRows(rows, parseFilter(typed, rows))).toEqual(rows)
+  },
+)
 
 test.each([
   ['', 'X1 X2 X3'],

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Texts } from '../filter.ts'
+import { searchedText, type Texts } from '../filter.ts'
 import { MACHINE } from '../tree.ts'
 import { STATUS } from './columns.ts'
 import {
@@ -20,10 +20,15 @@ import { propertyNamesOf, resourcesOf, valuesOf, type TableRow } from './rows.ts
 export interface RowFilter {
   /** The terms that are not conditions, in lowercase. */
   readonly words: readonly string[]
+  /** The words that occur only within the generated ids of machines, in lowercase. */
+  readonly idParts: readonly string[]
   readonly conditions: readonly Condition[]
   /** The values in lists that no row has. */
   readonly missing: readonly string[]
 }
+
+/** Returns what a row shows besides its values and namespaces. */
+type MoreTexts<Row> = (row: Row) => Texts
 
 /** Chinese input methods type curly quotes and a full-width equals sign. */
 const TERM = /(?:["“”][^"“”]*["“”]?|[^\s"“”])+/g
@@ -34,8 +39,7 @@ const VERBS: Readonly<Record<string, string>> = {
   '^': 'starts with',
   '*': 'contains',
 }
-/** Shorter words occur in random ids by chance. */
-const ID_PART_MIN_LENGTH = 8
+const GENERATED_ID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 const NAMED_VALUES_MAX = 5
 /** More words were pasted, and searching all rows for each of them would be slow. */
 const PLAIN_WORDS_MAX = 20
@@ -44,7 +48,11 @@ const PLAIN_WORDS_MAX = 20
  * Parses a filter. A term is a condition only if it starts with a property of one of the `rows`. So
  * a misspelled `onwer!=ann` selects no row instead of all rows.
  */
-export function parseFilter(typed: string, rows: readonly TableRow[]): RowFilter {
+export function parseFilter<Row extends TableRow>(
+  typed: string,
+  rows: readonly Row[],
+  moreTextsOf: MoreTexts<Row> = () => [],
+): RowFilter {
   const names = /[=＝]/.test(typed) ? namesIn(rows) : []
   const terms = Array.from(typed.match(TERM) ?? [])
   const words: string[] = []
@@ -61,14 +69,20 @@ export function parseFilter(typed: string, rows: readonly TableRow[]): RowFilter
     terms.splice(0, used)
     conditions.push({ name: start.name, sign: start.sign, values })
   }
-  const hostnames = hostnamesIn(words, rows)
+  const isInText = (word: string): boolean =>
+    rows.some((row) => finderIn(row, moreTextsOf(row))(word))
+  const isInId = (word: string): boolean => rows.some((row) => hasIdPart(row, word))
+  const hostnames = hostnamesIn(words, rows, (word) => isInText(word) || isInId(word))
   if (hostnames) conditions.push({ ...HOSTNAME, values: hostnames })
   const missing = conditions.flatMap((condition) => {
     if (condition.values.length === 1) return []
     const isStored = storedIn(rows, condition)
     return condition.values.filter((value) => !isStored(value))
   })
-  return { words: hostnames ? [] : words.map((word) => word.toLowerCase()), conditions, missing }
+  const plain = hostnames ? [] : words.map((word) => word.toLowerCase())
+  // Words such as `db` and `dead` occur in generated ids by chance, so the texts come first.
+  const idParts = plain.slice(0, PLAIN_WORDS_MAX).filter((word) => isInId(word) && !isInText(word))
+  return { words: plain.filter((word) => !idParts.includes(word)), idParts, conditions, missing }
 }
 
 /** A machine always has the cell of its status. */
@@ -95,7 +109,11 @@ function startOfCondition(
  * Returns the words as a list of hostnames, if two of them are hostnames, or if one is and the
  * others are many or occur in no row.
  */
-function hostnamesIn(words: readonly string[], rows: readonly TableRow[]): string[] | undefined {
+function hostnamesIn(
+  words: readonly string[],
+  rows: readonly TableRow[],
+  occurs: (word: string) => boolean,
+): string[] | undefined {
   const listed = [...new Set(words.flatMap((word) => word.match(/[^,，;]+/g) ?? []))]
   if (listed.length < 2 || listed.some((word) => /[=＝]/.test(word))) return undefined
   const isHostname = storedIn(rows, HOSTNAME)
@@ -103,18 +121,18 @@ function hostnamesIn(words: readonly string[], rows: readonly TableRow[]): strin
   const found = listed.length - others.length
   if (found === 0) return undefined
   if (found > 1 || listed.length > PLAIN_WORDS_MAX) return listed
-  const hasOther = (row: TableRow): boolean => others.some(finderIn(row, []))
-  return rows.some(hasOther) ? undefined : listed
+  return others.some(occurs) ? undefined : listed
 }
 
-/** `moreTextsOf` returns what a row shows besides its values and namespaces. */
 export function filterRows<Row extends TableRow>(
   rows: readonly Row[],
-  { words, conditions }: RowFilter,
-  moreTextsOf: (row: Row) => Texts = () => [],
+  { words, idParts, conditions }: RowFilter,
+  moreTextsOf: MoreTexts<Row> = () => [],
 ): Row[] {
   const countIn = matchCounter(conditions)
-  const candidates = rows.filter((row) => countIn(row) > 0)
+  const candidates = rows.filter(
+    (row) => countIn(row) > 0 && idParts.every((part) => hasIdPart(row, part)),
+  )
   if (words.length === 0) return candidates
   return candidates.filter((row) => words.every(finderIn(row, moreTextsOf(row))))
 }
@@ -124,22 +142,27 @@ function finderIn(row: TableRow, moreTexts: Texts): (word: string) => boolean {
   const resources = resourcesOf(row)
   const texts = [...moreTexts]
   if (row.type === MACHINE && valuesOf(row, STATUS).length === 0) texts.push(UNKNOWN)
-  for (const { ns, properties, incomplete } of resources)
+  for (const { id, ns, properties, incomplete } of resources) {
     texts.push(ns, incomplete && 'incomplete', ...Object.values(properties))
-  const text = texts.join('\n').toLowerCase()
-  return (word) =>
-    text.includes(word) || resources.some(({ id }) => matchesId(id.toLowerCase(), word))
+    if (row.copies && !GENERATED_ID.test(id)) texts.push(id)
+  }
+  // A word has lost its quotes, and must still find a value such as `{"port":80}`.
+  const text = searchedText(texts).replaceAll(QUOTES, '')
+  return (word) => text.includes(word) || resources.some(({ id }) => id.toLowerCase() === word)
 }
 
-function matchesId(id: string, word: string): boolean {
-  return word.length < ID_PART_MIN_LENGTH ? id === word : id.includes(word)
+/** Only the page Machines, whose rows have `copies`, finds a part of an id. */
+function hasIdPart({ copies = [] }: TableRow, word: string): boolean {
+  return copies.some(({ id }) => id.toLowerCase().includes(word))
 }
 
 /** Says how a filter was understood. Empty for plain words. */
-export function meaningOf({ words, conditions }: RowFilter): string {
-  if (conditions.length === 0 && !words.some((word) => /[=＝]/.test(word))) return ''
+export function meaningOf({ words, idParts, conditions }: RowFilter): string {
+  if (conditions.length + idParts.length === 0 && !words.some((word) => /[=＝]/.test(word)))
+    return ''
   const parts = [
     ...conditions.map(conditionText),
+    ...idParts.map((part) => `the id contains “${part}”`),
     ...words.map((word) => `any value contains “${word}”`),
   ]
   return `Rows where ${parts.join(', and ')}.`

@@ -6,7 +6,7 @@
 
 import type { Resource, TextDoubt } from '@rollcall/protocol'
 
-/** A resource, or a machine that stands for its resources in several leaves. */
+/** A resource, or on the page Machines a machine, whose `copies` are its resources in all leaves. */
 export interface TableRow extends Resource {
   readonly copies?: readonly Resource[]
 }

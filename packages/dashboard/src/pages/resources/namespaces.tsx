@@ -105,7 +105,7 @@ function filteredPart(view: View, tree: NamespaceTree): ExportPart {
       // The properties of all types decide what the filter means.
       const all = await readAll(everyResource(leavesOf(tree), { ns }))
       const ofType = all.filter((row) => row.type === type)
-      return filterRows(ofType, parseFilter(q, all), textsOfMatch)
+      return filterRows(ofType, parseFilter(q, all, textsOfMatch), textsOfMatch)
     },
   }
 }
@@ -166,7 +166,7 @@ function Matches({
   const { filter, value } = useMemo(() => {
     const both = [...(hits.value ?? []), ...(read.value ?? [])]
     const known = [...new Map(both.map((row) => [toResource(row), row])).values()]
-    const parsed = parseFilter(typed, known)
+    const parsed = parseFilter(typed, known, textsOfMatch)
     return { filter: parsed, value: read.value && filterRows(known, parsed, textsOfMatch) }
   }, [read.value, hits.value, typed])
   const beyondScan = read.more && 'values and ids'
@@ -175,7 +175,7 @@ function Matches({
     () => everyResource(kind === 'inner' ? [tree] : [], { ns, template: true }),
     [tree],
   )
-  const templates = filterRows(all, parseFilter(typed, all), textsOfResource)
+  const templates = filterRows(all, parseFilter(typed, all, textsOfResource), textsOfResource)
   const namespaces = useBranches(tree, typed)
   const hasOthers = namespaces.length + templates.length > 0
   return (

@@ -75,5 +75,5 @@ export async function readMatches(query: RowQuery): Promise<readonly Resource[]>
   if (query.mode !== 'contains') return resources
   const rows = query.isByMachine ? rowForEachMachine(resources) : resources
   const { textsOf } = await readMachineNotes(rows)
-  return filterRows(rows, parseFilter(query.q, rows), textsOf).flatMap(resourcesOf)
+  return filterRows(rows, parseFilter(query.q, rows, textsOf), textsOf).flatMap(resourcesOf)
 }

@@ -79,7 +79,7 @@ export function RowTable(props: TableQuery & { readonly rows: Rows }): ReactNode
   )
   const facts = { counts: counts.value, notes }
   const sorted = useSorted(all, shape, facts)
-  const filter = useMemo(() => parseFilter(typed, all), [all, typed])
+  const filter = useMemo(() => parseFilter(typed, all, notes.textsOf), [all, typed, notes])
   const rows = useMemo(() => filterRows(sorted, filter, notes.textsOf), [sorted, filter, notes])
   const partial = useMemo(() => partialMatches(rows, filter.conditions), [rows])
   const columns = useColumns(all, shape, facts)
