@@ -53,10 +53,10 @@ export function BulkActions(given: ActionProps): ReactNode {
   )
 }
 
-function selected({ selection: { rows }, hasCopies }: ActionProps): string {
-  return hasCopies
-    ? `the ${count(rows.length, 'resource')} of the selected machines, from all their namespaces`
-    : count(rows.length, 'selected resource')
+function selected({ selection: { rows }, hasCopies, isCut }: ActionProps): string {
+  if (!hasCopies) return count(rows.length, 'selected resource')
+  const ofMachines = `${count(rows.length, 'resource')} of the selected machines`
+  return isCut ? ofMachines : `all ${ofMachines}`
 }
 
 function Move(props: ActionProps): ReactNode {
@@ -65,7 +65,7 @@ function Move(props: ActionProps): ReactNode {
     <BulkForm
       {...props}
       label="Move"
-      effect={`This moves ${selected(props)}${props.hasCopies ? ',' : ''} to one leaf. Ids and properties stay.`}
+      effect={`This moves ${selected(props)} to one leaf. Ids and properties stay.`}
       change={to ? { kind: 'move', to } : 'Choose the target leaf.'}
     >
       <LeafPicker type={props.described.type} current={props.ns} value={to} onChange={setTo} />

@@ -20,6 +20,8 @@ export interface BulkTask {
   readonly described: TypeDescription
   /** A dialog keeps the rows, and so the revisions, with which it was opened. */
   readonly selection: Selection<Resource>
+  /** True if the page has not read all resources. */
+  readonly isCut: boolean
   readonly onDone: (result: BulkResult) => void
 }
 
@@ -32,7 +34,7 @@ interface BulkFormProps extends BulkTask {
 }
 
 export function BulkForm(props: BulkFormProps): ReactNode {
-  const { described, selection, onDone, label, effect, change, children } = props
+  const { described, selection, isCut, onDone, label, effect, change, children } = props
   const may = useMay()
   const [done, setDone] = useState(0)
   const [closed] = useState(() => new AbortController())
@@ -65,6 +67,13 @@ export function BulkForm(props: BulkFormProps): ReactNode {
   )
   return (
     <Form {...{ label, effect, run, progress }} isStoppable>
+      {isCut && (
+        <p className="caution">
+          The page has not read all resources. This action skips the unread ones, even if they match
+          the filter or belong to a selected machine. To include them, cancel and choose{' '}
+          <b>Read more</b>.
+        </p>
+      )}
       {children}
       {typeof plan !== 'string' && (
         <BulkPreview type={described.type} plan={plan} nameOf={selection.nameOf} />

@@ -8,7 +8,7 @@ import type { Resource, SearchMode } from '@rollcall/protocol'
 import { useMemo, useState } from 'react'
 import { api } from '../../live/connection.ts'
 import { useVersion } from '../../live/roll.ts'
-import { useList, type ListRead } from '../../live/use-read.ts'
+import { SCAN_MAX, useList, type ListRead } from '../../live/use-read.ts'
 import { filterRows, parseFilter } from '../../model/inventory/row-filter.ts'
 import {
   resourcesOf,
@@ -38,7 +38,10 @@ export interface Rows {
   readonly addWrites: (written: readonly WrittenRow[]) => void
 }
 
-/** A longer list is read only on request, since the page reads it again after each change. */
+/**
+ * A longer list is read only on request, since the page reads it again after each change. The page
+ * Machines stays open to watch for failures, so it reads only `SCAN_MAX` resources.
+ */
 const FIRST_ROWS = 50_000
 
 /** Yields the rows that the node selects. In the mode `contains`, the caller applies the filter. */
@@ -52,7 +55,11 @@ export function useRows(query: RowQuery): Rows {
   const { type, ns, q, mode, isByMachine } = query
   const version = useVersion('namespaces')
   const search = q && mode !== 'contains' ? `${mode} ${q}` : ''
-  const list = useList(() => everyRow(query), [search, version], FIRST_ROWS)
+  const list = useList(
+    () => everyRow(query),
+    [search, version],
+    isByMachine ? SCAN_MAX : FIRST_ROWS,
+  )
   // If the page has not read all rows, ask the node to search the rest.
   const sought = list.more && !search ? q : ''
   const { value: found } = useList<Resource>(

@@ -64,6 +64,7 @@ export function ResourceTable(props: TableQuery): ReactNode {
 export function RowTable(props: TableQuery & { readonly rows: Rows }): ReactNode {
   const { type, ns, q, mode, isLeaf, isByMachine } = props
   const { list, all, notes, addWrites } = props.rows
+  const isCut = list.more !== undefined
   const typed = mode === 'contains' ? q : ''
   const { value: described = undescribed(type) } = useRead(() => api().types.get(type), [])
   const [remaining, setRemaining] = useState<readonly Refusal[]>([])
@@ -97,13 +98,13 @@ export function RowTable(props: TableQuery & { readonly rows: Rows }): ReactNode
         <p className="notice">
           <span>
             Conditions, order and selection cover only the first {number(list.value?.length ?? 0)}{' '}
-            resources. In the others, the filter finds only one text.
+            resources. Among the others, the filter finds up to 500 that contain its whole text.
           </span>
           <button onClick={list.more}>Read more</button>
         </p>
       )}
       {list.value && <Summary {...props} shape={shape} shown={rows.length} total={all.length} />}
-      {list.value && <FilterMeaning filter={filter} isCut={list.more !== undefined} />}
+      {list.value && <FilterMeaning filter={filter} isCut={isCut} />}
       {partial.length > 0 && (
         <p className="caution filter-meaning">
           <b>Only some namespaces of {some(partial.map(nameOf))} match.</b> An action applies to a
@@ -111,7 +112,7 @@ export function RowTable(props: TableQuery & { readonly rows: Rows }): ReactNode
         </p>
       )}
       <CountGaps {...counts} />
-      <BulkActions {...{ ns, described, selection, onDone }} names={shape.names} />
+      <BulkActions {...{ ns, described, selection, onDone, isCut }} names={shape.names} />
       <Sideways columns={rows.length > 0 ? columns : []}>
         <Table
           label={isByMachine ? 'Machines' : 'Resources'}
