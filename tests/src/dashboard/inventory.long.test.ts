@@ -193,6 +193,26 @@ test('the page Machines finds a pasted list, and changes a range in all its leav
   expect(await stored('day', 'owner')).toEqual(['Bob', 'Bob', 'Bob', undefined, 'Bob'])
 })
 
+test('the forms of one resource suggest the property that other resources have', async () => {
+  await leaf('names', { 'n-1': { cost_centre: '7' }, 'n-2': {} })
+  const tab = await open('namespaces?ns=names')
+  const save = async (label: string, value: string): Promise<void> => {
+    await tab.getByLabel('Name 1').fill('Cost Centre')
+    await tab.getByLabel('Value 1').fill(value)
+    await tab.getByRole('button', { name: /^Use .*cost_centre/ }).click()
+    await press(tab, label)
+    await tab.locator('.outcome').waitFor()
+  }
+  await press(tab, 'Add resource')
+  await tab.getByRole('dialog').getByLabel('hostname').fill('n-3')
+  await save('Add resource', '9')
+  await tab.getByRole('link', { name: 'n-2' }).click()
+  await press(tab, 'Edit')
+  await press(tab, 'Add a property')
+  await save('Edit', '8')
+  expect(new Set(await stored('names', 'cost_centre'))).toEqual(new Set(['7', '8', '9']))
+})
+
 test('the edits of a colleague stay, and their rows are named and remain selected', async () => {
   const ns = 'race'
   await leaf(ns, many('c', 4))

@@ -1,5 +1,5 @@
 import { Fragment, useState, type ReactNode } from 'react'
-import { propertyDoubt } from '@rollcall/protocol'
+import { propertyDoubt, type TextDoubt } from '@rollcall/protocol'
 import type { Pair } from '../model/resource-fields.ts'
 import { Correction } from './correction.tsx'
 import { focus } from './dom.ts'
@@ -8,10 +8,12 @@ import { TextInput, VERBATIM, type ControlledProps } from './fields.tsx'
 interface PairsProps extends ControlledProps<readonly Pair[]> {
   /** The resource type, if the pairs are properties of a resource. */
   readonly type?: string
+  /** Warns about a name. */
+  readonly checkName?: (name: string) => TextDoubt | undefined
 }
 
 /** An editable list of names and values. */
-export function Pairs({ type, value: pairs, onChange }: PairsProps): ReactNode {
+export function Pairs({ type, checkName, value: pairs, onChange }: PairsProps): ReactNode {
   const [added, setAdded] = useState<number>()
   return (
     <>
@@ -41,12 +43,21 @@ export function Pairs({ type, value: pairs, onChange }: PairsProps): ReactNode {
               Remove
             </button>
           </div>
-          <Correction
-            subject={name || 'The value'}
-            check={(text) => propertyDoubt(type, name, text)}
-            value={value}
-            onChange={(corrected) => onChange(pairs.with(at, [name, corrected]))}
-          />
+          {checkName?.(name) ? (
+            <Correction
+              subject="This property"
+              check={checkName}
+              value={name}
+              onChange={(corrected) => onChange(pairs.with(at, [corrected, value]))}
+            />
+          ) : (
+            <Correction
+              subject={name || 'The value'}
+              check={(text) => propertyDoubt(type, name, text)}
+              value={value}
+              onChange={(corrected) => onChange(pairs.with(at, [name, corrected]))}
+            />
+          )}
         </Fragment>
       ))}
       <button

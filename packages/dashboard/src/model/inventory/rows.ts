@@ -75,6 +75,6 @@ export function propertyNamesOf(rows: readonly Resource[]): string[] {
 export function newNameDoubt(name: string, names: readonly string[]): TextDoubt | undefined {
   const folded = (text: string): string => text.toLowerCase().replaceAll(/[\s_-]/g, '')
   const suggestion = names.find((one) => folded(one) === folded(name))
-  if (suggestion === undefined || names.includes(name)) return undefined
-  return { reason: 'is new, but rows have one that is spelled almost the same', suggestion }
+  if (name === '' || suggestion === undefined || names.includes(name)) return undefined
+  return { reason: 'is new, but an existing property is spelled almost the same', suggestion }
 }

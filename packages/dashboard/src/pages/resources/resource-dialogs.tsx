@@ -4,17 +4,18 @@
  * @module
  */
 
-import { useState, type ReactNode } from 'react'
+import { useMemo, useState, type ReactNode } from 'react'
 import {
   propertyDoubt,
   propertyWarnings,
-  type FieldFault,
   type NamespaceTree,
   type Resource,
 } from '@rollcall/protocol'
 import { undescribed } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
+import { SCAN_MAX, useList } from '../../live/use-read.ts'
+import { newNameDoubt, propertyNamesOf } from '../../model/inventory/rows.ts'
 import { nameOf } from '../../model/names.ts'
 import {
   checkFields,
@@ -145,13 +146,7 @@ export function EditForm({
         return `Saved ${name}.`
       }}
     >
-      <Properties
-        type={type}
-        fields={fields}
-        faults={resource.incomplete}
-        value={draft}
-        onChange={setDraft}
-      />
+      <Properties type={type} fields={fields} stored={resource} value={draft} onChange={setDraft} />
     </Form>
   )
 }
@@ -159,17 +154,26 @@ export function EditForm({
 interface PropertiesProps extends ControlledProps<ResourceDraft> {
   readonly type: string
   readonly fields: readonly PropertyField[]
-  /** The faults of the stored resource. */
-  readonly faults?: readonly FieldFault[] | undefined
+  /** The resource that the form edits. */
+  readonly stored?: Resource
 }
 
-function Properties({
-  type,
-  fields,
-  faults = [],
-  value: draft,
-  onChange,
-}: PropertiesProps): ReactNode {
+/** Returns the properties that the type has. Reads its resources only after a new name is typed. */
+function usePropertyNames({ type, fields, stored, value: draft }: PropertiesProps): string[] {
+  const own = [...fields.map(({ name }) => name), ...Object.keys(stored?.properties ?? {})]
+  const hasNewName = draft.pairs.some(([name]) => name !== '' && !own.includes(name))
+  const { value: rows } = useList<Resource>(
+    () => (hasNewName ? api().resources.every({ type }) : []),
+    [type, hasNewName],
+    SCAN_MAX,
+  )
+  return [...own, ...useMemo(() => propertyNamesOf(rows ?? []), [rows])]
+}
+
+function Properties(props: PropertiesProps): ReactNode {
+  const { type, fields, stored, value: draft, onChange } = props
+  const faults = stored?.incomplete ?? []
+  const names = usePropertyNames(props)
   const { values, pairs } = draft
   return (
     <>
@@ -189,7 +193,12 @@ function Properties({
       </div>
       <fieldset>
         <legend>{fields.length > 0 ? 'Further properties' : 'Properties'}</legend>
-        <Pairs type={type} value={pairs} onChange={(next) => onChange({ values, pairs: next })} />
+        <Pairs
+          type={type}
+          checkName={(name) => newNameDoubt(name.trim(), names)}
+          value={pairs}
+          onChange={(next) => onChange({ values, pairs: next })}
+        />
       </fieldset>
     </>
   )
