@@ -213,6 +213,21 @@ test('the forms of one resource suggest the property that other resources have',
   expect(new Set(await stored('names', 'cost_centre'))).toEqual(new Set(['7', '8', '9']))
 })
 
+test('the message of an action is in sight and covers no row of a scrolled table', async () => {
+  await leaf('scrolled', many('o', 200))
+  const tab = await open('namespaces?ns=scrolled')
+  await tab.getByLabel('Select all').check()
+  await tab.mouse.wheel(0, 3_000)
+  await setProperty(tab, 'owner', 'me')
+  await press(tab, 'Set a property')
+  const message = await tab.locator('.outcome').boundingBox()
+  const table = await tab.getByRole('table').boundingBox()
+  expect(table?.y).toBeLessThan(0)
+  expect(message?.y).toBeGreaterThan(0)
+  expect(message && message.x + message.width).toBeLessThan(table?.x ?? 0)
+  expect(await flawsOf(tab, 'message')).toEqual([])
+})
+
 test('the edits of a colleague stay, and their rows are named and remain selected', async () => {
   const ns = 'race'
   await leaf(ns, many('c', 4))
