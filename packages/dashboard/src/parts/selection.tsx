@@ -70,8 +70,8 @@ export function TickAll<Row>(props: {
   const { selection, rows } = props
   const onTick: TickProps['onTick'] = ({ isTicked }) => {
     if (!isTicked) {
+      // Keep only the listed ticks, since some of them may be in another tab than `rows`.
       selection.clear()
-      // The table may show only one tab of the listed rows.
       selection.set(selection.rows, true)
     }
     selection.set(rows, isTicked)

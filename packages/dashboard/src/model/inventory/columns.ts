@@ -14,6 +14,8 @@ export const INSTANCES = '_instances'
 export const ID = '_id'
 /** The property in which the node records whether a machine is alive. */
 export const STATUS = 'status'
+/** The status that a table shows for a machine without one. */
+export const UNKNOWN = 'unknown'
 
 /** A table starts with at most this many columns. The user can add the others. */
 const FIRST_COLUMNS = 30

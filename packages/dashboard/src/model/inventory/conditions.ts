@@ -6,7 +6,7 @@
 
 import type { Resource } from '@rollcall/protocol'
 import { MACHINE } from '../tree.ts'
-import { STATUS } from './columns.ts'
+import { STATUS, UNKNOWN } from './columns.ts'
 import { propertyOf, resourcesOf, type TableRow } from './rows.ts'
 
 export interface Condition {
@@ -17,11 +17,10 @@ export interface Condition {
   readonly values: readonly string[]
 }
 
-/** The status that a table shows for a machine without one. */
-export const UNKNOWN = 'unknown'
-/** Chinese input methods type curly quotes and a full-width comma. */
+/** Chinese input methods type curly quotes. */
 export const QUOTES = /["“”]/g
 const QUOTED = /["“”][^"“”]*["“”]?/g
+/** One value of a list, which may also have full-width commas. */
 const ALTERNATIVE = /(?:["“”][^"“”]*["“”]?|[^,，"“”])+/g
 /** The most words that a value without quotes may have. */
 const VALUE_WORDS_MAX = 6

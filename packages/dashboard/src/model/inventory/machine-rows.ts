@@ -27,7 +27,7 @@ export interface MachineNotes {
 
 export const NO_AGENT = 'no agent'
 /** The node maintains the first three, and a machine that is `offline` needs no agent. */
-const TELLING_STATUSES: ReadonlySet<string> = new Set(['', 'online', 'dead', 'offline'])
+const STATUSES_WITHOUT_NOTE: ReadonlySet<string> = new Set(['', 'online', 'dead', 'offline'])
 
 export function rowForEachMachine(resources: readonly Resource[]): TableRow[] {
   return machinesOf(resources).flatMap(({ status = '', resources: copies }) => {
@@ -37,13 +37,14 @@ export function rowForEachMachine(resources: readonly Resource[]): TableRow[] {
   })
 }
 
+/** Folds the spellings of a hostname into one key. */
 export function hostKeyOf(hostname: string): string {
   return foldName(hostname.replace(/\.$/, ''))
 }
 
 /** Returns whether a machine has a status such as `active`, which stays after its agent has gone. */
 export function hidesAgent(row: Resource): boolean {
-  return !TELLING_STATUSES.has(propertyOf(row, STATUS) ?? '')
+  return !STATUSES_WITHOUT_NOTE.has(propertyOf(row, STATUS) ?? '')
 }
 
 /** Returns the names of the failing services, by the hostname of their instances in lowercase. */
@@ -58,7 +59,7 @@ export function failuresIn(services: Iterable<ServiceRoll>): Map<string, string[
   return failures
 }
 
-/** `agents` has the `hostKeyOf` each agent, and is undefined if they are not known. */
+/** `agents` has the hostnames of all agents, folded by `hostKeyOf`, or is undefined if they are unknown. */
 export function notesOf(
   machines: readonly TableRow[],
   services: Iterable<ServiceRoll>,

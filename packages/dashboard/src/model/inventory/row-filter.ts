@@ -6,15 +6,8 @@
 
 import { searchedText, type Texts } from '../filter.ts'
 import { MACHINE } from '../tree.ts'
-import { STATUS } from './columns.ts'
-import {
-  matchCounter,
-  QUOTES,
-  readValues,
-  storedIn,
-  UNKNOWN,
-  type Condition,
-} from './conditions.ts'
+import { STATUS, UNKNOWN } from './columns.ts'
+import { matchCounter, QUOTES, readValues, storedIn, type Condition } from './conditions.ts'
 import { propertyNamesOf, resourcesOf, valuesOf, type TableRow } from './rows.ts'
 
 export interface RowFilter {
@@ -40,8 +33,9 @@ const VERBS: Readonly<Record<string, string>> = {
   '*': 'contains',
 }
 const GENERATED_ID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
+/** The explanation of a filter only counts the values of a longer list. */
 const NAMED_VALUES_MAX = 5
-/** More words were pasted, and searching all rows for each of them would be slow. */
+/** A filter with more words is a pasted list. Searching all rows for each word would be slow. */
 const PLAIN_WORDS_MAX = 20
 
 /**
@@ -85,7 +79,7 @@ export function parseFilter<Row extends TableRow>(
   return { words: plain.filter((word) => !idParts.includes(word)), idParts, conditions, missing }
 }
 
-/** A machine always has the cell of its status. */
+/** Returns the properties of the rows. Machines always have `status`, since the table shows it. */
 function namesIn(rows: readonly TableRow[]): string[] {
   const names = propertyNamesOf(rows.flatMap(resourcesOf))
   return rows.some(({ type }) => type === MACHINE) ? [...names, STATUS] : names

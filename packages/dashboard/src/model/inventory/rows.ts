@@ -5,6 +5,7 @@
  */
 
 import type { Resource, TextDoubt } from '@rollcall/protocol'
+import { STATUS } from './columns.ts'
 
 /** A resource, or on the page Machines a machine, whose `copies` are its resources in all leaves. */
 export interface TableRow extends Resource {
@@ -33,7 +34,7 @@ export function resourcesOf(row: TableRow): readonly Resource[] {
 
 /** Returns the values in the cell of a property. A machine has one status for all its leaves. */
 export function valuesOf(row: TableRow, name: string): string[] {
-  if (row.copies && name !== 'status')
+  if (row.copies && name !== STATUS)
     return [...new Set(row.copies.flatMap((copy) => valuesOf(copy, name)))]
   const value = propertyOf(row, name)
   return value ? [value] : []

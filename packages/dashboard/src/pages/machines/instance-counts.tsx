@@ -1,5 +1,5 @@
 /**
- * How many instances of each machine are up.
+ * How many instances of each machine are up, and who has drained it.
  *
  * @module
  */
@@ -10,11 +10,12 @@ import {
   type MachineCount,
   type MachineGap,
 } from '@rollcall/protocol'
-import { useRef, useState, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { readingSome, useMay } from '../../live/identity.ts'
 import { roll, useVersion } from '../../live/roll.ts'
-import { useRead, type Read } from '../../live/use-read.ts'
+import type { Read } from '../../live/use-read.ts'
+import { useRestedRead } from '../../live/use-rested-read.ts'
 import { hostKeyOf } from '../../model/inventory/machine-rows.ts'
 import { to } from '../../parts/route.ts'
 import { number } from '../../parts/text.tsx'
@@ -26,44 +27,19 @@ export interface InstanceCounts {
   readonly drainsOf: (hostname: string) => readonly DrainedMachine[]
 }
 
-/** The node scans all instances for each read, so a page rests much longer than the read took. */
-const REST_FACTOR = 20
-const REST_MIN_MS = 1_000
-const REST_MAX_MS = 30_000
-
 const GAP_TEXTS: typeof MACHINE_GAP_TEXTS = {
   ...MACHINE_GAP_TEXTS,
   rights: 'The counts have only the instances that you may read.',
 }
 
-/** Reads the counts, and reads them again after services or machines have changed. */
+/**
+ * Reads the counts, and reads them again after services or machines have changed. The node scans
+ * all instances for each read.
+ */
 export function useInstanceCounts(isWanted = true): Read<InstanceCounts | undefined> {
   const isRead = useMay()(readingSome('services')) && isWanted
   const versions = [roll.useOnly((all) => isRead && all), useVersion('namespaces')]
   return useRestedRead(async () => (isRead ? await readCounts() : undefined), versions)
-}
-
-/** Like `useRead`, for a costly read. A read that returns undefined is not followed by a rest. */
-export function useRestedRead<Value>(
-  load: () => Promise<Value | undefined>,
-  latest: readonly unknown[],
-): Read<Value | undefined> {
-  const versions = useRef(latest)
-  const [isResting, setResting] = useState(false)
-  if (!isResting) versions.current = latest
-  return useRead(async () => {
-    const sinceMs = performance.now()
-    let isSkipped = false
-    setResting(true)
-    try {
-      const value = await load()
-      isSkipped = value === undefined
-      return value
-    } finally {
-      const restMs = Math.max(REST_MIN_MS, REST_FACTOR * (performance.now() - sinceMs))
-      setTimeout(() => setResting(false), isSkipped ? 0 : Math.min(restMs, REST_MAX_MS))
-    }
-  }, versions.current)
 }
 
 async function readCounts(): Promise<InstanceCounts> {
@@ -73,11 +49,10 @@ async function readCounts(): Promise<InstanceCounts> {
   ])
   const counts = new Map(machines.map((machine) => [hostKeyOf(machine.name), machine]))
   const drainsByKey = new Map<string, DrainedMachine[]>()
-  for (const drain of drains)
-    drainsByKey.set(hostKeyOf(drain.name), [
-      ...(drainsByKey.get(hostKeyOf(drain.name)) ?? []),
-      drain,
-    ])
+  for (const drain of drains) {
+    const key = hostKeyOf(drain.name)
+    drainsByKey.set(key, [...(drainsByKey.get(key) ?? []), drain])
+  }
   return {
     gaps,
     of: (hostname) => counts.get(hostKeyOf(hostname)),

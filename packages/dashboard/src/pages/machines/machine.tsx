@@ -39,7 +39,7 @@ import { History } from '../resources/history.tsx'
 import { EditResource } from '../resources/resource-form.tsx'
 import { DrainNote } from './drain-note.tsx'
 import { DrainActions } from './drain.tsx'
-import { MachineState } from './machine-notes.tsx'
+import { MachineState } from './machine-state.tsx'
 import { Uncertain } from './uncertain.tsx'
 
 /**

@@ -5,6 +5,7 @@
  */
 
 import { useMemo, type ReactNode } from 'react'
+import { STATUS } from '../../model/inventory/columns.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { CommandCard, Filter, Page } from '../../parts/page.tsx'
 import type { Params } from '../../parts/route.ts'
@@ -47,7 +48,7 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
 function Lead({ all, notes, list }: Rows): ReactNode {
   const [online, failing] = useMemo(
     () => [
-      all.filter(({ properties }) => properties['status'] === 'online').length,
+      all.filter(({ properties }) => properties[STATUS] === 'online').length,
       all.filter((row) => notes.failingOn(row).length > 0).length,
     ],
     [all, notes],

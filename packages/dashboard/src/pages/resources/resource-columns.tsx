@@ -24,7 +24,7 @@ import { closeDialog } from '../../parts/dialog.tsx'
 import { Checkbox } from '../../parts/fields.tsx'
 import { refine, route, to, toResource } from '../../parts/route.ts'
 import { InstancesUp, type InstanceCounts } from '../machines/instance-counts.tsx'
-import { StateCell } from '../machines/machine-notes.tsx'
+import { StateCell } from '../machines/machine-state.tsx'
 import { nameOf } from './resource-form.tsx'
 
 export interface ColumnContent {

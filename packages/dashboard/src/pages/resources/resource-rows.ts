@@ -7,6 +7,7 @@
 import type { Resource, SearchMode } from '@rollcall/protocol'
 import { useMemo, useState } from 'react'
 import { api } from '../../live/connection.ts'
+import { readMachineNotes, useMachineNotes } from '../../live/machine-notes.ts'
 import { useVersion } from '../../live/roll.ts'
 import { SCAN_MAX, useList, type ListRead } from '../../live/use-read.ts'
 import { filterRows, parseFilter } from '../../model/inventory/row-filter.ts'
@@ -17,7 +18,6 @@ import {
   type WrittenRow,
 } from '../../model/inventory/rows.ts'
 import { rowForEachMachine, type MachineNotes } from '../../model/inventory/machine-rows.ts'
-import { readMachineNotes, useMachineNotes } from '../machines/machine-notes.tsx'
 import { readAll } from '../transfer/transfer.tsx'
 
 export interface RowQuery {

@@ -80,7 +80,7 @@ export function KeptCalls(props: CallsProps): ReactNode {
   )
 }
 
-/** The fetchers have read the logs that the machines report now. */
+/** Kept metrics come from the same logs as the current activity, so its warning applies to them too. */
 function CurrentSharedLogs({ app }: Pick<CallsProps, 'app'>): ReactNode {
   const { value } = useRead(() => readActivity(app, { limit: 1 }), [app])
   return <SharedLogs missing={value?.missing ?? []} />

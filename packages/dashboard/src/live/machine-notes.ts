@@ -1,59 +1,26 @@
 /**
- * The state of a machine in a table: its status, failing services, a missing agent, and drains.
+ * Reads what a table notes beside the status of a machine: failing services and a missing agent.
  *
  * @module
  */
 
-import { MACHINE_SERVICE, type Need, type Resource, type RollState } from '@rollcall/protocol'
-import { useMemo, type ReactNode } from 'react'
-import { api } from '../../live/connection.ts'
-import { identity, useMay } from '../../live/identity.ts'
-import { roll } from '../../live/roll.ts'
-import { STATUS } from '../../model/inventory/columns.ts'
-import { UNKNOWN } from '../../model/inventory/conditions.ts'
-import { propertyOf } from '../../model/inventory/rows.ts'
+import { MACHINE_SERVICE, type Need, type Resource } from '@rollcall/protocol'
+import { useMemo } from 'react'
 import {
   failuresIn,
   hidesAgent,
   hostKeyOf,
-  NO_AGENT,
   notesOf,
   type MachineNotes,
-} from '../../model/inventory/machine-rows.ts'
-import { nameOf } from '../../model/names.ts'
-import { MACHINE } from '../../model/tree.ts'
-import { State } from '../../parts/squares.tsx'
-import { some } from '../../parts/text.tsx'
-import { MachineDrains, useRestedRead, type InstanceCounts } from './instance-counts.tsx'
+} from '../model/inventory/machine-rows.ts'
+import { MACHINE } from '../model/tree.ts'
+import { api } from './connection.ts'
+import { identity, useMay } from './identity.ts'
+import { roll } from './roll.ts'
+import { useRestedRead } from './use-rested-read.ts'
 
-const STATES = new Map<string | undefined, RollState>([
-  ['online', 'up'],
-  ['dead', 'gone'],
-])
 /** Only a reader of the agents in all envs can know that one is missing. */
 const READING_AGENTS: Need = { area: 'services', may: 'read', name: MACHINE_SERVICE, below: 'all' }
-
-export function MachineState({ status }: { readonly status: string | undefined }): ReactNode {
-  if (!status) return <span className="soft">{UNKNOWN}</span>
-  return <State state={STATES.get(status) ?? 'out_of_service'}>{status}</State>
-}
-
-export function StateCell(props: {
-  readonly row: Resource
-  readonly notes: MachineNotes | undefined
-  readonly counts: InstanceCounts | undefined
-}): ReactNode {
-  const { row, notes, counts } = props
-  const failing = notes?.failingOn(row) ?? []
-  return (
-    <>
-      <MachineState status={propertyOf(row, STATUS)} />
-      {notes?.lacksAgent(row) && <small className="reason">{NO_AGENT}</small>}
-      {failing.length > 0 && <small className="reason">failing: {some(failing)}</small>}
-      <MachineDrains counts={counts} hostname={nameOf(row)} />
-    </>
-  )
-}
 
 /** Follows the notes of the machines among `rows`. Other changes of services cause no work. */
 export function useMachineNotes(rows: readonly Resource[]): MachineNotes {
@@ -80,7 +47,7 @@ function agentServices(): { readonly env: string; readonly revision: unknown }[]
     .map(({ env, revision }) => ({ env, revision }))
 }
 
-/** Reads the hostnames of all agents, but only if the status of some machine does not tell. */
+/** Reads the hostnames of all agents, but only if some machine has a status such as `active`. */
 async function readAgents(machines: readonly Resource[]): Promise<Set<string> | undefined> {
   const mayRead = identity.value?.rights.allows(READING_AGENTS) === true
   if (!mayRead || !roll.value || !machines.some(hidesAgent)) return undefined
