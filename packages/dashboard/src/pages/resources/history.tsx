@@ -26,7 +26,7 @@ export function History(query: Pick<ResourceHistoryQuery, 'type' | 'name' | 'ns'
   const [limit, setLimit] = useState(PAGE)
   const { value, error } = useRead(
     () => api().resources.history({ ...query, limit }),
-    [query.name, limit, useVersion('namespaces')],
+    [query.name, query.ns, limit, useVersion('namespaces')],
   )
   return (
     <section className="history" aria-label="History">
