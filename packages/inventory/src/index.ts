@@ -25,7 +25,8 @@ export {
   type PartialPlan,
 } from './import/valid-rows.ts'
 export type { Workbook } from './workbook/workbook.ts'
-export { formatOfName, openFile, readRows } from './formats/read-rows.ts'
+export { formatOfName } from './formats/detect-format.ts'
+export { openFile, readRows } from './formats/read-rows.ts'
 export { writeResources, type ExportFormat } from './formats/write-resources.ts'
 export { parseDocuments } from './formats/yaml-values.ts'
 export { readSettled } from './read-settled.ts'

@@ -9,20 +9,18 @@
 import { invalidArgument, isObject, type RegistryError } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
 import type { Rows } from '../row.ts'
+import {
+  DEPTH_MAX,
+  omissionNote,
+  withoutSecrets,
+  withoutWrappers,
+  type Variables,
+} from './ansible-secrets.ts'
 import { headerOf, type ColumnOptions } from './columns.ts'
 import { numbered, readObjects } from './read-objects.ts'
 import { ORIGINAL_NAMES, variableOf } from './write-ansible.ts'
 
-type Variables = Readonly<Record<string, unknown>>
-
-/** Matches a name whose words are separated by `_`. */
-const SECRET_NAME =
-  /pass(?:wd|word|phrase)|(?:^|_)(?:pass|pwd?|psk|secrets?|tokens?|credentials?|(?:api|access|private)_?key)\d*(?:_|$)|^vault_/i
-/** A vault value, a private key, or a URL with a password. */
-const SECRET_TEXT = /^\s*\$ANSIBLE_VAULT;|PRIVATE KEY-----|:\/\/[^\s/:@]*:[^\s/@]+@/
 const ADDRESS = /^(?:\d{1,3}(?:\.\d{1,3}){3}|[\da-f]*:[\da-f:.]+)$/i
-const NAMES_SHOWN = 10
-const DEPTH_MAX = 64
 
 /** Returns undefined if the document is no inventory. Throws for one that Ansible must resolve. */
 export function readAnsible(
@@ -117,45 +115,7 @@ function readMachines(
   )
   const read = readObjects(numbered(items), options)
   if (omitted.size === 0) return read
-  const shown = [...omitted].slice(0, NAMES_SHOWN).map((name) => `"${name}"`)
-  const more = omitted.size > NAMES_SHOWN ? ' and more' : ''
-  const note = `Passwords and vault values were left out: ${shown.join(', ')}${more}.`
-  return { ...read, notes: [...read.notes, note] }
-}
-
-/** Replaces the objects in which Ansible wraps unsafe texts and vault values with texts. */
-function withoutWrappers(value: unknown, depth = 0): unknown {
-  // Reading the row refuses a value of this depth.
-  if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return value
-  if ('__ansible_vault' in value) return '$ANSIBLE_VAULT;'
-  if ('__ansible_unsafe' in value) return value['__ansible_unsafe']
-  const parts = Object.entries(value).map(([name, part]) => [
-    name,
-    withoutWrappers(part, depth + 1),
-  ])
-  return Object.fromEntries(parts)
-}
-
-/** Adds the names of the removed variables to `omitted`. */
-function withoutSecrets(variables: Variables, omitted: Set<string>, depth = 0): Variables {
-  const kept = Object.entries(variables).flatMap(([name, value]): [string, unknown][] => {
-    if (isSecret(name, value)) {
-      omitted.add(name)
-      return []
-    }
-    const isNested = isObject(value) && depth < DEPTH_MAX
-    return [[name, isNested ? withoutSecrets(value, omitted, depth + 1) : value]]
-  })
-  return Object.fromEntries(kept)
-}
-
-function isSecret(name: string, value: unknown): boolean {
-  const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])|[\s.-]/g, '_')
-  return (
-    SECRET_NAME.test(words) ||
-    /密码|口令/.test(name) ||
-    (typeof value === 'string' && SECRET_TEXT.test(value))
-  )
+  return { ...read, notes: [...read.notes, omissionNote(omitted)] }
 }
 
 /** Reverses the names that the export gives to properties, and takes `ip` from `ansible_host`. */

@@ -4,14 +4,10 @@
  * @module
  */
 
-import {
-  decodeText,
-  encodingWarning,
-  invalidArgument,
-  type RegistryError,
-} from '@rollcall/protocol'
-import { FORMATS, type Format, type Rows } from '../row.ts'
+import { decodeText, encodingWarning, invalidArgument } from '@rollcall/protocol'
+import type { Format, Rows } from '../row.ts'
 import type { Workbook } from '../workbook/workbook.ts'
+import { formatOfContent, formatOfName, isJsonLines, type DetectOptions } from './detect-format.ts'
 import { parseJsonValues } from './json-values.ts'
 import { readAnsible, unresolvedInventory } from './read-ansible.ts'
 import { listIn, numbered, readList, readObjects } from './read-objects.ts'
@@ -19,23 +15,15 @@ import { readSheet, type SheetOptions } from './read-sheet.ts'
 import { readTable } from './read-table.ts'
 import { parseYamlValues } from './yaml-values.ts'
 
-export interface ReadRowsOptions extends SheetOptions {
-  /** The name of the file. Its extension selects the format. */
-  readonly fileName?: string | undefined
+export interface ReadRowsOptions extends SheetOptions, DetectOptions {
   /** By default, the format is detected from `fileName`, or else from the content. */
   readonly format?: Format | undefined
   /** A label such as `windows-1252`. Default: UTF-8, or what a byte-order mark says. */
   readonly encoding?: string | undefined
 }
 
-const EXTENSIONS: ReadonlyMap<string, Format> = new Map([
-  ...FORMATS.map((format) => [format, format] as const),
-  ['ndjson', 'jsonl'],
-  ['yml', 'yaml'],
-])
 const ZIP_MARK = [0x50, 0x4b, 3, 4]
 const OLD_WORKBOOK_MARK = [0xd0, 0xcf, 0x11, 0xe0]
-const SNIFFED_CHARACTERS = 64 * 1_024
 
 /**
  * Prepares a file for `readRows`: unpacks a workbook, and returns any other file unchanged. The
@@ -112,48 +100,4 @@ function withNoteIfEmpty(table: Rows): Rows {
   if (table.rows.length > 0 || only === undefined || second !== undefined) return table
   const note = `The file has no rows, since "${only}" was read as its header. If it is an Ansible inventory, import the output of ansible-inventory -i FILE --list.`
   return { ...table, notes: [...table.notes, note] }
-}
-
-/** Returns the format that the extension of a file stands for. */
-export function formatOfName(fileName: string | undefined): Format | undefined {
-  return EXTENSIONS.get(/\.(\w+)$/.exec(fileName ?? '')?.[1]?.toLowerCase() ?? '')
-}
-
-function formatOfContent(text: string, options: ReadRowsOptions): Format {
-  if (options.delimiter !== undefined) return 'csv'
-  const lines = text
-    .trimStart()
-    .slice(0, SNIFFED_CHARACTERS)
-    .split(/[\r\n]+/)
-  const content = lines.map((line) => line.trim()).filter((line) => /^(?!#|;\s)./.test(line))
-  const [first = '', second = ''] = content
-  const hasSections = content.some((line) =>
-    /^\[(?!(?:true|false|null|\d+)\])[\w.:-]+\]$/.test(line),
-  )
-  const hasHostVariables = /^[\w.:[\]-]+(?:\s+\w+=\S+)*\s+ansible_\w+=/.test(first)
-  if (hasSections || hasHostVariables || /\.ini$/i.test(options.fileName ?? ''))
-    throw unresolvedInventory(options.name)
-  if (first.startsWith('<')) throw otherFormat(options.name, 'XML or HTML')
-  if (/^[[{]/.test(first)) return 'json'
-  if (/^(?:---(?:\s|$)|%YAML|-(?:\s|$))/.test(first)) return 'yaml'
-  // A CSV title such as "Site: Köln" looks like YAML, but is followed by a header, so check the
-  // second line too.
-  const isKey = (line: string): boolean => /^[\w"'.-]+:(?:\s|$)/.test(line)
-  return isKey(first) && (second === '' || second[0] === '-' || isKey(second)) ? 'yaml' : 'csv'
-}
-
-/** Detects JSON Lines by content, because such files often have the extension `.json`. */
-function isJsonLines(text: string, name: string): boolean {
-  const [first = '', second] = text.trim().split(/\n+/, 2)
-  if (!first.startsWith('{') || !first.trimEnd().endsWith('}')) return false
-  if (second !== undefined) return second.trimStart().startsWith('{')
-  return (
-    !/^\{"(?:resources|_meta)":/.test(first) && listIn(parseJsonValues(text, name)) === undefined
-  )
-}
-
-function otherFormat(name: string, what: string): RegistryError {
-  return invalidArgument(
-    `${name} looks like ${what}. The formats that are read are .xlsx, CSV, TSV, JSON, JSON Lines and YAML. If it has one of them, name it with --format.`,
-  )
 }
