@@ -8,6 +8,7 @@
 
 import { invalidArgument, isObject, type RegistryError } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
+import { isIp } from '../is-ip.ts'
 import type { Rows } from '../row.ts'
 import {
   DEPTH_MAX,
@@ -19,8 +20,6 @@ import {
 import { headerOf, type ColumnOptions } from './columns.ts'
 import { numbered, readObjects } from './read-objects.ts'
 import { ORIGINAL_NAMES, variableOf } from './write-ansible.ts'
-
-const ADDRESS = /^(?:\d{1,3}(?:\.\d{1,3}){3}|[\da-f]*:[\da-f:.]+)$/i
 
 /** Returns undefined if the document is no inventory. Throws for one that Ansible must resolve. */
 export function readAnsible(
@@ -138,6 +137,6 @@ function propertiesOf(variables: Variables): Variables {
       .split(/[\s,;/]/)[0] === host
   )
     return properties
-  const name = ADDRESS.test(host) && properties['ip'] === undefined ? 'ip' : 'ansible_host'
+  const name = isIp(host) && properties['ip'] === undefined ? 'ip' : 'ansible_host'
   return { ...properties, [name]: host }
 }

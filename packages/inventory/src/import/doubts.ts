@@ -16,6 +16,7 @@ import {
   type Resource,
   type TextDoubt,
 } from '@rollcall/protocol'
+import { IPV4, isIp } from '../is-ip.ts'
 import type { Row } from '../row.ts'
 import { groupBy } from './match.ts'
 import { problemText } from './problems.ts'
@@ -35,8 +36,6 @@ const VALUE_SHOWN_LENGTH = 60
 /** Longer values are not checked, because they are free text or long lists. */
 const VALUE_MAX_LENGTH = 4_096
 
-const OCTET = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)'
-const IPV4 = new RegExp(`^${OCTET}(?:\\.${OCTET}){3}$`)
 const MAC = /^(?:[\da-f]{2}([:-])(?:[\da-f]{2}\1){4}[\da-f]{2}|(?:[\da-f]{4}[.-]?){2}[\da-f]{4})$/i
 const HOSTNAME = /^(?:[\p{L}\p{N}_](?:[\p{L}\p{M}\p{N}_-]{0,61}[\p{L}\p{M}\p{N}_])?(?:\.|$))+$/u
 const CELL_ERROR = /^(?:#(?:N\/A|REF!|VALUE!|DIV\/0!|NAME\?|NUM!|NULL!|SPILL!|#{3,})|Err:\d{3})$/
@@ -147,12 +146,6 @@ function machineIpFault(value: string): string | undefined {
 function statusFault(value: string): string | undefined {
   if (['online', 'dead', 'offline'].includes(value)) return undefined
   return 'is a manual status, so the machine never becomes dead when its agent stops. To store the column under another name, use --map status=lifecycle'
-}
-
-function isIp(text: string): boolean {
-  const [, address = '', bits = '0'] = /^([^/%]+)(?:%[\w.-]+)?(?:\/(\d{1,3}))?$/.exec(text) ?? []
-  if (!address.includes(':')) return IPV4.test(address) && Number(bits) <= 32
-  return /^[\da-f:.]+$/i.test(address) && URL.canParse(`http://[${address}]`) && Number(bits) <= 128
 }
 
 function macFault(value: string): string | undefined {
