@@ -7,7 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import { FORMATS, type Format } from '../row.ts'
 import { parseJsonValues } from './json-values.ts'
-import { unresolvedInventory } from './read-ansible.ts'
+import { isListing, unresolvedInventory } from './read-ansible.ts'
 import { listIn } from './read-objects.ts'
 import type { TableOptions } from './read-table.ts'
 
@@ -60,7 +60,7 @@ export function isJsonLines(text: string, name: string): boolean {
   const [first = '', second] = text.trim().split(/\n+/, 2)
   if (!first.startsWith('{') || !first.trimEnd().endsWith('}')) return false
   if (second !== undefined) return second.trimStart().startsWith('{')
-  return (
-    !/^\{"(?:resources|_meta)":/.test(first) && listIn(parseJsonValues(text, name)) === undefined
-  )
+  if (first.startsWith('{"resources":')) return false
+  const document = parseJsonValues(text, name)
+  return listIn(document) === undefined && !isListing(document)
 }

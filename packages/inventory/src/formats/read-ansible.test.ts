@@ -6,6 +6,9 @@ const read = (text: string) =>
   readRows(new TextEncoder().encode(text), { name: 'The file', known: ['hostname', 'ip'] })
 const propertiesIn = (text: string) => read(text).rows.map(({ properties }) => properties)
 
+const listing = (hostvars: object, groups: object = {}) =>
+  JSON.stringify({ ...groups, _meta: { hostvars } })
+
 const LISTING = {
   _meta: {
     hostvars: {
@@ -52,9 +55,52 @@ test.each([0, 4])('reads the output of ansible-inventory with an indent of %i', 
   ])
 })
 
+test.each([
+  ['10.0.0.1', {}, { hostname: '10.0.0.1', ip: '10.0.0.1' }],
+  ['10.0.0.1', { hostname: 'a' }, { hostname: 'a', ip: '10.0.0.1' }],
+  ['10.0.0.1', { ansible_host: '10.0.0.2' }, { hostname: '10.0.0.1', ip: '10.0.0.2' }],
+  ['a', { ansible_ssh_host: 'fd00::1' }, { hostname: 'a', ip: 'fd00::1' }],
+  ['a', { ansible_host: '10.0.0.999' }, { hostname: 'a', ansible_host: '10.0.0.999' }],
+  ['a', { properties: { b: '1' }, ns: 'x' }, { hostname: 'a', 'properties.b': '1', ns: 'x' }],
+])('reads the host %s with the variables %j', (name, variables, expected) => {
+  expect(propertiesIn(listing({ [name]: variables }))).toEqual([expected])
+})
+
+test('ignores a variable hostname that several hosts share', () => {
+  const shared = { hostname: 'shop.example.org' }
+
+  expect(propertiesIn(listing({ a: shared, b: shared }))).toEqual([
+    { hostname: 'a' },
+    { hostname: 'b' },
+  ])
+})
+
+test('lists the ancestors of the groups of a host once', () => {
+  const groups = {
+    all: { children: ['prod'] },
+    prod: { children: ['eu', 'web'] },
+    eu: { children: ['web'] },
+    web: { hosts: ['a'] },
+  }
+
+  expect(propertiesIn(listing({}, groups))).toEqual([{ hostname: 'a', groups: 'web,prod,eu' }])
+})
+
+test('refuses a listing without hosts, which Ansible prints for a wrong path', () => {
+  expect(() => read(listing({}, { all: { children: ['ungrouped'] } }))).toThrow('without hosts')
+})
+
+test.each([
+  ['{"_meta":{"source":"cmdb"},"hostname":"a"}', { '_meta.source': 'cmdb', hostname: 'a' }],
+  ['{"_meta":{"hostvars":{}},\n"resources":[{"hostname":"a"}]}', { hostname: 'a' }],
+  ['all:\n  - hostname: a\n', { hostname: 'a' }],
+])('does not take %j for an inventory', (text, expected) => {
+  expect(propertiesIn(text)).toEqual([expected])
+})
+
 test('reads our export back, with the original names and each machine once', () => {
   const first = { hostname: 'w[1]', ip: '10.0.0.1/24', 机房: '北京', 机柜: '07', port: '{{ x }}' }
-  const second = { hostname: 'db-1', 'a b': '1', a_b: '2', ansible_user: 'x' }
+  const second = { hostname: 'db-1', 'a b': '1', a_b: '2', ansible_user: 'x', IP: 'x' }
   const resources = [first, second, first].map((properties, at) => ({
     id: `${at}`,
     type: 'machine',

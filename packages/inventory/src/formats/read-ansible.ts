@@ -17,19 +17,20 @@ import {
   withoutWrappers,
   type Variables,
 } from './ansible-secrets.ts'
-import { headerOf, type ColumnOptions } from './columns.ts'
+import type { ColumnOptions } from './columns.ts'
 import { numbered, readObjects } from './read-objects.ts'
 import { ORIGINAL_NAMES, variableOf } from './write-ansible.ts'
+
+/** The output of `ansible-inventory --list`. The fields beside `_meta` are groups. */
+type Listing = Variables & { readonly _meta: { readonly hostvars: Variables } }
 
 /** Returns undefined if the document is no inventory. Throws for one that Ansible must resolve. */
 export function readAnsible(
   document: unknown,
   options: ColumnOptions,
 ): Omit<Rows, 'format'> | undefined {
+  if (isListing(document)) return readListing(document, options)
   if (!isObject(document)) return undefined
-  const { _meta: meta, ...groups } = document
-  if (isObject(meta) && isObject(meta['hostvars']))
-    return readListing(groups, meta['hostvars'], options)
   if (!Object.values(document).some(isGroup)) return undefined
   const hosts = new Map<string, Variables>()
   if (Object.keys(document).length > 1 || !addExported(document['all'], hosts))
@@ -42,6 +43,12 @@ export function readAnsible(
 export function unresolvedInventory(name: string): RegistryError {
   return invalidArgument(
     `${name} looks like an Ansible inventory or another INI file. Let Ansible resolve an inventory: ansible-inventory -i FILE --list | rollcall resource import machine --ns LEAF. If the file is CSV, add --format csv.`,
+  )
+}
+
+export function isListing(document: unknown): document is Listing {
+  return (
+    isObject(document) && isObject(document['_meta']) && isObject(document['_meta']['hostvars'])
   )
 }
 
@@ -73,28 +80,55 @@ function isExportedVariable(name: string): boolean {
   return name === 'ansible_host' || !name.startsWith('ansible_')
 }
 
-function readListing(
-  groups: Variables,
-  hostvars: Variables,
-  options: ColumnOptions,
-): Omit<Rows, 'format'> {
-  const groupsOf = new Map<string, string[]>(Object.keys(hostvars).map((host) => [host, []]))
-  for (const [name, group] of Object.entries(groups)) {
-    const hosts: unknown[] = isObject(group) && Array.isArray(group['hosts']) ? group['hosts'] : []
-    for (const host of hosts) {
-      const names = getOrAdd(groupsOf, String(host), (): string[] => [])
-      if (name !== 'ungrouped' && name !== 'all') names.push(name)
-    }
-  }
+function readListing(listing: Listing, options: ColumnOptions): Omit<Rows, 'format'> {
   const omitted = new Set<string>()
-  const machines = Array.from(groupsOf, ([hostname, names]) => {
-    const properties = safeProperties(hostvars[hostname], omitted)
-    // A variable may be a template such as `{{ inventory_hostname }}`, which is not evaluated.
+  const hosts = Array.from(groupsByHost(listing), ([name, groups]) => ({
+    name,
+    groups,
+    properties: safeProperties(listing._meta.hostvars[name], omitted),
+  }))
+  // Ansible lists an inventory that it cannot find or parse as empty, and exits with 0.
+  if (hosts.length === 0) {
+    throw invalidArgument(
+      `${options.name} is an Ansible inventory without hosts. Check the path after -i, and the warnings of ansible-inventory.`,
+    )
+  }
+  const uses = new Map<unknown, number>()
+  for (const { properties } of hosts)
+    uses.set(properties['hostname'], (uses.get(properties['hostname']) ?? 0) + 1)
+  const machines = hosts.map(({ name, groups, properties }): Variables => {
+    // The variable may be a template, which is not evaluated, or a setting of a whole group.
     const own = properties['hostname']
-    const isOwnUsable = typeof own === 'string' && !own.includes('{{')
-    return { groups: names.join() || null, ...properties, hostname: isOwnUsable ? own : hostname }
+    const isOwnUsable = typeof own === 'string' && !own.includes('{{') && uses.get(own) === 1
+    return {
+      groups: groups.join() || null,
+      ...(isIp(name) && { ip: name }),
+      ...properties,
+      hostname: isOwnUsable ? own : name,
+    }
   })
   return readMachines(machines, omitted, options)
+}
+
+/** Returns the groups of each host, followed by their ancestors. */
+function groupsByHost({ _meta: meta, ...groups }: Listing): Map<string, string[]> {
+  const direct = new Map<string, string[]>(Object.keys(meta.hostvars).map((host) => [host, []]))
+  const parents = new Map<string, string[]>()
+  for (const [name, group] of Object.entries(groups)) {
+    const { hosts, children } = isObject(group) ? group : {}
+    for (const host of namesIn(hosts)) getOrAdd(direct, host, (): string[] => []).push(name)
+    for (const child of namesIn(children)) getOrAdd(parents, child, (): string[] => []).push(name)
+  }
+  const withAncestors = (names: readonly string[]): string[] => {
+    const all = new Set(names)
+    for (const name of all) for (const parent of parents.get(name) ?? []) all.add(parent)
+    return [...all].filter((name) => name !== 'all' && name !== 'ungrouped')
+  }
+  return new Map(Array.from(direct, ([host, names]) => [host, withAncestors(names)]))
+}
+
+function namesIn(list: unknown): string[] {
+  return Array.isArray(list) ? list.map(String) : []
 }
 
 function safeProperties(host: unknown, omitted: Set<string>): Variables {
@@ -108,10 +142,8 @@ function readMachines(
   omitted: ReadonlySet<string>,
   options: ColumnOptions,
 ): Omit<Rows, 'format'> {
-  // A variable `id` or `ns` belongs to a playbook, and does not identify or place the machine.
-  const items = machines.map((machine) =>
-    Object.fromEntries(Object.entries(machine).map(([name, value]) => [headerOf(name), value])),
-  )
+  // Inside `properties`, names keep their case, and `id` and `ns` do not identify or place a machine.
+  const items = machines.map((properties) => ({ properties }))
   const read = readObjects(numbered(items), options)
   if (omitted.size === 0) return read
   return { ...read, notes: [...read.notes, omissionNote(omitted)] }
@@ -119,7 +151,12 @@ function readMachines(
 
 /** Reverses the names that the export gives to properties, and takes `ip` from `ansible_host`. */
 function propertiesOf(variables: Variables): Variables {
-  const { ansible_host: host, [ORIGINAL_NAMES]: originals, ...rest } = variables
+  const {
+    ansible_host: current,
+    ansible_ssh_host: legacy,
+    [ORIGINAL_NAMES]: originals,
+    ...rest
+  } = variables
   const renamed = isObject(originals) ? originals : {}
   const bases = new Map(Object.entries(renamed).map(([name, value]) => [variableOf(name), value]))
   const values = new Set(Object.values(renamed))
@@ -130,13 +167,11 @@ function propertiesOf(variables: Variables): Variables {
     return isCopy(name, value) ? [] : [[variableOf(original) === name ? original : name, value]]
   })
   const properties = { ...(Object.fromEntries(plain) as Variables), ...renamed }
-  if (
-    typeof host !== 'string' ||
-    String(properties['ip'])
-      .trim()
-      .split(/[\s,;/]/)[0] === host
-  )
-    return properties
+  const host = current ?? legacy
+  const [firstIp] = String(properties['ip'])
+    .trim()
+    .split(/[\s,;/]/)
+  if (typeof host !== 'string' || host === firstIp) return properties
   const name = isIp(host) && properties['ip'] === undefined ? 'ip' : 'ansible_host'
   return { ...properties, [name]: host }
 }
