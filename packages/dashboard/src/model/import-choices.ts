@@ -44,7 +44,7 @@ export interface PlanLine {
  * Import messages name command-line options. These patterns replace them with the page's labels.
  */
 const WORDS: readonly (readonly [RegExp, string])[] = [
-  [/: --map COLUMN=[^\s]*\.$/g, ' under “Columns”.'],
+  [/: --map COLUMN=[^\s]*\.(?= |$)/g, ' under “Columns”.'],
   [
     /(Ren|N)ame it with --map .*, or drop it with --map "?(.*?)="?(?=\.|$)/g,
     'To omit it, write $2 into “Omitted columns”',

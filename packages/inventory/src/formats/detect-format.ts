@@ -10,6 +10,7 @@ import { parseJsonValues } from './json-values.ts'
 import { isListing, unresolvedInventory } from './read-ansible.ts'
 import { listIn } from './read-objects.ts'
 import type { TableOptions } from './read-table.ts'
+import { findHeader } from './table-layout.ts'
 
 export interface DetectOptions extends TableOptions {
   /** The name of the file. Its extension selects the format. */
@@ -22,6 +23,10 @@ const EXTENSIONS: ReadonlyMap<string, Format> = new Map([
   ['yml', 'yaml'],
 ])
 const SNIFFED_CHARACTERS = 64 * 1_024
+/** A section of an INI file, but not a JSON list such as `[1]`. */
+const SECTION = /^\[(?!(?:true|false|null|\d+)\])[\w.:-]+\]$/
+const HOST = /^\w[\w.:[\]-]*(?: +\w+=[^\s,;|]+)*$/
+const HOST_WITH_VARIABLES = /^[\w.:[\]-]+(?:\s+\w+=\S+)*\s+ansible_\w+=/
 
 /** Returns the format that the extension of a file stands for. */
 export function formatOfName(fileName: string | undefined): Format | undefined {
@@ -36,12 +41,7 @@ export function formatOfContent(text: string, options: DetectOptions): Format {
     .split(/[\r\n]+/)
   const content = lines.map((line) => line.trim()).filter((line) => /^(?!#|;\s)./.test(line))
   const [first = '', second = ''] = content
-  const hasSections = content.some((line) =>
-    /^\[(?!(?:true|false|null|\d+)\])[\w.:-]+\]$/.test(line),
-  )
-  const hasHostVariables = /^[\w.:[\]-]+(?:\s+\w+=\S+)*\s+ansible_\w+=/.test(first)
-  if (hasSections || hasHostVariables || /\.ini$/i.test(options.fileName ?? ''))
-    throw unresolvedInventory(options.name)
+  if (isIniInventory(content, options)) throw unresolvedInventory(options.name)
   if (first.startsWith('<')) {
     throw invalidArgument(
       `${options.name} looks like XML or HTML. The formats that are read are .xlsx, CSV, TSV, JSON, JSON Lines and YAML. If it has one of them, name it with --format.`,
@@ -53,6 +53,20 @@ export function formatOfContent(text: string, options: DetectOptions): Format {
   // second line too.
   const isKey = (line: string): boolean => /^[\w"'.-]+:(?:\s|$)/.test(line)
   return isKey(first) && (second === '' || second[0] === '-' || isKey(second)) ? 'yaml' : 'csv'
+}
+
+/** `lines` are the lines that are neither empty nor comments. */
+function isIniInventory(lines: readonly string[], options: DetectOptions): boolean {
+  const [first = '', second] = lines
+  if (/\.ini$/i.test(options.fileName ?? '')) return true
+  if (lines.some((line) => SECTION.test(line)) || HOST_WITH_VARIABLES.test(first)) return true
+  // A single word may also be the header of an empty table.
+  const { known = [], columns = {} } = options
+  const mayBeHeader =
+    !known.includes('hostname') ||
+    Object.keys(columns).length > 0 ||
+    findHeader([[first]], options).isKnown
+  return second === undefined && HOST.test(first) && !mayBeHeader
 }
 
 /** Detects JSON Lines by content, because such files often have the extension `.json`. */

@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest'
-import { readRows } from './read-rows.ts'
+import { readRows, type ReadRowsOptions } from './read-rows.ts'
 import { writeAnsible } from './write-ansible.ts'
 
-const read = (text: string) =>
-  readRows(new TextEncoder().encode(text), { name: 'The file', known: ['hostname', 'ip'] })
+const read = (text: string, options: Partial<ReadRowsOptions> = {}) =>
+  readRows(new TextEncoder().encode(text), {
+    name: 'The file',
+    known: ['hostname', 'ip'],
+    ...options,
+  })
 const propertiesIn = (text: string) => read(text).rows.map(({ properties }) => properties)
 
 const listing = (hostvars: object, groups: object = {}) =>
@@ -61,7 +65,7 @@ test.each([
   ['10.0.0.1', { ansible_host: '10.0.0.2' }, { hostname: '10.0.0.1', ip: '10.0.0.2' }],
   ['a', { ansible_ssh_host: 'fd00::1' }, { hostname: 'a', ip: 'fd00::1' }],
   ['a', { ansible_host: '10.0.0.999' }, { hostname: 'a', ansible_host: '10.0.0.999' }],
-  ['a', { properties: { b: '1' }, ns: 'x' }, { hostname: 'a', 'properties.b': '1', ns: 'x' }],
+  ['a', { properties: '1', ns: 'x' }, { hostname: 'a', properties: '1', ns: 'x' }],
 ])('reads the host %s with the variables %j', (name, variables, expected) => {
   expect(propertiesIn(listing({ [name]: variables }))).toEqual([expected])
 })
@@ -114,6 +118,8 @@ test('reads our export back, with the original names and each machine once', () 
 
 test.each([
   '[web]\nweb-[01:02]\n',
+  'localhost\n',
+  '# Staging\nweb-[01:02].example.org rack=r1\n',
   'web-1 ansible_host=10.0.0.1\n',
   'web-1 rack=r1 ansible_user=root\nweb-2\n',
   'all:\n  hosts:\n    web-1:\n',
@@ -126,7 +132,12 @@ test.each([
   expect(() => read(text)).toThrow('ansible-inventory -i FILE --list')
 })
 
-test('says that a single name was read as the header', () => {
-  expect(read('localhost\n').notes).toEqual([expect.stringContaining('"localhost" was read')])
-  expect(read('hostname,ip\n').notes).toEqual([])
+test.each([
+  ['Hostname\n', {}],
+  ['id,rack\n', {}],
+  ['Name\n', { columns: { '#1': 'hostname' } }],
+  ['Name\n', { fileName: 'a.csv' }],
+  ['name\n', { known: [] }],
+])('reads %j with %j as an empty table, without a warning', (text, options) => {
+  expect(read(text, options)).toMatchObject({ rows: [], notes: [] })
 })

@@ -21,6 +21,9 @@ import type { ColumnOptions } from './columns.ts'
 import { numbered, readObjects } from './read-objects.ts'
 import { ORIGINAL_NAMES, variableOf } from './write-ansible.ts'
 
+export const ANSIBLE_ADVICE =
+  'For an Ansible inventory, run: ansible-inventory -i FILE --list | rollcall resource import machine --ns LEAF.'
+
 /** The output of `ansible-inventory --list`. The fields beside `_meta` are groups. */
 type Listing = Variables & { readonly _meta: { readonly hostvars: Variables } }
 
@@ -42,7 +45,7 @@ export function readAnsible(
 
 export function unresolvedInventory(name: string): RegistryError {
   return invalidArgument(
-    `${name} looks like an Ansible inventory or another INI file. Let Ansible resolve an inventory: ansible-inventory -i FILE --list | rollcall resource import machine --ns LEAF. If the file is CSV, add --format csv.`,
+    `${name} looks like an Ansible inventory or another INI file. ${ANSIBLE_ADVICE} If the file is CSV, add --format csv.`,
   )
 }
 

@@ -63,7 +63,7 @@ function parseRows(raw: string, options: ReadRowsOptions): Rows {
   const format = options.format ?? formatOfName(options.fileName) ?? formatOfContent(raw, options)
   if (format === 'csv' || format === 'tsv') {
     const delimiter = options.delimiter ?? (options.format === 'tsv' ? 'tab' : undefined)
-    return withNoteIfEmpty(readTable(raw, { ...options, delimiter }))
+    return readTable(raw, { ...options, delimiter })
   }
   if (options.delimiter !== undefined) {
     throw invalidArgument(
@@ -92,12 +92,4 @@ function parseRows(raw: string, options: ReadRowsOptions): Rows {
 function readDocument(document: unknown, options: ReadRowsOptions): Omit<Rows, 'format'> {
   const inventory = listIn(document) === undefined ? readAnsible(document, options) : undefined
   return inventory ?? readList(document, options)
-}
-
-/** A list with a single name is read as a header. */
-function withNoteIfEmpty(table: Rows): Rows {
-  const [only, second] = table.columns
-  if (table.rows.length > 0 || only === undefined || second !== undefined) return table
-  const note = `The file has no rows, since "${only}" was read as its header. If it is an Ansible inventory, import the output of ansible-inventory -i FILE --list.`
-  return { ...table, notes: [...table.notes, note] }
 }

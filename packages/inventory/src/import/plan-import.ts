@@ -7,6 +7,7 @@
 
 import { faultsText, invalidArgument, LIMITS, type Resource } from '@rollcall/protocol'
 import { folded } from '../formats/columns.ts'
+import { ANSIBLE_ADVICE } from '../formats/read-ansible.ts'
 import { batchesOf } from './batches.ts'
 import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
 import { compare, namespaceOf } from './compare.ts'
@@ -164,8 +165,10 @@ function checkColumns(request: ImportRequest, primaryKey: string | undefined): v
   for (const name of new Set([needed, place === true ? primaryKey : undefined])) {
     if (name === undefined || columns.includes(name) || columns.length === 0) continue
     const listed = columns.slice(0, 20).map((column) => `"${column}"`)
+    // The first host of an inventory without groups is read as a header.
+    const advice = type === MACHINE && columns.length === 1 ? ` ${ANSIBLE_ADVICE}` : ''
     throw invalidArgument(
-      `The file has no column "${name}", only ${listed.join(', ')}. Name the column that has it: --map COLUMN=${name}.`,
+      `The file has no column "${name}", only ${listed.join(', ')}. Name the column that has it: --map COLUMN=${name}.${advice}`,
     )
   }
   if (update === true && needed === undefined && !hasIds) {

@@ -59,3 +59,17 @@ test('reads the sheet of a workbook that --sheet names', async () => {
 
   expect((await r.put(['--file', file, '--sheet', 'R&D'])).text).toContain('Added 1 resource')
 })
+
+test.each(['localhost\n', 'web-1\nweb-2\n'])(
+  'names the command for the Ansible inventory %j',
+  async (input) => {
+    await using r = await setUp()
+
+    const { code, err } = await r.put([], input)
+
+    expect([code > 0, err.join()]).toEqual([
+      true,
+      expect.stringContaining('ansible-inventory -i FILE --list'),
+    ])
+  },
+)
