@@ -60,6 +60,15 @@ test.each([
   ])
 })
 
+test.each([
+  ['formatCode="yyyy-mm-dd"', 'formatCode="[HH]:MM"'],
+  ['<xf numFmtId="164"', '<xf numFmtId="46"'],
+])('reads a duration as a number of days, if %s becomes %s', async (from, to) => {
+  const { rows } = await read(edited('xl/styles.xml', from, to), { sheet: 'Machines' })
+
+  expect(rows[0]?.properties['bought']).toBe('45323')
+})
+
 test('asks which sheet to read, and offers neither hidden nor empty sheets', async () => {
   const bytes = sample('libreoffice')
 

@@ -79,13 +79,16 @@ async function partsOf(bytes: Uint8Array, name: string): Promise<Map<string, str
 }
 
 /**
- * Avoids two silent misreads. The library reads an error such as `#N/A` as an empty cell, which
- * would remove a property. It also misses LibreOffice's spelling of the 1904 date system.
+ * Avoids silent misreads. The library reads an error such as `#N/A` as an empty cell, which would
+ * remove a property. It misses LibreOffice's spelling of the 1904 date system. It also reads a
+ * duration, whose format is like `[h]:mm` or has the id 46, as a date, so 36 hours would be 12:00.
  */
 function adapted(xml: string): string {
   return xml
     .replaceAll(/(<(?:\w+:)?c\s[^<>]*\bt=)"e"/g, '$1"str"')
     .replace(/(<(?:\w+:)?workbookPr\s[^<>]*\bdate1904=)"true"/, '$1"1"')
+    .replaceAll(/(<(?:\w+:)?numFmt\s[^<>]*\bformatCode=)"[^"]*\[(?:h+|m+|s+)\][^"]*"/gi, '$1"0"')
+    .replaceAll(/(<(?:\w+:)?xf\s[^<>]*\bnumFmtId=)"46"/g, '$1"0"')
 }
 
 function textOf(value: unknown): string {
