@@ -59,3 +59,12 @@ test('a message names the fields of the page instead of options', () => {
     'So “Update” needs “Identify by”.',
   )
 })
+
+test('the advice for an Ansible inventory names no option of the command', () => {
+  const message =
+    'Name the column that has it: --map COLUMN=hostname. For an Ansible inventory, run: ansible-inventory -i FILE --list | rollcall resource import machine --ns LEAF.'
+
+  expect(inWordsOfPage(message)).toBe(
+    'Name the column that has it under “Columns”. For an Ansible inventory, run: ansible-inventory -i FILE --list > hosts.json, and choose that file.',
+  )
+})

@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest'
+import { markupOf, sheetEntries } from './sheet-markup.ts'
+
+test('finds the sheets by relative and absolute paths, with any prefix and quotes', () => {
+  const workbook = `<x:sheet name="a" r:id="2"/><x:sheet state='veryHidden' r:id='1'/>`
+  const relations = '<Relationship Id="1" Target="/xl/b.xml"/><Relationship Id="2" Target="a.xml"/>'
+
+  expect(sheetEntries(workbook, relations)).toEqual([
+    { path: 'xl/a.xml', isHidden: false },
+    { path: 'xl/b.xml', isHidden: true },
+  ])
+})
+
+test('measures the rectangle of the values, without cells that have only a format', () => {
+  const sheet = '<row r="3"><c r="AB3"><v>1</v></c></row><row r="9"><c r="ZZ9" s="1"/></row>'
+
+  expect(markupOf(sheet)).toMatchObject({ cellCount: 3 * 28, lastRow: 9 })
+  expect(markupOf('')).toEqual({ cellCount: 0, lastRow: 0, merges: [], uncalculated: [] })
+})
+
+test('reads merged ranges, also of one cell', () => {
+  expect(markupOf('<mergeCell ref="B2:AA10"/><mergeCell ref="C1"/>').merges).toEqual([
+    { top: 1, left: 1, bottom: 9, right: 26 },
+    { top: 0, left: 2, bottom: 0, right: 2 },
+  ])
+})
+
+test('lists the formulas without a result, but not those whose result is an empty text', () => {
+  const sheet =
+    '<c r="A1"><f>1</f><v/></c><c r="B1" t="str"><f>""</f><v></v></c><c r="C1"><f>1</f><v>1</v></c>'
+
+  expect(markupOf(sheet).uncalculated).toEqual(['A1'])
+})
