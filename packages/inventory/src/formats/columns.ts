@@ -57,20 +57,35 @@ export function folded(header: string): string {
   return header.normalize('NFC').trim().toLowerCase().replaceAll(/\s+/g, ' ')
 }
 
-/** Returns one target for each column. Throws `invalid_argument` if the mapping is invalid. */
-export function targetsOf(columns: readonly Column[], options: ColumnOptions): ColumnTarget[] {
+/**
+ * Returns one target for each column. Throws `invalid_argument` if the mapping is invalid. A column
+ * keeps its own spelling of a known name if another column of the same row could have that name too.
+ */
+export function targetsOf(
+  columns: readonly Column[],
+  options: ColumnOptions,
+  shareRow: (one: Column, other: Column) => boolean = () => true,
+): ColumnTarget[] {
   const mapped = mappedColumns(columns, options)
-  const taken = new Set([...columns.map(({ header }) => header), ...mapped.values()])
+  const headers = new Set(columns.map(({ header }) => header))
   // An "ID" column from another system is a property. It is taken as Rollcall's id only if the file
   // also has a namespace column.
   const hasNamespaces = columns.some(({ header }) => folded(header) === 'ns')
   const known = [...(options.known ?? []), ...(hasNamespaces ? ['id', 'ns'] : [])]
-  return columns.map((column) => {
+  const wanted = columns.map((column) => {
     const { header, isExact } = column
     const isSettled = isExact || known.includes(header)
     const other = isSettled ? undefined : known.find((name) => folded(name) === folded(header))
+    return mapped.get(column) ?? other
+  })
+  const isFree = (name: string, column: Column): boolean =>
+    !headers.has(name) &&
+    !columns.some((rival, at) => wanted[at] === name && rival !== column && shareRow(column, rival))
+  return columns.map((column, at) => {
+    const { header } = column
+    const name = wanted[at]
     const own = header === REASON_COLUMN ? '' : header
-    const target = mapped.get(column) ?? (other && !taken.has(other) ? other : own)
+    const target = mapped.get(column) ?? (name !== undefined && isFree(name, column) ? name : own)
     const property = propertyOf(target)
     if (RESERVED.includes(property)) {
       throw invalidArgument(

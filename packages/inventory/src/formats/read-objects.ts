@@ -84,7 +84,9 @@ export function readObjects(
   for (const { headers, isExact } of flats) {
     for (const header of headers) if (!columns.has(header)) columns.set(header, { header, isExact })
   }
-  const targets = targetsOf([...columns.values()], options)
+  const targets = targetsOf([...columns.values()], options, (one, other) =>
+    flats.some(({ headers }) => headers.includes(one.header) && headers.includes(other.header)),
+  )
   const byHeader = new Map([...columns.keys()].map((header, at) => [header, targets[at]]))
   const rows = flats.map(({ number, headers, values }): Row => {
     const own = headers.map((header) => byHeader.get(header) ?? '')

@@ -140,3 +140,17 @@ test('takes the format from the option, then from the name', () => {
     { 'a,b': '1,2' },
   ])
 })
+
+test.each([
+  ['IP,Ip\n1,2\n', {}, [{ IP: '1', Ip: '2' }]],
+  ['[{"IP":1,"addr":2}]', { addr: 'ip' }, [{ IP: '1', ip: '2' }]],
+  ['[{"IP":1},{"addr":2},{"Ip":3}]', { addr: 'ip' }, [{ ip: '1' }, { ip: '2' }, { ip: '3' }]],
+])('keeps the spelling of a column only if its row has a rival: %j', (text, columns, expected) => {
+  const { rows } = readRows(new TextEncoder().encode(text), {
+    name: 'The file',
+    known: ['ip'],
+    columns,
+  })
+
+  expect(rows.map(({ properties }) => properties)).toEqual(expected)
+})
