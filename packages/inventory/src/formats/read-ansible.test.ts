@@ -98,9 +98,17 @@ test.each([
   ['{"_meta":{"source":"cmdb"},"hostname":"a"}', { '_meta.source': 'cmdb', hostname: 'a' }],
   ['{"_meta":{"hostvars":{}},\n"resources":[{"hostname":"a"}]}', { hostname: 'a' }],
   ['all:\n  - hostname: a\n', { hostname: 'a' }],
+  ['x:\n  hosts:\n# key: !vault |\nresources:\n  - hostname: a\n', { hostname: 'a' }],
 ])('does not take %j for an inventory', (text, expected) => {
   expect(propertiesIn(text)).toEqual([expected])
 })
+
+test.each(['- key: !vault |\n    x\n', 'all:\n  hosts:\n    a: !other x\n'])(
+  'names the tag that it cannot read in %j',
+  (text) => {
+    expect(() => read(text)).toThrow(/!vault|!other/)
+  },
+)
 
 test('reads our export back, with the original names and each machine once', () => {
   const first = { hostname: 'w[1]', ip: '10.0.0.1/24', 机房: '北京', 机柜: '07', port: '{{ x }}' }

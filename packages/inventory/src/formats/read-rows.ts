@@ -72,9 +72,7 @@ function parseRows(raw: string, options: ReadRowsOptions): Rows {
   }
   const text = raw.replaceAll(/\r\n?/g, '\n')
   if (format === 'yaml') {
-    if (/^[\w-]+:\n +(?:hosts|children|vars):$/m.test(text) && /: +!vault /.test(text))
-      throw unresolvedInventory(name)
-    const documents = parseYamlValues(text, name)
+    const documents = parseYaml(text, name)
     if (documents.length < 2) return { format, ...readDocument(documents[0], options) }
     const all = documents.flatMap((document) => listIn(document) ?? [document])
     return { format, ...readObjects(numbered(all), options) }
@@ -87,6 +85,16 @@ function parseRows(raw: string, options: ReadRowsOptions): Rows {
     return { format: 'jsonl', ...readObjects(items, options) }
   }
   return { format, ...readDocument(parseJsonValues(text, name), options) }
+}
+
+/** The parser refuses the tag `!vault`, so such an inventory is recognized by its text. */
+function parseYaml(text: string, name: string): unknown[] {
+  try {
+    return parseYamlValues(text, name)
+  } catch (error) {
+    const isInventory = /^ +(?:hosts|children):\s*$/m.test(text) && /: +!vault /.test(text)
+    throw isInventory ? unresolvedInventory(name) : error
+  }
 }
 
 function readDocument(document: unknown, options: ReadRowsOptions): Omit<Rows, 'format'> {
