@@ -63,10 +63,12 @@ test.each([
   ['10.0.0.1', {}, { hostname: '10.0.0.1', ip: '10.0.0.1' }],
   ['10.0.0.1', { hostname: 'a' }, { hostname: 'a', ip: '10.0.0.1' }],
   ['10.0.0.1', { ansible_host: '10.0.0.2' }, { hostname: '10.0.0.1', ip: '10.0.0.2' }],
+  ['a', { rollcall_rack: '1', u: null }, { hostname: 'a', rollcall_rack: '1' }],
   ['a', { ansible_ssh_host: 'fd00::1' }, { hostname: 'a', ip: 'fd00::1' }],
   ['a', { ansible_host: '10.0.0.999' }, { hostname: 'a', ansible_host: '10.0.0.999' }],
   ['a', { properties: '1', ns: 'x' }, { hostname: 'a', properties: '1', ns: 'x' }],
 ])('reads the host %s with the variables %j', (name, variables, expected) => {
+  expect(read(listing({ [name]: variables }))).toMatchObject({ notes: [] })
   expect(propertiesIn(listing({ [name]: variables }))).toEqual([expected])
 })
 
@@ -136,6 +138,10 @@ test.each([
   'all:\n  hosts:\n    web-1:\n      hostname: web-1\n      ansible_password: p\n',
   'all:\n  hosts:\n    web-1:\n      key: !vault |\n        x\n',
   'web:\n  hosts:\n    web-1:\n      hostname: web-1\n',
+  'all:\n  hosts:\n    a: { hostname: a }\nweb:\n  vars: { u: 1 }\n',
+  'all:\n  hosts:\n    a: { rack: r1 }\n',
+  'all:\n  hosts:\n    a: &a { hostname: a, self: *a }\n',
+  'all: &all\n  children:\n    again: *all\n',
 ])('names the command that resolves the inventory %j', (text) => {
   expect(() => read(text)).toThrow('ansible-inventory -i FILE --list')
 })

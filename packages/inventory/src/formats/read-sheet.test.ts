@@ -82,6 +82,12 @@ test('takes the lowest names of a header that is two rows high', () => {
   })
 })
 
+test('keeps a name that is only in the upper row of the header', () => {
+  expect(readMerged(['hostname|rack', '|', 'a|r1'], ['A1:A2']).rows).toEqual([
+    { hostname: 'a', rack: 'r1' },
+  ])
+})
+
 test('gives a cell that is merged across rows to exactly these rows', () => {
   const rows = ['hostname|rack', 'a|r1', 'b|', 'c|', 'd|r2', 'e|', 'f|', 'g|']
 

@@ -69,6 +69,17 @@ test.each([
   expect(rows[0]?.properties['bought']).toBe('45323')
 })
 
+test.each([
+  ['t="n"><v>0.30000000000000004', '0.3'],
+  ['t="b"><v>0', 'FALSE'],
+])('reads the cell %s as %s', async (cell, text) => {
+  const { rows } = await read(edited(SHEET, 't="n"><v>0.3</v>', `${cell}</v>`), {
+    sheet: 'Machines',
+  })
+
+  expect(rows[2]?.properties['serial']).toBe(text)
+})
+
 test('asks which sheet to read, and offers neither hidden nor empty sheets', async () => {
   const bytes = sample('libreoffice')
 

@@ -27,7 +27,7 @@ test('reads merged ranges, also of one cell', () => {
 
 test('lists the formulas without a result, but not those whose result is an empty text', () => {
   const sheet =
-    '<c r="A1"><f>1</f><v/></c><c r="B1" t="str"><f>""</f><v></v></c><c r="C1"><f>1</f><v>1</v></c>'
+    '<c r="A1"><f>1</f><v/></c><c r="B1" t="str"><f>""</f><v></v></c><c r="C1"><f>1</f><v>1</v></c><c r="D1"><f t="shared"/></c>'
 
-  expect(markupOf(sheet).uncalculated).toEqual(['A1'])
+  expect(markupOf(sheet).uncalculated).toEqual(['A1', 'D1'])
 })
