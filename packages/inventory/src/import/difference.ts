@@ -12,7 +12,7 @@ import type {
   PropertyChanges,
   ImportStep,
 } from './plan.ts'
-import { changesOf, patchOf, propertyOf, withChanges } from './properties.ts'
+import { changesOf, isStoredInOtherCase, patchOf, propertyOf, withChanges } from './properties.ts'
 
 export interface DifferenceRules extends MatchRules {
   /** Whether operations carry `ifRevision`. Nodes of version 0.2 reject it in a batch. */
@@ -111,11 +111,12 @@ export class Difference {
   #change(row: Row, resource: Resource, ns: string): void {
     const { update, primaryKey } = this.#rules
     const { id } = resource
-    const changes = changesOf(resource.properties, row.properties, this.#rules)
-    if (changes && !update) {
-      this.#refuseChange(row, resource, changes)
+    const found = changesOf(resource.properties, row.properties, this.#rules)
+    if (found && !update && !isStoredInOtherCase(resource.properties, found)) {
+      this.#refuseChange(row, resource, found)
       return
     }
+    const changes = update ? found : undefined
     if (changes)
       this.updates.push({ row: row.number, ns, name: this.#nameOf(resource), id, changes })
     const properties = withChanges(resource.properties, changes)

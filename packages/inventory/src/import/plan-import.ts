@@ -77,10 +77,11 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
     ...steps.flatMap(({ row }) => row ?? []),
     ...all.flatMap((one) => one.rows),
   ])
+  const mayChange = rules.update || request.replace === true
   const notes = [
     ...rows.notes,
     ...doubtsAbout(type, rows.rows),
-    ...(type === MACHINE ? misspelledIps(existing, rows.rows) : []),
+    ...(type === MACHINE ? misspelledIps(existing, mayChange ? rows.rows : []) : []),
     ...notesOn(incomplete),
     ...tree.notes,
   ]

@@ -49,6 +49,15 @@ export function changesOf(
   )
 }
 
+/** Whether each new value is already stored under another spelling, such as `IP` for `ip`. */
+export function isStoredInOtherCase(stored: Properties, changes: PropertyChanges): boolean {
+  return Object.entries(changes).every(([name, { to }]) =>
+    Object.entries(stored).some(
+      ([other, value]) => value === to && other.toLowerCase() === name.toLowerCase(),
+    ),
+  )
+}
+
 export function patchOf(changes: PropertyChanges): Record<string, string | null> {
   return Object.fromEntries(Object.entries(changes).map(([name, { to }]) => [name, to]))
 }

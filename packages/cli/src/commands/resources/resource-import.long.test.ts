@@ -351,3 +351,16 @@ test('a stored property IP keeps its name, and the import names the step that re
   ])
   expect(await r.properties()).toEqual([{ hostname: 'a', IP: '10.0.0.2', ip: '10.0.0.2' }])
 })
+
+test('a file with ip still imports over machines that have stored it as IP', async () => {
+  await using r = await withShop()
+  await r.line('resource add machine hostname=a IP=10.0.0.1 --ns pool')
+
+  const same = await r.put('machine --ns pool', 'hostname,ip|a,10.0.0.1')
+  const other = await r.put('machine --ns pool', 'hostname,ip|a,10.0.0.2')
+  const keyed = await r.put('machine --update --key IP', 'hostname,ip|b,10.0.0.1')
+
+  expect([same.code, other.code, keyed.code]).toEqual([0, 1, 0])
+  expect(same.err.join()).toContain('--update --map IP=ip')
+  expect(await r.properties()).toEqual([{ hostname: 'b', IP: '10.0.0.1' }])
+})

@@ -139,7 +139,7 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   const known = await inventory.knownProperties(client, type)
   const rows = inventory.readRows(opened, {
     name,
-    known: key === undefined ? known : [key, ...known],
+    known: key === undefined ? known : withKey(known, key),
     ...present({ fileName: file, format, encoding, delimiter, sheet, columns }),
   })
   const request = { ...options, rows, onProgress: progressPrinter(call) }
@@ -165,6 +165,11 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
       context.warn(`Rejected ${countText(count, 'row')}; ${flags.rejects} has the reasons.`)
   }
   await write(plan, call, flags.rejects === undefined ? {} : { rejected: count })
+}
+
+/** A column in another letter case is the key, so `--key IP` also reads a column `ip`. */
+function withKey(known: readonly string[], key: string): string[] {
+  return [key, ...known.filter((name) => name.toLowerCase() !== key.toLowerCase())]
 }
 
 function checkRejectsPath(rejects: string, input: string | undefined): void {
