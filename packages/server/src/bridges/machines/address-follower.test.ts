@@ -114,7 +114,7 @@ describe('an ip that came from the agent', () => {
     await s.runs('pay-1', '10.0.0.1')
     const schema = { properties: { ip: { pattern: '^[^,]*$' } } }
     await s.catalog.types.put('machine', { primaryKey: 'hostname', schema })
-    await s.runs('pay-1', '10.0.0.2,10.0.0.3')
+    await s.runs('pay-1', '10.2.0.2,10.3.0.3')
     expect(await s.notes()).toEqual([expect.stringContaining('the node has not written')])
     await s.runs('pay-1', '10.0.0.2')
     expect(s.ips('pay-1')).toEqual(['10.0.0.2'])
@@ -227,7 +227,7 @@ test('the log has each new address, and a lasting failure once', async () => {
   await s.catalog.types.put('machine', { primaryKey: 'hostname', schema })
   s.logged.length = 0
 
-  for (const addresses of ['10.0.0.2,10.0.0.3', '10.0.0.4', '10.0.0.5,10.0.0.6']) {
+  for (const addresses of ['10.2.0.2,10.3.0.3', '10.0.0.4', '10.5.0.5,10.6.0.6']) {
     await s.runs('pay-1', addresses)
     await s.clock.advance(15_000)
   }

@@ -8,10 +8,10 @@ import { isLoopback } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import type { AddressReport } from '../../catalog/index.ts'
-import { reportedAddresses, wallMsOf, type ShownInstance } from '../../instances/index.ts'
+import { reportedAddresses, sourceOf, wallMsOf, type ShownInstance } from '../../instances/index.ts'
 
 type Metadata = Readonly<Record<string, string>>
-type Addresses = Omit<AddressReport, 'hostname' | 'id' | 'atMs'>
+type Addresses = Omit<AddressReport, 'hostname' | 'id' | 'atMs' | 'source'>
 
 /** Every review reads all agents, and their metadata rarely changes. */
 const PARSED = new WeakMap<Metadata, Addresses>()
@@ -28,7 +28,13 @@ export function addressReportOf(
   if (metadata['ip'] !== undefined) return undefined
   const addresses = getOrAdd(PARSED, metadata, () => addressesOf(metadata))
   if (addresses.ip === '') return undefined
-  return { ...addresses, hostname, id, atMs: wallMsOf(contentVersion) }
+  return {
+    ...addresses,
+    hostname,
+    id,
+    atMs: wallMsOf(contentVersion),
+    source: sourceOf(record.content),
+  }
 }
 
 function addressesOf(metadata: Metadata): Addresses {

@@ -15,11 +15,11 @@ import { revisionConflict } from '../refusals.ts'
 import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import type { Properties, ResourceRow } from '../resources/resource-record.ts'
 import type { RowParts } from '../resources/row-writer.ts'
-import { followedIp } from './followed-ip.ts'
+import { followedIp, type ReportedIp } from './followed-ip.ts'
 import { agentKey, type AgentRecord } from './ip-origin.ts'
 
 /** What the agent of a machine reports. */
-export interface AddressReport extends Pick<AgentRecord, 'id' | 'ip' | 'atMs' | 'formerIp'> {
+export interface AddressReport extends ReportedIp, Pick<AgentRecord, 'id' | 'formerIp'> {
   /** The name of the machine in the inventory. */
   readonly hostname: string
   /** False while the machine's network is down. Such a report replaces no earlier report. */
