@@ -12,6 +12,7 @@ const PATCHES: Readonly<Record<string, Patch[]>> = {
   nacos: [{ statusOverride: OUT, protocol: 'nacos' }],
   'machine, once enabled': [{ statusOverride: 'up', protocol: 'nacos' }, MACHINE],
   'machine, with an overlay': [{ overlay: { b: '2' } }, MACHINE],
+  'machine, with a weight': [{ weight: 7 }, MACHINE],
 }
 
 test.each([
@@ -24,15 +25,16 @@ test.each([
   ['machine', {}, false],
   ['machine, once enabled', { weight: 7 }, true],
   ['machine, with an overlay', { metadata: { a: '1' } }, true],
-  ['machine, with an overlay', { metadata: { a: '1', b: '2' } }, false],
+  ['machine, with an overlay', { metadata: { a: '1', b: '2' } }, true],
   ['machine, with an overlay', {}, false],
+  ['machine, with a weight', { weight: 7 }, true],
+  ['machine, with a weight', { weight: 5 }, true],
   ['nacos', { weight: 7 }, false],
   ['nobody', { weight: 7 }, false],
 ])('drained by %s, a disabling update with %j is an echo: %s', (who, fields, expected) => {
   const { plane, ref, register, record } = setUpPlane()
-  register({}, { metadata: { a: '1' } })
-  for (const patch of [{ weight: 5 }, ...(PATCHES[who] ?? expect.unreachable())])
-    plane.set(ref(), patch)
+  register({}, { weight: 5, metadata: { a: '1' } })
+  for (const patch of PATCHES[who] ?? expect.unreachable()) plane.set(ref(), patch)
   const stored = record()
   if (!stored || !isLive(stored)) expect.unreachable()
 

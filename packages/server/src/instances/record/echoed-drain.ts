@@ -8,6 +8,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import type { Protocol } from '@rollcall/protocol'
+import { asRegistered } from './edits.ts'
 import { withOverlay } from './overlay.ts'
 import { reasonsOf } from './reasons-codec.ts'
 import { statusBy } from './reasons.ts'
@@ -21,7 +22,10 @@ export interface DisablingUpdate {
   readonly metadata: Readonly<Record<string, string>> | undefined
 }
 
-/** Whether the update changes something else, and only repeats a drain of another party. */
+/**
+ * Whether the update is about the weight or the metadata, and only repeats a drain of another party.
+ * A repeated update changes nothing, but its values still differ from those of the client.
+ */
 export function echoesDrain(record: LiveRecord, update: DisablingUpdate): boolean {
   const { protocol, weight, metadata } = update
   const isDrained = statusOverride(record) === 'out_of_service'
@@ -29,6 +33,8 @@ export function echoesDrain(record: LiveRecord, update: DisablingUpdate): boolea
   const { content } = record
   // The weight 0 is another way to ask for no traffic.
   if (weight !== undefined && weight !== exactWeightOf(content)) return weight > 0
+  if (weight && weight !== exactWeightOf(asRegistered(content))) return true
   if (metadata === undefined) return false
-  return !isDeepStrictEqual(withOverlay(content, metadata).metadata, { ...content.metadata })
+  const updated = withOverlay(content, metadata)
+  return updated.overlay !== '' || !isDeepStrictEqual(updated.metadata, { ...content.metadata })
 }

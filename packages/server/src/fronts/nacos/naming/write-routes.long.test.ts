@@ -104,6 +104,25 @@ test.each([true, false])(
   },
 )
 
+test.each([
+  ['repeats the last update', { weight: 1, metadata: 'b=2' }, 1],
+  ['has neither weight nor metadata', {}, 0],
+])(
+  'on a drained machine, a disabling update that %s (%j) leaves %i listed after the undo',
+  async (...row) => {
+    const [, fields, listed] = row
+    await using t = await setUpNacos()
+    await t.enter(ORDERS)
+    await t.nacos(UPDATE, { ...ORDERS, metadata: 'b=2' })
+    await t.api('POST /machine/drain?host=10.0.0.5')
+
+    await t.nacos(UPDATE, { ...ORDERS, ...fields, enabled: false })
+    await t.api('POST /machine/undrain?host=10.0.0.5')
+
+    expect(await t.hosts()).toHaveLength(listed)
+  },
+)
+
 test('an update changes only what it names, also in an instance of another protocol', async () => {
   const t = await shared()
   const at = { ...ORDERS, serviceName: 'patched' }

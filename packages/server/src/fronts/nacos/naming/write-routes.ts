@@ -159,15 +159,16 @@ function cancel({ operations }: PlainRequest, sent: Parameters): Promise<void> {
 }
 
 /**
- * Returns an update handler that uses `absent` if the request omits metadata. As in Nacos, a `PUT`
+ * Returns an update handler that uses `defaultMetadata` if the request omits metadata. As in Nacos, a `PUT`
  * without metadata removes the metadata of the last update.
  */
-function updateWith(absent: Metadata | undefined): Change {
+function updateWith(defaultMetadata: Metadata | undefined): Change {
   return async ({ operations }, sent) => {
     const wanted = {
       weight: weightIn(sent.get('weight')),
       enabled: sentEnabled(sent),
-      metadata: isAbsent(sent.get('metadata')) ? absent : metadataIn(sent.get('metadata')),
+      metadata: isAbsent(sent.get('metadata')) ? undefined : metadataIn(sent.get('metadata')),
+      defaultMetadata,
     }
     const { instance } = await findToWrite(operations, sent, 'instances.setAnywhere')
     await update(operations, instance, wanted)

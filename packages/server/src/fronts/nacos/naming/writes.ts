@@ -38,6 +38,8 @@ export interface Update {
   readonly enabled: boolean | undefined
   /** Replaces the metadata of the previous update. */
   readonly metadata: Metadata | undefined
+  /** Takes the place of `metadata` if the request has none. */
+  readonly defaultMetadata: Metadata | undefined
 }
 
 const NO_HEALTH = {
@@ -104,13 +106,13 @@ export async function update(
   instance: ShownInstance,
   wanted: Update,
 ): Promise<void> {
-  const { weight, enabled, metadata } = wanted
+  const { weight, enabled, metadata, defaultMetadata } = wanted
   const isEcho =
     enabled === false && echoesDrain(instance.record, { protocol: 'nacos', weight, metadata })
   const override = isEcho ? undefined : overrideFor(instance, enabled)
   await instances.setAnywhere(instanceKeyOf(instance), {
     protocol: 'nacos',
-    overlay: metadata,
+    overlay: metadata ?? defaultMetadata,
     ...(weight !== undefined && { weight }),
     ...(override !== undefined && { statusOverride: override }),
   })
