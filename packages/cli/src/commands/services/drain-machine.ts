@@ -186,7 +186,7 @@ export function checkWholeMachine(
     )
   if (counts.uncertain > 0 && !flags.allowUncertain)
     reasons.push(
-      `${countText(counts.uncertain, 'other instance')} may run on the machine; drain by service and id, or add --allow-uncertain.`,
+      `${countText(counts.uncertain, 'other instance')} may run on the machine, for example in a container; register each with the metadata rollcall.machine=HOSTNAME, drain it by service and id, or add --allow-uncertain.`,
     )
   if (reasons.length === 0) return
   const message = `The ${kind} of ${name} may be incomplete. ${reasons.join(' ')}`

@@ -1,6 +1,6 @@
 import { MACHINE_METADATA_KEY, MACHINE_SERVICE } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import type { Facts } from '../../instances/index.ts'
+import type { Facts, InstancePlane } from '../../instances/index.ts'
 import { DEFAULT_FACTS } from '../../testing/instances/default-facts.ts'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { MachineDrainTable } from '../../catalog/drains/drain-table.ts'
@@ -11,7 +11,7 @@ import { cluesOf, runsOn } from './runs-on.ts'
 const BRIDGES = { 'rollcall.bridges': '172.17.0.1/16' }
 
 /** Returns the answers for the machines `east` and `west`, which share the address 172.17.0.1. */
-function answersFor(facts: Partial<Facts>, { id = 'a', isEastRelay = false } = {}) {
+function answersFor(facts: Partial<Facts>, { id = 'a', isEastRelay = false, west = {} } = {}) {
   const { plane, register } = setUpPlane()
   register(
     { service: MACHINE_SERVICE, id: 'east' },
@@ -19,26 +19,42 @@ function answersFor(facts: Partial<Facts>, { id = 'a', isEastRelay = false } = {
   )
   plane.register({
     ref: { env: 'default', service: MACHINE_SERVICE, id: 'west' },
-    facts: { addresses: [], metadata: { ip: '10.0.0.2,172.17.0.1', ...BRIDGES } },
+    facts: { addresses: [], metadata: { ip: '10.0.0.2,172.17.0.1', ...BRIDGES, ...west } },
     protocol: 'native',
     address: isEastRelay ? '10.0.0.1' : '10.0.0.2',
   })
   plane.registerSelf({ addresses: [], metadata: { machine: 'west' } })
+  const directory = directoryOf(plane)
+  const clues = cluesFor(facts, id)
+  return {
+    east: runsOn(clues, directory.find('east'), directory),
+    west: runsOn(clues, directory.find('west'), directory),
+  }
+}
+
+/** Returns the answer for a machine without an agent, on which the node runs. */
+function answerWithoutAgent(facts: Partial<Facts>) {
+  const { plane } = setUpPlane()
+  plane.registerSelf({ addresses: [], metadata: { machine: '10.0.0.3' } })
+  const directory = directoryOf(plane)
+  return runsOn(cluesFor(facts), directory.find('10.0.0.3'), directory)
+}
+
+function directoryOf(instances: InstancePlane) {
   const catalog = {
     readNow: () => undefined,
     drainedMachines: { records: new MachineDrainTable() },
   }
-  const directory = new MachineDirectory({ instances: plane, catalog: catalog as never })
+  return new MachineDirectory({ instances, catalog: catalog as never })
+}
+
+function cluesFor(facts: Partial<Facts>, id = 'a') {
   const { content } = liveRecord({ by: { node: 'n1', inc: 1 } })
   const record = {
     ...liveRecord(),
     content: { ...(content ?? expect.unreachable()), ...DEFAULT_FACTS, ...facts },
   }
-  const clues = cluesOf({ id, record })
-  return {
-    east: runsOn(clues, directory.find('east'), directory),
-    west: runsOn(clues, directory.find('west'), directory),
-  }
+  return cluesOf({ id, record })
 }
 
 test.each<Partial<Facts>>([
@@ -82,10 +98,11 @@ test.each<[string, Partial<Facts>, boolean | string, boolean | string]>([
   ['a container', from('10.0.0.1', '172.17.0.2'), SENT, false],
   ['a container beside the node', from('172.17.0.2', '172.17.0.2'), false, SENT],
   ['a persistent container', { ...from('10.0.0.1', '172.17.0.2'), ...PERSISTENT }, SENT, false],
+  ['a named container', { ...from('10.0.0.1', '172.17.0.2'), hostname: 'west' }, false, true],
   [
-    'a named container',
-    { ...from('10.0.0.1', '172.17.0.2'), hostname: 'west' },
-    'other_machine',
+    'a container that names its host by address',
+    { ...from('10.0.0.1', '172.17.0.2'), metadata: { [MACHINE_METADATA_KEY]: '10.0.0.2' } },
+    false,
     true,
   ],
   ['an unknown address', from('10.0.0.1', '10.9.0.2'), SENT, false],
@@ -105,4 +122,26 @@ test('the machine of a mirror does not run the programs that it copies', () => {
 test("a machine that relays another machine's agent raises a doubt only for containers", () => {
   const relayed = (ip: string) => answersFor(from('10.0.0.1', ip), { isEastRelay: true }).east
   expect([relayed('10.9.0.2'), relayed('172.17.0.2')]).toEqual([false, SENT])
+})
+
+test("a bridge's address does not identify its machine if another machine has registered it", () => {
+  const west = { ip: '10.0.0.2', 'rollcall.bridges': '' }
+  const eastFor = (source: string) => answersFor(from(source, '172.17.0.1'), { west }).east
+  expect(['10.0.0.1', '10.9.0.1', '10.0.0.2'].map(eastFor)).toEqual([true, true, 'shared_address'])
+})
+
+test("a container with an agent has only the registrations that come with its agent's", () => {
+  const west = { ip: '172.17.0.2', 'rollcall.bridges': '' }
+  const facts = from('10.0.0.1', '172.17.0.2')
+  expect(answersFor(facts, { west, isEastRelay: true }).west).toBe(true)
+  expect(answersFor(facts, { west }).west).toBe('shared_address')
+})
+
+test.each<[Partial<Facts>, boolean | string]>([
+  [{ ...from('10.0.0.3', '172.17.0.2'), ...PERSISTENT }, SENT],
+  [{ ...from('10.0.0.3', '10.9.0.2'), ...PERSISTENT }, false],
+  [from('172.17.0.2', '172.17.0.2'), SENT],
+  [from('10.9.0.2', '10.9.0.2'), false],
+])('without an agent, the usual addresses of containers raise a doubt: %j', (facts, expected) => {
+  expect(answerWithoutAgent(facts)).toBe(expected)
 })

@@ -7,7 +7,14 @@
 import { isIP } from 'node:net'
 import { statedMachine, type MachineDoubt } from '@rollcall/protocol'
 import { normalIp } from '@rollcall/runtime/normal-ip'
-import { hostKey, isOnBridge, registrantOf, type InstanceRecord } from '../../instances/index.ts'
+import {
+  hostKey,
+  isDefaultContainerIp,
+  isOnBridge,
+  registrantOf,
+  sourceOf,
+  type InstanceRecord,
+} from '../../instances/index.ts'
 import type { SecondFamilyOf } from './address-index.ts'
 import { foreignIpOf } from './foreign-ip.ts'
 import { placesOf } from './host-and-port.ts'
@@ -82,15 +89,27 @@ export function runsOn(
   const matches = keys.filter((key) => identifies(key, machine))
   if (matches.length > 0) {
     if (hasOtherMachine()) return 'other_machine'
+    const sender = otherSenderOf(clues, machine, directory)
+    if (
+      sender &&
+      matches.every((key) => isBehindBridge(key, machine) || isBehindBridge(key, sender))
+    )
+      return 'shared_address'
     // Whoever sends from an address that the agent lacks has probably taken that address over.
     const isTakenOver = [...matches, clues.source].every((key) => machine.unconfirmed.includes(key))
     return isTakenOver ? 'unconfirmed_address' : true
   }
   const isSent = isSentFrom(clues, machine, directory)
   // The sender proves nothing: a relay on this machine may forward for the containers of another.
-  if (isSent && keys.some((key) => isBehindBridge(key, machine)))
-    return isIP(clues.name) === 0 && isOther(clues.name) ? 'other_machine' : 'sent_from_machine'
-  const isFromMachine = isSent && !clues.isPersistent && !directory.isRelay(clues.source, machine)
+  if (isSent && keys.some((key) => isBehindBridge(key, machine))) {
+    const namesOther = isOther(clues.name) && !isBehindBridge(hostKey(clues.name), machine)
+    return !namesOther && 'sent_from_machine'
+  }
+  const mayBeForOthers = (): boolean =>
+    clues.isPersistent || directory.isRelay(clues.source, machine)
+  // Without an agent, the bridges of the machine are unknown.
+  const mayBeContainer = !machine.agent && keys.some(isDefaultContainerIp)
+  const isFromMachine = isSent && (mayBeContainer || !mayBeForOthers())
   const doubt = doubtOf(clues, machine) ?? (isFromMachine && 'sent_from_machine')
   return doubt !== false && !hasOtherMachine() && doubt
 }
@@ -114,7 +133,19 @@ function isSentFrom(
 ): boolean {
   if (source === '') return false
   if (machine.addresses.includes(source)) return !machine.unconfirmed.includes(source)
-  return hostKey(directory.machineOfNode(node)) === machine.key && isBehindBridge(source, machine)
+  if (hostKey(directory.machineOfNode(node)) !== machine.key) return false
+  return machine.agent ? isBehindBridge(source, machine) : isDefaultContainerIp(source)
+}
+
+/** Returns the other machine that has sent a registration, unless it also relays this machine's agent. */
+function otherSenderOf(
+  { source }: Clues,
+  { key, agent }: Machine,
+  directory: MachineDirectory,
+): Machine | undefined {
+  const owner = directory.ownerOf(source)
+  if (owner === undefined || owner === key) return undefined
+  return agent && sourceOf(agent.record.content) === source ? undefined : directory.find(source)
 }
 
 function isBehindBridge(key: string, { bridges }: Machine): boolean {

@@ -34,10 +34,13 @@ export interface Comparison {
 
 /** Stands for the source of all requests from the machine of a node. */
 export const LOOPBACK_SOURCE = 'localhost'
-/** The addresses that Docker and Podman assign first, on every machine. */
-const DEFAULT_CONTAINER_NETWORK = /^(?:172\.17|10\.88)\.0\./
 /** Docker takes further networks from 172.16.0.0/12, but so do many data centres. */
 const CONTAINER_POOL = /^172\.(?:1[6-9]|2\d|3[01])\.(?=0\.)/
+
+/** Whether Docker or Podman assigns an address first, on every machine. */
+export function isDefaultContainerIp(ip: string): boolean {
+  return /^(?:172\.17|10\.88)\.0\.\d+$/.test(ip)
+}
 
 /** Whether a registration at `ip`, which is an address of the listener's machine, means that machine. */
 export function meansMachine(ip: string, comparison: Comparison): boolean {
@@ -49,13 +52,13 @@ export function meansMachine(ip: string, comparison: Comparison): boolean {
   // A container with its own hostname may register its host, and a tool may register any machine.
   // So another name counts only if it is certain, or if the address may also be elsewhere.
   if (name !== undefined) {
-    if (DEFAULT_CONTAINER_NETWORK.test(ip)) return false
+    if (isDefaultContainerIp(ip)) return false
     const isCertain = statedMachine(registration.facts) !== undefined || mayFloat(ip, comparison)
     if (isCertain && machines.addressesOf(name).length > 0) return false
   }
   const source = sourceOf(registration.facts)
   if (source === '' || source === sourceOf(listener.facts)) return true
-  if (DEFAULT_CONTAINER_NETWORK.test(ip)) return false
+  if (isDefaultContainerIp(ip)) return false
   if (isInPooledContainer(ip, comparison)) return false
   // Tools register persistent instances, with any hostname.
   return name === undefined || registration.facts.persistence !== null || !mayFloat(ip, comparison)
@@ -74,7 +77,7 @@ export function mayFloat(ip: string, comparison: Comparison): boolean {
     ...boundHostsOf(facts),
     ...comparison.machines.bridgesOf(facts.hostname).map((bridge) => bridge.ip),
   ]
-  return !fixed.includes(ip) && !DEFAULT_CONTAINER_NETWORK.test(ip)
+  return !fixed.includes(ip) && !isDefaultContainerIp(ip)
 }
 
 /** Whether a registration comes from the listener's machine. Used where its address does not tell. */

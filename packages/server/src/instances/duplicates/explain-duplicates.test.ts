@@ -40,6 +40,8 @@ test.each<[Sent, Sent, number]>([
   [on('web-1'), { ...on('web-1'), from: '::1' }, 1],
   [on('web-1'), at('localhost'), 1],
   [at(BRIDGE), at(BRIDGE), 1],
+  [at('172.17.0.2'), at('172.17.0.2'), 1],
+  [at('172.17.0.2'), at('172.17.0.2', { from: '192.0.2.8' }), 0],
   [{}, at('web-2'), 0],
   [{}, at('192.0.2.2'), 0],
   [{}, { addresses: ['http://192.0.2.1:81'] }, 0],

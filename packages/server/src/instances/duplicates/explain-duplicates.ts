@@ -19,7 +19,7 @@ import type { Facts } from '../record/facts.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { effectiveStatus } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
-import { sourceOf } from './address-evidence.ts'
+import { isDefaultContainerIp, sourceOf } from './address-evidence.ts'
 import { isSentinelMachine, PORT_SERVICE, portRefOf } from './auxiliary-ports.ts'
 import { endpointsOf, isSameHostName, isSameLocalHost, type Endpoint } from './endpoints.ts'
 
@@ -81,7 +81,8 @@ function programTestOf(core: PlaneCore, facts: Facts): (other: Facts) => boolean
     if (left.kind === 'name') return isSameHostName(left.host, right.host)
     if (left.kind === 'local')
       return isSameLocalHost(left.host, right.host) && isSameMachine(facts, other)
-    return left.host === right.host && (!agents.isShared(left.host) || isSameMachine(facts, other))
+    const isOnManyMachines = agents.isShared(left.host) || isDefaultContainerIp(left.host)
+    return left.host === right.host && (!isOnManyMachines || isSameMachine(facts, other))
   }
   return (other) =>
     endpointsOf(other, foreignIpOf).some((right) =>
