@@ -4,7 +4,7 @@ import { listRows, listTallies, treeRows, treeTallies, type RowOrder } from './a
 
 const rowsOf = (nodes: object[]) => statisticsOf(JSON.stringify(nodes))?.rows ?? []
 const listOf = (nodes: object[], lines: MetricLine[], order: RowOrder = {}) =>
-  listRows(listTallies(rowsOf(nodes), lines), order)
+  listRows(listTallies(rowsOf(nodes), { lines }), order)
 
 function line(resource: string, passed: number, more: Partial<MetricLine> = {}): MetricLine {
   return { atMs: 0, resource, passed, blocked: 0, failed: 0, ended: passed, responseMs: 0, ...more }
@@ -16,7 +16,7 @@ function treeOf(counters: Record<string, object>, lines: MetricLine[], search = 
     const path = id.split('>')
     return { id, resource: path.pop(), parentId: path.join('>'), ...own }
   })
-  const tallies = treeTallies(rowsOf([{ id: '', resource: 'machine-root' }, ...nodes]), lines)
+  const tallies = treeTallies(rowsOf([{ id: '', resource: 'machine-root' }, ...nodes]), { lines })
   return treeRows(tallies, { sort: 'passedQps' }, (name) => name.includes(search)).map(
     ({ depth = 0, resource, passedQps }) => `${'-'.repeat(depth)}${resource} ${passedQps}`,
   )
@@ -106,7 +106,9 @@ test('a search keeps the ancestors and descendants of a match', () => {
 
 test('a tree of 6,000 levels has short keys', () => {
   const node = (at: number) => ({ id: `${at}`, parentId: `${at - 1}`, resource: `/user/${at}` })
-  const tallies = treeTallies(rowsOf(Array.from({ length: 6_002 }, (_, at) => node(at))), [])
+  const tallies = treeTallies(rowsOf(Array.from({ length: 6_002 }, (_, at) => node(at))), {
+    lines: [],
+  })
   expect([...tallies.keys()].at(-1)?.length).toBeLessThan(30)
   expect(treeRows(tallies, {}, () => true).at(-1)?.depth).toBe(6_000)
 })
@@ -122,7 +124,7 @@ function timesOf(api: object, batch: object): string[] {
     { id: `${parentId}>pay`, parentId, resource: 'pay', ...counters },
   ]
   const nodes = [{ id: 'root', resource: 'root' }, ...below('api', api), ...below('batch', batch)]
-  const tallies = treeTallies(rowsOf(nodes), [line('pay', 30, { responseMs: 56 })])
+  const tallies = treeTallies(rowsOf(nodes), { lines: [line('pay', 30, { responseMs: 56 })] })
   const rows = treeRows(tallies, { sort: 'resource' }, () => true)
   return rows.map(({ responseMs }) => String(responseMs))
 }
@@ -140,13 +142,25 @@ test.each([
     { successQps: 1, averageRt: 200 },
     '20 20 200 200',
   ],
-  ['no time without a recent call', { oneMinutePass: 8 }, { oneMinutePass: 2 }, '0 0 0 0'],
+  [
+    'the logged time without a recent call',
+    { oneMinutePass: 8 },
+    { oneMinutePass: 2 },
+    '56 56 56 56',
+  ],
   ['the logged time if the other is unused', { oneMinutePass: 8 }, {}, '56 56 0 0'],
 ])('one of two entrances of a resource has %s', (...[, api, batch, expected]) => {
   expect(timesOf(api, batch).join(' ')).toBe(expected)
 })
 
-test('with the log of another process, a rate is the higher one of the second and the minute', () => {
-  const rows = listRows(listTallies(rowsOf([BUSY]), 'foreign'), {})
-  expect(rows).toMatchObject([{ passedQps: 10, blockedQps: 2, responseMs: 9 }])
+test.each([
+  ['no line', 0, 10],
+  ['fewer calls than the minute', 6, 10],
+  ['as many calls as the QPS counter allows', 39, 13],
+  ['more calls', 40, 10],
+])('a shared log with %s (%i) gives the rate %i, and the time of the counters', (...row) => {
+  const [, calls, passedQps] = row
+  const lines = calls > 0 ? [line('GET_/pay', calls, { responseMs: 500 })] : []
+  const rows = listRows(listTallies(rowsOf([BUSY]), { lines, isShared: true }), {})
+  expect(rows).toMatchObject([{ passedQps, blockedQps: 2, responseMs: 9 }])
 })

@@ -46,12 +46,12 @@ export function sumByKey(tallies: Iterable<readonly [string, Tally]>): Tallies {
   return sums
 }
 
-export function listTallies(rows: readonly Statistic[], lines: RecentLog): Tallies {
-  return sumByKey(Array.from(talliesOf(rows, lines), ([row, tally]) => [row.resource, tally]))
+export function listTallies(rows: readonly Statistic[], log: RecentLog): Tallies {
+  return sumByKey(Array.from(talliesOf(rows, log), ([row, tally]) => [row.resource, tally]))
 }
 
 /** Omits the root, and entrances without resources. An entrance has the sums of its children. */
-export function treeTallies(rows: readonly Statistic[], lines: RecentLog): Tallies {
+export function treeTallies(rows: readonly Statistic[], log: RecentLog): Tallies {
   const keys = new Map<Statistic | undefined, string>()
   const ids = new Map<string, string>()
   const parentKeys = new Map<Statistic, string>()
@@ -65,7 +65,7 @@ export function treeTallies(rows: readonly Statistic[], lines: RecentLog): Talli
     }
   }
   const keyed: [string, Tally][] = []
-  for (const [row, tally] of talliesOf([...parentKeys.keys()], lines)) {
+  for (const [row, tally] of talliesOf([...parentKeys.keys()], log)) {
     const parentKey = parentKeys.get(row) as string
     keyed.push([keys.get(row) as string, tally])
     if (parentKey.startsWith(ROOT_ID)) keyed.push([parentKey, tally])

@@ -37,8 +37,12 @@ const COUNTERS = {
 } as const
 type Count = keyof typeof COUNTERS
 
-/** The lines of `RATE_SECONDS`, or `foreign` if the log has the calls of another process. */
-export type RecentLog = readonly MetricLine[] | 'foreign'
+export interface RecentLog {
+  /** The lines of `RATE_SECONDS`. */
+  readonly lines: readonly MetricLine[]
+  /** Whether they may be those of another process. */
+  readonly isShared?: boolean
+}
 
 export function emptyTally(): Tally {
   return [0, 0, 0, 0, 0, 0, 0, 0]
@@ -66,19 +70,26 @@ export function figuresOf(tally: Tally): SentinelFigures {
  * Returns the tally of each row. Without any line, the machine may be unable to write its log, so
  * its QPS counters serve as an estimate.
  */
-export function talliesOf(rows: readonly Statistic[], lines: RecentLog): Map<Statistic, Tally> {
-  if (lines === 'foreign') return new Map(rows.map((row) => [row, steadyEstimateOf(row.counters)]))
-  if (lines.length === 0) return new Map(rows.map((row) => [row, estimateOf(row.counters)]))
+export function talliesOf(
+  rows: readonly Statistic[],
+  { lines, isShared = false }: RecentLog,
+): Map<Statistic, Tally> {
+  if (lines.length === 0 && !isShared)
+    return new Map(rows.map((row) => [row, estimateOf(row.counters)]))
   const logged = byLoggedName(lines)
   const groups = [...byLoggedName(rows)]
-  return new Map(groups.flatMap(([name, group]) => divide(logged.get(name) ?? [], group)))
+  return new Map(groups.flatMap(([name, group]) => divide(logged.get(name) ?? [], group, isShared)))
 }
 
 /**
  * Divides the logged calls of one name among its rows, in proportion to their counters. A tree has
  * a row for each entrance of a resource, which the log does not distinguish.
  */
-function divide(lines: readonly MetricLine[], rows: readonly Statistic[]): [Statistic, Tally][] {
+function divide(
+  lines: readonly MetricLine[],
+  rows: readonly Statistic[],
+  isShared: boolean,
+): [Statistic, Tally][] {
   const partOf = (count: Count): ((counters: Counters) => number) => {
     const calls = sumOf(lines, (line) => line[count])
     for (const counter of COUNTERS[count]) {
@@ -98,13 +109,15 @@ function divide(lines: readonly MetricLine[], rows: readonly Statistic[]): [Stat
   const isMixed = rows.filter(({ counters }) => isActive(counters)).length > 1
   return rows.map((row) => {
     const { counters } = row
-    const callsOf = (count: Count): number => parts[count](counters)
-    if (!isMixed) return [row, tallyOf(counters, callsOf, meanMs)]
-    // The logged time is the mean of all rows. Only the counters have the time of this row, and
-    // only if one of its calls has ended in the last second.
-    const timed = counters.successQps > 0 ? Math.max(1, callsOf('ended')) : 0
-    const ownCallsOf = (count: Count): number => (count === 'ended' ? timed : callsOf(count))
-    return [row, tallyOf(counters, ownCallsOf, counters.averageRt)]
+    // The logged time is the mean of all rows, or that of another process. The counters have the
+    // time of this row, but only if one of its calls has ended in the last second.
+    const isTimed = (isMixed || isShared) && counters.successQps > 0
+    const callsOf = (count: Count): number => {
+      const logged = parts[count](counters)
+      const calls = isShared ? plausibleCalls(count, counters, logged) : logged
+      return isTimed && count === 'ended' ? Math.max(1, calls) : calls
+    }
+    return [row, tallyOf(counters, callsOf, isTimed ? counters.averageRt : meanMs)]
   })
 }
 
@@ -113,17 +126,17 @@ function isActive({ oneMinutePass, successQps }: Counters): boolean {
 }
 
 /**
- * Takes the higher of two rates that both tend to be too low: the QPS counter covers only a part of
- * a second, and the mean of the minute lags behind a rising load.
+ * Returns the logged calls if the counters allow them, as they do for equally loaded processes. Both
+ * counters tend to be too low: the QPS counter covers at least half a second, and the mean of the
+ * minute lags behind a rising load.
  */
-function steadyEstimateOf(counters: Counters): Tally {
-  const callsOf = (count: Count): number => {
-    const [ofSecond, ofMinute] = COUNTERS[count]
-    // `averageRt` covers only the calls that ended in the last second.
-    const meanRate = count === 'ended' ? 0 : counters[ofMinute] / 60
-    return Math.round(RATE_SECONDS * Math.max(counters[ofSecond], meanRate))
-  }
-  return tallyOf(counters, callsOf, counters.averageRt)
+function plausibleCalls(count: Count, counters: Counters, logged: number): number {
+  const [ofSecond, ofMinute] = COUNTERS[count]
+  // `averageRt` covers only the calls that ended in the last second.
+  const meanRate = count === 'ended' ? 0 : counters[ofMinute] / 60
+  const least = Math.round(RATE_SECONDS * Math.max(counters[ofSecond], meanRate))
+  const most = RATE_SECONDS * (2 * counters[ofSecond] + 1)
+  return logged > least && logged <= most ? logged : least
 }
 
 function estimateOf(counters: Counters): Tally {

@@ -58,17 +58,14 @@ export async function readActivity(
   const statistics = statisticsOf(result.text)
   if (!statistics) return { problem: NOT_SENTINEL }
   const { rows, nowMs } = statistics
-  const isLogShared = await checkSharing()
-  const log = nowMs === undefined || isLogShared ? [] : await readRecentLog(call, nowMs)
+  const log = nowMs === undefined ? [] : await readRecentLog(call, nowMs)
   const hasLog = typeof log !== 'string'
-  const lines = hasLog ? log : []
-  const tallies = (view === 'tree' ? treeTallies : listTallies)(
-    rows,
-    isLogShared ? 'foreign' : lines,
-  )
+  const isShared = await checkSharing()
+  const talliesOfView = view === 'tree' ? treeTallies : listTallies
+  const tallies = talliesOfView(rows, { lines: hasLog ? log : [], isShared })
   const names = [...tallies.keys()]
   const garbling = names.some(isGarbled) ? GARBLES : undefined
-  const doubt = isLogShared ? SHARED_LOG : garbling
+  const doubt = isShared ? SHARED_LOG : garbling
   return {
     names,
     numbers: Float64Array.from([...tallies.values()].flat()),

@@ -10,7 +10,7 @@ function setUp(counters: object[], rate: number, neighbourIp = '10.0.0.1') {
   const commands: Command[] = []
   const lines = Array.from(
     { length: 58 },
-    (_, at) => `${nowMs - 60_000 + 1_000 * at}|GET_/pay|${rate}|0|${rate}|0|1|0|0|0`,
+    (_, at) => `${nowMs - 60_000 + 1_000 * at}|GET_/pay|${rate}|0|${rate}|0|40|0|0|0`,
   )
   const rows = counters.map((own) => ({ resource: 'GET|/pay', timestamp: nowMs, ...own }))
   const call: CallMachine = async (command) => {
@@ -69,5 +69,36 @@ test('compares only the busiest of 6,000 active resources', async () => {
 test('a log whose times go backwards is shared, even if its sum fits the counters', async () => {
   const { lines, isShared } = setUp([{ oneMinutePass: 240 }], 2)
   lines.push(...lines)
+  expect(await isShared()).toBe(true)
+})
+
+test.each([
+  ['a much shorter time', { successQps: 10, averageRt: 17 }, true],
+  ['a shorter time', { successQps: 10, averageRt: 18 }, false],
+  ['a longer time', { successQps: 10, averageRt: 85 }, false],
+  ['a much longer time', { successQps: 10, averageRt: 86 }, true],
+  ['no ended call', { successQps: 0, averageRt: 0 }, false],
+])('with equal rates and %s, the second comparison gives %j: %s', async (_, times, expected) => {
+  const { clock, isShared } = setUp([{ oneMinutePass: 1_200, passQps: 10, ...times }], 20)
+  const first = await isShared()
+  await clock.advance(5_000)
+  expect([first, await isShared()]).toEqual([false, expected])
+})
+
+test.each([
+  ['stays missing from the log', [], true],
+  ['appears in the log', [50], false],
+])('a first burst that %s (%j) gives %s at the second comparison', async (_, calls, expected) => {
+  const { clock, lines, isShared } = setUp([{ oneMinutePass: 50 }], 0)
+  lines.length = 0
+  const first = await isShared()
+  lines.push(...calls.map((n) => `${secondOf(clock.wallMs())}|GET_/pay|${n}|0|${n}|0|1|0|0|0`))
+  await clock.advance(5_000)
+  expect([first, await isShared()]).toEqual([false, expected])
+})
+
+test('a log without the calls of a running resource is shared at once', async () => {
+  const { lines, isShared } = setUp([{ oneMinutePass: 1_200, passQps: 10 }], 0)
+  lines.length = 0
   expect(await isShared()).toBe(true)
 })

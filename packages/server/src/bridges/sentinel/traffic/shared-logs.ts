@@ -3,7 +3,7 @@
  *
  * By default, the processes of an application on one host write files with the same base name, and
  * each of them answers `metric` from the oldest file. The counters of a process are always its own,
- * so the log of the last minute must add up to them.
+ * so the log of the last minute must add up to them, and have similar response times.
  *
  * @module
  */
@@ -23,7 +23,7 @@ import type { CalledMachine } from '../callers.ts'
 import { byLoggedName, sumOf } from './figures.ts'
 
 export const SHARED_LOG =
-  'its metric log contradicts its counters, so it probably reports the calls of another process on its host. Charts and metrics are then wrong, and its current rates are estimates from its counters. Start each process with -Dcsp.sentinel.log.use.pid=true.'
+  'its metric log contradicts its counters, so it probably reports the calls of another process on its host. Charts and metrics are then wrong, and its current rates are estimates, which may be too low. Start each process with -Dcsp.sentinel.log.use.pid=true.'
 
 /** How long the result of a comparison is reused. */
 const COMPARE_EVERY_MS = 5_000
@@ -33,14 +33,20 @@ const RESOURCES_MAX = 200
 const UNLOGGED_SECONDS = 3
 const TOLERANCE_RATIO = 1.05
 const TOLERANCE_CALLS = 2
+/** A response time may be this many times that of the nearest logged second, plus a margin. */
+const TIME_RATIO = 2
+const TIME_MARGIN_MS = 5
 const COUNTS = [
   ['passed', 'oneMinutePass', 'passQps'],
   ['blocked', 'oneMinuteBlock', 'blockQps'],
 ] as const
 
+/** `suspect`: seconds that are not logged yet may explain the difference, so it must recur. */
+type Verdict = 'own' | 'suspect' | 'shared'
+
 interface Comparison {
   readonly atMs: number
-  readonly isShared: Promise<boolean>
+  readonly verdict: Promise<Verdict>
 }
 
 /** Compares the logs of one application's machines with their counters. */
@@ -68,14 +74,17 @@ export class SharedLogs {
     if (!this.#comparisons.has(machine)) return false
     const atMs = this.#clock.monotonicMs()
     const last = this.#comparisons.get(machine)
-    if (last && atMs - last.atMs < COMPARE_EVERY_MS) return last.isShared
-    const isShared = this.#compare(call).then((result) => result ?? last?.isShared ?? false)
-    this.#comparisons.set(machine, { atMs, isShared })
-    return isShared
+    if (last && atMs - last.atMs < COMPARE_EVERY_MS) return (await last.verdict) === 'shared'
+    const verdict = Promise.all([this.#compare(call), last?.verdict]).then(
+      ([now, before = 'own']) =>
+        now === 'suspect' && before !== 'own' ? 'shared' : (now ?? before),
+    )
+    this.#comparisons.set(machine, { atMs, verdict })
+    return (await verdict) === 'shared'
   }
 
   /** Returns undefined if the machine does not answer. */
-  async #compare(call: CallMachine): Promise<boolean | undefined> {
+  async #compare(call: CallMachine): Promise<Verdict | undefined> {
     const counted = await call({ name: 'clusterNode' })
     const statistics = counted.outcome === 'answered' ? statisticsOf(counted.text) : undefined
     if (!statistics) return undefined
@@ -87,14 +96,40 @@ export class SharedLogs {
     const page = logged.outcome === 'answered' ? metricPageOf(logged.text) : undefined
     if (!page) return undefined
     // Sentinel appends the file of a younger process, whose calls could hide a difference.
-    if (page.lines.some(({ atMs }, at) => atMs < (page.lines[at - 1]?.atMs ?? 0))) return true
+    if (page.lines.some(({ atMs }, at) => atMs < (page.lines[at - 1]?.atMs ?? 0))) return 'shared'
     const rows = byLoggedName(statistics.rows)
     const lines = byLoggedName(page.lines)
     const names = only === undefined ? [...new Set([...rows.keys(), ...lines.keys()])] : [only]
-    return names.some(
-      (name) => !isGarbled(name) && contradicts(lines.get(name) ?? [], rows.get(name) ?? [], nowMs),
-    )
+    const verdicts = names
+      .filter((name) => !isGarbled(name))
+      .map((name) => verdictOn(lines.get(name) ?? [], rows.get(name) ?? [], nowMs))
+    return (['shared', 'suspect'] as const).find((one) => verdicts.includes(one)) ?? 'own'
   }
+}
+
+/** Compares the lines and the counters of one resource. */
+function verdictOn(
+  lines: readonly MetricLine[],
+  rows: readonly Statistic[],
+  nowMs: number,
+): Verdict {
+  if (!hasOtherCounts(lines, rows, nowMs)) return hasOtherTimes(lines, rows) ? 'suspect' : 'own'
+  // The first burst of calls is counted before it is logged.
+  const isRunning = rows.some(({ counters }) => counters.passQps + counters.blockQps > 0)
+  return isRunning || lines.length > 0 ? 'shared' : 'suspect'
+}
+
+/** Equally loaded processes differ only in their response times. */
+function hasOtherTimes(lines: readonly MetricLine[], rows: readonly Statistic[]): boolean {
+  const logged = lines.filter(({ ended }) => ended > 0).map(({ responseMs }) => responseMs)
+  const exceeds = (ms: number, limitMs: number): boolean =>
+    ms > TIME_RATIO * limitMs + TIME_MARGIN_MS
+  const isOutside = (ms: number): boolean =>
+    exceeds(ms, Math.max(...logged)) || exceeds(Math.min(...logged), ms)
+  return (
+    logged.length > 0 &&
+    rows.some(({ counters }) => counters.successQps > 0 && isOutside(counters.averageRt))
+  )
 }
 
 function onlyNameOf(rows: readonly Statistic[]): string | undefined {
@@ -106,7 +141,7 @@ function onlyNameOf(rows: readonly Statistic[]): string | undefined {
 }
 
 /** Whether the lines of one resource have more or fewer calls than its counters allow. */
-function contradicts(
+function hasOtherCounts(
   lines: readonly MetricLine[],
   rows: readonly Statistic[],
   nowMs: number,
