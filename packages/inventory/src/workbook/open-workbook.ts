@@ -12,6 +12,7 @@ import { zipSync } from 'fflate'
 import readXlsxFile from 'read-excel-file/universal'
 import { countText, invalidArgument } from '@rollcall/protocol'
 import { demandAtMost, filesIn } from '../zip.ts'
+import { adapted, withoutPlaceholders } from './adapted-xml.ts'
 import { markupOf, sheetEntries, type SheetMarkup } from './sheet-markup.ts'
 import type { Sheet, Workbook } from './workbook.ts'
 
@@ -40,14 +41,12 @@ export async function openWorkbook(bytes: Uint8Array, name: string): Promise<Wor
       `${name} is a ZIP archive, but not an .xlsx workbook. If it is a spreadsheet such as .ods, save it as .xlsx or CSV. Otherwise unpack it.`,
     )
   }
-  const entries = sheetEntries(workbook, relations).map(({ path, isHidden }) => ({
-    isHidden,
-    ...markupOf(parts.get(path) ?? ''),
-  }))
-  const cells = entries.reduce((sum, { cellCount }) => sum + cellCount, 0)
-  demandAtMost(name, { what: 'cells', limit: CELLS_MAX, actual: cells }, ADVICE)
-  for (const { lastRow } of entries)
-    demandAtMost(name, { what: 'rows', limit: ROWS_MAX, actual: lastRow }, ADVICE)
+  const entries = sheetEntries(workbook, relations).map(({ path, ...entry }) => {
+    const sheet = withoutPlaceholders(parts.get(path) ?? '', workbook)
+    if (parts.has(path)) parts.set(path, sheet)
+    return { ...entry, ...markupOf(sheet) }
+  })
+  checkSizes(entries, name)
   const encoder = new TextEncoder()
   const copies = Array.from(parts, ([path, xml]) => [path, encoder.encode(adapted(xml))] as const)
   const copy = zipSync(Object.fromEntries(copies), { level: 0 })
@@ -67,6 +66,18 @@ export async function openWorkbook(bytes: Uint8Array, name: string): Promise<Wor
   return { sheets }
 }
 
+function checkSizes(
+  sheets: readonly (SheetMarkup & { readonly title: string })[],
+  name: string,
+): void {
+  const cells = sheets.reduce((sum, { cellCount }) => sum + cellCount, 0)
+  const [largest] = sheets.toSorted((one, other) => other.cellCount - one.cellCount)
+  const advice = `The largest sheet is "${largest?.title}", with ${largest?.lastRow} rows. ${ADVICE}`
+  demandAtMost(name, { what: 'cells', limit: CELLS_MAX, actual: cells }, advice)
+  for (const { lastRow } of sheets)
+    demandAtMost(name, { what: 'rows', limit: ROWS_MAX, actual: lastRow }, ADVICE)
+}
+
 /** Returns the XML files by path. Pictures are not unpacked. */
 async function partsOf(bytes: Uint8Array, name: string): Promise<Map<string, string>> {
   const all = await filesIn(bytes, name, ADVICE)
@@ -76,19 +87,6 @@ async function partsOf(bytes: Uint8Array, name: string): Promise<Map<string, str
   const parts = new Map<string, string>()
   for (const { path, read } of files) parts.set(path, new TextDecoder().decode(await read()))
   return parts
-}
-
-/**
- * Avoids silent misreads. The library reads an error such as `#N/A` as an empty cell, which would
- * remove a property. It misses LibreOffice's spelling of the 1904 date system. It also reads a
- * duration, whose format is like `[h]:mm` or has the id 46, as a date, so 36 hours would be 12:00.
- */
-function adapted(xml: string): string {
-  return xml
-    .replaceAll(/(<(?:\w+:)?c\s[^<>]*\bt=)"e"/g, '$1"str"')
-    .replace(/(<(?:\w+:)?workbookPr\s[^<>]*\bdate1904=)"true"/, '$1"1"')
-    .replaceAll(/(<(?:\w+:)?numFmt\s[^<>]*\bformatCode=)"[^"]*\[(?:h+|m+|s+)\][^"]*"/gi, '$1"0"')
-    .replaceAll(/(<(?:\w+:)?xf\s[^<>]*\bnumFmtId=)"46"/g, '$1"0"')
 }
 
 function textOf(value: unknown): string {

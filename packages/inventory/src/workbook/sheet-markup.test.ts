@@ -6,8 +6,8 @@ test('finds the sheets by relative and absolute paths, with any prefix and quote
   const relations = '<Relationship Id="1" Target="/xl/b.xml"/><Relationship Id="2" Target="a.xml"/>'
 
   expect(sheetEntries(workbook, relations)).toEqual([
-    { path: 'xl/a.xml', isHidden: false },
-    { path: 'xl/b.xml', isHidden: true },
+    { path: 'xl/a.xml', title: 'a', isHidden: false },
+    { path: 'xl/b.xml', title: '', isHidden: true },
   ])
 })
 

@@ -10,6 +10,8 @@ import type { CellRange } from './workbook.ts'
 export interface SheetEntry {
   /** The path of the sheet's XML in the archive. */
   readonly path: string
+  /** The name of the sheet, as the XML spells it. */
+  readonly title: string
   readonly isHidden: boolean
 }
 
@@ -34,7 +36,7 @@ export function sheetEntries(workbook: string, relations: string): SheetEntry[] 
   return tagsOf(workbook, 'sheet').map((tag) => {
     const target = targets.get(valueOf(tag, 'id')) ?? ''
     const path = target.startsWith('/') ? target.slice(1) : `xl/${target}`
-    return { path, isHidden: /hidden/i.test(valueOf(tag, 'state')) }
+    return { path, title: valueOf(tag, 'name'), isHidden: /hidden/i.test(valueOf(tag, 'state')) }
   })
 }
 
