@@ -1,3 +1,4 @@
+import { silentLog, type Logger } from '@rollcall/runtime'
 import { expect, test, vi } from 'vitest'
 import { backupOf, restoreFile } from '../../testing/catalog/backup-files.ts'
 import { drawRecordId, recordKey } from './record-format.ts'
@@ -32,15 +33,20 @@ test.each([
 })
 
 test('gives way when the engine nears its quota, and records again when there is room', async () => {
-  await using t = await setUp()
+  const warn = vi.fn<Logger['warn']>()
+  await using t = await setUp({ log: { ...silentLog, warn } })
   const status = t.engine.status()
   const leave = (freeBytes: number) =>
     vi.spyOn(t.engine, 'status').mockReturnValue({ ...status, freeBytes })
   for (let n = 1; n <= 9; n += 1) await t.add(`m${n}`)
 
+  await t.clock.advance(HOUR_MS / 4)
+  expect(warn).not.toHaveBeenCalled()
+
   leave(64_000)
   await t.clock.advance(HOUR_MS / 4)
   expect(await t.texts()).toEqual(['added machine m9', 'added machine m8'])
+  expect(warn.mock.calls).toMatchObject([[{ maxBytes: 4_000 }, expect.stringContaining('quota')]])
 
   leave(0)
   await t.clock.advance(HOUR_MS / 4)

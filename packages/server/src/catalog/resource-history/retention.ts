@@ -73,7 +73,15 @@ export class Retention implements Actor {
   async #pass(): Promise<void> {
     const table = this.#core.loadedTables?.resourceHistory
     if (!table) return
-    const surplus = surplusOf(table, this.limits, this.#core.options.clock.wallMs())
+    const { limits } = this
+    if (limits.maxBytes < Math.min(table.bytes, this.#configured.maxBytes)) {
+      const facts = { maxBytes: Math.floor(limits.maxBytes) }
+      this.#core.failureLog.warn(
+        facts,
+        'etcd is near its quota; shortening the history of resources',
+      )
+    }
+    const surplus = surplusOf(table, limits, this.#core.options.clock.wallMs())
     const keys = surplus.flatMap((record) => [...partKeysOf(record), recordKey(record.id, HEAD)])
     await deleteKeys(this.#core, keys).catch(unlessBug)
   }
