@@ -18,6 +18,8 @@ export interface Row {
   readonly ns?: string | undefined
   /** The values as written in the file. Empty cells and `null` values are omitted. */
   readonly properties: Readonly<Record<string, string>>
+  /** The properties that an update changes or removes. Default: all `columns` of the file. */
+  readonly columns?: readonly string[]
 }
 
 export interface Rows {

@@ -14,9 +14,20 @@ test.each([
   ['client_secret', 'x', true],
   ['dsn', 'pg://app:long@db', true],
   ['passive', 'x', false],
-  ['copy_admin_key', 'x', false],
+  ['tailscale_authkey', 'x', true],
+  ['mysql_rootpw', 'x', true],
+  ['dbpass', 'x', true],
+  ['slack_webhook', 'x', true],
+  ['snmp_community', 'x', true],
+  ['jdbc', 'jdbc:mysql://h/db?user=a&password=x', true],
+  ['args', 'sshpass -p x', true],
+  ['0', 'DB_PASSWORD=x', true],
+  ['0', { name: 'DB_PASSWORD', value: 'x' }, true],
+  ['0', { name: 'DB_HOST', value: 'x' }, false],
+  ['ssh_public_key', 'x', false],
+  ['key_size', 'x', false],
   ['repository', 'https://git@example.org:8443/a', false],
-])('%s=%s is left out: %s', (name, value, isOmitted) => {
+])('%s=%j is left out: %s', (name, value, isOmitted) => {
   const omitted = new Set<string>()
 
   const kept = withoutSecrets({ outer: { [name]: value } }, omitted)
@@ -25,7 +36,8 @@ test.each([
   expect(omitted.has(name)).toBe(isOmitted)
 })
 
-test('names at most ten variables', () => {
-  expect(omissionNote(new Set('abcdefghij'))).toMatch(/"j"\.$/)
-  expect(omissionNote(new Set('abcdefghijk'))).toMatch(/"j" and more\.$/)
+test('names at most 30 variables', () => {
+  const names = (length: number) => new Set(Array.from({ length }, (_, at) => `v${at + 1}`))
+  expect(omissionNote(names(30))).toMatch(/"v30"\.$/)
+  expect(omissionNote(names(31))).toMatch(/"v30" and more\.$/)
 })

@@ -10,10 +10,11 @@ export type Variables = Readonly<Record<string, unknown>>
 
 /** Matches a name whose words are separated by `_`. */
 const SECRET_NAME =
-  /pass(?:wd|word|phrase)|(?:^|_)(?:pass|pwd?|psk|secrets?|tokens?|credentials?|(?:api|access|private)_?key)\d*(?:_|$)|^vault_/i
-/** A vault value, a private key, or a URL with a password. */
-const SECRET_TEXT = /^\s*\$ANSIBLE_VAULT;|PRIVATE KEY-----|:\/\/[^\s/:@]*:[^\s/@]+@/
-const NAMES_SHOWN = 10
+  /pass(?:wd|word|phrase)|(?:^|_)(?:pwd|psk|secrets?|tokens?|credentials?|(?:api|access|private)_?key)\d*(?:_|$)|(?<!by)pass\d*(?:_|$)|pw\d*(?:_|$)|(?:(?<!pub|public_)key|webhook|community)\d*$|^vault_/i
+/** A vault value, a private key, or a URL, an assignment or a command with a password. */
+const SECRET_TEXT =
+  /^\s*\$ANSIBLE_VAULT;|PRIVATE KEY-----|:\/\/[^\s/:@]*:[^\s/@]+@|(?:passw(?:or)?d|secret|token)=\S|sshpass\s/i
+const NAMES_SHOWN = 30
 /** Ends the recursion in an inventory. Reading a row refuses a value that is nested this deeply. */
 export const DEPTH_MAX = 64
 
@@ -43,16 +44,27 @@ export function withoutSecrets(variables: Variables, omitted: Set<string>, depth
 }
 
 function isSecret(name: string, value: unknown): boolean {
+  if (isSecretName(name)) return true
+  if (typeof value === 'string') return SECRET_TEXT.test(value)
+  // A list of environment variables has entries such as `{ name: DB_PASSWORD, value: … }`.
+  return isObject(value) && 'value' in value && isSecretName(String(value['name']))
+}
+
+function isSecretName(name: string): boolean {
   const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])|[\s.-]/g, '_')
-  return (
-    SECRET_NAME.test(words) ||
-    /密码|口令/.test(name) ||
-    (typeof value === 'string' && SECRET_TEXT.test(value))
-  )
+  return SECRET_NAME.test(words) || /密码|口令/.test(name)
 }
 
 export function omissionNote(omitted: ReadonlySet<string>): string {
-  const shown = [...omitted].slice(0, NAMES_SHOWN).map((name) => `"${name}"`)
-  const more = omitted.size > NAMES_SHOWN ? ' and more' : ''
-  return `Passwords and vault values were left out: ${shown.join(', ')}${more}.`
+  return `These variables look like passwords or vault values, and are left out: ${namesText([...omitted])}.`
+}
+
+/** Ansible decrypts whole files before it lists their variables. */
+export function decryptionNote(kept: readonly string[]): string {
+  return `These variables become properties: ${namesText(kept)}. Values from an encrypted file cannot be recognized; drop a secret with --map NAME=.`
+}
+
+function namesText(names: readonly string[]): string {
+  const shown = names.slice(0, NAMES_SHOWN).map((name) => `"${name}"`)
+  return `${shown.join(', ')}${names.length > NAMES_SHOWN ? ' and more' : ''}`
 }

@@ -55,7 +55,10 @@ test.each([0, 4])('reads the output of ansible-inventory with an indent of %i', 
     { hostname: 'web-2', groups: 'web' },
   ])
   expect(notes).toEqual([
-    'Passwords and vault values were left out: "ansible_password", "db_password", "key", "adminPwd", "dsn".',
+    expect.stringContaining(
+      'left out: "ansible_password", "db_password", "key", "adminPwd", "dsn".',
+    ),
+    expect.stringContaining('become properties: "db", "motd", "bypass", "id".'),
   ])
 })
 
@@ -68,8 +71,24 @@ test.each([
   ['a', { ansible_host: '10.0.0.999' }, { hostname: 'a', ansible_host: '10.0.0.999' }],
   ['a', { properties: '1', ns: 'x' }, { hostname: 'a', properties: '1', ns: 'x' }],
 ])('reads the host %s with the variables %j', (name, variables, expected) => {
-  expect(read(listing({ [name]: variables }))).toMatchObject({ notes: [] })
   expect(propertiesIn(listing({ [name]: variables }))).toEqual([expected])
+})
+
+test('a host changes only its own variables and its groups', () => {
+  const hostvars = { a: {}, b: { ansible_host: '10.0.0.2', db_password: 'p' } }
+  const { rows, notes } = read(listing(hostvars, { web: { hosts: ['b'] } }))
+
+  expect(rows.map(({ columns }) => columns?.toSorted())).toEqual([
+    ['groups', 'hostname'],
+    ['groups', 'hostname', 'ip'],
+  ])
+  expect(notes).toEqual([expect.stringContaining('left out: "db_password"')])
+})
+
+test('warns of an export that lacks the original names', () => {
+  const { notes } = read('all:\n  hosts:\n    a: { hostname: a, rollcall____2: x }\n')
+
+  expect(notes).toEqual([expect.stringContaining('lost their original names')])
 })
 
 test('ignores a variable hostname that several hosts share', () => {

@@ -11,6 +11,7 @@ import { getOrAdd } from '@rollcall/runtime'
 import { isIp } from '../is-ip.ts'
 import type { Rows } from '../row.ts'
 import {
+  decryptionNote,
   DEPTH_MAX,
   omissionNote,
   withoutSecrets,
@@ -23,6 +24,11 @@ import { ORIGINAL_NAMES, variableOf } from './write-ansible.ts'
 
 export const ANSIBLE_ADVICE =
   'For an Ansible inventory, run: ansible-inventory -i FILE --list | rollcall resource import machine --ns LEAF.'
+
+const GROUPS = 'groups'
+const BASIC_COLUMNS: ReadonlySet<string> = new Set(['hostname', 'ip', 'ansible_host', GROUPS])
+/** What remains of a name such as `机房` in an export that lacks the original names. */
+const LOST_NAME = /^_+\d*$/
 
 /** The output of `ansible-inventory --list`. The fields beside `_meta` are groups. */
 type Listing = Variables & { readonly _meta: { readonly hostvars: Variables } }
@@ -104,13 +110,16 @@ function readListing(listing: Listing, options: ColumnOptions): Omit<Rows, 'form
     const own = properties['hostname']
     const isOwnUsable = typeof own === 'string' && !own.includes('{{') && uses.get(own) === 1
     return {
-      groups: groups.join() || null,
+      [GROUPS]: groups.join() || null,
       ...(isIp(name) && { ip: name }),
       ...properties,
       hostname: isOwnUsable ? own : name,
     }
   })
-  return readMachines(machines, omitted, options)
+  const read = readMachines(machines, omitted, options)
+  const variables = read.columns.filter((name) => !BASIC_COLUMNS.has(name))
+  const kept = [...new Set(variables.map((name) => name.replace(/\..*/, '')))]
+  return kept.length > 0 ? { ...read, notes: [...read.notes, decryptionNote(kept)] } : read
 }
 
 /** Returns the groups of each host, followed by their ancestors. */
@@ -148,8 +157,15 @@ function readMachines(
   // Inside `properties`, names keep their case, and `id` and `ns` do not identify or place a machine.
   const items = machines.map((properties) => ({ properties }))
   const read = readObjects(numbered(items), options)
-  if (omitted.size === 0) return read
-  return { ...read, notes: [...read.notes, omissionNote(omitted)] }
+  // A host that lacks a variable says nothing about that property. Only its groups are complete.
+  const rows = read.rows.map((row) => {
+    const isSet = (name: string): boolean => name === GROUPS || Object.hasOwn(row.properties, name)
+    return { ...row, columns: read.columns.filter(isSet) }
+  })
+  const notes = [...read.notes, ...(omitted.size > 0 ? [omissionNote(omitted)] : [])]
+  if (read.columns.some((name) => LOST_NAME.test(name)))
+    notes.push('Some variables have lost their original names; export the machines again.')
+  return { ...read, rows, notes }
 }
 
 /** Reverses the names that the export gives to properties, and takes `ip` from `ansible_host`. */

@@ -106,7 +106,7 @@ function twinFinder(rules: DifferenceRules): (row: Row) => boolean {
     if (rules.type !== MACHINE || row.ns === undefined || hostname === undefined) return false
     const first = firsts.get(hostname)
     if (!first) firsts.set(hostname, row)
-    return !!first && first.ns !== row.ns && !changesOf(first.properties, row.properties, rules)
+    return !!first && first.ns !== row.ns && !changesOf(first.properties, row, rules)
   }
 }
 

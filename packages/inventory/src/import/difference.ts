@@ -71,7 +71,7 @@ export class Difference {
       else this.#move(row, resource, { to: missing.shift(), others: targets })
     }
     for (const ns of missing) {
-      const changes = changesOf(first.properties, row.properties, this.#rules)
+      const changes = changesOf(first.properties, row, this.#rules)
       this.#add(row, ns, { id: first.id, properties: withChanges(first.properties, changes) })
     }
   }
@@ -111,7 +111,7 @@ export class Difference {
   #change(row: Row, resource: Resource, ns: string): void {
     const { update, primaryKey } = this.#rules
     const { id } = resource
-    const found = changesOf(resource.properties, row.properties, this.#rules)
+    const found = changesOf(resource.properties, row, this.#rules)
     if (found && !update && !isStoredInOtherCase(resource.properties, found)) {
       this.#refuseChange(row, resource, found)
       return

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { doubtsAbout, misspelledIps } from './doubts.ts'
+import { doubtsAbout } from './doubts.ts'
 
 const notesOn = (...rows: Record<string, string>[]) =>
   doubtsAbout(
@@ -60,18 +60,4 @@ test('joins the rows of one mistake, and finds machines that share an address', 
   ])
   const many = Object.fromEntries(Array.from({ length: 30 }, (_, at) => [`c${at}`, '#REF!']))
   expect(notesOn(many).slice(20)).toEqual(['And 10 more doubtful values.'])
-})
-
-test('counts the stored machines that have only IP, unless a row gives them an ip', () => {
-  const stored = [
-    { hostname: 'a', IP: '10.0.0.1' },
-    { hostname: 'b', IP: '10.0.0.2' },
-    { hostname: 'c', IP: '10.0.0.3', ip: '10.0.0.3' },
-    { hostname: 'd' },
-  ].map((properties) => ({ id: '', type: 'machine', ns: 'pool', revision: 1, properties }))
-  const rows = [{ number: 2, properties: { hostname: 'b', ip: '10.0.0.2' } }]
-
-  expect(misspelledIps(stored, rows)).toEqual([
-    expect.stringMatching(/"IP" of 1 stored machine .* --update --map IP=ip\.$/),
-  ])
 })

@@ -7,13 +7,11 @@
  */
 
 import {
-  countText,
   isLoopback,
   PORT_MAX,
   propertyDoubt,
   trimmedName,
   visiblyQuoted,
-  type Resource,
   type TextDoubt,
 } from '@rollcall/protocol'
 import { IPV4, isIp } from '../is-ip.ts'
@@ -73,24 +71,6 @@ export function doubtsAbout(type: string, rows: readonly Row[]): string[] {
   ]
   if (notes.length <= NOTES_MAX) return notes
   return [...notes.slice(0, NOTES_MAX), `And ${notes.length - NOTES_MAX} more doubtful values.`]
-}
-
-/** Warns of stored machines whose address is in a property such as `IP`, unless a row gives them an `ip`. */
-export function misspelledIps(stored: readonly Resource[], rows: readonly Row[]): string[] {
-  const hasIp = ({ properties }: Row | Resource): boolean =>
-    propertyOf(properties, 'ip') !== undefined
-  const hostnameOf = ({ properties }: Row | Resource): string | undefined =>
-    propertyOf(properties, 'hostname')
-  const repaired = new Set(rows.filter(hasIp).map(hostnameOf))
-  const byName = groupBy(
-    stored.filter((machine) => !hasIp(machine) && !repaired.has(hostnameOf(machine))),
-    ({ properties }) => Object.keys(properties).find((name) => name !== 'ip' && /^ip$/i.test(name)),
-  )
-  return Array.from(
-    byName,
-    ([name, { length }]) =>
-      `The property "${name}" of ${countText(length, 'stored machine')} is not read by DNS and Ansible, which need "ip". Import the addresses again with --update --map ${name}=ip.`,
-  )
 }
 
 function noteOf(same: readonly [Doubt, ...Doubt[]]): string {

@@ -11,11 +11,12 @@ import { ANSIBLE_ADVICE } from '../formats/read-ansible.ts'
 import { batchesOf } from './batches.ts'
 import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
 import { compare, namespaceOf } from './compare.ts'
-import { doubtsAbout, misspelledIps } from './doubts.ts'
+import { doubtsAbout } from './doubts.ts'
 import { planNamespaces } from './plan-namespaces.ts'
 import type { ImportClient, ImportPlan, ImportRequest, IncompleteRow } from './plan.ts'
 import { joinProblems } from './problems.ts'
 import { MACHINE, MAINTAINED, propertyOf } from './properties.ts'
+import { spellingNotes } from './spellings.ts'
 
 /** Keeps a request below the body size limit, even with the longest hostnames. */
 const HOSTNAMES_AT_ONCE = 1_000
@@ -81,7 +82,7 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
   const notes = [
     ...rows.notes,
     ...doubtsAbout(type, rows.rows),
-    ...(type === MACHINE ? misspelledIps(existing, mayChange ? rows.rows : []) : []),
+    ...(type === MACHINE ? spellingNotes(existing, rows, mayChange) : []),
     ...notesOn(incomplete),
     ...tree.notes,
   ]

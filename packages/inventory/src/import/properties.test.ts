@@ -7,14 +7,20 @@ const MACHINES = { type: MACHINE, columns: ['status', 'deadSince', 'sleep'] }
 test('an import changes only the properties for which its file has columns', () => {
   const stored = { rack: 'r1', note: 'old', owner: 'ann' }
 
-  const changes = changesOf(stored, { rack: 'r2' }, { type: 'switch', columns: ['rack', 'note'] })
+  const changes = changesOf(
+    stored,
+    { properties: { rack: 'r2' } },
+    { type: 'switch', columns: ['rack', 'note'] },
+  )
 
   expect(changes).toEqual({ rack: { from: 'r1', to: 'r2' }, note: { from: 'old', to: null } })
   expect(withChanges(stored, changes)).toEqual({ rack: 'r2', owner: 'ann' })
 })
 
 test('an empty value equals an absent value', () => {
-  expect(changesOf({ note: '' }, {}, { type: 'switch', columns: ['note'] })).toBeUndefined()
+  expect(
+    changesOf({ note: '' }, { properties: {} }, { type: 'switch', columns: ['note'] }),
+  ).toBeUndefined()
 })
 
 test('an inherited name is not a property', () => {
@@ -24,10 +30,10 @@ test('an inherited name is not a property', () => {
 test.each<Properties>([{}, { status: 'dead', deadSince: '1' }, { status: 'offline', sleep: '1' }])(
   'the row %j leaves a machine online, but changes a resource of another type',
   (row) => {
-    expect(changesOf({ status: 'online' }, row, MACHINES)).toBeUndefined()
-    expect(changesOf({ status: 'online' }, row, { ...MACHINES, type: 'switch' })).toHaveProperty(
-      'status',
-    )
+    expect(changesOf({ status: 'online' }, { properties: row }, MACHINES)).toBeUndefined()
+    expect(
+      changesOf({ status: 'online' }, { properties: row }, { ...MACHINES, type: 'switch' }),
+    ).toHaveProperty('status')
   },
 )
 
@@ -35,5 +41,16 @@ test.each([
   ['online', 'offline'],
   ['offline', 'online'],
 ])('a file can take a machine from %s to %s', (from, to) => {
-  expect(changesOf({ status: from }, { status: to }, MACHINES)).toEqual({ status: { from, to } })
+  expect(changesOf({ status: from }, { properties: { status: to } }, MACHINES)).toEqual({
+    status: { from, to },
+  })
+})
+
+test('a row with its own columns leaves the other columns of the file alone', () => {
+  const row = { properties: {}, columns: ['groups'] }
+  const file = { type: 'machine', columns: ['groups', 'ip'] }
+
+  expect(changesOf({ groups: 'web', ip: '10.0.0.1' }, row, file)).toEqual({
+    groups: { from: 'web', to: null },
+  })
 })

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Row } from '../row.ts'
 import type { Properties, PropertyChanges } from './plan.ts'
 
 export const MACHINE = 'machine'
@@ -35,10 +36,10 @@ export function propertyOf(properties: Properties, name: string | undefined): st
  */
 export function changesOf(
   stored: Properties,
-  wanted: Properties,
+  { properties: wanted, columns: own }: Pick<Row, 'properties' | 'columns'>,
   { type, columns }: { readonly type: string; readonly columns: readonly string[] },
 ): PropertyChanges | undefined {
-  const names = columns.filter(
+  const names = (own ?? columns).filter(
     (name) =>
       propertyOf(stored, name) !== propertyOf(wanted, name) &&
       !(type === MACHINE && isMaintained(name, stored, wanted)),
