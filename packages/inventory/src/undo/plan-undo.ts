@@ -78,7 +78,7 @@ async function planList(
       ? await missingPlaces(steps, planning)
       : await checkBatches(batches, { ...planning, hasRoute: true })
     const reasons = new Map(
-      problems.flatMap(({ rows, message }) => rows.map((row) => [row, message])),
+      problems.flatMap((problem) => problem.rows.map((row) => [row, reasonOf(problem)])),
     )
     if (reasons.size === 0) {
       return {
@@ -100,16 +100,21 @@ async function planList(
   }
 }
 
+function reasonOf({ code, message }: ImportProblem): string {
+  return code === 'forbidden' ? `${message} An operator can finish the undo.` : message
+}
+
 /** The node cannot check a batch of templates, so this finds the likeliest problem. */
 async function missingPlaces(
   steps: readonly ImportStep[],
   { client }: Planning,
-): Promise<Pick<ImportProblem, 'rows' | 'message'>[]> {
-  const problems: Pick<ImportProblem, 'rows' | 'message'>[] = []
+): Promise<ImportProblem[]> {
+  const problems: ImportProblem[] = []
   for (const path of new Set(steps.map(({ ns }) => ns))) {
     if (await client.namespaces.get(path, { depth: 0 })) continue
     const rows = steps.flatMap(({ ns, row }) => (ns === path ? (row ?? []) : []))
-    problems.push({ rows, message: `The namespace "${path}" does not exist; create it first.` })
+    const message = `The namespace "${path}" does not exist; create it first.`
+    problems.push({ rows, code: 'namespace_not_found', message })
   }
   return problems
 }

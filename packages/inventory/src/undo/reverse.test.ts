@@ -163,3 +163,57 @@ test.each([
     expect(undo([{ ...DELETE, ...origin }], [registered])).toEqual([expected])
   },
 )
+
+test('a delete and an add of one id in one change become an update of the stored row', () => {
+  const stored = row('a', { ...WEB, rack: 'r1' })
+
+  const { reversals } = reverseEdits([DELETE, ADD], { rows: [stored], movedTo: new Set() })
+
+  expect(reversals).toMatchObject([{ stored, wanted: { properties: { ...WEB, ip: '1' } } }])
+})
+
+test('a delete in one leaf and an add in another stay separate rows', () => {
+  const stored = row('b', { ...WEB, rack: 'r1' })
+  const edits = [DELETE, { ...ADD, ns: 'b' }]
+
+  const { reversals } = reverseEdits(edits, { rows: [stored], movedTo: new Set() })
+
+  expect(reversals).toMatchObject([
+    { stored, wanted: undefined },
+    { stored: undefined, wanted: { ns: 'a' } },
+  ])
+})
+
+test.each([
+  [{ ...WEB, ip: '2' }, ['a ip=2']],
+  [{ ...WEB, ip: '1', rack: 'r1' }, ['a ip=1 rack=r1', 'It exists again, with other values.']],
+])('a restored machine whose ip follows its agent may have %j', (properties, expected) => {
+  expect(undo([{ ...DELETE, ipFromAgent: true }], [row('a', properties)])).toEqual(expected)
+})
+
+test.each([
+  ['lodastack-user', 1],
+  ['lodastack-group', 1],
+  ['alarm', 0],
+])('a deleted %s beside a newer one of its name has %i conflicts', (other, count) => {
+  const deleted = { ...edit('delete', { name: 'ann' }, {}), type: other }
+  const rows = [{ ...row('a', { name: 'ann' }, '2'), type: other }]
+
+  expect(reverseEdits([deleted], { rows, movedTo: new Set() }).conflicts).toHaveLength(count)
+})
+
+test("only a machine's status is the node's to change", () => {
+  const added = { ...edit('add', {}, { status: 'online' }), type: 'alarm' }
+  const rows = [row('a', { status: 'dead' })]
+
+  expect(reverseEdits([added], { rows, movedTo: new Set() }).conflicts).toHaveLength(1)
+})
+
+test('lists the conflicts in the order of the edits', () => {
+  const edits = [SET, { ...MOVE, ns: null }]
+
+  expect(undo(edits, [])).toEqual([
+    'It has been deleted since.',
+    'You may not read the other namespace of its move.',
+  ])
+})

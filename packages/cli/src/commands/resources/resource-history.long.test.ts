@@ -185,7 +185,9 @@ test('a team sees and undoes its part of a change, and leaves the row in the poo
   expect(text).not.toContain('hr')
   expect(undone.out).toEqual([
     'added machine pay-1 in pay: hostname=pay-1',
-    expect.stringMatching(/^conflict: machine pay-1 in pool: .* may not write/),
+    expect.stringMatching(
+      /^conflict: machine pay-1 in pool: .* may not write.* An operator can finish/,
+    ),
     expect.stringMatching(/^Made 1 edit/),
   ])
   expect((await run('pay', `resource purge ${text.slice(0, 12)}`)).err.join()).toContain('may not')
