@@ -39,6 +39,6 @@ test('the page finds an unread machine, and an action warns until all resources 
   await press(tab, 'Read more')
   await tab.getByRole('cell', { name: 'a, b' }).waitFor()
   await press(tab, 'Delete')
-  await sees(tab, 'This deletes all 2 resources of the selected machines.')
+  await sees(tab, 'This deletes 2 resources of the selected machines.')
   expect(await tab.getByText('has not read all').count()).toBe(0)
 })

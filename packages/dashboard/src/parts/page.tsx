@@ -143,15 +143,30 @@ export function Facts({ of }: { readonly of: Readonly<Record<string, ReactNode>>
   )
 }
 
+interface FilterProps {
+  readonly label: string
+  /** Returns the text to insert instead of a pasted one. `before` is the text before the caret. */
+  readonly rewrite?: ((pasted: string, before: string) => string | undefined) | undefined
+}
+
 /** A field for the parameter `q` of the page. */
-export function Filter({ label }: { readonly label: string }): ReactNode {
+export function Filter({ label, rewrite }: FilterProps): ReactNode {
   const { q = '' } = route.use().params
+  const onPaste: ComponentProps<'input'>['onPaste'] = (event) => {
+    const { value, selectionStart, selectionEnd } = event.currentTarget
+    const before = value.slice(0, selectionStart ?? 0)
+    const text = rewrite?.(event.clipboardData.getData('text'), before)
+    if (text === undefined) return
+    event.preventDefault()
+    refine({ q: `${before}${text} ${value.slice(selectionEnd ?? 0).trim()}` })
+  }
   return (
     <input
       type="search"
       aria-label={label}
       placeholder={label}
       value={q}
+      onPaste={onPaste}
       onChange={({ target }) => refine({ q: target.value })}
     />
   )

@@ -20,8 +20,10 @@ export interface Condition {
 /** Chinese input methods type curly quotes. */
 export const QUOTES = /["“”]/g
 const QUOTED = /["“”][^"“”]*["“”]?/g
-/** One value of a list, which may also have full-width commas. */
-const ALTERNATIVE = /(?:["“”][^"“”]*["“”]?|[^,，"“”])+/g
+/** Separates the values of a list. Chinese input methods type the last three. */
+export const SEPARATOR = /[,;，；、]/
+const LIST_GOES_ON = /[,;，；、]$/
+const ALTERNATIVE = /(?:["“”][^"“”]*["“”]?|[^,;，；、"“”])+/g
 /** The most words that a value without quotes may have. */
 const VALUE_WORDS_MAX = 6
 
@@ -44,23 +46,14 @@ function finderOf(sign: string, values: readonly string[]): (stored: string) => 
   return (stored) => all.has(stored)
 }
 
-/** Returns a function that counts the resources of a row that meet all conditions. */
-export function matchCounter(conditions: readonly Condition[]): (row: TableRow) => number {
+/** Returns a function that lists the resources of a row that meet all conditions. */
+export function resourceMatcher(conditions: readonly Condition[]): (row: TableRow) => Resource[] {
   const tests = conditions.map(({ name, sign, values }) => {
     const finds = finderOf(sign, values)
     return (row: TableRow, resource: Resource): boolean =>
       comparedValues(row, resource, name).some(finds) !== (sign === '!')
   })
-  return (row) => resourcesOf(row).filter((one) => tests.every((test) => test(row, one))).length
-}
-
-/** Returns the machines that meet the conditions in some of their leaves, but not in all. */
-export function partialMatches(
-  rows: readonly TableRow[],
-  conditions: readonly Condition[],
-): TableRow[] {
-  const countIn = matchCounter(conditions)
-  return rows.filter((row) => ![0, resourcesOf(row).length].includes(countIn(row)))
+  return (row) => resourcesOf(row).filter((one) => tests.every((test) => test(row, one)))
 }
 
 /** Returns a function that says whether any of the rows has a value, in the sense of the `sign`. */
@@ -98,7 +91,7 @@ export function readValues(
   const isWhole = (part: string): boolean => !/\s/.test(part.replace(QUOTED, '')) || isStored(part)
   const textOf = (count: number): string => [first, ...following.slice(0, count)].join(' ')
   // A list with a space after each comma may have any length.
-  let used = [first, ...following].findIndex((term) => !/[,，]$/.test(term))
+  let used = [first, ...following].findIndex((term) => !LIST_GOES_ON.test(term))
   if (used === -1) used = following.length
   for (let more = 1; more < VALUE_WORDS_MAX; more += 1) {
     if (used + more > following.length) break

@@ -2,9 +2,8 @@ import { expect, test } from 'vitest'
 import { nameOf } from '../names.ts'
 import { byRank } from '../order.ts'
 import { group, machine, service } from '../testing/rows.ts'
-import { partialMatches } from './conditions.ts'
 import { notesOf, rankOfMachine, rowForEachMachine } from './machine-rows.ts'
-import { filterRows, parseFilter } from './row-filter.ts'
+import { filterRows, matchingResources, parseFilter } from './row-filter.ts'
 
 const ROWS = rowForEachMachine([
   machine('a', 'shop/web', { ip: '10.0.0.1', status: 'online', owner: 'ann' }),
@@ -54,10 +53,19 @@ test.each([
   expect(found.map(nameOf).join(' ')).toBe(hostnames)
 })
 
-test('a machine that meets a condition in only one of its leaves is a partial match', () => {
-  const partial = (typed: string): string[] =>
-    partialMatches(ROWS, parseFilter(typed, ROWS).conditions).map(nameOf)
-  expect(['owner!=bob', 'ip=10.0.0.1', 'status=offline'].map(partial)).toEqual([['a'], [], []])
+test.each([
+  ['shop/db', 'shop/db:a'],
+  ['shop/web 10.0.0', 'shop/web:a'],
+  ['owner=bob', 'shop/db:a'],
+  ['owner!=bob ip=10.0.0.1', 'shop/web:a'],
+  ['ip=10.0.0.1', 'shop/web:a shop/db:a'],
+  ['status=offline', 'shop/web:a shop/db:a'],
+  ['shop/db shop/web', 'shop/web:a shop/db:a'],
+  ['failing', 'pool:C'],
+])('under the filter %j, an action applies to %j', (typed, ids) => {
+  const filter = parseFilter(typed, ROWS, NOTES.textsOf)
+  const found = matchingResources(filterRows(ROWS, filter, NOTES.textsOf), filter, NOTES.textsOf)
+  expect(found.map(({ id }) => id).join(' ')).toBe(ids)
 })
 
 test('a failure at an address counts for the only machine that has the address', () => {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { nameOf } from '../names.ts'
 import { resourceOf } from '../testing/resources.ts'
 import { rowForEachMachine } from './machine-rows.ts'
-import { filterRows, meaningOf, parseFilter } from './row-filter.ts'
+import { filterRows, meaningOf, parseFilter, pastedList } from './row-filter.ts'
 
 const ROWS = [
   resourceOf('X1', { rack: 'R7', owner: 'Ann Lee', url: '/?a=b' }),
@@ -110,9 +110,66 @@ test.each([
 
 test.each([
   ['r7', ''],
+  ['r7 pool', 'Rows where any value contains “r7”, and any value contains “pool”.'],
   ['Owner!=Ann Lee rack=r7,r8', 'Rows where owner is not “Ann Lee”, and rack is “r7” or “r8”.'],
   ['owner= rack=1,2,3,4,5,6', 'Rows where owner is empty, and rack is one of 6 values.'],
   ['onwer=ann', 'Rows where any value contains “onwer=ann”.'],
 ])('the filter %j is explained as %j', (typed, meaning) => {
   expect(meaningOf(parseFilter(typed, ROWS))).toBe(meaning)
+})
+
+const SHOP = [
+  { hostname: 'web-1', owner: 'Ann Lee', rack: 'r7' },
+  { hostname: 'web-100', owner: 'Bob Lee', rack: 'r8' },
+  { hostname: 'backup-db', role: 'db', rack: 'r9' },
+  { hostname: 'db-4', role: 'db backup' },
+  { hostname: 'jenkins' },
+  { hostname: 'gitlab' },
+  { hostname: 'runner', note: 'for jenkins and gitlab', ip: '10.0.0.1,10.0.0.2' },
+].map((properties) => resourceOf(properties.hostname, properties))
+
+test.each([
+  ['web-1 web-10', 'web-1', ['web-10']],
+  ['web-1 web-100', 'web-1 web-100', []],
+  ['web-10, web-100', 'web-100', ['web-10']],
+  ['web,db', '', ['web', 'db']],
+  ['gone-1 gone-2', '', ['gone-1', 'gone-2']],
+  ['web web-1', 'web-1 web-100', []],
+  ['10.0.0.1,10.0.0.2', 'runner', []],
+  ['jenkins gitlab', 'runner', []],
+  ['jenkins,gitlab', 'jenkins gitlab', []],
+  ['role=db backup', 'backup-db', []],
+  ['role=db backup rack!=r7', 'backup-db', []],
+  ['role="db backup"', 'db-4', []],
+  ['rack^=r owner!=Cy Lee', 'web-1 web-100 backup-db', ['Cy Lee']],
+  ['rack^=r owner!=Lee Ann', 'web-1 web-100 backup-db', ['Lee Ann']],
+  ['owner!=Cy Lee web', 'web-1 web-100', ['Cy Lee']],
+  ['status!=dead web', 'web-1 web-100', ['dead']],
+  ['rack^=r rack!=r7;r8', 'backup-db', []],
+  ['rack^=r rack!=r7、r8', 'backup-db', []],
+  ['web rack!=r77', 'web-1 web-100', ['r77']],
+])('in a shop, the filter %j finds %j and misses %j', (typed, ids, missing) => {
+  const filter = parseFilter(typed, SHOP)
+  const found = filterRows(SHOP, filter).map(({ id }) => id)
+  expect([found.join(' '), filter.missing]).toEqual([ids, missing])
+})
+
+test('a word that directly follows an exclusion gets a caution', () => {
+  const cautionsOf = (typed: string): readonly string[] => parseFilter(typed, SHOP).cautions
+  expect(cautionsOf('rack!=r7 r8')).toEqual([
+    'The filter searches for “r8”, and does not exclude it. For one value, write rack!="r7 r8". For two values, write rack!="r7","r8".',
+  ])
+  expect(cautionsOf('owner!=Cy Ray')).toHaveLength(1)
+  expect(['r8 rack!=r7', 'owner!=Ann Lee', 'rack=r7 web'].flatMap(cautionsOf)).toEqual([])
+})
+
+test.each([
+  ['a\r\nb\r\n', '', 'hostname=a,b'],
+  ['a b\nc', 'rack=r7', ' hostname=a,b,c'],
+  ['Ann Lee\nBob', 'owner!=', '"Ann Lee",Bob'],
+  ['b\nc', 'hostname=a,', 'b,c'],
+  ['a b\n', '', undefined],
+  ['rack=r7\nweb', '', undefined],
+])('pasting %j after %j inserts %j', (pasted, before, inserted) => {
+  expect(pastedList(pasted, before)).toBe(inserted)
 })

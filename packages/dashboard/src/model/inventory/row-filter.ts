@@ -4,10 +4,18 @@
  * @module
  */
 
+import type { Resource } from '@rollcall/protocol'
 import { searchedText, type Texts } from '../filter.ts'
 import { MACHINE } from '../tree.ts'
 import { STATUS, UNKNOWN } from './columns.ts'
-import { matchCounter, QUOTES, readValues, storedIn, type Condition } from './conditions.ts'
+import {
+  QUOTES,
+  readValues,
+  resourceMatcher,
+  SEPARATOR,
+  storedIn,
+  type Condition,
+} from './conditions.ts'
 import { propertyNamesOf, resourcesOf, valuesOf, type TableRow } from './rows.ts'
 
 export interface RowFilter {
@@ -16,9 +24,14 @@ export interface RowFilter {
   /** The words that occur only within the generated ids of machines, in lowercase. */
   readonly idParts: readonly string[]
   readonly conditions: readonly Condition[]
-  /** The values in lists that no row has. */
+  /** The values of conditions that no row has. */
   readonly missing: readonly string[]
+  /** A warning for each word that directly follows a `!=` condition, and is not excluded by it. */
+  readonly cautions: readonly string[]
 }
+
+type Terms = Pick<RowFilter, 'words' | 'conditions' | 'cautions'>
+type ConditionStart = Pick<Condition, 'name' | 'sign'> & { readonly rest: string }
 
 /** Returns what a row shows besides its values and namespaces. */
 type MoreTexts<Row> = (row: Row) => Texts
@@ -41,42 +54,97 @@ const PLAIN_WORDS_MAX = 20
 /**
  * Parses a filter. A term is a condition only if it starts with a property of one of the `rows`. So
  * a misspelled `onwer!=ann` selects no row instead of all rows.
+ *
+ * The literal reading, in which each term stands for itself, applies if it finds a row. Otherwise
+ * terms may join into values with spaces, lists of values, and a list of hostnames.
  */
 export function parseFilter<Row extends TableRow>(
   typed: string,
   rows: readonly Row[],
   moreTextsOf: MoreTexts<Row> = () => [],
 ): RowFilter {
+  const isInText = (word: string): boolean =>
+    rows.some((row) => finderIn(row, moreTextsOf(row))(word))
+  const isInId = (word: string): boolean => rows.some((row) => hasIdPart(row, word))
+  const filterOf = ({ words, conditions, cautions }: Terms): RowFilter => {
+    const missing = conditions.flatMap((condition) => {
+      const isStored = storedIn(rows, condition)
+      return condition.values.filter((value) => value !== '' && !isStored(value))
+    })
+    const all = words.map((word) => word.toLowerCase())
+    // Words such as `db` and `dead` occur in generated ids by chance, so the texts come first.
+    const idParts = all.slice(0, PLAIN_WORDS_MAX).filter((word) => isInId(word) && !isInText(word))
+    const plain = all.filter((word) => !idParts.includes(word))
+    return { words: plain, idParts, conditions, missing, cautions }
+  }
+  const literal = filterOf(readTerms(typed, rows, 'literal'))
+  if (!/\s/.test(typed.trim()) && !SEPARATOR.test(typed)) return literal
+  const isOverlapping = extendsHostname(literal.words, rows)
+  if (!isOverlapping && filterRows(rows, literal, moreTextsOf).length > 0) return literal
+  const terms = readTerms(typed, rows, 'joined')
+  const values = hostnamesIn(terms.words, rows, (word) => isInText(word) || isInId(word))
+  if (!values) return filterOf(terms)
+  return filterOf({
+    ...terms,
+    words: [],
+    conditions: [...terms.conditions, { ...HOSTNAME, values }],
+  })
+}
+
+/** A `!=` condition is never literal, since `owner!=Ann Lee` would then find exactly her rows. */
+function readTerms(typed: string, rows: readonly TableRow[], mode: 'literal' | 'joined'): Terms {
   const names = /[=＝]/.test(typed) ? namesIn(rows) : []
   const terms = Array.from(typed.match(TERM) ?? [])
   const words: string[] = []
   const conditions: Condition[] = []
+  const cautions: string[] = []
   for (let term = terms.shift(); term !== undefined; term = terms.shift()) {
     const start = startOfCondition(term, names)
     if (!start) {
       words.push(term.replaceAll(QUOTES, ''))
       continue
     }
+    const { name, sign, rest } = start
+    if (mode === 'literal' && sign !== '!') {
+      conditions.push({ name, sign, values: [rest.replaceAll(QUOTES, '')] })
+      continue
+    }
     const next = terms.findIndex((one) => startOfCondition(one, names))
     const following = next === -1 ? terms : terms.slice(0, next)
-    const { values, used } = readValues(start.rest, following, storedIn(rows, start))
+    const { values, used } = valuesAfter(start, following, rows)
+    const word = following[used]?.replaceAll(QUOTES, '')
+    if (sign === '!' && word) cautions.push(cautionOf(name, values.at(-1) ?? '', word))
     terms.splice(0, used)
-    conditions.push({ name: start.name, sign: start.sign, values })
+    conditions.push({ name, sign, values })
   }
-  const isInText = (word: string): boolean =>
-    rows.some((row) => finderIn(row, moreTextsOf(row))(word))
-  const isInId = (word: string): boolean => rows.some((row) => hasIdPart(row, word))
-  const hostnames = hostnamesIn(words, rows, (word) => isInText(word) || isInId(word))
-  if (hostnames) conditions.push({ ...HOSTNAME, values: hostnames })
-  const missing = conditions.flatMap((condition) => {
-    if (condition.values.length === 1) return []
-    const isStored = storedIn(rows, condition)
-    return condition.values.filter((value) => !isStored(value))
-  })
-  const plain = hostnames ? [] : words.map((word) => word.toLowerCase())
-  // Words such as `db` and `dead` occur in generated ids by chance, so the texts come first.
-  const idParts = plain.slice(0, PLAIN_WORDS_MAX).filter((word) => isInId(word) && !isInText(word))
-  return { words: plain.filter((word) => !idParts.includes(word)), idParts, conditions, missing }
+  return { words, conditions, cautions }
+}
+
+/**
+ * Reads the values of a condition. If no row has the last value of a `!=` condition, that value also
+ * takes the next words that belong to longer values of the property, such as a surname.
+ */
+function valuesAfter(
+  start: ConditionStart,
+  following: readonly string[],
+  rows: readonly TableRow[],
+): ReturnType<typeof readValues> {
+  const isStored = storedIn(rows, start)
+  const { values, used } = readValues(start.rest, following, isStored)
+  const last = values.at(-1) ?? ''
+  const isQuoted = /["“”]$/.test(following[used - 1] ?? start.rest)
+  if (start.sign !== '!' || last === '' || isQuoted || isStored(last)) return { values, used }
+  const isPart = storedIn(rows, { ...start, sign: '*' })
+  const rest = following.slice(used)
+  const end = rest.findIndex((word) => !isPart(` ${word}`) && !isPart(`${word} `))
+  const more = end === -1 ? rest : rest.slice(0, end)
+  return { values: values.with(-1, [last, ...more].join(' ')), used: used + more.length }
+}
+
+function cautionOf(name: string, value: string, word: string): string {
+  const joined = `${name}!="${`${value} ${word}`.trim()}"`
+  const list = value && ` For two values, write ${name}!="${value}","${word}".`
+  return `The filter searches for “${word}”, and does not exclude it. For one value, write ${joined}.${list}`
 }
 
 /** Returns the properties of the rows. Machines always have `status`, since the table shows it. */
@@ -85,10 +153,7 @@ function namesIn(rows: readonly TableRow[]): string[] {
   return rows.some(({ type }) => type === MACHINE) ? [...names, STATUS] : names
 }
 
-function startOfCondition(
-  term: string,
-  names: readonly string[],
-): (Pick<Condition, 'name' | 'sign'> & { readonly rest: string }) | undefined {
+function startOfCondition(term: string, names: readonly string[]): ConditionStart | undefined {
   const [, quotedKey = '', sign = '', rest = ''] = CONDITION.exec(term) ?? []
   const key = quotedKey.replaceAll(QUOTES, '')
   const name =
@@ -100,22 +165,50 @@ function startOfCondition(
 }
 
 /**
- * Returns the words as a list of hostnames, if two of them are hostnames, or if one is and the
- * others are many or occur in no row.
+ * Returns whether a hostname among the words is part of another word, as in `web-1 web-10`. Such a
+ * word would add nothing to a search, so the words are a list.
+ */
+function extendsHostname(words: readonly string[], rows: readonly TableRow[]): boolean {
+  if (words.length < 2 || words.length > PLAIN_WORDS_MAX) return false
+  const parts = words.filter((word) => words.some((one) => one !== word && one.includes(word)))
+  return parts.length > 0 && parts.some(storedIn(rows, HOSTNAME))
+}
+
+/**
+ * Returns the words as a list of hostnames, if they have separators or are many, if two of them are
+ * hostnames, or if those that are not hostnames occur in no row.
  */
 function hostnamesIn(
   words: readonly string[],
   rows: readonly TableRow[],
   occurs: (word: string) => boolean,
 ): string[] | undefined {
-  const listed = [...new Set(words.flatMap((word) => word.match(/[^,，;]+/g) ?? []))]
+  const listed = [...new Set(words.flatMap((word) => word.split(SEPARATOR)).filter(Boolean))]
   if (listed.length < 2 || listed.some((word) => /[=＝]/.test(word))) return undefined
   const isHostname = storedIn(rows, HOSTNAME)
   const others = listed.filter((word) => !isHostname(word)).map((word) => word.toLowerCase())
   const found = listed.length - others.length
-  if (found === 0) return undefined
-  if (found > 1 || listed.length > PLAIN_WORDS_MAX) return listed
-  return others.some(occurs) ? undefined : listed
+  if (found === 0 && !rows.some(({ type }) => type === MACHINE)) return undefined
+  const isList =
+    found > 1 ||
+    listed.length > PLAIN_WORDS_MAX ||
+    words.some((word) => SEPARATOR.test(word)) ||
+    extendsHostname(listed, rows) ||
+    !others.some(occurs)
+  return isList ? listed : undefined
+}
+
+/**
+ * Turns pasted lines into a condition on the hostname, or into the values of the condition that
+ * `before` has begun. Returns undefined for any other text.
+ */
+export function pastedList(pasted: string, before: string): string | undefined {
+  if (!/[\r\n]/.test(pasted.trim()) || /[=＝]/.test(pasted)) return undefined
+  const lines = pasted.split(/[\r\n]/).flatMap((line) => line.trim() || [])
+  if (/[=＝](?:\S*[,;，；、])?$/.test(before))
+    return lines.map((line) => (/\s/.test(line) ? `"${line}"` : line)).join(',')
+  const hostnames = lines.flatMap((line) => line.split(/\s/).filter(Boolean))
+  return `${/\S$/.test(before) ? ' ' : ''}${HOSTNAME.name}=${hostnames.join(',')}`
 }
 
 export function filterRows<Row extends TableRow>(
@@ -123,12 +216,35 @@ export function filterRows<Row extends TableRow>(
   { words, idParts, conditions }: RowFilter,
   moreTextsOf: MoreTexts<Row> = () => [],
 ): Row[] {
-  const countIn = matchCounter(conditions)
+  const matchesIn = resourceMatcher(conditions)
   const candidates = rows.filter(
-    (row) => countIn(row) > 0 && idParts.every((part) => hasIdPart(row, part)),
+    (row) => matchesIn(row).length > 0 && idParts.every((part) => hasIdPart(row, part)),
   )
   if (words.length === 0) return candidates
   return candidates.filter((row) => words.every(finderIn(row, moreTextsOf(row))))
+}
+
+/**
+ * Returns the resources through which the listed `rows` match, for an action or an export. If no
+ * single resource of a machine has all words, these are its resources with the most words.
+ */
+export function matchingResources<Row extends TableRow>(
+  rows: readonly Row[],
+  { words, idParts, conditions }: RowFilter,
+  moreTextsOf: MoreTexts<Row> = () => [],
+): Resource[] {
+  const matchesIn = resourceMatcher(conditions)
+  return rows.flatMap((row) => {
+    const matches = matchesIn(row)
+    if (matches.length < 2) return matches
+    const scores = matches.map((copy) => {
+      const alone = { ...row, copies: [copy] }
+      const found = words.filter(finderIn(alone, moreTextsOf(row)))
+      return found.length + idParts.filter((part) => hasIdPart(alone, part)).length
+    })
+    const best = Math.max(...scores)
+    return matches.filter((_, at) => scores[at] === best)
+  })
 }
 
 /** Returns a function that says whether the row has a word. */
@@ -150,10 +266,11 @@ function hasIdPart({ copies = [] }: TableRow, word: string): boolean {
   return copies.some(({ id }) => id.toLowerCase().includes(word))
 }
 
-/** Says how a filter was understood. Empty for plain words. */
+/** Says how a filter was understood. Empty for a single plain word. */
 export function meaningOf({ words, idParts, conditions }: RowFilter): string {
-  if (conditions.length + idParts.length === 0 && !words.some((word) => /[=＝]/.test(word)))
-    return ''
+  const isPlain =
+    words.length < 2 && !words.some((word) => /[=＝]/.test(word) || SEPARATOR.test(word))
+  if (conditions.length + idParts.length === 0 && isPlain) return ''
   const parts = [
     ...conditions.map(conditionText),
     ...idParts.map((part) => `the id contains “${part}”`),

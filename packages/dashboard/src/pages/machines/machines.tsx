@@ -6,6 +6,7 @@
 
 import { useMemo, type ReactNode } from 'react'
 import { STATUS } from '../../model/inventory/columns.ts'
+import { pastedList } from '../../model/inventory/row-filter.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { CommandCard, Filter, Page } from '../../parts/page.tsx'
 import type { Params } from '../../parts/route.ts'
@@ -19,7 +20,7 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
   const query: RowQuery = { type: MACHINE, ns: '', q, mode: 'contains', isByMachine: true }
   const rows = useRows(query)
   const part = {
-    text: `the machines that match the filter ${quoted(q)}`,
+    text: `the resources of machines that match the filter ${quoted(q)}`,
     read: () => readMatches(query),
   }
   return (
@@ -34,7 +35,7 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
       }
     >
       <div className="actions machine-tools">
-        <Filter label="Filter machines" />
+        <Filter label="Filter machines" rewrite={pastedList} />
         <CommandCard title="With the agent">
           <p>The agent registers its machine, and the services that listen there.</p>
           <Command verb="agent" />

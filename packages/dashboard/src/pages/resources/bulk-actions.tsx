@@ -4,7 +4,7 @@
  * @module
  */
 
-import { doubtText, paddingDoubt, trimmedName } from '@rollcall/protocol'
+import { doubtText, paddingDoubt, trimmedName, type Resource } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import { newNameDoubt, resourcesOf } from '../../model/inventory/rows.ts'
@@ -28,35 +28,48 @@ interface ActionProps extends BulkTask {
   readonly hasCopies?: boolean
 }
 
-export function BulkActions(given: ActionProps): ReactNode {
-  const { ns, described, selection: ticked } = given
-  const selection = { ...ticked, rows: ticked.rows.flatMap(resourcesOf) }
-  const props = { ...given, selection, hasCopies: selection.rows.length > ticked.rows.length }
+interface BulkActionsProps extends ActionProps {
+  /** Returns the resources of the ticked rows that an action applies to. */
+  readonly targetsOf: (rows: readonly Resource[]) => readonly Resource[]
+}
+
+export function BulkActions(given: BulkActionsProps): ReactNode {
+  const { ns, described, selection: ticked, targetsOf } = given
+  const propsNow = (): ActionProps => {
+    const rows = targetsOf(ticked.rows)
+    return { ...given, selection: { ...ticked, rows }, hasCopies: rows.length > ticked.rows.length }
+  }
   const may = useMay()
-  const mayWrite = selection.rows.some((row) => may(writing('namespaces', row.ns)))
+  const mayWrite = ticked.rows
+    .flatMap(resourcesOf)
+    .some((row) => may(writing('namespaces', row.ns)))
   const button = (label: string, Content: (props: ActionProps) => ReactNode): ReactNode => {
     const open = (): void => {
       outcome.set('')
       // Browsing the tree changes the fields of the dialog, but leaves nothing to protect.
-      openDialog(label, <Content {...props} />, { savesNothing: Content === Move })
+      openDialog(label, <Content {...propsNow()} />, { savesNothing: Content === Move })
     }
     return mayWrite && <button onClick={open}>{label}</button>
   }
-  const part = { text: selected(props), read: async () => selection.rows }
+  const exportRows = (): void => {
+    const props = propsNow()
+    const part = { text: selected(props), read: async () => props.selection.rows }
+    askToExport({ ns, types: [described.type], part })
+  }
   return (
     <SelectionBar selection={ticked}>
       {button('Move', Move)}
       {button('Set a property', SetProperty)}
-      <button onClick={() => askToExport({ ns, types: [described.type], part })}>Export</button>
+      <button onClick={exportRows}>Export</button>
       {button('Delete', Delete)}
     </SelectionBar>
   )
 }
 
-function selected({ selection: { rows }, hasCopies, isCut }: ActionProps): string {
-  if (!hasCopies) return count(rows.length, 'selected resource')
-  const ofMachines = `${count(rows.length, 'resource')} of the selected machines`
-  return isCut ? ofMachines : `all ${ofMachines}`
+function selected({ selection: { rows }, hasCopies }: ActionProps): string {
+  return hasCopies
+    ? `${count(rows.length, 'resource')} of the selected machines`
+    : count(rows.length, 'selected resource')
 }
 
 function Move(props: ActionProps): ReactNode {
@@ -112,7 +125,7 @@ function Delete(props: ActionProps): ReactNode {
     <BulkForm
       {...props}
       label="Delete"
-      effect={`This deletes ${selected(props)}.${props.hasCopies ? '' : ' Copies in other namespaces are kept.'}`}
+      effect={`This deletes ${selected(props)}. Copies in other namespaces are kept.`}
       change={{ kind: 'delete' }}
     >
       {props.described.type === MACHINE && (

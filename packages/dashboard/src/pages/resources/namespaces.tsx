@@ -12,8 +12,8 @@ import { useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { SCAN_MAX, useList, useRead } from '../../live/use-read.ts'
 import type { Texts } from '../../model/filter.ts'
-import { filterRows, parseFilter } from '../../model/inventory/row-filter.ts'
-import { countsOf, everyBelow, leavesOf, templatesOf } from '../../model/tree.ts'
+import { filterRows, parseFilter, pastedList } from '../../model/inventory/row-filter.ts'
+import { countsOf, everyBelow, leavesOf, MACHINE, templatesOf } from '../../model/tree.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Choice, Facts, Filter, Page } from '../../parts/page.tsx'
 import { refine, to, toResource, type Params } from '../../parts/route.ts'
@@ -111,7 +111,8 @@ function filteredPart(view: View, tree: NamespaceTree): ExportPart {
 }
 
 function Content(props: View & { readonly tree: Subtree }): ReactNode {
-  const { tree, ns, isHistory, q, mode } = props
+  const { tree, ns, type, template, isHistory, q, mode } = props
+  const hasMachines = type === MACHINE && !template && !isHistory && mode === 'contains'
   return (
     <div className="content">
       <Facts
@@ -126,7 +127,10 @@ function Content(props: View & { readonly tree: Subtree }): ReactNode {
         }}
       />
       <div className="actions">
-        <Filter label={isHistory ? 'A whole hostname, name or id' : 'Filter or search'} />
+        <Filter
+          label={isHistory ? 'A whole hostname, name or id' : 'Filter or search'}
+          rewrite={hasMachines ? pastedList : undefined}
+        />
         {!isHistory && <Choice label="Kind of search" param="mode" value={mode} options={MODES} />}
       </div>
       <Tabs {...props} />

@@ -20,10 +20,9 @@ import {
   widthOf,
   type TableShape,
 } from '../../model/inventory/columns.ts'
-import { partialMatches } from '../../model/inventory/conditions.ts'
 import { rankOfMachine } from '../../model/inventory/machine-rows.ts'
 import { inNaturalOrder } from '../../model/inventory/natural-order.ts'
-import { filterRows, parseFilter } from '../../model/inventory/row-filter.ts'
+import { filterRows, matchingResources, parseFilter } from '../../model/inventory/row-filter.ts'
 import {
   keyOfRow,
   propertyNamesOf,
@@ -38,7 +37,7 @@ import { route, to } from '../../parts/route.ts'
 import { useSelection } from '../../parts/selection.tsx'
 import { sortHeading } from '../../parts/sort-heading.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
-import { count, number, some } from '../../parts/text.tsx'
+import { count, number } from '../../parts/text.tsx'
 import { CountGaps, useInstanceCounts } from '../machines/instance-counts.tsx'
 import { BulkActions } from './bulk-actions.tsx'
 import { Remaining } from './bulk-preview.tsx'
@@ -82,7 +81,6 @@ export function RowTable(props: TableQuery & { readonly rows: Rows }): ReactNode
   const sorted = useSorted(all, shape, facts)
   const filter = useMemo(() => parseFilter(typed, all, notes.textsOf), [all, typed, notes])
   const rows = useMemo(() => filterRows(sorted, filter, notes.textsOf), [sorted, filter, notes])
-  const partial = useMemo(() => partialMatches(rows, filter.conditions), [rows])
   const columns = useColumns(all, shape, facts)
   const nameOf = contentOf(NAME, shape).valueOf
   const keyOf = isByMachine ? nameOf : keyOfRow
@@ -105,14 +103,12 @@ export function RowTable(props: TableQuery & { readonly rows: Rows }): ReactNode
       )}
       {list.value && <Summary {...props} shape={shape} shown={rows.length} total={all.length} />}
       {list.value && <FilterMeaning filter={filter} isCut={isCut} />}
-      {partial.length > 0 && (
-        <p className="caution filter-meaning">
-          <b>Only some namespaces of {some(partial.map(nameOf))} match.</b> An action applies to a
-          machine in all its namespaces.
-        </p>
-      )}
       <CountGaps {...counts} />
-      <BulkActions {...{ ns, described, selection, onDone, isCut }} names={shape.names} />
+      <BulkActions
+        {...{ ns, described, selection, onDone, isCut }}
+        names={shape.names}
+        targetsOf={(ticked) => matchingResources(ticked, filter, notes.textsOf)}
+      />
       <Sideways columns={rows.length > 0 ? columns : []}>
         <Table
           label={isByMachine ? 'Machines' : 'Resources'}
