@@ -10,6 +10,7 @@ import {
   operationsOf,
   type BulkChange,
   type BulkPlan,
+  type PlannedRow,
   type Refusal,
 } from '../model/inventory/bulk-plan.ts'
 import type { WrittenRow } from '../model/inventory/rows.ts'
@@ -114,26 +115,27 @@ async function check(
   rows: readonly Resource[],
   change: BulkChange,
 ): Promise<Refusal[]> {
+  const owners = rows.flatMap((row) => operationsOf(row, change).map(() => row))
   const operations = rows.flatMap((row) => operationsOf(row, change))
-  const perRow = operations.length / rows.length
   const problems = await api().resources.check(type, operations)
-  return rows.flatMap((row, at) => {
-    const problem = problems.find(({ index }) => Math.floor(index / perRow) === at)
+  return rows.flatMap((row) => {
+    const problem = problems.find(({ index }) => owners[index] === row)
     return problem ? { row, reason: REASONS[problem.code] ?? problem.detail } : []
   })
 }
 
 async function write(
   type: string,
-  rows: readonly Resource[],
+  rows: readonly PlannedRow[],
   { change, changeId }: BulkAction,
 ): Promise<WrittenRow[]> {
   if (rows.length === 0) return []
   const operations = rows.flatMap((row) => operationsOf(row, change))
-  const perRow = operations.length / rows.length
   const { results } = await api().resources.batch(type, operations, { change: changeId })
-  return rows.map((before, at) => ({
-    before,
-    after: change.kind === 'delete' ? undefined : results[(at + 1) * perRow - 1],
-  }))
+  let last = -1
+  return rows.flatMap((before) => {
+    last += operationsOf(before, change).length
+    const deleted = (before.duplicates ?? []).map((copy) => ({ before: copy, after: undefined }))
+    return [...deleted, { before, after: change.kind === 'delete' ? undefined : results[last] }]
+  })
 }

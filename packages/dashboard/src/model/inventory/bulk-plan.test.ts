@@ -1,7 +1,13 @@
 import type { Resource } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { resourceOf } from '../testing/resources.ts'
-import { batchesOf, operationsOf, planChange, type BulkChange } from './bulk-plan.ts'
+import {
+  batchesOf,
+  operationsOf,
+  planChange,
+  planMachineMove,
+  type BulkChange,
+} from './bulk-plan.ts'
 
 const OWNED = resourceOf('a', { owner: 'ann' }, { ns: 'db', revision: 7 })
 const FREE = resourceOf('b')
@@ -41,4 +47,29 @@ test('a batch is limited in its rows, namespaces and size', () => {
   expect(sizesOf(100, (at) => ({ ...FREE, ns: `n${at}` }))).toEqual([80, 20])
   expect(sizesOf(4, () => resourceOf('a', { long }))).toEqual([3, 1])
   expect(sizesOf(4, () => FREE, long)).toEqual([3, 1])
+})
+
+const copyIn = (ns: string, more: Resource['properties'] = {}): Resource =>
+  resourceOf(ns, { hostname: 'm', ...more }, { ns })
+
+test.each([
+  ['c', [{ delete: { ns: 'b' } }, { delete: { ns: 'a' } }, { add: { ns: 'c', id: 'a' } }]],
+  ['b', [{ delete: { ns: 'a' } }, { update: { ns: 'b', ifRevision: 1 } }]],
+])('a move to %j makes one machine of its equal copies', (to, operations) => {
+  const { rows, change } = planMachineMove([copyIn('a'), copyIn('b')], to, () => undefined)
+  expect(rows.map((row) => operationsOf(row, change))).toMatchObject([operations])
+})
+
+test('a move refuses all copies of a machine if they differ, or if one must not be written', () => {
+  const differing = planMachineMove(
+    [copyIn('a'), copyIn('b', { rack: 'r1' })],
+    'c',
+    () => undefined,
+  )
+  const reason = 'Its copies differ in rack. Make them equal, or filter by one leaf.'
+  expect(differing).toMatchObject({ rows: [], refusals: [{ reason }, { reason }] })
+  const denied = planMachineMove([copyIn('a'), copyIn('b')], 'c', ({ ns }) =>
+    ns === 'b' ? 'No.' : undefined,
+  )
+  expect(denied).toMatchObject({ rows: [], refusals: { length: 2 } })
 })

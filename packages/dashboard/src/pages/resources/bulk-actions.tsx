@@ -24,8 +24,6 @@ interface ActionProps extends BulkTask {
   readonly ns: string
   /** The properties to suggest. */
   readonly names: readonly string[]
-  /** True if a selected row stands for the resources of a machine in several leaves. */
-  readonly hasCopies?: boolean
 }
 
 interface BulkActionsProps extends ActionProps {
@@ -78,7 +76,7 @@ function Move(props: ActionProps): ReactNode {
     <BulkForm
       {...props}
       label="Move"
-      effect={`This moves ${selected(props)} to one leaf. Ids and properties stay.`}
+      effect={`This moves ${selected(props)} to one leaf. ${props.hasCopies ? 'Equal copies of a machine become one.' : 'Ids and properties stay.'}`}
       change={to ? { kind: 'move', to } : 'Choose the target leaf.'}
     >
       <LeafPicker type={props.described.type} current={props.ns} value={to} onChange={setTo} />

@@ -8,7 +8,7 @@ import type { Resource } from '@rollcall/protocol'
 import { useEffect, useMemo, useState, type ReactNode } from 'react'
 import { writePlan, type BulkResult } from '../../live/bulk-write.ts'
 import { useMay, writing } from '../../live/identity.ts'
-import { planChange, type BulkChange } from '../../model/inventory/bulk-plan.ts'
+import { planChange, planMachineMove, type BulkChange } from '../../model/inventory/bulk-plan.ts'
 import { addedFaultsText, type TypeDescription } from '../../model/resource-fields.ts'
 import { Form } from '../../parts/action.tsx'
 import { Progress } from '../../parts/page.tsx'
@@ -22,6 +22,8 @@ export interface BulkTask {
   readonly selection: Selection<Resource>
   /** True if the page has not read all resources. */
   readonly isCut: boolean
+  /** True if a selected row stands for the resources of a machine in several leaves. */
+  readonly hasCopies?: boolean
   readonly onDone: (result: BulkResult) => void
 }
 
@@ -41,11 +43,13 @@ export function BulkForm(props: BulkFormProps): ReactNode {
   useEffect(() => () => closed.abort(), [])
   const plan = useMemo(() => {
     if (typeof change === 'string') return change
-    return planChange(selection.rows, change, (row) =>
+    const objectionTo = (row: Resource): string | undefined =>
       may(writing('namespaces', row.ns))
         ? newFaultOf(row, change, described)
-        : `You may not write ${row.ns}.`,
-    )
+        : `You may not write ${row.ns}.`
+    return change.kind === 'move' && props.hasCopies
+      ? planMachineMove(selection.rows, change.to, objectionTo)
+      : planChange(selection.rows, change, objectionTo)
   }, [JSON.stringify(change)])
   const run = async (): Promise<string> => {
     if (typeof plan === 'string') throw new Error(plan)
@@ -58,7 +62,7 @@ export function BulkForm(props: BulkFormProps): ReactNode {
     onDone(result)
     const summary = summaryOf(plan.change, count(result.written.length, 'resource'))
     if (remaining.length === 0) return summary
-    return `${summary} Remaining: ${some(remaining.map(selection.nameOf))}.`
+    return `${summary} Remaining: ${some([...new Set(remaining.map(selection.nameOf))])}.`
   }
   const progress = (
     <Progress max={selection.rows.length} value={done}>

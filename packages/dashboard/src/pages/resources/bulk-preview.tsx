@@ -8,7 +8,7 @@ import type { Resource } from '@rollcall/protocol'
 import { useEffect, useMemo, useState, type ReactNode } from 'react'
 import { checkPlan } from '../../live/bulk-write.ts'
 import { useRead } from '../../live/use-read.ts'
-import type { BulkChange, BulkPlan, Refusal } from '../../model/inventory/bulk-plan.ts'
+import type { BulkChange, BulkPlan, PlannedRow, Refusal } from '../../model/inventory/bulk-plan.ts'
 import { keyOfRow, propertyOf } from '../../model/inventory/rows.ts'
 import { Failure } from '../../parts/page.tsx'
 import { count, number, quoted } from '../../parts/text.tsx'
@@ -100,9 +100,10 @@ function Lines({ label, lines, change, nameOf }: LinesProps): ReactNode {
   )
 }
 
-function effectOn(row: Resource, change: BulkChange): string {
+function effectOn(row: PlannedRow, change: BulkChange): string {
   if (change.kind === 'delete') return ''
-  if (change.kind === 'move') return `→ ${change.to}`
+  const others = (row.duplicates ?? []).map(({ ns }) => `and ${ns} `).join('')
+  if (change.kind === 'move') return `${others}→ ${change.to}`
   return [propertyOf(row, change.name) ?? null, change.value]
     .map((value) => (value === null ? 'not set' : quoted(value)))
     .join(' → ')
