@@ -12,7 +12,7 @@ import { openTab, press, sees } from '../support/tab.ts'
 
 const BATCH = 500
 
-test('the page finds an unread machine, and an action warns until all resources are read', async () => {
+test('the page finds an unread machine, and an action warns until a condition reads all resources', async () => {
   await using server = await startServer()
   await using client = new RollcallClient({ servers: [server.url] })
   await using browser = await launchChromium()
@@ -31,12 +31,14 @@ test('the page finds an unread machine, and an action warns until all resources 
   const tab = await openTab(await browser.newContext(), `${server.url}/ui/#machines?q=unread`)
   await tab.getByRole('link', { name: 'unread' }).waitFor()
   await sees(tab, 'cover only the first 10,000 resources')
-  await tab.getByLabel('Filter machines').fill('hostname=m-7')
-  await tab.getByLabel('Select m-7').check()
+  await tab.getByRole('link', { name: 'Select and edit' }).waitFor()
+  await tab.getByLabel('Filter machines').fill('m-7')
+  await tab.getByLabel('Select m-7', { exact: true }).check()
   await press(tab, 'Delete')
   await sees(tab, 'The page has not read all resources.')
   await press(tab, 'Cancel')
-  await press(tab, 'Read more')
+  await tab.getByLabel('Filter machines').fill('hostname=m-7')
+  await tab.getByText('cover only the first').waitFor({ state: 'detached' })
   await tab.getByRole('cell', { name: 'a, b' }).waitFor()
   await press(tab, 'Delete')
   await sees(tab, 'This deletes 2 resources of the selected machines.')

@@ -101,7 +101,8 @@ export function useList<Item>(
   versions: readonly unknown[],
   first: number = PAGE,
 ): ListRead<Item> {
-  const [limit, setLimit] = useState(first)
+  const [asked, setLimit] = useState(0)
+  const limit = Math.max(first, asked)
   const { value, error } = useRead(async () => {
     const items: Item[] = []
     for await (const item of every()) {

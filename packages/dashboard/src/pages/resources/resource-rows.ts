@@ -35,7 +35,8 @@ export interface Rows {
 
 /**
  * A longer list is read only on request, since the page reads it again after each change. The page
- * Machines stays open to watch for failures, so it reads only `SCAN_MAX` resources.
+ * Machines stays open to watch for failures, so it reads only `SCAN_MAX` resources until its filter
+ * has a condition.
  */
 const FIRST_ROWS = 50_000
 
@@ -53,7 +54,7 @@ export function useRows(query: RowQuery): Rows {
   const list = useList(
     () => everyRow(query),
     [search, version],
-    isByMachine ? SCAN_MAX : FIRST_ROWS,
+    isByMachine && !/[=＝]/.test(q) ? SCAN_MAX : FIRST_ROWS,
   )
   // If the page has not read all rows, ask the node to search the rest.
   const sought = list.more && !search ? q : ''

@@ -99,6 +99,7 @@ export function RowTable(props: TableQuery & { readonly rows: Rows }): ReactNode
             resources. Among the others, the filter finds up to 500 that contain its whole text.
           </span>
           <button onClick={list.more}>Read more</button>
+          {isByMachine && <a href={to('namespaces', { type, q })}>Select and edit</a>}
         </p>
       )}
       {list.value && <Summary {...props} shape={shape} shown={rows.length} total={all.length} />}
