@@ -137,7 +137,7 @@ function Body<Row>({
                   label={`Select ${selection.nameOf(row)}`}
                   isTicked={selection.has(row)}
                   onTick={({ isTicked, isRange }) =>
-                    selection.set(rowsOfTick(index, isRange), isTicked)
+                    selection.set(rowsOfTick(index, isRange && selection.rows.length > 0), isTicked)
                   }
                 />
               </td>
