@@ -179,8 +179,9 @@ test('the valid rows of a workbook are imported, and the others are saved', asyn
     press(tab, 'Save the rejected rows'),
   ])
   expect(readFileSync(await saved.path(), 'utf8')).toMatch(/web-2,.*Row 6: .*already exists/)
-  await press(tab, 'Import')
-  await sees(tab, 'Imported: 2 added. Skipped 1 row.')
+  const [kept] = await Promise.all([tab.waitForEvent('download'), press(tab, 'Import')])
+  expect(readFileSync(await kept.path(), 'utf8')).toMatch(/web-2,.*Row 6: .*already exists/)
+  await sees(tab, 'Imported: 2 added. Skipped 1 row. See rejected.csv')
 })
 
 test('an escaped name is shown and found as its original', async () => {

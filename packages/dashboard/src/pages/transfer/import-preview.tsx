@@ -42,6 +42,7 @@ const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   creating: 'Creating the namespaces',
   writing: 'Writing the changes',
 }
+const REJECTED_FILE = 'rejected.csv'
 const ROWS_SHOWN = 100
 const STRESSED: ReadonlySet<ChangeKind> = new Set(['problem', 'rejected', 'incomplete', 'remove'])
 
@@ -88,7 +89,12 @@ export function ImportPreview({
       throw new Error(`${message} ${RESUME}`)
     })
     const skipped = rejectedCount(plan.rejected)
-    const rest = skipped > 0 ? ` Skipped ${count(skipped, 'row')}.` : ''
+    // The preview closes now, and nothing else has the reasons.
+    if (skipped > 0) saveRejected(plan)
+    const rest =
+      skipped > 0
+        ? ` Skipped ${count(skipped, 'row')}. See ${REJECTED_FILE} in your downloads.`
+        : ''
     return `Imported: ${sumsOf(plan, ['added', 'changed', 'moved', 'removed'])}.${rest}`
   }
   return (
@@ -102,6 +108,10 @@ export function ImportPreview({
       View={Changes}
     />
   )
+}
+
+function saveRejected({ rows, problems, rejected }: FilePlan): void {
+  saveFile(new Blob([writeRejected(rows, [...problems, ...rejected])]), REJECTED_FILE)
 }
 
 function optionsOf({ signal, onProgress }: Work): ImportOptions {
@@ -120,9 +130,7 @@ function sumsOf(
 
 function Changes({ plan, onApply }: PlanProps<FilePlan>): ReactNode {
   const { problems, removals, unchanged, notes, rejected } = plan
-  const faults = [...problems, ...rejected]
-  const faulty = rejectedCount(faults)
-  const save = (): void => saveFile(new Blob([writeRejected(plan.rows, faults)]), 'rejected.csv')
+  const faulty = rejectedCount([...problems, ...rejected])
   const all = useMemo(() => planLines(plan), [plan])
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
@@ -147,7 +155,7 @@ function Changes({ plan, onApply }: PlanProps<FilePlan>): ReactNode {
             {removals.length > 0 ? `Import and remove ${number(removals.length)}` : 'Import'}
           </button>
         )}
-        {faulty > 0 && <button onClick={save}>Save the rejected rows</button>}
+        {faulty > 0 && <button onClick={() => saveRejected(plan)}>Save the rejected rows</button>}
       </div>
       {notes.map((note) => (
         <p key={note} className="caution">
