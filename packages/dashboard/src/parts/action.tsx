@@ -52,6 +52,8 @@ export type Plan = Work & {
   readonly progress?: ReactNode
   /** True if leaving the page would stop the action halfway. The page then asks first. */
   readonly isStoppable?: boolean
+  /** Makes the button red, although its label is not a verb such as Delete. */
+  readonly isDestructive?: boolean | undefined
   /** Shown above the buttons: further facts, or fields that keep their own state. */
   readonly children?: ReactNode
 }
@@ -75,8 +77,8 @@ route.subscribe(() => {
 })
 
 /** Returns the class of the button that confirms an action. The verb decides its colour. */
-export function confirmingClass(label: string): string {
-  return DESTRUCTIVE.test(label) ? 'primary destructive' : 'primary'
+export function confirmingClass(label: string, isDestructive: boolean = false): string {
+  return isDestructive || DESTRUCTIVE.test(label) ? 'primary destructive' : 'primary'
 }
 
 export function ask(plan: Plan, options?: DialogOptions): void {
@@ -169,7 +171,7 @@ export function Form(plan: Plan): ReactNode {
         <button type="button" onClick={closeDialog}>
           {isRunning ? 'Close' : 'Cancel'}
         </button>
-        <button className={confirmingClass(label)} aria-disabled={isRunning}>
+        <button className={confirmingClass(label, plan.isDestructive)} aria-disabled={isRunning}>
           {attempts.isUnconfirmed ? 'Try again' : label}
         </button>
       </div>

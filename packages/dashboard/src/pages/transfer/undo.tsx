@@ -9,6 +9,7 @@ import { hasCode, type ResourceEdit } from '@rollcall/protocol'
 import { useEffect, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
+import { undoText } from '../../model/inventory/undo-text.ts'
 import { Form } from '../../parts/action.tsx'
 import { Failure, Progress } from '../../parts/page.tsx'
 import { count, number } from '../../parts/text.tsx'
@@ -30,6 +31,7 @@ export function UndoForm({ id }: { readonly id: string }): ReactNode {
   const { value: plan, error } = useRead(() => planUndo(api(), id, { signal }), [failures])
   const run = async (): Promise<string> => {
     if (!plan) throw new Error('Wait for the preview.')
+    if (plan.edits.length === 0) return 'There was nothing to undo.'
     try {
       await applyUndo(api(), plan, { signal, onProgress: (state) => setDone(state.done) })
     } catch (cause) {
@@ -43,7 +45,8 @@ export function UndoForm({ id }: { readonly id: string }): ReactNode {
   return (
     <Form
       label="Undo"
-      effect="This reverses the whole change. Resources return with their ids, and later edits stay."
+      effect="This reverses the whole change, also for resources that this page does not show. Later edits stay."
+      isDestructive={plan?.edits.some(({ action }) => action === 'delete')}
       warning={plan?.change.hasGap ? 'The history lacks some edits, so they stay.' : undefined}
       run={run}
       isStoppable
@@ -59,7 +62,7 @@ function UndoPreview({ plan: { edits, conflicts } }: { readonly plan: UndoPlan }
   return (
     <>
       <p role="status">
-        <b>{edits.length > 0 ? `${count(edits.length, 'edit')} to make.` : 'Nothing to undo.'}</b>{' '}
+        <b>{undoText(edits)}</b>{' '}
         {conflicts.length > 0 && <b className="reason">{count(conflicts.length, 'conflict')}.</b>}
       </p>
       <EditLines label="Preview" tense="planned" edits={edits}>
