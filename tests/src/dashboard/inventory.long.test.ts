@@ -198,6 +198,27 @@ test('the page Machines finds a pasted list, and changes a range in all its leav
   expect(await stored('day', 'owner')).toEqual(['Bob', 'Bob', 'Bob', undefined, 'Bob'])
 })
 
+test('the page Machines deletes only in the leaves that match, and moves equal copies as one', async () => {
+  await leaf('twin')
+  await leaf('twin/a', { 'w-1': {}, 'w-2': {}, 'w-3': { rack: 'r1' } })
+  await leaf('twin/b', { 'w-1': {}, 'w-3': {} })
+  await leaf('twin/c', { 'w-2': {} })
+  await leaf('twin/x', { 'w-1': {} })
+  const tab = await open('machines?q=twin/x')
+  await tab.getByLabel('Select all').check()
+  expect(await act(tab, 'Delete')).toContain('→ Deleted 1 resource.')
+  await tab.getByLabel('Filter machines').fill('twin/')
+  await lists(tab, ['w-1', 'w-2', 'w-3'])
+  await tab.getByLabel('Select all').check()
+  await press(tab, 'Move')
+  await tab.getByRole('dialog').getByLabel('Find in the tree').fill('twin/c')
+  await tab.getByRole('radio', { name: 'twin/c', exact: true }).check()
+  await sees(tab, 'Its copies differ in rack.')
+  await press(tab, 'Move')
+  await sees(tab, 'Moved 4 resources to twin/c. Remaining: w-3.')
+  expect(await stored('twin', 'hostname')).toEqual(['w-3', 'w-3', 'w-1', 'w-2'])
+})
+
 test('the forms of one resource suggest the property that other resources have', async () => {
   await leaf('names', { 'n-1': { cost_centre: '7' }, 'n-2': {} })
   const tab = await open('namespaces?ns=names')

@@ -6,7 +6,7 @@
  */
 
 import type { Resource, ResourceOperation } from '@rollcall/protocol'
-import { nameOf } from '../names.ts'
+import { machinesOf } from '../machines.ts'
 import { propertyNamesOf, propertyOf } from './rows.ts'
 
 export type BulkChange =
@@ -69,7 +69,7 @@ export function planMachineMove(
   objectionTo: (row: Resource) => string | undefined,
 ): BulkPlan {
   const change = { kind: 'move', to } as const
-  const plans = Array.from(Map.groupBy(selected, nameOf).values(), (copies) => {
+  const plans = machinesOf(selected).map(({ resources: copies }) => {
     const kept = copies.find(({ ns }) => ns === to) ?? copies[0]
     if (!kept || copies.length === 1) return planChange(copies, change, objectionTo)
     const duplicates = copies.filter((copy) => copy !== kept)

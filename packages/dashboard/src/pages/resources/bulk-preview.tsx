@@ -34,11 +34,12 @@ export function BulkPreview(
   const refusals = [...plan.refusals, ...(isChecked ? value.refusals : [])]
   const refused = new Set(refusals.map(({ row }) => row))
   const accepted = plan.rows.filter((row) => !refused.has(row))
+  const total = accepted.reduce((sum, { duplicates = [] }) => sum + 1 + duplicates.length, 0)
   const verb = VERBS[plan.change.kind]
   return (
     <>
       <p role="status">
-        {isChecked ? <b>{`${number(accepted.length)} to ${verb}. `}</b> : !error && 'Checking. '}
+        {isChecked ? <b>{`${number(total)} to ${verb}. `}</b> : !error && 'Checking. '}
         {plan.unchanged.length > 0 && `${number(plan.unchanged.length)} without a change. `}
         {refusals.length > 0 && (
           <b className="reason">{number(refusals.length)} will be skipped.</b>
