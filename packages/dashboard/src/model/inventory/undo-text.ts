@@ -9,10 +9,9 @@ const VERBS = { delete: 'deletes', add: 'restores', move: 'moves', update: 'chan
 /** Sums up the edits that an undo will make. */
 export function undoText(edits: readonly Edit[]): string {
   const phrases = Object.entries(VERBS).flatMap(([action, verb]) => {
-    const ofAction = edits.filter((edit) => edit.action === action)
-    return Array.from(
-      Map.groupBy(ofAction, nounOf),
-      ([noun, { length }]) => `${verb} ${countText(length, noun)}`,
+    const nouns = edits.filter((edit) => edit.action === action).map(nounOf)
+    return [...new Set(nouns)].map(
+      (noun) => `${verb} ${countText(nouns.filter((one) => one === noun).length, noun)}`,
     )
   })
   return phrases.length > 0 ? `The undo ${phrases.join(', ')}.` : 'Nothing to undo.'
