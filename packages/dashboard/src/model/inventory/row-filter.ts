@@ -138,7 +138,7 @@ function valuesAfter(
   const rest = following.slice(used)
   const end = rest.findIndex((word) => !isPart(` ${word}`) && !isPart(`${word} `))
   const more = end === -1 ? rest : rest.slice(0, end)
-  return { values: values.with(-1, [last, ...more].join(' ')), used: used + more.length }
+  return { values: [...values.slice(0, -1), [last, ...more].join(' ')], used: used + more.length }
 }
 
 function cautionOf(name: string, value: string, word: string): string {
@@ -171,7 +171,7 @@ function startOfCondition(term: string, names: readonly string[]): ConditionStar
 function extendsHostname(words: readonly string[], rows: readonly TableRow[]): boolean {
   if (words.length < 2 || words.length > PLAIN_WORDS_MAX) return false
   const parts = words.filter((word) => words.some((one) => one !== word && one.includes(word)))
-  return parts.length > 0 && parts.some(storedIn(rows, HOSTNAME))
+  return parts.some(storedIn(rows, HOSTNAME))
 }
 
 /**
