@@ -19,13 +19,13 @@ import {
 } from '../../model/inventory/columns.ts'
 import type { MachineNotes } from '../../model/inventory/machine-rows.ts'
 import { propertyOf, resourcesOf, valuesOf, type TableRow } from '../../model/inventory/rows.ts'
+import { nameOf } from '../../model/names.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { closeDialog } from '../../parts/dialog.tsx'
 import { Checkbox } from '../../parts/fields.tsx'
 import { refine, route, to, toResource } from '../../parts/route.ts'
 import { InstancesUp, type InstanceCounts } from '../machines/instance-counts.tsx'
 import { StateCell } from '../machines/machine-state.tsx'
-import { nameOf } from './resource-form.tsx'
 
 export interface ColumnContent {
   readonly title: string

@@ -1,5 +1,5 @@
 /**
- * The forms that add and edit a resource. They load on demand.
+ * The forms that add and edit a resource.
  *
  * @module
  */

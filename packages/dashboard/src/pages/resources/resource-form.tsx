@@ -10,9 +10,7 @@ import { readTree, readTypes, undescribed } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { writing } from '../../live/identity.ts'
 import { LoadedAction } from '../../parts/action.tsx'
-import type { Adding } from './resource-dialogs.tsx'
-
-export { nameOf } from '../../model/names.ts'
+import { AddForm, EditForm, type Adding } from './resource-dialogs.tsx'
 
 /** The button that adds a resource to a leaf at or below `ns`, or a template to `ns` itself. */
 export function AddResource(adding: Adding): ReactNode {
@@ -24,7 +22,6 @@ export function AddResource(adding: Adding): ReactNode {
       load={async () => {
         const [tree, types] = await Promise.all([readTree(ns), readTypes()])
         if (!tree) throw new Error('This namespace does not exist.')
-        const { AddForm } = await import('./resource-dialogs.tsx')
         return <AddForm {...adding} {...{ label, tree, types }} />
       }}
     />
@@ -39,7 +36,6 @@ export function EditResource({ resource }: { readonly resource: Resource }): Rea
       label="Edit"
       load={async () => {
         const described = (await api().types.get(type)) ?? undescribed(type)
-        const { EditForm } = await import('./resource-dialogs.tsx')
         return <EditForm {...{ resource, described }} />
       }}
     />

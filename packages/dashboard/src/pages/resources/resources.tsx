@@ -11,6 +11,7 @@ import { useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { useRead, type ListRead } from '../../live/use-read.ts'
 import { pairsOf, type Texts } from '../../model/filter.ts'
+import { nameOf } from '../../model/names.ts'
 import { Action, Form } from '../../parts/action.tsx'
 import { openDialog } from '../../parts/dialog.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
@@ -18,7 +19,7 @@ import { to, toResource, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { quoted } from '../../parts/text.tsx'
 import { LeafPicker } from './compact-tree.tsx'
-import { EditResource, nameOf } from './resource-form.tsx'
+import { EditResource } from './resource-form.tsx'
 
 type Placed = Resource & { readonly template?: boolean }
 
