@@ -48,7 +48,7 @@ export async function planUndo(
   const lists = groupBy(change.edits, ({ type, template }) => JSON.stringify([type, template]))
   const plans: Omit<UndoPlan, 'change'>[] = []
   for (const edits of lists.values()) {
-    const { type, template = false } = edits[0] as ResourceEdit
+    const { type, template = false } = edits[0]
     const primaryKey = (await client.types.get(type))?.primaryKey ?? undefined
     plans.push(
       await planList(edits, { ...options, client, change: id, type, template, primaryKey }),

@@ -7,7 +7,7 @@
 const FORMAT = /(<(?:\w+:)?numFmt\s[^<>]*\bformatCode=)"([^"]*)"/g
 /** The parts of a number format that are shown as they are, or that choose a colour or a locale. */
 const LITERALS = /&quot;.*?&quot;|\[[^\]]*\]|[\\_*]./g
-const ISO_DATE_CELL = /(<(?:\w+:)?c\s[^<>]*\bt=)"d"([^<>]*><(?:\w+:)?v>)([^<]*)/g
+const ISO_DATE_CELL = /(<(?:\w+:)?c\s[^<>]*\bt="d"[^<>]*><(?:\w+:)?v>)([^<]*)/g
 
 export function adapted(xml: string): string {
   return (
@@ -15,8 +15,8 @@ export function adapted(xml: string): string {
       // An error such as `#N/A` would be an empty cell, which removes a property.
       .replaceAll(/(<(?:\w+:)?c\s[^<>]*\bt=)"e"/g, '$1"str"')
       // An ISO date would be read in the local time zone.
-      .replaceAll(ISO_DATE_CELL, (_, start: string, middle: string, date: string) => {
-        return `${start}"str"${middle}${date.replace(/T00:00:00$/, '').replace('T', ' ')}`
+      .replaceAll(ISO_DATE_CELL, (_, tags: string, date: string) => {
+        return tags.replace('t="d"', 't="str"') + date.replace(/T00:00:00$/, '').replace('T', ' ')
       })
       // This is LibreOffice's spelling of the 1904 date system.
       .replace(/(<(?:\w+:)?workbookPr\s[^<>]*\bdate1904=)"true"/, '$1"1"')
