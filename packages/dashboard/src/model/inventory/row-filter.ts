@@ -225,7 +225,7 @@ export function filterRows<Row extends TableRow>(
 }
 
 /**
- * Returns the resources through which the listed `rows` match, for an action or an export. If no
+ * Returns the resources through which the listed `rows` match, for an action. If no
  * single resource of a machine has all words, these are its resources with the most words.
  */
 export function matchingResources<Row extends TableRow>(

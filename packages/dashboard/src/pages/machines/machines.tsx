@@ -20,7 +20,7 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
   const query: RowQuery = { type: MACHINE, ns: '', q, mode: 'contains', isByMachine: true }
   const rows = useRows(query)
   const part = {
-    text: `the resources of machines that match the filter ${quoted(q)}`,
+    text: `the machines that match the filter ${quoted(q)}`,
     read: () => readMatches(query),
   }
   return (

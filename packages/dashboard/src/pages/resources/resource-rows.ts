@@ -10,8 +10,13 @@ import { api } from '../../live/connection.ts'
 import { readMachineNotes, useMachineNotes } from '../../live/machine-notes.ts'
 import { useVersion } from '../../live/roll.ts'
 import { SCAN_MAX, useList, type ListRead } from '../../live/use-read.ts'
-import { filterRows, matchingResources, parseFilter } from '../../model/inventory/row-filter.ts'
-import { withWrites, type TableRow, type WrittenRow } from '../../model/inventory/rows.ts'
+import { filterRows, parseFilter } from '../../model/inventory/row-filter.ts'
+import {
+  resourcesOf,
+  withWrites,
+  type TableRow,
+  type WrittenRow,
+} from '../../model/inventory/rows.ts'
 import { rowForEachMachine, type MachineNotes } from '../../model/inventory/machine-rows.ts'
 import { readAll } from '../transfer/transfer.tsx'
 
@@ -72,12 +77,11 @@ export function useRows(query: RowQuery): Rows {
   return { list, all, notes: useMachineNotes(all), addWrites }
 }
 
-/** Reads all resources that match, since the page may have only the first rows. */
+/** Reads the resources of all rows that match, since the page may have only the first rows. */
 export async function readMatches(query: RowQuery): Promise<readonly Resource[]> {
   const resources = await readAll(everyRow(query))
   if (query.mode !== 'contains') return resources
   const rows = query.isByMachine ? rowForEachMachine(resources) : resources
   const { textsOf } = await readMachineNotes(rows)
-  const filter = parseFilter(query.q, rows, textsOf)
-  return matchingResources(filterRows(rows, filter, textsOf), filter, textsOf)
+  return filterRows(rows, parseFilter(query.q, rows, textsOf), textsOf).flatMap(resourcesOf)
 }
