@@ -11,6 +11,12 @@ const ROWS = [
   resourceOf('X3', { rack: 'br7', owner: '' }, { incomplete: [] }),
 ]
 
+test('finds a resource by a part of its id, unless the part is short enough to match by chance', () => {
+  const rows = [resourceOf('7F3A90C2-51be', {}), ...ROWS]
+  const find = (typed: string) => filterRows(rows, parseFilter(typed, rows))
+  expect([find('7f3a90c2'), find('7f3a90c')]).toEqual([[rows[0]], []])
+})
+
 test.each([
   ['7f3a', 'web-1', 'Rows where the id contains “7f3a”.'],
   ['web C2-51', 'web-1', 'Rows where the id contains “c2-51”, and any value contains “web”.'],
@@ -97,6 +103,7 @@ test.each([
   ['WEB-1 db-1 Gone-1', 'a c', ['Gone-1']],
   ['web-1, web-10;gone', 'a b', ['gone']],
   ['web-1 gone', 'a', ['gone']],
+  ['db-1 failing', '', []],
   ['web-1 db-1 rack=r8', 'c', []],
   ['hostname=x,y', '', ['x', 'y']],
   ['web-1 r7', 'a', []],

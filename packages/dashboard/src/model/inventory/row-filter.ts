@@ -45,11 +45,15 @@ const VERBS: Readonly<Record<string, string>> = {
   '^': 'starts with',
   '*': 'contains',
 }
+/** Shorter words occur in generated ids by chance. */
+const ID_PART_MIN_LENGTH = 8
 const GENERATED_ID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 /** The explanation of a filter only counts the values of a longer list. */
 const NAMED_VALUES_MAX = 5
 /** A filter with more words is a pasted list. Searching all rows for each word would be slow. */
 const PLAIN_WORDS_MAX = 20
+/** `web-1 dead` is a search, even if no machine is dead. */
+const STATE_WORDS: ReadonlySet<string> = new Set(['online', 'offline', 'dead', 'failing', UNKNOWN])
 
 /**
  * Parses a filter. A term is a condition only if it starts with a property of one of the `rows`. So
@@ -194,7 +198,7 @@ function hostnamesIn(
     listed.length > PLAIN_WORDS_MAX ||
     words.some((word) => SEPARATOR.test(word)) ||
     extendsHostname(listed, rows) ||
-    !others.some(occurs)
+    !others.some((word) => STATE_WORDS.has(word) || occurs(word))
   return isList ? listed : undefined
 }
 
@@ -258,10 +262,15 @@ function finderIn(row: TableRow, moreTexts: Texts): (word: string) => boolean {
   }
   // A word has lost its quotes, and must still find a value such as `{"port":80}`.
   const text = searchedText(texts).replaceAll(QUOTES, '')
-  return (word) => text.includes(word) || resources.some(({ id }) => id.toLowerCase() === word)
+  return (word) =>
+    text.includes(word) || resources.some(({ id }) => matchesId(id.toLowerCase(), word))
 }
 
-/** Only the page Machines, whose rows have `copies`, finds a part of an id. */
+function matchesId(id: string, word: string): boolean {
+  return word.length < ID_PART_MIN_LENGTH ? id === word : id.includes(word)
+}
+
+/** Only the page Machines, whose rows have `copies`, finds a short part of an id. */
 function hasIdPart({ copies = [] }: TableRow, word: string): boolean {
   return copies.some(({ id }) => id.toLowerCase().includes(word))
 }
