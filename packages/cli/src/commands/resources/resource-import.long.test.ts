@@ -364,3 +364,24 @@ test('a file with ip still imports over machines that have stored it as IP', asy
   expect(same.err.join()).toContain('--update --map IP=ip')
   expect(await r.properties()).toEqual([{ hostname: 'b', IP: '10.0.0.1' }])
 })
+
+test.each(['serial', 'Serial'])(
+  '--key SERIAL finds a stored serial by the column %s',
+  async (column) => {
+    await using r = await withShop()
+    await r.put('switch --ns pool', 'name,serial|s1,A')
+
+    const { code } = await r.put('switch --ns pool --update --key SERIAL', `name,${column}|s2,A`)
+
+    expect([code, await r.properties('switch')]).toEqual([0, [{ name: 's2', serial: 'A' }]])
+  },
+)
+
+test('--key id matches by the id, although the resources have a property ID', async () => {
+  await using r = await withShop()
+  await r.put('switch', 'id,ns,ID,name|x,pool,7,s1')
+
+  const { code } = await r.put('switch --update --key id', 'id,name,ID|x,s2,8')
+
+  expect([code, await r.properties('switch')]).toEqual([0, [{ name: 's2', ID: '8' }]])
+})

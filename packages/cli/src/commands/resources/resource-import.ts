@@ -137,12 +137,13 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   await using call = await openCall(flags, context)
   const { client } = call
   const known = await inventory.knownProperties(client, type)
+  const spelling = spellingOfKey(key, known)
   const rows = inventory.readRows(opened, {
     name,
-    known: key === undefined ? known : withKey(known, key),
+    known: spelling.known,
     ...present({ fileName: file, format, encoding, delimiter, sheet, columns }),
   })
-  const request = { ...options, rows, onProgress: progressPrinter(call) }
+  const request = { ...options, key: spelling.key, rows, onProgress: progressPrinter(call) }
   const plan =
     flags.rejects === undefined
       ? { ...(await inventory.planImport(client, request)), rejected: [] }
@@ -167,9 +168,20 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   await write(plan, call, flags.rejects === undefined ? {} : { rejected: count })
 }
 
-/** A column in another letter case is the key, so `--key IP` also reads a column `ip`. */
-function withKey(known: readonly string[], key: string): string[] {
-  return [key, ...known.filter((name) => name.toLowerCase() !== key.toLowerCase())]
+/**
+ * Gives the key the spelling that the type has for it, and makes it the only known one. So `--key SN`
+ * finds a stored `sn`, and `--key IP` reads a column `ip` if the machines have `IP`.
+ */
+function spellingOfKey(
+  typed: string | undefined,
+  known: readonly string[],
+): { readonly key: string | undefined; readonly known: readonly string[] } {
+  if (typed === undefined) return { key: typed, known }
+  // The id of a resource has nothing to do with a property `ID`.
+  if (typed === 'id') return { key: typed, known: [typed, ...known] }
+  const isSame = (name: string): boolean => name.toLowerCase() === typed.toLowerCase()
+  const key = known.includes(typed) ? typed : (known.find(isSame) ?? typed)
+  return { key, known: [key, ...known.filter((name) => !isSame(name))] }
 }
 
 function checkRejectsPath(rejects: string, input: string | undefined): void {
