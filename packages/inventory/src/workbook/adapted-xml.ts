@@ -16,7 +16,8 @@ export function adapted(xml: string): string {
       .replaceAll(/(<(?:\w+:)?c\s[^<>]*\bt=)"e"/g, '$1"str"')
       // An ISO date would be read in the local time zone.
       .replaceAll(ISO_DATE_CELL, (_, tags: string, date: string) => {
-        return tags.replace('t="d"', 't="str"') + date.replace(/T00:00:00$/, '').replace('T', ' ')
+        const text = date.replace(/(?:T00:00:00)?(?:\.\d+)?Z?$/, '').replace('T', ' ')
+        return tags.replace('t="d"', 't="str"') + text
       })
       // This is LibreOffice's spelling of the 1904 date system.
       .replace(/(<(?:\w+:)?workbookPr\s[^<>]*\bdate1904=)"true"/, '$1"1"')
