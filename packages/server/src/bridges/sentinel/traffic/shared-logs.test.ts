@@ -23,7 +23,7 @@ function setUp(counters: object[], rate: number, neighbourIp = '10.0.0.1') {
     { id: 'a', ip: '10.0.0.1', hostname: 'web' },
     { id: 'b', ip: neighbourIp, hostname: 'web' },
   ])
-  return { clock, commands, lines, logs, isShared: () => logs.isShared('a', call) }
+  return { clock, commands, lines, rows, logs, isShared: () => logs.isShared('a', call) }
 }
 
 test.each([
@@ -77,7 +77,8 @@ test.each([
   ['a shorter time', { successQps: 10, averageRt: 18 }, false],
   ['a longer time', { successQps: 10, averageRt: 85 }, false],
   ['a much longer time', { successQps: 10, averageRt: 86 }, true],
-  ['no ended call', { successQps: 0, averageRt: 0 }, false],
+  ['three slow calls', { successQps: 3, averageRt: 900 }, true],
+  ['two slow calls', { successQps: 2, averageRt: 900 }, false],
 ])('with equal rates and %s, the second comparison gives %j: %s', async (_, times, expected) => {
   const { clock, isShared } = setUp([{ oneMinutePass: 1_200, passQps: 10, ...times }], 20)
   const first = await isShared()
@@ -101,4 +102,25 @@ test('a log without the calls of a running resource is shared at once', async ()
   const { lines, isShared } = setUp([{ oneMinutePass: 1_200, passQps: 10 }], 0)
   lines.length = 0
   expect(await isShared()).toBe(true)
+})
+
+test.each([
+  [29, false],
+  [30, true],
+])('with %i logged seconds, another response time gives %s', async (seconds, expected) => {
+  const slow = { oneMinutePass: 20 * seconds, passQps: 10, successQps: 10, averageRt: 900 }
+  const { clock, lines, isShared } = setUp([slow], 20)
+  lines.splice(0, lines.length - seconds)
+  await isShared()
+  await clock.advance(5_000)
+  expect(await isShared()).toBe(expected)
+})
+
+test('the first bursts of two resources do not confirm each other', async () => {
+  const { clock, lines, rows, isShared } = setUp([{ oneMinutePass: 50 }], 0)
+  lines.length = 0
+  await isShared()
+  for (const row of rows) row.resource = '/other'
+  await clock.advance(5_000)
+  expect(await isShared()).toBe(false)
 })

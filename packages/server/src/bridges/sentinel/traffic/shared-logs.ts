@@ -23,7 +23,7 @@ import type { CalledMachine } from '../callers.ts'
 import { byLoggedName, sumOf } from './figures.ts'
 
 export const SHARED_LOG =
-  'its metric log contradicts its counters, so it probably reports the calls of another process on its host. Charts and metrics are then wrong, and its current rates are estimates, which may be too low. Start each process with -Dcsp.sentinel.log.use.pid=true.'
+  'its metric log contradicts its counters, so it probably reports the calls of another process on its host. Charts and metrics are then wrong, and its current rates are only estimates. Start each process with -Dcsp.sentinel.log.use.pid=true.'
 
 /** How long the result of a comparison is reused. */
 const COMPARE_EVERY_MS = 5_000
@@ -36,6 +36,8 @@ const TOLERANCE_CALLS = 2
 /** A response time may be this many times that of the nearest logged second, plus a margin. */
 const TIME_RATIO = 2
 const TIME_MARGIN_MS = 5
+/** Single calls vary too much, so times are compared only with this many seconds and current calls. */
+const TIMED_MIN = { seconds: 30, calls: 3 } as const
 const COUNTS = [
   ['passed', 'oneMinutePass', 'passQps'],
   ['blocked', 'oneMinuteBlock', 'blockQps'],
@@ -44,10 +46,18 @@ const COUNTS = [
 /** `suspect`: seconds that are not logged yet may explain the difference, so it must recur. */
 type Verdict = 'own' | 'suspect' | 'shared'
 
+interface Findings {
+  readonly isShared: boolean
+  /** The resources with the verdict `suspect`. */
+  readonly suspects: readonly string[]
+}
+
 interface Comparison {
   readonly atMs: number
-  readonly verdict: Promise<Verdict>
+  readonly findings: Promise<Findings>
 }
+
+const NO_FINDINGS: Findings = { isShared: false, suspects: [] }
 
 /** Compares the logs of one application's machines with their counters. */
 export class SharedLogs {
@@ -74,17 +84,20 @@ export class SharedLogs {
     if (!this.#comparisons.has(machine)) return false
     const atMs = this.#clock.monotonicMs()
     const last = this.#comparisons.get(machine)
-    if (last && atMs - last.atMs < COMPARE_EVERY_MS) return (await last.verdict) === 'shared'
-    const verdict = Promise.all([this.#compare(call), last?.verdict]).then(
-      ([now, before = 'own']) =>
-        now === 'suspect' && before !== 'own' ? 'shared' : (now ?? before),
+    if (last && atMs - last.atMs < COMPARE_EVERY_MS) return (await last.findings).isShared
+    const findings = Promise.all([this.#compare(call), last?.findings]).then(
+      ([now, before = NO_FINDINGS]): Findings => {
+        if (!now) return before
+        const recurs = now.suspects.some((name) => before.suspects.includes(name))
+        return { ...now, isShared: now.isShared || recurs }
+      },
     )
-    this.#comparisons.set(machine, { atMs, verdict })
-    return (await verdict) === 'shared'
+    this.#comparisons.set(machine, { atMs, findings })
+    return (await findings).isShared
   }
 
   /** Returns undefined if the machine does not answer. */
-  async #compare(call: CallMachine): Promise<Verdict | undefined> {
+  async #compare(call: CallMachine): Promise<Findings | undefined> {
     const counted = await call({ name: 'clusterNode' })
     const statistics = counted.outcome === 'answered' ? statisticsOf(counted.text) : undefined
     if (!statistics) return undefined
@@ -96,14 +109,18 @@ export class SharedLogs {
     const page = logged.outcome === 'answered' ? metricPageOf(logged.text) : undefined
     if (!page) return undefined
     // Sentinel appends the file of a younger process, whose calls could hide a difference.
-    if (page.lines.some(({ atMs }, at) => atMs < (page.lines[at - 1]?.atMs ?? 0))) return 'shared'
+    const goesBack = page.lines.some(({ atMs }, at) => atMs < (page.lines[at - 1]?.atMs ?? 0))
     const rows = byLoggedName(statistics.rows)
     const lines = byLoggedName(page.lines)
     const names = only === undefined ? [...new Set([...rows.keys(), ...lines.keys()])] : [only]
-    const verdicts = names
-      .filter((name) => !isGarbled(name))
-      .map((name) => verdictOn(lines.get(name) ?? [], rows.get(name) ?? [], nowMs))
-    return (['shared', 'suspect'] as const).find((one) => verdicts.includes(one)) ?? 'own'
+    const withVerdict = (wanted: Verdict): string[] =>
+      names.filter(
+        (name) =>
+          !isGarbled(name) &&
+          verdictOn(lines.get(name) ?? [], rows.get(name) ?? [], nowMs) === wanted,
+      )
+    const isShared = goesBack || withVerdict('shared').length > 0
+    return { isShared, suspects: withVerdict('suspect') }
   }
 }
 
@@ -127,8 +144,10 @@ function hasOtherTimes(lines: readonly MetricLine[], rows: readonly Statistic[])
   const isOutside = (ms: number): boolean =>
     exceeds(ms, Math.max(...logged)) || exceeds(Math.min(...logged), ms)
   return (
-    logged.length > 0 &&
-    rows.some(({ counters }) => counters.successQps > 0 && isOutside(counters.averageRt))
+    logged.length >= TIMED_MIN.seconds &&
+    rows.some(
+      ({ counters }) => counters.successQps >= TIMED_MIN.calls && isOutside(counters.averageRt),
+    )
   )
 }
 
