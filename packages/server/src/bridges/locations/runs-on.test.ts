@@ -11,11 +11,14 @@ import { cluesOf, runsOn } from './runs-on.ts'
 const BRIDGES = { 'rollcall.bridges': '172.17.0.1/16' }
 
 /** Returns the answers for the machines `east` and `west`, which share the address 172.17.0.1. */
-function answersFor(facts: Partial<Facts>, { id = 'a', isEastRelay = false, west = {} } = {}) {
+function answersFor(
+  facts: Partial<Facts>,
+  { id = 'a', isEastRelay = false, east = {}, west = {} } = {},
+) {
   const { plane, register } = setUpPlane()
   register(
     { service: MACHINE_SERVICE, id: 'east' },
-    { metadata: { ip: '10.0.0.1,172.17.0.1', ...BRIDGES } },
+    { metadata: { ip: '10.0.0.1,172.17.0.1', ...BRIDGES, ...east } },
   )
   plane.register({
     ref: { env: 'default', service: MACHINE_SERVICE, id: 'west' },
@@ -33,11 +36,11 @@ function answersFor(facts: Partial<Facts>, { id = 'a', isEastRelay = false, west
 }
 
 /** Returns the answer for a machine without an agent, on which the node runs. */
-function answerWithoutAgent(facts: Partial<Facts>) {
+function answerWithoutAgent(facts: Partial<Facts>, machine = '10.0.0.3') {
   const { plane } = setUpPlane()
-  plane.registerSelf({ addresses: [], metadata: { machine: '10.0.0.3' } })
+  plane.registerSelf({ addresses: [], metadata: { machine } })
   const directory = directoryOf(plane)
-  return runsOn(cluesFor(facts), directory.find('10.0.0.3'), directory)
+  return runsOn(cluesFor(facts), directory.find(machine), directory)
 }
 
 function directoryOf(instances: InstancePlane) {
@@ -144,4 +147,17 @@ test.each<[Partial<Facts>, boolean | string]>([
   [from('10.9.0.2', '10.9.0.2'), false],
 ])('without an agent, the usual addresses of containers raise a doubt: %j', (facts, expected) => {
   expect(answerWithoutAgent(facts)).toBe(expected)
+})
+
+test.each([
+  ['172.17.0.3', false],
+  ['172.17.0.1', SENT],
+])('for a machine at %s, a sender in that network gives %s', (machine, expected) => {
+  expect(answerWithoutAgent(from('172.17.0.2', '172.17.0.2'), machine)).toBe(expected)
+})
+
+test("a virtual machine has the registrations that come through its host's bridge", () => {
+  const east = { 'rollcall.bridges': '192.168.122.1/24' }
+  const west = { ip: '192.168.122.10', 'rollcall.bridges': '' }
+  expect(answersFor(from('10.0.0.1', '192.168.122.10'), { east, west }).west).toBe(true)
 })

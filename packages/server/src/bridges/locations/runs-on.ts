@@ -90,11 +90,10 @@ export function runsOn(
   if (matches.length > 0) {
     if (hasOtherMachine()) return 'other_machine'
     const sender = otherSenderOf(clues, machine, directory)
-    if (
-      sender &&
-      matches.every((key) => isBehindBridge(key, machine) || isBehindBridge(key, sender))
-    )
-      return 'shared_address'
+    // Other bridges, such as that of libvirt, may have the only address of a virtual machine.
+    const isOnEveryHost = (key: string, host: Machine): boolean =>
+      isBehindBridge(key, machine) || (isDefaultContainerIp(key) && isBehindBridge(key, host))
+    if (sender && matches.every((key) => isOnEveryHost(key, sender))) return 'shared_address'
     // Whoever sends from an address that the agent lacks has probably taken that address over.
     const isTakenOver = [...matches, clues.source].every((key) => machine.unconfirmed.includes(key))
     return isTakenOver ? 'unconfirmed_address' : true
@@ -107,8 +106,7 @@ export function runsOn(
   }
   const mayBeForOthers = (): boolean =>
     clues.isPersistent || directory.isRelay(clues.source, machine)
-  // Without an agent, the bridges of the machine are unknown.
-  const mayBeContainer = !machine.agent && keys.some(isDefaultContainerIp)
+  const mayBeContainer = keys.some((key) => isBehindUnknownBridge(key, machine))
   const isFromMachine = isSent && (mayBeContainer || !mayBeForOthers())
   const doubt = doubtOf(clues, machine) ?? (isFromMachine && 'sent_from_machine')
   return doubt !== false && !hasOtherMachine() && doubt
@@ -134,7 +132,7 @@ function isSentFrom(
   if (source === '') return false
   if (machine.addresses.includes(source)) return !machine.unconfirmed.includes(source)
   if (hostKey(directory.machineOfNode(node)) !== machine.key) return false
-  return machine.agent ? isBehindBridge(source, machine) : isDefaultContainerIp(source)
+  return isBehindBridge(source, machine) || isBehindUnknownBridge(source, machine)
 }
 
 /** Returns the other machine that has sent a registration, unless it also relays this machine's agent. */
@@ -150,6 +148,12 @@ function otherSenderOf(
 
 function isBehindBridge(key: string, { bridges }: Machine): boolean {
   return isIP(key) !== 0 && bridges.some((bridge) => isOnBridge(key, bridge))
+}
+
+/** Without an agent, the usual bridges are assumed, unless the machine itself is in that network. */
+function isBehindUnknownBridge(key: string, { agent, addresses }: Machine): boolean {
+  const isOfHost = (ip: string): boolean => isDefaultContainerIp(ip) && !ip.endsWith('.1')
+  return !agent && isDefaultContainerIp(key) && !addresses.some(isOfHost)
 }
 
 /**

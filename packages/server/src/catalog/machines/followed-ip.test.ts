@@ -37,6 +37,7 @@ test.each([
   ['a floating address after a move and a lost card', 'BS B c - Fc', 'c'],
   ['a successor and a further card in the same /16', 'B Bb bc', 'c'],
   ['a move that leaves a further card in the old /16', 'B Bb bA!', 'A'],
+  ['a move of a machine that has a floating address', 'B BF Fc!', 'c'],
   ['an agent that calls through a further card', 'B S!B S!c', 'c'],
   ['an agent that calls through IPv6 after a move', 'B V!b', 'b'],
   ['a lost second address and a further card that calls', 'AB AS!', 'A'],

@@ -56,7 +56,8 @@ function successorOf(
   const sharing = (bytes: number): string[] =>
     candidates.filter((ip) => networkOf(ip, bytes) === networkOf(lost, bytes))
   const calling = candidates.filter((ip) => ip === source && !ip.includes(':'))
-  return [...sharing(3), ...calling, ...sharing(2)][0]
+  const near = sharing(3)
+  return calling.find((ip) => near.includes(ip)) ?? [...near, ...calling, ...sharing(2)][0]
 }
 
 /** Providers change IPv6 prefixes, so all IPv6 addresses count as one network. */

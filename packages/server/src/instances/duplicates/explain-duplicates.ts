@@ -81,8 +81,12 @@ function programTestOf(core: PlaneCore, facts: Facts): (other: Facts) => boolean
     if (left.kind === 'name') return isSameHostName(left.host, right.host)
     if (left.kind === 'local')
       return isSameLocalHost(left.host, right.host) && isSameMachine(facts, other)
-    const isOnManyMachines = agents.isShared(left.host) || isDefaultContainerIp(left.host)
-    return left.host === right.host && (!isOnManyMachines || isSameMachine(facts, other))
+    if (left.host !== right.host) return false
+    // The node sees the address of a machine, and usually not that of a container.
+    const isSeen = [facts, other].some((one) => sourceOf(one) === left.host)
+    const isOnManyMachines =
+      agents.isShared(left.host) || (isDefaultContainerIp(left.host) && !isSeen)
+    return !isOnManyMachines || isSameMachine(facts, other)
   }
   return (other) =>
     endpointsOf(other, foreignIpOf).some((right) =>
