@@ -113,14 +113,14 @@ export class SharedLogs {
     const rows = byLoggedName(statistics.rows)
     const lines = byLoggedName(page.lines)
     const names = only === undefined ? [...new Set([...rows.keys(), ...lines.keys()])] : [only]
-    const withVerdict = (wanted: Verdict): string[] =>
-      names.filter(
-        (name) =>
-          !isGarbled(name) &&
-          verdictOn(lines.get(name) ?? [], rows.get(name) ?? [], nowMs) === wanted,
-      )
-    const isShared = goesBack || withVerdict('shared').length > 0
-    return { isShared, suspects: withVerdict('suspect') }
+    const suspects: string[] = []
+    let isShared = goesBack
+    for (const name of names.filter((one) => !isGarbled(one))) {
+      const verdict = verdictOn(lines.get(name) ?? [], rows.get(name) ?? [], nowMs)
+      if (verdict === 'suspect') suspects.push(name)
+      isShared ||= verdict === 'shared'
+    }
+    return { isShared, suspects }
   }
 }
 
