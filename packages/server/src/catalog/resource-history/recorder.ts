@@ -55,13 +55,14 @@ export class Recorder {
     const core = this.#core
     const { clock, random } = core.options
     if (this.#retention.isOff) return commitOrLose(core, commit)
-    const maxBytes = this.#retention.limits.maxBytes * RECORD_MAX_SHARE
+    const { limits } = this.#retention
+    const maxBytes = limits.maxBytes * RECORD_MAX_SHARE
     const options = { tables: core.tables, isOfNode: !author, maxBytes }
     const values = await stepwise(clock, buildParts(lists, options))
     if (values?.length === 0 && !deleted) return commitOrLose(core, commit)
     const id = drawRecordId(clock.wallMs(), random)
     const head = { ...this.#headOf(author, values?.length ?? 1), ...(deleted && { deleted }) }
-    this.#retention.check()
+    this.#retention.enforce(limits)
     return this.#commitWith(commit, {
       parts: (values ?? []).map((value, at) => ({ kind: 'put', key: recordKey(id, at), value })),
       head: putRecord(recordKey(id, HEAD), head),

@@ -65,8 +65,8 @@ export class Retention implements Actor {
   }
 
   /** Starts a pass if the history is too large. */
-  check(): void {
-    if (this.#core.tables.resourceHistory.bytes > this.limits.maxBytes) void this.#passes.request()
+  enforce({ maxBytes }: HistoryLimits): void {
+    if (this.#core.tables.resourceHistory.bytes > maxBytes) void this.#passes.request()
   }
 
   /** If a commit fails, the next pass repeats it. */
