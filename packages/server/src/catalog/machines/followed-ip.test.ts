@@ -40,6 +40,9 @@ test.each([
   ['a move of a machine that has a floating address', 'B BF Fc!', 'c'],
   ['an agent that calls through a further card', 'B S!B S!c', 'c'],
   ['an agent that calls through IPv6 after a move', 'B V!b', 'b'],
+  ['a lost IPv6 address and an agent that then calls through IPv4', 'VB FA!B', 'AB'],
+  ['a lost IPv6 address that returns', 'VB A!B - VAB', 'VB'],
+  ['a new IPv6 prefix and an agent that calls through IPv4', 'VB A!vB', 'vB'],
   ['a lost second address and a further card that calls', 'AB AS!', 'A'],
   ['successors of two addresses in one network', 'BF bc', 'cb'],
 ])('with %s, the reports %s give %s', (_, reports, expected) => {
