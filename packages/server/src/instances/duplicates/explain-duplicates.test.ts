@@ -1,3 +1,4 @@
+import { MACHINE_SERVICE } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { agentsAt, BRIDGE, type Sent } from '../../testing/instances/agent-harness.ts'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
@@ -58,6 +59,22 @@ test.each<[Sent, Sent, number]>([
   program({ ...second, id: 'b' })
   expect(await plane.duplicatesOf(ref())).toHaveLength(count)
 })
+
+test.each([
+  ['10.88.0.11', 1],
+  ['127.0.0.1', 1],
+  ['192.0.2.2', 0],
+])(
+  'if the agent at 10.88.0.11 calls from %s, two tools register %i duplicates there',
+  async (from, count) => {
+    const { plane, ref, program } = setUp()
+    const metadata = { addresses: '10.88.0.11' }
+    program({ service: MACHINE_SERVICE, id: 'db', addresses: [], tags: ['agent'], metadata, from })
+    program(at('10.88.0.11', { from: '192.0.2.7' }))
+    program(at('10.88.0.11', { from: '192.0.2.8', id: 'b' }))
+    expect(await plane.duplicatesOf(ref())).toHaveLength(count)
+  },
+)
 
 test('limits the duplicates, and omits the services that the caller may not read', async () => {
   const { plane, ref, program, sentenceOf } = setUp()

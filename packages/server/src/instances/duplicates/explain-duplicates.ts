@@ -19,7 +19,7 @@ import type { Facts } from '../record/facts.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { effectiveStatus } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
-import { isDefaultContainerIp, sourceOf } from './address-evidence.ts'
+import { isDefaultContainerIp, LOOPBACK_SOURCE, sourceOf } from './address-evidence.ts'
 import { isSentinelMachine, PORT_SERVICE, portRefOf } from './auxiliary-ports.ts'
 import { endpointsOf, isSameHostName, isSameLocalHost, type Endpoint } from './endpoints.ts'
 
@@ -76,16 +76,20 @@ function programTestOf(core: PlaneCore, facts: Facts): (other: Facts) => boolean
     ip.kind === 'ip' &&
     agents.addressesOf(name.host).includes(ip.host) &&
     !agents.isShared(ip.host)
+  // The node sees the address of a machine, and usually not that of a container.
+  const isSeen = (ip: string, other: Facts): boolean =>
+    [facts, other].some((one) => sourceOf(one) === ip) ||
+    [...agents.at(ip)].some(({ instance }) =>
+      [ip, LOOPBACK_SOURCE].includes(sourceOf(instance.record.content)),
+    )
   const isSameHost = (left: Endpoint, right: Endpoint, other: Facts): boolean => {
     if (left.kind !== right.kind) return resolvesTo(left, right) || resolvesTo(right, left)
     if (left.kind === 'name') return isSameHostName(left.host, right.host)
     if (left.kind === 'local')
       return isSameLocalHost(left.host, right.host) && isSameMachine(facts, other)
     if (left.host !== right.host) return false
-    // The node sees the address of a machine, and usually not that of a container.
-    const isSeen = [facts, other].some((one) => sourceOf(one) === left.host)
     const isOnManyMachines =
-      agents.isShared(left.host) || (isDefaultContainerIp(left.host) && !isSeen)
+      agents.isShared(left.host) || (isDefaultContainerIp(left.host) && !isSeen(left.host, other))
     return !isOnManyMachines || isSameMachine(facts, other)
   }
   return (other) =>
