@@ -29,7 +29,11 @@ export {
   type Bridge,
 } from './machines/reported-addresses.ts'
 export { PORT_SERVICE } from './duplicates/auxiliary-ports.ts'
-export { isDefaultContainerIp, sourceOf } from './duplicates/address-evidence.ts'
+export {
+  isDefaultContainerIp,
+  isUsualContainerIp,
+  sourceOf,
+} from './duplicates/address-evidence.ts'
 export { isReleaseBefore } from './table/node-release.ts'
 export { echoesDrain } from './record/echoed-drain.ts'
 export { fixedInstance } from './table/fixed-instance.ts'

@@ -152,6 +152,7 @@ test.each<[Partial<Facts>, boolean | string]>([
 test.each([
   ['172.17.0.3', false],
   ['172.17.0.1', SENT],
+  ['10.88.0.10', SENT],
 ])('for a machine at %s, a sender in that network gives %s', (machine, expected) => {
   expect(answerWithoutAgent(from('172.17.0.2', '172.17.0.2'), machine)).toBe(expected)
 })
@@ -160,4 +161,10 @@ test("a virtual machine has the registrations that come through its host's bridg
   const east = { 'rollcall.bridges': '192.168.122.1/24' }
   const west = { ip: '192.168.122.10', 'rollcall.bridges': '' }
   expect(answersFor(from('10.0.0.1', '192.168.122.10'), { east, west }).west).toBe(true)
+})
+
+test('a container is uncertain about its address on the Compose network of another host', () => {
+  const east = { 'rollcall.bridges': '172.18.0.1/16' }
+  const west = { ip: '172.18.0.2', 'rollcall.bridges': '' }
+  expect(answersFor(from('10.0.0.1', '172.18.0.2'), { east, west }).west).toBe('shared_address')
 })

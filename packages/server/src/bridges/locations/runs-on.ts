@@ -11,6 +11,7 @@ import {
   hostKey,
   isDefaultContainerIp,
   isOnBridge,
+  isUsualContainerIp,
   registrantOf,
   sourceOf,
   type InstanceRecord,
@@ -92,7 +93,7 @@ export function runsOn(
     const sender = otherSenderOf(clues, machine, directory)
     // Other bridges, such as that of libvirt, may have the only address of a virtual machine.
     const isOnEveryHost = (key: string, host: Machine): boolean =>
-      isBehindBridge(key, machine) || (isDefaultContainerIp(key) && isBehindBridge(key, host))
+      isBehindBridge(key, machine) || (isUsualContainerIp(key) && isBehindBridge(key, host))
     if (sender && matches.every((key) => isOnEveryHost(key, sender))) return 'shared_address'
     // Whoever sends from an address that the agent lacks has probably taken that address over.
     const isTakenOver = [...matches, clues.source].every((key) => machine.unconfirmed.includes(key))
@@ -152,7 +153,8 @@ function isBehindBridge(key: string, { bridges }: Machine): boolean {
 
 /** Without an agent, the usual bridges are assumed, unless the machine itself is in that network. */
 function isBehindUnknownBridge(key: string, { agent, addresses }: Machine): boolean {
-  const isOfHost = (ip: string): boolean => isDefaultContainerIp(ip) && !ip.endsWith('.1')
+  const network = key.slice(0, key.lastIndexOf('.') + 1)
+  const isOfHost = (ip: string): boolean => ip.startsWith(network) && !ip.endsWith('.1')
   return !agent && isDefaultContainerIp(key) && !addresses.some(isOfHost)
 }
 

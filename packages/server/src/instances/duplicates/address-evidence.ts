@@ -42,6 +42,11 @@ export function isDefaultContainerIp(ip: string): boolean {
   return /^(?:172\.17|10\.88)\.0\.\d+$/.test(ip)
 }
 
+/** Whether an address is in a network that Docker or Podman creates, also for a Compose project. */
+export function isUsualContainerIp(ip: string): boolean {
+  return isDefaultContainerIp(ip) || CONTAINER_POOL.test(ip)
+}
+
 /** Whether a registration at `ip`, which is an address of the listener's machine, means that machine. */
 export function meansMachine(ip: string, comparison: Comparison): boolean {
   const { registration, listener, machines } = comparison
