@@ -124,3 +124,15 @@ test('the first bursts of two resources do not confirm each other', async () => 
   await clock.advance(5_000)
   expect(await isShared()).toBe(false)
 })
+
+test('the log stays shared while a resource with few calls pauses between them', async () => {
+  const { clock, lines, rows, isShared } = setUp([{ oneMinutePass: 30 }], 0)
+  lines.length = 0
+  const results = []
+  for (const passQps of [1, 0, 1, 0]) {
+    for (const row of rows) Object.assign(row, { passQps })
+    results.push(await isShared())
+    await clock.advance(5_000)
+  }
+  expect(results).toEqual([true, true, true, true])
+})

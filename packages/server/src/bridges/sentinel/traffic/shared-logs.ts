@@ -48,7 +48,7 @@ type Verdict = 'own' | 'suspect' | 'shared'
 
 interface Findings {
   readonly isShared: boolean
-  /** The resources with the verdict `suspect`. */
+  /** The resources with the verdict `suspect` or `shared`. */
   readonly suspects: readonly string[]
 }
 
@@ -117,7 +117,7 @@ export class SharedLogs {
     let isShared = goesBack
     for (const name of names.filter((one) => !isGarbled(one))) {
       const verdict = verdictOn(lines.get(name) ?? [], rows.get(name) ?? [], nowMs)
-      if (verdict === 'suspect') suspects.push(name)
+      if (verdict !== 'own') suspects.push(name)
       isShared ||= verdict === 'shared'
     }
     return { isShared, suspects }
