@@ -32,7 +32,7 @@ export function followedIp(before: FollowedIp, report: ReportedIp): FollowedIp {
   const isSettled = atMs - before.atMs >= SETTLE_MS && stored.length >= former.length
   const own = isSettled && !hasReturned ? stored : former
   if (own.every((ip) => present.includes(ip))) return { ip: own.join(), atMs }
-  // A successor that is already stored keeps its place.
+  // Among equally good successors, one that is already stored keeps its place.
   let candidates = [...new Set([...stored, ...present])].filter(
     (ip) => present.includes(ip) && !own.includes(ip),
   )
