@@ -385,3 +385,23 @@ test('--key id matches by the id, although the resources have a property ID', as
 
   expect([code, await r.properties('switch')]).toEqual([0, [{ name: 's2', ID: '8' }]])
 })
+
+test.each([
+  ['--map Serial=SN', 'hostname,Serial|s1,B', [{ hostname: 's1', sn: 'A', SN: 'B' }]],
+  [
+    '--map SN=SN',
+    'hostname,sn,SN|s2,A,B',
+    [
+      { hostname: 's1', sn: 'A' },
+      { hostname: 's2', sn: 'A', SN: 'B' },
+    ],
+  ],
+])('--key SN %s keeps its spelling for the columns %s', async (option, file, expected) => {
+  await using r = await withShop()
+  await r.put('machine --ns pool', 'hostname,sn|s1,A')
+
+  const command = `machine --ns pool --update --key SN ${option}`
+  const { code } = await r.put(command, file)
+
+  expect([code, await r.properties()]).toEqual([0, expected])
+})

@@ -143,7 +143,9 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
     known: spelling.known,
     ...present({ fileName: file, format, encoding, delimiter, sheet, columns }),
   })
-  const request = { ...options, key: spelling.key, rows, onProgress: progressPrinter(call) }
+  // A mapped column keeps its spelling, and so does one that stands beside the other spelling.
+  const column = key !== undefined && rows.columns.includes(key) ? key : spelling.key
+  const request = { ...options, key: column, rows, onProgress: progressPrinter(call) }
   const plan =
     flags.rejects === undefined
       ? { ...(await inventory.planImport(client, request)), rejected: [] }
