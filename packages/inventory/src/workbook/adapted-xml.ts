@@ -4,6 +4,8 @@
  * @module
  */
 
+import { isoText } from './date-text.ts'
+
 const FORMAT = /(<(?:\w+:)?numFmt\s[^<>]*\bformatCode=)"([^"]*)"/g
 /** The parts of a number format that are shown as they are, or that choose a colour or a locale. */
 const LITERALS = /&quot;.*?&quot;|\[[^\]]*\]|[\\_*]./g
@@ -15,10 +17,10 @@ export function adapted(xml: string): string {
       // An error such as `#N/A` would be an empty cell, which removes a property.
       .replaceAll(/(<(?:\w+:)?c\s[^<>]*\bt=)"e"/g, '$1"str"')
       // An ISO date would be read in the local time zone.
-      .replaceAll(ISO_DATE_CELL, (_, tags: string, date: string) => {
-        const text = date.replace(/(?:T00:00:00)?(?:\.\d+)?Z?$/, '').replace('T', ' ')
-        return tags.replace('t="d"', 't="str"') + text
-      })
+      .replaceAll(
+        ISO_DATE_CELL,
+        (_, tags: string, iso: string) => tags.replace('t="d"', 't="str"') + isoText(iso),
+      )
       // This is LibreOffice's spelling of the 1904 date system.
       .replace(/(<(?:\w+:)?workbookPr\s[^<>]*\bdate1904=)"true"/, '$1"1"')
       .replaceAll(FORMAT, (_, start: string, code: string) => `${start}"${plainFormat(code)}"`)

@@ -13,6 +13,7 @@ import readXlsxFile from 'read-excel-file/universal'
 import { countText, invalidArgument } from '@rollcall/protocol'
 import { demandAtMost, filesIn } from '../zip.ts'
 import { adapted, withoutPlaceholders } from './adapted-xml.ts'
+import { dateText } from './date-text.ts'
 import { markupOf, sheetEntries, type SheetMarkup } from './sheet-markup.ts'
 import type { Sheet, Workbook } from './workbook.ts'
 
@@ -99,18 +100,6 @@ function textOf(value: unknown): string {
   return isLong(value) || Number.isNaN(number)
     ? value.digits
     : String(Number(number.toPrecision(DIGITS_KEPT)))
-}
-
-/**
- * A workbook has no time zones. It stores a time of day as a time on day 0 of its date system, which
- * is before 1900, or the first day of 1904.
- */
-function dateText(date: Date): string {
-  const rounded = new Date(Math.round(date.getTime() / 1_000) * 1_000)
-  if (Number.isNaN(rounded.getTime())) return '#NUM!'
-  const [day = '', time = ''] = rounded.toISOString().split(/[T.]/)
-  if (rounded.getUTCFullYear() < 1900 || day === '1904-01-01') return time
-  return time === '00:00:00' ? day : `${day} ${time}`
 }
 
 function isNumber(value: unknown): value is StoredNumber {
