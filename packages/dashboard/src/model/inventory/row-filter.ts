@@ -16,6 +16,7 @@ import {
   storedIn,
   type Condition,
 } from './conditions.ts'
+import { NO_AGENT } from './machine-rows.ts'
 import { propertyNamesOf, resourcesOf, valuesOf, type TableRow } from './rows.ts'
 
 export interface RowFilter {
@@ -53,7 +54,16 @@ const NAMED_VALUES_MAX = 5
 /** A filter with more words is a pasted list. Searching all rows for each word would be slow. */
 const PLAIN_WORDS_MAX = 20
 /** `web-1 dead` is a search, even if no machine is dead. */
-const STATE_WORDS: ReadonlySet<string> = new Set(['online', 'offline', 'dead', 'failing', UNKNOWN])
+const STATE_WORDS: ReadonlySet<string> = new Set([
+  'online',
+  'offline',
+  'dead',
+  'failing',
+  'incomplete',
+  UNKNOWN,
+  NO_AGENT,
+  'agent',
+])
 
 /**
  * Parses a filter. A term is a condition only if it starts with a property of one of the `rows`. So
@@ -69,14 +79,15 @@ export function parseFilter<Row extends TableRow>(
 ): RowFilter {
   const isInText = (word: string): boolean =>
     rows.some((row) => finderIn(row, moreTextsOf(row))(word))
-  const isInId = (word: string): boolean => rows.some((row) => hasIdPart(row, word))
+  const isInId = (word: string): boolean =>
+    !STATE_WORDS.has(word) && rows.some((row) => hasIdPart(row, word))
   const filterOf = ({ words, conditions, cautions }: Terms): RowFilter => {
     const missing = conditions.flatMap((condition) => {
       const isStored = storedIn(rows, condition)
       return condition.values.filter((value) => value !== '' && !isStored(value))
     })
     const all = words.map((word) => word.toLowerCase())
-    // Words such as `db` and `dead` occur in generated ids by chance, so the texts come first.
+    // Words such as `db` occur in generated ids by chance, so the texts come first.
     const idParts = all.slice(0, PLAIN_WORDS_MAX).filter((word) => isInId(word) && !isInText(word))
     const plain = all.filter((word) => !idParts.includes(word))
     return { words: plain, idParts, conditions, missing, cautions }
