@@ -17,9 +17,11 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
+import { writeArchive } from './bundle/archive.mjs'
 import { LIBRARIES, ON_DEMAND } from './bundle/bundle-on-demand.mjs'
+import { CHUNK_BANNER, LOADERS, SHARED_LOADER, redirectImports } from './bundle/chunk-loading.mjs'
 import { SEPARATOR, licensesOf } from './bundle/licenses.mjs'
-import { COMMONJS_NAMES, WORKERS } from './bundle/node-entries.mjs'
+import { WORKERS } from './bundle/node-entries.mjs'
 import { publish } from './bundle/publish.mjs'
 import { manualFiles } from './manual/write-manual.mjs'
 import { ROOT } from './processes/run-step.mjs'
@@ -37,8 +39,9 @@ const LICENSES = 'third-party-licenses.txt'
 const PACKAGE_FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+\//
 
 /**
- * The libraries of the SDK require only built-in modules. They cannot use `COMMONJS_NAMES`, since
- * `import.meta` is empty once a program has been bundled as CommonJS.
+ * The libraries of the SDK and of threads require only built-in modules. They cannot use
+ * `createRequire`, since `import.meta` has no path in a program that has been bundled as CommonJS, or
+ * in a thread that starts from the archive.
  */
 const REQUIRE_BUILT_IN = 'const require = (name) => globalThis.process.getBuiltinModule(name)'
 
@@ -47,6 +50,9 @@ const DISPOSE_SYMBOLS = `
 Symbol.dispose ??= Symbol.for('nodejs.dispose');
 Symbol.asyncDispose ??= Symbol.for('nodejs.asyncDispose');
 `.trim()
+
+/** V8 keeps the source in memory. Names and short lines keep stack traces readable. */
+const COMPACT = { minifyWhitespace: true, lineLimit: 200 }
 
 /**
  * For loaders that cannot require an ES module, such as Jest.
@@ -106,7 +112,6 @@ async function bundle() {
     target: 'node20',
     external: ['lmdb'],
     plugins: [ONLY_AGENT],
-    banner: { js: COMMONJS_NAMES },
   }
   /** @satisfies {import('esbuild').BuildOptions} */
   const browser = {
@@ -125,17 +130,18 @@ async function bundle() {
   const builds = await Promise.all([
     build({
       ...node,
+      ...COMPACT,
       entryPoints: { main: 'packages/cli/src/main.ts' },
       splitting: true,
-      plugins: [ONLY_AGENT, ON_DEMAND],
-      // V8 keeps the source in memory. Names and short lines keep stack traces readable.
-      minifyWhitespace: true,
-      lineLimit: 200,
+      banner: { js: CHUNK_BANNER },
+      plugins: [ONLY_AGENT, SHARED_LOADER, ON_DEMAND],
     }),
     build({ ...node, ...AS_COMMONJS, banner: {}, entryPoints: LIBRARIES }),
-    build({ ...node, entryPoints: WORKERS, minifyWhitespace: true, lineLimit: 200 }),
+    build({ ...node, ...COMPACT, entryPoints: WORKERS, banner: { js: `${REQUIRE_BUILT_IN};` } }),
+    build({ ...node, entryPoints: LOADERS }),
     ...[sdk, browser].flatMap((each) => [build(each), build({ ...each, ...AS_COMMONJS })]),
   ])
+  redirectImports(ROOT, builds[0].metafile)
   nameSources(builds[0].metafile)
   await bundleTypes()
   // The pages of the API description: see `fronts/openapi/pages.ts`.
@@ -151,6 +157,7 @@ async function bundle() {
     join(OUT, LICENSES),
     [...licensesOf(ROOT, files), swaggerLicenses()].join(SEPARATOR),
   )
+  writeArchive(OUT)
   publish(OUT, DIST, LICENSES)
 }
 
@@ -201,12 +208,8 @@ function isUpToDate() {
   const sources = [
     'package-lock.json',
     'scripts/bundle.mjs',
-    'scripts/bundle/bundle-on-demand.mjs',
-    'scripts/bundle/node-entries.mjs',
-    'scripts/bundle/plain-types.mjs',
-    'scripts/bundle/licenses.mjs',
+    ...filesIn('scripts/bundle', /\.mjs$/),
     SWAGGER_LICENSES,
-    'scripts/bundle/bundle-dashboard.mjs',
     'packages/dashboard/index.html',
     ...filesIn('scripts/manual', /\.(mjs|json)$/),
     ...manualFiles(),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { threadEntry, threadOptions } from './thread-options.ts'
+import { requiresModules, threadOptions } from './thread-options.ts'
 
 test('omits preloaded modules and the options of the process, and keeps other variables', () => {
   const execArgv = ['-r', 'a', '--require=b', '--import', 'c', '--loader=d', '--title', 'node']
@@ -31,6 +31,11 @@ test('keeps the loaders of Yarn', () => {
   expect(threadOptions({ execArgv, env: {} }).execArgv).toEqual(execArgv)
 })
 
-test.for(['js', 'ts'])('the entry of a thread is beside its parent, as a .%s file too', (type) => {
-  expect(threadEntry('worker', `file:///a/b.${type}`).href).toBe(`file:///a/worker.${type}`)
+test.for([
+  [['-r', 'apm'], undefined, true],
+  [[], '--no-warnings "--require=/a b/apm.js"', true],
+  [['--import', 'apm-r'], '--report-on-signal', false],
+] as const)('the options %j and %j require a module: %s', ([execArgv, variable, expected]) => {
+  const env = { NODE_OPTIONS: variable }
+  expect(requiresModules({ execArgv: [...execArgv], env })).toBe(expected)
 })

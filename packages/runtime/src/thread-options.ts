@@ -31,12 +31,10 @@ export function threadOptions({ execArgv, env }: ThreadOptions): ThreadOptions {
   return { execArgv: options.filter(isNeeded).flat(), env: others }
 }
 
-/**
- * Returns the entry file of a thread, which is beside the module `parentUrl` both in the bundle and
- * in the source. `name` has no extension.
- */
-export function threadEntry(name: string, parentUrl: string): URL {
-  return new URL(`${name}.${parentUrl.endsWith('.ts') ? 'ts' : 'js'}`, parentUrl)
+/** Whether the process has preloaded a module with `--require`. */
+export function requiresModules({ execArgv, env }: ThreadOptions): boolean {
+  const words = [...wordsOf(env['NODE_OPTIONS'] ?? ''), ...execArgv]
+  return words.some((word) => /^(?:-r|--require)(?:=|$)/.test(word))
 }
 
 function isNeeded(option: readonly string[]): boolean {

@@ -8,7 +8,7 @@
 import { mkdir, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { context } from 'esbuild'
-import { COMMONJS_NAMES, WORKERS } from '../../../scripts/bundle/node-entries.mjs'
+import { WORKERS } from '../../../scripts/bundle/node-entries.mjs'
 import { ROOT } from '../../../scripts/processes/run-step.mjs'
 
 export interface NodeProgram {
@@ -21,6 +21,16 @@ export interface NodeProgram {
 const MAIN = 'packages/cli/src/main.ts'
 /** What a node expects around its bundle. The manual and the API pages come from the last build. */
 const LINKED = ['package.json', 'node_modules', 'dist/ui', 'dist/static']
+
+/** CommonJS packages in an ES module still look for these names. */
+const COMMONJS_NAMES = `
+import { createRequire as createRequireOfBundle } from 'node:module'
+import { dirname as dirnameOfBundle } from 'node:path'
+import { fileURLToPath as pathOfBundle } from 'node:url'
+const require = createRequireOfBundle(import.meta.url)
+const __filename = pathOfBundle(import.meta.url)
+const __dirname = dirnameOfBundle(__filename)
+`.trim()
 
 /** `folder` takes the temporary files. */
 export async function openNodeProgram(folder: string): Promise<NodeProgram> {

@@ -113,6 +113,8 @@ export async function createApiPages({
     routePrefix: '/docs',
     ...(existsSync(BUNDLED) && { baseDir: BUNDLED }),
     uiConfig: { layout: 'BaseLayout' },
+    // That layout shows no logo. The plugin would read its own from a file that an upgrade removes.
+    logo: { type: 'image/svg+xml', content: '' },
     theme: { title: 'Rollcall API', css: [{ filename: 'rollcall.css', content: STYLE }] },
   })
   app.get('/openapi.json', { schema: { hide: true } }, () => app.swagger())

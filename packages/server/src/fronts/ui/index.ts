@@ -8,6 +8,7 @@
 import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 import { unlessMissing } from '@rollcall/runtime'
+import { RELEASE_FILES } from '@rollcall/runtime/installed-files'
 import { varyWith } from '../shared/answers/gzip.ts'
 import type { Routes } from '../shared/front.ts'
 import { contentPolicy } from './content-policy.ts'
@@ -29,8 +30,10 @@ const SAFETY = {
 }
 
 export const uiRoutes: Routes = async (app, { issuers, dashboardFolder }) => {
-  const read = async (path: string): Promise<Buffer | undefined> =>
-    dashboardFolder && unlessMissing(readFile(new URL(path, dashboardFolder)))
+  const read = async (path: string): Promise<Buffer | undefined> => {
+    const url = dashboardFolder && new URL(path, dashboardFolder)
+    return url && (RELEASE_FILES.replaced(url) ?? unlessMissing(readFile(url)))
+  }
 
   app.get('/', ({ headers }, reply) => {
     void reply.header('vary', varyWith('accept'))

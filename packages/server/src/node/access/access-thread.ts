@@ -8,7 +8,8 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
-import { Slices, systemClock, threadEntry, threadOptions } from '@rollcall/runtime'
+import { Slices, systemClock, threadOptions } from '@rollcall/runtime'
+import { RELEASE_FILES } from '@rollcall/runtime/installed-files'
 import {
   indexAccess,
   parseAccessFile,
@@ -18,7 +19,6 @@ import {
 
 /** A text up to this length is parsed on the main thread, where it takes about one time slice. */
 const AT_ONCE_MAX_LENGTH = 8_192
-const WORKER = threadEntry('access-worker', import.meta.url)
 
 export interface AccessSource {
   readonly path: string
@@ -52,7 +52,8 @@ export async function parseWithoutStall(source: AccessSource): Promise<AccessLis
  */
 async function askWorker(source: AccessSource): Promise<string> {
   try {
-    const worker = new Worker(WORKER, { ...threadOptions(process), workerData: source })
+    const entry = RELEASE_FILES.threadEntry('access-worker', import.meta.url)
+    const worker = new Worker(entry, { ...threadOptions(process), workerData: source })
     const [json] = (await once(worker, 'message')) as [string]
     return json
   } catch (error) {

@@ -8,7 +8,8 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { invalidArgument, keyFormatOf, RegistryError } from '@rollcall/protocol'
-import { threadEntry, threadOptions, within, type Clock } from '@rollcall/runtime'
+import { threadOptions, within, type Clock } from '@rollcall/runtime'
+import { RELEASE_FILES } from '@rollcall/runtime/installed-files'
 import type { CheckedValue } from '../../catalog/index.ts'
 import { firstRefusal, type Refusal } from './first-refusal.ts'
 
@@ -34,7 +35,7 @@ const IDLE_MS = 30_000
 
 function startWorker(): Worker {
   const resourceLimits = { maxOldGenerationSizeMb: HEAP_MAX_MIB }
-  const worker = new Worker(threadEntry('syntax-worker', import.meta.url), {
+  const worker = new Worker(RELEASE_FILES.threadEntry('syntax-worker', import.meta.url), {
     ...threadOptions(process),
     resourceLimits,
   })

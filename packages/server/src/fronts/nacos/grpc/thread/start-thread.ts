@@ -6,7 +6,8 @@
 
 import { setImmediate } from 'node:timers'
 import { Worker } from 'node:worker_threads'
-import { threadEntry, threadOptions } from '@rollcall/runtime'
+import { threadOptions } from '@rollcall/runtime'
+import { RELEASE_FILES } from '@rollcall/runtime/installed-files'
 import type { PostBatch } from './batches.ts'
 import type { Command, Report, TransportSettings } from './protocol.ts'
 import { UnhandledBatches } from './unhandled-batches.ts'
@@ -30,7 +31,6 @@ export interface TransportWorkerData {
   readonly unhandled: SharedArrayBuffer
 }
 
-const WORKER = threadEntry('grpc-worker', import.meta.url)
 /** V8's default is up to 192 MiB, which the node's memory limit leaves no room for. */
 const YOUNG_GENERATION_MIB = 24
 
@@ -41,7 +41,8 @@ export function startThread(
   const unhandled = new UnhandledBatches()
   const workerData: TransportWorkerData = { settings, unhandled: unhandled.memory }
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB }
-  const worker = new Worker(WORKER, { ...threadOptions(process), workerData, resourceLimits })
+  const entry = RELEASE_FILES.threadEntry('grpc-worker', import.meta.url)
+  const worker = new Worker(entry, { ...threadOptions(process), workerData, resourceLimits })
   worker.on('message', (reports: readonly Report[]) => {
     listener.handle(reports)
     // Node.js delivers messages for as long as they keep coming. A batch counts until the end of the
