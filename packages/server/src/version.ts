@@ -1,14 +1,6 @@
-/**
- * The version of this server.
- *
- * @module
- */
-
 import { readFileSync } from 'node:fs'
 
-/** Reads the version from `package.json`, which is one folder up in the source and in the build. */
-export function serverVersion(): string {
-  const text = readFileSync(new URL('../package.json', import.meta.url), 'utf8')
-  const { version } = JSON.parse(text) as { version: string }
-  return version
-}
+/** It is one folder up in the source and in the build, and an upgrade may replace it later. */
+const MANIFEST = readFileSync(new URL('../package.json', import.meta.url), 'utf8')
+
+export const SERVER_VERSION: string = (JSON.parse(MANIFEST) as { version: string }).version

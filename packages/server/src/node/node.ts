@@ -76,7 +76,7 @@ import { delayedStop } from './stop.ts'
 import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, type Metrics } from '../telemetry/index.ts'
 import { createOperations, healthOf, type Planes } from '../operations/index.ts'
-import { serverVersion } from '../version.ts'
+import { SERVER_VERSION } from '../version.ts'
 
 interface CheckedSettings extends Pick<AdmissionOptions, 'issuers' | 'root'> {
   /** What the checks of `doctor` need. */
@@ -253,7 +253,7 @@ export class RegistryNode implements Actor {
     signal: AbortSignal,
   ): Promise<void> {
     const { config, clock, log, onReady } = this.#options
-    const version = serverVersion()
+    const version = SERVER_VERSION
     const register = (): void => {
       const metadata = { ...accessMetadata(this.#access), ...callers.metadata, ...memory.metadata }
       if (config.sites !== 'all') metadata['sites'] = config.sites
@@ -343,7 +343,7 @@ export class RegistryNode implements Actor {
     const operationsOf = createOperations({ ...parts, sentinelHistory, health })
     const options: AppOptions = {
       node: config.id,
-      version: serverVersion(),
+      version: SERVER_VERSION,
       dashboardFolder: DASHBOARD_FOLDER,
       ...admissionOf(config, this.#access, { ...parts, clock }),
       tls: this.#tls && { files: this.#tls, allowsPlain: config.tlsAllowPlain },
