@@ -98,6 +98,24 @@ test('a node loads a rare library only when a request needs it', async () => {
   expect(node.stdout.join().match(/lib-[\w-]+\.cjs/g)).toEqual(['lib-re2js.cjs'])
 })
 
+test('a single node does not load the client of etcd, and its largest chunks are Latin-1', () => {
+  const server = readdirSync(join(ROOT, 'dist')).find(
+    (name) => name.endsWith('.js') && read('dist', name).includes('"rollcall.listening"'),
+  )
+  const loaded = new Set([server ?? ''])
+  for (const name of loaded) {
+    const code = read('dist', name).replaceAll('\\\n', '')
+    for (const [, chunk = ''] of code.matchAll(/(?:from|import)\s*"\.\/(chunk-\w+\.js)"/g))
+      loaded.add(chunk)
+  }
+  const chunks = Array.from(loaded, (name) => read('dist', name))
+  expect(chunks.join()).toContain('// node_modules/fastify/')
+  expect(chunks.join().includes('// node_modules/@grpc/')).toBe(false)
+  // V8 keeps a source with any other character in twice the memory.
+  const large = chunks.filter(({ length }) => length > 500_000)
+  expect(large.flatMap((code) => code.match(/[\u0100-\uFFFF]+/g) ?? [])).toEqual([])
+})
+
 test('the SDK for CommonJS has the exports of the module, and shares its errors', async () => {
   const require = createRequire(import.meta.url)
   for (const name of ['index', 'browser']) {

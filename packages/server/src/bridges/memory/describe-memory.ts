@@ -43,7 +43,6 @@ const REFUSED: Readonly<Record<GrowthKind, string>> = {
   leases: 'new leases, sessions or locks',
   instances: 'new instances',
 }
-const LIST = new Intl.ListFormat('en-GB')
 
 export function describeMemory(
   { node, limitBytes, level }: NodeMemory,
@@ -60,7 +59,7 @@ export function describeMemory(
     .sort((left, right) => right.bytes - left.bytes)
   const [largest] = parts
   return largest
-    ? `${state} It holds ${LIST.format(parts.map(({ text }) => text))}; ${largest.advice}, or give the nodes more memory.`
+    ? `${state} It holds ${new Intl.ListFormat('en-GB').format(parts.map(({ text }) => text))}; ${largest.advice}, or give the nodes more memory.`
     : `${state} It holds little data, so deleting data would not help; give the node more memory.`
 }
 

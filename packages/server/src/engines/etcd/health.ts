@@ -12,12 +12,7 @@ import type { EtcdMember, MemberStatus } from './client/messages.ts'
 import type { EtcdParts } from './local-state.ts'
 import { formatMemberId } from './member-probes.ts'
 import { METHODS } from './client/methods.ts'
-
-/**
- * In etcd releases before this version, progress notifications can overtake events, and a stalled
- * leader can expire leases early.
- */
-export const SOUND_VERSION = '3.5.8'
+import { isSoundVersion } from './sound-version.ts'
 
 const LOOK_EVERY_MS = 1_000
 /** Timeout of a check. */
@@ -172,7 +167,3 @@ function shownBy(status: MemberStatus | undefined): Omit<MemberReport, 'members'
 }
 
 const NO_SPACE = engineFull().message
-
-export function isSoundVersion(version: string): boolean {
-  return version.localeCompare(SOUND_VERSION, 'en', { numeric: true }) >= 0
-}

@@ -16,7 +16,8 @@ const MS_OF: Readonly<Record<string, number>> = {
   m: 60_000,
   h: 3_600_000,
 }
-const PART = /(\d+(?:\.\d*)?|\.\d+)(ns|[uµμ]s|ms|s|m|h)/gy
+/** One character beyond Latin-1 would make V8 keep this whole chunk of the bundle in UTF-16. */
+const PART = /(\d+(?:\.\d*)?|\.\d+)(ns|[u\u00B5\u03BC]s|ms|s|m|h)/gy
 const TEXT_MAX_LENGTH = 64
 
 /** Returns whole milliseconds, rounded up. Throws `invalid_argument`, also for a negative duration. */

@@ -5,7 +5,7 @@
  */
 
 import type { Catalog, Session } from '../../catalog/index.ts'
-import { isSoundVersion, SOUND_VERSION } from '../../engines/etcd/health.ts'
+import { isSoundVersion, SOUND_VERSION } from '../../engines/etcd/sound-version.ts'
 import { mebibytes } from '../../bridges/index.ts'
 
 export type CatalogStatus = ReturnType<Catalog['status']>
