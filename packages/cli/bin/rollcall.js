@@ -10,7 +10,7 @@ if (existsSync(built)) {
   const command = commandIn(process.argv.slice(2))
   const mayRunNode = ['start', 'server', 'raftd'].includes(command)
   if (mayRunNode) setNodeOptions()
-  else setClientOptions()
+  else setClientOptions(command)
   // A service manager may ask for a reload while the code loads. The files are read after that anyway.
   if ((mayRunNode || command === 'agent') && !isatty(2)) process.on('SIGHUP', () => {})
   // Node.js 22 and later keep the compiled code, so that the next command starts faster.

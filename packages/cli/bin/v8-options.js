@@ -12,6 +12,7 @@ import { channel } from 'node:diagnostics_channel'
 import { availableParallelism } from 'node:os'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { followOldGeneration, setYoungGrowth } from './young-generation.js'
 
 const IS_NODE_20 = process.versions.node.startsWith('20.')
 const IS_NODE_24 = process.versions.node.startsWith('24.')
@@ -39,19 +40,33 @@ const OPTIONS = [
 const LISTENING = channel('rollcall.listening')
 const LOADING = channel('rollcall.loading')
 const HEAP_GROWTH = '--heap-growing-percent=50'
+/** These commands run for long on every machine, or beside every program, and do little work. */
+const COMPANIONS = ['agent', 'register', 'lock', 'work']
+/** Whether the user has chosen a size for the young generation. */
+const HAS_YOUNG_SIZE = /semi[-_]space/.test(
+  [process.env['NODE_OPTIONS'], ...process.execArgv].join(),
+)
 
 /**
- * Node.js 20 optimizes the HTTP parser of the SDK, which is WebAssembly, after the first response,
- * and does not exit before it is done. That takes a third of the time of a short command.
+ * Sets the options of a command that runs no node.
+ *
+ * V8 optimizes the HTTP parser of the SDK, which is WebAssembly, after the first response. The
+ * compiler's memory stays with the process, and Node.js 20 does not exit before the compiler is done.
+ * That takes a third of the time of a short command.
+ *
+ * @param {string} command
  */
-export function setClientOptions() {
-  if (IS_NODE_20) setFlagsFromString('--liftoff-only')
+export function setClientOptions(command) {
+  const isCompanion = COMPANIONS.includes(command)
+  if (IS_NODE_20 || isCompanion) setFlagsFromString('--liftoff-only')
+  if (isCompanion && !HAS_YOUNG_SIZE) setYoungGrowth(false)
 }
 
 /** Sets the options of a registry node. It may replace the program of this process. */
 export function setNodeOptions() {
   const { execPath, execArgv, argv, env } = process
   if (IS_NODE_20) startSmall()
+  else if (!HAS_YOUNG_SIZE) limitYoungGeneration()
   if (IS_NODE_20) skipInterpreter()
   limitCollections()
   LOADING.subscribe((heapBytes) => reserveHeap(Number(heapBytes)))
@@ -78,6 +93,12 @@ export function setNodeOptions() {
 function startSmall() {
   setFlagsFromString('--semi-space-growth-factor=1 --no-turbofan')
   LISTENING.subscribe(() => setFlagsFromString('--semi-space-growth-factor=2 --turbofan'))
+}
+
+/** As in `startSmall`, the young generation does not grow during startup. */
+function limitYoungGeneration() {
+  setYoungGrowth(false)
+  LISTENING.subscribe(followOldGeneration)
 }
 
 /**

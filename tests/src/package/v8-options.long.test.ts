@@ -25,3 +25,32 @@ test('V8 runs no full collection while the heap grows by an announced load', asy
   expect(child.stdout).toContain('young')
   expect(child.stdout).not.toContain('full')
 })
+
+async function youngSizes(command: string, NODE_OPTIONS = '') {
+  const args = [`${ROOT}tests/src/support/young-sizes.mjs`, command]
+  await using child = new Child({ args, env: { NODE_OPTIONS } })
+  await child.succeed()
+  expect(child.stderr).toEqual([])
+  const [withLittle, inThread, withMuch] = child.stdout.map(Number)
+  return { withLittle, inThread, withMuch }
+}
+
+test("a node's young generation grows only with its data", async () => {
+  const { withLittle, inThread, withMuch } = await youngSizes('server')
+  // Node.js 20 never exceeds 16 MiB, so a node sets no bound there.
+  const isBounded = !process.versions.node.startsWith('20.')
+  expect([withLittle, inThread === 8]).toEqual([isBounded ? 8 : 16, isBounded])
+  expect(withMuch).toBeGreaterThanOrEqual(16)
+})
+
+test('the young generation of the agent stays small, unlike that of an import', async () => {
+  expect((await youngSizes('agent')).withLittle).toBeLessThanOrEqual(2)
+  expect((await youngSizes('resource')).withLittle).toBeGreaterThanOrEqual(16)
+})
+
+test.for(['server', 'agent'])(
+  "%s keeps the user's size of the young generation",
+  async (command) => {
+    expect((await youngSizes(command, '--max_semi_space_size=32')).withLittle).toBe(32)
+  },
+)
