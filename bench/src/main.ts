@@ -17,6 +17,7 @@ import { clusterScenarios } from './cluster/index.ts'
 import { dashboardScenarios } from './dashboard/index.ts'
 import { dnsScenarios } from './dns/index.ts'
 import { failoverScenario } from './failover/index.ts'
+import { footprintScenarios } from './footprint/index.ts'
 import { groupScenarios } from './groups/index.ts'
 import { guardScenarios } from './guard/index.ts'
 import { importScenarios } from './import/index.ts'
@@ -50,6 +51,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   clients: clientScenarios,
   storm: [...stormScenarios, failoverScenario],
   guard: guardScenarios,
+  footprint: footprintScenarios,
   settings: settingScenarios,
   stalls: stallScenarios,
   'stalls-million': millionStallScenarios,

@@ -22,13 +22,14 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
   SUITE            clients, stalls, stalls-million, instances, catalog, checks, sentinel, sentinel-soak,
                    groups, resources, import, dashboard, dns, eureka, consul, nacos, storm: one node;
                    cluster: three; zones: 2 to 10 zones; agent: its CPU time; kubernetes: the mirror;
+                   footprint: resident memory, beside the last release;
                    guard: fails if a row is more than a tenth worse than in the last release
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
   --seconds N      the length of a turn in the suites clients, dns, eureka, consul and nacos (1)
   --command PATH   in clients, stalls, storm, guard and beside peers, measure another rollcall.js
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js;
-                   in storm, guard and replacement, measure it in place of the last release;
+                   in storm, guard, footprint and replacement, measure it in place of the last release;
                    in stalls and stalls-million, measure it too, in alternating rounds
   --alone          in storm and cluster --only replacement, measure no other server
   --profile DIR    in storm and cluster --only replacement, write CPU profiles of the nodes there
