@@ -15,7 +15,8 @@ import { setClientOptions, setNodeOptions } from '../../../packages/cli/bin/v8-o
 function printYoungSize() {
   const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space')
   const bytes = (young?.space_used_size ?? 0) + (young?.space_available_size ?? 0)
-  process.stdout.write(`${Math.round(bytes / 2 ** 20)}\n`)
+  // The size is a power of two, of which the headers of the pages take a little.
+  process.stdout.write(`${2 ** Math.round(Math.log2(bytes / 2 ** 20))}\n`)
 }
 
 /** @param {number} keptMax How many of the lists stay alive, at 40 kB each. */
