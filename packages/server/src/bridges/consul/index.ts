@@ -17,7 +17,7 @@ export {
 } from './maintenance.ts'
 export { checksOfNode } from './node-checks.ts'
 export { nodeFieldsOf, nodeOfAgent, takenOver, type NodeFields } from './node-record.ts'
-export type { Registrar } from './registrar.ts'
+export type { Registrar, ServiceRegistration } from './registrar.ts'
 export type { IndexedRegistration } from './registration-index.ts'
 export {
   hasRegistration,

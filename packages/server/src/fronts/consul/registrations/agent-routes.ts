@@ -23,6 +23,7 @@ import {
   type NodeFields,
   type Registrar,
   type Registration,
+  type ServiceRegistration,
 } from '../../../bridges/consul/index.ts'
 import { agentOf, senderOf } from '../agent.ts'
 import { DONE, textAnswer, unsupported } from '../answers.ts'
@@ -77,15 +78,19 @@ export function addAgentRoutes(api: FastifyInstance, { consul }: ConsulOptions):
 }
 
 async function registerService(request: Request, registrar: Registrar): Promise<PlainAnswer> {
+  await registrar.register(serviceRegistrationIn(request))
+  return DONE
+}
+
+/** A function of its own, so that the parsed body is not kept in memory until the commit. */
+function serviceRegistrationIn(request: Request): ServiceRegistration {
   const replacesChecks = new Query(request).flag('replace-existing-checks')
   const fields = bodyOf(request)
   const { kept, service, facts } = serviceIn(fields, 'Name')
   const checks = checksIn(fields, kept.id)
   fields.refuseUnread()
   const registration = Object.assign({}, kept, nodeOf(agentOf(request), kept.address))
-  const wanted = { service, facts, registration, checks, replacesChecks, from: senderOf(request) }
-  await registrar.register(wanted)
-  return DONE
+  return { service, facts, registration, checks, replacesChecks, from: senderOf(request) }
 }
 
 async function deregisterService(request: Request, registrar: Registrar): Promise<PlainAnswer> {

@@ -37,26 +37,36 @@ export function addCatalogWrites(api: FastifyInstance, { consul }: ConsulOptions
       takes: 'bytes',
       bodyLimit: BODY_MAX_BYTES,
       handle: async (request) => {
-        const fields = new BodyFields(jsonIn(request.body))
-        const datacenter = textIn(fields, 'Datacenter') ?? new Query(request).text('dc')
-        checkDatacenter(datacenter, request.operations, 'own')
-        refuseNamespaces(fields)
-        const node = textIn(fields, 'Node')
-        if (node === undefined || node.length > LIMITS.hostnameMaxLength) {
-          throw invalidArgument(
-            `Must provide a Node of 1 to ${LIMITS.hostnameMaxLength} characters.`,
-          )
-        }
-        await apply({ consul, request, fields, node })
+        await start(consul, request, apply)
         return YES
       },
     })
   }
 }
 
-async function register({ consul, request, fields, node }: Write): Promise<void> {
+/**
+ * Reads the request, and starts its write. It is not `async`, because a suspended function would
+ * keep the parsed body in memory until the commit, and each garbage collection would copy it.
+ */
+function start(
+  consul: Write['consul'],
+  request: PlainRequest,
+  apply: (write: Write) => Promise<void>,
+): Promise<void> {
+  const fields = new BodyFields(jsonIn(request.body))
+  const datacenter = textIn(fields, 'Datacenter') ?? new Query(request).text('dc')
+  checkDatacenter(datacenter, request.operations, 'own')
+  refuseNamespaces(fields)
+  const node = textIn(fields, 'Node')
+  if (node === undefined || node.length > LIMITS.hostnameMaxLength) {
+    throw invalidArgument(`Must provide a Node of 1 to ${LIMITS.hostnameMaxLength} characters.`)
+  }
+  return apply({ consul, request, fields, node })
+}
+
+function register({ consul, request, fields, node }: Write): Promise<void> {
   const given = fields.object('Service')
-  await consul.catalogWriter(request.operations).register({
+  return consul.catalogWriter(request.operations).register({
     node: nodeFieldsOf({
       node,
       nodeAddress: textIn(fields, 'Address'),
