@@ -254,7 +254,7 @@ export class Registrar {
     await Promise.all(replaced.filter((old) => old !== same).map((old) => this.#cancel(old)))
     await this.#updateSharers(registration)
     if (same) return
-    this.#reviewLater(key)
+    if (registration.via !== 'catalog') this.#reviewLater(key)
     // The next call of the client may reach another node.
     await instances.shipped(key)
   }
