@@ -84,7 +84,12 @@ export async function shipped({ core, persistent }: Plane, ref: InstanceRef): Pr
   if (revision !== undefined) await persistent.undefine(resolve(core, ref), revision)
   if (!entry || neighbours === NO_PEERS) return
   const shipped = deferred()
-  const forget = neighbours.whenShipped(entry, shipped.resolve)
-  await within(shipped.promise, { clock: options.clock, ms: SHIP_WAIT_MS })
+  let isShipped = false
+  const forget = neighbours.whenShipped(entry, () => {
+    isShipped = true
+    shipped.resolve()
+  })
+  // A node without responding peers is done at once, and needs no timer.
+  if (!isShipped) await within(shipped.promise, { clock: options.clock, ms: SHIP_WAIT_MS })
   forget()
 }
