@@ -54,6 +54,7 @@ function checkOperation(operation: Operation): number {
  * tell how the revision changed the key.
  */
 function checkDoubleWrites(branch: readonly Operation[]): void {
+  if (branch.length < 2) return
   const written = new Set<string>()
   const puts: string[] = []
   const prefixes: string[] = []

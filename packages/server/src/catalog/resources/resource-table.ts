@@ -122,6 +122,8 @@ export class ResourceTable implements Reducer {
   }
 
   settle(): void {
+    // Every revision ends here, and `clear` allocates a new table even for an empty map.
+    if (this.#gone.size === 0) return
     for (const [list, keys] of this.#gone) {
       list.rows.deleteKeys(keys)
       if (list.rows.size === 0 && !list.isVersioned) this.#dropList(list)
