@@ -27,6 +27,7 @@ export {
 export { hasStableName, Membership, stableName, type Candidate } from './member/membership.ts'
 export { EtcdFailure, unlessFailed } from './client/etcd-failure.ts'
 export { findEtcd } from './member/find-etcd.ts'
+export { hasMemberData } from './member/member-folder.ts'
 export { assertMayJoin, assertMayLaunch, launchProblem } from './member/version-check.ts'
 export { isUntested } from './member/releases.ts'
 export { OwnMember, type OwnMemberOptions, type OwnMemberStatus } from './member/own-member.ts'

@@ -13,12 +13,14 @@ import type { Config } from '../../config/index.ts'
 import {
   assertMayLaunch,
   findEtcd,
+  hasMemberData,
   isUntested,
   launchProblem,
   type OwnMemberOptions,
 } from '../../engines/etcd/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { ownMemoryFacts, ownMemoryLimit } from '../memory.ts'
+import { IncludedEtcd } from './included-etcd.ts'
 import { MEMBER_FOLDER } from './records.ts'
 
 export interface MemberSettingsOptions extends ClockAndLog {
@@ -48,11 +50,14 @@ export async function memberSettings(
   }
   const member = join(folder, MEMBER_FOLDER)
   const warnings = withoutRepeats(log, clock)
+  const moduleFile = fileURLToPath(import.meta.url)
+  const included = IncludedEtcd.find(moduleFile, folder)
   const program: OwnMemberOptions['program'] = async () => {
+    const usual = { path: process.env['PATH'] ?? '', folders: downloadFolders(moduleFile) }
     const found = await findEtcd({
       configured,
-      path: process.env['PATH'] ?? '',
-      folders: downloadFolders(fileURLToPath(import.meta.url)),
+      ...included.placesFor({ hasData: await hasMemberData(member) }, usual),
+      included: included.program,
       fits: async (one) =>
         (await launchProblem({ folder: member, program: one, tls })) === undefined,
     })
@@ -69,6 +74,7 @@ export async function memberSettings(
     listen: raft,
     advertise: advertisedRaft(config),
     program,
+    beforeLaunch: ({ path }) => included.remember(path),
     quotaBytes: config.etcdQuotaBytes,
     memory: {
       nodeLimitBytes: ownMemoryLimit(config),

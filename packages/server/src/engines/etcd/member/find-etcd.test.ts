@@ -67,6 +67,15 @@ test('returns a program that does not fit if it is configured, or if none fits',
   expect(await find({ path, fits, configured: `${own}/etcd` })).toMatchObject({ version: '3.8.0' })
 })
 
+test('advises the included etcd if it is no candidate, and a reinstallation if it is gone', async () => {
+  const { root, install, find } = setUp()
+  const included = `${install('libexec', '3.6.4')}/etcd`
+  await expect(find({ included })).rejects.toThrow(`or set --etcd-bin to ${included} `)
+  await expect(find({ included: `${root}/etcd`, folders: [root] })).rejects.toThrow(
+    `${root}/etcd is missing or does not run; install the package`,
+  )
+})
+
 test('ignores relative entries of PATH', async () => {
   const { install, find } = setUp()
   const path = relative(process.cwd(), install('near', '3.5.16'))

@@ -6,7 +6,7 @@
 
 import { execFile } from 'node:child_process'
 import { access, constants } from 'node:fs/promises'
-import { delimiter, isAbsolute, join, resolve } from 'node:path'
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import { isFrom, isUntested, OLDEST_RELEASE, RECOMMENDED_RELEASE } from './releases.ts'
@@ -22,6 +22,8 @@ export interface FindEtcdOptions {
   readonly path: string
   /** Further folders that may contain the program, in order. */
   readonly folders: readonly string[]
+  /** The etcd of Rollcall's package. Only `folders` make it a candidate; otherwise it is advice. */
+  readonly included?: string | undefined
   /** Whether a program may run with the data of the member. */
   readonly fits: (program: EtcdProgram) => Promise<boolean>
 }
@@ -60,11 +62,19 @@ export async function findEtcd(options: FindEtcdOptions): Promise<EtcdProgram> {
     found === ''
       ? 'The program etcd was not found'
       : `No supported release of etcd was found (${found})`
-  throw new RegistryError(
-    'unavailable',
-    `${problem}. Download etcd ${RECOMMENDED_RELEASE} from ${DOWNLOADS}, and put it on the PATH or set --etcd-bin to its path.`,
-    { details: { reason: 'etcd_missing' } },
-  )
+  throw new RegistryError('unavailable', `${problem}. ${adviceFor(options)}`, {
+    details: { reason: 'etcd_missing' },
+  })
+}
+
+function adviceFor({ included, folders }: FindEtcdOptions): string {
+  if (included === undefined) {
+    return `Download etcd ${RECOMMENDED_RELEASE} from ${DOWNLOADS}, and put it on the PATH or set --etcd-bin to its path.`
+  }
+  if (folders.includes(dirname(included))) {
+    return `${included} is missing or does not run; install the package of Rollcall again.`
+  }
+  return `This member has not used the etcd of the package. Put its own etcd back on the PATH, or set --etcd-bin to ${included} to change to the included one.`
 }
 
 async function configuredEtcd(configured: string): Promise<EtcdProgram> {

@@ -61,6 +61,8 @@ export interface OwnMemberOptions extends Pick<
    * with a `RegistryError` if none may run.
    */
   readonly program: () => Promise<EtcdProgram>
+  /** Is called with the program before each start of a process. */
+  readonly beforeLaunch?: (program: EtcdProgram) => Promise<void>
   /** An existing folder with a short path, for the socket. Only the user of the node can open it. */
   readonly sockets: string
   /** If set, the members accept only certificates from this CA. */
@@ -302,12 +304,15 @@ export class OwnMember implements Actor, AsyncDisposable {
   async #launch(start: MemberStart, folder = this.#options.folder): Promise<Launched> {
     const { tls, quotaBytes = QUOTA_BYTES, log } = this.#options
     const { program, listen } = await this.check()
-    await createMemberFolder(folder, tls).catch((error: unknown) => {
+    try {
+      await createMemberFolder(folder, tls)
+      await this.#options.beforeLaunch?.(program)
+    } catch (error) {
       if (!isSystemError(error) || !isDiskFull(error.code)) throw error
       this.#state = 'failed'
       this.#hasFoundDiskFull = true
       throw diskFull(this.#options.folder)
-    })
+    }
     await removePartialCopies(folder)
     if (this.#isClosed) throw shuttingDown()
     const { version, path } = program

@@ -1,0 +1,58 @@
+/**
+ * Decides whether a node runs the etcd of the package `rollcall-server`.
+ *
+ * A member keeps the etcd that it has used, because a change of etcd's release cannot be undone once
+ * all members have made it. So installing the package does not replace an etcd on the `PATH`, and
+ * installing an etcd on the `PATH` does not replace the included one.
+ *
+ * @module
+ */
+
+import { existsSync } from 'node:fs'
+import { rm, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+
+/** Where to look for the program `etcd`. */
+export interface EtcdPlaces {
+  /** The value of the environment variable `PATH`. */
+  readonly path: string
+  /** The folders to search afterwards. */
+  readonly folders: readonly string[]
+}
+
+/** This empty file is in the data folder, so that it outlives a member that the node replaces. */
+const MARKER = 'uses-included-etcd'
+
+export class IncludedEtcd {
+  /** Undefined if the installation includes no etcd. */
+  readonly program: string | undefined
+  readonly #marker: string
+
+  private constructor(program: string | undefined, data: string) {
+    this.program = program
+    this.#marker = join(data, MARKER)
+  }
+
+  /**
+   * Looks beside the bundle that contains `moduleFile`. A node does so only at its start, so that it
+   * waits for a program that is missing during an upgrade, instead of taking another one.
+   */
+  static find(moduleFile: string, data: string): IncludedEtcd {
+    const program = join(dirname(moduleFile), '../libexec/etcd')
+    return new IncludedEtcd(existsSync(program) ? program : undefined, data)
+  }
+
+  /** Returns where a member may take its etcd from. `usual` are the places apart from the package. */
+  placesFor(member: { readonly hasData: boolean }, usual: EtcdPlaces): EtcdPlaces {
+    if (this.program === undefined) return usual
+    const included = dirname(this.program)
+    if (existsSync(this.#marker)) return { path: '', folders: [included] }
+    return member.hasData ? usual : { ...usual, folders: [...usual.folders, included] }
+  }
+
+  /** Records whether the program that the member is about to run is the included one. */
+  async remember(program: string): Promise<void> {
+    if (program !== this.program) await rm(this.#marker, { force: true })
+    else if (!existsSync(this.#marker)) await writeFile(this.#marker, '')
+  }
+}
