@@ -1,24 +1,25 @@
 // @ts-check
 /**
- * Provides the programs that tests start, and explains how to get those that it cannot provide.
+ * Provides the programs that tests and the packages need, and explains how to get those that it cannot provide.
  *
  * @module
  */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { StepFailure, runStep } from '../processes/run-step.mjs'
 import { lockSetup } from '../processes/setup-lock.mjs'
 import { findChromium } from './chromium.mjs'
 import { ETCD_SOURCES, etcdAt, etcdPath, findEtcdUnderTest } from './etcd.mjs'
 import { THIS_MACHINE } from './machine.mjs'
+import { NFPM_PACKAGE, nfpmPath } from './nfpm.mjs'
 import { NODES, nodeOf, prefixOf } from './node-versions.mjs'
-import { etcdFromGo, fromConda, fromDebian } from './sources.mjs'
+import { etcdFromGo, fromConda, fromDebian, fromGo } from './sources.mjs'
 
 /**
  * @typedef {import('./machine.mjs').Machine} Machine
  * @typedef {import('./etcd.mjs').EtcdRelease} EtcdRelease
  * @typedef {import('./node-versions.mjs').NodeName} NodeName
- * @typedef {'etcd' | 'chromium' | `etcd-${EtcdRelease}` | NodeName} ProgramName
+ * @typedef {'etcd' | 'chromium' | 'nfpm' | `etcd-${EtcdRelease}` | NodeName} ProgramName
  *
  * @typedef {object} Program
  * @property {ProgramName} name
@@ -149,6 +150,11 @@ function programsOn(machine) {
     },
     ...releases.map((release) => etcdRelease(release, machine)),
     ...NODES.map((name) => nodeVersion(name, machine)),
+    {
+      name: 'nfpm',
+      isPresent: () => existsSync(nfpmPath(machine)),
+      source: fromGo(NFPM_PACKAGE, dirname(nfpmPath(machine))),
+    },
   ]
 }
 

@@ -73,6 +73,23 @@ export function fromConda(wanted, prefix) {
 }
 
 /**
+ * @param {string} wanted A package of the Go module proxy, as `PACKAGE@VERSION`.
+ * @param {string} folder The folder for the program.
+ * @returns {Source}
+ */
+export function fromGo(wanted, folder) {
+  return {
+    requirement: 'Go on the PATH',
+    isUsable: (machine) => onPath('go', machine).length > 0,
+    step: {
+      doing: 'building it with Go in .cache/, which takes some minutes',
+      command: 'env',
+      args: ['CGO_ENABLED=0', `GOBIN=${folder}`, 'go', 'install', wanted],
+    },
+  }
+}
+
+/**
  * Builds etcd in a small module that imports it. `go install` refuses etcd's own module, because that
  * has `replace` directives.
  *

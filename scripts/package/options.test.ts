@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest'
+import { parseOptions } from './options.ts'
+
+test('builds the first revision in all formats, unless the arguments say otherwise', () => {
+  expect(parseOptions([])).toEqual({
+    formats: ['tar.gz', 'deb', 'rpm'],
+    revision: '1',
+    out: 'dist-packages',
+  })
+  expect(parseOptions(['rpm', '--revision', '12', '--out', 'x', 'rpm'])).toEqual({
+    formats: ['rpm'],
+    revision: '12',
+    out: 'x',
+  })
+})
+
+test.each([
+  ['zip', 'There is no format "zip"'],
+  ['--revision=0', 'a number from 1'],
+  ['--revision=1-beta', 'a number from 1'],
+  ['--fast', "Unknown option '--fast'"],
+])('refuses %s, and shows the usage', (argument, problem) => {
+  expect(() => parseOptions([argument])).toThrow(new RegExp(`${problem}.*Usage: `, 's'))
+})

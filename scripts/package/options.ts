@@ -1,0 +1,40 @@
+/**
+ * The command line of `npm run package`.
+ *
+ * @module
+ */
+
+import { parseArgs } from 'node:util'
+import { FORMATS, type Format } from './editions.ts'
+import { PackagingError } from './tools.ts'
+
+export interface Options {
+  readonly formats: readonly Format[]
+  readonly revision: string
+  /** The folder for the packages. */
+  readonly out: string
+}
+
+const USAGE = `Usage: npm run package -- [--out FOLDER] [--revision NUMBER] [${FORMATS.join('] [')}]`
+const OPTIONS = {
+  out: { type: 'string', default: 'dist-packages' },
+  revision: { type: 'string', default: '1' },
+} as const
+
+/** Throws a `PackagingError` with the usage if an argument is wrong. */
+export function parseOptions(args: readonly string[]): Options {
+  try {
+    const { values, positionals } = parseArgs({
+      args: [...args],
+      options: OPTIONS,
+      allowPositionals: true,
+    })
+    const unknown = positionals.find((word) => !FORMATS.some((format) => format === word))
+    if (unknown !== undefined) throw new Error(`There is no format "${unknown}".`)
+    if (!/^[1-9]\d*$/.test(values.revision)) throw new Error('The revision is a number from 1.')
+    const formats = FORMATS.filter((one) => positionals.length === 0 || positionals.includes(one))
+    return { ...values, formats }
+  } catch (error) {
+    throw new PackagingError(`${(error as Error).message}\n${USAGE}`, { cause: error })
+  }
+}
