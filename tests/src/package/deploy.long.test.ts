@@ -109,8 +109,11 @@ test('the files and their manual name the version of the package', () => {
     ...files.map(deployed),
     ...GUIDES.map(read),
     read('docs/operate/upgrading.md'),
+    read('docs/reference/deploy.md'),
   ]) {
-    expect(new Set(text.match(/(?<=rollcall[:-])\d+\.\d+\.\d+/g))).toEqual(new Set([version]))
+    expect(new Set(text.match(/(?<=rollcall(?:-server)?[:_-])\d+\.\d+\.\d+/g))).toEqual(
+      new Set([version]),
+    )
   }
   expect(parse(deployed('helm/rollcall/Chart.yaml'))).toMatchObject({
     version,

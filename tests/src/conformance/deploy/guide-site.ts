@@ -8,7 +8,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ROOT, temporaryFolder, type Child } from '@rollcall/runtime/testing'
-import { DEPLOY, unitSetting } from '../../support/deployments.ts'
+import { DEPLOY, manualCommands, unitSetting } from '../../support/deployments.ts'
 import { COMMAND, type CliResult } from '../../support/run-cli.ts'
 import { Lan } from '../lan.ts'
 import { Switch } from '../switch.ts'
@@ -20,7 +20,7 @@ export type Host = (typeof HOSTS)[number]
 
 const ENV = { PATH: '/var/bin:/usr/sbin:/usr/bin:/sbin:/bin', TMPDIR: '/var/tmp', DEPLOY }
 
-/** Stands in for the first step of the guide, which downloads the programs. `$1`: the file of host names. */
+/** Stands in for the installation with npm, and for the download of etcd. `$1`: the file of host names. */
 const INSTALL = `
   mount -t tmpfs -o mode=755 etc /etc
   mount -t tmpfs -o mode=755 var /var
@@ -46,6 +46,7 @@ export class GuideSite extends Lan<Host> {
         .on(host)
         .start(['sh', '-ec', INSTALL, 'sh', site.path('hosts')], ENV)
         .succeed()
+      await site.run(host, manualCommands('Create the users and units'))
     }
     return site
   }
