@@ -26,12 +26,14 @@ export interface Tool {
 /** The commands that conformance tests take from the machine, each with its Debian package. */
 const CONFORMANCE_COMMANDS = {
   cargo: 'cargo',
+  cc: 'gcc',
   go: 'golang-go',
   ip: 'iproute2',
   javac: 'default-jdk',
   mvn: 'maven',
   nsenter: 'util-linux',
   python3: 'python3-pip',
+  readelf: 'binutils',
   'systemd-analyze': 'systemd',
   unshare: 'util-linux',
 } as const
@@ -42,7 +44,7 @@ const FURTHER_PROGRAMS: Readonly<Partial<Record<Group, readonly ProgramName[]>>>
   long: ['chromium', 'etcd-3.4', 'etcd-3.5', ...NODES],
   node: ['chromium'],
   etcd: ['etcd-3.4', 'etcd-3.5'],
-  conformance: ['chromium'],
+  conformance: ['chromium', 'etcd-3.5', 'nfpm'],
 }
 
 const TOOLS: readonly Tool[] = [
@@ -117,7 +119,8 @@ function testProgram(name: ProgramName, neededBy: readonly Group[]): Tool {
 function earlierRelease(release: Release): Tool {
   const isFastest = Object.values(FASTEST).some((fastest) => fastest.release === release)
   const ofEarlier: readonly Group[] = isFastest ? ['guard'] : []
-  const groups: readonly Group[] = release === LAST_RELEASE ? ['long', 'guard'] : ofEarlier
+  const groups: readonly Group[] =
+    release === LAST_RELEASE ? ['long', 'conformance', 'guard'] : ofEarlier
   return {
     name: `Rollcall ${release}`,
     neededBy: ['upgrade', ...groups],

@@ -32,11 +32,13 @@ export function debianPackage(name: string, libraries: readonly string[] = []): 
   })
 }
 
-/** Returns the folder with a minimal system of a release of Debian. Needs root. */
-export function debianRoot(release: string): Promise<string> {
-  return cached(`debian/root-${release}`, async (folder) => {
+/** Returns the folder with a minimal system of a release of Debian, and these packages. Needs root. */
+export function debianRoot(release: string, packages: readonly string[] = []): Promise<string> {
+  return cached(['debian/root', release, ...packages].join('-'), async (folder) => {
     const tool = await debianPackage('debootstrap')
-    await run([join(tool, 'usr/sbin/debootstrap'), '--variant=minbase', release, folder], {
+    const included = packages.length > 0 ? [`--include=${packages.join(',')}`] : []
+    const options = ['--variant=minbase', ...included]
+    await run([join(tool, 'usr/sbin/debootstrap'), ...options, release, folder], {
       env: { DEBOOTSTRAP_DIR: join(tool, 'usr/share/debootstrap') },
     })
   })

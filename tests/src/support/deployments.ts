@@ -5,7 +5,7 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { ROOT } from '@rollcall/runtime/testing'
 import { parse, parseAllDocuments } from 'yaml'
 
@@ -68,10 +68,16 @@ export function deployed(file: string): string {
   return readFileSync(join(DEPLOY, file), 'utf8')
 }
 
-/** Returns the blocks of a language after a heading of the guides to a deployment, or of their reference. */
-export function manualBlocks(heading: string, language: string): readonly [string, ...string[]] {
-  const pages = [...GUIDES, 'docs/reference/deploy.md']
-  const manual = pages.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('')
+/**
+ * Returns the blocks of a language after a heading. `pages` are relative to the checkout, and by
+ * default the guides to a deployment and their reference.
+ */
+export function manualBlocks(
+  heading: string,
+  language: string,
+  pages: readonly string[] = [...GUIDES, 'docs/reference/deploy.md'],
+): readonly [string, ...string[]] {
+  const manual = pages.map((page) => readFileSync(resolve(ROOT, page), 'utf8')).join('')
   const [, section = ''] = manual.split(`# ${heading}\n`)
   const blocks = section.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'gms'))
   const [first, ...others] = [...blocks].map(([, block = '']) => block)
