@@ -9,7 +9,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { deflateRawSync } from 'node:zlib'
 
-export const ARCHIVE = 'release.archive'
+const ARCHIVE = 'release.archive'
 /** The code of the command and the dashboard. Any release's manual and API viewer serve as well. */
 const ARCHIVED = /^(?!index\.|browser\.)[\w-]+\.c?js$|^ui\/(?:assets\/)?[\w-]+\.\w+$/
 
