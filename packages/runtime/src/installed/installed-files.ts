@@ -5,6 +5,7 @@
  * @module
  */
 
+import * as modules from 'node:module'
 import { ReleaseFiles } from './release-files.ts'
 
-export const RELEASE_FILES: ReleaseFiles = ReleaseFiles.open(import.meta.url)
+export const RELEASE_FILES: ReleaseFiles = ReleaseFiles.open(import.meta.url, { modules, process })

@@ -30,7 +30,16 @@ function install(folder: string, release: string) {
   writeFileSync(join(folder, 'release.archive'), Buffer.concat([header, json, content]))
 }
 
-async function setUp() {
+/** Real hooks cannot be removed from a process, so only the tests of the package register them. */
+function hostOf(node: 20 | 24, execArgv: string[] = []) {
+  const calls: unknown[] = []
+  const register = (url: URL, options: object) => calls.push([url.href, options])
+  const registerHooks = (hooks: object) => calls.push(Object.keys(hooks))
+  const modules = node === 20 ? { register } : { register, registerHooks }
+  return { modules, process: { execArgv, env: {} }, calls }
+}
+
+async function setUp(host = hostOf(24)) {
   const temporary = await temporaryFolder()
   const folder = join(temporary.path, 'my dist')
   install(folder, 'old')
@@ -43,7 +52,7 @@ async function setUp() {
     rmSync(`${folder}.old`, { recursive: true })
   }
   const dispose = () => temporary[Symbol.asyncDispose]()
-  const files = ReleaseFiles.open(main)
+  const files = ReleaseFiles.open(main, host)
   return { files, main, urlOf, remove, upgrade, [Symbol.asyncDispose]: dispose }
 }
 
@@ -90,6 +99,28 @@ test.for(['manual.html', 'constructor', '../my dust/page.html'])(
 )
 
 test.for(['js', 'ts'])('without an archive, a thread has a .%s file beside its parent', (type) => {
-  const files = ReleaseFiles.open(import.meta.url)
+  const files = ReleaseFiles.open(import.meta.url, hostOf(24))
   expect(files.threadEntry('worker', `file:///a/b.${type}`).href).toBe(`file:///a/worker.${type}`)
 })
+
+const ARCHIVE = { url: expect.stringMatching(/release\.archive$/), fd: expect.any(Number) }
+
+test.for([
+  [24, ['--require', 'apm'], [['resolve', 'load']]],
+  [20, [], [[expect.stringMatching(/\/archive-hooks\.js$/), { data: ARCHIVE }]]],
+  [20, ['--require', 'apm'], []],
+] as const)(
+  'on Node.js %i with %j, hooks are registered at most once, and only after an upgrade',
+  async ([node, execArgv, calls]) => {
+    const host = hostOf(node, [...execArgv])
+    await using it = await setUp(host)
+    expect(await it.files.import('node:path')).toHaveProperty('sep')
+    expect(host.calls).toEqual([])
+
+    it.upgrade()
+    await it.files.import('node:path')
+    await it.files.import('node:path')
+
+    expect(host.calls).toEqual(calls)
+  },
+)

@@ -7,14 +7,25 @@
  */
 
 import { existsSync, openSync } from 'node:fs'
-import * as modules from 'node:module'
+import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
-import { requiresModules } from '../thread-options.ts'
+import { requiresModules, type ThreadOptions } from '../thread-options.ts'
 import * as hooks from './archive-hooks.ts'
 import { isReplaced, readArchived, type Archive } from './archive.ts'
 
+/** The parts of Node.js that decide how hooks are registered. */
+export interface Host {
+  readonly process: ThreadOptions
+  readonly modules: {
+    readonly register: (hooks: URL, options: { readonly data: Archive }) => void
+    /** Node.js 22.15 and later. */
+    readonly registerHooks?: (hooks: object) => void
+  }
+}
+
 export class ReleaseFiles {
   readonly #moduleUrl: string
+  readonly #host: Host
   readonly #archive: Archive | undefined
   readonly #require: (specifier: string) => unknown
   readonly #libraries = new Map<string, unknown>()
@@ -24,16 +35,17 @@ export class ReleaseFiles {
    * Opens the archive beside a module of the bundle, until the process exits. The source has no
    * archive, so all its files come from the disk.
    */
-  static open(moduleUrl: string): ReleaseFiles {
+  static open(moduleUrl: string, host: Host): ReleaseFiles {
     const url = new URL('release.archive', moduleUrl)
     const archive = existsSync(url) ? { url: url.href, fd: openSync(url, 'r') } : undefined
-    return new ReleaseFiles(moduleUrl, archive)
+    return new ReleaseFiles(moduleUrl, host, archive)
   }
 
-  private constructor(moduleUrl: string, archive: Archive | undefined) {
+  private constructor(moduleUrl: string, host: Host, archive: Archive | undefined) {
     this.#moduleUrl = moduleUrl
+    this.#host = host
     this.#archive = archive
-    this.#require = modules.createRequire(moduleUrl)
+    this.#require = createRequire(moduleUrl)
   }
 
   /**
@@ -80,15 +92,14 @@ export class ReleaseFiles {
   }
 
   #registerHooks(archive: Archive): void {
-    // Node.js 22.15 and later.
-    const { registerHooks } = modules as { registerHooks?: (hooks: object) => void }
-    if (registerHooks) {
+    const { modules } = this.#host
+    if (modules.registerHooks) {
       hooks.initialize(archive)
-      registerHooks({ resolve: hooks.resolve, load: hooks.load })
+      modules.registerHooks({ resolve: hooks.resolve, load: hooks.load })
       return
     }
     // The thread of the hooks would run these modules again. If one failed, the process would hang.
-    if (requiresModules(process)) return
+    if (requiresModules(this.#host.process)) return
     modules.register(this.threadEntry('archive-hooks', this.#moduleUrl), { data: archive })
   }
 
