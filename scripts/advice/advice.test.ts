@@ -34,6 +34,8 @@ const FOREIGN = new Set([
   '--require',
   '--no-expose-gc',
   '--max-old-space-size',
+  '--max-semi-space-size',
+  '--min-semi-space-size',
   '--no-concurrent-marking',
   '--no-separate-gc-phases',
   '--stress-incremental-marking',
