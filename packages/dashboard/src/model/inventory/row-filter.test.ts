@@ -36,14 +36,19 @@ test.each([
   expect([found.join(' '), meaningOf(filter)]).toEqual([hostnames, meaning])
 })
 
-test.each(['dead', 'web-1 dead', 'web-1 no agent', 'web-1 "no agent"', 'web-1 incomplete'])(
-  'the filter %j finds nothing if no machine has that state',
-  (typed) => {
-    const id = '7f3a90c2-51be-4db0-8000-00000000dead'
-    const rows = rowForEachMachine([resourceOf(id, { hostname: 'web-1' })])
-    expect(filterRows(rows, parseFilter(typed, rows))).toEqual([])
-  },
-)
+test.each([
+  'dead',
+  'web-1 dead',
+  'web-1 no agent',
+  'web-1 "no agent"',
+  'web-1 incomplete',
+  'web-1 online',
+  'web-1 offline',
+])('the filter %j finds nothing if no machine has that state', (typed) => {
+  const id = '7f3a90c2-51be-4db0-8000-00000000dead'
+  const rows = rowForEachMachine([resourceOf(id, { hostname: 'web-1' })])
+  expect(filterRows(rows, parseFilter(typed, rows))).toEqual([])
+})
 
 test.each(['"port":80', '订单'])(
   'the word %j finds a value with quotes or an escaped name',

@@ -153,6 +153,7 @@ test.each([
   ['172.17.0.3', false],
   ['172.17.0.1', SENT],
   ['10.88.0.10', SENT],
+  ['172.17.5.3', SENT],
 ])('for a machine at %s, a sender in that network gives %s', (machine, expected) => {
   expect(answerWithoutAgent(from('172.17.0.2', '172.17.0.2'), machine)).toBe(expected)
 })

@@ -2,6 +2,7 @@ import { inBrackets } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { agentsAt, BRIDGE, type Sent } from '../../testing/instances/agent-harness.ts'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
+import { isUsualContainerIp } from './address-evidence.ts'
 
 /** The machine `box`, whose agent lists a program on all of `addresses`. */
 interface Box {
@@ -142,4 +143,9 @@ test("a tool's persistent instance at a second address displaces the listener", 
   program({ ...at(FLOATING, 'orders.example.org', ELSEWHERE), persistence })
 
   expect(listen()).toBe('provisional')
+})
+
+test('the networks of Podman and of Compose are usual for containers, unlike that of libvirt', () => {
+  const ips = ['10.88.0.2', '172.18.0.2', '172.18.7.2', '192.168.122.10']
+  expect(ips.filter(isUsualContainerIp)).toEqual(['10.88.0.2', '172.18.0.2'])
 })

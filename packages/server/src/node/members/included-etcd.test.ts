@@ -25,7 +25,9 @@ test('a new member takes the included etcd only after those on the PATH', async 
 
 test('a member that has run another etcd is never given the included one', async () => {
   await using root = await temporaryFolder()
-  expect(setUp(root.path).startNode().placesFor(EXISTING, USUAL)).toEqual(USUAL)
+  const { startNode } = setUp(root.path)
+  await startNode().remember('/usr/bin/etcd')
+  expect(startNode().placesFor(EXISTING, USUAL)).toEqual(USUAL)
 })
 
 test('a node that has run the included etcd ignores the PATH, until it runs another etcd', async () => {

@@ -136,3 +136,8 @@ test('the log stays shared while a resource with few calls pauses between them',
   }
   expect(results).toEqual([true, true, true, true])
 })
+
+test('a name that the client could not encode is not compared', async () => {
+  const garbled = { resource: '/??', oneMinutePass: 1_200, passQps: 10 }
+  expect(await setUp([{ oneMinutePass: 120 }, garbled], 2).isShared()).toBe(false)
+})
