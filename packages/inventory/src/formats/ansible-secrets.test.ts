@@ -24,6 +24,8 @@ test.each([
   ['tokenizer', 'x', false],
   ['use_letsencrypt', 'x', false],
   ['use_oauth', 'x', false],
+  ['github_oauth', 'x', true],
+  ['mongoauth', 'x', true],
   ['consul_encrypt', 'x', true],
   ['redis_auth', 'x', true],
   ['grafana_api_keys', 'x', true],

@@ -10,7 +10,7 @@ export type Variables = Readonly<Record<string, unknown>>
 
 /** Matches a name whose words are separated by `_`. */
 const SECRET_NAME =
-  /pass(?:wd|word|phrase)|(?:^|_)(?:pwd|psk|secrets?|credentials?|(?:api|access|private)_?keys?)\d*(?:_|$)|(?:(?<!by)pass|pw|tokens?|webhooks?)\d*(?:_|$)|(?:(?<!pub|public_)key|(?<!o)auth|(?<!lets)encrypt|community)\d*$|^vault_/i
+  /pass(?:wd|word|phrase)|(?:^|_)(?:pwd|psk|secrets?|credentials?|(?:api|access|private)_?keys?)\d*(?:_|$)|(?:(?<!by)pass|pw|tokens?|webhooks?)\d*(?:_|$)|(?:(?<!pub|public_)key|(?<!(?:use|enable)_o)auth|(?<!lets)encrypt|community)\d*$|^vault_/i
 /** A vault value, a private key, or a URL, an assignment or a command with a password. */
 const SECRET_TEXT =
   /^\s*\$ANSIBLE_VAULT;|PRIVATE KEY-----|:\/\/[^\s/:@]*:[^\s/@]+@|(?:passw(?:or)?d|secret|token)=\S|sshpass\s/i
