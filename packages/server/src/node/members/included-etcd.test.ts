@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
@@ -49,4 +49,12 @@ test('a running node waits for a missing etcd, and an installation without one u
   rmSync(program)
   expect(running.placesFor(EXISTING, USUAL)).toEqual({ path: '', folders: [libexec] })
   expect(startNode().placesFor(EXISTING, USUAL)).toEqual(USUAL)
+})
+
+test('a link to the included etcd counts as the included etcd', async () => {
+  await using root = await temporaryFolder()
+  const { libexec, program, startNode } = setUp(realpathSync(root.path))
+  symlinkSync(program, join(root.path, 'link'))
+  await startNode().remember(join(root.path, 'link'))
+  expect(startNode().placesFor(EXISTING, USUAL)).toEqual({ path: '', folders: [libexec] })
 })

@@ -9,7 +9,7 @@
  */
 
 import { existsSync } from 'node:fs'
-import { rm, writeFile } from 'node:fs/promises'
+import { realpath, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 
 /** Where to look for the program `etcd`. */
@@ -52,7 +52,9 @@ export class IncludedEtcd {
 
   /** Records whether the program that the member is about to run is the included one. */
   async remember(program: string): Promise<void> {
-    if (program !== this.program) await rm(this.#marker, { force: true })
+    // `etcdBin` may name the included program through a link.
+    const real = await realpath(program).catch(() => program)
+    if (program !== this.program && real !== this.program) await rm(this.#marker, { force: true })
     else if (!existsSync(this.#marker)) await writeFile(this.#marker, '')
   }
 }
