@@ -34,12 +34,14 @@ test('only the two commands are on the PATH, and no folder with data or secrets 
   expect(paths.filter((path) => /^\/(var|etc\/rollcall)/.test(path))).toEqual([])
 })
 
-test("only the server's package has the node's unit, and each package excludes the other", () => {
+test("only the server's package has the node's unit, and each rpm excludes the other", () => {
   const agent = { ...SERVER, edition: COMMAND_EDITION }
   expect(pathsOf(SERVER)).toContain('/usr/lib/systemd/system/rollcall.service')
   expect(pathsOf(agent)).not.toContain('/usr/lib/systemd/system/rollcall.service')
-  expect(nfpmConfig(SERVER, '/scripts')).toMatchObject({ conflicts: ['rollcall'] })
-  expect(nfpmConfig(agent, '/scripts')).toMatchObject({ conflicts: ['rollcall-server'] })
+  expect(nfpmConfig(SERVER, '/scripts')).toHaveProperty('overrides.rpm.conflicts', ['rollcall'])
+  expect(nfpmConfig(agent, '/scripts')).toHaveProperty('overrides.rpm.conflicts', [
+    'rollcall-server',
+  ])
 })
 
 test.each(SCRIPTS)('%s is a valid script, which starts no unit', (name) => {

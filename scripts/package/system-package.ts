@@ -46,14 +46,17 @@ export function nfpmConfig(build: Build, scripts: string): object {
     section: 'net',
     maintainer: 'The Rollcall authors',
     license: 'Apache-2.0',
-    conflicts: [other],
     contents: contentsOf(build),
     scripts: Object.fromEntries(SCRIPTS.map((name) => [name, join(scripts, name)])),
     deb: { compression: 'zstd' },
     rpm: { compression: 'zstd', buildhost: 'localhost' },
     overrides: {
-      deb: { depends: [`libc6 (>= ${glibc})`, 'passwd'], replaces: [other] },
-      rpm: { depends: [`libc.so.6(GLIBC_${glibc})(64bit)`, '/bin/sh', '/usr/sbin/useradd'] },
+      // apt would resolve a conflict by removing a running node, so `preinstall.sh` refuses instead.
+      deb: { depends: [`libc6 (>= ${glibc})`, 'passwd'] },
+      rpm: {
+        conflicts: [other],
+        depends: [`libc.so.6(GLIBC_${glibc})(64bit)`, '/bin/sh', '/usr/sbin/useradd'],
+      },
     },
   }
 }

@@ -1,9 +1,9 @@
 # Creates the users and folders that are missing. It changes none that exist, and starts nothing.
 
 add_user() {
-  getent passwd "$1" > /dev/null && return
-  if getent group "$1" > /dev/null; then group="--gid=$1"; else group=--user-group; fi
-  useradd --system "$group" --home-dir "$2" --shell /usr/sbin/nologin "$1"
+  getent group "$1" > /dev/null || groupadd --system "$1"
+  getent passwd "$1" > /dev/null ||
+    useradd --system --gid "$1" --home-dir "$2" --shell /usr/sbin/nologin "$1"
 }
 
 add_folder() {
@@ -25,6 +25,11 @@ for unit in $UNITS; do
     echo "/etc/systemd/system/$unit.service hides the unit of this package. Unless you have changed that file, delete it, and run \"systemctl reenable $unit\"."
   fi
 done
+
+local_command=/usr/local/bin/rollcall
+if [ -e "$local_command" ] && [ ! "$local_command" -ef /usr/bin/rollcall ]; then
+  echo "$local_command hides the command of this package, also from the units. Delete it, or remove the installation to which it belongs."
+fi
 
 # systemd does not run in a container or a chroot.
 [ -d /run/systemd/system ] || exit 0

@@ -187,10 +187,28 @@ test('a removal stops the node, a purge keeps data and secrets, and the node ret
   expect(await site.admin('rollcall kv get color --server https://node3:7070')).toBe('green')
 })
 
-test("the server's package replaces that of an agent", async () => {
+test("the agent's package does not take the place of a node", async () => {
+  const node = site.on('node1')
+  const pid = await node.property('rollcall', 'MainPID')
+  await expect(node.run('apt-get install --yes /mnt/2/rollcall_*.deb')).rejects.toThrow(
+    'has the package rollcall-server, which includes the command and the agent',
+  )
+  expect(await node.property('rollcall', 'MainPID')).toBe(pid)
+  expect(await node.run('dpkg --audit; dpkg --verify rollcall-server; apt-get -qq check')).toBe('')
+})
+
+test("an agent's machine gets the server's package after a removal", async () => {
   const web = site.on('web1')
-  await web.run('apt install --yes /mnt/2/rollcall-server_*.deb')
-  await web.run('systemctl enable --now rollcall-agent')
+  const install = 'apt-get install --yes /mnt/2/rollcall-server_*.deb'
+  await expect(web.run(install)).rejects.toThrow('has the package rollcall. Remove it')
+  await web.run(`
+    apt-get remove --yes rollcall
+    useradd --system --no-user-group rollcall
+    ln -s /bin/false /usr/local/bin/rollcall`)
+
+  expect(await web.run(install)).toContain('/usr/local/bin/rollcall hides the command')
+
+  await web.run('rm /usr/local/bin/rollcall; systemctl enable --now rollcall-agent')
   await site.untilWorks('rollcall instances billing | grep 8082')
   expect(await web.run('dpkg --search /usr/bin/rollcall')).toMatch(/^rollcall-server:/)
 })
