@@ -40,6 +40,8 @@ const OPTIONS = [
 const LISTENING = channel('rollcall.listening')
 const LOADING = channel('rollcall.loading')
 const HEAP_GROWTH = '--heap-growing-percent=50'
+/** V8 applies the two implications of the first option only if that is on the command line. */
+const ONLY_BASELINE_WASM = '--liftoff-only --no-wasm-tier-up --no-wasm-dynamic-tiering'
 /** These commands run for long on every machine, or beside every program, and do little work. */
 const COMPANIONS = ['agent', 'register', 'lock', 'work']
 /** Whether the user has chosen a size for the young generation. */
@@ -58,7 +60,7 @@ const HAS_YOUNG_SIZE = /semi[-_]space/.test(
  */
 export function setClientOptions(command) {
   const isCompanion = COMPANIONS.includes(command)
-  if (IS_NODE_20 || isCompanion) setFlagsFromString('--liftoff-only')
+  if (IS_NODE_20 || isCompanion) setFlagsFromString(ONLY_BASELINE_WASM)
   if (isCompanion && !HAS_YOUNG_SIZE) setYoungGrowth(false)
 }
 
