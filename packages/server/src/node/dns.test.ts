@@ -38,7 +38,7 @@ test('a node with a token answers on loopback, says so, and closes the port at i
     dnsTtl: '9',
   }
   const { node, lines } = nodeWith(flags)
-  const resolver = new Resolver({ tries: 1 })
+  const resolver = new Resolver()
   const ask = () => resolver.resolve4('infra.discovery.service.consul', { ttl: true })
   {
     await using _running = start(node)

@@ -61,7 +61,7 @@ test('during the delay only the probes fail, until the node is hurried', async (
   const poll = ask('GET', `/registry/v1/services/web?after=${token}&wait=60s`)
   await register('b', '10.0.0.2')
   expect(await (await poll).text()).toContain('10.0.0.2')
-  const resolver = new Resolver({ tries: 1 })
+  const resolver = new Resolver()
   resolver.setServers([dns])
   expect(await resolver.resolve4('web.service.rollcall')).toHaveLength(2)
   const lease = await ask('POST', '/registry/v1/leases', { ttlMs: 9_000 })
