@@ -67,9 +67,8 @@ export function setClientOptions(command) {
 /** Sets the options of a registry node. It may replace the program of this process. */
 export function setNodeOptions() {
   const { execPath, execArgv, argv, env } = process
-  if (IS_NODE_20) startSmall()
-  else if (!HAS_YOUNG_SIZE) limitYoungGeneration()
-  if (IS_NODE_20) skipInterpreter()
+  if (!HAS_YOUNG_SIZE) limitYoungGeneration()
+  if (IS_NODE_20) chooseCompilers()
   limitCollections()
   LOADING.subscribe((heapBytes) => reserveHeap(Number(heapBytes)))
   if (OPTIONS.every((option) => execArgv.includes(option))) return
@@ -87,28 +86,23 @@ export function setNodeOptions() {
 }
 
 /**
- * Saves memory during startup. Startup code runs once, so it gains nothing from the optimizing
- * compiler. Most of its objects survive, so V8 would grow the young generation to its maximum of
- * 32 MiB and keep it. Optimization and growth are enabled again when the node listens: it has
- * loaded its code by then, but not its instances.
+ * Most objects of the startup survive, so V8 would grow the young generation to its maximum and keep
+ * it. It may grow when the node listens: it has loaded its code by then, but not its instances. In
+ * Node.js 20, the maximum is small enough to need no further limit.
  */
-function startSmall() {
-  setFlagsFromString('--semi-space-growth-factor=1 --no-turbofan')
-  LISTENING.subscribe(() => setFlagsFromString('--semi-space-growth-factor=2 --turbofan'))
-}
-
-/** As in `startSmall`, the young generation does not grow during startup. */
 function limitYoungGeneration() {
   setYoungGrowth(false)
-  LISTENING.subscribe(followOldGeneration)
+  LISTENING.subscribe(IS_NODE_20 ? () => setYoungGrowth(true) : followOldGeneration)
 }
 
 /**
- * After an outage, all clients reach a node whose code has never run. Compiling each function at its
- * first call serves them with less CPU time than interpreting it first.
+ * Startup code runs once, so the optimizing compiler would only cost memory until the node listens.
+ * After an outage, all clients then reach a node whose code has never run. Compiling each function
+ * at its first call serves them with less CPU time than interpreting it first.
  */
-function skipInterpreter() {
-  LISTENING.subscribe(() => setFlagsFromString('--always-sparkplug'))
+function chooseCompilers() {
+  setFlagsFromString('--no-turbofan')
+  LISTENING.subscribe(() => setFlagsFromString('--turbofan --always-sparkplug'))
 }
 
 /**
