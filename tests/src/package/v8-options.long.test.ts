@@ -54,3 +54,18 @@ test.for(['server', 'agent'])(
     expect((await youngSizes(command, '--max_semi_space_size=32')).withLittle).toBe(32)
   },
 )
+
+// Node.js 20 cannot be made to wait for its optimizing compiler.
+test.skipIf(process.versions.node.startsWith('20.')).for([
+  ['agent', 'baseline'],
+  ['register', 'baseline'],
+  ['resource', 'optimized'],
+] as const)('%s runs a hot function of WebAssembly as %s code', async ([command, code]) => {
+  // The optimizing compiler of JavaScript would inline the function, so that it never became hot.
+  const options = ['--allow-natives-syntax', '--wasm-sync-tier-up', '--no-opt']
+  await using child = new Child({
+    args: [...options, `${ROOT}tests/src/support/hot-wasm.mjs`, command],
+  })
+  await child.succeed()
+  expect(child.stdout).toEqual([code])
+})
