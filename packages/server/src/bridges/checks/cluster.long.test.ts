@@ -9,7 +9,7 @@ import { BreakableEngine } from '../../testing/catalog/breakable-engine.ts'
 import { createPersistent, scriptedTargets } from '../../testing/instances/persistent-harness.ts'
 import { keyOfId, testNodes, WALL_MS } from '../../testing/instances/replication-harness.ts'
 import { SimProcess } from '../../testing/simulation/sim-process.ts'
-import { createHandles } from '../../telemetry/metrics/handles.ts'
+import { createHandles } from '../../telemetry/metrics/all-metrics.ts'
 import { CallingNodes, type PersistentBody } from '../index.ts'
 
 const NAMES = ['n1', 'n2', 'n3']

@@ -17,7 +17,7 @@ import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceRow } from '../resources/resource-record.ts'
 import { hostnameOf } from './host-index.ts'
 import { areRulesAsSeen } from './host-guards.ts'
-import { startOf } from './pattern-start.ts'
+import { literalPrefixOf } from './literal-prefix.ts'
 
 /** The rights of a caller that may write only a part of the tree. */
 export interface HostRights {
@@ -92,11 +92,11 @@ export class HostClaims {
     const { tables, view, options } = this.#core
     const { hosts, namespaces, resources } = tables
     const compare = areRulesAsSeen(view.revision)
-    const { text } = startOf(match)
+    const { text } = literalPrefixOf(match)
     const start = hosts.fold(text)
     let isOwn = this.#mayTake(POOL_ID, text)
     for (const leaf of namespaces.matching()) {
-      const other = startOf(leaf.match ?? '')
+      const other = literalPrefixOf(leaf.match ?? '')
       const folded = hosts.fold(other.text)
       if (this.#mayTake(leaf.id, text)) isOwn ||= other.isWhole && text.startsWith(other.text)
       else if (start.startsWith(folded) || folded.startsWith(start)) throw foreignMatch(match)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { pause, seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
-import { createHandles } from '../../telemetry/metrics/handles.ts'
+import { createHandles } from '../../telemetry/metrics/all-metrics.ts'
 import { put } from '../../testing/engine-contract/storage.ts'
 import { openLmdbEngine } from './index.ts'
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { keyOfId, liveRecord } from '../../testing/instances/replication-harness.ts'
 import type { LiveRecord } from '../record/record.ts'
 import { encodeChange, encodeInstance } from './codec.ts'
-import { encodeLaterFacts } from './later-facts.ts'
+import { encodeLaterFacts } from './sidecar.ts'
 import { partitionsFor } from './partitions.ts'
 
 const PARTITIONS = partitionsFor(4, 1)

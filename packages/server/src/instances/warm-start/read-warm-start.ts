@@ -11,7 +11,7 @@ import type { KeptMemory } from '../loading/memory.ts'
 import { InstanceDecoder, NO_SNAPSHOT, type FileHeader } from './codec.ts'
 import { removeOthers, setAside, unlistedFile } from './files.ts'
 import { JournaledChanges, readJournal, type JournalSource } from './journaled.ts'
-import { addLaterFacts, decodeLaterFacts } from './later-facts.ts'
+import { addLaterFacts, decodeLaterFacts } from './sidecar.ts'
 import { DamagedFileError, readLines, readTable, type StoredTable } from './reader.ts'
 
 /** The folder of the files must exist. */

@@ -15,7 +15,7 @@ import type { StoredInstance } from '../record/record.ts'
 import { encodeChange, encodeInstance, type FileHeader } from './codec.ts'
 import { withFile, type DiskFile } from './disk.ts'
 import { syncFolder, unlistedFile, type WarmStartFiles } from './files.ts'
-import { encodeLaterFacts, needsSecondFile } from './later-facts.ts'
+import { encodeLaterFacts, needsSidecar } from './sidecar.ts'
 import { TableLines, type TableLinesOptions, type WrittenLines } from './table-lines.ts'
 
 export interface WriteJob {
@@ -47,7 +47,7 @@ export async function writeTable(
   if (job.hasUnlisted === true && !(await writeUnlisted(job, signal))) return undefined
   let hasMore = false
   const encode = (stored: StoredInstance) => {
-    hasMore ||= stored.record.content !== null && needsSecondFile(stored.record.content)
+    hasMore ||= stored.record.content !== null && needsSidecar(stored.record.content)
     return encodeInstance(stored)
   }
   // Write the later facts before the rename. The rename discards the old journal, which holds those

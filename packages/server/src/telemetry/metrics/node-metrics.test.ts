@@ -2,7 +2,7 @@ import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { register as globalRegistry } from 'prom-client'
 import { expect, test } from 'vitest'
-import { createHandles } from './handles.ts'
+import { createHandles } from './all-metrics.ts'
 import type { MetricDefinition } from './kinds.ts'
 import { createMetrics } from './node-metrics.ts'
 

@@ -7,7 +7,7 @@
 
 import * as prometheus from 'prom-client'
 import { monitorEventLoopDelay, type Histogram } from 'node:perf_hooks'
-import { createHandles } from './handles.ts'
+import { createHandles } from './all-metrics.ts'
 
 const SAMPLE_EVERY_MS = 10
 const NS_PER_SECOND = 1e9

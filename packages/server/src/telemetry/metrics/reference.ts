@@ -4,7 +4,7 @@
  * @module
  */
 
-import { createHandles } from './handles.ts'
+import { createHandles } from './all-metrics.ts'
 import type { MetricDefinition } from './kinds.ts'
 import { SERVICE_METRICS } from './services.ts'
 

@@ -16,7 +16,7 @@ import { selfRegistrationOf } from '../../bridges/consul/index.ts'
 import { Catalog, type CatalogNodes, type Resource } from '../../catalog/index.ts'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
-import { createHandles } from '../../telemetry/metrics/handles.ts'
+import { createHandles } from '../../telemetry/metrics/all-metrics.ts'
 import { BreakableEngine } from './breakable-engine.ts'
 import { SyntaxChecks } from '../../node/syntax/syntax-checks.ts'
 

@@ -22,7 +22,7 @@ import {
 } from '../../instances/index.ts'
 import { isLive, type InstanceRecord } from '../../instances/record/record.ts'
 import type { Metrics } from '../../telemetry/index.ts'
-import { createHandles } from '../../telemetry/metrics/handles.ts'
+import { createHandles } from '../../telemetry/metrics/all-metrics.ts'
 
 export interface PlaneSetUp {
   readonly limits?: Partial<PlaneLimits>

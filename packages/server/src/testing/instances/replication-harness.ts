@@ -19,7 +19,7 @@ import type { PeerTransport } from '../../instances/replication/peer-transport.t
 import { Replicator } from '../../instances/replication/replicator.ts'
 import { stampAt, type Origin, type Stamp } from '../../instances/record/stamp.ts'
 import type { ZoneSettings } from '../../instances/zones/zones.ts'
-import { createHandles } from '../../telemetry/metrics/handles.ts'
+import { createHandles } from '../../telemetry/metrics/all-metrics.ts'
 import { DEFAULT_FACTS } from './default-facts.ts'
 import { recordingLog } from '../observers/recording-log.ts'
 import { EventQueue } from '../simulation/event-queue.ts'

@@ -5,7 +5,7 @@
  */
 
 import type { Metrics } from '../../telemetry/index.ts'
-import { createHandles } from '../../telemetry/metrics/handles.ts'
+import { createHandles } from '../../telemetry/metrics/all-metrics.ts'
 
 /** Returns metrics in which each count of `metric` appends the value of its label to `counted`. */
 export function countingLabels<K extends 'peerRefusals' | 'peerMessagesSent'>(

@@ -10,7 +10,7 @@ import { effectiveStatus, isLive } from '../../../src/instances/record/record.ts
 import type { PeerMessage } from '../../../src/instances/replication/wire/messages.ts'
 import { isZoneMessage } from '../../../src/instances/zones/messages.ts'
 import type { Metrics } from '../../../src/telemetry/index.ts'
-import { createHandles } from '../../../src/telemetry/metrics/handles.ts'
+import { createHandles } from '../../../src/telemetry/metrics/all-metrics.ts'
 import type { EventQueue } from '../../../src/testing/simulation/event-queue.ts'
 import type { Links } from '../../../src/testing/simulation/links.ts'
 import { History, type Traffic } from './history.ts'

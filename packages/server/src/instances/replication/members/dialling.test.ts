@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { createHandles } from '../../../telemetry/metrics/handles.ts'
+import { createHandles } from '../../../telemetry/metrics/all-metrics.ts'
 import { setUpPlane } from '../../../testing/index.ts'
 import {
   keyOfId,

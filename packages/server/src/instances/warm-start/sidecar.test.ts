@@ -50,7 +50,7 @@ test.each([
   { protocol: 'native', principal: 'pay', address: 'fd00::5' },
   { protocol: 'bilibili', address: '10.0.0.5' },
   { protocol: 'sentinel' },
-] as const)('the registrant survives a restart without a second file: %j', async (registrant) => {
+] as const)('the registrant survives a restart without a sidecar: %j', async (registrant) => {
   const disk = setUp()
   const [node, next] = [disk.node(), disk.node()]
   const ref = { env: 'default', service: 'web', id: 'a' }
@@ -73,7 +73,7 @@ test('ignores facts for another version of the content', async () => {
   expect(next.entry()?.record.content).toMatchObject({ version: '2', unknownFacts: [] })
 })
 
-test('the journal keeps the facts until the second file has them', async () => {
+test('the journal keeps the facts until the sidecar has them', async () => {
   const { path, restart } = await setUpNewer()
   const node = await restart()
   node.register('c', 'web', { status: 'down', statusReason: 'no database' })
@@ -84,14 +84,14 @@ test('the journal keeps the facts until the second file has them', async () => {
   expect((await restart()).entry({ id: 'c' })?.record.content?.statusReason).toBe('no database')
 })
 
-test('removes the second file when no instance needs it', async () => {
+test('removes the sidecar when no instance needs it', async () => {
   const { node, names } = await setUpNewer()
   node.register('a', 'web', { version: '2' })
   await node.stop()
   expect(names()).toEqual(['instances.ndjson'])
 })
 
-test('a damaged second file only loses its facts', async () => {
+test('a damaged sidecar only loses its facts', async () => {
   const { path, restart } = await setUpNewer()
   const whole = readFileSync(path('instances-later-facts.ndjson'), 'utf8')
   writeFileSync(path('instances-later-facts.ndjson'), whole.replace('eu', 'us'))

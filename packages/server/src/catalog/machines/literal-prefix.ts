@@ -16,7 +16,7 @@ const PLAIN_GROUP = /\((?:\?:)?[\w|-]*\)/g
  */
 const MAY_OMIT = /^(?:[?*+{]|\(\?[^:]|\\Q)/
 
-export interface PatternStart {
+export interface LiteralPrefix {
   /** The literal prefix. Empty if the pattern is not of the form `^text…`. */
   readonly text: string
   /** Whether the pattern matches every hostname that starts with `text`. */
@@ -27,7 +27,7 @@ export interface PatternStart {
  * Returns the literal prefix of a valid pattern. The result may be shorter than the true prefix,
  * but never longer.
  */
-export function startOf(pattern: string): PatternStart {
+export function literalPrefixOf(pattern: string): LiteralPrefix {
   const [, literal = '', rest = ''] = START.exec(pattern) ?? []
   const text = literal.replaceAll('\\', '')
   if (text === '' || rest.replace(PLAIN_GROUP, '').includes('|'))

@@ -1,5 +1,5 @@
 /**
- * The second file of a warm start. `instances.ndjson` contains exactly the fields that the first
+ * The sidecar file of a warm start. `instances.ndjson` contains exactly the fields that the first
  * release accepts, so that a downgrade works. This file contains the facts that were added later.
  *
  * Each line includes the content version of its facts. Lines for other versions are ignored, so an
@@ -20,17 +20,17 @@ export interface LaterFacts {
 }
 
 /**
- * Whether content needs a line in the second file. Every instance has a registrant, so the first
+ * Whether content needs a line in the sidecar. Every instance has a registrant, so the main
  * file stores that fact too, and most instances need no second line.
  */
-export function needsSecondFile(content: Content): boolean {
+export function needsSidecar(content: Content): boolean {
   return hasLaterFacts(content, 'registrant')
 }
 
 /** Returns `[version, facts]`; undefined for an instance without such facts. */
 export function encodeLaterFacts(stored: StoredInstance): string | undefined {
   const { content } = stored.record
-  if (!content || !needsSecondFile(content)) return undefined
+  if (!content || !needsSidecar(content)) return undefined
   return JSON.stringify([versionOf(stored, content), laterFactsOf(content)])
 }
 
