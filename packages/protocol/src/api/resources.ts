@@ -269,7 +269,7 @@ A regular expression skips values that are too long for it. The maximum length i
   'GET /agent-rules': {
     id: 'listAgentRules',
     summary: 'The resources of the type agent-rule in the namespaces of a machine',
-    description: `These are the [rules for the agent](../use/agent.md#rules-for-a-fleet) of the machine \`hostname\`. If there are more than 256 rules, the request returns \`limit_exceeded\`. The caller needs \`read\` on all leaves of the machine, or \`write\` on the service \`infra.machine\`. Leaves that contain the machine but do not [decide for it](access.md#machines) are listed in \`guests\`.`,
+    description: `These are the [rules for the agent](../use/agent.md#rules-for-a-fleet) of the machine \`hostname\`. If there are more than 256 rules, the request returns \`limit_exceeded\`. The caller needs \`read\` on all leaves of the machine, or \`write\` on the service \`infra.machine\`. Leaves that contain the machine but are not its [primary leaves](access.md#machines) are listed in \`guests\`.`,
     needs: 'read namespaces',
     orIn: ['services'],
     query: {

@@ -145,7 +145,7 @@ export const AgentRuleList = Type.Object({
   }),
   guests: Optional.Array(Type.String(), {
     description:
-      'The leaves in `namespaces` that do not decide for the machine. Their rules come after all other rules, regardless of `order`.',
+      'The leaves in `namespaces` that list the machine, but are not its primary leaves. Their rules come after all other rules, regardless of `order`.',
   }),
   rules: Type.Array(Resource),
   token: Field.String('Send it as `after` to get 304 while nothing has changed.'),

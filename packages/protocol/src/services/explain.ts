@@ -78,6 +78,13 @@ export const SimilarName = Type.Object({
 })
 export type SimilarName = Static<typeof SimilarName>
 
+const OtherInstance = Type.Object({
+  service: Type.String(),
+  zone: Type.String(),
+  id: Type.String(),
+  status: InstanceStatus,
+})
+
 export const Explanation = Type.Object({
   verdict: Type.Enum([...VERDICTS]),
   sentence: Field.String('The verdict as a sentence, with what to do about it.'),
@@ -102,13 +109,12 @@ export const Explanation = Type.Object({
     Type.Object({ env: Type.String(), zone: Type.String(), id: Type.String() }),
   ),
   duplicates: Optional.Array(
-    Type.Object({
-      service: Type.String(),
-      zone: Type.String(),
-      id: Type.String(),
-      status: InstanceStatus,
-    }),
+    OtherInstance,
     'For a query with an id: up to 20 other instances that list the same program, since they have the same address and port. Their service may be another spelling of the name. A drain by id does not change them.',
+  ),
+  agentCopies: Optional.Array(
+    OtherInstance,
+    'For a query with an id: the instances that an agent lists for the same address and port, in services with other names. A drain by id does not change them.',
   ),
   similar: Optional.Array(SimilarName, {
     description:

@@ -33,3 +33,26 @@ test('a drain names another registration of the address, while that one gets tra
   })
   expect((await registry.run(['drain', 'orders', 'b'])).err).toEqual([])
 })
+
+test("a drain names the agent's instance of the port in another service, while that one is up", async () => {
+  await using registry = await openRegistry()
+  const register = (path: string, body: object) => registry.t.api(`PUT /services/${path}`, { body })
+  const ofAgent = { hostname: 'web-1', tags: ['agent'] }
+  const addresses = ['http://192.0.2.7:80']
+  const machine = { ...ofAgent, addresses: [], metadata: { addresses: '192.0.2.7' } }
+  await register('infra.machine/instances/web-1', machine)
+  await register('shop/instances/web-1:80', { ...ofAgent, addresses, metadata: { bind: '::' } })
+  await register('orders/instances/a', { addresses })
+
+  expect(await registry.run(['drain', 'orders', 'a'])).toMatchObject({
+    code: 0,
+    err: [expect.stringContaining('also lists this port as shop web-1:80 in default/z1')],
+  })
+  const { body } = await registry.t.api('GET /explain?service=orders&id=a')
+  expect(body).not.toHaveProperty('duplicates')
+  expect(body).toHaveProperty('agentCopies', [
+    { service: 'shop', zone: 'z1', id: 'web-1:80', status: 'up' },
+  ])
+  expect((await registry.run(['drain', 'shop', 'web-1:80'])).err).toEqual([])
+  expect((await registry.run(['drain', 'orders', 'a'])).err).toEqual([])
+})

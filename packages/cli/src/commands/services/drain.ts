@@ -130,6 +130,11 @@ async function warnOfDuplicates(
     const text = `The program still gets traffic as ${other.service} ${other.id} in ${env}/${other.zone}, which has the same address; drain that instance too.`
     warn(withShownNames(text))
   }
+  for (const copy of explanation?.agentCopies ?? []) {
+    if (copy.status !== 'up') continue
+    const text = `The agent also lists this port as ${copy.service} ${copy.id} in ${env}/${copy.zone}, which stays up; drain that instance too if clients use it.`
+    warn(withShownNames(text))
+  }
 }
 
 async function warnOfTradedId({ client, warn }: Call, instance: Instance): Promise<void> {
@@ -175,8 +180,9 @@ export async function warnIfLast(
 }
 
 const CANCEL_HELP = `
-A client that still runs registers its instance again at its next renewal. To keep traffic away
-from such an instance, use "rollcall drain". A persistent instance does not come back.`
+The SDK, "rollcall register" and the agent do not register a cancelled instance again until their
+program restarts. Clients of Eureka, Nacos, Consul and other protocols may register it again within
+seconds. To keep traffic away from a running program, use "rollcall drain".`
 
 export function addCancel(program: Command, context: CommandContext): void {
   const command = program

@@ -47,11 +47,12 @@ async function duplicateIdsOf(drained: readonly Instance[]): Promise<string[]> {
   const ids = new Set<string>()
   for (const instance of drained.slice(0, CHECKED_MAX)) {
     const { env, service, zone, id } = instance
-    const { duplicates = [] } = await api().explain({ env, service, zone, id })
-    for (const other of duplicates) {
-      if (other.status === 'up' && !keys.has(keyOfInstance({ ...instance, ...other })))
-        ids.add(originalName(other.id))
-    }
+    const { duplicates = [], agentCopies = [] } = await api().explain({ env, service, zone, id })
+    const staysUp = (other: (typeof duplicates)[number]): boolean =>
+      other.status === 'up' && !keys.has(keyOfInstance({ ...instance, ...other }))
+    for (const other of duplicates.filter(staysUp)) ids.add(originalName(other.id))
+    for (const copy of agentCopies.filter(staysUp))
+      ids.add(`${originalName(copy.id)} of ${originalName(copy.service)}`)
   }
   return [...ids]
 }

@@ -20,6 +20,7 @@ import type { ServiceKey } from '../record/instance-key.ts'
 import { effectiveStatus } from '../record/record.ts'
 import type { Entry } from '../table/entry.ts'
 import { isDefaultContainerIp, LOOPBACK_SOURCE, sourceOf } from './address-evidence.ts'
+import { agentCopiesOf } from './agent-copies.ts'
 import { isSentinelMachine, PORT_SERVICE, portRefOf } from './auxiliary-ports.ts'
 import { endpointsOf, isSameHostName, isSameLocalHost, type Endpoint } from './endpoints.ts'
 
@@ -28,6 +29,8 @@ export interface Duplicate {
   readonly zone: string
   readonly id: string
   readonly status: InstanceStatus
+  /** Set for an instance of an agent whose service has an unrelated name. */
+  readonly isAgentCopy?: true
 }
 
 export interface DuplicatesQuery extends ServiceKey {
@@ -42,7 +45,7 @@ const AUXILIARY = `is not listed by the agent, because it is Sentinel's command 
 
 /**
  * Returns the other visible instances at the site, address and port of an instance, in any spelling
- * of its service. Empty for a query without an id.
+ * of its service, and then the agent's instances in other services. Empty for a query without an id.
  */
 export function* duplicatesOf(core: PlaneCore, query: DuplicatesQuery): Steps<Duplicate[]> {
   const { env, among } = query
@@ -52,7 +55,8 @@ export function* duplicatesOf(core: PlaneCore, query: DuplicatesQuery): Steps<Du
   if (instance?.isShown() !== true) return []
   const isSameProgram = programTestOf(core, instance.record.content)
   const duplicates: Duplicate[] = []
-  for (const service of Array.from(core.table.names.byName.of(query.service))) {
+  const spellings = Array.from(core.table.names.byName.of(query.service))
+  for (const service of spellings) {
     if (service.env !== env || among?.({ env, service: service.name }) === false) continue
     for (const other of service.shown()) {
       const { zone, id, record, homeZone } = other
@@ -63,7 +67,13 @@ export function* duplicatesOf(core: PlaneCore, query: DuplicatesQuery): Steps<Du
       if (duplicates.length === DUPLICATES_MAX) return duplicates
     }
   }
-  return duplicates
+  for (const { service, zone, id, record } of yield* agentCopiesOf(core, instance)) {
+    if (spellings.some((one) => one === service)) continue
+    if (among?.({ env, service: service.name }) === false) continue
+    const status = effectiveStatus(record)
+    duplicates.push({ service: service.name, zone, id, status, isAgentCopy: true })
+  }
+  return duplicates.slice(0, DUPLICATES_MAX)
 }
 
 /** Returns a test of whether other facts have an endpoint in common with `facts`. */

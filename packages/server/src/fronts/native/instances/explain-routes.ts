@@ -23,8 +23,10 @@ export const explainRoutes: Routes = async (app, options) => {
       consumers.askingFor({ env, service }),
       operations.overdue.of({ ...query, env }),
     ])
-    const duplicates = await instances.duplicatesOf({ ...query, env })
-    const explained = instances.explain({ ...query, env, overdue: heartbeats, duplicates })
+    const others = await instances.duplicatesOf({ ...query, env })
+    const explained = instances.explain({ ...query, env, overdue: heartbeats, duplicates: others })
+    const duplicates = others.filter(({ isAgentCopy }) => !isAgentCopy)
+    const agentCopies = others.flatMap(({ isAgentCopy, ...copy }) => (isAgentCopy ? [copy] : []))
     const { verdict, sentence, instance, overdue, elsewhere, similar, history } = explained
     const asking = askedBy ? ` This service is looked up by ${consumersText(askedBy)}.` : ''
     const weightWarning =
@@ -40,6 +42,7 @@ export const explainRoutes: Routes = async (app, options) => {
       ...(overdue && { overdue }),
       elsewhere: [...elsewhere],
       ...(duplicates.length > 0 && { duplicates }),
+      ...(agentCopies.length > 0 && { agentCopies }),
       ...(similar.length > 0 && { similar: [...similar] }),
       history: history.map(({ atMs, event, detail }) => ({
         at: atMs,
