@@ -16,7 +16,7 @@ export interface Table {
 }
 
 const NATIVE: Table = {
-  head: ['', 'Rollcall', 'Node.js without any work'],
+  head: ['', 'Rollcall', "Node.js's own HTTP server, with a fixed answer"],
   rows: [
     besideNode('read a service', 'read a service, SDK', 'node:http'),
     besideNode('heartbeat', 'renew, SDK', 'node:http'),
