@@ -154,6 +154,7 @@ export {
   type ServiceRoll,
   type WarnedInstance,
 } from './cluster/overview.ts'
+export { RESTORE_REVERTS } from './cluster/restore-text.ts'
 export { restoreEffects, restoreWarnings, STALE_BACKUP } from './cluster/restore-text.ts'
 export { ElectionList, ElectionSummary, ElectionView, Leader } from './coordination/election.ts'
 export {

@@ -42,6 +42,10 @@ export function restoreEffects({ deleted, consulServices }: Effects): string[] {
   ]
 }
 
+/** Completes the preview of a whole restore, which counts only deletions. */
+export const RESTORE_REVERTS: string =
+  'Every value that has changed since the backup would also return to its old state.'
+
 export const STALE_BACKUP: string =
   'The backup is possibly stale: it was taken while the catalog had no majority, and may lack the last writes.'
 

@@ -138,6 +138,19 @@ test('prints the results of backup and restore as JSON', async () => {
   expect(JSON.parse(done.text)).toMatchObject({ generation: 2, count: 2, replacedWrites: 0 })
 })
 
+test('a dry run that finds nothing to delete says that edits are reverted', async () => {
+  await using s = await setUp()
+  await s.put('edited', 'old')
+  await s.registry.run(['backup', s.file])
+  await s.put('edited', 'new')
+
+  const preview = await restore(s.registry, s.file, '--dry-run')
+
+  expect(preview.out.at(-1)).toBe('The restore would delete nothing.')
+  expect(preview.err.join()).toContain('would also return to its old state')
+  expect((await restore(s.registry, s.file)).err.join()).not.toContain('old state')
+})
+
 test('a dry run checks the backup and changes nothing', async () => {
   await using s = await setUp()
   await s.registry.run(['backup', s.file])

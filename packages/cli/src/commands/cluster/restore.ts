@@ -11,6 +11,7 @@ import {
   invalidArgument,
   present,
   RegistryError,
+  RESTORE_REVERTS,
   restoreEffects,
   restoreWarnings,
   type RestoreStatus,
@@ -117,6 +118,7 @@ function printWhole(answer: Answer, { dryRun }: Flags, { io }: CommandContext): 
   io.out(dryRun ? checkedText(answer.count) : doneText(answer))
   for (const line of restoreEffects(answer)) io.out(line)
   if (answer.consulServices?.skipped) io.out('--consul-services adds those too.')
+  if (dryRun) io.err(RESTORE_REVERTS)
 }
 
 function printSubtree(

@@ -5,7 +5,7 @@
  */
 
 import { useState, type ReactNode } from 'react'
-import { restoreEffects, restoreWarnings, STALE_BACKUP } from '@rollcall/protocol'
+import { RESTORE_REVERTS, restoreEffects, restoreWarnings, STALE_BACKUP } from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { status } from '../../live/roll.ts'
@@ -99,7 +99,7 @@ async function askToRestore(file: File, consulServices: boolean): Promise<void> 
   ask(
     {
       label: 'Restore',
-      effect: `This replaces the whole catalog (${count(status.value?.keys ?? 0, 'key')} and all namespaces) with ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. You can undo this only by restoring another backup.`,
+      effect: `This replaces the whole catalog (${count(status.value?.keys ?? 0, 'key')} and all namespaces) with ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} ${RESTORE_REVERTS} All leaders, locks and workers begin again. You can undo this only by restoring another backup.`,
       warning: restoreWarnings(checked).join(' '),
       progress: <Restoring />,
       async run() {
