@@ -24,6 +24,7 @@ export async function openRegistry({
   nodes?: 1 | 3
   fronts?: NonNullable<AppSetUp['fronts']>
   access?: string
+  memoryOf?: NonNullable<AppSetUp['memoryOf']>
   sentinelHistory?: { store: string }
 } = {}): Promise<Registry> {
   const t = await setUpApp({ ...access, limits: { bodyMaxBytes: 1_024 * 1_024 } })

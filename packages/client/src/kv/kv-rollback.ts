@@ -50,6 +50,11 @@ export interface KvRolledBack {
   readonly deleted: boolean
   /** The revision of the new write. */
   readonly revision: number
+  /**
+   * Present if `to` was not given and the history lacks the key's last change. The key may then
+   * have had newer values than the one that was restored.
+   */
+  readonly mayHaveSkipped?: true
 }
 
 export async function rollBack(
@@ -75,7 +80,13 @@ export async function rollBack(
     flags === undefined
       ? (await kv.put(key, value, write)).modRevision
       : await putWithType(kv, { key, value, flags }, write)
-  return { key, to, deleted, revision }
+  const mayHaveSkipped = wanted === undefined && lacksLastChange(history)
+  return { key, to, deleted, revision, ...(mayHaveSkipped && { mayHaveSkipped }) }
+}
+
+/** A history always lists the current value, but with a time only if its write was recorded. */
+function lacksLastChange({ modRevision, versions: [newest] }: KvHistory): boolean {
+  return modRevision === 0 ? newest?.deleted === false : newest?.at === undefined
 }
 
 /**

@@ -165,6 +165,11 @@ function addRollback(kv: Command, context: CommandContext): void {
     const held = await ifAnswered(heldKey(call.client, key))
     const answer = await call.client.kv.rollback(key, present({ to, ifRevision }))
     if (held) call.warn(warningOf(held, answer.deleted ? 'delete' : 'put'))
+    if (answer.mayHaveSkipped) {
+      call.warn(
+        `The history did not record the last change of "${key}", as happens while a node's memory is full. Newer values than that of revision ${answer.to} may be missing, so check the restored value.`,
+      )
+    }
     const done = answer.deleted
       ? `Deleted ${key}, as revision ${answer.to} did.`
       : `Set ${key} to its value of revision ${answer.to}. It is now at revision ${answer.revision}.`

@@ -23,6 +23,12 @@ test('says what is refused, what fills the memory, and what to delete', () => {
   )
 })
 
+test('says that the history stops, if there is one', () => {
+  expect(describeMemory(NODE, ['data'], { ...EMPTY, historyBytes: 1 })).toMatch(
+    /more memory\. From 50 % on, the history of keys records no changes\.$/,
+  )
+})
+
 test('does not advise deleting if the node holds little', () => {
   const contents = { ...EMPTY, keys: 10, keyBytes: 9 * MIB, instances: 3 }
   expect(describeMemory({ ...NODE, level: 'high' }, [], contents)).toBe(

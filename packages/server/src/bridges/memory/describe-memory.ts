@@ -58,9 +58,11 @@ export function describeMemory(
     .filter(({ bytes }) => bytes >= NAMED_SHARE * limitBytes)
     .sort((left, right) => right.bytes - left.bytes)
   const [largest] = parts
-  return largest
-    ? `${state} It holds ${new Intl.ListFormat('en-GB').format(parts.map(({ text }) => text))}; ${largest.advice}, or give the nodes more memory.`
-    : `${state} It holds little data, so deleting data would not help; give the node more memory.`
+  const advice = largest
+    ? `It holds ${new Intl.ListFormat('en-GB').format(parts.map(({ text }) => text))}; ${largest.advice}, or give the nodes more memory.`
+    : 'It holds little data, so deleting data would not help; give the node more memory.'
+  const history = `From ${percentOf('data')} on, the history of keys records no changes.`
+  return [state, advice, ...(contents.historyBytes > 0 ? [history] : [])].join(' ')
 }
 
 function partsOf(contents: MemoryContents): Part[] {
