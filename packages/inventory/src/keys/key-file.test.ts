@@ -1,6 +1,6 @@
-import { bytesOf } from '@rollcall/protocol'
+import { bytesOf, RegistryError } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { commonFolder, parseKeyFile } from './key-file.ts'
+import { commonFolder, exportKeys, parseKeyFile } from './key-file.ts'
 
 const UNMOVED = { from: '', to: '' }
 
@@ -59,4 +59,37 @@ test.each([
 test('finds the deepest folder that keys have in common', () => {
   expect(commonFolder([{ key: 'app/prod/a' }, { key: 'app/production/a' }])).toBe('app/')
   expect(commonFolder([{ key: 'shop/a' }, { key: 'mail/a' }])).toBe('')
+})
+
+async function exportWarnings(query: Parameters<typeof exportKeys>[1], whoami: () => unknown) {
+  const kv = { list: () => Promise.resolve({ entries: [], next: null }) }
+  const client = { kv, whoami } as unknown as Parameters<typeof exportKeys>[0]
+  const warnings: string[] = []
+  await exportKeys(client, query, (sentence) => warnings.push(sentence))
+  return warnings
+}
+
+test.each([
+  [{}, ['all keys.']],
+  [{ prefix: 'a/' }, ['all of "a/".']],
+  [{ prefix: 'a/open/' }, []],
+  [{ prefix: 'a/', only: { keys: ['a/b'], folders: ['a/open/'] } }, []],
+  [{ prefix: '', only: { keys: [], folders: ['a/'] } }, ['all of "a/".']],
+])('an export of %j warns if the rights may hide keys', async (query, places) => {
+  const rules = [
+    { policy: 'team', area: 'keys', prefix: 'a/', may: 'read' },
+    { policy: 'team', area: 'keys', prefix: 'a/secret/', may: 'none' },
+  ]
+
+  expect(await exportWarnings(query, () => Promise.resolve({ rules }))).toEqual(
+    places.map(
+      (place) => `Your rights do not cover ${place} Keys that you may not read are omitted.`,
+    ),
+  )
+})
+
+test('an export succeeds if the node does not report the rights', async () => {
+  const missing = new RegistryError('route_not_found', 'No such route.')
+
+  expect(await exportWarnings({}, () => Promise.reject(missing))).toEqual([])
 })

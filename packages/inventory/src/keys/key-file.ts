@@ -14,6 +14,8 @@ import {
   invalidArgument,
   LIMITS,
   parseJsonText,
+  rightsOf,
+  unlessCode,
   withFlagsAsText,
 } from '@rollcall/protocol'
 import { readSettled } from '../read-settled.ts'
@@ -34,7 +36,7 @@ const FIELDS: readonly string[] = ['key', 'flags', 'value', 'namespace', 'partit
  * would make them permanent.
  */
 export async function exportKeys(
-  { kv }: Pick<RollcallClient, 'kv'>,
+  client: Pick<RollcallClient, 'kv' | 'whoami'>,
   { only, ...query }: KvListQuery & { readonly only?: KeySelection | undefined },
   warn: (sentence: string) => void,
 ): Promise<{ readonly parts: string[]; readonly count: number }> {
@@ -43,7 +45,7 @@ export async function exportKeys(
   const keys = await readSettled<ListedKey>(
     {
       read: async (page) => {
-        const { entries: all, next } = await kv.list({ ...query, ...page })
+        const { entries: all, next } = await client.kv.list({ ...query, ...page })
         const entries = all.filter(isSelected)
         for (const { key, lease } of entries) if (lease !== undefined) leased.add(key)
         return { items: entries.filter(({ lease }) => lease === undefined), next }
@@ -53,7 +55,20 @@ export async function exportKeys(
     warn,
   )
   for (const note of omitted([...leased], 'with a lease')) warn(note)
+  // A note must not fail the export, and a node of an earlier release has no such route.
+  const identity = await unlessCode('any', () => client.whoami())
+  const rights = identity && rightsOf(identity.rules)
+  for (const name of only?.folders ?? [query.prefix ?? '']) {
+    if (rights?.allows({ area: 'keys', may: 'read', name, below: 'all' }) === false)
+      warn(hiddenKeysNote(name))
+  }
   return { parts: keyFileParts(keys), count: keys.length }
+}
+
+/** Returns the sentence about a prefix that the caller may not read completely. */
+export function hiddenKeysNote(prefix: string): string {
+  const place = prefix === '' ? 'keys' : `of ${JSON.stringify(prefix)}`
+  return `Your rights do not cover all ${place}. Keys that you may not read are omitted.`
 }
 
 /** Returns a sentence about keys that were omitted; none if there are none. */

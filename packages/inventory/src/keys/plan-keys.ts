@@ -18,7 +18,14 @@ import {
   unlessCode,
   type Identity,
 } from '@rollcall/protocol'
-import { asFolder, commonFolder, keyFault, omitted, type FileKey } from './key-file.ts'
+import {
+  asFolder,
+  commonFolder,
+  hiddenKeysNote,
+  keyFault,
+  omitted,
+  type FileKey,
+} from './key-file.ts'
 import { pairOf, renamed, type KeyPair } from './key-pairs.ts'
 import { selecting, type KeySelection } from './key-selection.ts'
 import { keyWarnings } from './key-warnings.ts'
@@ -96,10 +103,7 @@ export async function planKeys(
     ...sides.notes,
     // An import needs no such note: it names its keys, and the node refuses keys that the caller
     // may not read.
-    ...(request.kind === 'import' ? [] : (hidden ?? [])).map(
-      (name) =>
-        `Your rights do not cover all of ${quoted(name)}. Keys that you may not read are omitted.`,
-    ),
+    ...(request.kind === 'import' ? [] : (hidden ?? [])).map(hiddenKeysNote),
     ...keyWarnings(writes.flatMap(({ wanted }) => wanted ?? [])),
     ...unservedNotes(writes, identity?.env),
     ...(writes.length > 0 ? await ruleNotes(client, request, sides) : []),
