@@ -5,7 +5,7 @@
  * @module
  */
 
-import { faultsText, invalidArgument, LIMITS, type Resource } from '@rollcall/protocol'
+import { countText, faultsText, invalidArgument, LIMITS, type Resource } from '@rollcall/protocol'
 import { folded } from '../formats/columns.ts'
 import { ANSIBLE_ADVICE } from '../formats/read-ansible.ts'
 import { batchesOf } from './batches.ts'
@@ -13,7 +13,13 @@ import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
 import { compare, namespaceOf } from './compare.ts'
 import { doubtsAbout } from './doubts.ts'
 import { planNamespaces } from './plan-namespaces.ts'
-import type { ImportClient, ImportPlan, ImportRequest, IncompleteRow } from './plan.ts'
+import type {
+  ImportClient,
+  ImportPlan,
+  ImportRequest,
+  IncompleteRow,
+  PlannedUpdate,
+} from './plan.ts'
 import { joinProblems } from './problems.ts'
 import { MACHINE, MAINTAINED, propertyOf } from './properties.ts'
 import { spellingNotes } from './spellings.ts'
@@ -84,6 +90,7 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
     ...doubtsAbout(type, rows.rows),
     ...(type === MACHINE ? spellingNotes(existing, rows, mayChange) : []),
     ...notesOn(incomplete),
+    ...removedValueNotes(updates),
     ...tree.notes,
   ]
   if (!hasRoute && refused.length >= PROBED_PROBLEMS_MAX) {
@@ -104,6 +111,17 @@ function notesOn(incomplete: readonly IncompleteRow[]): string[] {
   const subject = incomplete.length === 1 ? '1 resource is' : `${incomplete.length} resources are`
   return [
     `${subject} incomplete, and not sent to lodastack's services. Row ${first.row}: ${faultsText(first.faults)}.`,
+  ]
+}
+
+function removedValueNotes(updates: readonly PlannedUpdate[]): string[] {
+  const removed = updates.flatMap(({ row, changes }) =>
+    Object.entries(changes).flatMap(([name, { to }]) => (to === null ? [{ row, name }] : [])),
+  )
+  const [first] = removed
+  if (!first) return []
+  return [
+    `Empty cells or missing fields remove ${countText(removed.length, 'stored value')}, first ${JSON.stringify(first.name)} in row ${first.row}.`,
   ]
 }
 

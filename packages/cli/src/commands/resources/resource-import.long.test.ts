@@ -405,3 +405,15 @@ test.each([
 
   expect([code, await r.properties()]).toEqual([0, expected])
 })
+
+test('an update warns of the stored values that empty cells remove', async () => {
+  await using r = await withShop()
+  await r.put('machine --ns pool', 'hostname,rack,owner|a,r1,|b,r1,ann|c,r1,bob')
+  const update = (rows: string) => r.put('machine --update', `hostname,rack,owner|${rows}`)
+
+  expect(await update('a,r2,|b,r1,cy')).toMatchObject({ code: 0, err: [] })
+  expect(await update('a,r3,|b,,|c,r1,')).toMatchObject({
+    code: 0,
+    err: [expect.stringContaining('remove 3 stored values, first "rack" in row 3.')],
+  })
+})
