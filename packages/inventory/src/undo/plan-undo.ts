@@ -5,7 +5,13 @@
  * @module
  */
 
-import { present, type ResourceChange, type ResourceEdit } from '@rollcall/protocol'
+import {
+  present,
+  rightsOf,
+  type Identity,
+  type ResourceChange,
+  type ResourceEdit,
+} from '@rollcall/protocol'
 import { batchesOf } from '../import/batches.ts'
 import { checkBatches } from '../import/check.ts'
 import { groupBy } from '../import/match.ts'
@@ -30,13 +36,21 @@ export interface UndoPlan {
   readonly edits: readonly ResourceEdit[]
   readonly conflicts: readonly UndoConflict[]
   readonly batches: readonly UndoBatch[]
+  /** Warnings about the edits that the undo does not reverse. */
+  readonly notes: readonly string[]
 }
+
+type ListPlan = Omit<UndoPlan, 'change' | 'notes'>
 
 interface Planning extends List, ImportOptions {
   readonly client: UndoClient
   readonly change: string
   readonly primaryKey: string | undefined
 }
+
+const GAP_NOTE = 'The history lacks some edits of this change, so they stay.'
+const HIDDEN_NOTE =
+  'If this change also has edits in namespaces that you may not read, they stay. An operator can check that, and finish the undo.'
 
 /** Reads the change and the present resources, and writes nothing. Throws `resource_not_found`. */
 export async function planUndo(
@@ -46,7 +60,7 @@ export async function planUndo(
 ): Promise<UndoPlan> {
   const change = await readChange(client, id, options)
   const lists = groupBy(change.edits, ({ type, template }) => JSON.stringify([type, template]))
-  const plans: Omit<UndoPlan, 'change'>[] = []
+  const plans: ListPlan[] = []
   for (const edits of lists.values()) {
     const { type, template = false } = edits[0]
     const primaryKey = (await client.types.get(type))?.primaryKey ?? undefined
@@ -59,13 +73,23 @@ export async function planUndo(
     edits: plans.flatMap(({ edits }) => edits),
     conflicts: plans.flatMap(({ conflicts }) => conflicts),
     batches: plans.flatMap(({ batches }) => batches),
+    notes: [
+      ...(change.hasGap ? [GAP_NOTE] : []),
+      ...(mayHideEdits(change, await client.whoami()) ? [HIDDEN_NOTE] : []),
+    ],
   }
 }
 
-async function planList(
-  edits: readonly ResourceEdit[],
-  planning: Planning,
-): Promise<Omit<UndoPlan, 'change'>> {
+/**
+ * A node does not reveal whether a change has edits that the caller may not read. The caller's own
+ * change has none, since the right to write includes the right to read.
+ */
+function mayHideEdits(change: ResourceChange, { principal, subject, rules }: Identity): boolean {
+  if (change.principal === principal && change.subject === subject) return false
+  return !rightsOf(rules).allows({ area: 'namespaces', may: 'read', name: '', below: 'all' })
+}
+
+async function planList(edits: readonly ResourceEdit[], planning: Planning): Promise<ListPlan> {
   const { type, template, primaryKey } = planning
   const reversed = reverseEdits(edits, await readPresentRows(edits, planning))
   const conflicts = [...reversed.conflicts]

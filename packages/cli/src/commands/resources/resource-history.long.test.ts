@@ -193,6 +193,26 @@ test('a team sees and undoes its part of a change, and leaves the row in the poo
   expect((await run('pay', `resource purge ${text.slice(0, 12)}`)).err.join()).toContain('may not')
 })
 
+test.each([
+  ['ops', 'pay', [expect.stringContaining('namespaces that you may not read, they stay')]],
+  ['pay', 'pay', []],
+  ['pay', 'ops', []],
+])('if %s made a change, %s is warned only if edits may be hidden', async (author, undoer, err) => {
+  const access = accessText({
+    ops: [{ area: 'namespaces', may: 'write', prefix: '' }],
+    pay: [{ area: 'namespaces', may: 'write', prefix: 'pay' }],
+  })
+  await using r = await openRegistry({ access })
+  const run = (who: string, line: string) => r.run([...line.split(' '), '--token', who])
+  await run('ops', 'ns create pay')
+  await run(author, 'resource add note size=1 --ns pay')
+  const { text } = await run(undoer, 'resource history')
+
+  const undone = await run(undoer, `resource undo ${text.slice(0, 12)} --yes`)
+
+  expect(undone).toMatchObject({ code: 0, err })
+})
+
 test('follows a resource that has moved, and leaves another one with its id alone', async () => {
   await using r = await withShop()
   await r.put('note', 'id,ns,size|moved,db,1|twin,db,1|twin,web,2')

@@ -95,7 +95,7 @@ async function runUndo(call: Call<{ readonly yes?: true }>, id: string): Promise
   const { planUndo, applyUndo } = await import('@rollcall/inventory')
   const plan = await planUndo(call.client, id)
   const { edits, conflicts } = plan
-  if (plan.change.hasGap) call.warn('The history lacks some edits of this change, so they stay.')
+  for (const note of plan.notes) call.warn(note)
   const isDue = call.flags.yes === true && edits.length > 0
   const change = isDue ? await applyUndo(call.client, plan) : undefined
   call.print({ ...present({ change }), edits, conflicts }, () => undoLines(plan, change))

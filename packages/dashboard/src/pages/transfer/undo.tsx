@@ -47,7 +47,7 @@ export function UndoForm({ id }: { readonly id: string }): ReactNode {
       label="Undo"
       effect="This reverses the whole change, also for resources that this page does not show. Later edits stay."
       isDestructive={plan?.edits.some(({ action }) => action === 'delete')}
-      warning={plan?.change.hasGap ? 'The history lacks some edits, so they stay.' : undefined}
+      warning={plan?.notes.join(' ')}
       run={run}
       isStoppable
       progress={<Progress>{number(done)} written. Closing this dialog stops the undo.</Progress>}
