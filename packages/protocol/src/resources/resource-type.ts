@@ -16,7 +16,7 @@ export const TypeBody = closedObject({
   schema: Type.Optional(
     Type.Record(Type.String(), Type.Unknown(), {
       description:
-        'A JSON Schema (draft 2020-12) for the properties. Patterns are RE2 expressions, `format` is not checked, and references must stay within the schema. Keywords that are unknown or have no effect are rejected. Absent: all properties are valid.',
+        'A JSON Schema (draft 2020-12) for the properties. Patterns are RE2 expressions, `format` is not checked, and references must stay within the schema. Unknown keywords are rejected. `minimum` and the other keywords for numbers have no effect unless the schema asks for a number. Absent: all properties are valid.',
     }),
   ),
 })

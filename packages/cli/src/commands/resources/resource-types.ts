@@ -22,6 +22,7 @@ import type { CommandContext } from '../../context.ts'
 import { allOf } from '../../io/input-file.ts'
 import { tableLines } from '../../io/output.ts'
 import { propertiesText } from '../../options/properties.ts'
+import { schemaWarnings } from './schema-warnings.ts'
 
 interface DescribeFlags extends ClientFlags {
   readonly primaryKey?: string
@@ -79,6 +80,7 @@ export function addDescribe(resource: Command, context: CommandContext): void {
       return
     }
     const { created, described } = await types.put(type, description)
+    for (const warning of schemaWarnings(description.schema ?? {})) call.warn(warning)
     const done = `${created ? 'Described' : 'Changed'} ${type} at revision ${described.revision}.`
     call.print(described, done)
   })
