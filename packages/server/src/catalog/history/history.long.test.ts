@@ -2,6 +2,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { expect, test, vi } from 'vitest'
 import { gathered } from '../../testing/catalog/backup-files.ts'
 import { setUpCatalog, type CatalogHarness } from '../../testing/catalog/catalog-harness.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
 import { lastingContent } from '../backup/lasting-content.ts'
 import { writeBackup } from '../backup/write-backup.ts'
 import type { Catalog } from '../catalog.ts'
@@ -167,6 +168,28 @@ test.each([
   expect(kvHistory.retention().bytes).toBeLessThanOrEqual(HISTORY_LIMITS.bytes)
   expect(story(t.catalog, 'hr/leave')).toHaveLength(3)
   expect(sentinelRules.history(flow)).toHaveLength(3)
+})
+
+test('logs the versions that a full history deletes, but not those beyond a rule', async () => {
+  const { log, lines } = recordingLog()
+  await using t = await setUpCatalog({ hasPrincipals: true, log })
+  const { kv, kvHistory } = t.catalog
+  const warnings = () => lines.filter((line) => line.startsWith('warn'))
+  await kvHistory.keep('', 1)
+  for (const text of '1234') await kv.put('hr/leave', bytes(text), { principal: 'hr' })
+  await t.clock.advance(0)
+  expect(warnings()).toEqual([])
+
+  await kvHistory.keep('pay/', 100)
+  for (let at = 10; at < 76; at += 1)
+    await kv.put('pay/big', large(String(at)), { principal: 'pay' })
+  await t.clock.advance(0)
+
+  expect(warnings()).toEqual([
+    expect.stringMatching(
+      /history of keys is full.*"count":\d+,"key":"pay\/big","principal":"pay","maxBytes":67108864/,
+    ),
+  ])
 })
 
 test('the copies of values from before a rule count for the principal that replaces them', async () => {

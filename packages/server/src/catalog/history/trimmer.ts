@@ -1,6 +1,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { appendTo, batchesOf, inSlices, SharedRun, type Clock } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
+import { KV_PREFIX, parseHistoryKey, userKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HistoryTable } from './history-table.ts'
 import { changesOf, type StoredVersion } from './versions.ts'
@@ -43,25 +44,44 @@ export class Trimmer {
     this.#subjects = new Set()
     try {
       await this.#core.waitForView(this.#revision)
-      const surplus = await surplusOf(this.#core.tables.history, subjects, this.#core.options.clock)
+      const { tables, options } = this.#core
+      const { excess, evicted } = await surplusOf(tables.history, subjects, options.clock)
+      const surplus = [...excess, ...evicted].map(({ key }) => key)
       for (const keys of batchesOf(surplus, BATCH_LIMITS, (key) => Buffer.byteLength(key)))
         await this.#core.write(keys.map((key) => ({ kind: 'delete', key })))
+      this.#logEvicted(evicted)
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       for (const subject of subjects) this.#subjects.add(subject)
     }
   }
+
+  /** Names the first version, which belongs to the user with the most bytes. */
+  #logEvicted(evicted: readonly StoredVersion[]): void {
+    const [first] = evicted
+    if (!first) return
+    const subject = parseHistoryKey(first.key)?.subject
+    const key = subject?.startsWith(KV_PREFIX) ? userKey(subject) : undefined
+    this.#core.failureLog.warn(
+      { count: evicted.length, key, principal: first.principal, maxBytes: HISTORY_LIMITS.bytes },
+      'the history of keys is full; deleted old versions. Keep fewer with "rollcall kv retention set"',
+    )
+  }
 }
 
-/**
- * Returns the keys of the versions to delete: the excess versions of the given subjects, plus the
- * versions that must go because the history is full.
- */
+/** The versions to delete. */
+interface Surplus {
+  /** The versions of the given subjects that their retention rules no longer keep. */
+  readonly excess: Iterable<StoredVersion>
+  /** The versions that must go because the history is full. */
+  readonly evicted: readonly StoredVersion[]
+}
+
 async function surplusOf(
   table: HistoryTable,
   subjects: Iterable<string>,
   clock: Clock,
-): Promise<string[]> {
+): Promise<Surplus> {
   const surplus = new Set<StoredVersion>()
   for (const subject of subjects) {
     const records = table.of(subject)
@@ -71,17 +91,15 @@ async function surplusOf(
   }
   let { bytes } = table
   for (const { cost } of surplus) bytes -= cost
-  if (bytes > HISTORY_LIMITS.bytes) {
-    const payers = new Payers()
-    await inSlices(clock, table.subjects(), (subject) => {
-      payers.add(
-        subject,
-        table.of(subject).filter((record) => !surplus.has(record)),
-      )
-    })
-    for (const record of payers.beyond(HISTORY_LIMITS.bytes * TRIMMED_SHARE)) surplus.add(record)
-  }
-  return Array.from(surplus, ({ key }) => key)
+  if (bytes <= HISTORY_LIMITS.bytes) return { excess: surplus, evicted: [] }
+  const payers = new Payers()
+  await inSlices(clock, table.subjects(), (subject) => {
+    payers.add(
+      subject,
+      table.of(subject).filter((record) => !surplus.has(record)),
+    )
+  })
+  return { excess: surplus, evicted: payers.beyond(HISTORY_LIMITS.bytes * TRIMMED_SHARE) }
 }
 
 /**
