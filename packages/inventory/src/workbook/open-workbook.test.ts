@@ -102,6 +102,23 @@ test('reads the only sheet with a known column, and names the others', async () 
   expect(notes).toEqual([expect.stringContaining('"R&D" was read, and not "Machines"')])
 })
 
+test('reads hidden rows, and warns of those that have values', async () => {
+  const hiding = '<row r="2" hidden="1"/><row r="3"$1<row r="6" hidden="1"'
+  const bytes = edited(SHEET, /<row r="3"(.*)<row r="6"/, hiding)
+  const { rows, notes } = await read(bytes, { sheet: 'Machines' })
+
+  expect(rows).toHaveLength(3)
+  expect(notes).toContainEqual(expect.stringContaining('hides 1 row, first row 6.'))
+})
+
+test('warns of a number that is shown with leading zeros', async () => {
+  const bytes = edited('xl/styles.xml', 'formatCode="yyyy-mm-dd"', 'formatCode="000000"')
+  const { rows, notes } = await read(bytes, { sheet: 'Machines' })
+
+  expect(rows[0]?.properties['bought']).toBe('45323')
+  expect(notes).toContainEqual(expect.stringContaining('1 number with leading zeros, first in E5.'))
+})
+
 test('warns that a cell which is merged across columns fills only the first', async () => {
   const { notes } = await read(edited(SHEET, 'D5:D6', 'B5:C5'), { sheet: 'Machines' })
 

@@ -14,7 +14,7 @@ import { countText, invalidArgument } from '@rollcall/protocol'
 import { demandAtMost, filesIn } from '../zip.ts'
 import { adapted, withoutPlaceholders } from './adapted-xml.ts'
 import { dateText } from './date-text.ts'
-import { markupOf, sheetEntries, type SheetMarkup } from './sheet-markup.ts'
+import { markupOf, paddedCells, sheetEntries, type SheetMarkup } from './sheet-markup.ts'
 import type { Sheet, Workbook } from './workbook.ts'
 
 const UNPACKED_MAX_BYTES = 128 * 1_024 * 1_024
@@ -45,7 +45,8 @@ export async function openWorkbook(bytes: Uint8Array, name: string): Promise<Wor
   const entries = sheetEntries(workbook, relations).map(({ path, ...entry }) => {
     const sheet = withoutPlaceholders(parts.get(path) ?? '', workbook)
     if (parts.has(path)) parts.set(path, sheet)
-    return { ...entry, ...markupOf(sheet) }
+    const padded = paddedCells(sheet, parts.get('xl/styles.xml') ?? '')
+    return { ...entry, ...markupOf(sheet), padded }
   })
   checkSizes(entries, name)
   const encoder = new TextEncoder()
@@ -110,13 +111,21 @@ function isLong(value: unknown): boolean {
   return isNumber(value) && Math.abs(Number(value.digits)) >= 10 ** DIGITS_KEPT
 }
 
-function notesOn(data: readonly (readonly unknown[])[], { uncalculated }: SheetMarkup): string[] {
+function notesOn(
+  data: readonly (readonly unknown[])[],
+  { uncalculated, hiddenRows, padded }: SheetMarkup & { readonly padded: readonly string[] },
+): string[] {
+  const hidden = hiddenRows.filter((row) => data[row - 1]?.some((value) => textOf(value) !== ''))
   const long = data.flatMap((row, at) => (row.some(isLong) ? [at + 1] : []))
   const notes = [
     long.length > 0 &&
       `A number of more than ${DIGITS_KEPT} digits is in ${countText(long.length, 'row')}, first in row ${long[0]}. A spreadsheet rounds such numbers; format the column as text, and enter them again.`,
     uncalculated.length > 0 &&
       `The workbook has no result for ${countText(uncalculated.length, 'formula')}, first in ${uncalculated[0]}, so such cells are read as empty. Open and save it in a spreadsheet program.`,
+    hidden.length > 0 &&
+      `The sheet hides ${countText(hidden.length, 'row')}, first row ${hidden[0]}. Hidden and filtered rows are read too; to omit them, copy the visible rows into a new sheet.`,
+    padded.length > 0 &&
+      `The sheet shows ${countText(padded.length, 'number')} with leading zeros, first in ${padded[0]}. The zeros are not read; to keep them, format the column as text, and enter the values again.`,
   ]
   return notes.filter((note) => typeof note === 'string')
 }

@@ -1,6 +1,7 @@
 /**
- * Finds what `read-excel-file` does not report in the XML of a workbook: hidden sheets, merged
- * cells, formulas without a result, and the size of a sheet before it is read.
+ * Finds what `read-excel-file` does not report in the XML of a workbook: hidden sheets and rows,
+ * merged cells, formulas without a result, numbers that are shown with leading zeros, and the size
+ * of a sheet before it is read.
  *
  * @module
  */
@@ -23,10 +24,13 @@ export interface SheetMarkup {
   readonly cellCount: number
   /** The addresses of the formulas whose result is not stored, such as `B2`. */
   readonly uncalculated: readonly string[]
+  /** The numbers of the rows that are hidden, for example by a filter. */
+  readonly hiddenRows: readonly number[]
 }
 
 const CELL_WITH_CONTENT = /<(?:\w+:)?c\s([^<>]*[^<>/])>/g
 const FORMULA_WITHOUT_RESULT = /<c\s([^<>]*)><f\b[^<>]*>(?:[^<]*<\/f>)?(?:<v\s*\/>|<v><\/v>)?<\/c>/g
+const CELL_WITH_INTEGER = /<c\s([^<>]*)>(?:<f\b[^<>]*>(?:[^<]*<\/f>)?)?<v>(\d+)<\/v>/g
 
 /** Lists the sheets in the order of the workbook. */
 export function sheetEntries(workbook: string, relations: string): SheetEntry[] {
@@ -47,7 +51,10 @@ export function markupOf(sheet: string): SheetMarkup {
     height = Math.max(height, row + 1)
     width = Math.max(width, column + 1)
   }
-  const rowNumbers = tagsOf(sheet, 'row').map((tag) => Number(valueOf(tag, 'r')) || 0)
+  const rows = tagsOf(sheet, 'row')
+  const numberOf = (tag: string): number => Number(valueOf(tag, 'r')) || 0
+  const rowNumbers = rows.map(numberOf)
+  const hiddenRows = rows.filter((tag) => /\bhidden=["'](?:1|true)/.test(tag)).map(numberOf)
   const merges = tagsOf(sheet, 'mergeCell').map((tag): CellRange => {
     const [from = '', to = from] = valueOf(tag, 'ref').split(':')
     const [[top, left], [bottom, right]] = [indexesOf(from), indexesOf(to)]
@@ -58,7 +65,27 @@ export function markupOf(sheet: string): SheetMarkup {
     .filter((tag) => valueOf(tag, 't') !== 'str')
     .map((tag) => valueOf(tag, 'r'))
   const lastRow = rowNumbers.reduce((last, number) => Math.max(last, number), height)
-  return { merges, lastRow, cellCount: height * width, uncalculated }
+  return { merges, lastRow, cellCount: height * width, uncalculated, hiddenRows }
+}
+
+/** Returns the addresses of the numbers to which a format such as `000` adds leading zeros. */
+export function paddedCells(sheet: string, styles: string): string[] {
+  const codes = new Map(
+    tagsOf(styles, 'numFmt').map((tag) => [valueOf(tag, 'numFmtId'), valueOf(tag, 'formatCode')]),
+  )
+  const [, cellStyles = ''] = styles.split(/<\/?(?:\w+:)?cellXfs\b/)
+  const widths = tagsOf(cellStyles, 'xf').map((tag) => {
+    const code = codes.get(valueOf(tag, 'numFmtId')) ?? ''
+    return /^0+$/.test(code) ? code.length : 0
+  })
+  if (widths.every((width) => width === 0)) return []
+  const addresses: string[] = []
+  for (const [, tag = '', digits = ''] of sheet.matchAll(CELL_WITH_INTEGER)) {
+    const isNumber = ['', 'n'].includes(valueOf(tag, 't'))
+    const width = widths[Number(valueOf(tag, 's'))] ?? 0
+    if (isNumber && digits.length < width) addresses.push(valueOf(tag, 'r'))
+  }
+  return addresses
 }
 
 /** Returns the attributes of each element with this name, as text. */
