@@ -11,6 +11,8 @@ import type { Clock } from '@rollcall/runtime'
 interface Facts {
   /** A DNS answer had only some of the records of a name. */
   readonly cut: { readonly name: string; readonly records: number }
+  /** A DNS answer had the IP addresses of some instances, and omitted those with a host name. */
+  readonly mixed: { readonly name: string }
   /**
    * A lodastack service did not receive a resource of the type `alarm` or `collect`, because the
    * resource is incomplete.
@@ -59,6 +61,7 @@ export class Shortfalls {
   /** The cases of each kind, ordered by their last occurrence. */
   readonly #cases: { readonly [Kind in ShortfallKind]: Map<string, Case<Kind>> } = {
     cut: new Map(),
+    mixed: new Map(),
     incomplete: new Map(),
     refused: new Map(),
   }

@@ -127,6 +127,10 @@ export class Authority {
       return replyOf(this.#hostNames.withGlue(this.#cut(srv, labels, operations), operations))
     }
     const addressType = ADDRESS_TYPES.get(type)
+    if (addressType && found.omitsHostNames) {
+      const name = labels.join('.')
+      operations.shortfalls.note('mixed', name, { name })
+    }
     if (!cname)
       return replyOf(
         type === TYPES.any ? (found.a ?? found.aaaa) : addressType && found[addressType],

@@ -76,6 +76,8 @@ export interface RecordSet {
   readonly srv?: Tiers | undefined
   /** Whether an SRV record has a `hostName`. */
   readonly hasHostNames?: boolean | undefined
+  /** Whether the address records omit one of the nearest instances, which has only host names. */
+  readonly omitsHostNames?: boolean | undefined
 }
 
 /** A name without records, such as one that only has names below it. */

@@ -154,7 +154,12 @@ function* recordsOf(members: readonly Member[], selection: Selection): Steps<Rec
   const byPriority = offer.length === 1 ? [tiers.flat()] : tiers
   const srv = tiersOf(yield* srvRecords(byPriority, { domain: selection.domain, hosts }))
   const hasHostNames = srv?.some((tier) => tier.some(({ hostName }) => hostName !== undefined))
-  return { a, aaaa, cname, srv, hasHostNames }
+  const omitsHostNames = !cname && tiers[0]?.some(hasOnlyHostNames)
+  return { a, aaaa, cname, srv, hasHostNames, omitsHostNames }
+}
+
+function hasOnlyHostNames({ endpoints }: Member): boolean {
+  return endpoints.every(({ host }) => host.type === 'cname')
 }
 
 /** The record of each host that is already in a list. */

@@ -40,6 +40,36 @@ test('finds a principal that has nearly used its share', async () => {
   })
 })
 
+test.for(['A', 'AAAA'] as const)(
+  'finds a name whose %s records omit an instance with a host name',
+  async (type) => {
+    await using dns = await setUpDns()
+    for (const id of ['10.0.0.1', 'db.example.org'])
+      dns.app.register({ service: 'db', id }, { addresses: [`tcp://${id}:5432`] })
+    for (const other of ['SRV', 'TXT'] as const) dns.look('db.service.rollcall', other)
+    expect(await find(dns.app)).toEqual({})
+    expect(dns.look('DB.service.rollcall', type)).toBe(type === 'A' ? '10.0.0.1' : 'NODATA')
+    expect(await find(dns.app)).toEqual({
+      dns: [expect.stringContaining('"db.service.rollcall" omit the instances with a host name')],
+    })
+  },
+)
+
+test('finds no host name that is answered, unusable, distant or beside an IP address', async () => {
+  await using dns = await setUpDns()
+  const [named, numbered] = ['tcp://ns.rollcall:1', 'tcp://10.0.0.1:1']
+  dns.app.register({ service: 'named' }, { addresses: [named] })
+  for (const service of ['down', 'far', 'both'])
+    dns.app.register({ service, id: 'a' }, { addresses: [numbered] })
+  dns.app.register({ service: 'down', id: 'b' }, { addresses: [named], status: 'down' })
+  dns.app.register({ service: 'far', id: 'b', zone: 'z2' }, { addresses: [named] })
+  dns.app.register({ service: 'both', id: 'b' }, { addresses: [named, numbered] })
+  expect(dns.look('named.service.rollcall')).toBe('10.9.9.9')
+  for (const service of ['down', 'far', 'both'])
+    expect(dns.look(`${service}.service.rollcall`)).toBe('10.0.0.1')
+  expect(await find(dns.app)).toEqual({})
+})
+
 test('finds the names whose DNS answers are cut, and counts those that it does not name', async () => {
   await using dns = await setUpDns({ answersMax: 2 })
   const add = (service: string, count: number) => {

@@ -38,7 +38,7 @@ export async function findInPrograms(parts: ProgramParts): Promise<Findings> {
     ['refusals', refusalRisks(parts)],
     ['aliases', await aliasRisks(parts)],
     ['shares', shareRisks(parts)],
-    ['dns', dnsRisks(parts)],
+    ['dns', [...hostNameRisks(parts), ...cutAnswerRisks(parts)]],
     ['consul', await consulRisks(parts)],
     ['lodastack', lodastackRisks(parts)],
     ['mirrors', mirrorRisks(ownMirrors(parts), parts.clock.wallMs())],
@@ -88,7 +88,16 @@ function shareRisks({ limits }: ProgramParts): string[] {
     )
 }
 
-function dnsRisks({ shortfalls }: ProgramParts): string[] {
+function hostNameRisks({ shortfalls }: ProgramParts): string[] {
+  return shortfalls
+    .of('mixed')
+    .map(
+      ({ name }) =>
+        `The A and AAAA records of ${JSON.stringify(name)} omit the instances with a host name, since another instance has an IP address; register all with IP addresses or all with host names, or let the clients ask for SRV records.`,
+    )
+}
+
+function cutAnswerRisks({ shortfalls }: ProgramParts): string[] {
   return shortfalls
     .of('cut')
     .map(
