@@ -50,6 +50,8 @@ export const UNIQUE_IDS = `Give each instance its own id; in Spring, set spring.
 const AGENTS_MAX = 8
 /** For this long after its registration, a replica that has never been up may still be starting. */
 const STARTING_MS = 60_000
+/** Replicas start within this time of each other. A restart or a redeployment usually comes later. */
+const TOGETHER_MS = 60_000
 
 /**
  * Returns the registrations with this id that came from the caller's agent. If there are none,
@@ -150,6 +152,11 @@ export function isService({ registration }: IndexedRegistration): boolean {
   return !isNode(registration)
 }
 
+export function isSamePlace(left: Registration, right: Registration): boolean {
+  const isSameAgent = agentIn(left) === agentIn(right)
+  return isSameAgent && (left.via === 'catalog' || addressIn(left) === addressIn(right))
+}
+
 /** Whether a registration that would be replaced may be another replica behind the same proxy or NAT. */
 export function mayBeReplica(
   { key, instance, registration }: IndexedRegistration,
@@ -161,6 +168,22 @@ export function mayBeReplica(
   if (addressIn(registration) === addressIn(arrival.registration)) return false
   const { status, upSinceMs, registeredAtMs } = instance.record.content
   return status !== 'down' || (upSinceMs === 0 && arrival.nowMs - registeredAtMs < STARTING_MS)
+}
+
+/**
+ * Whether a replaced registration is probably another replica, and not an earlier run of the same
+ * program: it is recent, is not down, and differs in its agent or its address.
+ */
+export function hasStartedBeside(
+  { key, instance, registration: old }: IndexedRegistration,
+  { service, registration, nowMs }: Arrival,
+): boolean {
+  if (old.via === 'catalog' || registration.via === 'catalog') return false
+  if (key.service !== service || isSamePlace(old, registration)) return false
+  // A caller that registers its own address is behind neither a virtual address nor a NAT.
+  if ([old, registration].some((one) => agentIn(one) === hostIn(one))) return false
+  const { status, registeredAtMs } = instance.record.content
+  return status !== 'down' && nowMs - registeredAtMs < TOGETHER_MS
 }
 
 /**

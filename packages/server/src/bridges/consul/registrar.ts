@@ -20,6 +20,7 @@ import {
 } from './definition.ts'
 import {
   isOfAgent,
+  isSamePlace,
   isService,
   mayBeReplica,
   replacedBy,
@@ -37,15 +38,7 @@ import {
   type MaintenanceKey,
 } from './maintenance.ts'
 import type { IndexedRegistration } from './registration-index.ts'
-import {
-  addressIn,
-  agentIn,
-  foreignOf,
-  isNode,
-  NODE_ID,
-  type Agent,
-  type Registration,
-} from './registration.ts'
+import { foreignOf, isNode, NODE_ID, type Agent, type Registration } from './registration.ts'
 import { Resolver, type AskedRegistrations } from './resolver.ts'
 import type { CallerOperations, ServiceRights } from './service-rights.ts'
 
@@ -250,6 +243,7 @@ export class Registrar {
       instances.set(key, endMaintenance(NODE_MAINTENANCE_KEY, same.instance))
     }
     await this.#store(key, stored)
+    for (const old of replaced) this.#shared.siblings.noteReplaced(old, arrival)
     for (const [kind, reason] of inherited) instances.set(key, beginMaintenance(kind, reason))
     await Promise.all(replaced.filter((old) => old !== same).map((old) => this.#cancel(old)))
     await this.#updateSharers(registration)
@@ -384,11 +378,6 @@ export class Registrar {
 
 function keptOf(checks: readonly WantedCheck[]): NonNullable<Registration['checks']> {
   return checks.map(({ kept }) => kept)
-}
-
-function isSamePlace(left: Registration, right: Registration): boolean {
-  const isSameAgent = agentIn(left) === agentIn(right)
-  return isSameAgent && (left.via === 'catalog' || addressIn(left) === addressIn(right))
 }
 
 function isSameNode(left: Registration, right: Registration): boolean {

@@ -124,3 +124,80 @@ test("a caller with another principal is an operator, also on a replica's machin
   await operator.deregister('c')
   expect(t.stored()).toEqual([])
 })
+
+const VIRTUAL = '10.7.0.1'
+const UNCHECKED = { Check: null }
+
+async function setUpSharing() {
+  const { log, lines } = recordingLog()
+  const t = await setUpConsulAgent({ log })
+  return Object.assign(t, {
+    async register(from: string, address: string, more: object = { Check }) {
+      expect((await t.from(from).register(spring(address, more))).status).toBe(200)
+    },
+    warnings: () => lines.filter((line) => line.includes('seem to share an id')),
+  })
+}
+
+test('warns once of replicas that start together with one id and a virtual address', async () => {
+  await using t = await setUpSharing()
+  await t.register(HOSTS.a, VIRTUAL)
+  await t.pass(59_000)
+  await t.register(HOSTS.b, VIRTUAL)
+  expect(t.stored()).toHaveLength(1)
+  expect(t.warnings()).toEqual([
+    expect.stringMatching(
+      /^warn.*"orders","id":"orders-8080".*0.7.0.1.. from 10.1.0.2 has replaced .* from 10.1.0.1\..*own id/,
+    ),
+  ])
+  for (const from of [HOSTS.a, HOSTS.b]) await t.register(from, VIRTUAL)
+  expect(t.warnings().filter((line) => line.includes('10.1.0.2 has replaced'))).toHaveLength(1)
+})
+
+test.for([
+  ['10.4.0.1', {}],
+  ['a proxy', { via: '1.1 proxy' }],
+] as const)('warns of replicas without checks that replace each other from %s', async (row) => {
+  await using t = await setUpSharing()
+  const [from, headers] = row
+  for (const host of [HOSTS.a, HOSTS.b])
+    await t.from('10.4.0.1', headers).register(spring(host, UNCHECKED))
+  expect(t.stored()).toEqual([`orders-8080:${HOSTS.b} up`])
+  expect(t.warnings()).toEqual([expect.stringContaining(`from ${from} has replaced`)])
+})
+
+test('does not warn of a restart, or of a successor to an old, failed or removed instance', async () => {
+  await using t = await setUpSharing()
+  await t.register(HOSTS.a, VIRTUAL)
+  await t.register(HOSTS.a, VIRTUAL)
+  await t.pass(60_000)
+  await t.register(HOSTS.b, VIRTUAL)
+  await t.from(HOSTS.b).deregister()
+  await t.register(HOSTS.c, VIRTUAL)
+  await t.from(HOSTS.c).put('agent/check/fail/service:orders-8080')
+  await t.register(HOSTS.a, VIRTUAL)
+  expect(t.warnings()).toEqual([])
+})
+
+test('does not warn of a new name, a move in the catalog, or a caller at its own address', async () => {
+  await using t = await setUpSharing()
+  await t.register(HOSTS.a, VIRTUAL, { ID: 'renamed', Name: 'old', Check })
+  await t.register(HOSTS.b, VIRTUAL, { ID: 'renamed', Check })
+  for (const address of [HOSTS.b, HOSTS.a, HOSTS.c]) await t.register(HOSTS.a, address, UNCHECKED)
+  for (const Address of [HOSTS.a, HOSTS.b]) {
+    const body = { Node: 'n', Address: VIRTUAL, Service: { Service: 'db', Address } }
+    expect((await t.from(HOSTS.a).put('catalog/register', body)).status).toBe(200)
+  }
+  await t.from(HOSTS.a).put('catalog/register', {
+    Node: HOSTS.c,
+    Address: HOSTS.c,
+    Service: { Service: 'orders', ID: 'taken', Address: VIRTUAL },
+  })
+  await t.register(HOSTS.c, VIRTUAL, { ID: 'taken', Check })
+  await t.from(HOSTS.a).put('catalog/register', {
+    Node: HOSTS.c,
+    Address: HOSTS.c,
+    Service: { Service: 'orders', ID: 'taken', Address: VIRTUAL, Port: 1 },
+  })
+  expect(t.warnings()).toEqual([])
+})

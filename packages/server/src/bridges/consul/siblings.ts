@@ -10,9 +10,9 @@ import { signerOf } from '@rollcall/protocol'
 import { withoutRepeats, type Clock, type ClockAndLog, type Logger } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import { effectiveStatus, registrantOf, type InstanceRecord } from '../../instances/index.ts'
-import { isOfAgent } from './ids.ts'
+import { hasStartedBeside, isOfAgent, UNIQUE_IDS, type Arrival } from './ids.ts'
 import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
-import { hostIn, PROXY, type Agent } from './registration.ts'
+import { addressIn, hostIn, PROXY, type Agent, type Registration } from './registration.ts'
 
 /** How long a machine still counts as a replica after its instance was removed. */
 const DEPARTED_MS = 300_000
@@ -53,6 +53,15 @@ export class Siblings {
     return true
   }
 
+  /** Warns if a registration has replaced what is probably another replica. */
+  noteReplaced(old: IndexedRegistration, arrival: Arrival): void {
+    if (!hasStartedBeside(old, arrival)) return
+    const { service, registration } = arrival
+    const reason = `${placeOf(registration)} has replaced ${placeOf(old.registration)}. If both run, only one is listed. ${UNIQUE_IDS}`
+    const facts = { service, id: registration.id, reason }
+    this.#log.warn(facts, 'two Consul replicas seem to share an id')
+  }
+
   /** Whether `target` is a live instance on another machine, of a service that the caller runs too. */
   #isLiveSibling(target: IndexedRegistration, agent: Agent, principal: string): boolean {
     const { name, isApplication } = agent
@@ -83,6 +92,11 @@ function isLive({ instance: { record } }: IndexedRegistration, { isApplication }
   return isApplication === true
     ? record.content.status !== 'down'
     : effectiveStatus(record) === 'up'
+}
+
+function placeOf(registration: Registration): string {
+  const from = registration.via === 'proxy' ? 'a proxy' : registration.node
+  return `"${addressIn(registration)}" from ${from}`
 }
 
 function replicaKeysOf(one: IndexedRegistration): string[] {
