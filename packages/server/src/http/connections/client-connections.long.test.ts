@@ -113,6 +113,19 @@ test('every other client is anonymous, also in a resumed session', async () => {
   }
 })
 
+test('logs once why it ignores a certificate, and nothing for a valid or a missing one', async () => {
+  await using t = await setUp()
+  for (const certificate of [{}, pay]) await statusOf(t.open(certificate))
+  expect(t.lines.filter((line) => line.includes('ignored'))).toEqual([])
+  const expired = await clients.client('old', { notAfter: new Date('2021-01-01') })
+  const foreign = await others.client('x'.repeat(65))
+  for (const certificate of [expired, expired, foreign]) await statusOf(t.open(certificate))
+  expect(t.lines.filter((line) => line.startsWith('warn: ignored a client certificate'))).toEqual([
+    expect.stringMatching(/CERT_HAS_EXPIRED.*--tls-client-ca.*"name":"old","from":"127.0.0.1"/),
+    expect.stringMatching(/UNABLE_TO_.*"name":"x{64}"/),
+  ])
+})
+
 test('serves frequent calls on the fast path, between requests for the framework', async () => {
   await using t = await setUp()
   t.register({ service: 'web' })

@@ -8,7 +8,7 @@
 import { randomBytes } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
-import { createServer, TLSSocket, type Server } from 'node:tls'
+import { createServer, TLSSocket, type PeerCertificate, type Server } from 'node:tls'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { endOfChain, isIssuedBy, clientNamesOf, type TlsFiles } from '../../security/index.ts'
@@ -50,8 +50,11 @@ export interface ClientConnectionsOptions extends AbandonedHandshakesOptions {
 
 const DISTRUST =
   'a client must trust the CA of --tls-cert and use one of the names in that certificate, and a node must run release 0.3.0 or later'
+const REISSUE = 'give the client a current client certificate from a CA in --tls-client-ca'
 
 const TICKET_KEYS_BYTES = 48
+/** The longest common name that X.509 allows. An unverified certificate may have a longer one. */
+const NAME_MAX_LENGTH = 64
 
 const namesBySocket = new WeakMap<Socket, readonly string[]>()
 
@@ -118,6 +121,7 @@ export class ClientConnections {
     // Renegotiation could change the identity of the connection.
     socket.disableRenegotiation()
     socket.allowHalfOpen = true
+    if (!socket.authorized) this.#warnOfIgnored(socket)
     // A resumed session without a certificate counts as authorized, and has no names.
     const names = socket.authorized ? clientNamesOf(socket.getPeerCertificate()) : []
     // The files may have changed during the handshake.
@@ -135,6 +139,16 @@ export class ClientConnections {
       })
     }
     this.#serve(socket)
+  }
+
+  /** Logs a certificate that failed verification. Its client may get filtered lists, and no error. */
+  #warnOfIgnored(socket: TLSSocket): void {
+    const { raw, subject }: Partial<PeerCertificate> = socket.getPeerCertificate()
+    if (!raw) return
+    const name = subject?.CN?.toString().slice(0, NAME_MAX_LENGTH)
+    const reason = `The verification failed (${String(socket.authorizationError)}); ${REISSUE}.`
+    const facts = { reason, name, from: addressOf(socket) }
+    this.#options.log.warn(facts, 'ignored a client certificate')
   }
 
   /**
