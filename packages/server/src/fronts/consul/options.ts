@@ -4,7 +4,7 @@ import type { FrontOptions } from '../shared/front.ts'
 /** What the route files of this front get from the server. */
 export interface ConsulOptions extends Pick<
   FrontOptions,
-  'version' | 'readiness' | 'answers' | 'waits' | 'clock'
+  'version' | 'readiness' | 'answers' | 'waits' | 'clock' | 'log'
 > {
   readonly consul: ConsulCalls
   /** The virtual folder in which Consul clients read keys with 32-bit indexes. */

@@ -7,12 +7,13 @@
 
 import { fastify, type FastifyInstance } from 'fastify'
 import { consulRoutes } from '../../../fronts/consul/index.ts'
+import { recordingLog } from '../../../testing/observers/recording-log.ts'
 import type { ConsulOptions } from '../../../fronts/consul/options.ts'
 import type { Operations } from '../../../operations/index.ts'
 
 export interface FrontParts extends Omit<
   ConsulOptions,
-  'version' | 'limits' | 'consulInt32Folder'
+  'version' | 'limits' | 'log' | 'consulInt32Folder'
 > {
   /** The token of a request is the name of its principal. */
   readonly operationsAs: (principal: string, address: string) => Operations
@@ -41,6 +42,7 @@ async function createFront(): Promise<FastifyInstance> {
     answers: ofLatest('answers'),
     waits: ofLatest('waits'),
     clock: ofLatest('clock'),
+    log: recordingLog().log,
   })
   return front
 }

@@ -309,3 +309,24 @@ describe('with an access file', () => {
     expect(written).not.toMatch(/secret-wrong|=secret/)
   })
 })
+
+test('logs a client that watches the services without a token, and no other reader', async () => {
+  const { log, lines } = recordingLog()
+  await using t = await setUpApp({ fronts: ['consul'], token: 'root-token', log })
+  const list = 'GET /v1/catalog/services'
+  const watch = async (): Promise<void> => {
+    const timers = t.clock.pending
+    const held = t.ask(`${list}?index=1&wait=1s`, { headers: { 'user-agent': 'traefik' } })
+    await soon('it waits', () => t.clock.pending > timers)
+    await t.clock.advance(BLIND_WAIT_MS)
+    expect((await held).status).toBe(200)
+  }
+  await t.ask(list)
+  t.register()
+  expect((await t.ask(`${list}?index=1`, as('root-token'))).text).toContain('web')
+  expect(lines).toEqual([])
+  for (const _ of [1, 2]) await watch()
+  expect(lines).toEqual([
+    expect.stringMatching(/^warn: a Consul client watches.*"anonymous".*127.0.0.1.*"traefik"/),
+  ])
+})

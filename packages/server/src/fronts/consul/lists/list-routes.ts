@@ -7,6 +7,7 @@
 import { invalidArgument } from '@rollcall/protocol'
 import { andThen, pause } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
+import { requesterOf } from '../../../http/callers/requester.ts'
 import {
   declareFrequent,
   type PlainAnswer,
@@ -38,6 +39,8 @@ import { Query } from '../query.ts'
  * against the watcher limit, so its wait is short.
  */
 export const BLIND_WAIT_MS = 2_000
+const BLIND_WARNING =
+  'a Consul client watches an empty list of services; give it a token that may read services'
 const NO_SERVICES = { ...indexedAnswer(1, '{}'), isShared: true }
 
 export function addListRoutes(api: FastifyInstance, options: ConsulOptions): void {
@@ -65,6 +68,11 @@ async function readChanged(
 ): Promise<PlainAnswer> {
   using _ = lookUpsOf(request, 'consul').watch({ services: servicesIn(asked) })
   const { index, waitMs } = asked.query
+  // Only blocking queries are logged, since Spring's health indicator never sends a token.
+  if (isBlind(asked)) {
+    const { principal } = asked.operations.caller
+    options.log.warn({ principal, ...requesterOf(request) }, BLIND_WARNING)
+  }
   const restMs = Math.min(
     waitMs,
     isBlind(asked) ? BLIND_WAIT_MS : options.lists.restMsOf(asked, 'new'),
