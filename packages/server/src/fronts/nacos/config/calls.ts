@@ -70,7 +70,7 @@ export function configCalls(options: GrpcPartOptions): GrpcPart {
 }
 
 function batchListen(
-  { clock, waiters }: GrpcPartOptions,
+  { clock, log, waiters }: GrpcPartOptions,
   known: WeakMap<Connection, Listeners>,
 ): (request: GrpcRequest) => Later<MessageFields> {
   const noticesOf = oncePerRights(({ catalog }) => new Notices(catalog, clock))
@@ -87,7 +87,7 @@ function batchListen(
       known.get(connection)?.remove(sent.map(({ name }) => name))
       return { changedConfigs: [] }
     }
-    return andThen(stepwise(clock, copiesOf(operations, sent)), (copies) => {
+    return andThen(stepwise(clock, copiesOf(operations, sent, log)), (copies) => {
       if (!connection.isOpen) return { changedConfigs: [] }
       const listeners = known.get(connection) ?? open(connection)
       listeners.add(request, copies, noticesOf(operations))

@@ -5,7 +5,7 @@
  */
 
 import { checkLimit, invalidArgument, unlessCode } from '@rollcall/protocol'
-import { awaited, type Steps } from '@rollcall/runtime'
+import { awaited, type Logger, type Steps } from '@rollcall/runtime'
 import type { CopyState, Operations } from '../../../operations/index.ts'
 import { configKeyOf, type ConfigName } from './configs.ts'
 
@@ -30,6 +30,8 @@ const LISTENERS_MAX = 5_000
  * value.
  */
 const STEPS_PER_COPY = 32
+const UNREADABLE =
+  'a Nacos client gets no updates of a configuration; let its principal read the key'
 
 /**
  * Whether the client must fetch the configuration. An undecided copy is not stale, since it may be
@@ -47,21 +49,31 @@ export function checkListeners(count: number): void {
 /**
  * Compares the client's copies with the stored configurations. Omits configurations with an invalid
  * name and those that the caller may not read: a client sends all its listeners at once, and one
- * bad listener must not stop the others. Throws if no configuration is left.
+ * bad listener must not stop the others. Logs the unreadable ones, since the client does not learn
+ * of them. Throws if no configuration is left.
  */
-export function* copiesOf(operations: Operations, sent: readonly SentCopy[]): Steps<Copy[]> {
+export function* copiesOf(
+  operations: Operations,
+  sent: readonly SentCopy[],
+  log: Logger,
+): Steps<Copy[]> {
   const { keyTexts } = operations.catalog
-  const { rights } = operations.caller
+  const { rights, principal, address: from } = operations.caller
   const isConfirmed = yield* awaited(keyTexts.confirm())
   const copies: Copy[] = []
+  const unreadable: string[] = []
   for (const { name, md5 } of sent) {
     const key = unlessCode('invalid_argument', () => configKeyOf(operations, name))
     if (key !== undefined && rights.allows({ area: 'keys', may: 'read', name: key })) {
       copies.push({ name, md5, key, state: keyTexts.compare(key, md5, isConfirmed) })
-    }
+    } else if (key !== undefined) unreadable.push(key)
     yield STEPS_PER_COPY
   }
-  if (copies.length > 0) return copies
+  if (copies.length > 0) {
+    const [key] = unreadable
+    if (key !== undefined) log.warn({ principal, from, key, count: unreadable.length }, UNREADABLE)
+    return copies
+  }
   // This call throws the error that explains why the first configuration was omitted.
   if (sent[0]) keyTexts.get(configKeyOf(operations, sent[0].name))
   throw invalidArgument('The request names no configuration to listen to.')

@@ -31,12 +31,12 @@ const UNKNOWN_WAIT_MS = 1_000
 /** Returns the body of the answer. Throws `invalid_argument`, `limit_exceeded` or `too_many_watchers`. */
 export async function pollConfigs(
   reply: FastifyReply,
-  { clock, limits, waits }: FrontOptions,
+  { clock, limits, log, waits }: FrontOptions,
 ): Promise<string> {
   const { operations, headers } = reply.request
   const { catalog } = operations
   const sent = sentCopiesIn(new Parameters(reply.request).required(FIELD))
-  const copies = await stepwise(clock, copiesOf(operations, sent))
+  const copies = await stepwise(clock, copiesOf(operations, sent, log))
   const consumer = { tenant: copies[0]?.name.tenant ?? '' }
   const byKey = new Map(copies.map((copy) => [copy.key, copy]))
   const isCurrent = (key: string): boolean => byKey.get(key)?.state() === 'current'
