@@ -131,6 +131,8 @@ export function entryOf(item: unknown): SideEntry {
   const address = stringIn(Address) || stringIn(node['Address'])
   const statuses = [Checks ?? []].flat().map((check) => objectOf(check)['Status'])
   const isCritical = statuses.some((status) => status !== 'passing' && status !== 'warning')
+  // Rollcall allows a weight of 0, which Consul refuses.
+  const isWeightless = objectOf(Weights)['Passing'] === 0
   return {
     service: stringIn(name),
     id: stringIn(ID),
@@ -138,14 +140,17 @@ export function entryOf(item: unknown): SideEntry {
     place: `${stringIn(node['Node'])} ${address}`,
     status: isCritical ? 'critical' : statuses.includes('warning') ? 'warning' : 'passing',
     metadata,
-    notice,
+    notice: isWeightless && !isCritical ? weightNoticeOf(name, ID) : notice,
     fields: {
       Address: address,
       Port: port,
       Tags,
-      // Rollcall allows a weight of 0, which Consul refuses.
-      Weights: objectOf(Weights)['Passing'] === 0 ? undefined : Weights,
+      Weights: isWeightless ? undefined : Weights,
       TaggedAddresses: rest['TaggedAddresses'],
     },
   }
+}
+
+function weightNoticeOf(service: unknown, id: unknown): string {
+  return `The instance ${JSON.stringify(id)} of ${JSON.stringify(service)} has the weight 0, which Consul refuses, so its copy has the weight 1 and gets traffic. To stop that, drain the instance.`
 }
