@@ -34,9 +34,11 @@ import {
 } from './subjects.ts'
 
 const CHUNK_CHARS = 64 * 1_024
+const NO_NAMESPACES =
+  'Prometheus gets only machines with a running agent; let its principal read namespaces, or send catalog=false'
 
 export const prometheusRoutes: Routes = async (app, options) => {
-  const { clock } = options
+  const { clock, log } = options
 
   route(app, 'GET /prometheus/targets', async (request, reply): Promise<typeof SENT> => {
     const { operations, query } = request
@@ -50,6 +52,10 @@ export const prometheusRoutes: Routes = async (app, options) => {
     const lists = services
       ? listsOf(reading, services, await auxiliaryPortsOf(reading))
       : [await machinesOf(reading)]
+    if (!services && !hasCatalog && query.catalog !== false) {
+      const { principal, address: from } = operations.caller
+      log.warn({ principal, from }, NO_NAMESPACES)
+    }
     const chunks = Readable.from(encode(lists, reading, clock), { objectMode: false })
     void reply.type(JSON_TYPE).send(chunks)
     return SENT

@@ -6,6 +6,7 @@ import {
   type AppSetUp,
   type Call,
 } from '../../../testing/app-harness.ts'
+import { recordingLog } from '../../../testing/observers/recording-log.ts'
 import type { TargetGroup } from './groups.ts'
 
 const ROOT = as('root-token')
@@ -153,6 +154,23 @@ test('shows only what the caller may read', async () => {
   expect(await t.groups('kind=machines&port=1', as('shop'))).toMatchObject([
     { targets: ['m1:1'], labels: { __meta_rollcall_namespaces: ',shop,' } },
   ])
+})
+
+test('warns once of a list of machines that lacks the namespaces without asking for that', async () => {
+  const access = accessText({
+    scrape: [{ area: 'services', prefix: '', may: 'read' }],
+    web: [{ area: 'services', prefix: 'web', may: 'read' }],
+  })
+  const { log, lines } = recordingLog()
+  await using t = await setUp({ access, log })
+  const warnings = () => lines.filter((line) => line.startsWith('warn: Prometheus gets only'))
+  const machines = 'kind=machines&port=1'
+  expect(await t.ids(machines)).toBe('m1 m2 m3')
+  for (const query of ['', `${machines}&catalog=false`]) await t.ids(query, as('scrape'))
+  await expect(t.ids(machines, as('web'))).rejects.toThrow(/^403/)
+  expect(warnings()).toEqual([])
+  for (const _ of [1, 2]) expect(await t.ids(machines, as('scrape'))).toBe('m1 m3')
+  expect(warnings()).toEqual([expect.stringContaining('{"principal":"scrape","from":"127.0.0.1"}')])
 })
 
 test('answers an error instead of a list that may lack targets or labels', async () => {
