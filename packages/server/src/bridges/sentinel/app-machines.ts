@@ -27,7 +27,7 @@ import { NO_RULES, kindRefusal, failureText, type CalledPort } from './shipment.
 
 export interface AppMachinesOptions {
   readonly catalog: Pick<Catalog, 'sentinelRules'>
-  readonly directory: Pick<SentinelDirectory, 'find'>
+  readonly directory: Pick<SentinelDirectory, 'find' | 'isReplaced'>
   readonly callers: Pick<SentinelCallers, 'all'>
   readonly delivery: Pick<RuleDelivery, 'stateOf'>
   readonly shares: Pick<NodeShares, 'topic'>
@@ -70,6 +70,10 @@ const HELD_WITHIN_MS = 5_000
 const HELD_MAX_BYTES = 1_536 * 1_024
 const MACHINES_TRIED = 3
 const UNHEALTHY: DeliveryState = { delivery: 'unhealthy', reason: 'it sends no heartbeats' }
+const REPLACED: DeliveryState = {
+  delivery: 'unhealthy',
+  reason: 'it sends no heartbeats, and another application has taken its address',
+}
 const UNHEARD: DeliveryState = { delivery: 'pending', reason: 'the nodes await its next heartbeat' }
 
 interface Topics {
@@ -122,7 +126,10 @@ export class AppMachines {
       const { node, origin } = called.get(id) ?? {}
       const gateway = reportsGateway(machine) && { gateway: true }
       const facts = { id, hostname, version, ...gateway, healthy, lastHeartbeatAt }
-      if (node === undefined) return { ...facts, ...(healthy ? UNHEARD : UNHEALTHY) }
+      if (node === undefined) {
+        if (healthy) return { ...facts, ...UNHEARD }
+        return { ...facts, ...(directory.isReplaced(machine) ? REPLACED : UNHEALTHY) }
+      }
       const state = states.get(id)
       const reason = failures.get(node) ?? 'another node is taking it over'
       if (!state) return { ...facts, node, delivery: 'pending', reason }

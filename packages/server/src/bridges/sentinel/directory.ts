@@ -49,6 +49,7 @@ import {
 } from './listing.ts'
 import { review, type RecordChange } from './review.ts'
 import { ORIGIN_KEY, type Origins } from './origin.ts'
+import { Successors } from './successors.ts'
 
 export interface SentinelSettings {
   /** Time without a heartbeat after which a machine is unhealthy. */
@@ -103,6 +104,7 @@ export class SentinelDirectory implements Actor {
   readonly #options: SentinelDirectoryOptions
   readonly #settings: SentinelSettings
   readonly #listing: AppListing
+  readonly #successors: Successors
   readonly #log: Logger
   #version = 0
   /** Monotonic time since which `isCertain` is true. */
@@ -112,6 +114,8 @@ export class SentinelDirectory implements Actor {
     this.#options = options
     this.#settings = withMinimums(options.settings)
     this.#log = withoutRepeats(options.log, options.clock)
+    const rules = options.catalog.sentinelRules
+    this.#successors = new Successors({ ...options, rules, log: this.#log })
     this.#listing = new AppListing({
       ...options,
       stored: options.catalog.sentinel,
@@ -199,6 +203,12 @@ export class SentinelDirectory implements Actor {
     return { app, machines, isShown: hideAppAfterMs === 0 || machines.some(isRecent) }
   }
 
+  /** Whether another application has recently taken the address of an unhealthy machine. */
+  isReplaced(machine: ListedMachine): boolean {
+    const { app, lastHeartbeatMs } = machine
+    return this.#successors.of(app, sentinelIdOf(machine), lastHeartbeatMs) !== undefined
+  }
+
   /**
    * Removes a machine until its next heartbeat. Returns false if it does not exist. Rejects with the
    * errors of the catalog.
@@ -273,7 +283,9 @@ export class SentinelDirectory implements Actor {
     while (await clock.sleep(pauseMs, signal)) {
       const startedMs = clock.monotonicMs()
       const removeAfterMs = this.#removeAfterMs
+      this.#successors.forgetOld()
       for (const app of this.names()) {
+        this.#successors.review(app, this.#shown(app))
         const changes = review(this.#shown(app), catalog.sentinel.apps.get(app) ?? new Map(), {
           ...this.#settings,
           removeAfterMs,
