@@ -18,6 +18,7 @@ export type {
   SentinelRemoval,
   SentinelApp,
   SentinelAppList,
+  SentinelHeldRules,
   SentinelHistory,
   SentinelMachine,
   SentinelMetrics,

@@ -11,6 +11,7 @@ import {
   type SentinelAdoption,
   type SentinelApp,
   type SentinelAppList,
+  type SentinelHeldRules,
   type SentinelHistory,
   type SentinelMetrics,
   type SentinelRemoval,
@@ -137,6 +138,17 @@ export class Sentinel {
     return (
       await this.#calls.write('POST /sentinel/apps/{app}/rules/{kind}/rollback', request, options)
     ).body
+  }
+
+  /**
+   * Reads the rules that a running machine has. Throws `route_not_found` on a node before 0.8.0.
+   */
+  async heldRules(
+    at: SentinelRulesAt,
+    { signal }: Pick<WriteOptions, 'signal'> = {},
+  ): Promise<SentinelHeldRules> {
+    const request = { params: paramsOf(at), signal }
+    return (await this.#calls.send('GET /sentinel/apps/{app}/rules/{kind}/held', request)).body
   }
 
   /** Copies the rules of a running machine into the registry. */

@@ -326,6 +326,7 @@ export {
   SentinelRemoval,
   SentinelApp,
   SentinelAppList,
+  SentinelHeldRules,
   SentinelHistory,
   SentinelMachine,
   SentinelMetrics,

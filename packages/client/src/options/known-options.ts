@@ -188,6 +188,7 @@ const SENTINEL: Table<Client['sentinel']> = {
   adopt: [_, _, WRITE],
   removeMachine: [_, _, only('signal')],
   removeUnhealthy: [_, only('signal')],
+  heldRules: [_, only('signal')],
   resources: [_, only('search', 'limit', 'signal')],
   activity: [_, only('view', 'machine', 'search', 'resource', 'sort', 'order', 'limit', 'signal')],
   metrics: [_, only('search', 'limit', 'resource', 'signal')],

@@ -149,6 +149,7 @@ export {
   SentinelAppList,
   SentinelMachine,
   SentinelMetrics,
+  SentinelHeldRules,
   SentinelHistory,
   SentinelPoint,
   SentinelResources,

@@ -8,6 +8,7 @@ import {
   SentinelAdoption,
   SentinelApp,
   SentinelAppList,
+  SentinelHeldRules,
   SentinelHistory,
   SentinelMetrics,
   SentinelRemoval,
@@ -94,6 +95,17 @@ export const SENTINEL_ROUTES = {
     answers: { 200: SentinelAdoption },
     errors: ['instance_not_found', 'unavailable'],
     example: { path: shop, body: {} },
+  },
+  'GET /sentinel/apps/{app}/rules/{kind}/held': {
+    id: 'getSentinelHeldRules',
+    summary: 'The rules of one kind that a running machine has, without storing them',
+    description:
+      'The errors are those of `adopt`. The request also returns `unavailable` if the machine has no usable answer for this kind.',
+    needs: 'write sentinel',
+    params: withKind,
+    answers: { 200: SentinelHeldRules },
+    errors: ['instance_not_found', 'unavailable'],
+    example: { path: flow },
   },
   'DELETE /sentinel/apps/{app}/machines/{machine}': {
     id: 'removeSentinelMachine',

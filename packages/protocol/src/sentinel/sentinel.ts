@@ -110,6 +110,9 @@ export const SentinelAdoption = Type.Object({
 })
 export type SentinelAdoption = Static<typeof SentinelAdoption>
 
+export const SentinelHeldRules = Type.Object({ machine: MachineId, rules: Rules })
+export type SentinelHeldRules = Static<typeof SentinelHeldRules>
+
 export const SentinelRemoval = Type.Object({
   app: Type.String(),
   removed: Field.Array(MachineId, 'The machines that this request has removed.'),

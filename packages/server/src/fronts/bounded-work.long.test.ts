@@ -70,6 +70,7 @@ const FAILING: readonly RegExp[] = [
   /\/eureka.*\/h\/?$|\/lease\/timetolive|\/join/,
   /v1\/(locks|elections|groups|resource-changes)\//,
   /\/nacos\/v\d\/ns\/instance\?/,
+  /\/rules\/flow\/held$/,
 ]
 
 /**

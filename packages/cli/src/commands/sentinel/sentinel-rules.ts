@@ -33,6 +33,7 @@ import {
   withWait,
   type WaitFlags,
 } from './sentinel-delivery.ts'
+import { readUnmanaged, warnOfErased } from './sentinel-erased.ts'
 import { parseRules } from './sentinel-input.ts'
 import { warnOfNames } from './sentinel-warnings.ts'
 
@@ -89,7 +90,9 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
     const rules = await parseRules(bytes, { name, kind, encoding })
     await using call = await openCall(flags, context)
     const { sentinel } = call.client
+    const held = await readUnmanaged(sentinel, { app, kind })
     const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
+    if (held) warnOfErased(written, held, call)
     await report(call, written)
   })
   const remove = add(

@@ -147,6 +147,7 @@ describe('openapi.json', () => {
     'PUT /registry/v1/sentinel/apps/{app}/rules/{kind}': ['200', true],
     'DELETE /registry/v1/sentinel/apps/{app}/rules/{kind}': ['200', false],
     'GET /registry/v1/sentinel/apps/{app}/rules/{kind}/history': ['200', false],
+    'GET /registry/v1/sentinel/apps/{app}/rules/{kind}/held': ['200', false],
     'POST /registry/v1/sentinel/apps/{app}/rules/{kind}/rollback': ['200', true],
     'GET /registry/v1/kv-retention': ['200', false],
     'PUT /registry/v1/kv-retention': ['200', true],

@@ -86,6 +86,6 @@ export const sentinelRules = {
 
 export const sentinelMachines = {
   show: reads(oneName),
-  // The rules that a machine holds are read only to adopt them, which is a write.
+  // The rules that a machine holds are read only to adopt or replace them, which is a write.
   held: readsAsWriter(app),
 } satisfies Rows<AppMachines>

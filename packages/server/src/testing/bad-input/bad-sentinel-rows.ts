@@ -55,6 +55,7 @@ export const SENTINEL_ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`DELETE ${APPS}/{app}/unhealthy-machines`]: [
     bad('a name that is not escaped', `DELETE ${APPS}/a%20b/unhealthy-machines`),
   ],
+  [`GET ${RULES}/held`]: [bad('an unknown kind', `GET ${APPS}/shop/rules/flows/held`)],
   [`PUT ${RULES}`]: [
     ...badPlaces('PUT'),
     ...badKeeping(),

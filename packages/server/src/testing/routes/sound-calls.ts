@@ -37,7 +37,7 @@ export class Sequence {
     if (name.endsWith('/restore')) return { line: lineOf(name, sound), body: sound.body }
     const { kv, leases } = this.#t.catalog.catalog
     this.#t.register()
-    if (name.endsWith('/adopt')) await this.#t.sentinelMachine()
+    if (/\/(adopt|held)$/.test(name)) await this.#t.sentinelMachine()
     await kv.put('a', Buffer.from('v'))
     const { id } = await leases.grant({ ttlMs: 5_000 })
     let { path } = sound

@@ -65,3 +65,17 @@ test('adopts the rules of a gateway, and says only on request that a machine is 
     machines: [{ gateway: true }],
   })
 })
+
+test('reads the rules that a machine holds, and stores nothing', async () => {
+  await using t = await setUpApp({ fronts: ['sentinel'] })
+  t.cluster.hidesOthers = true
+  const get = async (path: string) => (await t.api(`GET /sentinel/apps/shop/rules/${path}`)).body
+  const machine = await t.sentinelMachine()
+  machine.rules.set('flow', FLOW)
+  machine.hasParamModule = false
+  expect(await get('flow/held')).toMatchObject({ machine: machine.id, rules: FLOW })
+  expect(await get('flow')).toMatchObject({ revision: 0 })
+  const refusal = await get('param/held')
+  expect(refusal['code']).toBe('unavailable')
+  expect(refusal['detail']).toContain('no parameter rules')
+})

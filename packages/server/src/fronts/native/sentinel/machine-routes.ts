@@ -26,6 +26,15 @@ export const machineRoutes: FastifyPluginAsync = async (app) => {
 
   route(app, 'POST /sentinel/apps/{app}/adopt', { preHandler: mustShareRules, handle: adopt })
 
+  route(app, 'GET /sentinel/apps/{app}/rules/{kind}/held', async ({ operations, params }) => {
+    const query = { app: params.app, kinds: [params.kind] }
+    const { machine, kinds } = await operations.sentinelMachines.held(query)
+    const [found] = kinds
+    if (found && 'rules' in found) return { machine, rules: [...found.rules] }
+    const message = `The rules of ${machine} cannot be read: ${found?.reason}.`
+    throw new RegistryError('unavailable', message)
+  })
+
   route(app, 'DELETE /sentinel/apps/{app}/machines/{machine}', async ({ operations, params }) => ({
     app: params.app,
     removed: await operations.sentinel.removeById(params.app, params.machine),
