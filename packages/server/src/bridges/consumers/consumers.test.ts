@@ -2,6 +2,7 @@ import { start, stepwise } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
 import { accessText, ChangingAccess, withLimits } from '../../testing/security/access.ts'
+import { recordingLog } from '../../testing/index.ts'
 import { LinkedShares } from '../../testing/instances/linked-shares.ts'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { Consumers } from './consumers.ts'
@@ -19,6 +20,7 @@ function setUp({
   access = undefined as ChangingAccess | undefined,
 } = {}) {
   const links = new LinkedShares()
+  const { log, lines } = recordingLog()
   const members = ids.map((id) => ({ id, state: 'alive' as 'alive' | 'lost' }))
   const harness = setUpPlane()
   const { clock } = harness
@@ -37,12 +39,13 @@ function setUp({
       usesMax,
       access,
       clock,
+      log,
     })
     const from = (address: string, claim?: string, protocol: ReadingProtocol = 'native') =>
       consumers.lookUpsOf({ caller: { ...CALLERS.anyone, address }, protocol, claim })
     return Object.assign(consumers, { from })
   }
-  return { harness, clock, links, members, register, nodeOf, n1: nodeOf('n1') }
+  return { harness, clock, lines, links, members, register, nodeOf, n1: nodeOf('n1') }
 }
 
 test('every node gives the answer of all, and counts a caller of several once', async () => {
@@ -240,6 +243,19 @@ test('the usage has an ended service while the plane or a caller that has found 
   harness.run(3 * 3_600_000)
   n1.from(ip(2)).service(ORDERS)
   expect(await usage()).toEqual(['orders 0', 'upper 10800'])
+})
+
+test('the usage warns once that it omits Eureka clients that fetch all services', async () => {
+  const { n1, clock, lines } = setUp()
+  n1.from(ip(1), undefined, 'eureka').all()
+  await clock.advance(DAY_MS + 1_000)
+  n1.from(ip(2), undefined, 'eureka').service(ORDERS)
+  n1.from(ip(3), undefined, 'consul').all()
+  await stepwise(clock, n1.usage())
+  n1.from(ip(4), undefined, 'eureka').all()
+  expect(lines).toEqual([])
+  for (const _ of [1, 2]) await stepwise(clock, n1.usage())
+  expect(lines).toEqual([expect.stringMatching(/^warn: the service alerts .*"from":"10.7.0.4"/)])
 })
 
 test('a node that notes no callers still has the usage of its services', async () => {

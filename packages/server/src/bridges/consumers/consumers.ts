@@ -13,7 +13,14 @@ import {
   type ServiceConsumers,
   type ServiceDependencies,
 } from '@rollcall/protocol'
-import { holderOf, stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
+import {
+  holderOf,
+  stepwise,
+  type Actor,
+  type Clock,
+  type Logger,
+  type Steps,
+} from '@rollcall/runtime'
 import type { InstancePlane, MemberStatus, ServiceKey, WeightKind } from '../../instances/index.ts'
 import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
 import {
@@ -42,7 +49,7 @@ import {
 import type { AccessList } from '../../security/index.ts'
 import { LookUps, type CallerMemory, type ReadingCaller } from './look-ups.ts'
 import { sourcesOf } from './meanings.ts'
-import { usageOf, type ServiceUsage } from './usage.ts'
+import { eurekaReaderOf, usageOf, type ServiceUsage } from './usage.ts'
 import type { WorkingMemory } from '../memory/working-memory.ts'
 import { usesThatFit, UseTable } from './use-table.ts'
 import { protocolsIgnoring, weightWarning, type ProtocolConsumers } from './weight-support.ts'
@@ -66,6 +73,7 @@ export interface ConsumersOptions {
   /** The access list. A principal with limits may use only a share of `usesMax`. */
   readonly access?: { readonly current: AccessList } | undefined
   readonly clock: Clock
+  readonly log?: Logger
 }
 
 export interface ConsumersQuery {
@@ -91,6 +99,7 @@ export class Consumers implements Actor {
   readonly #consumers: Topic<ServiceKey, CallersShare>
   readonly #dependencies: Topic<ServiceKey, DependenciesShare>
   readonly #watchers: Topic<string, CallersShare>
+  #hasWarnedOfEureka = false
 
   constructor(options: ConsumersOptions) {
     const { instances, workingMemory, access, secondFamilyOf, clock } = options
@@ -202,8 +211,16 @@ export class Consumers implements Actor {
   }
 
   /** Lists all services with their last use. Unlike the other answers, it covers only this node. */
-  usage({ among = () => true }: ConsumersQuery = {}): Steps<ServiceUsage[]> {
-    return usageOf(this.#memory, this.#options.instances, among)
+  *usage({ among = () => true }: ConsumersQuery = {}): Steps<ServiceUsage[]> {
+    const from = this.#hasWarnedOfEureka ? undefined : yield* eurekaReaderOf(this.#memory)
+    if (from !== undefined) {
+      this.#hasWarnedOfEureka = true
+      this.#options.log?.warn(
+        { from },
+        'the service alerts do not fire for services that only Eureka clients use; remove the line "and time()" from both alerts',
+      )
+    }
+    return yield* usageOf(this.#memory, this.#options.instances, among)
   }
 
   /** Periodically removes expired callers from the table, until `signal` aborts. */

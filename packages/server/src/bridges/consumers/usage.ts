@@ -11,7 +11,7 @@ import { serviceKeyText, type InstancePlane, type ServiceKey } from '../../insta
 import type { CallerMemory } from './look-ups.ts'
 import { missingService, servicesMeant } from './meanings.ts'
 import { OF_SERVICES, STEPS_PER_NAME } from './shares.ts'
-import { chainOf, isRemembered, type UsedName } from './use-table.ts'
+import { chainOf, isRemembered, type NameUse, type UsedName } from './use-table.ts'
 
 export interface ServiceUsage extends ServiceKey {
   /** The number of visible instances in each state. A state without instances may be absent. */
@@ -52,6 +52,20 @@ export function* usageOf(
     yield 1
   }
   return all
+}
+
+/** Returns the address of a Eureka client that fetches all services, if there is one. */
+export function* eurekaReaderOf({ table, nowS }: CallerMemory): Steps<string | undefined> {
+  const isReader = (use: NameUse): boolean => use.protocol === 'eureka' && isRemembered(use, nowS())
+  for (const { uses } of table?.subjects(['all']) ?? []) {
+    for (const byAddress of uses.values()) {
+      for (const [address, first] of byAddress) {
+        if (chainOf(first).some(isReader)) return address
+        yield 1
+      }
+    }
+  }
+  return undefined
 }
 
 /**
