@@ -329,6 +329,37 @@ tests:
       - eval_time: 30m
         alertname: RollcallShardsFail
 
+  - name: RollcallFetchersMissing fires
+    interval: 1m
+    input_series:
+      - series: rollcall_group_unassigned_shards{job="rollcall", instance="n1", group="sentinel-fetchers"}
+        values: '3x60'
+      - series: rollcall_group_unassigned_shards{job="rollcall", instance="n2", group="sentinel-fetchers"}
+        values: '3x60'
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: RollcallFetchersMissing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, group: sentinel-fetchers }
+            exp_annotations:
+              summary: Sentinel machines of the group sentinel-fetchers have no fetcher.
+              description: Their metrics are not stored, so charts show too few calls. Start "rollcall sentinel fetch"; "rollcall group get GROUP" shows the fetchers. If you no longer need them, delete the group.
+
+  - name: RollcallFetchersMissing is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_group_unassigned_shards{job="rollcall", instance="n1", group="sentinel-fetchers"}
+        values: '0x60'
+      - series: rollcall_group_unassigned_shards{job="rollcall", instance="n2", group="sentinel-fetchers"}
+        values: '3x60'
+      - series: rollcall_group_unassigned_shards{job="rollcall", instance="n1", group="sentinel-fetchers-pay"}
+        values: '0x26 3x3 0x30'
+      - series: rollcall_group_unassigned_shards{job="rollcall", instance="n1", group="reports"}
+        values: '3x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallFetchersMissing
+
   - name: RollcallCertificateExpiresSoon fires
     interval: 1m
     input_series:

@@ -120,6 +120,16 @@ groups:
           summary: Work of the group {{ $labels.group }} fails.
           description: '"rollcall group get GROUP" shows the errors.'
 
+      # If the group of your fetchers has another name, add that name to the pattern.
+      - alert: RollcallFetchersMissing
+        # All nodes must agree, since a node that is cut off may have outdated assignments.
+        expr: min by (job, group) (rollcall_group_unassigned_shards{group=~"sentinel-fetchers.*"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Sentinel machines of the group {{ $labels.group }} have no fetcher.
+          description: Their metrics are not stored, so charts show too few calls. Start "rollcall sentinel fetch"; "rollcall group get GROUP" shows the fetchers. If you no longer need them, delete the group.
+
       - alert: RollcallCertificateExpiresSoon
         expr: rollcall_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400 >= 2 * 86400
         for: 15m
