@@ -218,6 +218,10 @@ export const SentinelMetrics = Type.Object({
     'The number of healthy machines whose calls are completely included in the sums.',
   ),
   missing: Missing,
+  stopped: Optional.Array(MachineId, {
+    description:
+      'Machines that have stopped since `from`, and whose calls are not in the sums. Omitted if there are none.',
+  }),
 })
 export type SentinelMetrics = Static<typeof SentinelMetrics>
 

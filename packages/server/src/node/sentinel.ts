@@ -60,7 +60,7 @@ export function createSentinel(options: SentinelOptions): SentinelParts {
       metrics.sentinelCalls[outcome].inc()
     },
   })
-  const traffic = new SentinelTraffic({ ...options, node: config.id, callers, port })
+  const traffic = new SentinelTraffic({ ...options, node: config.id, directory, callers, port })
   const parts = { ...options, node: config.id, directory, callers, port }
   const delivery = new RuleDelivery({ ...parts, onRestored: () => metrics.sentinelRestored.inc() })
   const machines = new AppMachines({ ...parts, delivery })

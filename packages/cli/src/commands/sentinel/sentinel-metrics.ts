@@ -93,12 +93,18 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
       resource === undefined ? ['RESOURCE', sumsOf(answer)] : ['TIME', secondsOf(answer)]
     if (call.json) io.out(jsonLine(answer))
     else printListing(answer, tableLines([first, ...CALLS], rows, io), context)
+    if (!call.json && answer.stopped) call.warn(stoppedText(answer.stopped))
     if (!call.json && isEmpty(answer)) {
       call.warn(
         `No such calls in the last five minutes. For the names, see: rollcall sentinel resources ${shellWord(app)}`,
       )
     }
   })
+}
+
+function stoppedText(machines: readonly string[]): string {
+  const more = machines.length > NAMES_SHOWN ? ` and ${machines.length - NAMES_SHOWN} more` : ''
+  return `The sums lack the calls of stopped machines: ${machines.slice(0, NAMES_SHOWN).join(', ')}${more}. If fetchers run, --since 5m includes them.`
 }
 
 async function showHistory(call: Call<Flags>, app: string): Promise<void> {

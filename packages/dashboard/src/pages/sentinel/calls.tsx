@@ -64,11 +64,16 @@ function LiveCalls(props: CallsProps): ReactNode {
   // If this read fails, the charts only lack their marks.
   const kept = useRead(() => readKeptMetrics(app, { since: '5m', limit: 1 }), [rulesVersion])
   if (!value) return <Failure error={error} />
-  const { resources, total, missing } = value
+  const { resources, total, missing, stopped } = value
   const summed = missing.length > 0 ? 'the machines' : count(value.machines, 'machine')
   return (
     <>
       <Missing missing={missing} from="the sums" />
+      {stopped && (
+        <p className="notice" role="status">
+          The sums lack the calls of stopped machines: {some(stopped)}
+        </p>
+      )}
       <p className="soft">
         {resources.length === 0 && !resource
           ? `No ${q && 'matching '}resource has had calls in the last five minutes.`

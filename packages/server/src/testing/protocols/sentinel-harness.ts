@@ -52,7 +52,7 @@ export function createTraffic(directory: SentinelDirectory, clock: Clock): Senti
   const nodes = { live: [{ id: node, machine: 'here', isStale: false }] }
   const callers = new SentinelCallers({ node, nodes, directory, origins: ORIGINS })
   const shares = new LinkedShares().add(node)
-  return new SentinelTraffic({ node, callers, port: createCommandPort(), shares, clock })
+  return new SentinelTraffic({ node, directory, callers, port: createCommandPort(), shares, clock })
 }
 
 /** It calls the machines on loopback whose heartbeat came from there. */

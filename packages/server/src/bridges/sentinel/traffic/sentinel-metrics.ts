@@ -18,6 +18,7 @@ import { loggedName, secondOf } from '@rollcall/sentinel'
 import type { Topic } from '../../calls/node-shares.ts'
 import type { CalledMachine } from '../callers.ts'
 import { Kept } from '../kept.ts'
+import { sentinelIdOf } from '../machine.ts'
 import { WINDOW_MS, KEEP_MS, MetricFeed } from './metric-feed.ts'
 import {
   busiestFirst,
@@ -88,13 +89,27 @@ export class SentinelMetricSums {
       resource,
       points: sumOf(shares.flatMap(({ points }) => points[at] ?? [])),
     }))
+    const stopped = this.#stoppedOf(window, shares)
     return {
       ...window,
       resources,
       total: ranked.length,
       machines: new Set(shares.flatMap(({ complete }) => complete)).size,
       missing: missingOf(machines, { answers, failures }),
+      ...(stopped.length > 0 && { stopped }),
     }
+  }
+
+  /** Returns the unhealthy machines that ran during the window, and that no node had read. */
+  #stoppedOf(
+    { app, from }: Omit<PointsQuestion, 'resources'>,
+    shares: readonly SumCoverage[],
+  ): string[] {
+    const summed = new Set(shares.flatMap((share) => share.summed))
+    return (this.#options.directory.find(app)?.machines ?? [])
+      .filter(({ isHealthy, lastHeartbeatMs }) => !isHealthy && lastHeartbeatMs >= from)
+      .map(sentinelIdOf)
+      .filter((id) => !summed.has(id))
   }
 
   async #ownTotals(question: TotalsQuestion): Promise<readonly [string, number][]> {

@@ -43,6 +43,7 @@ async function setUp(...callers: string[]) {
     return new SentinelTraffic({
       node,
       callers: { all, own },
+      directory: { find: () => undefined },
       port,
       shares: links.add(node),
       clock,

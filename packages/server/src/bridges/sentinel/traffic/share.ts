@@ -9,6 +9,7 @@ import type { SentinelMetrics } from '@rollcall/protocol'
 import type { NodeShares, Shares } from '../../calls/node-shares.ts'
 import type { CalledMachine, MachinePort, SentinelCallers } from '../callers.ts'
 import type { WorkingMemory } from '../../memory/working-memory.ts'
+import type { SentinelDirectory } from '../directory.ts'
 import type { KeptLimits } from '../kept.ts'
 import { WAIT_MS } from './polls.ts'
 import { SHARED_LOG } from './shared-logs.ts'
@@ -17,6 +18,7 @@ export interface TrafficOptions {
   /** The id of this node. */
   readonly node: string
   readonly callers: Pick<SentinelCallers, 'all' | 'own'>
+  readonly directory: Pick<SentinelDirectory, 'find'>
   readonly port: Pick<MachinePort, 'call'>
   readonly shares: Pick<NodeShares, 'topic'>
   readonly clock: Pick<Clock, 'after' | 'wallMs' | 'monotonicMs'>
