@@ -33,7 +33,7 @@ import {
   type UnassignedReason,
 } from '../../catalog/index.ts'
 import { RecentCancels, type CancelledInstance } from './recent-cancels.ts'
-import { GroupSchedule, planGroup, specOf, type LimitedList } from './schedule.ts'
+import { GroupSchedule, planGroup, specOf, type Forgotten, type LimitedList } from './schedule.ts'
 import { Seat, type SeatOptions } from './seat.ts'
 import { ShardLists, type ShardListsOptions } from './shard-lists.ts'
 
@@ -68,7 +68,7 @@ interface Shown {
 /** A plan, with the decisions that the schedule adds to it. */
 interface Decided extends GroupPlan, Pick<LimitedList, 'isComplete'> {
   readonly members: number | undefined
-  readonly forgotten: readonly string[]
+  readonly forgotten: Forgotten
 }
 
 /** The inputs that a round over all groups has collected for one group. */
@@ -209,7 +209,8 @@ export class GroupCoordinator implements Actor {
 
   async #publish(name: string, group: GroupEntry, next: Decided): Promise<void> {
     const { clock, catalog } = this.#options
-    const { changed, forgotten, members } = next
+    const { changed, members } = next
+    const forgotten = [...next.forgotten.keys()]
     const { source } = specOf(group)
     const atMs = clock.wallMs()
     const last = group.published?.desired
@@ -223,7 +224,23 @@ export class GroupCoordinator implements Actor {
       this.#log.warn({ group: name, reason: NO_ROOM }, 'left shards without an owner')
     const isCounted = isFixed || admitted === group.published?.admitted
     if (changed.size + forgotten.length === 0 && desired === last && isCounted) return
-    await catalog.groups.publish(name, { changed, forgotten, desired, admitted, atMs })
+    const publication = { changed, forgotten, desired, admitted, atMs }
+    if (await catalog.groups.publish(name, publication))
+      this.#logDeleted(name, group, next.forgotten)
+  }
+
+  #logDeleted(name: string, { checkpoints }: GroupEntry, forgotten: Forgotten): void {
+    const counts = new Map<string, number>()
+    for (const [shard, reason] of forgotten) {
+      // A publication deletes only a part of a long list.
+      if (!checkpoints.has(shard)) counts.set(reason, (counts.get(reason) ?? 0) + 1)
+    }
+    for (const [reason, deleted] of counts) {
+      this.#log.info(
+        { group: name, count: deleted, reason },
+        'deleted checkpoints of a worker group',
+      )
+    }
   }
 }
 

@@ -34,6 +34,14 @@ interface Forgetting {
   readonly nowMs: number
 }
 
+/** The shards whose checkpoints are deleted, each with the reason. */
+export type Forgotten = ReadonlyMap<string, string>
+
+const REMOVED = 'the shards were removed from the count or list of the group'
+const CANCELLED = 'the instances or machines of the shards were deregistered or removed'
+const EXPIRED =
+  'the shards were absent for too long, or the checkpoints of absent shards exceed a limit'
+
 /** What a node remembers of a group while it coordinates. */
 export class GroupSchedule {
   /** The versions of the settings, members and shards at the last call of `next`. */
@@ -121,7 +129,7 @@ export class GroupSchedule {
     group: GroupEntry,
     { absent, isComplete }: Pick<GroupPlan, 'absent'> & Pick<ShardList, 'isComplete'>,
     { room, isCancelled, nowMs }: Forgetting,
-  ): readonly string[] {
+  ): Forgotten {
     // If the source is a fixed count or list, a shard disappears only because a user has removed
     // it.
     const isFixed = fixedCount(specOf(group).source) !== undefined
@@ -130,7 +138,10 @@ export class GroupSchedule {
     const waiting = absent.filter((shard) => !isEnded(shard))
     this.#absent.note(waiting, group.checkpoints, nowMs)
     const expired = isComplete && !this.#absent.isEmpty ? this.#absent.forget(room(), nowMs) : []
-    return [...absent.filter(isEnded), ...expired]
+    return new Map([
+      ...absent.filter(isEnded).map((shard) => [shard, isFixed ? REMOVED : CANCELLED] as const),
+      ...expired.map((shard) => [shard, EXPIRED] as const),
+    ])
   }
 
   /** Schedules a new plan soon. Call it if the last plan could not be stored. */

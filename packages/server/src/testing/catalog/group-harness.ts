@@ -29,7 +29,7 @@ export async function setUpGroup(spec: Partial<GroupSpec> = {}, log = silentLog)
     sleep: (ms, signal) => clock.sleep(ms, signal),
     after: (ms, act) => clock.after(ms, act),
   }
-  const options = { instances: plane, sentinel, limits, clock: ahead, log: silentLog }
+  const options = { instances: plane, sentinel, limits, clock: ahead, log }
   const coordinator = (node: string, of = catalog) =>
     start(new GroupCoordinator({ ...options, node, catalog: of }))
   await groups.put('g', { source: { count: 6 }, debounceMs: 1_000, graceMs: 0, ...spec })
