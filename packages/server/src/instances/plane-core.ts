@@ -7,7 +7,7 @@
  * @module
  */
 
-import { invariant, Listeners } from '@rollcall/runtime'
+import { invariant, Listeners, withoutRepeats, type Logger } from '@rollcall/runtime'
 import type { InstanceKey } from './record/instance-key.ts'
 import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
 import type { ChangeNote } from './change-note.ts'
@@ -74,6 +74,7 @@ export class PlaneCore {
   readonly completeness: Completeness
   readonly memory = new Memory()
   readonly lapseLog: LapseLog
+  readonly limitedLog: Logger
   /** Notified when an instance appears, disappears or ends, or its content or override changes. */
   readonly changes = new Listeners<[Entry]>()
   /** Like `changes`, for entries that are or were persistent. */
@@ -139,15 +140,14 @@ export class PlaneCore {
       },
     })
     this.lapseLog = new LapseLog({ protection: this.protection, clock, log: options.log })
+    this.limitedLog = withoutRepeats(options.log, clock)
   }
 
   get neighbours(): Neighbours {
     return this.#neighbours
   }
 
-  /**
-   * Connects the plane to the other nodes before it is used. The replicator needs the plane first.
-   */
+  /** Connects the plane to its peers before it is used. The replicator needs the plane first. */
   connect(neighbours: Neighbours): void {
     this.#neighbours = neighbours
   }

@@ -159,7 +159,11 @@ function readPatches(parameters: Parameters, count: number): readonly Patch[] {
     const pairs = metadata[at]
     const weight = pairs && weightInMetadata(pairs)
     return {
-      ...(status !== undefined && { statusOverride: status, keepsMachineDrain: true }),
+      ...(status !== undefined && {
+        statusOverride: status,
+        keepsMachineDrain: true,
+        via: 'bilibili',
+      }),
       ...(pairs && { metadata: pairs }),
       ...(weight !== undefined && { weight }),
     }

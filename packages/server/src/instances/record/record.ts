@@ -223,6 +223,8 @@ export interface Patch {
   readonly protocol?: Protocol | undefined
   /** Keeps an operator's `statusOverride` from ending the drain of the instance's machine. */
   readonly keepsMachineDrain?: boolean
+  /** For the log: the protocol of a patch that counts as an operator's, and so has no `protocol`. */
+  readonly via?: Protocol
   /** Begins or, with null, ends the drain of the instance's machine. Excludes `statusOverride`. */
   readonly machineDrain?: MachineReason | null
 }

@@ -7,7 +7,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'
 import { present, type ProtectionAction } from '@rollcall/protocol'
-import type { Entry } from '../table/entry.ts'
+import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { byPrincipal, changedOverrideNote } from '../reads/history.ts'
 import { isLatest } from '../loading/memory.ts'
 import { asRegistered, clientValuesOf, clientValuesText, withValues } from '../record/edits.ts'
@@ -18,6 +18,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import { withOverlay } from '../record/overlay.ts'
 import { stampThrough } from '../record/override-origin.ts'
 import { exactWeightOf } from '../record/weight.ts'
+import { warnOfEndedDrain } from './ended-drain.ts'
 import { patchedOverride } from './overrides.ts'
 import type { WriteContext } from './write-context.ts'
 import {
@@ -37,14 +38,16 @@ export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & WriteConte
   const entry = find(core, ref)
   // To clients, a hidden instance does not exist.
   if (entry?.isShown() !== true) throw instanceNotFound(ref, findMissedRemote(core, ref))
-  const { content, override } = patchedParts(core, entry.record, patch)
+  const before = entry.record
+  const { content, override } = patchedParts(core, before, patch)
   if (!content && !override) return entry
   const { local, principal } = patch
   const detail = principal === undefined ? 'by an operator' : byPrincipal(principal)
   const patched: ChangeNote | undefined = content ? { event: 'content_set', detail } : undefined
-  const overridden = changedOverrideNote(entry.record, override)
+  const overridden = changedOverrideNote(before, override)
   if (patched && overridden) core.remember(entry, patched)
   core.write(entry, { content, override, local }, overridden ?? patched)
+  warnOfEndedDrain(core, instanceKeyOf(entry), { patch, before, override })
   return entry
 }
 

@@ -14,6 +14,7 @@ import { merge } from '../record/merge.ts'
 import { EMPTY_RECORD, isLive, signed, type InstanceRecord, type Patch } from '../record/record.ts'
 import { isRepeatedOverride } from '../record/repeated-override.ts'
 import { receive } from '../replication/receive.ts'
+import { warnOfEndedDrain } from '../writes/ended-drain.ts'
 import { patchedParts } from '../writes/set.ts'
 import type { Contacts } from './contacts.ts'
 import { instanceKeyOf, type RemoteEntry } from '../table/entry.ts'
@@ -43,7 +44,9 @@ export class RemoteWrites {
   async set(remote: RemoteEntry, patch: Patch, principal?: string): Promise<void> {
     const { record } = remote.copy
     if (!isLive(record)) return
-    const parts = patchedParts(this.#options.core, record, { ...patch, principal })
+    const { core } = this.#options
+    const signedPatch = { ...patch, principal }
+    const parts = patchedParts(core, record, signedPatch)
     if (!parts.content && parts.override && isRepeatedOverride(record, parts.override)) {
       // Send it only once, since a site before release 0.7.0 never confirms a repetition.
       const [node] = this.#nodesOf(remote)
@@ -51,6 +54,8 @@ export class RemoteWrites {
       return
     }
     await this.#write(remote, parts, principal)
+    const applied = { patch: signedPatch, before: record, override: parts.override }
+    warnOfEndedDrain(core, instanceKeyOf(remote), applied)
   }
 
   /** Has no effect if another process has registered the instance. */
