@@ -5,6 +5,9 @@
  * While a snapshot is being written, the changes go to two journals: that of the previous snapshot
  * and that of the new one. So the snapshot on disk has a complete journal at every moment.
  *
+ * The journal is synced to disk only after a new override, since no client repeats a drain that a
+ * power failure has lost.
+ *
  * Renewals are not appended, nor claims and refreshes: after a restart, every instance is visible
  * for a full ttl anyway.
  *
@@ -15,6 +18,7 @@ import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import {
   isSystemError,
   pause,
+  repeating,
   SLICE_MS,
   unlessRefused,
   type Actor,
@@ -22,6 +26,7 @@ import {
 } from '@rollcall/runtime'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
+import { stampAt } from '../record/stamp.ts'
 import { tombstonesThatFit } from '../retention/shares.ts'
 import { encodeChange, encodeJournalHeader, encodeMemory, type FileHeader } from './codec.ts'
 import { journalFile, removeOthers, syncFolder, syncPath, type WarmStartFiles } from './files.ts'
@@ -54,6 +59,9 @@ const LIMITS: JournalLimits = {
   waitingMax: 1_000_000,
 }
 const EVERY_MS = 50
+const SYNC_EVERY_MS = 1_000
+/** An older override needs no sync, since the node that accepted it has it on disk by now. */
+const NEW_OVERRIDE_MS = 60_000
 /** The length of the text that is encoded without a look at the clock. */
 const CHUNK_LENGTH = 16_384
 /** An append takes several turns of the event loop, so small ones would fall behind a busy node. */
@@ -67,6 +75,8 @@ interface Part {
   begun: boolean
   /** True after an error, or at the maximum size. */
   ended: boolean
+  /** True if a new override was appended after the start of the last sync. */
+  needsSync: boolean
 }
 
 export class Journal implements Actor {
@@ -80,6 +90,8 @@ export class Journal implements Actor {
   /** Starts the timer for the next write. Undefined while that timer is running. */
   #wake: (() => void) | undefined
   #hasNewMemory = false
+  /** True if the lines that are being encoded contain a new override. */
+  #hasNewOverride = false
   #isLongReported = false
   #isFailureReported = false
 
@@ -139,6 +151,18 @@ export class Journal implements Actor {
     while (this.#hasUnwritten) await this.#write()
   }
 
+  /** Returns the actor that syncs new overrides to disk. Appends do not wait for it. */
+  syncing(): Actor {
+    return repeating(this.#options.clock, SYNC_EVERY_MS, async () => {
+      for (const part of this.#parts()) {
+        if (!part.needsSync) continue
+        part.needsSync = false
+        // If the sync fails, the next snapshot saves the override, or reports the error of the disk.
+        await this.#sync(part)
+      }
+    })
+  }
+
   /** Whether the journal has every change since the snapshot on disk. */
   get isComplete(): boolean {
     return this.#current?.ended === false && !this.#hasUnwritten
@@ -146,10 +170,13 @@ export class Journal implements Actor {
 
   /** Makes the journal survive a power failure. Returns false on an error of the disk. */
   async sync(): Promise<boolean> {
+    return !this.#current || this.#current.bytes === 0 || this.#sync(this.#current)
+  }
+
+  async #sync({ snapshot }: Part): Promise<boolean> {
     const { files } = this.#options
-    if (!this.#current || this.#current.bytes === 0) return true
     try {
-      await syncPath(files.disk, journalFile(files, this.#current.snapshot.clock), 'r+')
+      await syncPath(files.disk, journalFile(files, snapshot.clock), 'r+')
       await syncFolder(files)
       return true
     } catch (error) {
@@ -194,7 +221,11 @@ export class Journal implements Actor {
       // state in these lines.
       const parts = this.#parts().filter(({ ended }) => !ended)
       isDue = chunks.length === CHUNKS_PER_APPEND
-      for (const part of parts) await this.#append(part, lines)
+      for (const part of parts) {
+        await this.#append(part, lines)
+        part.needsSync ||= this.#hasNewOverride
+      }
+      this.#hasNewOverride = false
     }
     const { longBytes } = this.#limits
     if (this.#isLongReported || this.#next || (this.#current?.bytes ?? 0) < longBytes) return
@@ -224,8 +255,11 @@ export class Journal implements Actor {
     const { stamps, memory } = this.#options.core
     this.#hasNewMemory = false
     let lines = withChecksum(`${stamps.last}`) + withChecksum(encodeMemory(memory))
+    const newAfter = stampAt(this.#options.clock.wallMs() - NEW_OVERRIDE_MS)
     for (const entry of entries) {
       this.#changed.delete(entry)
+      const { override } = entry.record
+      if (override && override.over.at > newAfter) this.#hasNewOverride = true
       if (entry.service.name !== DISCOVERY_SERVICE)
         lines += withChecksum(encodeChange(storedOf(entry)))
       if (lines.length > CHUNK_LENGTH) break
@@ -278,5 +312,5 @@ export class Journal implements Actor {
 }
 
 function partOf(snapshot: FileHeader, bytes: number): Part {
-  return { snapshot, bytes, begun: false, ended: false }
+  return { snapshot, bytes, begun: false, ended: false, needsSync: false }
 }

@@ -155,7 +155,7 @@ export class WarmStart implements Actor {
     const { timeline } = this.#options.plane
     const writing = { run: (stopped: AbortSignal) => this.#writeRegularly(stopped) }
     const actors = this.#options.disk ? [writing] : [timeline, writing]
-    await together(this.journal, this.#leadingFile, ...actors).run(signal)
+    await together(this.journal, this.journal.syncing(), this.#leadingFile, ...actors).run(signal)
     await this.#writeLast()
   }
 
