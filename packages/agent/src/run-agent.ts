@@ -28,6 +28,7 @@ import { Announcer } from './announcer.ts'
 import { NamespaceRules } from './namespace-rules.ts'
 import { Predecessor } from './predecessor.ts'
 import { machineId, type NamingOptions, type Survey } from './registrations.ts'
+import { warnIfDrained } from './renamed-drain.ts'
 import { dryRunLines, type FormatTable } from './report.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { machineSurveyor } from './survey/surveyor.ts'
@@ -159,6 +160,7 @@ function registering(
     random,
     log,
     cancelInherited: (registration) => void predecessor?.cancel(registration),
+    onRename: (rename) => warnIfDrained(client, rename, log),
     onChanges: (changes) => {
       announcer.changes(changes, { settled })
     },

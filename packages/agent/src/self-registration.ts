@@ -22,6 +22,7 @@ import { CheckedOffers } from './checked-offers.ts'
 import { isDisplacedBy, ListenerProcesses } from './listener-processes.ts'
 import { withInherited } from './predecessor.ts'
 import { keyOf, offersOf, type NamingOptions, type Survey } from './registrations.ts'
+import type { Rename } from './renamed-drain.ts'
 
 /** A survey costs a few milliseconds. */
 const LOOK_EVERY_MS = 2_000
@@ -60,6 +61,8 @@ export interface SelfRegistrationOptions extends Surroundings {
   readonly prober: Pick<Prober, 'probe'>
   /** Cancels an instance of the previous agent that this agent has not registered. */
   readonly cancelInherited?: (registration: Registration) => void
+  /** Called when a listener gets another service name. The cancel of the old instance waits for it. */
+  readonly onRename?: (rename: Rename) => Promise<void>
   /** Called after each survey with changes, when the registrar has received them. */
   readonly onChanges?: (changes: Changes) => void
 }
@@ -216,10 +219,28 @@ export class SelfRegistration implements Actor {
   }
 
   #dropInherited(offered: ReadonlySet<string>): void {
+    const gone: Registration[] = []
     for (const [key, registration] of this.#inherited) {
       if (offered.has(key)) continue
       this.#inherited.delete(key)
-      if (!this.#known.has(key)) this.#options.cancelInherited?.(registration)
+      if (!this.#known.has(key)) gone.push(registration)
+    }
+    this.#retire(gone, (registration) => this.#options.cancelInherited?.(registration))
+  }
+
+  /** Calls `cancel` for each instance. If its listener has a new name, calls `onRename` first. */
+  #retire(gone: readonly Registration[], cancel: (registration: Registration) => void): void {
+    const { onRename } = this.#options
+    const offers = this.#offers.judged()
+    for (const from of gone) {
+      const to = offers.find((offer) => isRenamed(from, offer.registration))?.registration.service
+      if (to === undefined || !onRename) cancel(from)
+      else {
+        void onRename({ from, to }).finally(() => {
+          // The listener may have its old name again by now.
+          if (!this.#known.has(keyOf(from))) cancel(from)
+        })
+      }
     }
   }
 
@@ -250,7 +271,7 @@ export class SelfRegistration implements Actor {
     const gone = [...this.#known]
       .filter(([key]) => !wanted.has(key))
       .map(([, { registration }]) => registration)
-    for (const registration of gone) registrar.remove(registration)
+    this.#retire(gone, (registration) => registrar.remove(registration))
     this.#known = wanted
     this.#repeatRefused()
     if (appeared.length + changed.length + gone.length === 0) return
@@ -281,4 +302,13 @@ export class SelfRegistration implements Actor {
     }
     return wanted
   }
+}
+
+/** Whether two registrations list the same port of the same process under different services. */
+function isRenamed(before: Registration, after: Registration): boolean {
+  return (
+    before.id === after.id &&
+    before.service !== after.service &&
+    before.body.metadata?.['pid'] === after.body.metadata?.['pid']
+  )
 }
