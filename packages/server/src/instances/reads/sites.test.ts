@@ -161,3 +161,28 @@ test('explain gives no share to the instances of a site that callers do not get'
   t.west.put('w')
   expect(t.east.plane.explain({ ...DB, id: 'w' }).sentence).toContain('gets no traffic')
 })
+
+test('explain names the sites that have instances, but none that forbids the fall-back', () => {
+  const t = linkSites(['west', 'north', 'south'], OWN_FIRST)
+  const marked = { tags: ['rollcall-no-fallback'] }
+  t.west.put('w', DOWN)
+  t.north.put('n')
+  expect(whyAt(t.west)).not.toContain('No instance')
+
+  t.south.put('s', marked)
+  t.south.put('s2')
+  expect(whyAt(t.west)).toContain(
+    ' No instance at the sites "north", "west" has "rollcall-no-fallback". Add it there, or clients will use another site once the instances that have it are gone.',
+  )
+  t.north.put('n2', marked)
+  expect(whyAt(t.south)).toContain(' No instance at the site "west" has')
+  t.west.remove('w')
+  expect(whyAt(t.west)).toMatch(/forbids the fall-back with "rollcall-no-fallback"\.$/)
+})
+
+test('explain asks for no mark under the policy "own", which never falls back', () => {
+  const t = linkSites(['east', 'west'], { sites: 'own' })
+  t.east.put('e', { tags: ['rollcall-no-fallback'] })
+  t.west.put('w')
+  expect(whyAt(t.east)).not.toContain('No instance')
+})

@@ -8,7 +8,7 @@
 import { isReserved, type SiteChoice } from '@rollcall/protocol'
 import type { PlaneCore } from '../plane-core.ts'
 import { trafficFactsOf, type ServiceTable, type ShownInstance } from '../table/entry.ts'
-import { NO_FALLBACK, SiteTally } from '../table/site-tally.ts'
+import { forbidsFallback, NO_FALLBACK, SiteTally } from '../table/site-tally.ts'
 
 /**
  * The sites that a read covers. `chosen` is the site that the node offers. `own-and-chosen` also
@@ -56,11 +56,15 @@ export function siteChoiceOf(core: PlaneCore, service: ServiceTable): SiteChoice
 }
 
 /**
- * Returns the sentence about sites for `explain`. It is empty unless another site has an instance
+ * Returns the sentences about sites for `explain`. They are empty unless another site has an instance
  * of the service.
  */
 export function siteText(core: PlaneCore, service: ServiceTable | undefined): string {
   if (!service || service.shownCount === service.ownCount) return ''
+  return choiceText(core, service) + unmarkedText(core, service)
+}
+
+function choiceText(core: PlaneCore, service: ServiceTable): string {
   const gets = ` At the site "${core.options.zone}", clients`
   const tally = tallyOf(core, service)
   if (!tally || tally.policy === 'all')
@@ -70,6 +74,20 @@ export function siteText(core: PlaneCore, service: ServiceTable | undefined): st
   if (tally.betterSite() === undefined)
     return `${gets} get only their own site, because no other has an instance in a better state.`
   return `${gets} get only their own site, although it has no usable instance: ${whyStays(core, service)}.`
+}
+
+/** Names the sites that rely on another site's instances to forbid the fall-back. */
+function unmarkedText(core: PlaneCore, service: ServiceTable): string {
+  if (core.options.sites === 'own' || tallyOf(core, service)?.isMarked !== true) return ''
+  const isMarkedAt = new Map<string, boolean>()
+  for (const { homeZone, record } of service.shown()) {
+    const site = homeZone?.zone ?? core.options.zone
+    if (isMarkedAt.get(site) !== true) isMarkedAt.set(site, forbidsFallback(record.content))
+  }
+  const unmarked = [...isMarkedAt].flatMap(([site, isMarked]) => (isMarked ? [] : [`"${site}"`]))
+  if (unmarked.length === 0) return ''
+  const sites = `${unmarked.length === 1 ? 'site' : 'sites'} ${unmarked.sort().join(', ')}`
+  return ` No instance at the ${sites} has "${NO_FALLBACK}". Add it there, or clients will use another site once the instances that have it are gone.`
 }
 
 /** Returns the tally with the current choice; undefined for a service that has been at one site only. */

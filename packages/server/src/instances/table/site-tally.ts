@@ -14,6 +14,10 @@ export const NO_FALLBACK = 'rollcall-no-fallback'
 /** Stands for the site of this node. It sorts before every name, and so wins among equal sites. */
 const OWN = ''
 
+export function forbidsFallback({ tags, metadata }: Pick<Facts, 'tags' | 'metadata'>): boolean {
+  return tags.includes(NO_FALLBACK) || (metadata[NO_FALLBACK] ?? 'false') !== 'false'
+}
+
 export class SiteTally {
   /** The last choice for the readers of the service. */
   policy: SiteChoice['policy']
@@ -33,13 +37,8 @@ export class SiteTally {
   }
 
   /** Adds (1) or subtracts (-1) a visible instance. */
-  count(
-    facts: TrafficFacts,
-    { tags, metadata }: Pick<Facts, 'tags' | 'metadata'>,
-    by: 1 | -1,
-  ): void {
-    const isMarked = tags.includes(NO_FALLBACK) || (metadata[NO_FALLBACK] ?? 'false') !== 'false'
-    if (isMarked) this.#marked += by
+  count(facts: TrafficFacts, content: Pick<Facts, 'tags' | 'metadata'>, by: 1 | -1): void {
+    if (forbidsFallback(content)) this.#marked += by
     const rank = trafficRankOf(facts)
     const site = facts.homeZone ?? OWN
     if (rank === Infinity) return
