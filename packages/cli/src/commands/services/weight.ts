@@ -18,18 +18,20 @@ import {
   sharesOf,
   shareText,
   storedName,
-  weightPatchesOf,
   withShownNames,
   type Instance,
+  type PatchBody,
   type ServiceView,
   type WeightChange,
 } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
 import { openCall, type Call } from '../../action.ts'
 import { withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { ifAnswered } from '../../errors.ts'
 import { warnIfLast } from './drain.ts'
 import { withSuggestion } from './similar-names.ts'
+import { sendWeightPatches } from './weight-patches.ts'
 
 type Flags = ClientFlags & { readonly reset?: true; readonly factor?: number; readonly yes?: true }
 
@@ -103,10 +105,9 @@ async function applyChange(
   change: WeightChange,
 ): Promise<Instance> {
   await warnOfScales(call, before, change)
-  let instance = before
-  for (const patch of weightPatchesOf(change))
-    instance = await call.client.patch(before, patch).catch(withFractionAdvice(change.weight))
-  return instance
+  const send = (patch: PatchBody): Promise<Instance> =>
+    call.client.patch(before, patch).catch(withFractionAdvice(change.weight))
+  return sendWeightPatches({ send, warn: call.warn, clock: systemClock }, change)
 }
 
 /**
