@@ -12,6 +12,7 @@ import { SizedQueue, type MemoryHolder } from '@rollcall/runtime'
 import type { PlaneOptions } from '../plane-options.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { RemoteEntry, type Entry } from '../table/entry.ts'
+import { EarlyLossLog } from './early-loss-log.ts'
 import { excessBytes, RELEASE_MAX_BYTES, shareBytes } from './shares.ts'
 import { bareBytes, contentBytes } from './sizes.ts'
 
@@ -183,11 +184,19 @@ export function ownTombstones(
   options: PlaneOptions,
   reactions: Pick<TombstonesOptions<Entry>, 'drop' | 'beforeContentDrop'>,
 ): Tombstones {
+  const losses = new EarlyLossLog(options)
   return new Tombstones({
     countMax: options.limits.tombstonesMax,
     maxBytes: shareBytes(options, 'tombstones'),
     contentsMaxBytes: shareBytes(options, 'tombstoneContents'),
-    ...reactions,
+    drop: (entry) => {
+      losses.beforeDrop(entry)
+      reactions.drop(entry)
+    },
+    beforeContentDrop: (entry) => {
+      losses.beforeContentDrop(entry)
+      reactions.beforeContentDrop?.(entry)
+    },
   })
 }
 
