@@ -34,13 +34,14 @@ async function setUp() {
   }
 }
 
-test('a silent machine ends early once another application has its address', async () => {
+test('a node warns once if another application has the address of a silent machine', async () => {
   await using t = await setUp()
   await t.pass(70, 'shop')
   await t.pass(20, 'cart')
-  expect(t.live()).toEqual(['cart', 'shop'])
-  await t.pass(10, 'cart')
-  expect(t.live()).toEqual(['cart'])
+  expect(t.lines).toEqual([])
+  await t.pass(20, 'cart')
+  expect([t.live(), t.lines.length]).toEqual([['cart', 'shop'], 1])
+  await t.pass(70, 'cart')
   expect(await t.reasonOf('shop')).toBe(`${STOPPED}, and another application has taken its address`)
   expect(t.lines).toEqual([expect.stringMatching(/^warn: another application has taken/)])
   expect(t.lines[0]).toContain(JSON.stringify({ app: 'shop', machine: ID, successor: 'cart' }))
@@ -54,7 +55,7 @@ test('a silent machine ends early once another application has its address', asy
 test('a replaced machine without stored rules ends without a warning', async () => {
   await using t = await setUp()
   await t.pass(20, 'cart')
-  await t.pass(30, 'shop')
+  await t.pass(70, 'shop')
   expect([t.live(), t.lines]).toEqual([['shop'], []])
 })
 
