@@ -15,14 +15,12 @@ import { Reader } from '../support/reader.ts'
 
 const README = read('README.md')
 /** The commands in the tables and sentences of the README. */
-const INLINE = /^(export PATH=|rollcall |raftd |curl |java |npm start -- )/
+const INLINE = /^(rollcall |raftd |curl |java |npm start -- )/
 /** `npm test` would run the tests again, and a mirror needs another registry; see `conformance/mirror`. */
 const NOT_RUN = /^(npm test|rollcall mirror )/
 const CLUSTER = 'npm run cluster'
 /** The programs that the pages expect their reader to have. */
 const OWN_PROGRAMS: readonly Step[] = [
-  // The agent names a program after its script, so it finds this one as `orders` too.
-  { file: 'app.js', content: `import { fork } from 'node:child_process'\nfork('orders.js')` },
   {
     file: 'orders.js',
     content: `import { createServer } from 'node:http'
@@ -56,7 +54,10 @@ test.concurrent('the README, the tutorial and the design pages work one after th
   await reader.run(`PATH="$PATH:${dirname(etcdProgram().path)}"`)
   const designs = README.match(/docs\/designs\/[\w-]+\.md/g) ?? []
   expect(designs).toHaveLength(4)
-  for (const page of designs) await reader.follow(stepsOf(read(page)))
+  for (const page of designs) {
+    await reader.follow(stepsOf(read(page)))
+    await reader.follow(stepsOf(lastColumnOf(read(page)), INLINE))
+  }
 
   expect(await reader.exited()).toEqual([])
   // The agent has found the program that the README registers, but clients get it only once.
@@ -71,6 +72,12 @@ test.concurrent('the README, the tutorial and the design pages work one after th
 
 function read(page: string): string {
   return readFileSync(join(ROOT, page), 'utf8')
+}
+
+/** Returns the cells of the column "see it work"; empty for a page without one. */
+function lastColumnOf(page: string): string {
+  const table = /\| see it work \|\n(.*?)\n\n/s.exec(page)?.[1] ?? ''
+  return table.replaceAll(/^.* \| /gm, '')
 }
 
 async function followReadme(reader: Reader): Promise<void> {
@@ -92,7 +99,7 @@ async function stopLeader(reader: Reader): Promise<void> {
   const [, leader, dashboard] = /(\S+) is its leader\.\ndashboard: (\S+)/.exec(guide) ?? []
   const [path = '', put = '', kill = '', members = '', get = ''] =
     guide.match(/(?<=^ {2})\S.*/gm) ?? []
-  expect(README).toContain(`\`${path}\``)
+  expect(README).toContain(`$ ${path}\n`)
   await reader.follow([{ command: put }, { command: kill }])
   await until('another node is the leader', async () => {
     expect(await reader.outputOf(CLUSTER)).toContain(`${leader} has stopped`)

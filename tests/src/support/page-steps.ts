@@ -22,10 +22,10 @@ export function stepsOf(page: string, inline?: RegExp): readonly Step[] {
   })
 }
 
-/** A block of JavaScript names its file in the first line. */
+/** A block of JavaScript or YAML names its file in the first line. */
 function stepsOfBlock(language: string, text: string): readonly Step[] {
-  const file = /^\/\/ (\S+)\n/.exec(text)?.[1]
-  if (language === 'js' && file !== undefined) return [{ file, content: text }]
+  const file = /^(?:\/\/|#) (\S+)\n/.exec(text)?.[1]
+  if (['js', 'yaml'].includes(language) && file !== undefined) return [{ file, content: text }]
   // `sdk-examples.long.test.ts` runs these blocks.
   if (language === 'ts') return []
   if (language === 'sh')

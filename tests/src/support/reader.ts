@@ -18,7 +18,7 @@ const execute = promisify(execFile)
 
 /** Commands that change nothing. A person types more slowly than a test, which repeats them instead. */
 const READS =
-  /^(curl(?!.*(-X|\/register))|cat|rollcall (services|instances|explain|consumers|locks|leaders|members|\w+ (list|get)))\b/
+  /^(curl(?!.*(-X|\/register))|cat|rollcall (services|instances|explain|search|consumers|locks|leaders|members|\w+ (list|get)))\b/
 /** A service with two instances could give the expected answer to `curl` once by chance. */
 const IN_A_ROW = 3
 /** The commands that occupy a terminal, each with what it prints when it is ready. */
@@ -26,6 +26,7 @@ const LASTING: readonly (readonly [command: RegExp, ready: RegExp])[] = [
   [/^npm start/, /^Look at:/m],
   [/^npm run (cluster|demo)/, /Ctrl-C stops/],
   [/^(rollcall server|raftd) /, /^listening on /m],
+  [/^rollcall ns watch /, /shop\/web/],
   [/^rollcall register /, /^Registered /m],
   [/^rollcall work /, /fetching/],
   [/rollcall sentinel fetch /, /fetcher/],
