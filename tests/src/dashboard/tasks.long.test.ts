@@ -200,6 +200,19 @@ test('the dialog of a drain names another registration of the same address', asy
   expect(await drainedIn('moving')).toEqual(['old'])
 })
 
+test("the dialog of a drain names the agent's instance of the port in another service", async () => {
+  const addresses = ['http://192.0.2.77:80']
+  const ofAgent = { hostname: 'copy-1', tags: ['agent'] }
+  const machine = { ...ofAgent, addresses: [], metadata: { addresses: '192.0.2.77' } }
+  await client.register({ service: 'infra.machine', id: 'copy-1' }, machine)
+  const listener = { ...ofAgent, addresses, metadata: { bind: '::' } }
+  await client.register({ service: 'zz-folder', id: 'copy-1:80' }, listener)
+  await client.register({ service: 'zz-copied', id: 'c' }, { addresses })
+  const tab = await open('service?env=default&service=zz-copied')
+  await press(tab, 'Drain c')
+  await sees(tab, 'also registered as copy-1:80 of zz-folder,')
+})
+
 test('a phone shows the first service without scrolling, and explanations have relative times', async () => {
   await register('gone', 'g')
   await client.cancel({ service: 'gone', id: 'g' })

@@ -127,6 +127,10 @@ async function effectsOf(words: readonly string[]) {
     if (words.includes('import') && seen.path.endsWith('/kv')) {
       return { status: 200, body: { entries: [], next: null, revision: 1 } }
     }
+    // It first asks whether rules are stored.
+    if (words.join(' ').startsWith('sentinel rules set ') && seen.method === 'GET') {
+      return { status: 200, body: { rules: [], revision: 1 } }
+    }
     // These read the settings before they write them.
     if (/^group (put|set) /.test(words.join(' ')) && seen.method === 'GET') {
       return {

@@ -6,7 +6,7 @@ const key = 'app/config'
 const DELETED = { deleted: true, hasValue: false }
 
 function version(revision: number, fields: Partial<KvVersion> = {}): KvVersion {
-  return { revision, deleted: false, bytes: 1, hasValue: true, ...fields }
+  return { revision, at: 1, deleted: false, bytes: 1, hasValue: true, ...fields }
 }
 
 /** The value of each version is its revision, as one byte. Every write gets revision 10. */
@@ -40,6 +40,14 @@ test('restores the previous value, on condition that the key has not changed sin
   expect(await rollBack(kv, key, {})).toEqual({ key, to: 7, deleted: false, revision: 10 })
   expect(kv.history).toHaveBeenCalledWith(key, { consistency: 'linearizable' })
   expect(kv.put).toHaveBeenCalledWith(key, Uint8Array.of(7), { ifRevision: 9 })
+})
+
+test('says so if the last change of the key has no recorded version, unless a revision is given', async () => {
+  const { at: _at, ...unrecorded } = version(9)
+  const kv = keyWith(unrecorded, version(7))
+
+  expect(await rollBack(kv, key, {})).toMatchObject({ to: 7, mayHaveSkipped: true })
+  expect(await rollBack(kv, key, { to: 7 })).not.toHaveProperty('mayHaveSkipped')
 })
 
 test('restores a deleted key only if it is still absent', async () => {
