@@ -42,7 +42,7 @@ function setUp(answer: () => Promise<Instance>) {
     Object.assign(state, changes)
     await clock.advance(LOOK_EVERY_MS)
   }
-  return { calls, state, self, change }
+  return { calls, clock, state, self, change }
 }
 
 test.for([
@@ -68,6 +68,7 @@ test.for([
   ['has no override', async () => instanceOf()],
   ['has the override "up"', async () => instanceOf({ statusOverride: 'up' })],
   ['cannot be read', () => Promise.reject(new RegistryError('forbidden', 'No.'))],
+  ['has an empty answer', async () => undefined as never],
 ] as const)('renames a listener that %s without a warning', async ([, answer]) => {
   const { calls, self, change } = setUp(answer)
   await using _ = start(self)
@@ -85,13 +86,23 @@ test.for([
   expect(calls).toEqual(['remove api'])
 })
 
-test('keeps an instance whose name returns before the registry has answered', async () => {
-  const answer = deferred<Instance>()
-  const { calls, self, change } = setUp(() => answer.promise)
+test('cancels the old name after half a second if the registry does not answer', async () => {
+  const { calls, clock, self, change } = setUp(() => deferred<Instance>().promise)
   await using _ = start(self)
   await change({ naming: SHOP })
-  await change({ naming: { rules: [] } })
-  answer.resolve(instanceOf())
-  await change({})
+  await clock.advance(499)
+  expect(calls).toEqual(['read api'])
+  await clock.advance(1)
+  expect(calls).toEqual(['read api', 'remove api'])
+})
+
+test('keeps an instance whose name returns before the registry has answered', async () => {
+  const { calls, clock, state, self, change } = setUp(() => deferred<Instance>().promise)
+  await using _ = start(self)
+  await change({ naming: SHOP })
+  state.naming = { rules: [] }
+  self.lookNow()
+  await clock.advance(0)
+  await clock.advance(1_000)
   expect(calls).toEqual(['read api', 'read shop', 'remove shop'])
 })

@@ -6,7 +6,6 @@
  */
 
 import type { Registration, RollcallClient } from '@rollcall/client'
-import { isRegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 
 export interface Rename {
@@ -15,7 +14,7 @@ export interface Rename {
   readonly to: string
 }
 
-/** Call it before the old instance is cancelled. Logs nothing if the registry does not answer. */
+/** Call it before the old instance is cancelled. Never rejects. */
 export async function warnIfDrained(
   client: Pick<RollcallClient, 'instance'>,
   { from: { service, id }, to }: Rename,
@@ -28,7 +27,7 @@ export async function warnIfDrained(
       { service, id, renamedTo: to },
       'renamed a drained listener; unless its machine has a hold, drain it again under its new name',
     )
-  } catch (error) {
-    if (!isRegistryError(error)) throw error
+  } catch {
+    // Only the warning depends on this read, so no answer of a node or proxy may stop the agent.
   }
 }

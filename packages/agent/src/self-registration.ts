@@ -13,6 +13,7 @@ import {
   isSystemError,
   Pauses,
   Reloads,
+  within,
   withoutRepeats,
   type Actor,
   type Logger,
@@ -39,6 +40,9 @@ const GATHER_MS = 20
  */
 const RETRY_REFUSED_MS = 10_000
 
+/** A slow registry must not keep the old name of a listener for long. */
+const RENAME_WAIT_MS = 500
+
 /** The changes since the last survey. After the first survey, `appeared` has all registrations. */
 export interface Changes {
   readonly survey: Survey
@@ -61,7 +65,7 @@ export interface SelfRegistrationOptions extends Surroundings {
   readonly prober: Pick<Prober, 'probe'>
   /** Cancels an instance of the previous agent that this agent has not registered. */
   readonly cancelInherited?: (registration: Registration) => void
-  /** Called when a listener gets another service name. The cancel of the old instance waits for it. */
+  /** Called when a listener gets another service name. The old instance waits briefly for it. */
   readonly onRename?: (rename: Rename) => Promise<void>
   /** Called after each survey with changes, when the registrar has received them. */
   readonly onChanges?: (changes: Changes) => void
@@ -230,13 +234,13 @@ export class SelfRegistration implements Actor {
 
   /** Calls `cancel` for each instance. If its listener has a new name, calls `onRename` first. */
   #retire(gone: readonly Registration[], cancel: (registration: Registration) => void): void {
-    const { onRename } = this.#options
+    const { onRename, clock } = this.#options
     const offers = this.#offers.judged()
     for (const from of gone) {
       const to = offers.find((offer) => isRenamed(from, offer.registration))?.registration.service
       if (to === undefined || !onRename) cancel(from)
       else {
-        void onRename({ from, to }).finally(() => {
+        void within(onRename({ from, to }), { clock, ms: RENAME_WAIT_MS }).finally(() => {
           // The listener may have its old name again by now.
           if (!this.#known.has(keyOf(from))) cancel(from)
         })
