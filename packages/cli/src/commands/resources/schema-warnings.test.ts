@@ -39,6 +39,7 @@ test.each([
   { properties: { a: true, format: { type: 'string' } } },
   { properties: { a: { type: 'integer', minimum: 1 } } },
   { properties: { a: { format: 'ipv4', pattern: '^10' } } },
+  { properties: { a: { type: 'integer', format: 'int32' } } },
 ])('does not warn of %j', (schema) => {
   expect(schemaWarnings(schema)).toEqual([])
 })

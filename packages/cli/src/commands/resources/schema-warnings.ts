@@ -33,7 +33,7 @@ export function schemaWarnings(schema: Schema): string[] {
         `"${numeric}" ${of} checks nothing, since the value is read as text. Set its "type" to "integer" or "number".`,
       )
     }
-    if ('format' in own && !('pattern' in own))
+    if ('format' in own && !('pattern' in own) && staysText(own, schema))
       warnings.push(`"format" ${of} is not checked. Use "pattern" instead.`)
     return warnings
   })
