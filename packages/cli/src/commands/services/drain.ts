@@ -180,9 +180,9 @@ export async function warnIfLast(
 }
 
 const CANCEL_HELP = `
-The SDK, "rollcall register" and the agent do not register a cancelled instance again until their
-program restarts. Clients of Eureka, Nacos, Consul and other protocols may register it again within
-seconds. To keep traffic away from a running program, use "rollcall drain".
+The SDK, "rollcall register" and the agent register a cancelled instance again only after a restart.
+Clients of Eureka, Nacos, Consul and other protocols may register it again within seconds. To keep
+traffic away from a running program, use "rollcall drain".
 A persistent instance returns only if its client registers it again.`
 
 export function addCancel(program: Command, context: CommandContext): void {
