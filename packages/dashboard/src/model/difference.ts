@@ -4,7 +4,10 @@
  * @module
  */
 
-import { diffWordsWithSpace, structuredPatch, type StructuredPatchHunk } from 'diff'
+import type { StructuredPatchHunk } from 'diff'
+// The library's index would bring its other algorithms into the bundle.
+import { diffWordsWithSpace } from 'diff/lib/diff/word.js'
+import { structuredPatch } from 'diff/lib/patch/create.js'
 
 export interface DiffLine {
   /** A `note` line gives the position of the following lines, or says what is omitted. */

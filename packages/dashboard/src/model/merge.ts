@@ -4,7 +4,7 @@
  * @module
  */
 
-import { diffArrays } from 'diff'
+import { diffArrays } from 'diff/lib/diff/array.js'
 import { diff3Merge, type MergeRegion } from 'node-diff3'
 
 /**
