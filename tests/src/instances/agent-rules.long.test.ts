@@ -83,7 +83,10 @@ test('finds two programs by a rule, and takes the one that hangs out of the traf
   await write('store')
   await untilIs('store', 'up', 'up')
   await untilIs('shop')
-  expect(agent.stderr).toHaveLength(1)
+  expect(agent.stderr).toEqual([
+    expect.stringContaining('agent.yaml:2: '),
+    expect.stringContaining('renamed a drained listener'),
+  ])
   // Nothing has ever had a default name.
   const names = agent.stdout.flatMap((line) => /^(?:[-+~] )?(\S+) +\S+:\d+ /.exec(line)?.[1] ?? [])
   expect(new Set(names)).toEqual(new Set(['shop', 'fleet', 'store']))
