@@ -85,7 +85,7 @@ test('finds two programs by a rule, and takes the one that hangs out of the traf
   await untilIs('shop')
   expect(agent.stderr).toEqual([
     expect.stringContaining('agent.yaml:2: '),
-    expect.stringContaining('renamed a drained listener'),
+    expect.stringContaining('Renamed a drained listener'),
   ])
   // Nothing has ever had a default name.
   const names = agent.stdout.flatMap((line) => /^(?:[-+~] )?(\S+) +\S+:\d+ /.exec(line)?.[1] ?? [])
