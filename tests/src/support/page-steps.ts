@@ -13,6 +13,7 @@ export interface CommandStep {
 export type Step = CommandStep | { readonly file: string; readonly content: string }
 
 const BLOCK_OR_SPAN = /^```(\w*)\n(.*?)^```$|`([^`\n]+)`/gms
+const WRAPPED_CELL = /\s*\n {40,}/g
 
 /** Returns the steps of the code blocks, and of the code spans that match `inline`. */
 export function stepsOf(page: string, inline?: RegExp): readonly Step[] {
@@ -47,9 +48,13 @@ export function patternOf(output: string): RegExp {
   return new RegExp(`^${literal.replace(/(?<=^|\n)…$/, '[^]+').replaceAll('…', '.+')}$`)
 }
 
-/** The widths of columns depend on the machine, and the order of instances on which registers first. */
+/**
+ * The widths of columns depend on the machine, and so does whether the last cell of a row wraps.
+ * The order of instances depends on which registers first.
+ */
 export function plain(output: string): string {
   return output
+    .replaceAll(WRAPPED_CELL, ' ')
     .replaceAll(/ +/g, ' ')
     .replaceAll(/ ?\n\s*/g, '\n')
     .replaceAll(/^(o-2 .*)\n(o-1 .*)$/gm, '$2\n$1')
