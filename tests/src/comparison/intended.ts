@@ -112,9 +112,23 @@ const RESOURCE_HISTORY: readonly IntendedDifference[] = [
   },
 ]
 
+const HELD_RULES: readonly IntendedDifference[] = [
+  { place: 'status', old: 404, new: /^(?:200|400|403)$/ },
+  {
+    place: /^body\.(?:type|code|title|detail)$/,
+    old: /route/i,
+    new: /instance.not.found|has no healthy machine/i,
+  },
+].map((entry) => ({
+  reason: 'The route is new.',
+  call: /GET \/registry\/v1\/sentinel\/apps\/\{app\}\/rules\/\{kind\}\/held/,
+  ...entry,
+}))
+
 export const INTENDED: readonly IntendedDifference[] = [
   ...MORE_IN_VARY,
   DEFAULT_WEIGHT_KEY,
   ...MACHINE_DRAINS,
   ...RESOURCE_HISTORY,
+  ...HELD_RULES,
 ]
