@@ -50,6 +50,17 @@ test('says so if the last change of the key has no recorded version, unless a re
   expect(await rollBack(kv, key, { to: 7 })).not.toHaveProperty('mayHaveSkipped')
 })
 
+test('says so if the deletion of the key has no recorded version', async () => {
+  const kv = keyWith(version(9), version(7))
+  const history = await kv.history(key)
+  kv.history.mockResolvedValue({ ...history, modRevision: 0 })
+
+  expect(await rollBack(kv, key, {})).toMatchObject({ mayHaveSkipped: true })
+  expect(await rollBack(keyWith(version(9, DELETED), version(8)), key, {})).not.toHaveProperty(
+    'mayHaveSkipped',
+  )
+})
+
 test('restores a deleted key only if it is still absent', async () => {
   const kv = keyWith(version(9, DELETED), version(8))
 

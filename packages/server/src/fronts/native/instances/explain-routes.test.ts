@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { setUpApp } from '../../../testing/index.ts'
+import { agentsAt } from '../../../testing/instances/agent-harness.ts'
 
 test('explains with 200 that an instance was never registered', async () => {
   await using t = await setUpApp()
@@ -61,4 +62,19 @@ test('returns similar names for an unknown name', async () => {
   t.register({ service: 'orders-api' })
   const { body } = await t.api('GET /explain?service=Orders_API')
   expect(body['similar']).toEqual([{ env: 'default', service: 'orders-api' }])
+})
+
+test("lists a second registration of a program apart from the agent's copy", async () => {
+  await using t = await setUpApp()
+  const { addMachines, discover, program } = agentsAt(t.plane)
+  addMachines()
+  program()
+  const ask = async () => (await t.api('GET /explain?service=web&id=a')).body
+  expect(await ask()).not.toHaveProperty('agentCopies')
+  program({ id: 'b' })
+  discover({ service: 'shop' })
+  expect(await ask()).toMatchObject({
+    duplicates: [{ service: 'web', id: 'b', status: 'up' }],
+    agentCopies: [{ service: 'shop', id: 'web-1:80', status: 'up' }],
+  })
 })
