@@ -34,6 +34,13 @@ test('keeps other numbers, also times that are far from the run', () => {
   expect(normalized(body)).toEqual(body)
 })
 
+test('keeps an error code that equals a port', () => {
+  expect(normalized({ code: 20_123, port: 20_123 })).toEqual({
+    code: 20_123,
+    port: '<number: http port>',
+  })
+})
+
 test('replaces only the volatile part of a text or a key', () => {
   expect(normalized({ '127.0.0.1:20123': 'Rollcall 0.5.0 at 2027-01-15T08:00:00.000Z' })).toEqual({
     '127.0.0.1:<http port>': 'Rollcall <version> at <ISO time>',

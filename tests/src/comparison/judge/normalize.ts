@@ -53,7 +53,9 @@ export function normalize(call: string, answer: Answer, facts: RunFacts): Answer
     if (typeof value !== 'string' && typeof value !== 'number') return value
     const rule = volatile.find((candidate) => candidate.place.test(place))
     if (rule && value !== '') return `<${typeof value}: ${rule.what}>`
-    return typeof value === 'string' ? normalizeText(value, facts) : normalizeNumber(value, facts)
+    if (typeof value === 'string') return normalizeText(value, facts)
+    // The error codes of Nacos are in the range of the ports of a run.
+    return place === 'body.code' ? value : normalizeNumber(value, facts)
   }
 
   const headers = visit('headers', answer.headers) as Answer['headers']

@@ -4,7 +4,13 @@
  * @module
  */
 
-import { API_BASE, type ServiceList, type ServiceView } from '@rollcall/protocol'
+import {
+  API_BASE,
+  type SentinelApp,
+  type SentinelAppList,
+  type ServiceList,
+  type ServiceView,
+} from '@rollcall/protocol'
 import type { Client } from '../../crossing/node.ts'
 import { SHAPES, WAYS_IN, type Shape, type ShapeName } from '../../crossing/ways-in.ts'
 import type { Scenario, Subject } from '../recording.ts'
@@ -24,6 +30,7 @@ export const CROSSING: Scenario = {
         const { env = 'default', service = shape.asked ?? shape.name } = way
         await way.register(clientOf(node, step), shape)
         await recordReads(node, step, readsOf(service, env))
+        await removeSentinelMachines(node)
         await cancelAll(node, env)
       }
     }
@@ -35,6 +42,17 @@ export function clientOf(node: Subject, label: string): Client {
   return async (line, call) => {
     const { status, headers, body } = await node.recordValid(label, { line, ...call })
     return { status: Number(status), headers, text: JSON.stringify(body) }
+  }
+}
+
+/** A cancel would keep the record that a node writes for each machine every few seconds. */
+async function removeSentinelMachines(node: Subject): Promise<void> {
+  const list = await node.send({ line: `GET ${API_BASE}/sentinel/apps` })
+  for (const { app } of (list.body as unknown as SentinelAppList).apps) {
+    const path = `${API_BASE}/sentinel/apps/${encodeURIComponent(app)}`
+    const view = await node.send({ line: `GET ${path}` })
+    for (const { id } of (view.body as unknown as SentinelApp).machines)
+      await node.send({ line: `DELETE ${path}/machines/${encodeURIComponent(id)}` })
   }
 }
 
