@@ -5,21 +5,16 @@
  * @module
  */
 
-import { countText, faultsText, invalidArgument, LIMITS, type Resource } from '@rollcall/protocol'
+import { invalidArgument, LIMITS, type Resource } from '@rollcall/protocol'
 import { folded } from '../formats/columns.ts'
 import { ANSIBLE_ADVICE } from '../formats/read-ansible.ts'
 import { batchesOf } from './batches.ts'
 import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
 import { compare, namespaceOf } from './compare.ts'
 import { doubtsAbout } from './doubts.ts'
+import { incompleteNotes, removedValueNotes } from './notes.ts'
 import { planNamespaces } from './plan-namespaces.ts'
-import type {
-  ImportClient,
-  ImportPlan,
-  ImportRequest,
-  IncompleteRow,
-  PlannedUpdate,
-} from './plan.ts'
+import type { ImportClient, ImportPlan, ImportRequest } from './plan.ts'
 import { joinProblems } from './problems.ts'
 import { MACHINE, MAINTAINED, propertyOf } from './properties.ts'
 import { spellingNotes } from './spellings.ts'
@@ -89,7 +84,7 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
     ...rows.notes,
     ...doubtsAbout(type, rows.rows),
     ...(type === MACHINE ? spellingNotes(existing, rows, mayChange) : []),
-    ...notesOn(incomplete),
+    ...incompleteNotes(incomplete),
     ...removedValueNotes(updates),
     ...tree.notes,
   ]
@@ -103,26 +98,6 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
   const unchanged = rows.rows.length - busy.size
   const changes = { namespaces: tree.namespaces, adds, updates, moves, removals }
   return { type, ...changes, unchanged, incomplete, problems: all, notes, work }
-}
-
-function notesOn(incomplete: readonly IncompleteRow[]): string[] {
-  const [first] = incomplete
-  if (!first) return []
-  const subject = incomplete.length === 1 ? '1 resource is' : `${incomplete.length} resources are`
-  return [
-    `${subject} incomplete, and not sent to lodastack's services. Row ${first.row}: ${faultsText(first.faults)}.`,
-  ]
-}
-
-function removedValueNotes(updates: readonly PlannedUpdate[]): string[] {
-  const removed = updates.flatMap(({ row, changes }) =>
-    Object.entries(changes).flatMap(([name, { to }]) => (to === null ? [{ row, name }] : [])),
-  )
-  const [first] = removed
-  if (!first) return []
-  return [
-    `Empty cells or missing fields remove ${countText(removed.length, 'stored value')}, first ${JSON.stringify(first.name)} in row ${first.row}.`,
-  ]
 }
 
 /** Throws `invalid_argument` if the options conflict with each other. Needs no file. */

@@ -5,18 +5,13 @@
  * @module
  */
 
-import {
-  present,
-  rightsOf,
-  type Identity,
-  type ResourceChange,
-  type ResourceEdit,
-} from '@rollcall/protocol'
+import { present, type ResourceChange, type ResourceEdit } from '@rollcall/protocol'
 import { batchesOf } from '../import/batches.ts'
 import { checkBatches } from '../import/check.ts'
 import { groupBy } from '../import/match.ts'
 import type { ImportOptions, ImportProblem, ImportStep } from '../import/plan.ts'
 import { propertyOf, valueIn } from '../import/properties.ts'
+import { undoNotes } from './notes.ts'
 import { readChange, readPresentRows, type UndoClient } from './reads.ts'
 import { reverseEdits, type Reversal, type UndoConflict } from './reverse.ts'
 
@@ -48,10 +43,6 @@ interface Planning extends List, ImportOptions {
   readonly primaryKey: string | undefined
 }
 
-const GAP_NOTE = 'The history lacks some edits of this change, so they stay.'
-const HIDDEN_NOTE =
-  'If this change also has edits in namespaces that you may not read, they stay. An operator can check that, and finish the undo.'
-
 /** Reads the change and the present resources, and writes nothing. Throws `resource_not_found`. */
 export async function planUndo(
   client: UndoClient,
@@ -73,20 +64,8 @@ export async function planUndo(
     edits: plans.flatMap(({ edits }) => edits),
     conflicts: plans.flatMap(({ conflicts }) => conflicts),
     batches: plans.flatMap(({ batches }) => batches),
-    notes: [
-      ...(change.hasGap ? [GAP_NOTE] : []),
-      ...(mayHideEdits(change, await client.whoami()) ? [HIDDEN_NOTE] : []),
-    ],
+    notes: undoNotes(change, await client.whoami()),
   }
-}
-
-/**
- * A node does not reveal whether a change has edits that the caller may not read. The caller's own
- * change has none, since the right to write includes the right to read.
- */
-function mayHideEdits(change: ResourceChange, { principal, subject, rules }: Identity): boolean {
-  if (change.principal === principal && change.subject === subject) return false
-  return !rightsOf(rules).allows({ area: 'namespaces', may: 'read', name: '', below: 'all' })
 }
 
 async function planList(edits: readonly ResourceEdit[], planning: Planning): Promise<ListPlan> {
