@@ -52,7 +52,7 @@ test('says so if the last change of the key has no recorded version, unless a re
 
 test('says so if the deletion of the key has no recorded version', async () => {
   const kv = keyWith(version(9), version(7))
-  const history = await kv.history(key)
+  const history = await kv.history(key, {})
   kv.history.mockResolvedValue({ ...history, modRevision: 0 })
 
   expect(await rollBack(kv, key, {})).toMatchObject({ mayHaveSkipped: true })
