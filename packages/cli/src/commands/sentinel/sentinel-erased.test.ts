@@ -5,14 +5,19 @@ import { openRegistry } from '../../testing/registry.ts'
 const flow = (...names: string[]) => names.map((resource) => ({ resource, count: 5 }))
 
 async function setUp() {
-  const stack = new AsyncDisposableStack()
-  const r = stack.use(await openRegistry({ fronts: ['sentinel'] }))
-  const machine = stack.use(await SentinelStandIn.open())
+  const r = await openRegistry({ fronts: ['sentinel'] })
+  const machine = await SentinelStandIn.open()
   r.t.cluster.hidesOthers = true
   await fetch(r.url + machine.heartbeat('shop'))
   const set = (kind: string, rules: readonly object[]) =>
     r.run(['sentinel', 'rules', 'set', 'shop', kind], { input: JSON.stringify(rules) })
-  return { machine, set, [Symbol.asyncDispose]: () => stack.disposeAsync() }
+  return {
+    machine,
+    set,
+    async [Symbol.asyncDispose]() {
+      for (const part of [machine, r]) await part[Symbol.asyncDispose]()
+    },
+  }
 }
 
 test('only the first write of a kind names the rules that it erases', async () => {

@@ -10,9 +10,7 @@ const WEEK_MS = 7 * 86_400_000
 async function setUp(source: GroupSpec['source']) {
   const { log, lines } = recordingLog()
   const t = await setUpGroup({ source }, log)
-  const stack = new AsyncDisposableStack()
-  stack.use(t.harness)
-  stack.use(t.coordinator('n1'))
+  const coordinator = t.coordinator('n1')
   await t.pass(1_500)
   const worker = await t.join('a')
   for (const id of ['a', 'b']) t.instances.register({ id })
@@ -24,7 +22,13 @@ async function setUp(source: GroupSpec['source']) {
     await t.pass(SETTLE_MS, worker)
     return lines.filter((line) => line.includes('deleted checkpoints'))
   }
-  return { ...t, logged, [Symbol.asyncDispose]: () => stack.disposeAsync() }
+  return {
+    ...t,
+    logged,
+    async [Symbol.asyncDispose]() {
+      for (const part of [coordinator, t.harness]) await part[Symbol.asyncDispose]()
+    },
+  }
 }
 
 const line = (count: number, text: string): unknown =>

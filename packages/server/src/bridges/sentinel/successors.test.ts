@@ -11,13 +11,12 @@ const STOPPED = 'it sends no heartbeats'
 /** The delivery does not run, so nothing calls the address. `shop` has stored rules. */
 async function setUp() {
   const { plane: instances, clock } = setUpPlane()
-  const stack = new AsyncDisposableStack()
-  const { catalog } = stack.use(await setUpCatalog({ clock }))
+  const harness = await setUpCatalog({ clock })
+  const { catalog } = harness
   const { log, lines } = recordingLog()
   const directory = createDirectory({ instances, catalog, clock, log })
   const { machines } = createDelivery({ instances, catalog, clock, directory })
-  stack.use(start(instances))
-  stack.use(start(directory))
+  const running = [start(instances), start(directory)]
   await catalog.sentinelRules.put({ app: 'shop', kind: 'flow' }, [{ resource: 'a', count: 1 }])
   return {
     lines,
@@ -30,7 +29,9 @@ async function setUp() {
     },
     live: () => Array.from(directory.live(), ({ app }) => app).sort(),
     reasonOf: async (app: string) => (await machines.show(app)).machines[0]?.reason,
-    [Symbol.asyncDispose]: () => stack.disposeAsync(),
+    async [Symbol.asyncDispose]() {
+      for (const part of [...running.toReversed(), harness]) await part[Symbol.asyncDispose]()
+    },
   }
 }
 
