@@ -71,13 +71,23 @@ test('4,000 blocking queries are served, and 12,000 stop no write', async () => 
   const index = (await fetch(`${t.url}/v1/kv/watched`)).headers.get('x-consul-index')
   const query = () => t.send(`/v1/kv/watched?index=${index}`)
   for (let n = 0; n < 4_000; n += 1) await query()
-  const isWaiting = async () => (await metric(t.url, 'rollcall_long_polls')) === 4_000 || undefined
-  await until('all queries wait', isWaiting)
+  const waiting = async () => (await metric(t.url, 'rollcall_long_polls')) ?? 0
+  await until('all queries wait', async () => (await waiting()) === 4_000 || undefined)
 
-  const more: Socket[] = []
-  for (let n = 0; n < 8_000; n += 1) more.push(await query())
-  const [refusal] = (await once(more.at(-1) as Socket, 'data')) as [Buffer]
-  expect(refusal.toString()).toContain('no memory for more watchers')
+  // Each measurement of the stored data may leave room, so even the last query may get to wait.
+  const refusals: string[] = []
+  let closed = 0
+  for (let n = 0; n < 8_000; n += 1) {
+    const socket = await query()
+    socket.once('data', (answer) => refusals.push(answer.toString()))
+    socket.once('close', () => (closed += 1))
+  }
+  await until(
+    'each query waits or is refused',
+    async () => (await waiting()) + closed === 12_000 || undefined,
+  )
+  expect(refusals.length).toBeGreaterThan(0)
+  expect(refusals.filter((answer) => !answer.includes('no memory for more watchers'))).toEqual([])
   await t.untilLive(100 * MIB)
   await t.expectWrites()
 })
