@@ -28,7 +28,7 @@ function setUp(answer: () => Promise<Instance>) {
   const self = new SelfRegistration({
     registrar: { put: () => {}, remove: note('remove') },
     cancelInherited: note('cancel'),
-    onRename: (rename) => warnIfDrained({ instance }, rename, log),
+    onRename: (rename) => void warnIfDrained({ instance }, rename, log),
     survey: async () => state.survey,
     uptimeMs: () => 0,
     naming: () => state.naming,
@@ -42,7 +42,7 @@ function setUp(answer: () => Promise<Instance>) {
     Object.assign(state, changes)
     await clock.advance(LOOK_EVERY_MS)
   }
-  return { calls, clock, state, self, change }
+  return { calls, state, self, change }
 }
 
 test.for([
@@ -52,7 +52,7 @@ test.for([
   const { calls, self, change } = setUp(async () => DRAINED)
   await using _ = start(self)
   await change({ naming })
-  expect(calls).toEqual(['read api', WARNING, 'remove api'])
+  expect(calls).toEqual(['read api', 'remove api', WARNING])
 })
 
 test('warns if the listener had another name under the previous agent', async () => {
@@ -61,7 +61,7 @@ test('warns if the listener had another name under the previous agent', async ()
   self.inherit(registrationsOf(state.survey).slice(1))
   await using _ = start(self)
   await change({})
-  expect(calls).toEqual(['read api', WARNING, 'cancel api'])
+  expect(calls).toEqual(['read api', 'cancel api', WARNING])
 })
 
 test.for([
@@ -86,23 +86,9 @@ test.for([
   expect(calls).toEqual(['remove api'])
 })
 
-test('cancels the old name after half a second if the registry does not answer', async () => {
-  const { calls, clock, self, change } = setUp(() => deferred<Instance>().promise)
+test('cancels the old name without waiting for the registry, so that the new one has room', async () => {
+  const { calls, self, change } = setUp(() => deferred<Instance>().promise)
   await using _ = start(self)
   await change({ naming: SHOP })
-  await clock.advance(499)
-  expect(calls).toEqual(['read api'])
-  await clock.advance(1)
   expect(calls).toEqual(['read api', 'remove api'])
-})
-
-test('keeps an instance whose name returns before the registry has answered', async () => {
-  const { calls, clock, state, self, change } = setUp(() => deferred<Instance>().promise)
-  await using _ = start(self)
-  await change({ naming: SHOP })
-  state.naming = { rules: [] }
-  self.lookNow()
-  await clock.advance(0)
-  await clock.advance(1_000)
-  expect(calls).toEqual(['read api', 'read shop', 'remove shop'])
 })

@@ -14,7 +14,7 @@ export interface Rename {
   readonly to: string
 }
 
-/** Call it before the old instance is cancelled. Never rejects. */
+/** Gives no warning if the cancel of the old instance overtakes the read. Never rejects. */
 export async function warnIfDrained(
   client: Pick<RollcallClient, 'instance'>,
   { from: { service, id }, to }: Rename,

@@ -160,7 +160,7 @@ function registering(
     random,
     log,
     cancelInherited: (registration) => void predecessor?.cancel(registration),
-    onRename: (rename) => warnIfDrained(client, rename, log),
+    onRename: (rename) => void warnIfDrained(client, rename, log),
     onChanges: (changes) => {
       announcer.changes(changes, { settled })
     },

@@ -211,6 +211,21 @@ test('repeats a forbidden registration until it is confirmed, and reports it onc
   expect([told.length, warnings]).toEqual([4, ['lost a registration']])
 })
 
+test.for([
+  ['instances', 3],
+  ['metadata', 2],
+] as const)(
+  'repeats a registration over the limit for %s only if room may return',
+  async ([what, count]) => {
+    const { clock, told, self, lose } = setUp()
+    await using _ = start(self)
+    await clock.advance(0)
+    lose('api', 'limit_exceeded', { what })
+    await clock.advance(5 * LOOK_EVERY_MS)
+    expect(told).toHaveLength(count)
+  },
+)
+
 test('registers nothing more after an invalid registration, or after a refusal during its stop', async () => {
   const { clock, told, self, lose } = setUp()
   const running = start(self)

@@ -13,7 +13,6 @@ import {
   isSystemError,
   Pauses,
   Reloads,
-  within,
   withoutRepeats,
   type Actor,
   type Logger,
@@ -36,12 +35,10 @@ const GATHER_MS = 20
 
 /**
  * The delay before a refused registration is retried. An operator may fix the access file
- * meanwhile, or the registration of an earlier process at the same port may expire.
+ * meanwhile, other instances may end, or the registration of an earlier process at the same port
+ * may expire.
  */
 const RETRY_REFUSED_MS = 10_000
-
-/** A slow registry must not keep the old name of a listener for long. */
-const RENAME_WAIT_MS = 500
 
 /** The changes since the last survey. After the first survey, `appeared` has all registrations. */
 export interface Changes {
@@ -65,8 +62,8 @@ export interface SelfRegistrationOptions extends Surroundings {
   readonly prober: Pick<Prober, 'probe'>
   /** Cancels an instance of the previous agent that this agent has not registered. */
   readonly cancelInherited?: (registration: Registration) => void
-  /** Called when a listener gets another service name. The old instance waits briefly for it. */
-  readonly onRename?: (rename: Rename) => Promise<void>
+  /** Called when a listener gets another service name, just before the old instance is cancelled. */
+  readonly onRename?: (rename: Rename) => void
   /** Called after each survey with changes, when the registrar has received them. */
   readonly onChanges?: (changes: Changes) => void
 }
@@ -139,11 +136,12 @@ export class SelfRegistration implements Actor {
     const { log, clock } = this.#options
     const { service, id } = registration
     const key = keyOf(registration)
-    const { displacement } = error.details
+    const { displacement, what } = error.details
     const isKnown = this.#refused.delete(key)
     const isRefused =
       hasCode(error, 'forbidden') ||
       hasCode(error, 'unauthenticated') ||
+      (hasCode(error, 'limit_exceeded') && what === 'instances') ||
       displacement === 'provisional'
     if (isRefused) this.#refused.set(key, clock.monotonicMs() + RETRY_REFUSED_MS)
     const isDisplaced = isDisplacedBy(error, registration)
@@ -223,29 +221,19 @@ export class SelfRegistration implements Actor {
   }
 
   #dropInherited(offered: ReadonlySet<string>): void {
-    const gone: Registration[] = []
     for (const [key, registration] of this.#inherited) {
       if (offered.has(key)) continue
       this.#inherited.delete(key)
-      if (!this.#known.has(key)) gone.push(registration)
+      if (this.#known.has(key)) continue
+      this.#reportRename(registration)
+      this.#options.cancelInherited?.(registration)
     }
-    this.#retire(gone, (registration) => this.#options.cancelInherited?.(registration))
   }
 
-  /** Calls `cancel` for each instance. If its listener has a new name, calls `onRename` first. */
-  #retire(gone: readonly Registration[], cancel: (registration: Registration) => void): void {
-    const { onRename, clock } = this.#options
-    const offers = this.#offers.judged()
-    for (const from of gone) {
-      const to = offers.find((offer) => isRenamed(from, offer.registration))?.registration.service
-      if (to === undefined || !onRename) cancel(from)
-      else {
-        void within(onRename({ from, to }), { clock, ms: RENAME_WAIT_MS }).finally(() => {
-          // The listener may have its old name again by now.
-          if (!this.#known.has(keyOf(from))) cancel(from)
-        })
-      }
-    }
+  /** The cancel must not wait for this report, since the new name may need the old one's room. */
+  #reportRename(from: Registration): void {
+    const renamed = this.#offers.judged().find((offer) => isRenamed(from, offer.registration))
+    if (renamed) this.#options.onRename?.({ from, to: renamed.registration.service })
   }
 
   #updateSoon(): void {
@@ -275,7 +263,10 @@ export class SelfRegistration implements Actor {
     const gone = [...this.#known]
       .filter(([key]) => !wanted.has(key))
       .map(([, { registration }]) => registration)
-    this.#retire(gone, (registration) => registrar.remove(registration))
+    for (const registration of gone) {
+      this.#reportRename(registration)
+      registrar.remove(registration)
+    }
     this.#known = wanted
     this.#repeatRefused()
     if (appeared.length + changed.length + gone.length === 0) return
