@@ -12,7 +12,7 @@ import { channel } from 'node:diagnostics_channel'
 import { availableParallelism } from 'node:os'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { followOldGeneration, setYoungGrowth } from './young-generation.js'
+import { followOldGeneration, setYoungGrowth, sizeNewThreads } from './young-generation.js'
 
 const IS_NODE_20 = process.versions.node.startsWith('20.')
 const IS_NODE_24 = process.versions.node.startsWith('24.')
@@ -92,6 +92,7 @@ export function setNodeOptions() {
  */
 function limitYoungGeneration() {
   setYoungGrowth(false)
+  if (!IS_NODE_20) sizeNewThreads()
   LISTENING.subscribe(IS_NODE_20 ? () => setYoungGrowth(true) : followOldGeneration)
 }
 

@@ -21,10 +21,13 @@ export function setYoungGrowth(mayGrow) {
   setFlagsFromString(`--semi-space-growth-factor=${mayGrow ? 2 : 1}`)
 }
 
+/** The growth factor applies to all threads, so a new thread must start with the size that it needs. */
+export function sizeNewThreads() {
+  setFlagsFromString(`--min-semi-space-size=${SEMI_SPACE_MIB}`)
+}
+
 /** Decides after each garbage collection whether the next one may double the young generation. */
 export function followOldGeneration() {
-  // The factor applies to all threads, so a new thread must start with the size that it needs.
-  setFlagsFromString(`--min-semi-space-size=${SEMI_SPACE_MIB}`)
   let mayGrow = false
   const observer = new PerformanceObserver(() => {
     if (mayGrow === hasRoom()) return

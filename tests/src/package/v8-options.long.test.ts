@@ -31,7 +31,7 @@ async function youngSizes(command: string, NODE_OPTIONS = '') {
   await using child = new Child({ args, env: { NODE_OPTIONS } })
   await child.succeed()
   expect(child.stderr).toEqual([])
-  const [withLittle, inThread, withMuch] = child.stdout.map(Number)
+  const [inThread, withLittle, withMuch] = child.stdout.map(Number)
   return { withLittle, inThread, withMuch }
 }
 

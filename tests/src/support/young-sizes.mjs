@@ -1,7 +1,7 @@
 // @ts-check
 /**
  * Allocates objects that survive for a while, under the V8 options of the command in its argument.
- * Prints the MiB of a half of the young generation: with little data, in a thread, and with much data.
+ * Prints the MiB of a half of the young generation: in a thread, with little data, and with much data.
  *
  * @module
  */
@@ -33,8 +33,9 @@ if (isMainThread) {
   const [command = ''] = process.argv.slice(2)
   if (command === 'server') setNodeOptions()
   else setClientOptions(command)
+  // A node starts the thread of its gRPC port before it listens.
+  await once(new Worker(new URL(import.meta.url), { execArgv: [] }), 'exit')
   channel('rollcall.listening').publish({})
   await allocate(100)
-  await once(new Worker(new URL(import.meta.url), { execArgv: [] }), 'exit')
   await allocate(8_000)
 } else printYoungSize()
