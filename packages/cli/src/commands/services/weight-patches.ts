@@ -19,7 +19,10 @@ export interface PatchSender {
   readonly clock: Pick<Clock, 'after'>
 }
 
-/** How long each repetition lets the nodes replicate the weight before it patches the key. */
+/**
+ * How long each repetition lets the nodes replicate before each patch. A node that still shows the
+ * new weight would ignore its repetition, and a node that lacks it would discard it again.
+ */
 const REPLICATION_WAITS_MS = [250, 1_000]
 
 /** Returns the instance after the last patch. Warns if that instance still lacks the weight. */
@@ -29,15 +32,18 @@ export async function sendWeightPatches(
 ): Promise<Instance> {
   const [ofWeight = {}, ofKey] = weightPatchesOf(change)
   for (let attempt = 0; ; attempt += 1) {
-    const weighted = await send(ofWeight)
-    if (!ofKey) return weighted
     const waitMs = REPLICATION_WAITS_MS[attempt - 1]
-    if (waitMs !== undefined) await pause(clock, waitMs)
-    const keyed = await send(ofKey)
+    const sendAfterWait = async (patch: PatchBody): Promise<Instance> => {
+      if (waitMs !== undefined) await pause(clock, waitMs)
+      return await send(patch)
+    }
+    const weighted = await sendAfterWait(ofWeight)
+    if (!ofKey) return weighted
+    const keyed = await sendAfterWait(ofKey)
     if (keyed.weight === weighted.weight && keyed.exactWeight === weighted.exactWeight) return keyed
     if (attempt < REPLICATION_WAITS_MS.length) continue
     warn(
-      `The weight ${change.weight} and the metadata "weight" ${change.key} seem to have reached different nodes, so only one change may remain. Check the nodes with "rollcall members", and the result with "rollcall explain".`,
+      `The weight ${change.weight} and the metadata "weight" ${change.key} seem to have reached different nodes, so only one change may remain. Check the nodes with "rollcall members", and the result with "rollcall explain". To repair it, set both values; another --factor would multiply them again.`,
     )
     return keyed
   }
