@@ -20,31 +20,37 @@ async function setUp() {
   }
 }
 
-test('only the first write of a kind names the rules that it erases', async () => {
+const erasedIn = ([warning = '']: readonly string[]) =>
+  JSON.parse(warning.split('list: ')[1] ?? '') as object[]
+
+test('only the first write of a kind prints the rules that it erases, which can be stored', async () => {
   await using t = await setUp()
-  t.machine.rules.set('flow', flow('pay', 'cart', 'cart'))
+  t.machine.rules.set('flow', flow('pay', 'cart', 'help'))
   const { code, out, err } = await t.set('flow', flow('pay'))
   expect([code, out]).toEqual([0, [expect.stringMatching(/^Stored 1 flow rule/)]])
-  expect(err).toEqual([expect.stringContaining(`that ${t.machine.id} had for "cart". To keep`)])
+  expect(err).toEqual([expect.stringContaining(`erases flow rules that ${t.machine.id} had.`)])
   expect(err[0]).toContain('rollcall sentinel adopt shop')
-  expect((await t.set('flow', [])).err).toEqual([])
+  expect(erasedIn(err)).toMatchObject(flow('cart', 'help'))
+  expect(await t.set('flow', erasedIn(err))).toMatchObject({ code: 0, err: [] })
 })
 
+const PAY = { resource: 'pay', count: 5 }
+
 test.for([
-  ['system', [{ qps: 0, avgRt: 9, maxThread: -1 }], [{ avgRt: 5 }], 'for "qps". '],
-  ['api', [{ apiName: 'a' }], [], 'for "a". '],
-  ['flow', flow(...'abcdefghijk'.split('')), [], '"j" and 1 more. '],
-  ['flow', flow(...'abcdefghij'.split('')), [], '"j". '],
-] as const)('names erased %s rules', async ([kind, held, rules, text]) => {
+  ['system', { avgRt: 5 }, { qps: 0, avgRt: 9, maxThread: -1 }],
+  ['api', { apiName: 'a', predicateItems: [{ pattern: '/a' }] }, { apiName: 'b' }],
+  ['flow', { ...PAY, limitApp: 'default' }, { ...PAY, limitApp: 'crawler' }],
+  ['param', { ...PAY, paramIdx: 0 }, { ...PAY, paramIdx: 1 }],
+] as const)('prints the %s rule whose subject the list lacks', async ([kind, kept, erased]) => {
   await using t = await setUp()
   t.machine.hasGatewayAdapter = true
-  t.machine.rules.set(kind, [...held])
-  expect((await t.set(kind, rules)).err).toEqual([expect.stringContaining(text)])
+  t.machine.rules.set(kind, [kept, erased])
+  expect(erasedIn((await t.set(kind, [kept])).err)).toMatchObject([erased])
 })
 
 test('is silent if the machine has no other resources, or its rules cannot be read', async () => {
   await using t = await setUp()
-  t.machine.rules.set('flow', [{ resource: 'pay', count: 1 }])
+  t.machine.rules.set('flow', [{ resource: 'pay', count: 1, limitApp: 'default' }])
   t.machine.hasParamModule = false
   const quiet = { code: 0, err: [] }
   expect(await t.set('flow', flow('pay', 'cart'))).toMatchObject(quiet)

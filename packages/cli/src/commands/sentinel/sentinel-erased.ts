@@ -18,7 +18,6 @@ import type { CommandContext } from '../../context.ts'
 
 /** A machine that hangs must not delay a new limit for long. */
 const READ_WITHIN_MS = 2_000
-const NAMES_SHOWN = 10
 const SYSTEM_LIMITS = Object.entries(SENTINEL_RULE_FIELDS.system).flatMap(([name, field]) =>
   field.default === -1 ? [name] : [],
 )
@@ -38,26 +37,28 @@ export async function readUnmanaged(
   }
 }
 
-/** Names what has lost all its rules. A new rule for the same resource is an intended change. */
+/**
+ * Prints the rules whose subjects the new list lacks, since no other copy of them may remain. A new
+ * rule for the same subject is an intended change.
+ */
 export function warnOfErased(
   { app, kind, rules }: SentinelRules,
   held: SentinelHeldRules,
   { warn }: CommandContext,
 ): void {
-  const kept = subjectsOf(kind, rules)
-  const erased = [...subjectsOf(kind, held.rules)].filter((name) => !kept.has(name))
+  const kept = new Set(rules.flatMap((rule) => subjectsOf(kind, rule)))
+  const erased = held.rules.filter((rule) => subjectsOf(kind, rule).some((one) => !kept.has(one)))
   if (erased.length === 0) return
-  const names = erased.slice(0, NAMES_SHOWN).map((name) => JSON.stringify(name))
-  const more = erased.length > NAMES_SHOWN ? ` and ${erased.length - NAMES_SHOWN} more` : ''
   const word = shellWord(shownName(app))
   warn(
-    `This erases the ${kind} rules that ${held.machine} had for ${names.join(', ')}${more}. To keep them, add them to your list. If they come from the application's code, you can also run "rollcall sentinel rules delete ${word} ${kind}", restart a machine, and run "rollcall sentinel adopt ${word} --machine IP:PORT".`,
+    `This erases ${kind} rules that ${held.machine} had. If they come from the application's code, you can run "rollcall sentinel rules delete ${word} ${kind}", restart a machine, and run "rollcall sentinel adopt ${word} --machine IP:PORT". Otherwise, add those that you need to your list: ${JSON.stringify(erased)}`,
   )
 }
 
-function subjectsOf(kind: SentinelRuleKind, rules: readonly SentinelRule[]): Set<string> {
-  if (kind === 'system') {
-    return new Set(SYSTEM_LIMITS.filter((name) => rules.some((rule) => Number(rule[name]) >= 0)))
-  }
-  return new Set(rules.map((rule) => String(rule[kind === 'api' ? 'apiName' : 'resource'])))
+/** Returns what a rule limits. */
+function subjectsOf(kind: SentinelRuleKind, rule: SentinelRule): string[] {
+  if (kind === 'system') return SYSTEM_LIMITS.filter((name) => Number(rule[name]) >= 0)
+  const { resource, apiName, limitApp, paramIdx } = rule
+  const caller = kind === 'flow' ? limitApp || 'default' : undefined
+  return [JSON.stringify([resource, apiName, caller, paramIdx])]
 }
