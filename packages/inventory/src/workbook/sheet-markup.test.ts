@@ -58,3 +58,18 @@ test.each([
 
   expect(paddedCells(`<c r="A1" ${cell}</v></c>`, styles)).toEqual(addresses)
 })
+
+test.each([
+  [String.raw`00000\-0000`, true],
+  ['&quot;SERVER-&quot;000', true],
+  ['[$-409]00_ ;@', true],
+  ['&quot;00&quot;0', false],
+  [String.raw`[$-1009]\00_0`, false],
+  ['#,##0;000', false],
+  ['0E+00', false],
+  ['# ?/100', false],
+])('finds whether the format %s gives 7 leading zeros', (code, isPadded) => {
+  const styles = `<numFmt numFmtId="164" formatCode="${code}"/><cellXfs><xf numFmtId="164"/></cellXfs>`
+
+  expect(paddedCells('<c r="A1" s="0"><v>7</v></c>', styles)).toEqual(isPadded ? ['A1'] : [])
+})

@@ -31,6 +31,8 @@ export interface SheetMarkup {
 const CELL_WITH_CONTENT = /<(?:\w+:)?c\s([^<>]*[^<>/])>/g
 const FORMULA_WITHOUT_RESULT = /<c\s([^<>]*)><f\b[^<>]*>(?:[^<]*<\/f>)?(?:<v\s*\/>|<v><\/v>)?<\/c>/g
 const CELL_WITH_INTEGER = /<c\s([^<>]*)>(?:<f\b[^<>]*>(?:[^<]*<\/f>)?)?<v>(\d+)<\/v>/g
+/** In a format code: quoted text, a locale or colour, and a character that is shown or fills space. */
+const FORMAT_LITERAL = /"[^"]*"|\[[^[\]]*\]|[\\_*]./g
 
 /** Lists the sheets in the order of the workbook. */
 export function sheetEntries(workbook: string, relations: string): SheetEntry[] {
@@ -74,10 +76,9 @@ export function paddedCells(sheet: string, styles: string): string[] {
     tagsOf(styles, 'numFmt').map((tag) => [valueOf(tag, 'numFmtId'), valueOf(tag, 'formatCode')]),
   )
   const [, cellStyles = ''] = styles.split(/<\/?(?:\w+:)?cellXfs\b/)
-  const widths = tagsOf(cellStyles, 'xf').map((tag) => {
-    const code = codes.get(valueOf(tag, 'numFmtId')) ?? ''
-    return /^0+$/.test(code) ? code.length : 0
-  })
+  const widths = tagsOf(cellStyles, 'xf').map((tag) =>
+    paddedWidthOf(codes.get(valueOf(tag, 'numFmtId')) ?? ''),
+  )
   if (widths.every((width) => width === 0)) return []
   const addresses: string[] = []
   for (const [, tag = '', digits = ''] of sheet.matchAll(CELL_WITH_INTEGER)) {
@@ -86,6 +87,13 @@ export function paddedCells(sheet: string, styles: string): string[] {
     if (isNumber && digits.length < width) addresses.push(valueOf(tag, 'r'))
   }
   return addresses
+}
+
+/** Returns to how many digits a format code, as written in the XML, pads a positive integer. */
+function paddedWidthOf(code: string): number {
+  const placeholders = code.replaceAll('&quot;', '"').replaceAll(FORMAT_LITERAL, '')
+  const [integerPart = ''] = placeholders.split(/[;./E]/i)
+  return integerPart.replaceAll(/[^0]/g, '').length
 }
 
 /** Returns the attributes of each element with this name, as text. */

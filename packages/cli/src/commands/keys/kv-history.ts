@@ -167,7 +167,7 @@ function addRollback(kv: Command, context: CommandContext): void {
     if (held) call.warn(warningOf(held, answer.deleted ? 'delete' : 'put'))
     if (answer.mayHaveSkipped) {
       call.warn(
-        `The history did not record the last change of "${key}", as happens while a node's memory is full. Newer values than that of revision ${answer.to} may be missing, so check the restored value.`,
+        `The history did not record the last change of "${key}", as happens for a value with a lease, or while a node's memory is full. Newer values than that of revision ${answer.to} may be missing, so check the restored value.`,
       )
     }
     const done = answer.deleted

@@ -51,3 +51,18 @@ test.each('$ref allOf anyOf oneOf if enum const patternProperties dependentSchem
     expect(schemaWarnings({ properties: { a: { minimum: 1 } }, [keyword]: {} })).toEqual([])
   },
 )
+
+test.each(['pattern', 'minLength', 'maxLength', 'not'])(
+  'does not warn if %s may reject a number as text',
+  (keyword) => {
+    const a = { type: ['integer', 'string'], minimum: 1, [keyword]: {} }
+
+    expect(schemaWarnings({ properties: { a } })).toEqual([])
+  },
+)
+
+test('warns of a format whatever the rest of the schema asks for', () => {
+  const schema = { properties: { ip: { format: 'ipv4' } }, anyOf: [{ required: ['ip'] }] }
+
+  expect(schemaWarnings(schema)).toEqual([expect.stringContaining('"format" of')])
+})

@@ -20,6 +20,9 @@ const INDIRECT = [
   'dependentSchemas',
 ]
 
+/** With one of these keywords, a property may reject a number as text, and then accept it as a number. */
+const LIMITS_OF_TEXT = ['pattern', 'minLength', 'maxLength', 'not']
+
 /** Returns warnings about the entries of `properties`, for a schema that a node has accepted. */
 export function schemaWarnings(schema: Schema): string[] {
   const properties = (schema['properties'] ?? {}) as Readonly<Record<string, Schema | boolean>>
@@ -33,7 +36,7 @@ export function schemaWarnings(schema: Schema): string[] {
         `"${numeric}" ${of} checks nothing, since the value is read as text. Set its "type" to "integer" or "number".`,
       )
     }
-    if ('format' in own && !('pattern' in own) && staysText(own, schema))
+    if ('format' in own && !('pattern' in own) && typesOf(own).includes('string'))
       warnings.push(`"format" ${of} is not checked. Use "pattern" instead.`)
     return warnings
   })
@@ -41,7 +44,11 @@ export function schemaWarnings(schema: Schema): string[] {
 
 /** A node reads a value as a number only if the schema rejects it as a string. */
 function staysText(own: Schema, whole: Schema): boolean {
-  const { type = 'string' } = own
   const isIndirect = INDIRECT.some((keyword) => keyword in own || keyword in whole)
-  return [type].flat().includes('string') && !isIndirect
+  const limitsText = LIMITS_OF_TEXT.some((keyword) => keyword in own)
+  return typesOf(own).includes('string') && !isIndirect && !limitsText
+}
+
+function typesOf({ type = 'string' }: Schema): unknown[] {
+  return [type].flat()
 }
