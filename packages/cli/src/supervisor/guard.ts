@@ -17,12 +17,15 @@ import { membersOf } from './tree-members.ts'
 
 export const END_ORPHANS = 'end-orphans'
 
-/** The paths are in variables, so that `pkill -9 -f rollcall` does not hit the guard. */
+/**
+ * The paths and the command's name are in variables, so that `pkill -9 -f rollcall` does not hit the
+ * guard. The command on the `PATH` steps in if this installation has been removed meanwhile.
+ */
 const GUARD = `trap '' HUP INT QUIT TERM USR1 USR2
 runs=$(tail -n 1)
 [ "$runs" ] || exit
 for run in $runs; do kill -STOP "\${run#*=}"; done
-"$NODE" "$ENTRY" "$VERB" $runs
+"$NODE" "$ENTRY" "$VERB" $runs || "$COMMAND" "$VERB" $runs
 for run in $runs; do kill -KILL "\${run#*=}"; done`
 const ROUNDS_MAX = 20
 
@@ -42,6 +45,7 @@ export class Guard implements Disposable {
         PATH: `${env['PATH']}:/usr/bin:/bin`,
         NODE: execPath,
         ENTRY: entry,
+        COMMAND: 'rollcall',
         VERB: END_ORPHANS,
       },
       stdio: ['pipe', 'ignore', 'ignore'],
