@@ -44,6 +44,10 @@ test("only the server's package has the node's unit, and each rpm excludes the o
   ])
 })
 
+test.for([SERVER_EDITION, COMMAND_EDITION])('$name has its own file for needrestart', (edition) => {
+  expect(pathsOf({ ...SERVER, edition })).toContain(`/etc/needrestart/conf.d/${edition.name}.conf`)
+})
+
 test.each(SCRIPTS)('%s is a valid script, which starts no unit', (name) => {
   const script = scriptOf(name, SERVER_EDITION)
   expect(spawnSync('sh', ['-n'], { input: script }).status).toBe(0)

@@ -62,12 +62,6 @@ export function nfpmConfig(build: Build, scripts: string): object {
 }
 
 function contentsOf({ edition, folder }: Build): object[] {
-  const needrestart = {
-    src: join(SYSTEM_FILES, 'needrestart.conf'),
-    dst: '/etc/needrestart/conf.d/rollcall.conf',
-    type: 'config|noreplace',
-    file_info: READABLE,
-  }
   return [
     { src: folder, dst: INSTALLED, type: 'tree' },
     ...COMMANDS.map((name) => ({
@@ -81,6 +75,11 @@ function contentsOf({ edition, folder }: Build): object[] {
     })),
     { dst: `/usr/share/doc/${edition.name}`, type: 'dir' },
     { src: join(folder, 'LICENSE'), dst: `/usr/share/doc/${edition.name}/copyright` },
-    ...(edition === SERVER_EDITION ? [needrestart] : []),
+    {
+      src: join(SYSTEM_FILES, 'needrestart.conf'),
+      dst: `/etc/needrestart/conf.d/${edition.name}.conf`,
+      type: 'config|noreplace',
+      file_info: READABLE,
+    },
   ]
 }

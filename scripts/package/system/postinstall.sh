@@ -28,7 +28,13 @@ done
 
 local_command=/usr/local/bin/rollcall
 if [ -e "$local_command" ] && [ ! "$local_command" -ef /usr/bin/rollcall ]; then
-  echo "$local_command hides the command of this package, also from the units. Delete it, or remove the installation to which it belongs."
+  local_etcd="$(dirname "$(readlink -f "$local_command")")/../libexec/etcd"
+  if [ -e "$local_etcd" ] && [ ! -e /usr/lib/rollcall/libexec/etcd ]; then
+    advice="Its installation includes etcd, which this package lacks. If this machine runs a node, keep it, or change to the package rollcall-server."
+  else
+    advice="Delete it, or remove the installation to which it belongs."
+  fi
+  echo "$local_command hides the command of this package, also from the units. $advice"
 fi
 
 # systemd does not run in a container or a chroot.

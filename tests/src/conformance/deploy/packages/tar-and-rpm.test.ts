@@ -122,6 +122,22 @@ describe('the tar archive', () => {
     expect(await onTar('curl -fsS http://127.0.0.1:8001/key/color')).toContain('blue')
   })
 
+  test('a killed "lock" ends its whole program, also after its installation has moved', async () => {
+    await onTar(`cp -a '${MOVED}' /srv/old
+      /srv/old/bin/rollcall lock moved -- sh -c 'timeout 300 sh -c "echo \\$\\$ > sleeper; exec sleep 300"; true' &
+      until test -s sleeper; do sleep 1; done
+      rm -r /srv/old
+      kill -KILL $!`)
+    await until('the program has ended', () => onTar('test ! -e /proc/$(cat sleeper)'))
+  })
+
+  test("the agent's package does not advise to delete a server's installation", async () => {
+    const said = await onTar(
+      'rpm --install --nodeps /mnt/1/rollcall-[0-9]*.rpm; rpm --erase rollcall',
+    )
+    expect(said).toContain('Its installation includes etcd, which this package lacks.')
+  })
+
   test('has the licences of all parts', async () => {
     const expected = {
       node: [
@@ -166,6 +182,21 @@ describe('the rpm', () => {
     await ready()
     expect(await machine.property('rollcall', 'MainPID')).toBe(pid)
     expect(await machine.property('rollcall', 'UnitFileState')).toBe('enabled')
+  })
+
+  test("a swap with the agent's package and back leaves a working command each time", async () => {
+    const agent = '/mnt/2/rollcall-[0-9]*.rpm'
+    await expect(onRpm(`rpm --install ${agent}`)).rejects.toThrow('rollcall-server conflicts with')
+    // A swap by dnf runs the scripts in the same order.
+    await onRpm(`rpm --install --nodeps ${agent}; rpm --erase --nodeps rollcall-server
+      rpm --verify --nodeps rollcall; rollcall --version`)
+    await onRpm(`rpm --install --nodeps /mnt/2/rollcall-server-*.rpm; rpm --erase --nodeps rollcall
+      rpm --verify --nodeps rollcall-server; systemctl enable --now rollcall`)
+    await until(
+      'the node is ready',
+      () => onRpm("curl -fsS 'http://rpm:7070/readyz?catalog=1'"),
+      SLOWLY,
+    )
   })
 
   test('erasing it stops the node, and keeps the data and the secrets', async () => {
