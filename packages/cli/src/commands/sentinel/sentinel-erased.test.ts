@@ -57,3 +57,12 @@ test('is silent if the machine has no other resources, or its rules cannot be re
   expect(await t.set('degrade', [])).toMatchObject(quiet)
   expect(await t.set('param', [])).toMatchObject(quiet)
 })
+
+test.for([
+  ['system', { avgRt: 9, maxThread: -1 }, { avgRt: 5 }],
+  ['authority', { resource: 'pay', limitApp: 'web' }, { resource: 'pay', limitApp: 'app' }],
+] as const)('is silent if a %s rule only gets another value', async ([kind, held, stored]) => {
+  await using t = await setUp()
+  t.machine.rules.set(kind, [held])
+  expect(await t.set(kind, [stored])).toMatchObject({ code: 0, err: [] })
+})
