@@ -184,14 +184,17 @@ describe('the rpm', () => {
     expect(await machine.property('rollcall', 'UnitFileState')).toBe('enabled')
   })
 
-  test("a swap with the agent's package and back leaves a working command each time", async () => {
+  test("a swap with the agent's package and back ends only the node", async () => {
     const agent = '/mnt/2/rollcall-[0-9]*.rpm'
     await expect(onRpm(`rpm --install ${agent}`)).rejects.toThrow('rollcall-server conflicts with')
+    await onRpm('systemctl enable rollcall-agent')
     // A swap by dnf runs the scripts in the same order.
     await onRpm(`rpm --install --nodeps ${agent}; rpm --erase --nodeps rollcall-server
       rpm --verify --nodeps rollcall; rollcall --version`)
+    expect(await site.on('rpm').property('rollcall', 'ActiveState')).toBe('inactive')
     await onRpm(`rpm --install --nodeps /mnt/2/rollcall-server-*.rpm; rpm --erase --nodeps rollcall
       rpm --verify --nodeps rollcall-server; systemctl enable --now rollcall`)
+    expect(await site.on('rpm').property('rollcall-agent', 'UnitFileState')).toBe('enabled')
     await until(
       'the node is ready',
       () => onRpm("curl -fsS 'http://rpm:7070/readyz?catalog=1'"),
