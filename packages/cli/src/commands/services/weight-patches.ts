@@ -43,7 +43,7 @@ export async function sendWeightPatches(
     if (keyed.weight === weighted.weight && keyed.exactWeight === weighted.exactWeight) return keyed
     if (attempt < REPLICATION_WAITS_MS.length) continue
     warn(
-      `The weight ${change.weight} and the metadata "weight" ${change.key} seem to have reached different nodes, so only one change may remain. Check the nodes with "rollcall members", and the result with "rollcall explain". To repair it, set both values; another --factor would multiply them again.`,
+      `The weight ${change.weight} and the metadata "weight" ${change.key} seem to have reached different nodes, so only one change may remain. Check the nodes with "rollcall members", and the result with "rollcall explain". If only one remains, set any weight, run --reset, and repeat this command with a single node as --server.`,
     )
     return keyed
   }
