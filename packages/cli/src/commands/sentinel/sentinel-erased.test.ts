@@ -37,7 +37,7 @@ test('only the first write of a kind prints the rules that it erases, which can 
 const PAY = { resource: 'pay', count: 5 }
 
 test.for([
-  ['system', { avgRt: 5 }, { qps: 0, avgRt: 9, maxThread: -1 }],
+  ['system', { avgRt: 5 }, { qps: 0, maxThread: -1 }],
   ['api', { apiName: 'a', predicateItems: [{ pattern: '/a' }] }, { apiName: 'b' }],
   ['flow', { ...PAY, limitApp: 'default' }, { ...PAY, limitApp: 'crawler' }],
   ['param', { ...PAY, paramIdx: 0 }, { ...PAY, paramIdx: 1 }],
@@ -46,6 +46,13 @@ test.for([
   t.machine.hasGatewayAdapter = true
   t.machine.rules.set(kind, [kept, erased])
   expect(erasedIn((await t.set(kind, [kept])).err)).toMatchObject([erased])
+})
+
+test('prints all rules of a subject if the list has fewer', async () => {
+  await using t = await setUp()
+  const both = [PAY, { ...PAY, grade: 0 }]
+  t.machine.rules.set('flow', both)
+  expect(erasedIn((await t.set('flow', [PAY])).err)).toMatchObject(both)
 })
 
 test('is silent if the machine has no other resources, or its rules cannot be read', async () => {

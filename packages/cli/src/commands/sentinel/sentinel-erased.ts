@@ -38,21 +38,33 @@ export async function readUnmanaged(
 }
 
 /**
- * Prints the rules whose subjects the new list lacks, since no other copy of them may remain. A new
- * rule for the same subject is an intended change.
+ * Prints the rules of each subject for which the new list has fewer, since no other copy of them may
+ * remain. A new rule in place of an old one is an intended change.
  */
 export function warnOfErased(
   { app, kind, rules }: SentinelRules,
   held: SentinelHeldRules,
   { warn }: CommandContext,
 ): void {
-  const kept = new Set(rules.flatMap((rule) => subjectsOf(kind, rule)))
-  const erased = held.rules.filter((rule) => subjectsOf(kind, rule).some((one) => !kept.has(one)))
+  const before = countsOf(kind, held.rules)
+  const after = countsOf(kind, rules)
+  const hasFewer = (subject: string): boolean =>
+    (after.get(subject) ?? 0) < (before.get(subject) ?? 0)
+  const erased = held.rules.filter((rule) => subjectsOf(kind, rule).some(hasFewer))
   if (erased.length === 0) return
   const word = shellWord(shownName(app))
   warn(
     `This erases ${kind} rules that ${held.machine} had. If they come from the application's code, you can run "rollcall sentinel rules delete ${word} ${kind}", restart a machine, and run "rollcall sentinel adopt ${word} --machine IP:PORT". Otherwise, add those that you need to your list: ${JSON.stringify(erased)}`,
   )
+}
+
+/** Returns the number of rules for each subject. Sentinel enforces them side by side. */
+function countsOf(kind: SentinelRuleKind, rules: readonly SentinelRule[]): Map<string, number> {
+  const counts = new Map<string, number>()
+  for (const subject of rules.flatMap((rule) => subjectsOf(kind, rule))) {
+    counts.set(subject, (counts.get(subject) ?? 0) + 1)
+  }
+  return counts
 }
 
 /** Returns what a rule limits. */
