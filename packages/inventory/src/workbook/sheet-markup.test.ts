@@ -66,6 +66,9 @@ test.each([
   ['&quot;00&quot;0', false],
   [String.raw`[$-1009]\00_0`, false],
   ['#,##0;000', false],
+  ['0#', true],
+  ['00%', false],
+  ['[&gt;=1000]0000;0', false],
   ['0E+00', false],
   ['# ?/100', false],
 ])('finds whether the format %s gives 7 leading zeros', (code, isPadded) => {

@@ -33,6 +33,7 @@ const FORMULA_WITHOUT_RESULT = /<c\s([^<>]*)><f\b[^<>]*>(?:[^<]*<\/f>)?(?:<v\s*\
 const CELL_WITH_INTEGER = /<c\s([^<>]*)>(?:<f\b[^<>]*>(?:[^<]*<\/f>)?)?<v>(\d+)<\/v>/g
 /** In a format code: quoted text, a locale or colour, and a character that is shown or fills space. */
 const FORMAT_LITERAL = /"[^"]*"|\[[^[\]]*\]|[\\_*]./g
+const FORMAT_CONDITION = /\[(?:[=>]|&[lg]t;)/
 
 /** Lists the sheets in the order of the workbook. */
 export function sheetEntries(workbook: string, relations: string): SheetEntry[] {
@@ -92,8 +93,10 @@ export function paddedCells(sheet: string, styles: string): string[] {
 /** Returns to how many digits a format code, as written in the XML, pads a positive integer. */
 function paddedWidthOf(code: string): number {
   const placeholders = code.replaceAll('&quot;', '"').replaceAll(FORMAT_LITERAL, '')
+  // With a percent sign or a condition, the width depends on the value.
+  if (placeholders.includes('%') || FORMAT_CONDITION.test(code)) return 0
   const [integerPart = ''] = placeholders.split(/[;./E]/i)
-  return integerPart.replaceAll(/[^0]/g, '').length
+  return integerPart.replace(/^[^0]*/, '').replaceAll(/[^0#?]/g, '').length
 }
 
 /** Returns the attributes of each element with this name, as text. */

@@ -58,6 +58,7 @@ test.each(['pattern', 'minLength', 'maxLength', 'not'])(
     const a = { type: ['integer', 'string'], minimum: 1, [keyword]: {} }
 
     expect(schemaWarnings({ properties: { a } })).toEqual([])
+    expect(schemaWarnings({ properties: { a: { ...a, type: 'string' } } })).toHaveLength(1)
   },
 )
 

@@ -45,7 +45,7 @@ export function schemaWarnings(schema: Schema): string[] {
 /** A node reads a value as a number only if the schema rejects it as a string. */
 function staysText(own: Schema, whole: Schema): boolean {
   const isIndirect = INDIRECT.some((keyword) => keyword in own || keyword in whole)
-  const limitsText = LIMITS_OF_TEXT.some((keyword) => keyword in own)
+  const limitsText = own['type'] !== 'string' && LIMITS_OF_TEXT.some((keyword) => keyword in own)
   return typesOf(own).includes('string') && !isIndirect && !limitsText
 }
 
