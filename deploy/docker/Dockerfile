@@ -1,6 +1,6 @@
 # The image of a node. Build it in a folder with the archive of the package, from "npm pack":
 #
-#   docker build --file deploy/docker/Dockerfile --tag rollcall:0.8.0 .
+#   docker build --file deploy/docker/Dockerfile --tag rollcall:0.9.0 .
 
 # The image of the etcd project. A cluster can move up by only one release (3.6, 3.7) at a time.
 FROM gcr.io/etcd-development/etcd:v3.6.18 AS etcd
@@ -16,7 +16,7 @@ RUN apt-get update \
   && install -d /etc/rollcall
 
 COPY --from=etcd /usr/local/bin/etcd /usr/local/bin/etcd
-COPY rollcall-0.8.0.tgz /tmp/rollcall.tgz
+COPY rollcall-0.9.0.tgz /tmp/rollcall.tgz
 RUN npm install --global --ignore-scripts --no-audit --no-fund --cache /tmp/npm /tmp/rollcall.tgz \
   && rm -rf /tmp/npm /tmp/rollcall.tgz /tmp/node-compile-cache
 

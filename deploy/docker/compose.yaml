@@ -3,7 +3,7 @@
 name: rollcall
 
 x-node: &node
-  image: rollcall:0.8.0
+  image: rollcall:0.9.0
   # You build this image; one of the same name in a public registry is not from this project.
   pull_policy: never
   command: [server, --config, /etc/rollcall/rollcall.yaml]

@@ -97,7 +97,7 @@ spec:
                 matchLabels: { app.kubernetes.io/name: rollcall }
       containers:
         - name: rollcall
-          image: "registry.example.org/rollcall:0.8.0"
+          image: "registry.example.org/rollcall:0.9.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

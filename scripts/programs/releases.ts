@@ -20,6 +20,7 @@ const COMMITS = {
   '0.5.0': '80a88800',
   '0.6.0': '81d4b925',
   '0.7.0': '0fd0bbbc',
+  '0.8.0': 'e05f3be4',
 } as const
 const run = promisify(execFile)
 

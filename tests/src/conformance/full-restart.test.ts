@@ -60,7 +60,7 @@ async function expectAllNew(url: string): Promise<void> {
   }
 }
 
-test.for(['0.6.0', '0.7.0'] as const)(
+test.for(['0.6.0', '0.7.0', '0.8.0'] as const)(
   'a full node starts after all metadata has changed at a peer of %s',
   async (release) => {
     await using cluster = await Cluster.lay(PEERS)

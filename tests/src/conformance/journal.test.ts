@@ -39,7 +39,7 @@ async function instancesAt(url: string): Promise<ServiceView['instances']> {
   return (await callJson<ServiceView>(serviceUrl(url, 'shop'))).instances
 }
 
-test.for(['this release', '0.7.0'] as const)(
+test.for(['this release', '0.7.0', '0.8.0'] as const)(
   'a damaged address loses against a healthy peer, in a journal of %s',
   async (writer) => {
     const command = writer === 'this release' ? COMMAND : await commandOf(writer, () => {})
@@ -57,7 +57,7 @@ test.for(['this release', '0.7.0'] as const)(
   },
 )
 
-test.for(['0.6.0', '0.7.0'] as const)(
+test.for(['0.6.0', '0.7.0', '0.8.0'] as const)(
   'this release and %s continue one journal in turns',
   async (release) => {
     const older = await commandOf(release, () => {})
