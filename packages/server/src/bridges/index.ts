@@ -7,7 +7,7 @@
 export { aliasesOf, hasAlias, omittedAliasesOf, withoutAliases } from './aliases.ts'
 export { ClusterAudit } from './cluster-audit.ts'
 export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
-export { MachinePresence } from './machines/presence.ts'
+export { MachinePresence } from './machines/presence/presence.ts'
 export {
   SentinelDirectory,
   type SentinelApp,
@@ -26,8 +26,12 @@ export { OverdueHeartbeats, type OverdueService } from './overdue/overdue-heartb
 export { Principals, type PrincipalsOptions } from './principals/principals.ts'
 export { isDefinition, type PersistentBody } from './checks/define.ts'
 export { PersistentInstances, type PersistentOptions } from './checks/persistent-instances.ts'
-export { isSameMachine, machineNotFound, type AgentReport } from './machines/machine-changes.ts'
-export { MachineReports, reportedIps } from './machines/machine-reports.ts'
+export {
+  isSameMachine,
+  machineNotFound,
+  type AgentReport,
+} from './machines/presence/machine-changes.ts'
+export { MachineReports, reportedIps } from './machines/presence/machine-reports.ts'
 export { callRefusal, SentinelCallers, type Callee, type MachinePort } from './sentinel/callers.ts'
 export { Origins } from './sentinel/origin.ts'
 export { AppMachines } from './sentinel/app-machines.ts'
@@ -39,11 +43,11 @@ export {
   MACHINE_LIST_MAX,
   presentDrain,
   undrainMachine,
-} from './drains/drain-machine.ts'
-export { HoldFile } from './drains/hold-file.ts'
-export type { DrainAuthor } from './drains/drain-log.ts'
-export type { MachineViewer } from './locations/machine-directory.ts'
-export { MachineInstances } from './locations/machine-instances.ts'
+} from './machines/drains/drain-machine.ts'
+export { HoldFile } from './machines/drains/hold-file.ts'
+export type { DrainAuthor } from './machines/drains/drain-log.ts'
+export type { MachineViewer } from './machines/identity/machine-directory.ts'
+export { MachineInstances } from './machines/drains/machine-instances.ts'
 export { hostsOfMachine, Locations, machineNameOf } from './locations/locations.ts'
 export type { Account, Growth } from './limits/account.ts'
 export { Limits, type LimitsOptions, type OwnLimits } from './limits/limits.ts'

@@ -11,7 +11,7 @@ import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/t
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import { expect } from 'vitest'
 import { ConsulBridge } from '../bridges/consul/index.ts'
-import { Sightings } from '../bridges/machines/sightings.ts'
+import { Sightings } from '../bridges/machines/presence/sightings.ts'
 import { createApp, type AppOptions, type ForeignFront } from '../fronts/app.ts'
 import { AnswerCache } from '../fronts/shared/answers/answer-cache.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/requests/body-parsers.ts'

@@ -3,7 +3,7 @@ import type { Catalog, WriteQueue } from '../../catalog/index.ts'
 import type { InstancePlane } from '../../instances/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
 import type { PersistentInstances } from '../checks/persistent-instances.ts'
-import type { Sightings } from '../machines/sightings.ts'
+import type { Sightings } from '../machines/presence/sightings.ts'
 import type { RegistrationIndex } from './registration-index.ts'
 import type { Siblings } from './siblings.ts'
 

@@ -1,5 +1,5 @@
 /**
- * What the instance plane needs to know about drained machines. `bridges/drains` implements it.
+ * What the instance plane needs to know about drained machines. `bridges/machines` implements it.
  *
  * @module
  */

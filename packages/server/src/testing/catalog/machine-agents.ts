@@ -8,7 +8,7 @@ import { FAMILY, keyOfPrimary, rowKey } from '../../catalog/key-schema.ts'
 import { POOL_ID } from '../../catalog/namespaces/namespace-record.ts'
 import { encodeResource, type Properties } from '../../catalog/resources/resource-record.ts'
 import { inventoryNotes } from '../../node/checks/inventory.ts'
-import { setUp } from '../../bridges/machines/testing/set-up.ts'
+import { setUp } from '../../bridges/machines/presence/testing/set-up.ts'
 
 interface AgentOptions {
   readonly env?: string

@@ -1,0 +1,140 @@
+/**
+ * Stores who has drained a machine and why, and begins and ends holds.
+ *
+ * @module
+ */
+
+import { present, RegistryError, signerOf } from '@rollcall/protocol'
+import { unlessBug } from '@rollcall/protocol/errors'
+import { within, type Clock } from '@rollcall/runtime'
+import type { DrainRecord, StoredDrain } from '../../../catalog/index.ts'
+import type { InstancePlane } from '../../../instances/index.ts'
+import type { AccessList, Rights } from '../../../security/index.ts'
+import { MachineDirectory, type DirectorySources } from '../identity/machine-directory.ts'
+import { lacksHolds } from '../../releases.ts'
+import type { Holds } from './holds.ts'
+
+export interface DrainLogOptions extends DirectorySources {
+  readonly instances: InstancePlane
+  readonly holds: Holds
+  readonly access?: { readonly current: AccessList } | undefined
+  /** Whether the nodes of this site have separate catalogs. */
+  readonly nodes?: { readonly areSeparate: boolean } | undefined
+  readonly clock: Clock
+}
+
+export interface DrainAuthor {
+  /** The signature of the caller. */
+  readonly principal?: string | undefined
+  /** Present if the caller's rights are limited. */
+  readonly limited?: { readonly principals: readonly string[]; readonly rights: Rights }
+}
+
+export interface DrainNote extends DrainAuthor {
+  readonly holdMs?: number | undefined
+  readonly reason?: string | undefined
+}
+
+export interface UndoNote extends DrainAuthor {
+  /** Also ends the holds of other principals, as far as the caller's rights cover theirs. */
+  readonly allHolds?: boolean | undefined
+}
+
+export interface EndedDrains {
+  readonly count: number
+  /** Those that other principals had set. */
+  readonly ofOthers: readonly StoredDrain[]
+}
+
+/** How long a drain and its undo wait for a record without a hold, which they can do without. */
+export const RECORD_WAIT_MS = 1_000
+/** More addresses would only make the record large. */
+const ADDRESSES_MAX = 64
+
+export class DrainLog {
+  readonly #options: DrainLogOptions
+
+  constructor(options: DrainLogOptions) {
+    this.#options = options
+  }
+
+  /**
+   * Records a drain. A repetition keeps the start, and also the hold and the reason unless it gives
+   * new ones. Returns what the hold cannot cover, if anything. Rejects with `precondition_failed`
+   * after it has omitted a hold that some nodes would ignore, or as a write to the catalog does.
+   */
+  async begin(name: string, note: DrainNote = {}): Promise<string | undefined> {
+    const { catalog, instances, nodes, clock } = this.#options
+    const { reason, principal: signature, limited } = note
+    const holdMs = note.holdMs !== undefined && lacksHolds(instances) ? undefined : note.holdMs
+    checkCurrent(catalog)
+    const machine = new MachineDirectory(this.#options).find(name)
+    const nowMs = Math.floor(clock.wallMs())
+    const place = { machine: machine.key, owner: ownerOf(note) }
+    await catalog.drainedMachines.update(place, (before): DrainRecord => {
+      return {
+        name: machine.name,
+        addresses: machine.addresses.slice(0, ADDRESSES_MAX),
+        sinceMs: before?.sinceMs ?? nowMs,
+        ...present({
+          signature,
+          principals: limited && [...limited.principals],
+          reason: reason ?? before?.reason,
+          holdUntilMs: holdMs === undefined ? before?.holdUntilMs : nowMs + holdMs,
+        }),
+      }
+    })
+    if (holdMs !== note.holdMs) {
+      const message = 'A node runs a release before 0.8.0, which ignores holds; upgrade all nodes.'
+      throw new RegistryError('precondition_failed', message)
+    }
+    if (holdMs === undefined || nodes?.areSeparate !== true) return undefined
+    return `The nodes do not share a catalog, so only the node "${instances.place.node}" has the hold. Another node lists a new instance until it has reached that node. Send the undo to that node too.`
+  }
+
+  /**
+   * Ends the drains of a machine that the caller may end. A hold in force belongs to its principal,
+   * so that the reboot script of one operator does not end the hold of another.
+   */
+  async end(name: string, note: UndoNote = {}): Promise<EndedDrains> {
+    const { catalog, holds, clock } = this.#options
+    const isOwn = ({ owner }: StoredDrain): boolean => owner === ownerOf(note)
+    const drains = holds
+      .ofMachine(new MachineDirectory(this.#options).find(name))
+      .filter((one) => isOwn(one) || note.allHolds === true || !holds.isInForce(one))
+      .filter((one) => this.#mayEnd(one, note))
+    if (drains.some((one) => holds.isInForce(one))) checkCurrent(catalog)
+    for (const drain of drains) {
+      const removal = catalog.drainedMachines.update(drain, () => undefined)
+      if (holds.isInForce(drain)) await removal
+      else await within(removal.catch(unlessBug), { clock, ms: RECORD_WAIT_MS })
+    }
+    return { count: drains.length, ofOthers: drains.filter((one) => !isOwn(one)) }
+  }
+
+  /** A caller may end its own drain, and the drain of a principal whose services it may all write. */
+  #mayEnd({ principals }: StoredDrain, { limited }: DrainAuthor): boolean {
+    if (!limited) return true
+    const mayWrite = (prefix: string, env?: string): boolean =>
+      limited.rights.allows({ area: 'services', may: 'write', name: prefix, env, below: 'all' })
+    const isCovered = (name: string): boolean =>
+      limited.principals.includes(name) ||
+      (this.#options.access?.current.principals.get(name)?.rights.rules ?? []).every(
+        ({ area, may, prefix, env }) =>
+          area !== 'services' || may !== 'write' || mayWrite(prefix, env),
+      )
+    return principals?.every(isCovered) ?? mayWrite('')
+  }
+}
+
+function ownerOf({ principal }: DrainAuthor): string {
+  return principal === undefined ? '' : signerOf(principal).principal
+}
+
+/** Refuses at once, since a write would wait for a majority before it fails. */
+function checkCurrent(catalog: DirectorySources['catalog']): void {
+  const point = catalog.readNow()
+  if (point && point.staleMs === undefined) return
+  const message = "The node's catalog is unavailable; try again, or use another node."
+  throw new RegistryError('unavailable', message)
+}

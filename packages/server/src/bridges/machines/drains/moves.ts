@@ -1,0 +1,48 @@
+/**
+ * Decides whether a drained instance has registered on another machine. In case of doubt it has not,
+ * since a machine may return from a reboot with a new address before its agent reports that.
+ *
+ * @module
+ */
+
+import { isIP } from 'node:net'
+import { hostKey } from '../../../instances/index.ts'
+import type { Machine, MachineDirectory } from '../identity/machine-directory.ts'
+import { hasNameOf, machineOf, runsOn, type Clues } from '../identity/runs-on.ts'
+import { hashesOf, machineHash } from './machine-hash.ts'
+
+export interface Move {
+  /** The hash of the name under which the machine was drained. */
+  readonly drained: string
+  /** Undefined if the node has forgotten the previous registration. */
+  readonly before: Clues | undefined
+  readonly now: Clues
+}
+
+export function hasLeft({ drained, before, now }: Move, directory: MachineDirectory): boolean {
+  const present = machineOf(now, directory)
+  if (present?.isListed === true) {
+    if (hashesOf(present).has(drained)) return false
+    // The machine may have been drained by an address that it no longer has.
+    return !(before && hasNameOf(before, present))
+  }
+  const former = before && drainedMachineOf(before, drained, directory)
+  if (!former || now.hosts.length === 0 || runsOn(now, former, directory) !== false) return false
+  const hasName = now.name !== '' && isIP(now.name) === 0
+  if (hasName && hostKey(now.name) === hostKey(before.name)) return false
+  if (hasName && hasNameOf(before, former)) return true
+  // Only a running agent can confirm that the new address is not one of its machine.
+  return former.agent !== undefined || !former.isListed
+}
+
+/** Returns the machine with this hash among those that an instance names. */
+export function drainedMachineOf(
+  clues: Clues,
+  drained: string,
+  directory: MachineDirectory,
+): Machine | undefined {
+  const own = machineOf(clues, directory)
+  if (own && hashesOf(own).has(drained)) return own
+  const host = clues.hosts.find((one) => machineHash(one) === drained)
+  return host === undefined ? undefined : directory.find(host)
+}

@@ -1,0 +1,166 @@
+/**
+ * The machines of this site with their IP addresses, according to the agents and the inventory.
+ *
+ * @module
+ */
+
+import { isLoopback, isWildcard } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
+import { normalIp } from '@rollcall/runtime/normal-ip'
+import type { Catalog, Machines, PathRights, StoredDrain } from '../../../catalog/index.ts'
+import {
+  fixedInstance,
+  hostKey,
+  instanceKeyOf,
+  reportedAddresses,
+  sourceOf,
+  type Bridge,
+  type InstancePlane,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../../instances/index.ts'
+
+/** What a caller with limited rights may read. */
+export interface MachineViewer {
+  readonly paths: PathRights
+  readonly mayRead: (key: ServiceKey) => boolean
+  /** Whether the caller may read all machines. */
+  readonly seesMachines: boolean
+  /** Whether the caller may read all services. */
+  readonly seesServices: boolean
+}
+
+export interface Machine {
+  readonly name: string
+  /** The `hostKey` of the name. */
+  readonly key: string
+  /** Whether the inventory or an agent has the machine. */
+  readonly isListed: boolean
+  /** The IP addresses that only this machine has. */
+  readonly addresses: readonly string[]
+  /** The IP addresses that other machines have too. */
+  readonly shared: readonly string[]
+  /** The addresses in the inventory that the machine's running agent does not report. */
+  readonly unconfirmed: readonly string[]
+  readonly bridges: readonly Bridge[]
+  readonly agent: ShownInstance | undefined
+}
+
+export interface DirectorySources {
+  readonly instances: Pick<InstancePlane, 'agents' | 'metadataOfNode'>
+  readonly catalog: Pick<Catalog, 'machines' | 'drainedMachines' | 'readNow'>
+}
+
+/** Whether a host means "this machine" on every machine. */
+export function isOnEveryMachine(key: string): boolean {
+  return isLoopback(key) || isWildcard(key)
+}
+
+/** Serves one request, since it caches what it reads. Without a catalog, only the agents count. */
+export class MachineDirectory {
+  readonly #sources: DirectorySources
+  readonly #inventory: Machines | undefined
+  readonly #viewer: MachineViewer | undefined
+  readonly #found = new Map<string, Machine>()
+  readonly #ofNodes = new Map<string, string>()
+
+  constructor(sources: DirectorySources, viewer?: MachineViewer) {
+    this.#sources = sources
+    this.#inventory = sources.catalog.readNow() && sources.catalog.machines
+    this.#viewer = viewer
+  }
+
+  /** Returns the machine with a hostname or an IP address. Any other host is an unlisted machine. */
+  find(host: string): Machine {
+    return getOrAdd(this.#found, host, () => {
+      const owner = this.ownerOf(host)
+      const machine = owner === undefined ? undefined : this.#named(owner)
+      return machine?.addresses.includes(hostKey(host)) ? machine : this.#named(host)
+    })
+  }
+
+  /** Returns the key of the only machine with an IP address. Much cheaper than `find`. */
+  ownerOf(host: string): string | undefined {
+    const ip = normalIp(host)
+    return ip === undefined ? undefined : this.#ownersOf(ip)?.values().next().value
+  }
+
+  /** Whether the agent of another machine calls through this address, as with a proxy or a NAT. */
+  isRelay(ip: string, { key }: Machine): boolean {
+    for (const agent of this.#sources.instances.agents.callingFrom(ip))
+      if (agent.key !== key) return true
+    return false
+  }
+
+  /** Returns the hostname of the machine on which a node of this site runs; empty if unknown. */
+  machineOfNode(node: string): string {
+    const read = (): string => this.#sources.instances.metadataOfNode(node)['machine'] ?? ''
+    return getOrAdd(this.#ofNodes, node, read)
+  }
+
+  #named(host: string): Machine {
+    const key = hostKey(host)
+    const rows = [key, `${key}.`].flatMap(
+      (name) => this.#inventory?.spelled(name, this.#viewer?.paths) ?? [],
+    )
+    const agents = this.#sources.instances.agents
+      .named(key)
+      .filter(({ instance }) => this.#viewer?.mayRead(instanceKeyOf(instance)) !== false)
+    const agent = agents[0] && fixedInstance(agents[0].instance)
+    const listedName = rows[0]?.properties['hostname'] ?? agent?.id
+    const reported = agents.flatMap(({ all }) => all)
+    const isReporting = reported.some((ip) => !isOnEveryMachine(ip))
+    // A value that came from the agent may be older than its report.
+    const listed = rows
+      .filter((row) => !isReporting || this.#inventory?.isFromAgent(row) === false)
+      .flatMap(({ properties: { ip = '' } }) => reportedAddresses({ ip }).all)
+    // Behind a NAT, the agent calls from an address that it does not know.
+    const confirmed = [
+      ...reported,
+      ...agents.map(({ instance }) => sourceOf(instance.record.content)),
+    ]
+    const drains = agent ? [] : this.#drainsOf(key)
+    // A drained machine keeps its addresses while its agent is down, unless another machine has them.
+    const remembered = drains
+      .flatMap(({ addresses }) => addresses)
+      .filter((ip) => this.#ownersOf(ip)?.size === 0)
+    const ips = new Set([
+      ...reportedAddresses({ ip: host }).all,
+      ...listed,
+      ...reported,
+      ...remembered,
+    ])
+    const isOwn = (ip: string): boolean => ip === key || (this.ownerOf(ip) ?? key) === key
+    const shared = [...ips].filter((ip) => this.#ownersOf(ip) === undefined)
+    return {
+      name: listedName ?? host,
+      key,
+      isListed: listedName !== undefined,
+      addresses: [...ips].filter((ip) => !shared.includes(ip) && isOwn(ip)),
+      shared,
+      unconfirmed: isReporting ? [...new Set(listed)].filter((ip) => !confirmed.includes(ip)) : [],
+      bridges: agents.flatMap(({ bridges }) => bridges),
+      agent,
+    }
+  }
+
+  #drainsOf(key: string): StoredDrain[] {
+    if (this.#viewer?.seesMachines === false) return []
+    return [...this.#sources.catalog.drainedMachines.records.of(key)]
+  }
+
+  /**
+   * Returns at most one machine that has an address, or undefined if the address is shared. Machines
+   * that the caller may not read count too. Otherwise a team would drain its instances on them.
+   */
+  #ownersOf(ip: string): ReadonlySet<string> | undefined {
+    if (isOnEveryMachine(ip) || this.#inventory?.isWidelyShared(ip)) return undefined
+    const owners = new Set<string>()
+    for (const { key } of this.#sources.instances.agents.at(ip))
+      if (owners.add(key).size > 1) return undefined
+    // An agent that has the address now outranks one that had it when its machine went down.
+    const names = owners.size > 0 ? this.#inventory?.namesSetAt(ip) : this.#inventory?.namesAt(ip)
+    for (const name of names ?? []) owners.add(hostKey(name))
+    return owners.size > 1 ? undefined : owners
+  }
+}
