@@ -8,7 +8,7 @@
 import { chunksOf } from '@rollcall/runtime'
 import type { RestoredEntry } from '../engine/restore-check.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { MACHINE_DRAINS_PREFIX } from '../drains/drain-keys.ts'
+import { MACHINE_DRAINS_PREFIX } from '../machines/drain-keys.ts'
 
 type Pages = AsyncIterable<readonly RestoredEntry[]>
 

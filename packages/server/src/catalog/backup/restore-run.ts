@@ -29,7 +29,7 @@ import {
   type SelfRegisteredCounts,
 } from './restored-definitions.ts'
 import { withPresentDrains } from './kept-drains.ts'
-import { MACHINE_DRAINS_PREFIX } from '../drains/drain-keys.ts'
+import { MACHINE_DRAINS_PREFIX } from '../machines/drain-keys.ts'
 import { Spool } from './spool.ts'
 import { viewBytesOf } from './format.ts'
 

@@ -1,6 +1,6 @@
 import { inSlices, type Clock } from '@rollcall/runtime'
 import { DefinitionTable } from '../definitions/definition-table.ts'
-import { MachineDrainTable } from '../drains/drain-table.ts'
+import { MachineDrainTable } from '../machines/drain-table.ts'
 import { ElectionTable } from '../elections/election-table.ts'
 import type { Change, KeyValue } from '../engine.ts'
 import { DrainTable } from '../groups/drains.ts'
