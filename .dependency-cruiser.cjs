@@ -15,7 +15,7 @@ const signIn = '^packages/client/(src|dist)/sign-in/index\\.'
 const telemetry = server('telemetry')
 const telemetryIndex = `${telemetry}index\\.ts$`
 const bridges = server('bridges')
-const consul = server('bridges/consul')
+const consul = server('consul')
 const operationsIndex = '^packages/server/src/operations/index\\.ts$'
 const security = server('security')
 
@@ -52,7 +52,7 @@ const rows = [
     pkg('runtime'),
     protocolErrors,
   ]),
-  mayImport('bridges', `${bridges}(?!consul/)`, [
+  mayImport('bridges', bridges, [
     planeIndex('instances'),
     planeIndex('catalog'),
     security,
@@ -63,7 +63,7 @@ const rows = [
   ]),
   mayImport('consul', consul, [
     operationsIndex,
-    bridges,
+    `${bridges}index\\.ts$`,
     planeIndex('instances'),
     planeIndex('catalog'),
     security,
@@ -83,7 +83,7 @@ const rows = [
   ]),
   mayImport('fronts', server('fronts'), [
     operationsIndex,
-    // `consul-is-above-operations` limits this to two fronts.
+    // `consul-in-two-fronts` limits this.
     consul,
     `${server('http')}(?!peers/|members/)`,
     security,
@@ -160,24 +160,16 @@ const engines = {
 
 const consulPlace = [
   {
-    name: 'consul-is-above-operations',
+    name: 'consul-in-two-fronts',
     severity: 'error',
-    comment: 'bridges/consul calls the operations, so nothing below it may call back.',
-    from: {
-      path: '^packages/server/src/',
-      pathNot: [
-        server('(bridges/consul|fronts/consul|fronts/dns|node)'),
-        '^packages/server/src/fronts/app\\.ts$',
-        '\\.test\\.ts$',
-        '/testing/',
-      ],
-    },
+    comment: "Only the Consul front and the DNS front use Consul's model.",
+    from: { path: server('fronts/(?!consul/|dns/)[^/]+'), pathNot: ['\\.test\\.ts$', '/testing/'] },
     to: { path: consul },
   },
   {
     name: 'consul-by-its-index',
     severity: 'error',
-    comment: 'Outside bridges/consul, only its index.ts is its contract.',
+    comment: 'Outside consul/, only its index.ts is its contract.',
     from: { pathNot: [consul, '\\.test\\.ts$'] },
     to: { path: consul, pathNot: '/index\\.ts$' },
   },

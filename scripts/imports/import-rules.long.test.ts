@@ -13,19 +13,19 @@ const server = (path: string) => `packages/server/src/${path}`
 const NODE = server('node/node.ts')
 const PACKAGES =
   'protocol runtime checks sentinel client inventory dashboard agent mirror fetcher cli'
-const FOLDERS = 'instances catalog engines bridges security config telemetry operations fronts http'
+const FOLDERS =
+  'instances catalog engines bridges security config telemetry operations consul fronts http'
 
 /** The rule, the folder of the importing file, and the file or library that it imports. */
 const VIOLATIONS = [
   ...PACKAGES.split(' ').map((name) => [`${name}-imports`, `packages/${name}/src`, NODE]),
   ...FOLDERS.split(' ').map((name) => [`${name}-imports`, server(name), NODE]),
   ['definitions-imports', server('catalog/definitions'), NODE],
-  ['consul-imports', server('bridges/consul'), NODE],
   ['no-sibling-fronts', server('fronts/dns'), server('fronts/ui/index.ts')],
   ['connections-know-no-plane', server('http'), server('instances/index.ts')],
   ['no-sibling-engines', server('engines/lmdb'), server('engines/etcd/index.ts')],
-  ['consul-is-above-operations', server('operations'), server('bridges/consul/index.ts')],
-  ['consul-by-its-index', server('node'), server('bridges/consul/ids.ts')],
+  ['consul-in-two-fronts', server('fronts/ui'), server('consul/index.ts')],
+  ['consul-by-its-index', server('node'), server('consul/ids.ts')],
   ['planes-by-their-index', server('node'), server('instances/plane.ts')],
   ['planes-take-their-metrics', server('catalog'), server('telemetry/index.ts')],
   ['sdk-without-schemas', 'packages/client/src', 'packages/protocol/src/api/index.ts'],

@@ -25,5 +25,5 @@ test.each(['instances', 'catalog'])(
 )
 
 test('the same search finds the names in a folder that may use them', () => {
-  expect(mentionsIn('bridges/consul')).not.toEqual([])
+  expect(mentionsIn('consul')).not.toEqual([])
 })

@@ -7,6 +7,8 @@
 export { aliasesOf, hasAlias, omittedAliasesOf, withoutAliases } from './aliases.ts'
 export { ClusterAudit } from './cluster-audit.ts'
 export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
+export { Absences } from './machines/presence/absences.ts'
+export type { Sightings } from './machines/presence/sightings.ts'
 export { MachinePresence } from './machines/presence/presence.ts'
 export {
   SentinelDirectory,
@@ -18,20 +20,25 @@ export type { ListedMachine } from './sentinel/listing.ts'
 export { SENTINEL_ENV, sentinelIdOf, type Heartbeat } from './sentinel/machine.ts'
 export { SentinelTraffic } from './sentinel/traffic/sentinel-traffic.ts'
 export { EVERY_APP } from './groups/shard-lists.ts'
-export { CallingNodes, type CallingNodesOptions } from './calls/calling-nodes.ts'
+export { CallingNodes, rankFor, type CallingNodesOptions } from './calls/calling-nodes.ts'
 export { NodeShares, type QuestionTransport } from './calls/node-shares.ts'
 export { Consumers } from './consumers/consumers.ts'
 export type { LookUps, ReadingProtocol, WatchTargets } from './consumers/look-ups.ts'
 export { OverdueHeartbeats, type OverdueService } from './overdue/overdue-heartbeats.ts'
 export { Principals, type PrincipalsOptions } from './principals/principals.ts'
 export { isDefinition, type PersistentBody } from './checks/define.ts'
-export { PersistentInstances, type PersistentOptions } from './checks/persistent-instances.ts'
+export {
+  PersistentInstances,
+  type PersistentOptions,
+  type PersistentRequest,
+} from './checks/persistent-instances.ts'
+export type { CheckReport } from './checks/reports.ts'
 export {
   isSameMachine,
   machineNotFound,
   type AgentReport,
 } from './machines/presence/machine-changes.ts'
-export { MachineReports, reportedIps } from './machines/presence/machine-reports.ts'
+export { isReport, MachineReports, reportedIps } from './machines/presence/machine-reports.ts'
 export { callRefusal, SentinelCallers, type Callee, type MachinePort } from './sentinel/callers.ts'
 export { Origins } from './sentinel/origin.ts'
 export { AppMachines } from './sentinel/app-machines.ts'

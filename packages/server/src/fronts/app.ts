@@ -14,7 +14,7 @@ import fastify, {
   type FastifyReply,
   type FastifyRequest,
 } from 'fastify'
-import type { ConsulCalls } from '../bridges/consul/index.ts'
+import type { ConsulCalls } from '../consul/index.ts'
 import type { Operations } from '../operations/index.ts'
 import { CALLERS, isOverLimit, type AdmitBrowser, type NodeCertificate } from '../security/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/callers/admission.ts'

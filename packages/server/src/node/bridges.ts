@@ -8,7 +8,7 @@ import { hostname } from 'node:os'
 import { Prober, systemLookup } from '@rollcall/checks'
 import { together, within, type Actor } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
-import { checksOfNode, ConsulBridge, secondFamilyOf } from '../bridges/consul/index.ts'
+import { checksOfNode, ConsulModel, secondFamilyOf } from '../consul/index.ts'
 import {
   CallingNodes,
   ConnectedInstances,
@@ -66,7 +66,7 @@ export interface Bridges extends CatalogNodes {
   readonly connected: ConnectedInstances
   readonly limits: Limits
   readonly memory: MemoryRoom
-  readonly consul: ConsulBridge
+  readonly consul: ConsulModel
   readonly locations: Locations
   readonly machineInstances: MachineInstances
   readonly consumers: Consumers
@@ -107,7 +107,7 @@ export function createBridges(options: BridgesOptions): Bridges {
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel, limits })
   const resolver = createResolver(config.dnsResolver)
   const { sightings } = machines
-  const consul = new ConsulBridge({ ...parts, persistent, sightings, nodes: callers })
+  const consul = new ConsulModel({ ...parts, persistent, sightings, nodes: callers })
   const consumers = new Consumers({
     ...parts,
     secondFamilyOf,

@@ -22,7 +22,7 @@ import {
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { deferred, holderOf, start, untilAborted, type RunningActor } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
-import { selfRegistrationOf } from '../bridges/consul/index.ts'
+import { selfRegistrationOf } from '../consul/index.ts'
 import {
   Catalog,
   firstRevision,

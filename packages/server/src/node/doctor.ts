@@ -9,7 +9,7 @@
 import { join } from 'node:path'
 import { DISCOVERY_SERVICE, type Diagnosis } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
-import type { ConsulBridge } from '../bridges/consul/index.ts'
+import type { ConsulModel } from '../consul/index.ts'
 import type { MemoryRoom } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
@@ -73,7 +73,7 @@ export interface ClusterParts {
   readonly instances: Pick<InstancePlane, 'place' | 'snapshot'>
   readonly cluster: ClusterView
   readonly catalog: Pick<Catalog, 'status'>
-  readonly consul: Pick<ConsulBridge, 'endlessSessions'>
+  readonly consul: Pick<ConsulModel, 'endlessSessions'>
   readonly memory: Pick<MemoryRoom, 'fullest' | 'describe'>
   /** The audit log and the scheduled backups. */
   readonly records: { readonly probes: readonly Probe[] }

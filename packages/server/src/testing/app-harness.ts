@@ -10,7 +10,7 @@ import { silentLog, start } from '@rollcall/runtime'
 import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/testing'
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import { expect } from 'vitest'
-import { ConsulBridge } from '../bridges/consul/index.ts'
+import { ConsulModel } from '../consul/index.ts'
 import { Sightings } from '../bridges/machines/presence/sightings.ts'
 import { createApp, type AppOptions, type ForeignFront } from '../fronts/app.ts'
 import { AnswerCache } from '../fronts/shared/answers/answer-cache.ts'
@@ -76,7 +76,7 @@ export interface AppHarness extends PlanesHarness {
   readonly readiness: Readiness
   readonly waiters: Waiters
   /** Follows machines and ends sessions when a test starts it. */
-  readonly consul: ConsulBridge
+  readonly consul: ConsulModel
   /** Opens the one machine of the application `shop` of Sentinel, and sends its heartbeat. */
   sentinelMachine(): Promise<SentinelStandIn>
   /** Calls a route of the native API: `api('GET /services/web')`. */
@@ -117,7 +117,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   const parts = await setUpPlanes(setUp)
   const { plane, clock, metrics, accessFile, uses, operationsOf } = parts
   const hasToken = token !== undefined && !accessFile
-  const consul = new ConsulBridge({
+  const consul = new ConsulModel({
     instances: plane,
     catalog: parts.planes.catalog,
     persistent: parts.persistent,

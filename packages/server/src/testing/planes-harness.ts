@@ -6,7 +6,7 @@
 
 import { present } from '@rollcall/protocol'
 import { silentLog, type Logger } from '@rollcall/runtime'
-import { secondFamilyOf } from '../bridges/consul/index.ts'
+import { secondFamilyOf } from '../consul/index.ts'
 import {
   ClusterAudit,
   ConnectedInstances,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { selfRegistrationOf } from '../../bridges/consul/index.ts'
+import { selfRegistrationOf } from '../../consul/index.ts'
 import { isData } from './data-records.ts'
 
 const entry = (key: string, lease = 0, value = {}) => ({

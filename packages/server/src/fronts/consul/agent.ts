@@ -8,7 +8,7 @@
 
 import { hostname } from 'node:os'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
-import { nodeOfAgent, PROXY, type Agent, type NodeFields } from '../../bridges/consul/index.ts'
+import { nodeOfAgent, PROXY, type Agent, type NodeFields } from '../../consul/index.ts'
 import { directAddress } from '../../operations/index.ts'
 import { isMirror } from '../shared/readers.ts'
 import { serverNamed } from '../shared/servers.ts'

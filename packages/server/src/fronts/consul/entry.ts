@@ -25,7 +25,7 @@ import {
   type MaintenanceKey,
   type NodeFields,
   type Registration,
-} from '../../bridges/consul/index.ts'
+} from '../../consul/index.ts'
 import {
   checksOf,
   metadataWithAnyWeight,

@@ -1,4 +1,4 @@
-import type { ConsulCalls } from '../../bridges/consul/index.ts'
+import type { ConsulCalls } from '../../consul/index.ts'
 import type { FrontOptions } from '../shared/front.ts'
 
 /** What the route files of this front get from the server. */

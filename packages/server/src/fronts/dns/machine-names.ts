@@ -11,7 +11,7 @@ import { domainToUnicode } from 'node:url'
 import { isLoopback } from '@rollcall/protocol'
 import { withoutPrefixLength } from '@rollcall/runtime/normal-ip'
 import { MACHINE, type Operations, type Resource } from '../../operations/index.ts'
-import type { ConsulCalls } from '../../bridges/consul/index.ts'
+import type { ConsulCalls } from '../../consul/index.ts'
 import { serverNamed } from '../shared/servers.ts'
 import { joinLabels } from './names.ts'
 import {

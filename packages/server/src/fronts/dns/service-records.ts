@@ -6,7 +6,7 @@
 
 import { foldedEnds, offeredWeightOf, offerOf, type OfferFacts } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
-import { secondFamilyOf } from '../../bridges/consul/index.ts'
+import { secondFamilyOf } from '../../consul/index.ts'
 import {
   exactWeightOf,
   placesOf,

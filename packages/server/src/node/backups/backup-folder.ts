@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { hasCode } from '@rollcall/protocol'
 import { unlessMissing } from '@rollcall/runtime'
 import { syncFolder } from '@rollcall/runtime/replace-file'
-import { selfRegistrationOf } from '../../bridges/consul/index.ts'
+import { selfRegistrationOf } from '../../consul/index.ts'
 import { checkBackup, type BackupContent } from '../../catalog/index.ts'
 
 export interface SavedBackup {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { GONE_AFTER_MS } from '../../bridges/consul/liveness.ts'
+import { GONE_AFTER_MS } from '../../consul/liveness.ts'
 import { setUpDns } from '../../fronts/dns/testing/set-up.ts'
 import { register } from '../../fronts/eureka/testing/calls.ts'
 import { withLimits } from '../../testing/security/access.ts'

@@ -7,7 +7,7 @@
 
 import { CONSUL_NODE_SERVICE, faultsText, MIRROR_SERVICE, type CheckName } from '@rollcall/protocol'
 import { Slices, type Clock } from '@rollcall/runtime'
-import type { ConsulBridge } from '../../bridges/consul/index.ts'
+import type { ConsulModel } from '../../consul/index.ts'
 import type { Limits, Shortfalls } from '../../bridges/index.ts'
 import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
 import type { Findings } from './findings.ts'
@@ -17,7 +17,7 @@ export interface ProgramParts {
   readonly instances: Pick<InstancePlane, 'omittedAliases' | 'place' | 'snapshot'>
   readonly shortfalls: Pick<Shortfalls, 'of'>
   readonly limits: Pick<Limits, 'accounts' | 'sharesOf'>
-  readonly consul: Pick<ConsulBridge, 'deserted'>
+  readonly consul: Pick<ConsulModel, 'deserted'>
   readonly clock: Clock
 }
 

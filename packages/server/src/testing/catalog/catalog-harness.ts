@@ -12,7 +12,7 @@ import { foldName, NACOS_HISTORY, readSentinelRules, typeFlagsOf } from '@rollca
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { selfRegistrationOf } from '../../bridges/consul/index.ts'
+import { selfRegistrationOf } from '../../consul/index.ts'
 import { Catalog, type CatalogNodes, type Resource } from '../../catalog/index.ts'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'

@@ -1,6 +1,6 @@
 import { Prober } from '@rollcall/checks'
 import { invariant, seededRandom, silentLog } from '@rollcall/runtime'
-import { checksOfNode } from '../../bridges/consul/index.ts'
+import { checksOfNode } from '../../consul/index.ts'
 import {
   CallingNodes,
   PersistentInstances,

@@ -14,7 +14,7 @@ import {
   type PlainAnswer,
   type PlainRequest,
 } from '../../../http/frequent-calls.ts'
-import { NODE_CHECKS } from '../../../bridges/consul/index.ts'
+import { NODE_CHECKS } from '../../../consul/index.ts'
 import {
   noteFields,
   type NewSession,

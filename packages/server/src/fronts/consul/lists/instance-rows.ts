@@ -8,7 +8,7 @@
 
 import { hash } from 'node:crypto'
 import { withDefaultKey, withRegisteredWeight } from '@rollcall/protocol'
-import { NODE_ID, type NodeFields } from '../../../bridges/consul/index.ts'
+import { NODE_ID, type NodeFields } from '../../../consul/index.ts'
 import { wallMsOf, type ShownInstance } from '../../../operations/index.ts'
 import {
   consulEntryOf,

@@ -5,7 +5,7 @@
  */
 
 import { CHECK_STATUSES, invalidArgument } from '@rollcall/protocol'
-import type { NodeFields } from '../../../bridges/consul/index.ts'
+import type { NodeFields } from '../../../consul/index.ts'
 import type { SiteScope } from '../../../operations/index.ts'
 import { DATACENTER } from '../../shared/servers.ts'
 import type { ConsulCheck } from '../entry.ts'

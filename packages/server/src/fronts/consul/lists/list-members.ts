@@ -13,7 +13,7 @@ import {
   type WeightKeySource,
 } from '@rollcall/protocol'
 import type { Steps } from '@rollcall/runtime'
-import { hasRegistration } from '../../../bridges/consul/index.ts'
+import { hasRegistration } from '../../../consul/index.ts'
 import {
   hasAlias,
   inCapitals,

@@ -15,7 +15,7 @@ import {
   isNode,
   NODE_CHECKS,
   type IndexedRegistration,
-} from '../../../bridges/consul/index.ts'
+} from '../../../consul/index.ts'
 import { digestOf } from '../../../security/index.ts'
 import { fixedInstance } from '../../../operations/index.ts'
 import { acceptsGzip, varyWith } from '../../shared/answers/gzip.ts'

@@ -24,7 +24,7 @@ import {
   type Registrar,
   type Registration,
   type ServiceRegistration,
-} from '../../../bridges/consul/index.ts'
+} from '../../../consul/index.ts'
 import { agentOf, senderOf } from '../agent.ts'
 import { DONE, textAnswer, unsupported } from '../answers.ts'
 import { checkIn, invalidCheck, statusIn, textIn } from './check-body.ts'

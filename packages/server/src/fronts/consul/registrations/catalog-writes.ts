@@ -13,7 +13,7 @@ import {
   nodeFieldsOf,
   type CatalogEntry,
   type WantedCheck,
-} from '../../../bridges/consul/index.ts'
+} from '../../../consul/index.ts'
 import { YES } from '../answers.ts'
 import { BODY_MAX_BYTES } from './agent-routes.ts'
 import { senderOf } from '../agent.ts'

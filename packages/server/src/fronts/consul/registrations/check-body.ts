@@ -6,7 +6,7 @@
  */
 
 import { CHECK_STATUSES, invalidArgument, isObject, type CheckStatus } from '@rollcall/protocol'
-import type { KeptCheck, WantedCheck } from '../../../bridges/consul/index.ts'
+import type { KeptCheck, WantedCheck } from '../../../consul/index.ts'
 import type { CalledCheck } from '../../../operations/index.ts'
 import { unsupported } from '../answers.ts'
 import type { BodyFields } from '../fields.ts'

@@ -5,7 +5,7 @@
  */
 
 import { invalidArgument, PORT_MAX } from '@rollcall/protocol'
-import type { Registration, ServiceFacts, WantedCheck } from '../../../bridges/consul/index.ts'
+import type { Registration, ServiceFacts, WantedCheck } from '../../../consul/index.ts'
 import { nameIn } from '../../shared/requests/foreign-names.ts'
 import { unsupported } from '../answers.ts'
 import { checkIn, isEmpty, textIn } from './check-body.ts'

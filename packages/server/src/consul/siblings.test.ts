@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { recordingLog } from '../../testing/observers/recording-log.ts'
-import { setUpConsulAgent, spring } from '../../testing/protocols/consul-agent-harness.ts'
+import { recordingLog } from '../testing/observers/recording-log.ts'
+import { setUpConsulAgent, spring } from '../testing/protocols/consul-agent-harness.ts'
 import { setUp as setUpWithTokens } from './testing/set-up.ts'
 
 const HOSTS = { a: '10.1.0.1', b: '10.1.0.2', c: '10.1.0.3' }

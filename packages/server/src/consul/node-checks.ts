@@ -6,8 +6,8 @@
  */
 
 import { CONSUL_NODE_SERVICE } from '@rollcall/protocol'
-import type { StoredDefinition } from '../../catalog/index.ts'
-import { checksOf, type CheckState, type InstancePlane } from '../../instances/index.ts'
+import type { StoredDefinition } from '../catalog/index.ts'
+import { checksOf, type CheckState, type InstancePlane } from '../instances/index.ts'
 import { registrationIn } from './registration.ts'
 import { nodeKeyOf } from './node-record.ts'
 

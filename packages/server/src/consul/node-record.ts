@@ -8,8 +8,8 @@
  */
 
 import { CONSUL_NODE_SERVICE, escapeName, isName } from '@rollcall/protocol'
-import type { InstanceKey } from '../../instances/index.ts'
-import { digestOf } from '../../security/index.ts'
+import type { InstanceKey } from '../instances/index.ts'
+import { digestOf } from '../security/index.ts'
 import { maintenanceOf } from './maintenance.ts'
 import type { IndexedRegistration } from './registration-index.ts'
 import { isNode, type Agent, type Registration } from './registration.ts'

@@ -5,8 +5,8 @@
  */
 
 import { Slices } from '@rollcall/runtime'
-import type { Session } from '../../catalog/index.ts'
-import { isLive, type InstanceKey } from '../../instances/index.ts'
+import type { Session } from '../catalog/index.ts'
+import { isLive, type InstanceKey } from '../instances/index.ts'
 import { NODE_CHECKS } from './maintenance.ts'
 import type { ConsulParts, DueWrite } from './parts.ts'
 import { parseTie, stateIn, type Tie } from './ties.ts'

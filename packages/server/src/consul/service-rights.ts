@@ -5,9 +5,9 @@
  * @module
  */
 
-import type { InstanceKey, ServiceKey } from '../../instances/index.ts'
-import { toWrite, type Instances, type Operations } from '../../operations/index.ts'
-import type { Need } from '../../security/index.ts'
+import type { InstanceKey, ServiceKey } from '../instances/index.ts'
+import { toWrite, type Instances, type Operations } from '../operations/index.ts'
+import type { Need } from '../security/index.ts'
 
 /**
  * The operations that this folder uses. When they belong to a request, they check rights and

@@ -5,7 +5,7 @@
  */
 
 export type { CatalogEntry } from './catalog-writer.ts'
-export { ConsulBridge, type ConsulCalls } from './consul-bridge.ts'
+export { ConsulModel, type ConsulCalls } from './consul-model.ts'
 export type { ServiceFacts, WantedCheck } from './definition.ts'
 export { TRUST_PROXY, UNIQUE_IDS } from './ids.ts'
 export {

@@ -7,15 +7,15 @@
 
 import { CONSUL_NODE_SERVICE, RegistryError } from '@rollcall/protocol'
 import { chunksOf, together, withoutRepeats, type Actor, type Logger } from '@rollcall/runtime'
-import { WriteQueue, type Session } from '../../catalog/index.ts'
-import type { ServiceChanges } from '../../instances/index.ts'
-import type { Operations } from '../../operations/index.ts'
-import { CALLERS, unlessRefused } from '../../security/index.ts'
-import { hasEarlierRelease } from '../releases.ts'
+import { WriteQueue, type Session } from '../catalog/index.ts'
+import type { ServiceChanges } from '../instances/index.ts'
+import type { Operations } from '../operations/index.ts'
+import { CALLERS, unlessRefused } from '../security/index.ts'
+import { hasEarlierRelease } from '../bridges/index.ts'
 import { CatalogWriter } from './catalog-writer.ts'
 import { isService } from './ids.ts'
 import { Liveness, type DesertedNode } from './liveness.ts'
-import type { ConsulBridgeOptions, ConsulParts, DueWrite } from './parts.ts'
+import type { ConsulModelOptions, ConsulParts, DueWrite } from './parts.ts'
 import { Registrar } from './registrar.ts'
 import { RegistrationIndex } from './registration-index.ts'
 import { registrationIn } from './registration.ts'
@@ -28,7 +28,7 @@ import { nodeTie, tiesFor, type WantedTies } from './ties.ts'
  * The methods that fronts use. Each takes the operations of the caller, and has only the caller's
  * rights.
  */
-export type ConsulCalls = Omit<ConsulBridge, 'run' | 'endlessSessions' | 'deserted'>
+export type ConsulCalls = Omit<ConsulModel, 'run' | 'endlessSessions' | 'deserted'>
 
 const SESSIONS_EVERY_MS = 250
 const MACHINES_EVERY_MS = 1_000
@@ -36,13 +36,13 @@ const MACHINES_EVERY_MS = 1_000
 const LOOK_SHARE = 0.02
 const WRITES_AT_ONCE = 32
 
-export class ConsulBridge implements Actor {
+export class ConsulModel implements Actor {
   readonly #parts: ConsulParts
   readonly #liveness: Liveness
   readonly #sessions: SessionEnds
   readonly #failureLog: Logger
 
-  constructor(options: ConsulBridgeOptions) {
+  constructor(options: ConsulModelOptions) {
     const { instances, persistent, log, clock } = options
     const index = new RegistrationIndex(instances)
     const canStoreNodes = (): boolean => !hasEarlierRelease(instances)

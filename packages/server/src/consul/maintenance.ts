@@ -5,7 +5,7 @@
  */
 
 import { LIMITS, MAINTENANCE_KEY, NODE_MAINTENANCE_KEY } from '@rollcall/protocol'
-import type { Patch, ShownInstance } from '../../instances/index.ts'
+import type { Patch, ShownInstance } from '../instances/index.ts'
 
 /** The ids of the checks that clients apply to every service of a node. */
 export const NODE_CHECKS = { alive: 'serfHealth', maintenance: '_node_maintenance' } as const

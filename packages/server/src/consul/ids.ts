@@ -7,7 +7,7 @@
 
 import { isIP } from 'node:net'
 import { escapeName, isName } from '@rollcall/protocol'
-import { digestOf } from '../../security/index.ts'
+import { digestOf } from '../security/index.ts'
 import { inBoth, type IndexedRegistration, type RegistrationIndex } from './registration-index.ts'
 import {
   addressIn,

@@ -1,13 +1,11 @@
 import type { Clock, ClockAndLog } from '@rollcall/runtime'
-import type { Catalog, WriteQueue } from '../../catalog/index.ts'
-import type { InstancePlane } from '../../instances/index.ts'
-import type { CallingNodes } from '../calls/calling-nodes.ts'
-import type { PersistentInstances } from '../checks/persistent-instances.ts'
-import type { Sightings } from '../machines/presence/sightings.ts'
+import type { Catalog, WriteQueue } from '../catalog/index.ts'
+import type { InstancePlane } from '../instances/index.ts'
+import type { CallingNodes, PersistentInstances, Sightings } from '../bridges/index.ts'
 import type { RegistrationIndex } from './registration-index.ts'
 import type { Siblings } from './siblings.ts'
 
-export interface ConsulBridgeOptions extends ClockAndLog {
+export interface ConsulModelOptions extends ClockAndLog {
   readonly instances: InstancePlane
   readonly catalog: Pick<Catalog, 'sessions' | 'definitions' | 'readNow'>
   readonly persistent: PersistentInstances
@@ -34,7 +32,7 @@ export interface SharedState {
   readonly clock: Clock
 }
 
-export type ConsulParts = ConsulBridgeOptions & SharedState
+export type ConsulParts = ConsulModelOptions & SharedState
 
 /** A write that a background scan has found to be due. If it fails, the next scan repeats it. */
 export type DueWrite = () => Promise<void>

@@ -6,7 +6,7 @@
  */
 
 import { Listeners } from '@rollcall/runtime'
-import type { InstanceKey, InstancePlane, ShownInstance } from '../../instances/index.ts'
+import type { InstanceKey, InstancePlane, ShownInstance } from '../instances/index.ts'
 import {
   hasRegistration,
   hostIn,

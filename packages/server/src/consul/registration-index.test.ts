@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpPlane } from '../../testing/instances/plane-harness.ts'
+import { setUpPlane } from '../testing/instances/plane-harness.ts'
 import { RegistrationIndex, type By } from './registration-index.ts'
 import { foreignOf, type Registration } from './registration.ts'
 

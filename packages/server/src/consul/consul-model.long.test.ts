@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { checksOf as checkStatesOf } from '../../instances/index.ts'
+import { checksOf as checkStatesOf } from '../instances/index.ts'
 import { GONE_AFTER_MS, REMOVED_AFTER_MS } from './liveness.ts'
 import { A, NODES, ORDERS, setUp } from './testing/set-up.ts'
 

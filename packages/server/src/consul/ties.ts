@@ -16,7 +16,7 @@ import {
   type CheckState,
   type InstanceKey,
   type InstanceRecord,
-} from '../../instances/index.ts'
+} from '../instances/index.ts'
 import { NODE_CHECKS } from './maintenance.ts'
 import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
 import { PROXY, type Agent } from './registration.ts'

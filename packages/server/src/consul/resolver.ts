@@ -7,7 +7,7 @@
  */
 
 import { invalidArgument, RegistryError, signerOf } from '@rollcall/protocol'
-import { registrantOf } from '../../instances/index.ts'
+import { registrantOf } from '../instances/index.ts'
 import {
   isOfAgent,
   isService,

@@ -10,14 +10,14 @@ import { isIP } from 'node:net'
 import { isLoopback, signerOf } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
 import { Compile, type Validator } from 'typebox/compile'
-import type { Definition, SelfRegistration } from '../../catalog/index.ts'
+import type { Definition, SelfRegistration } from '../catalog/index.ts'
 import {
   foreignFact,
   foreignFields,
   isForeignOf,
   mayHaveField,
   registrantOf,
-} from '../../instances/index.ts'
+} from '../instances/index.ts'
 
 /**
  * The machine of a caller. It represents the Consul agent, within which the caller's ids are

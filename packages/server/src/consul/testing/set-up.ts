@@ -1,24 +1,24 @@
 /**
- * The bridge on real planes, with an audit log, and callers with different rights.
+ * Consul's model on real planes, with an audit log, and callers with different rights.
  *
  * @module
  */
 
 import { start } from '@rollcall/runtime'
-import { AnswerCache } from '../../../fronts/shared/answers/answer-cache.ts'
-import { PollWaits } from '../../../fronts/shared/poll-waits.ts'
-import { Readiness } from '../../../http/readiness.ts'
-import { Waiters } from '../../../http/waiters.ts'
-import { CALLERS } from '../../../security/index.ts'
-import { accessText } from '../../../testing/security/access.ts'
-import { callersOf, timeAndInstancesOf } from '../../../testing/protocols/consul-agent-harness.ts'
-import { memoryAudit } from '../../../testing/security/memory-audit.ts'
-import { scriptedTargets } from '../../../testing/instances/persistent-harness.ts'
-import { setUpPlanes } from '../../../testing/planes-harness.ts'
-import { recordingLog } from '../../../testing/observers/recording-log.ts'
-import { Sightings } from '../../machines/presence/sightings.ts'
-import { ConsulBridge } from '../consul-bridge.ts'
-import type { ConsulBridgeOptions } from '../parts.ts'
+import { AnswerCache } from '../../fronts/shared/answers/answer-cache.ts'
+import { PollWaits } from '../../fronts/shared/poll-waits.ts'
+import { Readiness } from '../../http/readiness.ts'
+import { Waiters } from '../../http/waiters.ts'
+import { CALLERS } from '../../security/index.ts'
+import { accessText } from '../../testing/security/access.ts'
+import { callersOf, timeAndInstancesOf } from '../../testing/protocols/consul-agent-harness.ts'
+import { memoryAudit } from '../../testing/security/memory-audit.ts'
+import { scriptedTargets } from '../../testing/instances/persistent-harness.ts'
+import { setUpPlanes } from '../../testing/planes-harness.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
+import { Sightings } from '../../bridges/machines/presence/sightings.ts'
+import { ConsulModel } from '../consul-model.ts'
+import type { ConsulModelOptions } from '../parts.ts'
 import { registrationIn } from '../registration.ts'
 import { frontOf } from './front.ts'
 
@@ -42,7 +42,7 @@ const ACCESS = accessText({
   most: [writes(''), { area: 'services', prefix: 'secret', may: 'none' }],
 })
 
-export async function setUp(more: Partial<ConsulBridgeOptions> = {}) {
+export async function setUp(more: Partial<ConsulModelOptions> = {}) {
   const [audit, { log, lines }, targets] = [memoryAudit(), recordingLog(), scriptedTargets()]
   const t = await setUpPlanes({
     access: ACCESS,
@@ -52,7 +52,7 @@ export async function setUp(more: Partial<ConsulBridgeOptions> = {}) {
   })
   const { plane, clock, persistent } = t
   const readiness = new Readiness()
-  const consul = new ConsulBridge({
+  const consul = new ConsulModel({
     instances: plane,
     catalog: t.catalog.catalog,
     persistent,

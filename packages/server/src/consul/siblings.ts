@@ -9,7 +9,7 @@
 import { signerOf } from '@rollcall/protocol'
 import { withoutRepeats, type Clock, type ClockAndLog, type Logger } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
-import { effectiveStatus, registrantOf, type InstanceRecord } from '../../instances/index.ts'
+import { effectiveStatus, registrantOf, type InstanceRecord } from '../instances/index.ts'
 import { hasStartedBeside, isOfAgent, UNIQUE_IDS, type Arrival } from './ids.ts'
 import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
 import { addressIn, hostIn, PROXY, type Agent, type Registration } from './registration.ts'

@@ -1,5 +1,5 @@
 import { assert, expect, test } from 'vitest'
-import { testNodes } from '../../testing/instances/replication-harness.ts'
+import { testNodes } from '../testing/instances/replication-harness.ts'
 import { checksOfNode } from './node-checks.ts'
 import { NODES, ORDERS, setUp } from './testing/set-up.ts'
 

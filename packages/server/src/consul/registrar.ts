@@ -7,9 +7,8 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { MAINTENANCE_KEY, NODE_MAINTENANCE_KEY, RegistryError } from '@rollcall/protocol'
-import { checkNewName, type InstanceKey, type RegistrantFields } from '../../instances/index.ts'
-import type { PersistentRequest } from '../checks/persistent-instances.ts'
-import type { CheckReport } from '../checks/reports.ts'
+import { checkNewName, type InstanceKey, type RegistrantFields } from '../instances/index.ts'
+import type { CheckReport, PersistentRequest } from '../bridges/index.ts'
 import { isNeedless, nodeKeyOf } from './node-record.ts'
 import {
   checksIn,

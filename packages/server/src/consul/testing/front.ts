@@ -6,10 +6,10 @@
  */
 
 import { fastify, type FastifyInstance } from 'fastify'
-import { consulRoutes } from '../../../fronts/consul/index.ts'
-import { recordingLog } from '../../../testing/observers/recording-log.ts'
-import type { ConsulOptions } from '../../../fronts/consul/options.ts'
-import type { Operations } from '../../../operations/index.ts'
+import { consulRoutes } from '../../fronts/consul/index.ts'
+import { recordingLog } from '../../testing/observers/recording-log.ts'
+import type { ConsulOptions } from '../../fronts/consul/options.ts'
+import type { Operations } from '../../operations/index.ts'
 
 export interface FrontParts extends Omit<
   ConsulOptions,

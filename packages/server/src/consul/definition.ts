@@ -6,8 +6,8 @@
 
 import { isIP } from 'node:net'
 import { isLoopback, LIMITS, HOST_NAME, type CheckStatus } from '@rollcall/protocol'
-import type { CalledCheck, ReportedCheck } from '../../catalog/index.ts'
-import type { PersistentBody } from '../checks/define.ts'
+import type { CalledCheck, ReportedCheck } from '../catalog/index.ts'
+import type { PersistentBody } from '../bridges/index.ts'
 import { NODE_CHECKS } from './maintenance.ts'
 import { addressIn, foreignOf, isNode, type KeptCheck, type Registration } from './registration.ts'
 

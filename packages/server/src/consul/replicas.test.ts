@@ -1,5 +1,5 @@
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
-import { setUpConsulAgent, spring } from '../../testing/protocols/consul-agent-harness.ts'
+import { setUpConsulAgent, spring } from '../testing/protocols/consul-agent-harness.ts'
 import { meantByOther } from './ids.ts'
 import { RegistrationIndex } from './registration-index.ts'
 
