@@ -20,7 +20,7 @@ export class Attempt {
   }
 
   /** Calls `close` if the attempt is aborted before `thing` has closed. */
-  hold(thing: NodeJS.EventEmitter, close: () => void): void {
+  own(thing: NodeJS.EventEmitter, close: () => void): void {
     this.#closers.add(close)
     thing.once('close', () => this.#drop(close))
   }

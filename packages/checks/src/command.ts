@@ -30,7 +30,7 @@ export async function runCommand(
         detached: process.platform !== 'win32',
         windowsHide: true,
       })
-      attempt.hold(child, () => {
+      attempt.own(child, () => {
         if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
         if (process.platform === 'win32') child.kill('SIGKILL')
         else killGroup(child.pid)

@@ -38,7 +38,7 @@ export async function connectToOne(
 function connectTo(host: string, port: number, attempt: Attempt): Promise<Socket> {
   return attempt.wait((resolve, reject) => {
     const socket = connect({ host, port })
-    attempt.hold(socket, () => socket.destroy())
+    attempt.own(socket, () => socket.destroy())
     socket.on('error', reject)
     socket.once('connect', () => {
       // If nothing listens on the port, the OS may assign it to this socket, which then connects to
@@ -62,7 +62,7 @@ export function secure(socket: Socket, subject: NetworkSubject, attempt: Attempt
       rejectUnauthorized: subject.skipVerify !== true,
       ALPNProtocols: [subject.kind === 'grpc' ? 'h2' : 'http/1.1'],
     })
-    attempt.hold(secured, () => secured.destroy())
+    attempt.own(secured, () => secured.destroy())
     secured.on('error', reject).once('secureConnect', () => resolve(secured))
   })
 }

@@ -36,7 +36,7 @@ export async function askHealth(
   return await attempt.wait((resolve, reject) => {
     const origin = `${subject.isTls ? 'https' : 'http'}://${subject.name ?? authorityOf(subject)}`
     const session = connect(origin, { createConnection: () => socket }).on('error', reject)
-    attempt.hold(session, () => session.destroy())
+    attempt.own(session, () => session.destroy())
     const call = session.request({
       ':method': 'POST',
       ':path': '/grpc.health.v1.Health/Check',

@@ -85,7 +85,7 @@ class Counter {
     this.#beforeGrowth(COARSE, atMs, out)
     this.#isDoubted = false
     this.total += amount
-    this.#holdAt(atMs + 1_000)
+    this.#advanceTo(atMs + 1_000)
   }
 
   /**
@@ -97,7 +97,7 @@ class Counter {
   }
 
   doubt(atMs: number): void {
-    this.#holdAt(atMs)
+    this.#advanceTo(atMs)
     this.#isDoubted = true
   }
 
@@ -111,7 +111,7 @@ class Counter {
    * Moves the time of the total forward, past the last samples. A line may arrive late, and a store
    * rejects a second sample with the same timestamp.
    */
-  #holdAt(atMs: number): void {
+  #advanceTo(atMs: number): void {
     this.#grewMs = Math.max(atMs, this.#grewMs, this.#fineMs + 1, this.#coarseMs + 1)
   }
 

@@ -50,7 +50,7 @@ function stepsFor(service: string) {
     register: (body: object = {}, id: Id = 'a') =>
       json(`PUT ${path(id)}`, { addresses: [`http://${HOSTS[id]}:80`], ...body }),
     patch: (body: object) => json(`PATCH ${path('a')}`, body),
-    hold: () => core.hold(entry()),
+    hold: () => core.markHeld(entry()),
     withCheck: (Status: string) =>
       json('PUT /v1/agent/service/register', {
         ID: `${service}-a`,

@@ -7,7 +7,7 @@
 import { systemClock } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { startServer } from '../support/spawn-server.ts'
-import { ask, HOLD_MS, latestOf, OK, polls, REGISTER } from '../support/bilibili.ts'
+import { ask, POLL_MS, latestOf, OK, polls, REGISTER } from '../support/bilibili.ts'
 
 const NOT_MODIFIED = '{"code":-304,"message":"-304","ttl":1}'
 
@@ -23,7 +23,7 @@ test('bilibili: registers, polls, and polls again with the returned timestamp', 
   expect(first).toContain('"hostname":"h","addrs":["http://1.1.1.1:80"]')
   const startMs = systemClock.monotonicMs()
   expect(await ask(server, 'GET', polls(digits))).toBe(NOT_MODIFIED)
-  expect(systemClock.monotonicMs() - startMs).toBeGreaterThan(HOLD_MS - 1_000)
+  expect(systemClock.monotonicMs() - startMs).toBeGreaterThan(POLL_MS - 1_000)
 })
 
 test('bilibili: renewals of unknown instances, and from a peer that is behind or ahead', async () => {

@@ -9,13 +9,13 @@ import { call } from './http.ts'
 import type { Server } from './spawn-server.ts'
 
 /** How long a poll of bilibili's discovery waits. */
-export const HOLD_MS = 30_000
+export const POLL_MS = 30_000
 export const OK = '{"code":0,"message":"0","ttl":1}'
 
 export async function ask(server: Server, method: 'GET' | 'POST', path: string): Promise<string> {
   const { status, text } = await call(`${server.url}/discovery/${path}`, {
     method,
-    waitMs: HOLD_MS,
+    waitMs: POLL_MS,
   })
   expect([path, status]).toEqual([path, 200])
   return text

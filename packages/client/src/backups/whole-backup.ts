@@ -35,12 +35,12 @@ export class BackupCheck {
     if (this.#held.at(-1)?.at(-1) === NEWLINE) this.#pass()
     const end = chunk.length > 1 ? chunk.lastIndexOf(NEWLINE, chunk.length - 2) : -1
     if (end < 0) {
-      this.#hold(chunk)
+      this.#buffer(chunk)
       return
     }
     this.#pass()
     this.#hash.update(chunk.subarray(0, end + 1))
-    this.#hold(chunk.subarray(end + 1))
+    this.#buffer(chunk.subarray(end + 1))
   }
 
   /** Throws `invalid_backup` if the backup is incomplete or damaged. */
@@ -50,7 +50,7 @@ export class BackupCheck {
     throw damagedBackup()
   }
 
-  #hold(bytes: Uint8Array): void {
+  #buffer(bytes: Uint8Array): void {
     this.#held.push(bytes)
     this.#heldBytes += bytes.length
     if (this.#heldBytes <= LINE_MAX_BYTES) return

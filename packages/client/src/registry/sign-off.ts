@@ -55,35 +55,35 @@ export function signOffAtSignals(
   clock: Clock,
 ): SignOff {
   let signingOff = Promise.resolve()
-  let begun: { readonly atMs: number; readonly hold: SignalHold } | undefined
+  let begun: { readonly atMs: number; readonly delay: SignalDelay } | undefined
   const onSignal = (signal: Signal) => {
     if (begun) {
-      if (clock.monotonicMs() - begun.atMs >= ECHO_MS) void end(begun.hold)
+      if (clock.monotonicMs() - begun.atMs >= ECHO_MS) void end(begun.delay)
       return
     }
-    const hold = new SignalHold(process)
-    begun = { atMs: clock.monotonicMs(), hold }
+    const delay = new SignalDelay(process)
+    begun = { atMs: clock.monotonicMs(), delay }
     // Some listeners act only if no other listener is left, so this listener must be removed.
     if (hasOwnHandler(process, signal)) stopListening()
-    else hold.signal = signal
-    signingOff = signOffAndEnd(hold)
+    else delay.signal = signal
+    signingOff = signOffAndEnd(delay)
   }
   Object.assign(onSignal, { [SIGNS_OFF]: true })
-  const signOffAndEnd = async (hold: SignalHold) => {
+  const signOffAndEnd = async (delay: SignalDelay) => {
     process.on('exit', atExit)
     try {
       await signOff()
     } finally {
-      await end(hold)
+      await end(delay)
     }
   }
   const stopListening = () => {
     for (const signal of SIGNALS) process.off(signal, onSignal)
   }
-  const end = async (hold: SignalHold) => {
+  const end = async (delay: SignalDelay) => {
     stopListening()
     process.off('exit', atExit)
-    if (hold.release()) await pause(clock, DELIVERY_MS)
+    if (delay.release()) await pause(clock, DELIVERY_MS)
   }
   // Run before other listeners, because a `once` listener is removed before it is called.
   for (const signal of SIGNALS) process.prependListener(signal, onSignal)
@@ -113,7 +113,7 @@ function countOf(emitter: unknown): number {
 }
 
 /** Holds back a SIGTERM or SIGINT that the process sends to itself, by wrapping `process.kill`. */
-class SignalHold {
+class SignalDelay {
   /** The signal that `release` sends. */
   signal: Signal | undefined
   readonly #process: SignalledProcess

@@ -12,11 +12,11 @@ import { route, type Route } from './route.ts'
  * The order is released after the pointer has rested this long, so that a newly failing row does
  * not stay out of sight.
  */
-const HOLD_MS = 10_000
+const FREEZE_MS = 10_000
 
 export interface SteadyRows<Row> {
   readonly all: readonly Row[]
-  readonly hold: (event: PointerEvent) => void
+  readonly freeze: (event: PointerEvent) => void
   readonly release: () => void
 }
 
@@ -34,12 +34,12 @@ export function useSteadyRows<Row>(
   latest: readonly Row[],
   keyOf?: (row: Row) => string | number,
 ): SteadyRows<Row> {
-  const [held, setHeld] = useState<{ readonly rows: readonly Row[]; readonly at: Route }>()
+  const [frozen, setFrozen] = useState<{ readonly rows: readonly Row[]; readonly at: Route }>()
   const timer = useRef<ReturnType<typeof setTimeout>>(undefined)
   const anchor = useRef<Anchor>(undefined)
   const at = route.use()
-  const earlier = held?.at === at ? held.rows : undefined
-  const isHeld = earlier !== undefined
+  const earlier = frozen?.at === at ? frozen.rows : undefined
+  const isFrozen = earlier !== undefined
   // A row above the pointer may grow, for example to show a reason, or disappear. Scroll to
   // compensate.
   useEffect(() => {
@@ -49,24 +49,24 @@ export function useSteadyRows<Row>(
       scrollBy(0, current.row.getBoundingClientRect().top - current.top)
       anchor.current = anchorAt(current.row)
     })
-    if (isHeld) observer.observe(document.body)
+    if (isFrozen) observer.observe(document.body)
     return () => observer.disconnect()
-  }, [isHeld])
+  }, [isFrozen])
   const all = useMemo(
     () => (earlier && keyOf ? inOrderOf(earlier, latest, keyOf) : latest),
     [earlier, latest],
   )
   const release = (): void => {
     anchor.current = undefined
-    setHeld(undefined)
+    setFrozen(undefined)
   }
-  const hold = ({ target }: PointerEvent): void => {
-    if (!isHeld) setHeld({ rows: latest, at })
+  const freeze = ({ target }: PointerEvent): void => {
+    if (!isFrozen) setFrozen({ rows: latest, at })
     anchor.current = anchorAt((target as Element).closest('tr'))
     clearTimeout(timer.current)
-    timer.current = setTimeout(release, HOLD_MS)
+    timer.current = setTimeout(release, FREEZE_MS)
   }
-  return { all, hold, release }
+  return { all, freeze, release }
 }
 
 function anchorAt(row: Element | null): Anchor | undefined {

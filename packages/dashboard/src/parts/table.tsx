@@ -93,7 +93,7 @@ function Body<Row>({
   selection,
   isOrderFixed = !keyOf,
 }: TableProps<Row> & { readonly latest: readonly Row[] }): ReactNode {
-  const { all, hold, release } = useSteadyRows(latest, keyOf)
+  const { all, freeze, release } = useSteadyRows(latest, keyOf)
   const body = useRef<HTMLTableSectionElement>(null)
   const [top, setTop] = useState(0)
   // Track the table's offset, because the content above the table may change its height.
@@ -120,7 +120,7 @@ function Body<Row>({
     return all.slice(Math.min(start, index), Math.max(start, index) + 1)
   }
   return (
-    <tbody ref={body} onPointerMove={isOrderFixed ? undefined : hold} onPointerLeave={release}>
+    <tbody ref={body} onPointerMove={isOrderFixed ? undefined : freeze} onPointerLeave={release}>
       <tr aria-hidden style={{ height: (items[0]?.start ?? top) - top }} />
       {items.map(({ index }) => {
         const row = all[index] as Row

@@ -11,7 +11,7 @@ import { History } from './history/history.ts'
 import { KeySubjects } from './history/key-subjects.ts'
 import { KvHistory } from './history/kv-history.ts'
 import { Holders } from './holders/holders.ts'
-import { Holds } from './concurrency/holds.ts'
+import { TypeLocks } from './concurrency/type-locks.ts'
 import { IdempotentWrites } from './idempotency/idempotency.ts'
 import { FAMILY } from './key-schema.ts'
 import { KeySizes } from './kv/key-sizes.ts'
@@ -149,7 +149,7 @@ export class Catalog implements Actor {
       core,
       idempotent,
       reads: new NamespaceReads(core),
-      holds: new Holds(core),
+      typeLocks: new TypeLocks(core),
       queue: new WriteQueue(),
       schemas: new SchemaChecks(),
       recorder: new Recorder(core, this.#retention),

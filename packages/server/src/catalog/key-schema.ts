@@ -10,7 +10,7 @@
  * r/<nsId>/!v/<type>          put whenever a resource leaves the list
  * t/<nsId>/…                  the same for templates
  * y/<type>                    the description of a type
- * y/<type>/!hold              set while a node holds the type; see `concurrency/holds.ts`
+ * y/<type>/!hold              the lock of the type; see `concurrency/type-locks.ts`
  * h/<hostname>                put whenever a machine appears in the tree; also with the folded name
  * h/%match                    put whenever a leaf gets a `match` rule
  * a/<hostname>                the last report of a machine's agent; see `machines/ip-origin.ts`
@@ -372,21 +372,21 @@ export function keyOfPrimary(value: string): string {
   return escaped.startsWith(BY_ID) ? `%7E${escaped.slice(BY_ID.length)}` : escaped
 }
 
-const HOLD = '!hold'
+const TYPE_LOCK = '!hold'
 
 export function typeKey(type: string): string {
   return `${FAMILY.type}/${type}`
 }
 
-export function holdKey(type: string): string {
-  return `${typeKey(type)}/${HOLD}`
+export function typeLockKey(type: string): string {
+  return `${typeKey(type)}/${TYPE_LOCK}`
 }
 
-export function parseTypeKey(stored: string): { kind: 'type' | 'hold'; type: string } {
+export function parseTypeKey(stored: string): { kind: 'type' | 'lock'; type: string } {
   const slash = stored.indexOf('/', 2)
   return slash < 0
     ? { kind: 'type', type: stored.slice(2) }
-    : { kind: 'hold', type: stored.slice(2, slash) }
+    : { kind: 'lock', type: stored.slice(2, slash) }
 }
 
 /** Written whenever a leaf gets a `match` rule. It cannot collide with an escaped hostname. */

@@ -188,8 +188,8 @@ export const SCHEMA_LIMITS = {
   parts: 256,
 } as const
 
-/** How long a hold lasts if its holder stops. */
-export const HOLD_MS = 5_000
+/** How long the lock of a resource type lasts if its node stops. */
+export const TYPE_LOCK_MS = 5_000
 
 /** How often a write is retried after a conflict before it is rejected. */
 export const LOST_RACES_MAX = 5

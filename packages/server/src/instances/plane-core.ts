@@ -79,7 +79,7 @@ export class PlaneCore {
   readonly changes = new Listeners<[Entry]>()
   /** Like `changes`, for entries that are or were persistent. */
   readonly persistentChanges = new Listeners<[Entry]>()
-  /** Notified when the status that clients see changes, or a hold by protection starts or ends. */
+  /** Notified when the status that clients see changes, or protection begins or ceases to keep an entry. */
   readonly statusChanges = new Listeners<StatusEvent>()
   readonly zoneWrites = new Listeners<[ZoneWrite]>()
   /**
@@ -134,9 +134,9 @@ export class PlaneCore {
       isShared: () => this.homes.areShared,
       isPaused: () => this.neighbours.isolation.isHolding,
       evictOrHide,
-      hold: (entry) => {
+      markHeld: (entry) => {
         entry.service.isolated?.delete(entry)
-        this.hold(entry)
+        this.markHeld(entry)
       },
     })
     this.lapseLog = new LapseLog({ protection: this.protection, clock, log: options.log })
@@ -222,7 +222,7 @@ export class PlaneCore {
     this.write(entry, { life: withVersion(life, lifeVersion, this.stamps.origin) })
   }
 
-  /** Records a renewal, which also ends the hold of protection. */
+  /** Records a renewal, after which the entry is no longer held. */
   renewed(entry: Entry, nowMs: number): void {
     entry.renewedAt(nowMs)
     if (entry.heldSinceMs === 0 && !this.protection.isHeld(entry)) return
@@ -232,7 +232,7 @@ export class PlaneCore {
     this.release(entry, note)
   }
 
-  /** Ends the hold of an entry, which is a visible change. */
+  /** Removes the mark `held` from an entry, which is a visible change. */
   release(entry: Entry, note: ChangeNote = { event: 'released' }): void {
     if (entry.heldSinceMs === 0) return
     this.#alter(entry, note, () => {
@@ -241,7 +241,7 @@ export class PlaneCore {
   }
 
   /** Keeps a lapsed entry visible as held, which is a visible change. */
-  hold(entry: Entry, detail?: string): void {
+  markHeld(entry: Entry, detail?: string): void {
     const note: ChangeNote = { event: 'held', ...(detail !== undefined && { detail }) }
     this.#alter(entry, note, () => {
       entry.heldSinceMs = this.options.clock.wallMs()
@@ -255,7 +255,7 @@ export class PlaneCore {
     service.isolated ??= new Set()
     if (service.isolated.has(entry)) return
     service.isolated.add(entry)
-    this.hold(entry, 'this node reaches fewer than half of the members')
+    this.markHeld(entry, 'this node reaches fewer than half of the members')
   }
 
   /**
@@ -382,8 +382,8 @@ export class PlaneCore {
       if (entry.record.content?.persistence ?? before.record.content?.persistence)
         this.persistentChanges.notify(entry)
     }
-    const isSameHold = entry.heldSinceMs > 0 === before.heldMs > 0
-    if (!isSameHold || shownStatus(entry) !== statusBefore)
+    const isEquallyHeld = entry.heldSinceMs > 0 === before.heldMs > 0
+    if (!isEquallyHeld || shownStatus(entry) !== statusBefore)
       this.statusChanges.notify(entry, statusBefore, note)
     const looksSame =
       entry.heldSinceMs === before.heldMs && isSameToClients(before.record, entry.record)

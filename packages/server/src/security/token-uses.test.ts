@@ -52,7 +52,7 @@ test('a token is in use until its last open request ends', () => {
     uses.noteOpen()
     return [(pay()?.use?.at ?? 0) - START_MS, pay()?.use?.address]
   }
-  const [first, second] = [uses.hold(PAY, '10.0.0.1'), uses.hold(PAY, '10.0.0.2')]
+  const [first, second] = [uses.beginUse(PAY, '10.0.0.1'), uses.beginUse(PAY, '10.0.0.2')]
   expect(lastUseAfterASecond()).toEqual([1_000, '10.0.0.2'])
   second()
   expect(lastUseAfterASecond()).toEqual([2_000, '10.0.0.2'])

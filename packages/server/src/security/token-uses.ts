@@ -79,7 +79,7 @@ export class TokenUses {
   }
 
   /** Counts the token as in use until the returned function is called. */
-  hold(hash: string, address: string | undefined): () => void {
+  beginUse(hash: string, address: string | undefined): () => void {
     const open = this.#open.get(hash) ?? { count: 0, address }
     this.#open.set(hash, open)
     open.count += 1

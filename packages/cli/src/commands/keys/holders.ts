@@ -42,7 +42,14 @@ interface Listing {
 
 const HOLDERS: Listing = {
   headings: ['KIND', 'ID', 'NAME', 'OWNER', 'TTL', 'HOLDS'],
-  rowOf: (one) => [one.kind, one.id, one.name || '-', one.owner ?? '-', ttlOf(one), holdsOf(one)],
+  rowOf: (one) => [
+    one.kind,
+    one.id,
+    one.name || '-',
+    one.owner ?? '-',
+    ttlOf(one),
+    heldItemsOf(one),
+  ],
 }
 
 const SESSIONS: Listing = {
@@ -53,7 +60,7 @@ const SESSIONS: Listing = {
     ...[one.name, one.node, one.owner].map((text) => text || '-'),
     ttlOf(one),
     one.atEnd,
-    holdsOf(one),
+    heldItemsOf(one),
   ],
 }
 const explainNoSessions = ifOlder(
@@ -151,7 +158,7 @@ function ttlOf({ ttlMs }: Holder): string {
   return ttlMs === undefined ? 'none' : formatDuration(ttlMs)
 }
 
-function holdsOf({ holds, holdsMore }: Holder): string {
+function heldItemsOf({ holds, holdsMore }: Holder): string {
   const names = holds.map(({ kind, name }) => (kind === 'key' ? name : `${kind} ${name}`))
   return `${names.join(', ') || '-'}${holdsMore ? ' and more' : ''}`
 }

@@ -17,7 +17,7 @@ import { count, span } from '../../parts/text.tsx'
 import { HELD_KEY, REMAINING_MS, ttlText, useEnding } from './sessions.tsx'
 
 const PAGE_OF = { key: 'key', lock: 'leaders', election: 'leaders', group: 'group' } as const
-const HOLDS_SHOWN = 2
+const ITEMS_SHOWN = 2
 
 const COLUMNS: readonly Column<Holder>[] = [
   {
@@ -35,7 +35,7 @@ const COLUMNS: readonly Column<Holder>[] = [
     ),
   },
   { title: 'Owner', width: '8rem', look: 'wide', cell: ({ owner }) => owner },
-  { title: 'Holds', cell: (holder) => <Holds {...holder} /> },
+  { title: 'Holds', cell: (holder) => <HeldItems {...holder} /> },
   { title: 'Time to live', width: '6rem', look: 'end', cell: ttlText },
 ]
 
@@ -43,11 +43,11 @@ export function LeaseLink({ id }: { readonly id: number }): ReactNode {
   return <a href={to('lease', { id: String(id) })}>{id}</a>
 }
 
-function Holds({ holds, holdsMore }: Holder): ReactNode {
-  const others = holds.length - HOLDS_SHOWN
+function HeldItems({ holds, holdsMore }: Holder): ReactNode {
+  const others = holds.length - ITEMS_SHOWN
   return (
     <>
-      {holds.slice(0, HOLDS_SHOWN).map(({ kind, name }, at) => (
+      {holds.slice(0, ITEMS_SHOWN).map(({ kind, name }, at) => (
         <Fragment key={at}>
           {at > 0 && ', '}
           {kind !== 'key' && `${kind} `}

@@ -21,7 +21,7 @@ import {
   type Tenancy,
 } from '../../instances/index.ts'
 import { CALLERS } from '../../security/index.ts'
-import { CONNECTED_TTL_MS, HoldKeeper, type ClientConnection, type Hold } from './keeper.ts'
+import { CONNECTED_TTL_MS, BindingKeeper, type ClientConnection, type Binding } from './keeper.ts'
 
 export interface ConnectedOptions {
   readonly instances: InstancePlane
@@ -49,16 +49,16 @@ export interface ConnectedChanges {
 export class ConnectedInstances implements Actor {
   readonly #instances: InstancePlane
   readonly #records: ConnectedRecords
-  readonly #keeper: HoldKeeper
+  readonly #keeper: BindingKeeper
   readonly #clock: Clock
-  /** The holds of each open connection, by service. */
-  readonly #holds = new Map<ClientConnection, Map<string, readonly Hold[]>>()
+  /** The bindings of each open connection, by service. */
+  readonly #bindings = new Map<ClientConnection, Map<string, readonly Binding[]>>()
 
   constructor({ instances, clock }: ConnectedOptions) {
     this.#clock = clock
     this.#instances = instances
     this.#records = new ConnectedRecords(instances.core)
-    this.#keeper = new HoldKeeper({ instances, records: this.#records, clock })
+    this.#keeper = new BindingKeeper({ instances, records: this.#records, clock })
   }
 
   /** Runs until `signal` aborts. After that, no instance is renewed or cancelled. */
@@ -74,30 +74,30 @@ export class ConnectedInstances implements Actor {
   register(request: ConnectedRequest): Later<ConnectedChanges> {
     const { connection } = request
     const wanted = this.#prepare(request)
-    const before = this.#holdsOf(request)
+    const before = this.#bindingsOf(request)
     this.#records.checkRoom(wanted.values(), this.#keeper.size - before.length + wanted.size)
-    const earlier = new Map(before.map((hold) => [hold.name, hold]))
-    const holds: Hold[] = []
+    const earlier = new Map(before.map((binding) => [binding.name, binding]))
+    const bindings: Binding[] = []
     const registered: InstanceKey[] = []
     for (const [name, { key, facts }] of wanted) {
       const known = earlier.get(name)
       earlier.delete(name)
-      const hold: Hold = { key, facts, lifetime: known?.lifetime, name, connection }
-      const outcome = this.#records.write(hold)
+      const binding: Binding = { key, facts, lifetime: known?.lifetime, name, connection }
+      const outcome = this.#records.write(binding)
       if (outcome !== 'renewed') registered.push(key)
-      if (known) hold.movedAtMs = known.movedAtMs
-      else if (outcome !== 'created') hold.movedAtMs = this.#clock.monotonicMs()
-      this.#keeper.add(hold, known)
-      holds.push(hold)
+      if (known) binding.movedAtMs = known.movedAtMs
+      else if (outcome !== 'created') binding.movedAtMs = this.#clock.monotonicMs()
+      this.#keeper.add(binding, known)
+      bindings.push(binding)
     }
     const cancelled = this.#release(earlier.values(), request)
-    this.#store(request, holds)
+    this.#store(request, bindings)
     return this.#whenShipped(cancelled, { registered, cancelled })
   }
 
   /** Cancels the instances that a connection has in a service, and returns their keys. */
   cancel(request: ConnectedService): Later<readonly CancelledInstance[]> {
-    const cancelled = this.#release(this.#holdsOf(request), request)
+    const cancelled = this.#release(this.#bindingsOf(request), request)
     this.#store(request, [])
     return this.#whenShipped(cancelled, cancelled)
   }
@@ -107,7 +107,7 @@ export class ConnectedInstances implements Actor {
    * has taken over.
    */
   heldBy(request: ConnectedService): readonly InstanceRef[] {
-    return this.#holdsOf(request).flatMap((hold) => (this.#isOwn(hold) ? hold.key : []))
+    return this.#bindingsOf(request).flatMap((binding) => (this.#isOwn(binding) ? binding.key : []))
   }
 
   #prepare(request: ConnectedRequest): Map<string, Tenancy> {
@@ -123,14 +123,14 @@ export class ConnectedInstances implements Actor {
     return wanted
   }
 
-  #release(holds: Iterable<Hold>, context: CancelContext): CancelledInstance[] {
+  #release(bindings: Iterable<Binding>, context: CancelContext): CancelledInstance[] {
     const cancelled: CancelledInstance[] = []
-    for (const hold of holds) {
-      const isOwn = this.#isOwn(hold)
-      this.#keeper.release(hold, context.principal ?? CALLERS.anyone.principal)
+    for (const binding of bindings) {
+      const isOwn = this.#isOwn(binding)
+      this.#keeper.release(binding, context.principal ?? CALLERS.anyone.principal)
       if (!isOwn) continue
-      const hasLifted = this.#records.liftOwnOverride(hold, context)
-      cancelled.push({ hasLifted, ...hold.key })
+      const hasLifted = this.#records.liftOwnOverride(binding, context)
+      cancelled.push({ hasLifted, ...binding.key })
     }
     return cancelled
   }
@@ -144,26 +144,26 @@ export class ConnectedInstances implements Actor {
     return Promise.all(cancelled.map((key) => this.#instances.shipped(key))).then(() => result)
   }
 
-  #isOwn(hold: Hold): boolean {
-    return this.#records.stateOf(hold) === 'own'
+  #isOwn(binding: Binding): boolean {
+    return this.#records.stateOf(binding) === 'own'
   }
 
-  #holdsOf(request: ConnectedService): readonly Hold[] {
-    return this.#holds.get(request.connection)?.get(serviceKeyText(request)) ?? []
+  #bindingsOf(request: ConnectedService): readonly Binding[] {
+    return this.#bindings.get(request.connection)?.get(serviceKeyText(request)) ?? []
   }
 
-  #store(request: ConnectedService, holds: readonly Hold[]): void {
+  #store(request: ConnectedService, bindings: readonly Binding[]): void {
     const { connection } = request
-    const known = this.#holds.get(connection)
-    if (holds.length === 0) known?.delete(serviceKeyText(request))
-    else if (known) known.set(serviceKeyText(request), holds)
-    else this.#follow(connection, new Map([[serviceKeyText(request), holds]]))
+    const known = this.#bindings.get(connection)
+    if (bindings.length === 0) known?.delete(serviceKeyText(request))
+    else if (known) known.set(serviceKeyText(request), bindings)
+    else this.#follow(connection, new Map([[serviceKeyText(request), bindings]]))
   }
 
-  #follow(connection: ClientConnection, services: Map<string, readonly Hold[]>): void {
-    this.#holds.set(connection, services)
+  #follow(connection: ClientConnection, services: Map<string, readonly Binding[]>): void {
+    this.#bindings.set(connection, services)
     connection.onClose((end) => {
-      this.#holds.delete(connection)
+      this.#bindings.delete(connection)
       this.#keeper.closed([...services.values()].flat(), end)
     })
   }

@@ -32,14 +32,14 @@ export interface ClientConnection {
   onClose(listener: (end: ConnectionEnd) => void): void
 }
 
-/** An instance that a connection has registered. Several connections may hold the same one. */
-export interface Hold extends Tenancy {
+/** An instance that a connection has registered. Several connections may register the same one. */
+export interface Binding extends Tenancy {
   /** The instance key as a string. */
   readonly name: string
   readonly connection: ClientConnection
   /** When the client moved this instance here from another connection, in monotonic time. */
   movedAtMs?: number | undefined
-  /** When the hold expires, in monotonic time. It is set once the connection has closed. */
+  /** When the binding expires, in monotonic time. It is set once the connection has closed. */
   endsAtMs?: number
   /** True while the keeper waits for `connection.answers`. */
   isAsking?: boolean
@@ -58,7 +58,7 @@ interface KeeperOptions {
 export const CONNECTED_TTL_MS = 30_000
 const SWEEP_EVERY_MS = 5_000
 /**
- * How long a hold outlives its connection if its client is expected to reconnect. The next sweep
+ * How long a binding outlives its connection if its client is expected to reconnect. The next sweep
  * then ends it, within the ttl.
  */
 const MOVE_MS = CONNECTED_TTL_MS - SWEEP_EVERY_MS
@@ -74,20 +74,20 @@ const AFTER_STALL_MS = 15_000
 const AFTER_MOVE_MS = 30_000
 /** How long a cancel waits for another connection with the same instance to answer. */
 const HAND_OVER_MS = 1_000
-/** A sweep queues only this many holds at a time, so that a close does not wait for the whole sweep. */
+/** A sweep queues only this many bindings at a time, so that a close does not wait for the whole sweep. */
 const VISITS_AT_ONCE = 256
 
-export class HoldKeeper {
+export class BindingKeeper {
   readonly #options: KeeperOptions
-  readonly #byName = new Map<string, Hold[]>()
-  /** The holds to visit next. */
-  readonly #queue = new Set<Hold>()
+  readonly #byName = new Map<string, Binding[]>()
+  /** The bindings to visit next. */
+  readonly #queue = new Set<Binding>()
   /**
    * The current time slice. All calls share it, because many connections may close in the same turn
    * of the event loop.
    */
   #slices: Slices
-  #sweep: Iterator<readonly Hold[]> | undefined
+  #sweep: Iterator<readonly Binding[]> | undefined
   #size = 0
   #isWorking = false
   #isStopped = false
@@ -105,42 +105,44 @@ export class HoldKeeper {
     return this.#size
   }
 
-  /** Adds a hold that was just written. It replaces the `earlier` hold of the same connection. */
-  add(hold: Hold, earlier: Hold | undefined): void {
+  /** Adds a binding that was just written. It replaces the `earlier` binding of the same connection. */
+  add(binding: Binding, earlier: Binding | undefined): void {
     if (earlier) this.#drop(earlier)
-    appendTo(this.#byName, hold.name, hold)
+    appendTo(this.#byName, binding.name, binding)
     this.#size += 1
     if (!this.#rest && !this.#isStopped) this.#wake()
   }
 
-  /** Ends a hold. Another connection with the same instance takes it over without a gap, if it answers. */
-  release(hold: Hold, principal?: string): void {
+  /** Ends a binding. Another connection with the same instance takes it over without a gap, if it answers. */
+  release(binding: Binding, principal?: string): void {
     const { records, clock } = this.#options
-    this.#drop(hold)
-    const heirs = this.#byName.get(hold.name)?.filter(({ endsAtMs }) => endsAtMs === undefined)
-    if (!heirs?.length || records.stateOf(hold) !== 'own') {
-      records.release(hold, principal)
+    this.#drop(binding)
+    const heirs = this.#byName.get(binding.name)?.filter(({ endsAtMs }) => endsAtMs === undefined)
+    if (!heirs?.length || records.stateOf(binding) !== 'own') {
+      records.release(binding, principal)
       return
     }
     const end = (): void => {
-      if (!this.#isStopped) records.release(hold, principal)
+      if (!this.#isStopped) records.release(binding, principal)
     }
     clock.after(HAND_OVER_MS, end, 'background')
     const offers = heirs.map(async (heir) => {
-      if ((await heir.connection.answers()) && records.stateOf(hold) === 'own') this.#restore(heir)
+      if ((await heir.connection.answers()) && records.stateOf(binding) === 'own')
+        this.#restore(heir)
     })
     void Promise.all(offers).then(end)
   }
 
-  closed(holds: readonly Hold[], end: ConnectionEnd): void {
+  closed(bindings: readonly Binding[], end: ConnectionEnd): void {
     const nowMs = this.#options.clock.monotonicMs()
     this.#noteStall()
     const isDrivenAway = end === 'reset' || nowMs - this.#stalledAtMs < AFTER_STALL_MS
-    for (const hold of holds) {
-      const hasJustMoved = hold.movedAtMs !== undefined && nowMs - hold.movedAtMs < AFTER_MOVE_MS
+    for (const binding of bindings) {
+      const hasJustMoved =
+        binding.movedAtMs !== undefined && nowMs - binding.movedAtMs < AFTER_MOVE_MS
       const isMoving = isDrivenAway || (end === 'left' && hasJustMoved)
-      hold.endsAtMs = isMoving ? nowMs + MOVE_MS : nowMs
-      if (!isMoving) this.#queue.add(hold)
+      binding.endsAtMs = isMoving ? nowMs + MOVE_MS : nowMs
+      if (!isMoving) this.#queue.add(binding)
     }
     if (!this.#isWorking) this.#work()
   }
@@ -154,9 +156,9 @@ export class HoldKeeper {
     const { instances, records, clock } = this.#options
     const unsubscribe = instances.subscribeAll((key, entry) => {
       if (entry.isShown()) return
-      const holds = this.#byName.get(instanceKeyText({ ...key, zone: entry.zone, id: entry.id }))
-      for (const hold of holds ?? []) this.#queue.add(hold)
-      if (holds) this.#workSoon()
+      const bindings = this.#byName.get(instanceKeyText({ ...key, zone: entry.zone, id: entry.id }))
+      for (const binding of bindings ?? []) this.#queue.add(binding)
+      if (bindings) this.#workSoon()
     })
     const sweep = (): void => {
       if (this.#size === 0) return this.#rest?.()
@@ -188,13 +190,13 @@ export class HoldKeeper {
     })
   }
 
-  /** Visits the due holds for one time slice. */
+  /** Visits the due bindings for one time slice. */
   #work(): void {
     const { clock } = this.#options
     this.#isWorking = true
-    for (const hold of this.#due()) {
+    for (const binding of this.#due()) {
       if (this.#isStopped) return
-      if (this.#has(hold)) this.#visit(hold)
+      if (this.#has(binding)) this.#visit(binding)
       if (!this.#slices.isOver()) continue
       inLine(clock, () => {
         this.#slices = new Slices(clock)
@@ -205,59 +207,59 @@ export class HoldKeeper {
     this.#isWorking = false
   }
 
-  *#due(): Iterable<Hold> {
+  *#due(): Iterable<Binding> {
     do {
-      for (const hold of this.#queue) {
-        this.#queue.delete(hold)
-        yield hold
+      for (const binding of this.#queue) {
+        this.#queue.delete(binding)
+        yield binding
       }
       for (let next = this.#sweep?.next(); next?.done === false; next = this.#sweep?.next()) {
-        for (const hold of next.value) this.#queue.add(hold)
+        for (const binding of next.value) this.#queue.add(binding)
         if (this.#queue.size >= VISITS_AT_ONCE) break
       }
     } while (this.#queue.size > 0)
     this.#sweep = undefined
   }
 
-  #visit(hold: Hold): void {
+  #visit(binding: Binding): void {
     const { records, clock } = this.#options
-    if (hold.endsAtMs !== undefined && hold.endsAtMs <= clock.monotonicMs()) {
-      this.release(hold)
+    if (binding.endsAtMs !== undefined && binding.endsAtMs <= clock.monotonicMs()) {
+      this.release(binding)
       return
     }
-    const state = records.renew(hold)
+    const state = records.renew(binding)
     if (state === 'own') return
-    if (state === 'cancelled' || hold.endsAtMs !== undefined) this.#drop(hold)
-    else if (state === 'missing' && hold.isAsking !== true) void this.#askAndRestore(hold)
+    if (state === 'cancelled' || binding.endsAtMs !== undefined) this.#drop(binding)
+    else if (state === 'missing' && binding.isAsking !== true) void this.#askAndRestore(binding)
   }
 
   /**
    * Registers a missing instance again if its client still answers. The connection may be half
    * open: the client may have moved to another node and exited since.
    */
-  async #askAndRestore(hold: Hold): Promise<void> {
-    hold.isAsking = true
-    const isAlive = await hold.connection.answers()
-    hold.isAsking = false
-    if (isAlive && this.#options.records.stateOf(hold) === 'missing') this.#restore(hold)
+  async #askAndRestore(binding: Binding): Promise<void> {
+    binding.isAsking = true
+    const isAlive = await binding.connection.answers()
+    binding.isAsking = false
+    if (isAlive && this.#options.records.stateOf(binding) === 'missing') this.#restore(binding)
   }
 
-  #restore(hold: Hold): void {
-    if (this.#isStopped || hold.endsAtMs !== undefined || !this.#has(hold)) return
+  #restore(binding: Binding): void {
+    if (this.#isStopped || binding.endsAtMs !== undefined || !this.#has(binding)) return
     // If the node is full, the next sweep tries again.
-    unlessCode('limit_exceeded', () => this.#options.records.write(hold))
+    unlessCode('limit_exceeded', () => this.#options.records.write(binding))
   }
 
-  #has(hold: Hold): boolean {
-    return this.#byName.get(hold.name)?.includes(hold) === true
+  #has(binding: Binding): boolean {
+    return this.#byName.get(binding.name)?.includes(binding) === true
   }
 
-  #drop(hold: Hold): void {
-    const holds = this.#byName.get(hold.name) ?? []
-    const at = holds.indexOf(hold)
+  #drop(binding: Binding): void {
+    const bindings = this.#byName.get(binding.name) ?? []
+    const at = bindings.indexOf(binding)
     if (at < 0) return
-    if (holds.length === 1) this.#byName.delete(hold.name)
-    else holds.splice(at, 1)
+    if (bindings.length === 1) this.#byName.delete(binding.name)
+    else bindings.splice(at, 1)
     this.#size -= 1
   }
 }

@@ -36,7 +36,7 @@ test('the last use is the latest on any node, and an open request is a use now',
   await clock.advance(5)
   expect(await a.pay()).toEqual({ id: PAY.slice(7, 13), state: 'valid', lastUse })
 
-  const release = b.uses.hold(PAY, '10.0.0.3')
+  const release = b.uses.beginUse(PAY, '10.0.0.3')
   await clock.advance(86_400_000)
   expect((await a.pay())?.lastUse?.at).toBe(clock.wallMs())
   release()

@@ -171,7 +171,7 @@ describe('rejects', () => {
       ['value', 2],
     ],
     ['a raftd key without a lease', fileOf([entry('l/9/k/x')]), ['lease', 2]],
-    ['a hold of a type', fileOf([entry('y/x/!hold')]), ['ephemeral', 2]],
+    ['a lock of a type', fileOf([entry('y/x/!hold')]), ['ephemeral', 2]],
     ['a Sentinel machine without an address', fileOf([entry('x/a', MACHINE)]), ['key', 2]],
     ['a Sentinel machine without an application', fileOf([entry('x//b', MACHINE)]), ['key', 2]],
     ['Sentinel rules without an application', fileOf([entry('s//flow', '[]')]), ['key', 2]],

@@ -92,7 +92,7 @@ const { member, assignment, ack } = GROUP_PART
 
 /**
  * Keys that backups omit, because they are valid only for running processes: candidacies, group
- * members and their shards, holds, records of idempotent requests, and the `alive` keys of
+ * members and their shards, type locks, records of idempotent requests, and the `alive` keys of
  * sessions.
  */
 const NOT_KEPT: readonly RegExp[] = [

@@ -18,7 +18,7 @@ export class Lines {
     for (;;) {
       const end = chunk.indexOf(LINE_FEED, from)
       const part = chunk.subarray(from, end < 0 ? chunk.length : end)
-      this.#hold(part)
+      this.#buffer(part)
       if (end < 0) return
       yield this.#take()
       from = end + 1
@@ -30,7 +30,7 @@ export class Lines {
     return this.#heldBytes > 0 ? this.#take() : undefined
   }
 
-  #hold(part: Uint8Array): void {
+  #buffer(part: Uint8Array): void {
     if (part.length === 0) return
     this.#held.push(part)
     this.#heldBytes += part.length

@@ -9,7 +9,7 @@
 import type { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, Slices, type Clock } from '@rollcall/runtime'
 import type { CatalogMemory } from '../catalog-core.ts'
-import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.ts'
+import { lockDefinitions, type RestoreLock } from '../definitions/restore-lock.ts'
 import type { Engine, RestoreOutcome } from '../engine.ts'
 import { unavailable } from '../engine/refusals.ts'
 import {
@@ -100,7 +100,7 @@ async function preview(
 }
 
 /**
- * Replaces the catalog's content. Definitions are written last, while a hold prevents all nodes
+ * Replaces the catalog's content. Definitions are written last, while a lock prevents all nodes
  * from changing them.
  */
 async function replace(
@@ -112,11 +112,11 @@ async function replace(
   const begunAt = await engine.revision()
   const saved: RestoredEntry[] = []
   const keptRevisions = new Set<number>()
-  let hold: RestoreHold | undefined
+  let lock: RestoreLock | undefined
   let selfRegistered: SelfRegisteredCounts | undefined
   async function* definitions(): AsyncGenerator<readonly RestoredEntry[], void, undefined> {
     onStep({ state: 'flipping', progress: undefined })
-    hold = await holdDefinitions(engine, clock)
+    lock = await lockDefinitions(engine, clock)
     const chosen = await restoredDefinitions(saved, options)
     selfRegistered = chosen.selfRegistered
     for (const { modRevision } of chosen.kept)
@@ -124,7 +124,7 @@ async function replace(
     const page = new EntryBuffer()
     for (const entry of chosen.entries) if (page.fill(entry)) yield page.take()
     yield page.take()
-    await hold.confirm()
+    await lock.confirm()
   }
   const drains = await presentEntries(engine, MACHINE_DRAINS_PREFIX)
   const onProgress = (progress: number): void => {
@@ -136,11 +136,11 @@ async function replace(
     const last = { prefix: DEFINITIONS_PREFIX, pages: definitions }
     const replaced = await engine.restore({ revision, leases, pages, last }, signal)
     invariant(selfRegistered !== undefined, 'an engine reads the last part of a source')
-    // The engine also counts the commit of the hold.
+    // The engine also counts the commit of the lock.
     const lostRevisions = Math.max(0, replaced.lostRevisions - keptRevisions.size - 1)
     return { replaced: { ...replaced, lostRevisions }, selfRegistered }
   } finally {
-    await hold?.[Symbol.asyncDispose]()
+    await lock?.[Symbol.asyncDispose]()
   }
 }
 

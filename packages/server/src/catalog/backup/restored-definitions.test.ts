@@ -4,7 +4,7 @@ import { backupOf, inPieces } from '../../testing/catalog/backup-files.ts'
 import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import type { Catalog } from '../catalog.ts'
 import type { Restorable } from '../engine.ts'
-import { HOLD_MS, READ_WAIT_MS } from '../limits.ts'
+import { TYPE_LOCK_MS, READ_WAIT_MS } from '../limits.ts'
 import type { RestoreOptions } from './backups.ts'
 
 const placeOf = (id: string) => ({ env: 'default', service: 'orders', zone: 'default', id })
@@ -157,14 +157,14 @@ test('delays the writes of all nodes during its last step, and loses none', asyn
   expect(t.catalog.definitions.editsOf(placeOf('edited'))).toEqual({ weight: 3 })
 })
 
-test('a write gives up if the last step takes long, and the hold outlasts its ttl', async () => {
+test('a write gives up if the last step takes long, and the lock outlasts its ttl', async () => {
   await using t = await setUp()
   let release: (() => void) | undefined
   t.during('last', () => new Promise<void>((resolve) => (release = resolve)))
   const restoring = t.catalog.backups.restore(inPieces(await backupOf(t.engine)))
   const goOn = await until('the last step', () => release, { everyMs: 1 })
   const refusal = define(t.catalog, 'new', consul('new')).catch((error: unknown) => error)
-  await t.clock.advance(2 * Math.max(HOLD_MS, READ_WAIT_MS))
+  await t.clock.advance(2 * Math.max(TYPE_LOCK_MS, READ_WAIT_MS))
   expect(await refusal).toMatchObject({ code: 'unavailable' })
   goOn()
   expect(await t.settled(restoring)).toMatchObject({ generation: 2 })

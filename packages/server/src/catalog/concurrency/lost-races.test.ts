@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
 import { endings } from '../../testing/catalog/tree-content.ts'
-import { holdKey } from '../key-schema.ts'
-import { HOLD_MS, LOST_RACES_MAX } from '../limits.ts'
+import { typeLockKey } from '../key-schema.ts'
+import { TYPE_LOCK_MS, LOST_RACES_MAX } from '../limits.ts'
 
 test('rejects a write after five conflicts, and completes one with fewer', async () => {
   await using harness = await setUpCatalog()
@@ -37,11 +37,11 @@ test('rejects a write after five conflicts, and completes one with fewer', async
   expect(resources.byId('note', id)).toMatchObject([{ properties: { a: '4', b: '2' } }])
 })
 
-test('a held type is free again when the lease of a stopped holder ends', async () => {
+test('a locked type is free again when the lease of a stopped holder ends', async () => {
   await using harness = await setUpCatalog()
   const { resources } = harness.catalog
-  const { id: lease } = await harness.engine.leases.grant({ ttlMs: HOLD_MS })
-  const key = holdKey('note')
+  const { id: lease } = await harness.engine.leases.grant({ ttlMs: TYPE_LOCK_MS })
+  const key = typeLockKey('note')
   const value = Buffer.from('held')
   await harness.engine.commit({ compares: [], then: [{ kind: 'put', key, value, lease }] })
   const place = { type: 'note', ns: 'pool' }
@@ -51,7 +51,7 @@ test('a held type is free again when the lease of a stopped holder ends', async 
   })
   const replacing = resources.replace({ ...place, type: 'other' }, [{ properties: { a: '1' } }])
   await endings<unknown>(harness.clock, [replacing])
-  await harness.clock.advance(HOLD_MS - 500)
+  await harness.clock.advance(TYPE_LOCK_MS - 500)
   expect(isDone).toBe(false)
   await endings(harness.clock, [adding])
   expect(resources.list({ ...place, limit: 9 }).resources).toHaveLength(1)

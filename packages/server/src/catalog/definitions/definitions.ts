@@ -9,7 +9,7 @@ import { definitionKey, editsKey, FAMILY, type DefinedPlace } from '../key-schem
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
 import { editsAsStored, lastingEdits, type Definition, type Edits } from './definition-record.ts'
 import type { DefinitionTable, StoredDefinition } from './definition-table.ts'
-import { commitUnlessHeld } from './restore-hold.ts'
+import { commitUnlessLocked } from './restore-lock.ts'
 
 export interface DefinitionOutcome {
   readonly outcome: 'created' | 'changed' | 'same'
@@ -187,7 +187,7 @@ export class Definitions {
   }
 
   async #commit(compares: readonly Compare[], then: readonly Operation[]): Promise<number | Lost> {
-    const revision = await commitUnlessHeld(this.#core, { compares, then })
+    const revision = await commitUnlessLocked(this.#core, { compares, then })
     if (!(revision instanceof Lost)) await this.#core.waitForView(revision)
     return revision
   }

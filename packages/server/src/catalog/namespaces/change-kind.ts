@@ -34,10 +34,10 @@ export function contentOf(tables: ViewTables, { kind }: NamespaceNode): Resource
   return kind === 'leaf' ? tables.resources : tables.templates
 }
 
-/** Waits until no type that the namespace contains is held. */
+/** Waits until no type that the namespace contains is locked. */
 export async function freeContent(write: NamespaceWrite, node: NamespaceNode): Promise<void> {
   for (const type of contentOf(write.core.tables, node).counts(node.id).keys()) {
-    await write.holds.free(type)
+    await write.typeLocks.free(type)
   }
 }
 
@@ -78,7 +78,7 @@ function obstacleOf(write: NamespaceWrite, leaf: NamespaceNode): string | undefi
   return write.core.hasEarlierRelease() ? 'it becomes a branch once all nodes run 0.4.0' : undefined
 }
 
-function moveContent({ core, holds }: NamespaceWrite, node: NamespaceNode): CommitPart {
+function moveContent({ core, typeLocks }: NamespaceWrite, node: NamespaceNode): CommitPart {
   // When nodes of earlier releases write resources, they only check that the namespace exists.
   checkUpgraded(core, 'kind', 'The kind of a namespace cannot change')
   const table = contentOf(core.tables, node)
@@ -90,7 +90,7 @@ function moveContent({ core, holds }: NamespaceWrite, node: NamespaceNode): Comm
     compares: [
       { kind: 'empty', prefix: siblingPrefix(node.id) },
       { kind: 'unchanged_since', prefix, revision: core.view.revision },
-      ...types.map((type) => holds.isAsSeen(type)),
+      ...types.map((type) => typeLocks.isAsSeen(type)),
     ],
     operations: [
       { kind: 'delete_prefix', prefix },

@@ -23,14 +23,14 @@ export interface FirstContent extends HostClaimOptions {
 
 const NOT_COPIED: ReadonlySet<string> = new Set(Object.values(OWN_TYPES))
 
-/** Waits until no type that a new child gets is held. */
+/** Waits until no type that a new child gets is locked. */
 export async function freeCopies(
-  { core, holds }: TreeParts,
+  { core, typeLocks }: TreeParts,
   parent: NamespaceNode,
   content: FirstContent,
 ): Promise<void> {
   for (const type of typesOf(contentOf(core.tables, parent), parent, content))
-    await holds.free(type)
+    await typeLocks.free(type)
 }
 
 /**
@@ -41,7 +41,7 @@ export async function freeCopies(
  * Throws the same errors as a write of resources.
  */
 export function planCopies(
-  { core, holds, schemas }: TreeParts,
+  { core, typeLocks, schemas }: TreeParts,
   parent: NamespaceNode,
   child: Pick<NamespaceNode, 'id' | 'kind'> & FirstContent,
 ): CommitPart {
@@ -71,7 +71,7 @@ export function planCopies(
     const hosts = guardHosts(core, family === FAMILY.resource ? changes : [], {
       isClaimChecked: child.hosts !== undefined,
     })
-    compares.push(holds.isAsSeen(name), ...hosts.compares)
+    compares.push(typeLocks.isAsSeen(name), ...hosts.compares)
     operations.push(...planRows(family, changes).operations, ...hosts.operations)
   }
   return { compares, operations }

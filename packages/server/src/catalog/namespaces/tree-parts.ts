@@ -1,5 +1,5 @@
 import type { CatalogCore } from '../catalog-core.ts'
-import type { Holds } from '../concurrency/holds.ts'
+import type { TypeLocks } from '../concurrency/type-locks.ts'
 import type { WriteQueue } from '../concurrency/write-queue.ts'
 import type { IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { Recorder } from '../resource-history/recorder.ts'
@@ -11,7 +11,7 @@ export interface TreeParts {
   readonly core: CatalogCore
   readonly idempotent: IdempotentWrites
   readonly reads: NamespaceReads
-  readonly holds: Holds
+  readonly typeLocks: TypeLocks
   readonly queue: WriteQueue
   readonly schemas: SchemaChecks
   readonly recorder: Recorder

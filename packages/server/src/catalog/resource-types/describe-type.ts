@@ -1,5 +1,5 @@
 /**
- * Changes the description of a type while this node holds the type. All existing resources must fit
+ * Changes the description of a type while this node has locked the type. All existing resources must fit
  * the new description, and are stored under new keys if the primary key changes.
  *
  * @module
@@ -8,10 +8,10 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { Slices } from '@rollcall/runtime'
 import type { Operation } from '../engine.ts'
-import type { Hold } from '../concurrency/holds.ts'
+import type { TypeLock } from '../concurrency/type-locks.ts'
 import { putRecord } from '../json-record.ts'
 import { FAMILY, typeKey, type ListFamily } from '../key-schema.ts'
-import { HOLD_MS, RESOURCE_LIMITS } from '../limits.ts'
+import { TYPE_LOCK_MS, RESOURCE_LIMITS } from '../limits.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import type { TreeParts } from '../namespaces/tree-parts.ts'
 import { undescribed, type ResourceType, type TypeRecord } from './type-table.ts'
@@ -27,7 +27,7 @@ const MISFITS_MAX = 10
 const ROWS_AT_ONCE = 500
 
 export interface DescribeTypeOptions extends TreeParts {
-  readonly hold: Hold
+  readonly lock: TypeLock
 }
 
 interface Misfitting {
@@ -52,8 +52,8 @@ export class DescribeType {
 
   /** Sets or deletes the description. Releases the type in any case. */
   async run(record: TypeRecord | undefined, receipt: readonly Operation[]): Promise<number | Lost> {
-    const { core, hold } = this.#options
-    const { type, compare, release } = hold
+    const { core, lock } = this.#options
+    const { type, compare, release } = lock
     const become: ResourceType = record ? { type, ...record, revision: 0 } : undescribed(type)
     await this.#checkFits(become)
     const plans = await this.#moveKeys(become)
@@ -116,14 +116,14 @@ export class DescribeType {
     return plans
   }
 
-  /** Returns all resources of the type. Pauses from time to time and renews the hold. */
+  /** Returns all resources of the type. Pauses from time to time and renews the lock. */
   async *#rows(families: readonly ListFamily[]): AsyncGenerator<ResourceRow, void, undefined> {
-    const { core, hold } = this.#options
+    const { core, lock } = this.#options
     for (const table of families.map((of) => core.tables.rowsOf(of))) {
-      for (const nsId of Array.from(table.namespacesOf(hold.type))) {
+      for (const nsId of Array.from(table.namespacesOf(lock.type))) {
         let afterKey: string | undefined
         for (;;) {
-          const rows = firstOf(table.rows(hold.type, nsId, afterKey), ROWS_AT_ONCE)
+          const rows = firstOf(table.rows(lock.type, nsId, afterKey), ROWS_AT_ONCE)
           yield* rows
           if (rows.length < ROWS_AT_ONCE) break
           afterKey = rows.at(-1)?.key
@@ -135,12 +135,12 @@ export class DescribeType {
   }
 
   async #pause(): Promise<void> {
-    const { core, hold } = this.#options
+    const { core, lock } = this.#options
     const { clock, engine } = core.options
     await this.#slices.pause()
-    if (clock.monotonicMs() - this.#renewedMs < HOLD_MS / 4) return
+    if (clock.monotonicMs() - this.#renewedMs < TYPE_LOCK_MS / 4) return
     this.#renewedMs = clock.monotonicMs()
-    await engine.leases.keepAlive([hold.lease])
+    await engine.leases.keepAlive([lock.lease])
   }
 }
 

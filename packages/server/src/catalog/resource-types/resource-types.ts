@@ -59,14 +59,14 @@ export class ResourceTypes {
     record: TypeRecord | undefined,
     { idempotency }: WriteOptions,
   ): Promise<WriteOutcome & { readonly isNew: boolean }> {
-    const { core, idempotent, queue, holds } = this.#parts
+    const { core, idempotent, queue, typeLocks } = this.#parts
     return idempotent.once(idempotency, (receipt) =>
       queue.run({ exclusive: [type] }, () =>
         untilWon(core, type, async () => {
           const isNew = !core.tables.types.isDescribed(type)
           if (isNew && !record) throw notDescribed(type)
-          const revision = await holds.during(type, (hold) =>
-            new DescribeType({ ...this.#parts, hold }).run(record, receipt),
+          const revision = await typeLocks.during(type, (lock) =>
+            new DescribeType({ ...this.#parts, lock }).run(record, receipt),
           )
           if (revision instanceof Lost) return revision
           return { revision, isBehind: !(await core.waitForView(revision)), isNew }

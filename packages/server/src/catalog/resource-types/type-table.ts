@@ -36,32 +36,32 @@ export interface ResourceType extends TypeRecord {
   readonly revision: number
 }
 
-/** Whether a node holds the type. */
-export interface HoldState {
+/** Whether a node has locked the type. */
+export interface LockState {
   /**
-   * The revision of the last change of the hold; 0 if there was none, or if its lease has ended.
+   * The revision of the last change of the lock; 0 if there was none, or if its lease has ended.
    */
   readonly revision: number
-  readonly isHeld: boolean
+  readonly isLocked: boolean
 }
 
-const NOT_HELD: HoldState = { revision: 0, isHeld: false }
+const UNLOCKED: LockState = { revision: 0, isLocked: false }
 
-/** The descriptions of types, and their holds. */
+/** The descriptions of types, and their locks. */
 export class TypeTable implements Reducer {
   readonly #described = new Map<string, ResourceType>()
-  readonly #holds = new Map<string, HoldState>()
+  readonly #locks = new Map<string, LockState>()
 
   put(entry: KeyValue): void {
     const { kind, type } = parseTypeKey(entry.key)
     const revision = entry.modRevision
-    if (kind === 'hold') this.#holds.set(type, { revision, isHeld: entry.lease !== 0 })
+    if (kind === 'lock') this.#locks.set(type, { revision, isLocked: entry.lease !== 0 })
     else this.#described.set(type, { type, ...decodeType(entry.value), revision })
   }
 
   delete(stored: string): void {
     const { kind, type } = parseTypeKey(stored)
-    if (kind === 'hold') this.#holds.delete(type)
+    if (kind === 'lock') this.#locks.delete(type)
     else this.#described.delete(type)
   }
 
@@ -82,8 +82,8 @@ export class TypeTable implements Reducer {
     return new Set([...KNOWN_TYPES.keys(), ...this.#described.keys()])
   }
 
-  hold(type: string): HoldState {
-    return this.#holds.get(type) ?? NOT_HELD
+  lock(type: string): LockState {
+    return this.#locks.get(type) ?? UNLOCKED
   }
 }
 

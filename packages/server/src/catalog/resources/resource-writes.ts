@@ -85,7 +85,7 @@ export function addResource(place: WritePlace, resource: NewResource): Decide {
 }
 
 /**
- * Replaces all resources of a type in a namespace. The type must be held, so that the list does not
+ * Replaces all resources of a type in a namespace. The type must be locked, so that the list does not
  * change meanwhile.
  */
 export function replaceResources(
@@ -96,7 +96,7 @@ export function replaceResources(
   const { resources, ifRevision } = become
   checkCount(resources.length)
   return function* (draft, paths) {
-    draft.needHold()
+    draft.needLock()
     const node = paths.holder(ns)
     const { type } = draft.type
     const table = core.tables.rowsOf(family)

@@ -77,7 +77,7 @@ export class RowAttempt {
   }
 
   /**
-   * Runs the write. The caller may pause between steps if it holds the type, and must check
+   * Runs the write. The caller may pause between steps if it has locked the type, and must check
    * `isAsSeen` afterwards.
    */
   *steps(): Generator<void, void, undefined> {
@@ -99,12 +99,12 @@ export class RowAttempt {
   }
 
   /** The write is long, or depends on something that no compare can check. */
-  get needsHold(): boolean {
-    return this.isLong || this.draft.needsHold
+  get needsLock(): boolean {
+    return this.isLong || this.draft.needsLock
   }
 
   /**
-   * Whether paths still lead to the same namespaces, and the view was not replaced. A hold does not
+   * Whether paths still lead to the same namespaces, and the view was not replaced. A lock does not
    * prevent such changes.
    */
   get isAsSeen(): boolean {

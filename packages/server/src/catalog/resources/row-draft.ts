@@ -44,7 +44,7 @@ export class RowDraft {
   readonly #changes = new Map<string, Omit<RowChange, 'isSame'>>()
   /** The keys of changed rows by id; undefined if the row was removed. */
   readonly #ids = new Map<string, string | undefined>()
-  #needsHold = false
+  #needsLock = false
 
   constructor({ table, type, checkSchema, claims }: RowDraftOptions) {
     this.#table = table
@@ -54,15 +54,15 @@ export class RowDraft {
   }
 
   /** Whether the write depends on more than the keys that it changes. */
-  get needsHold(): boolean {
-    return this.#needsHold
+  get needsLock(): boolean {
+    return this.#needsLock
   }
 
   /**
-   * Declares that the write needs a hold, so that no node changes the type's resources meanwhile.
+   * Declares that the write needs a lock, so that no node changes the type's resources meanwhile.
    */
-  needHold(): void {
-    this.#needsHold = true
+  needLock(): void {
+    this.#needsLock = true
   }
 
   /** The number of keys that were read or changed. */
@@ -117,11 +117,11 @@ export class RowDraft {
 
   /**
    * Like `add`, but with an id that the caller has chosen. No stored key enforces unique ids, so
-   * this needs a hold.
+   * this needs a lock.
    */
   addNamed(nsId: string, { id, properties }: Pick<DraftRow, 'id' | 'properties'>): DraftRow {
     checkId(id)
-    this.needHold()
+    this.needLock()
     return this.add(nsId, { id, properties })
   }
 

@@ -3,7 +3,7 @@ import { Slices } from '@rollcall/runtime'
 import type { WriteOutcome } from '../catalog-core.ts'
 import { COMMIT_LIMITS, type Commit, type Compare } from '../engine.ts'
 import { checkCommit } from '../engine/check-commit.ts'
-import type { Hold } from '../concurrency/holds.ts'
+import type { TypeLock } from '../concurrency/type-locks.ts'
 import { FAMILY } from '../key-schema.ts'
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
 import { guardHosts } from '../machines/host-guards.ts'
@@ -24,7 +24,7 @@ export interface RowParts extends TreeParts {
 
 /**
  * The write needs more compares than a commit may have, or depends on something that no compare can
- * check. So it needs a hold.
+ * check. So it needs a lock.
  */
 const TOO_WIDE = Symbol('too wide')
 
@@ -41,22 +41,22 @@ export class RowWriter {
 
   async write(write: RowWrite): Promise<ResourceWritten> {
     checkType(write.type)
-    const { core, queue, holds } = this.#parts
+    const { core, queue, typeLocks } = this.#parts
     const { type } = write
     const exclusive = write.objects.map((name) => `${type}/${name}`)
     const answer = await queue.run({ shared: [type], exclusive }, () =>
       untilWon(core, type, async () => {
-        await holds.free(type)
+        await typeLocks.free(type)
         return this.#tryOnce(write)
       }),
     )
     if (answer !== TOO_WIDE) return answer
     return queue.run({ exclusive: [type] }, () =>
-      untilWon(core, type, () => holds.during(type, (hold) => this.#tryHeld(write, hold))),
+      untilWon(core, type, () => typeLocks.during(type, (lock) => this.#tryLocked(write, lock))),
     )
   }
 
-  /** Runs a write in slices, without a hold and without its commit. Rejects as the write would. */
+  /** Runs a write in slices, without a lock and without its commit. Rejects as the write would. */
   async rehearse(write: RowWrite): Promise<void> {
     checkType(write.type)
     const slices = new Slices(this.#parts.core.options.clock)
@@ -69,31 +69,31 @@ export class RowWriter {
 
   /** Runs without a pause, so that the compares match the draft. */
   async #tryOnce(write: RowWrite): Promise<ResourceWritten | Lost | typeof TOO_WIDE> {
-    const { core, holds } = this.#parts
+    const { core, typeLocks } = this.#parts
     const attempt = new RowAttempt(this.#parts, write)
-    // Run a short write completely, so that it is rejected before a hold is taken.
+    // Run a short write completely, so that it is rejected before a lock is taken.
     for (const _ of attempt.steps()) if (attempt.isLong) return TOO_WIDE
-    if (attempt.needsHold) return TOO_WIDE
+    if (attempt.needsLock) return TOO_WIDE
     const places = attempt.plan.places(core.tables.namespaces)
     if (!places) return new Lost(core.view.revision)
     const { seen, operations } = attempt.plan
     const changes = write.family === FAMILY.resource ? attempt.draft.changes() : []
     const hosts = guardHosts(core, changes, { isClaimChecked: write.hosts !== undefined })
-    const compares = [holds.isAsSeen(write.type), ...places, ...seen, ...hosts.compares]
+    const compares = [typeLocks.isAsSeen(write.type), ...places, ...seen, ...hosts.compares]
     if (compares.length > COMMIT_LIMITS.compares) return TOO_WIDE
     const then = [...operations, ...hosts.operations, ...write.receipt]
     return this.#commit({ compares, then }, write, attempt)
   }
 
   /** Releases the type in any case. */
-  async #tryHeld(write: RowWrite, hold: Hold): Promise<ResourceWritten | Lost> {
+  async #tryLocked(write: RowWrite, lock: TypeLock): Promise<ResourceWritten | Lost> {
     const { core } = this.#parts
-    const attempt = await this.#attemptHeld(write)
+    const attempt = await this.#attemptLocked(write)
     const places = attempt?.plan.places(core.tables.namespaces)
     if (!attempt || !places) return new Lost(core.view.revision)
     checkPlaces(places)
-    const compares = [hold.compare, ...places]
-    const then = [...attempt.plan.operations, hold.release, ...write.receipt]
+    const compares = [lock.compare, ...places]
+    const then = [...attempt.plan.operations, lock.release, ...write.receipt]
     return this.#commit({ compares, then }, write, attempt)
   }
 
@@ -108,10 +108,10 @@ export class RowWriter {
   }
 
   /**
-   * Builds the attempt in time slices, while the hold keeps the type unchanged on all nodes.
+   * Builds the attempt in time slices, while the lock keeps the type unchanged on all nodes.
    * Returns undefined if a namespace path changed meanwhile.
    */
-  async #attemptHeld(write: RowWrite): Promise<RowAttempt | undefined> {
+  async #attemptLocked(write: RowWrite): Promise<RowAttempt | undefined> {
     const { core } = this.#parts
     const slices = new Slices(core.options.clock)
     const attempt = new RowAttempt(this.#parts, write)
@@ -137,7 +137,7 @@ export class RowWriter {
   }
 }
 
-/** Limits the number of namespace compares, leaving one compare for the hold. */
+/** Limits the number of namespace compares, leaving one compare for the lock. */
 function checkPlaces({ length }: readonly Compare[]): void {
   const limit = COMMIT_LIMITS.compares - 1
   checkLimit('namespaces in one write', limit, length)

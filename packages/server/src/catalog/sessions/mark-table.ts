@@ -47,9 +47,9 @@ export class MarkTable implements Reducer {
   hasNewDelay = false
   /** The revision of the floor key; see `IndexFloor`. */
   indexFloor = 0
-  /** `#flags` and `#holds` are trees, so that `frozen` can copy them in constant time. */
+  /** `#flags` and `#locks` are trees, so that `frozen` can copy them in constant time. */
   readonly #flags = new OrderedMap<string, Mark<'f'> & WithModRevision>(undefined, compareText)
-  readonly #holds = new OrderedMap<string, Mark<'h'> & WithModRevision>(undefined, compareText)
+  readonly #locks = new OrderedMap<string, Mark<'h'> & WithModRevision>(undefined, compareText)
   readonly #ofHolder = new Map<string, Set<string>>()
   /** The keys whose mark names a holder. */
   readonly #locked = new OrderedMap<string, string>(undefined, compareKeys)
@@ -65,14 +65,14 @@ export class MarkTable implements Reducer {
 
   get(key: string): MarkedKey | undefined {
     const held = this.#kv.get(kvKey(key))
-    return held && withMarks(held, this.#flags, this.#holds)
+    return held && withMarks(held, this.#flags, this.#locks)
   }
 
   /** Returns a function that adds marks to a key, using a snapshot of the current marks. */
   frozen(): (held: HeldKey) => MarkedKey {
     const flags = this.#flags.clone()
-    const holds = this.#holds.clone()
-    return (held) => withMarks(held, flags, holds)
+    const locks = this.#locks.clone()
+    return (held) => withMarks(held, flags, locks)
   }
 
   /** Returns undefined if the flags are 0. */
@@ -82,7 +82,7 @@ export class MarkTable implements Reducer {
 
   /** Returns the id of the session that holds the key. */
   holderOf(key: string, held: Created | undefined): string | undefined {
-    return ifCurrent(this.#holds.get(key), held)?.holder
+    return ifCurrent(this.#locks.get(key), held)?.holder
   }
 
   /** Returns the keys that sessions hold, sorted, from a key on. Each comes with its holder. */
@@ -95,7 +95,7 @@ export class MarkTable implements Reducer {
   /** Returns the keys that a session holds. */
   *heldBy(session: string): Generator<string, void, undefined> {
     for (const key of this.#ofHolder.get(session) ?? []) {
-      if (ifCurrent(this.#holds.get(key), this.#kv.get(kvKey(key)))) yield key
+      if (ifCurrent(this.#locks.get(key), this.#kv.get(kvKey(key)))) yield key
     }
   }
 
@@ -103,7 +103,7 @@ export class MarkTable implements Reducer {
   staleMarksOf(key: string): (WithModRevision & { readonly stored: string })[] {
     const held = this.#kv.get(kvKey(key))
     return (['f', 'h'] as const).flatMap((kind) => {
-      const mark = (kind === 'f' ? this.#flags : this.#holds).get(key)
+      const mark = (kind === 'f' ? this.#flags : this.#locks).get(key)
       if (!mark || ifCurrent(mark, held)) return []
       return [{ stored: markKey(kind, key), modRevision: mark.modRevision }]
     })
@@ -111,9 +111,9 @@ export class MarkTable implements Reducer {
 
   /** Call it for each deleted key of any family. */
   noteDelete(stored: string): void {
-    if (this.#flags.size + this.#holds.size === 0 || !stored.startsWith(KV_PREFIX)) return
+    if (this.#flags.size + this.#locks.size === 0 || !stored.startsWith(KV_PREFIX)) return
     const key = userKey(stored)
-    if (this.#flags.has(key) || this.#holds.has(key)) this.toSweep.add(key)
+    if (this.#flags.has(key) || this.#locks.has(key)) this.toSweep.add(key)
   }
 
   put({ key: stored, value, modRevision }: KeyValue): void {
@@ -130,8 +130,8 @@ export class MarkTable implements Reducer {
     }
     const flags = kind === 'f' && decodeRecord(MARKS.f, value)
     if (flags) this.#flags.set(key, { ...flags, modRevision })
-    const hold = kind === 'h' && decodeRecord(MARKS.h, value)
-    if (hold) this.#putHold(key, { ...hold, modRevision })
+    const lock = kind === 'h' && decodeRecord(MARKS.h, value)
+    if (lock) this.#putLock(key, { ...lock, modRevision })
     if (!ifCurrent({ modRevision }, this.#kv.get(kvKey(key)))) this.toSweep.add(key)
   }
 
@@ -140,16 +140,16 @@ export class MarkTable implements Reducer {
     if (place?.kind === 'f') this.#flags.delete(place.key)
     else if (place?.kind === 'w') this.delays.delete(place.key)
     else if (place) {
-      const holder = this.#holds.get(place.key)?.holder ?? ''
-      this.#holds.delete(place.key)
+      const holder = this.#locks.get(place.key)?.holder ?? ''
+      this.#locks.delete(place.key)
       this.#locked.delete(place.key)
       removeFrom(this.#ofHolder, holder, place.key)
     }
   }
 
-  #putHold(key: string, hold: Mark<'h'> & WithModRevision): void {
-    this.#holds.set(key, hold)
-    const { holder } = hold
+  #putLock(key: string, lock: Mark<'h'> & WithModRevision): void {
+    this.#locks.set(key, lock)
+    const { holder } = lock
     if (holder === undefined) return
     this.#locked.set(key, holder)
     this.#ofHolder.set(holder, (this.#ofHolder.get(holder) ?? new Set<string>()).add(key))
@@ -157,10 +157,10 @@ export class MarkTable implements Reducer {
   }
 }
 
-function withMarks(held: HeldKey, ofFlags: Marks<'f'>, ofHolds: Marks<'h'>): MarkedKey {
+function withMarks(held: HeldKey, ofFlags: Marks<'f'>, ofLocks: Marks<'h'>): MarkedKey {
   const { key, value, createRevision, modRevision, lease } = presentHeld(held)
   const flags = ifCurrent(ofFlags.get(key), held)?.flags ?? '0'
-  const { count: lockCount = 0, holder } = ifCurrent(ofHolds.get(key), held) ?? {}
+  const { count: lockCount = 0, holder } = ifCurrent(ofLocks.get(key), held) ?? {}
   return { key, value, createRevision, modRevision, lease, flags, lockCount, holder }
 }
 

@@ -20,7 +20,7 @@ import { sourceOf, type AppBodies, type AppBody } from './app-bodies.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
 /** The duration of a poll. Clients time out a little later. */
-const HOLD_MS = 30_000
+const POLL_MS = 30_000
 /**
  * The most entries in `#knownEmpties`. If an entry is evicted, its client receives the empty app
  * again.
@@ -102,7 +102,7 @@ export class LongPolls {
     // services.
     const subjects = poll.since.size
     const wait = {
-      waitMs: HOLD_MS,
+      waitMs: POLL_MS,
       watchers: Math.ceil(subjects / LIMITS.watchServicesMax),
       subjects,
     }

@@ -49,7 +49,7 @@ export class OpenCallers {
   add(open: OpenCaller): () => void {
     const { tokenHash, address, endsAtMs } = open.caller
     const release =
-      tokenHash === undefined ? undefined : this.#options.tokenUses?.hold(tokenHash, address)
+      tokenHash === undefined ? undefined : this.#options.tokenUses?.beginUse(tokenHash, address)
     this.#endAt(open, endsAtMs)
     return () => {
       release?.()

@@ -18,7 +18,7 @@ function setUp(memory = UNLIMITED_MEMORY) {
   })
   const read = ({ from = '10.0.0.1', body = {}, bytes = MIB, method = 'GET' } = {}) => {
     const socket = Object.defineProperty(new Socket(), 'remoteAddress', { value: from })
-    return { socket, release: unread.hold({ socket, body, bytes }, method) }
+    return { socket, release: unread.track({ socket, body, bytes }, method) }
   }
   return { clock, unread, read }
 }

@@ -101,7 +101,7 @@ export class UnreadAnswers implements MemoryHolder {
    * the request may have had an effect that its client must learn of. An event of a stream has no
    * `method`.
    */
-  hold(unread: Unread, method?: string): () => void {
+  track(unread: Unread, method?: string): () => void {
     const { maxBytes, clock } = this.#options
     const { socket, bytes } = unread
     // Each read of a stored value has its own view of the same memory.
@@ -217,7 +217,7 @@ export function countUnread(app: FastifyInstance, unread: UnreadAnswers): void {
     if (!body || body.length < LONG_BYTES || socket.destroyed) return payload
     try {
       const held = { socket, body: typeof body === 'string' ? reply : body, bytes: body.length }
-      whenGone(raw, reply.raw, unread.hold(held, method))
+      whenGone(raw, reply.raw, unread.track(held, method))
       return payload
     } catch (error) {
       // These headers describe the body that the error replaces.

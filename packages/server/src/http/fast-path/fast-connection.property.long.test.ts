@@ -174,7 +174,7 @@ test(
     const limits = {
       room,
       requestBodies: { count() {} },
-      unread: { hold: () => () => {} },
+      unread: { track: () => () => {} },
       order,
       stuckAfterMs: 0,
       sinceStallMs: () => Infinity,

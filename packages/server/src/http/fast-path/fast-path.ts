@@ -171,7 +171,7 @@ export class FastPath {
     const { unread } = this.#options
     if (isSentNow && unread.bytes === 0 && mayGoUncounted(wire, socket)) return wire
     const { head, parts } = wire
-    const forget = unread.hold({ socket, body: parts, bytes: parts.length }, method)
+    const forget = unread.track({ socket, body: parts, bytes: parts.length }, method)
     socket.once('close', forget)
     const release = (): void => {
       socket.off('close', forget)

@@ -45,7 +45,7 @@ export async function writeLong(socket: Socket, wire: LongWire): Promise<void> {
 }
 
 export interface SlowReading {
-  readonly unread: Pick<UnreadAnswers, 'hold'>
+  readonly unread: Pick<UnreadAnswers, 'track'>
   /** Gets a promise that resolves when the socket has taken the rest, or has closed. */
   readonly onSlow: (taken: Promise<void>) => void
 }
@@ -58,7 +58,7 @@ export interface SlowReading {
 export function writeUncounted(socket: Socket, wire: LongWire, reading: SlowReading): void {
   joinBatch(socket, () => {
     if (socket.writableLength === 0 || socket.destroyed) return
-    const release = reading.unread.hold({ socket, body: wire.parts, bytes: wire.parts.length })
+    const release = reading.unread.track({ socket, body: wire.parts, bytes: wire.parts.length })
     reading.onSlow(drained(socket).finally(release))
   })
   writeAtOnce(socket, wire)

@@ -26,7 +26,8 @@ interface Count {
 
 type Counts = Map<ServiceTable, Count>
 
-interface Hold extends Count {
+/** A time in which protection keeps instances of one service visible. */
+interface ProtectedPeriod extends Count {
   readonly sinceMs: number
   /** The largest number of held instances so far. */
   count: number
@@ -45,7 +46,7 @@ export class LapseLog {
   readonly #evicted: Counts = new Map()
   readonly #hidden: Counts = new Map()
   readonly #stalls: number[] = []
-  readonly #holds = new Map<ServiceTable, Hold>()
+  readonly #periods = new Map<ServiceTable, ProtectedPeriod>()
   /** The time of the first and of the last event that is not logged yet. */
   #events: { readonly firstMs: number; lastMs: number } | undefined
   #nowMs = 0
@@ -84,17 +85,17 @@ export class LapseLog {
     this.#polledAtMs = nowMs
     const held = this.#options.protection.heldByService()
     for (const [service, count] of held) {
-      const hold = this.#holds.get(service)
-      if (hold) hold.count = Math.max(hold.count, count)
+      const period = this.#periods.get(service)
+      if (period) period.count = Math.max(period.count, count)
       else {
-        this.#holds.set(service, { sinceMs: nowMs, count, isLogged: false, isOver: false })
+        this.#periods.set(service, { sinceMs: nowMs, count, isLogged: false, isOver: false })
         this.#collect()
       }
     }
-    for (const [service, hold] of this.#holds) {
+    for (const [service, period] of this.#periods) {
       const isOver = !held.has(service)
-      if (isOver !== hold.isOver) this.#collect()
-      hold.isOver = isOver
+      if (isOver !== period.isOver) this.#collect()
+      period.isOver = isOver
     }
   }
 
@@ -123,16 +124,16 @@ export class LapseLog {
 
   #logProtection(since: string): void {
     const { log } = this.#options
-    const over = [...this.#holds].filter(([, { isOver }]) => isOver)
-    for (const [service] of over) this.#holds.delete(service)
+    const over = [...this.#periods].filter(([, { isOver }]) => isOver)
+    for (const [service] of over) this.#periods.delete(service)
     const ended = over.filter(([, { isLogged }]) => isLogged)
     if (ended.length > 0) {
       const lastedMs = this.#nowMs - Math.min(...ended.map(([, { sinceMs }]) => sinceMs))
       log.info({ ...factsOf(ended), lastedMs }, 'protection ended')
     }
-    const begun = [...this.#holds].filter(([, { isLogged }]) => !isLogged)
+    const begun = [...this.#periods].filter(([, { isLogged }]) => !isLogged)
     if (begun.length === 0) return
-    for (const [, hold] of begun) hold.isLogged = true
+    for (const [, period] of begun) period.isLogged = true
     const facts = { ...factsOf(begun), since }
     log.warn(facts, 'protection holds instances that were not renewed')
   }

@@ -185,7 +185,7 @@ test('drops a hidden instance when its version is two hours old', () => {
   expect(it.plane.stats()).toMatchObject({ records: 0, live: 0 })
 })
 
-test('protection holds most of a large service instead of hiding it, and a claim ends the hold', () => {
+test('protection holds most of a large service instead of hiding it, and a claim releases an instance', () => {
   const it = setUp(30)
   it.keepAlive(it.all, 3 * TTL_MS)
   it.stall(30_000)

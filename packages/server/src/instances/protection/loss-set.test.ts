@@ -130,7 +130,7 @@ test('compares losses with the size before earlier cancels', () => {
   expect(settle(startMs + 1_000)).toBe(15)
 })
 
-test('a renewal ends the hold of an instance, and protection ends when the loss is small', () => {
+test('a renewal releases a held instance, and protection ends when the loss is small', () => {
   const { set, lapse, settle, startMs } = setUp(100)
   const lapsed = lapse(60, startMs)
   expect(settle(startMs)).toBe(0)

@@ -122,7 +122,7 @@ test('an instance that lapses repeatedly is subtracted from the newcomers only o
   expect(it.ids()).toHaveLength(17)
 })
 
-test('a renewal ends the hold of an instance, which is a visible change', () => {
+test('a renewal releases a held instance, which is a visible change', () => {
   const it = setUp({ web: 12, other: 100 })
   it.live(it.all.slice(8), TTL_MS + 1_500)
   const before = it.plane.stats().revision

@@ -26,12 +26,12 @@ export interface ProtectionOptions {
   readonly defaultTtlMs: number
   /** True when other nodes are also homes of instances, so newcomers may have registered there. */
   readonly isShared: () => boolean
-  /** True while this node is cut off. Then only an operator can end a hold. */
+  /** True while this node is cut off. Then only an operator can remove a held instance. */
   readonly isPaused: () => boolean
   /** Evicts or hides a lapsed entry. */
   readonly evictOrHide: (entry: Entry) => void
   /** Keeps a lapsed entry visible as held. */
-  readonly hold: (entry: Entry) => void
+  readonly markHeld: (entry: Entry) => void
 }
 
 /** Why and how long protection holds lapsed instances of a service. Times are epoch milliseconds. */
@@ -153,7 +153,7 @@ export class Protection {
   *settle(time: Time): Generator<void> {
     const newlyLapsed = this.#newlyLapsed
     this.#newlyLapsed = []
-    const { random, hold } = this.#options
+    const { random, markHeld } = this.#options
     const services = [...this.#due(newlyLapsed, time.lastMs)]
     for (const service of sample(services, services.length, random)) {
       yield* this.#settleService(service, time)
@@ -161,7 +161,7 @@ export class Protection {
       if (this.#endsStep()) yield
     }
     for (const entry of newlyLapsed) {
-      if (this.isHeld(entry)) hold(entry)
+      if (this.isHeld(entry)) markHeld(entry)
       if (this.#endsStep()) yield
     }
   }

@@ -53,8 +53,8 @@ function present(core: PlaneCore, remote: RemoteEntry, as: 'shown' | 'replaced' 
     remote.homeZone = replica.homeZone
   })
   replica.shownCount += Number(isShown) - Number(wasShown)
-  const isSameHold = heldSinceMs === remote.heldSinceMs && homeZone === remote.homeZone
-  if (isShown === wasShown && (!isShown || (isSameHold && isSameToClients(record, copy.record))))
+  const isEquallyHeld = heldSinceMs === remote.heldSinceMs && homeZone === remote.homeZone
+  if (isShown === wasShown && (!isShown || (isEquallyHeld && isSameToClients(record, copy.record))))
     return
   const note = isShown ? changeNote(remote, { record, wasShown }) : removalNote(remote, as)
   core.remember(remote, note)

@@ -60,7 +60,7 @@ export class SteppedWatches {
       queueMaxChanges,
       queueMaxBytes,
       queues: new WatchQueues(UNLIMITED_MEMORY),
-      hold: () => () => {},
+      trackUnread: () => () => {},
       onResync: () => {},
     })
     const exit = this.#hub.enter(stream)

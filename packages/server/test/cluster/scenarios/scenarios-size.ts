@@ -114,7 +114,7 @@ const rackDies: Scenario = {
   },
 }
 
-/** P6: a renewal ends the hold of an instance, even if its home has crashed. */
+/** P6: a renewal releases a held instance, even if its home has crashed. */
 const heldReturn: Scenario = {
   name: 'protectHomeDies',
   nodes: THREE,

@@ -148,7 +148,7 @@ function begin(options: WatchOptions, hub: WatchHub, watched: Begun & Exchange):
     queueMaxChanges: limits.watcherQueueMaxChanges,
     queueMaxBytes: limits.watcherQueueMaxBytes,
     queues,
-    hold: (body) => unread.hold({ socket: request.socket, body, bytes: body.length }),
+    trackUnread: (body) => unread.track({ socket: request.socket, body, bytes: body.length }),
     onResync: (reason) => {
       metrics.watcherResyncs[reason].inc()
     },

@@ -29,7 +29,7 @@ function setUp() {
       queueMaxChanges: 1,
       queueMaxBytes: 1,
       queues: new WatchQueues(UNLIMITED_MEMORY),
-      hold: () => () => {},
+      trackUnread: () => () => {},
       onResync: () => {},
     })
     const exit = hub.enter(stream)

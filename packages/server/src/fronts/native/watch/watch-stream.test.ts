@@ -31,7 +31,7 @@ test.each(['kv', 'ns'] as const)('a change during the last page of %s has an id'
     queueMaxChanges: 9,
     queueMaxBytes: 9_000,
     queues: new WatchQueues(UNLIMITED_MEMORY),
-    hold: () => () => {},
+    trackUnread: () => () => {},
     onResync: () => {},
   })
   stream.subscribe()
@@ -56,7 +56,7 @@ test('keeps a client on a slow link that needs minutes for its snapshot', async 
   const raw = new Writable({ writev: (_chunks, read) => void unread.push(read) })
   const queues = new WatchQueues(UNLIMITED_MEMORY)
   const limits = { queueMaxChanges: 9, queueMaxBytes: 9_000, queues }
-  const hooks = { deliveredToken: String, hold: () => () => {}, onResync: () => {} }
+  const hooks = { deliveredToken: String, trackUnread: () => () => {}, onResync: () => {} }
   const stream = new WatchStream({ raw, topics: [topic], ...limits, ...hooks })
   stream.subscribe()
   stream.open([topic.snapshot()])

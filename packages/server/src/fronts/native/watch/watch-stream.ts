@@ -32,7 +32,7 @@ export interface WatchStreamOptions {
   readonly queueMaxBytes: number
   readonly queues: WatchQueues
   /** Counts a long event as unread, until the returned function is called. */
-  readonly hold: (bytes: Buffer) => () => void
+  readonly trackUnread: (bytes: Buffer) => () => void
   readonly onResync: (reason: ResyncReason) => void
 }
 
@@ -237,9 +237,9 @@ export class WatchStream {
   }
 
   #send(bytes: Buffer): boolean {
-    const { raw, hold, queues } = this.#options
+    const { raw, trackUnread, queues } = this.#options
     if (raw.write(bytes)) return true
-    if (bytes.length >= LONG_BYTES) this.#releases.push(hold(bytes))
+    if (bytes.length >= LONG_BYTES) this.#releases.push(trackUnread(bytes))
     else queues.add(raw, bytes)
     return false
   }

@@ -1,9 +1,9 @@
 /**
  * Blocks writes to definitions on all nodes during the last step of a restore, which copies some
- * definitions into the new content. The hold is a key in the old content, so it disappears when the
- * restore completes. If the restoring node stops, the hold expires with its lease.
+ * definitions into the new content. The lock is a key in the old content, so it disappears when the
+ * restore completes. If the restoring node stops, the lock expires with its lease.
  *
- * The key has the same format as a hold on a resource type, which backups and the views of all
+ * The key has the same format as a lock on a resource type, which backups and the views of all
  * releases already recognise.
  *
  * @module
@@ -12,32 +12,35 @@
 import { hasCode, unlessCode } from '@rollcall/protocol/errors'
 import { start, type Clock } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
-import { untilReleased } from '../concurrency/holds.ts'
+import { untilReleased } from '../concurrency/type-locks.ts'
 import type { Commit, Compare, Engine } from '../engine.ts'
-import { holdKey } from '../key-schema.ts'
-import { HOLD_MS } from '../limits.ts'
+import { typeLockKey } from '../key-schema.ts'
+import { TYPE_LOCK_MS } from '../limits.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import { unavailable } from '../refusals.ts'
 
 /** Cannot collide with a resource type, because no type name begins with `!`. */
 const NAME = '!definitions'
-const IS_FREE: Compare = { kind: 'exists', key: holdKey(NAME), exists: false }
+const IS_FREE: Compare = { kind: 'exists', key: typeLockKey(NAME), exists: false }
 
-export interface RestoreHold extends AsyncDisposable {
+export interface RestoreLock extends AsyncDisposable {
   /**
-   * Renews the hold. Rejects with `unavailable` if it has expired, in which case definitions may
+   * Renews the lock. Rejects with `unavailable` if it has expired, in which case definitions may
    * have changed.
    */
   confirm(): Promise<void>
 }
 
-export async function holdDefinitions(
+export async function lockDefinitions(
   engine: Pick<Engine, 'leases' | 'commit'>,
   clock: Clock,
-): Promise<RestoreHold> {
-  const { id: lease } = await engine.leases.grant({ ttlMs: HOLD_MS })
+): Promise<RestoreLock> {
+  const { id: lease } = await engine.leases.grant({ ttlMs: TYPE_LOCK_MS })
   const value = Buffer.from('held')
-  await engine.commit({ compares: [], then: [{ kind: 'put', key: holdKey(NAME), value, lease }] })
+  await engine.commit({
+    compares: [],
+    then: [{ kind: 'put', key: typeLockKey(NAME), value, lease }],
+  })
   const confirm = async (): Promise<void> => {
     const [renewed] = await engine.leases.keepAlive([lease])
     if (renewed) return
@@ -45,7 +48,7 @@ export async function holdDefinitions(
   }
   const renewing = start({
     async run(signal: AbortSignal): Promise<void> {
-      while (await clock.sleep(HOLD_MS / 5, signal)) await unlessCode('any', confirm)
+      while (await clock.sleep(TYPE_LOCK_MS / 5, signal)) await unlessCode('any', confirm)
     },
   })
   return {
@@ -60,11 +63,14 @@ export async function holdDefinitions(
 }
 
 /**
- * Like `commitOrLose`, but the commit also fails while a restore holds the definitions. It then
+ * Like `commitOrLose`, but the commit also fails while a restore has locked the definitions. It then
  * waits for the restore to finish before returning `Lost`, and rejects with `unavailable` if the
  * wait takes too long.
  */
-export async function commitUnlessHeld(core: CatalogCore, commit: Commit): Promise<number | Lost> {
+export async function commitUnlessLocked(
+  core: CatalogCore,
+  commit: Commit,
+): Promise<number | Lost> {
   const next = core.view.revision + 1
   const compares = [...commit.compares, IS_FREE]
   const result = await commitOrLose(core, { ...commit, compares }).catch((error: unknown) => {
