@@ -26,7 +26,7 @@ type Row = [from: string | undefined, to: string, port: number, Partial<CallSett
 
 function refusalOf([from, to, port, settings]: Row): string | undefined {
   const rule = new CallRule({ ...CALL_SETTINGS, ...settings })
-  return rule.refusal(rule.originOf(from), to, port)
+  return rule.refusal({ request: 'registration', origin: rule.originOf(from) }, to, port)
 }
 
 test.for<Row>([
@@ -104,13 +104,17 @@ test.for<[...Row, says: string]>([
 test('only a node on the registering machine calls loopback', () => {
   const origin = new CallRule(CALL_SETTINGS).originOf('127.0.0.1')
   const other = new CallRule({ ...CALL_SETTINGS, ...EVERYWHERE, machine: 'there' })
-  expect(other.refusal(origin, '127.0.0.1', 80)).toContain('from another machine')
+  expect(other.refusal({ request: 'registration', origin }, '127.0.0.1', 80)).toContain(
+    'from another machine',
+  )
 })
 
 test('a node on another machine with the same address does not call it for that client', () => {
   const origin = new CallRule(CALL_SETTINGS).originOf('127.0.0.1')
   const other = new CallRule({ ...CALL_SETTINGS, machine: 'there' })
-  expect(other.refusal(origin, '10.0.0.1', 80)).toContain('not in --call-networks')
+  expect(other.refusal({ request: 'registration', origin }, '10.0.0.1', 80)).toContain(
+    'not in --call-networks',
+  )
 })
 
 test.for([
@@ -163,4 +167,16 @@ test('a node that listens on all IPv6 addresses refuses its port on this machine
 test('only an IP address counts as loopback, since a name may resolve to any address', () => {
   const texts = ['127.0.0.9', '::1', '::ffff:7f00:1', 'localhost', '10.0.0.1']
   expect(texts.filter(isLoopbackIp)).toEqual(['127.0.0.9', '::1', '::ffff:7f00:1'])
+})
+
+test.for([
+  [{ address: '10.0.0.7' }, '10.0.0.8', 'the heartbeat came from 10.0.0.7, and'],
+  [{ address: '10.0.0.7' }, '127.0.0.1', 'the heartbeat came from another machine, and'],
+  [{}, '10.0.0.8', 'the heartbeat came through a proxy, and'],
+  [{}, '127.0.0.1', 'the heartbeat came through a proxy, and'],
+  [undefined, '10.0.0.8', 'the heartbeat has no known origin yet, and'],
+  [undefined, '127.0.0.1', 'the heartbeat has no known origin yet, and'],
+] as const)('a refusal names the request and its origin: %j calls %s', ([origin, to, text]) => {
+  const rule = new CallRule(CALL_SETTINGS)
+  expect(rule.refusal({ request: 'heartbeat', origin }, to, 80)).toContain(text)
 })

@@ -20,6 +20,13 @@ export interface CallOrigin {
   readonly machine?: string
 }
 
+/** The request that makes the node call an address. */
+export interface CallCause {
+  readonly request: 'registration' | 'heartbeat'
+  /** Undefined if no node has recorded it. The rule then allows as little as behind a proxy. */
+  readonly origin: CallOrigin | undefined
+}
+
 export interface CallSettings {
   /** The networks of `--call-networks`. */
   readonly networks: readonly string[]
@@ -91,7 +98,8 @@ export class CallRule {
   /**
    * Returns why this node must not call an address, or undefined if it may. Host names are refused.
    */
-  refusal(origin: CallOrigin, address: string, port: number): string | undefined {
+  refusal(cause: CallCause, address: string, port: number): string | undefined {
+    const { origin = {} } = cause
     const ip = plain(address)
     if (ip === undefined) return `${address} is no IP address`
     if (!isLoopback(ip) && NEVER.find(ip)) {
@@ -100,10 +108,9 @@ export class CallRule {
     if (this.#isRegistry(ip, port)) {
       return `port ${port} of ${ip} belongs to the registry or its etcd, which --call-networks cannot allow`
     }
-    if (isLoopback(ip)) return this.#loopbackRefusal(origin, ip)
+    if (isLoopback(ip)) return this.#loopbackRefusal(cause, ip)
     if (this.#isOpenToAllNodes(origin, ip) || this.#isOwnFor(origin, ip)) return undefined
-    const came = origin.address === undefined ? 'through a proxy' : `from ${origin.address}`
-    return `the registration came ${came}, and ${ip} is not in --call-networks`
+    return `${describeCause(cause, origin.address)}, and ${ip} is not in --call-networks`
   }
 
   /**
@@ -126,11 +133,10 @@ export class CallRule {
     return origin.machine === this.#settings.machine && this.#own.has(ip)
   }
 
-  #loopbackRefusal(origin: CallOrigin, ip: string): string | undefined {
+  #loopbackRefusal(cause: CallCause, ip: string): string | undefined {
     const { machine, listensOnlyOnLoopback } = this.#settings
-    if (origin.machine !== machine) {
-      const came = origin.address === undefined ? 'through a proxy' : 'from another machine'
-      return `the registration came ${came}, and a node calls ${ip} only for its own machine, even with --call-networks`
+    if (cause.origin?.machine !== machine) {
+      return `${describeCause(cause, 'another machine')}, and a node calls ${ip} only for its own machine, even with --call-networks`
     }
     if (listensOnlyOnLoopback || this.#networks.find(ip)) return undefined
     return `other machines can reach this node, and ${ip} is not in --call-networks`
@@ -151,6 +157,12 @@ export class CallRule {
   #isHere(ip: string): boolean {
     return this.#own.has(ip) || isLoopback(ip)
   }
+}
+
+/** Says where a request came from. `sender` names the client of a direct request. */
+function describeCause({ request, origin }: CallCause, sender: string | undefined): string {
+  if (!origin) return `the ${request} has no known origin yet`
+  return `the ${request} came ${origin.address === undefined ? 'through a proxy' : `from ${sender}`}`
 }
 
 /**

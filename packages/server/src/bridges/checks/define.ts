@@ -96,7 +96,7 @@ export function callRefusal(
   { checks = [], origin = {} }: Pick<Definition, 'checks' | 'origin'>,
   { address, port }: { readonly address: string; readonly port: number },
 ): string | undefined {
-  const why = rule.refusal(origin, address, port)
+  const why = rule.refusal({ request: 'registration', origin }, address, port)
   if (why !== undefined || checks.every(isReadOnly) || isLoopbackIp(address)) return why
   if (origin.address !== undefined && rule.originOf(address).address === origin.address) return why
   return `a check has a body or another method than GET, HEAD and OPTIONS, and the registration did not come from ${address}, which --call-networks cannot allow`

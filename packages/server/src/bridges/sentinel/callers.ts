@@ -29,13 +29,9 @@ export type Callee = Pick<CalledMachine, 'ip' | 'port' | 'origin'>
 /** The port through which a node calls machines. */
 export type MachinePort = CommandPort<Callee>
 
-/**
- * Returns why the call rule forbids calling a machine, worded for heartbeats instead of
- * registrations.
- */
+/** Returns why the call rule forbids calling a machine, or undefined if it allows that. */
 export function callRefusal(rule: CallRule, { ip, port, origin }: Callee): string | undefined {
-  const why = rule.refusal(origin ?? {}, ip, port)?.replace('the registration', 'the heartbeat')
-  return origin ? why : why?.replace('came through a proxy', 'has no known origin yet')
+  return rule.refusal({ request: 'heartbeat', origin }, ip, port)
 }
 
 export interface SentinelCallersOptions {
