@@ -351,6 +351,7 @@ export class InstancePlane implements Actor {
     return stepwise(this.core.options.clock, duplicatesOf(this.core, query))
   }
 
+  /** The listeners that callers do not get, such as management ports. */
   auxiliaryPorts(among?: ListQuery['among']): Iterable<AuxiliaryPort | undefined> {
     return auxiliaryPorts(this.core, among)
   }
