@@ -166,7 +166,7 @@ export class RegistryNode implements Actor {
     const planes = { instances, catalog: catalog.catalog }
     const bridges = this.#createBridges({ ...base, ...planes }, cluster)
     const shared = { ...planes, ...bridges, cluster: cluster.view, members, clock, log, metrics }
-    const records = await openSafekeeping({ ...checking, ...shared })
+    const records = await openSafekeeping({ ...checking, ...shared, workingMemory })
     await using recording = start(records)
     const app = await this.#createApp({
       ...planes,

@@ -24,7 +24,7 @@ export interface AuditParts extends ClockAndLog {
   /** The data folder. */
   readonly folder: string
   readonly metrics: Metrics
-  readonly workingMemory?: Pick<WorkingMemory, 'add'>
+  readonly workingMemory: Pick<WorkingMemory, 'add'>
 }
 
 /** Returns undefined if the audit log is off. Rejects with `invalid_argument`. */
@@ -40,7 +40,7 @@ export async function openAuditLog(parts: AuditParts): Promise<AuditLog | undefi
   const audit = new AuditLog({ node: config.id, sink, backlog, clock, log, dropped })
   await audit.resume()
   metrics.auditUnwritten.collect(() => audit.unwritten)
-  parts.workingMemory?.add(
+  parts.workingMemory.add(
     'backlogs',
     holderOf(() => audit.heldBytes),
   )
