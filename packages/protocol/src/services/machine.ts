@@ -86,7 +86,7 @@ export const MachineView = Type.Object({
   }),
   drains: Type.Optional(
     Type.Array(DrainedMachine, {
-      description: 'Who has drained the machine. Absent before 0.8.0.',
+      description: 'Who has drained the machine. A node of an earlier release omits it.',
     }),
   ),
   more: Type.Boolean({ description: 'Whether a list was cut after 1,000 items.' }),
