@@ -1,5 +1,6 @@
 /**
- * Components that connect the two planes.
+ * Features that belong to neither plane, since they need both planes, the other nodes or the access
+ * rights.
  *
  * @module
  */
