@@ -205,13 +205,15 @@ test('a long journal leads to an early snapshot, and has a maximum size', async 
   }
   expect(readFileSync(path(journals()[0])).length).toBeLessThanOrEqual(4_000)
   expect(node.lines.filter((line) => line.startsWith('warn'))).toHaveLength(1)
+  // The set-up has advanced the clock for as long as the real disk took.
+  const startedMs = clock.monotonicMs()
   await using _ = node.started()
   const isWritten = async () => {
     await clock.advance(1)
     return node.outcomes.length === 1 || undefined
   }
   await until('a snapshot was written', isWritten, { withinMs: 5_000 })
-  expect(clock.monotonicMs()).toBeLessThan(15_000)
+  expect(clock.monotonicMs() - startedMs).toBeLessThan(15_000)
 })
 
 test('a disk that does not respond ends the journal, and not the node', async () => {
