@@ -81,6 +81,72 @@ test('only a learner can be removed while too few voters are available', async (
   expect(ids()).toEqual([1, 2, 3])
 })
 
+/** Each letter names a member, and the capitals respond. The members after `+` are learners. */
+function setUpLetters(cluster: string) {
+  const [voters = '', learners = ''] = cluster.split('+')
+  const names = (voters + learners).split('')
+  const members = names.map((name, at) => ({ ...voter(at), name, isLearner: at >= voters.length }))
+  const down = names.filter((name) => name !== name.toUpperCase())
+  const { etcd, changes } = setUp(members, down)
+  return { etcd, changes, members }
+}
+
+test.for([
+  ['AB', 'B'],
+  ['Ab', 'b'],
+  ['ABC', 'C'],
+  ['ABc', 'c'],
+  ['ABCd', 'A'],
+  ['ABcd', 'd'],
+  ['ABCDe', 'A'],
+  ['ABCde', 'e'],
+  ['AB+cd', 'B'],
+  ['ABC+de', 'A'],
+  ['A+B', 'B'],
+  ['Abc+d', 'd'],
+] as const)('%s may lose %s, which is a learner or leaves a majority', async ([cluster, id]) => {
+  const { etcd, changes, members } = setUpLetters(cluster)
+  await changes.remove(id)
+  expect(etcd.members).toEqual(members.filter(({ name }) => name !== id))
+})
+
+test.for([
+  ['Ab', 'A', '"b"'],
+  ['ABc', 'A', '"c"'],
+  ['Abc', 'c', '"b"'],
+  ['ABcd', 'A', '"c", "d"'],
+  ['Abcd', 'd', '"b", "c"'],
+  ['ABCde', 'A', '"d", "e"'],
+  ['ABcde', 'e', '"c", "d"'],
+  ['ABc+DE', 'A', '"c"'],
+  ['ABc+d', 'A', '"c"'],
+] as const)(
+  '%s may not lose %s, since the remaining voters have no majority without %s',
+  async ([cluster, id, silent]) => {
+    const { etcd, changes, members } = setUpLetters(cluster)
+    await expect(changes.remove(id)).rejects.toMatchObject({
+      code: 'unavailable',
+      details: { reason: 'unhealthy' },
+      message: expect.stringContaining(`do not respond: ${silent}.`),
+    })
+    expect([etcd.members, etcd.locks.size]).toEqual([members, 0])
+  },
+)
+
+test('each removal is checked against the voters that the previous one has left', async () => {
+  const { changes } = setUpLetters('ABCDe')
+  for (const id of ['A', 'B']) await changes.remove(id)
+  await expect(changes.remove('C')).rejects.toMatchObject({ details: { reason: 'unhealthy' } })
+  for (const id of ['e', 'C']) await changes.remove(id)
+  await expect(changes.remove('D')).rejects.toMatchObject({ code: 'last_voter' })
+})
+
+test('a join replaces a lost voter only if the remaining voters have a majority', async () => {
+  const { etcd, changes, members } = setUpLetters('Abc')
+  await expect(changes.add('c', 'http://new')).rejects.toThrow('do not respond: "b".')
+  expect(etcd.members).toEqual(members)
+})
+
 test('a promotion since the check stops a change, and another order of the list does not', async () => {
   const { etcd, changes, ids } = setUp([voter(1), voter(2), learner(3)])
   etcd.before['LeaseGrant'] = () => (etcd.members = [voter(1), voter(2), voter(3)])
