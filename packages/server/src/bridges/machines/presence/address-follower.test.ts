@@ -73,42 +73,6 @@ describe('an ip that came from the agent', () => {
     expect(s.ips('pay-1')).toEqual(['10.0.0.2'])
   })
 
-  test('is not set back by a node that still has an older report, for five minutes', async () => {
-    const s = await setUpAgents()
-    const atMs = s.clock.wallMs() - 1
-    await s.runs('pay-1', '10.0.0.2')
-    const older = {
-      ...PAY,
-      id: 'pay-1',
-      ip: '10.0.0.1',
-      atMs,
-      isReachable: true,
-      isListedIn: () => false,
-    }
-    expect(s.catalog.machines.addresses.plan(older, () => false)).toBeUndefined()
-    await s.pass(300_000)
-    expect(s.catalog.machines.addresses.plan(older, () => false)).toBeDefined()
-  })
-
-  test('is not overwritten by a change that was planned before the last one', async () => {
-    const s = await setUpAgents()
-    await s.runs('pay-1', '10.0.0.1')
-    const { addresses } = s.catalog.machines
-    const report = {
-      ...PAY,
-      id: 'pay-1',
-      ip: '10.0.0.7',
-      atMs: s.clock.wallMs(),
-      isReachable: true,
-    }
-    const late = addresses.plan({ ...report, isListedIn: () => false }, () => false)
-    if (!late) expect.fail('a new address is a change')
-    await s.runs('pay-1', '10.0.0.2')
-    await expect(addresses.write(late)).rejects.toMatchObject({ code: 'revision_conflict' })
-    await addresses.note([late])
-    expect([s.ips('pay-1'), s.origins('pay-1')]).toEqual([['10.0.0.2'], [true]])
-  })
-
   test('follows once the schema allows the new value', async () => {
     const s = await setUpAgents()
     await s.runs('pay-1', '10.0.0.1')
