@@ -132,7 +132,11 @@ test('a recovered node that finds the old majority says what each side has writt
     )
   }
 
-  await expect(nodes.start('n1')).rejects.toThrow(/has no changes.*that loses nothing/)
+  // A node offers its member to others up to a second after that member has a leader.
+  await until('n1 can read the old catalog', async () => {
+    await expect(nodes.start('n1')).rejects.toThrow(/has no changes.*that loses nothing/)
+    return true
+  })
   for (const key of ['changed', 'created']) await nodes.putSoon('n2', key, 'by the old majority')
   await call(`${nodes.server('n2').url}${API_BASE}/kv/deleted`, { method: 'DELETE' })
   await expect(nodes.start('n1')).rejects.toThrow('records written: 2, deleted: 1')
