@@ -1,6 +1,10 @@
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { defineConfig, type Plugin } from 'vitest/config'
 import type { ProjectConfig } from 'vitest/node'
 import { progressReporter } from './scripts/test-runner/progress-reporter.ts'
+import { repeatedFiles } from './scripts/test-runner/repeated-files.ts'
+import { SlowFirst } from './scripts/test-runner/slow-first.ts'
 
 /** Runs at the end of a module. V8 gives fast properties to an object that is used as a prototype. */
 const SETTLE_EXPORTS = `
@@ -18,6 +22,13 @@ const plainExports: Plugin = {
 
 /** `scripts/test.mjs` names the run. Without a name, every file can be run, with few rounds. */
 const OMITTED = process.env['TEST_RUN'] === 'short' ? ['**/*.long.test.ts'] : []
+
+/** `.ci/run` sets the variable for its long run. */
+function repeatedUnitTests(): string[] {
+  if (process.env['TEST_OMIT_REPEATS'] === undefined) return []
+  const tests = execFileSync('git', ['ls-files', 'packages/*/src/*.test.ts'], { encoding: 'utf8' })
+  return repeatedFiles(tests.trimEnd().split('\n'), (file) => readFileSync(file, 'utf8'))
+}
 
 const ETCD_TESTS = 'packages/server/src/**/*.etcd{,.long}.test.ts'
 const ALONE_TESTS = 'tests/src/**/*.alone.test.ts'
@@ -53,7 +64,7 @@ function project({ exclude = [], ...options }: ProjectConfig) {
 export const UNIT_TESTS = project({
   name: 'unit',
   include: ['{packages/*/src,scripts,bench/src}/**/*.test.ts', CHECKER_TESTS],
-  exclude: [ETCD_TESTS],
+  exclude: [ETCD_TESTS, ...repeatedUnitTests()],
   // A wait gives up before its test, and says what it waited for.
   testTimeout: 60_000,
   hookTimeout: 60_000,
@@ -68,6 +79,7 @@ export default defineConfig({
   test: {
     // By default a machine of two cores gets one.
     maxWorkers: '100%',
+    sequence: { sequencer: SlowFirst },
     reporters: ['minimal', progressReporter(), 'json'],
     outputFile: { json: '.cache/test/last.json' },
     coverage: {

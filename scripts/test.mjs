@@ -20,7 +20,7 @@ import { formatSummary, sumUp, tallyCheck } from './test-runner/tally.mjs'
 import { selectThemes, THEMES } from './test-runner/themes.mjs'
 
 // Stops a hanging theme, so that the summary is printed before CI ends the run. The long run needs
-// nearly 70 minutes on two slow cores.
+// about half of this time on two slow cores.
 const BUDGET_MS = 80 * 60_000
 const RUN =
   /** @type {const} */ (['check', 'long']).find((run) => process.argv[2] === `--${run}`) ?? 'short'

@@ -36,3 +36,4 @@ jobs:
       - name: Check that the container may create a network namespace
         run: unshare --map-root-user --net ip link set lo up
       - run: npm run test:long
+      - run: npm run test:long -- node-20 node-22 node-26

@@ -43,7 +43,7 @@ export async function commandOf(release: Release, note: (line: string) => void):
   const archive = join(fresh, 'source.tar')
   await run('git', ['archive', '--output', archive, COMMITS[release]], { cwd: ROOT })
   await run('tar', ['--extract', '--file', archive], { cwd: fresh })
-  await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: fresh })
+  await run('npm', ['ci', '--no-audit', '--no-fund', '--prefer-offline'], { cwd: fresh })
   await run('npm', ['run', 'build'], { cwd: fresh })
   await rename(fresh, folder)
   return command

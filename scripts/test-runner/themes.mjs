@@ -91,6 +91,7 @@ function onNode(name) {
 /** The etcd under test, and the releases between which some long tests upgrade. */
 const ETCDS = ['etcd', 'etcd-3.4', 'etcd-3.5']
 
+const ALONE = { ...testsTheme('alone', ['--project=alone']), needs: ['etcd'] }
 const FORMAT = check('format', 'node_modules/oxfmt/bin/oxfmt', '--check')
 const TYPES = check('types', COMPILER, '-p', 'tsconfig.json')
 
@@ -138,12 +139,26 @@ export const THEMES = {
     ...NODES.map(onNode),
     // Idle nodes use CPU time too. On a slow machine, those of more workers would use most of it.
     { ...project('process', 1.5), needs: [...ETCDS, 'chromium'] },
-    { ...testsTheme('alone', ['--project=alone']), needs: ['etcd'] },
+    ALONE,
   ],
 }
 
 /**
- * Returns the themes with these names in their fixed order, or all of the run without names. Returns
+ * The long run without names. The process tests mostly wait, so the tests that mostly compute run
+ * beside them. The repetitions on other versions of Node.js are left to the release.
+ *
+ * @type {readonly Theme[]}
+ */
+const WHOLE_LONG_RUN = [
+  { ...project('unit', 0.5), stage: 'shared' },
+  { ...project('simulator', 0.5), stage: 'shared' },
+  { ...project('etcd', 0.5), stage: 'shared', needs: ETCDS },
+  { ...project('process', 2.5), stage: 'shared', needs: [...ETCDS, 'chromium'] },
+  ALONE,
+]
+
+/**
+ * Returns the themes with these names in their fixed order, or the whole run without names. Returns
  * the first unknown name as a string.
  *
  * @param {readonly string[]} names
@@ -151,6 +166,7 @@ export const THEMES = {
  * @returns {readonly Theme[] | string}
  */
 export function selectThemes(names, run) {
+  if (run === 'long' && names.length === 0) return WHOLE_LONG_RUN
   const themes = THEMES[run]
   const unknown = names.find((name) => !themes.some((theme) => theme.name === name))
   return unknown ?? themes.filter(({ name }) => names.length === 0 || names.includes(name))

@@ -31,6 +31,16 @@ test('the long run has all themes of tests', () => {
   expect(names).toEqual(['unit', 'simulator', 'etcd', ...nodes, 'process', 'alone'])
 })
 
+test('the whole long run omits only the other versions of Node.js, and provides all programs', () => {
+  const namesAndNeeds = (themes: Exclude<ReturnType<typeof selectThemes>, string>) =>
+    themes.map(({ name, needs }) => ({ name, needs }))
+  const whole = selectThemes([], 'long')
+  if (typeof whole === 'string') throw new Error(whole)
+  const wanted = THEMES.long.filter(({ stage }) => stage !== 'nodes')
+  expect(namesAndNeeds(whole)).toEqual(namesAndNeeds(wanted))
+  expect(whole.filter(({ stage }) => stage === 'alone')).toMatchObject([{ name: 'alone' }])
+})
+
 test('selects themes by name, in their fixed order', () => {
   expect(selected('unit')).toEqual(['unit'])
   expect(selected('process', 'unit', 'process')).toEqual(['unit', 'process'])

@@ -7,7 +7,10 @@
 export interface UntilOptions {
   /** Default: `TEST_WAIT_MS` or 100 s, which detects a hang. A busy machine may take ten times as long as an idle one. */
   readonly withinMs?: number
-  /** Default: 25 ms, and up to 250 ms in a long wait, whose requests would slow other tests. */
+  /**
+   * Default: 25 ms, and up to 250 ms in a long wait, whose requests would slow other tests. After a
+   * slow attempt, such as one that starts a process, the pause is up to a second.
+   */
   readonly everyMs?: number
 }
 
@@ -20,6 +23,7 @@ export async function until<T>(
   const startedMs = performance.now()
   let problem: unknown
   for (;;) {
+    const askedMs = performance.now()
     try {
       const answer = await ask()
       if (answer !== undefined) return answer
@@ -31,8 +35,9 @@ export async function until<T>(
     if (waitedMs > withinMs) {
       throw new Error(`Timed out after ${withinMs} ms, waiting until ${what}.`, { cause: problem })
     }
+    const restMs = Math.min(1_000, 2 * (performance.now() - askedMs), waitedMs / 2)
     await new Promise((resolve) => {
-      setTimeout(resolve, everyMs ?? Math.min(250, Math.max(25, waitedMs / 10)))
+      setTimeout(resolve, everyMs ?? Math.max(25, Math.min(250, waitedMs / 10), restMs))
     })
   }
 }
