@@ -2,7 +2,7 @@
 # ConfigMap "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls". Every node serves that
 # page at /ui/manual/docs/operate/containers.html.
 #
-# "npm run chart" generates this file from helm/rollcall. Hash of both: cf9ef40013313a8b
+# "npm run chart" generates this file from helm/rollcall. Hash of both: 0b307cd07c1f9f5b
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -64,7 +64,7 @@ spec:
   template:
     metadata:
       annotations:
-        rollcall/template-hash: d17363e2a3909eb3
+        rollcall/template-hash: 7abdf8d921884e19
       labels:
         app.kubernetes.io/name: rollcall
     spec:
