@@ -65,11 +65,11 @@ export function ResourceCards({
   ...shown
 }: CardsProps): ReactNode {
   const { app, since, stored, span, changes } = shown
-  const { all, hold, release } = useSteadyRows(resources, (one) => one.resource)
+  const { all, freeze, release } = useSteadyRows(resources, (one) => one.resource)
   const cards =
     shown.resource && all.length === 0 ? [{ resource: shown.resource, points: [] }] : all
   return (
-    <div onPointerMove={hold} onPointerLeave={release}>
+    <div onPointerMove={freeze} onPointerLeave={release}>
       {cards.map(({ resource, points }) => (
         <CallsCard
           key={resource}
