@@ -16,7 +16,7 @@ function setUp(options?: PlaneSetUp) {
     core,
     pendingPorts,
     /** Returns how often the writer has yielded. */
-    write(...places: readonly Partial<InstanceRef>[]): number {
+    write: (...places: readonly Partial<InstanceRef>[]): number => {
       for (const place of places)
         pendingPorts.set(JSON.stringify(place), { ref: s.ref(place), facts: FACTS })
       return [...writePendingPorts(core)].length

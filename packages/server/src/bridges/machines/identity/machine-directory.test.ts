@@ -35,7 +35,7 @@ async function setUp() {
     plane,
     directory,
     find: (host: string, viewer?: MachineViewer) => directory(viewer).find(host),
-    runAgent(id: string, addresses: string, options: AgentOptions = {}): void {
+    runAgent: (id: string, addresses: string, options: AgentOptions = {}): void => {
       const { env = 'default', source, bridges = '' } = options
       plane.register({
         ref: { env, service: MACHINE_SERVICE, id },
@@ -46,7 +46,7 @@ async function setUp() {
     },
     addAsUser: (hostname: string, ip: string, ns = 'pay') =>
       catalog.resources.add({ type: 'machine', ns }, { properties: { hostname, ip } }),
-    addAsAgent(hostname: string, ip: string) {
+    addAsAgent: (hostname: string, ip: string) => {
       const report = { hostname, id: hostname, ip, atMs: 1, isReachable: true }
       const origin = { report: { ...report, isListedIn: () => false } }
       return catalog.machines.register(hostname, { ip }, origin)
