@@ -1,9 +1,7 @@
-import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
 import { defineConfig, type Plugin } from 'vitest/config'
 import type { ProjectConfig } from 'vitest/node'
 import { progressReporter } from './scripts/test-runner/progress-reporter.ts'
-import { repeatedFiles } from './scripts/test-runner/repeated-files.ts'
+import { repeatedInCheckout } from './scripts/test-runner/repeated-files.ts'
 import { SlowFirst } from './scripts/test-runner/slow-first.ts'
 
 /** Runs at the end of a module. V8 gives fast properties to an object that is used as a prototype. */
@@ -23,12 +21,8 @@ const plainExports: Plugin = {
 /** `scripts/test.mjs` names the run. Without a name, every file can be run, with few rounds. */
 const OMITTED = process.env['TEST_RUN'] === 'short' ? ['**/*.long.test.ts'] : []
 
-/** `.ci/run` sets the variable for its long run. */
-function repeatedUnitTests(): string[] {
-  if (process.env['TEST_OMIT_REPEATS'] === undefined) return []
-  const tests = execFileSync('git', ['ls-files', 'packages/*/src/*.test.ts'], { encoding: 'utf8' })
-  return repeatedFiles(tests.trimEnd().split('\n'), (file) => readFileSync(file, 'utf8'))
-}
+/** `.ci/run` sets the variable for its long run, which follows the short run. */
+const REPEATED = process.env['TEST_LEAN'] === undefined ? [] : repeatedInCheckout()
 
 const ETCD_TESTS = 'packages/server/src/**/*.etcd{,.long}.test.ts'
 const ALONE_TESTS = 'tests/src/**/*.alone.test.ts'
@@ -55,7 +49,7 @@ function project({ exclude = [], ...options }: ProjectConfig) {
       experimental: { fsModuleCache: true },
       ...options,
       setupFiles: ['tests/src/support/seed-properties.ts'],
-      exclude: ['**/node_modules/**', ...OMITTED, ...exclude],
+      exclude: ['**/node_modules/**', ...OMITTED, ...REPEATED, ...exclude],
     },
   }
 }
@@ -64,7 +58,7 @@ function project({ exclude = [], ...options }: ProjectConfig) {
 export const UNIT_TESTS = project({
   name: 'unit',
   include: ['{packages/*/src,scripts,bench/src}/**/*.test.ts', CHECKER_TESTS],
-  exclude: [ETCD_TESTS, ...repeatedUnitTests()],
+  exclude: [ETCD_TESTS],
   // A wait gives up before its test, and says what it waited for.
   testTimeout: 60_000,
   hookTimeout: 60_000,
@@ -96,6 +90,8 @@ export default defineConfig({
         name: 'process',
         include: ['tests/src/**/*.test.ts'],
         exclude: [ALONE_TESTS, CHECKER_TESTS, CONFORMANCE_TESTS],
+        // These workers mostly wait, so helper threads and a second compiler only cost CPU time.
+        execArgv: ['--min-semi-space-size=16', '--no-maglev', '--single-threaded'],
       }),
       project({ ...WITH_BUILD, name: 'alone', include: [ALONE_TESTS], fileParallelism: false }),
       // Needs the programs of other projects, and root.

@@ -6,10 +6,11 @@
 
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
+import { mkdir, readFile, rename, rm } from 'node:fs/promises'
 import { join, relative } from 'node:path'
-import { promisify } from 'node:util'
+import { isDeepStrictEqual, promisify } from 'node:util'
 import { ROOT } from '../processes/run-step.mjs'
+import type { LockFile } from './installed-packages.mjs'
 import { CACHE, COMMAND } from './paths.ts'
 
 const COMMITS = {
@@ -43,8 +44,27 @@ export async function commandOf(release: Release, note: (line: string) => void):
   const archive = join(fresh, 'source.tar')
   await run('git', ['archive', '--output', archive, COMMITS[release]], { cwd: ROOT })
   await run('tar', ['--extract', '--file', archive], { cwd: fresh })
-  await run('npm', ['ci', '--no-audit', '--no-fund', '--prefer-offline'], { cwd: fresh })
+  await installPackages(fresh)
   await run('npm', ['run', 'build'], { cwd: fresh })
   await rename(fresh, folder)
   return command
+}
+
+/** Links the packages of the checkout if the release has the same, which saves most of the time. */
+async function installPackages(release: string): Promise<void> {
+  const [own, wanted] = [await librariesOf(ROOT), await librariesOf(release)]
+  if (process.platform !== 'linux' || !isDeepStrictEqual(own, wanted)) {
+    await run('npm', ['ci', '--no-audit', '--no-fund', '--prefer-offline'], { cwd: release })
+    return
+  }
+  const folders = new Set(own.map(([path]) => path.replace(/node_modules\/.*/, 'node_modules')))
+  await run('cp', ['--archive', '--link', '--parents', ...folders, release], { cwd: ROOT })
+}
+
+/** Returns the path and the checksum of each installed package. */
+async function librariesOf(checkout: string): Promise<[string, string | undefined][]> {
+  const lock = JSON.parse(await readFile(join(checkout, 'package-lock.json'), 'utf8')) as LockFile
+  return Object.entries(lock.packages ?? {})
+    .filter(([path]) => path.includes('node_modules/'))
+    .map(([path, { version, integrity = version }]) => [path, integrity])
 }

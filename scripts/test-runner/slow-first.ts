@@ -8,7 +8,7 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 const SLOW =
-  /\/tests\/src\/(?:manual|package|members|cluster|robustness|routine|coordination|catalog)\//
+  /\/tests\/src\/(?:manual|package|members|cluster|robustness|routine|coordination|pressure|security|sentinel)\//
 
 export class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -20,7 +20,7 @@ const HAS_ONE_CORE = availableParallelism() === 1
 const HAS_LARGE_HEAP = getHeapStatistics().heap_size_limit >= 3 * 2 ** 30
 const ONE_MARKING_THREAD = '--concurrent-marking-max-worker-num=1'
 /** The options that V8 needs at its start. */
-const OPTIONS = [
+export const START_OPTIONS = [
   // An idle node with a million instances would run full garbage collections, which delay
   // heartbeats for seconds, to return memory that it soon needs again.
   '--no-memory-reducer',
@@ -71,11 +71,11 @@ export function setNodeOptions() {
   if (IS_NODE_20) chooseCompilers()
   limitCollections()
   LOADING.subscribe((heapBytes) => reserveHeap(Number(heapBytes)))
-  if (OPTIONS.every((option) => execArgv.includes(option))) return
+  if (START_OPTIONS.every((option) => execArgv.includes(option))) return
   // Node.js 22.15 and later. It would close the channel to a parent that used `fork`.
   const { execve } = /** @type {{ execve?: (...call: unknown[]) => never }} */ (process)
   if (execve && process.platform !== 'win32' && !process.connected) {
-    execve(execPath, [execPath, ...execArgv, ...OPTIONS, ...argv.slice(1)], env)
+    execve(execPath, [execPath, ...execArgv, ...START_OPTIONS, ...argv.slice(1)], env)
   }
   setFlagsFromString('--no-parallel-scavenge')
   // The reducer exists already, and ignores `--no-memory-reducer`. In Node.js 20, it sets its timer

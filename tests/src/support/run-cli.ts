@@ -5,6 +5,7 @@
  */
 
 import { Child } from '@rollcall/runtime/testing'
+import { leanOptions } from './lean-start.ts'
 
 export const COMMAND = 'packages/cli/bin/rollcall.js'
 
@@ -26,7 +27,7 @@ export function startCli(
     openFilesMax,
   }: { readonly command?: string; readonly openFilesMax?: number } = {},
 ): Child {
-  return new Child({ args: [command, ...args], env, openFilesMax })
+  return new Child({ args: [...leanOptions(env), command, ...args], env, openFilesMax })
 }
 
 /** Runs a command to its end. */
