@@ -35,7 +35,10 @@ export const VOLATILE_PLACES: readonly (PlaceRule & { readonly what: string })[]
   { place: /\.revision$/, what: 'revision' },
   { call: /\/cluster\b/, place: /^body\.instances\.root$/, what: 'checksum' },
   { call: /\/backup\b/, place: /^body\[\]\.(?:v|sha256)$/, what: 'encoded record' },
-  { call: /\/(?:leases|holders)\?/, place: /^body\.next$/, what: 'cursor' },
+  { call: /\/(?:leases|holders|resource-changes)\?/, place: /^body\.next$/, what: 'cursor' },
+  { call: /\/resource-changes\b/, place: /^body\.changes\[\]\.id$/, what: 'random id' },
+  // The history of resources has random keys, so LMDB may need another number of pages.
+  { call: /^lodastack: GET \/api\/v1\/stats/, place: /^body\.data\.sizeBytes$/, what: 'bytes' },
   { call: /apps\/delta/, place: /\.versions__delta(?:\[\]\.#text)?$/, what: 'checksum' },
 ]
 
