@@ -30,8 +30,8 @@ export const MEMBER_FIELDS = {
   }),
   etcdBin: optionalPath({
     description:
-      'The `etcd` executable that a node with `raft` runs. It must be version 3.4 or later. Without this option, a node keeps using the etcd of the package `rollcall-server` once it has run it.',
-    defaultText: '`etcd` in the `PATH`, or that of the package',
+      'The `etcd` executable that a node with `raft` runs. It must be version 3.4 or later. Without this option, a new member uses the etcd of the package `rollcall-server`, unless its cluster runs another release of etcd. An existing member keeps its etcd.',
+    defaultText: 'the etcd of the package, or `etcd` in the `PATH`',
     changing: 'Upgrade one node at a time, and by one minor version.',
   }),
   etcdQuotaBytes: limit(8 * GIB, {

@@ -26,9 +26,15 @@ export {
 } from './member/cluster-identity.ts'
 export { hasStableName, Membership, stableName, type Candidate } from './member/membership.ts'
 export { EtcdFailure, unlessFailed } from './client/etcd-failure.ts'
-export { findEtcd } from './member/find-etcd.ts'
+export { findEtcd, type EtcdProgram } from './member/find-etcd.ts'
 export { hasMemberData } from './member/member-folder.ts'
-export { assertMayJoin, assertMayLaunch, launchProblem } from './member/version-check.ts'
-export { isUntested } from './member/releases.ts'
+export {
+  askVersions,
+  assertMayJoin,
+  assertMayLaunch,
+  launchProblem,
+} from './member/version-check.ts'
+export { clusterRelease, stepProblem, type ClusterVersions } from './member/version-step.ts'
+export { isUntested, releaseOf } from './member/releases.ts'
 export { OwnMember, type OwnMemberOptions, type OwnMemberStatus } from './member/own-member.ts'
 export type { MemberStart } from './member/etcd-arguments.ts'

@@ -17,12 +17,6 @@ function setUp(root: string) {
   return { libexec, program, startNode }
 }
 
-test('a new member takes the included etcd only after those on the PATH', async () => {
-  await using root = await temporaryFolder()
-  const { libexec, startNode } = setUp(root.path)
-  expect(startNode().placesFor(NEW, USUAL)).toEqual({ path: USUAL.path, folders: [libexec] })
-})
-
 test('a member that has run another etcd is never given the included one', async () => {
   await using root = await temporaryFolder()
   const { startNode } = setUp(root.path)

@@ -1,6 +1,9 @@
 /**
  * Decides whether a node runs the etcd of the package `rollcall-server`.
  *
+ * A new member takes the included etcd, so that equal packages form a cluster whatever else their
+ * machines have installed. Only a cluster at another release of etcd makes it try the `PATH` first.
+ *
  * A member keeps the etcd that it has used, because a change of etcd's release cannot be undone once
  * all members have made it. So installing the package does not replace an etcd on the `PATH`, and
  * installing an etcd on the `PATH` does not replace the included one.
@@ -11,6 +14,7 @@
 import { existsSync } from 'node:fs'
 import { realpath, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { releaseOf, type EtcdProgram } from '../../engines/etcd/index.ts'
 
 /** Where to look for the program `etcd`. */
 export interface EtcdPlaces {
@@ -18,6 +22,14 @@ export interface EtcdPlaces {
   readonly path: string
   /** The folders to search afterwards. */
   readonly folders: readonly string[]
+  /** Whether to try the included etcd before these places. */
+  readonly prefersIncluded?: (included: EtcdProgram) => boolean
+}
+
+interface MemberState {
+  readonly hasData: boolean
+  /** The etcd release of the cluster that a new member joins, once it is known. */
+  readonly joins?: string | undefined
 }
 
 /** This empty file is in the data folder, so that it outlives a member that the node replaces. */
@@ -43,11 +55,19 @@ export class IncludedEtcd {
   }
 
   /** Returns where a member may take its etcd from. `usual` are the places apart from the package. */
-  placesFor(member: { readonly hasData: boolean }, usual: EtcdPlaces): EtcdPlaces {
+  placesFor({ hasData, joins }: MemberState, usual: EtcdPlaces): EtcdPlaces {
     if (this.program === undefined) return usual
     const included = dirname(this.program)
-    if (existsSync(this.#marker)) return { path: '', folders: [included] }
-    return member.hasData ? usual : { ...usual, folders: [...usual.folders, included] }
+    const hasUsed = existsSync(this.#marker)
+    if (hasUsed && (hasData || joins === undefined)) return { path: '', folders: [included] }
+    if (hasData) return usual
+    return {
+      ...usual,
+      folders: [...usual.folders, included],
+      // Otherwise, replacing the machines one by one would upgrade the cluster's etcd for good.
+      prefersIncluded: ({ version }) =>
+        hasUsed || joins === undefined || joins === releaseOf(version),
+    }
   }
 
   /** Records whether the program that the member is about to run is the included one. */

@@ -11,6 +11,7 @@ import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
 import { withoutRepeats, type ClockAndLog, type Logger } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
+  askVersions,
   assertMayJoin,
   type Candidate,
   type EtcdMember,
@@ -94,13 +95,14 @@ export class MemberBootstrap {
     const { member, membership, candidate, certificate: tls, clock } = this.#options
     this.#founding = 'undecided'
     const urls = members.flatMap(({ peerURLs }) => peerURLs)
-    await assertMayJoin({ program: (await member.check()).program, tls }, urls)
+    const versions = await askVersions(urls, tls)
+    assertMayJoin((await member.check(versions)).program, versions)
     await membership.add(candidate)
     // The member that joined before gets its stable name just after its vote, and etcd exits if its
     // list of members is outdated. The second call keeps the learner, and returns the current list.
     if (!(await clock.sleep(NAMED_WITHIN_MS, signal))) return undefined
     const { initialCluster } = await membership.add(candidate)
-    return { kind: 'join', token: candidate.id, initialCluster }
+    return { kind: 'join', token: candidate.id, initialCluster, versions }
   }
 
   async #found(sinceMs: number): Promise<MemberStart | undefined> {

@@ -12,15 +12,19 @@ import { withoutRepeats, type ClockAndLog } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
   assertMayLaunch,
+  clusterRelease,
   findEtcd,
   hasMemberData,
   isUntested,
   launchProblem,
+  stepProblem,
+  type ClusterVersions,
+  type EtcdProgram,
   type OwnMemberOptions,
 } from '../../engines/etcd/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { ownMemoryFacts, ownMemoryLimit } from '../memory.ts'
-import { IncludedEtcd } from './included-etcd.ts'
+import { IncludedEtcd, type EtcdPlaces } from './included-etcd.ts'
 import { MEMBER_FOLDER } from './records.ts'
 
 export interface MemberSettingsOptions extends ClockAndLog {
@@ -52,15 +56,9 @@ export async function memberSettings(
   const warnings = withoutRepeats(log, clock)
   const moduleFile = fileURLToPath(import.meta.url)
   const included = IncludedEtcd.find(moduleFile, folder)
-  const program: OwnMemberOptions['program'] = async () => {
+  const program: OwnMemberOptions['program'] = async (joined) => {
     const usual = { path: process.env['PATH'] ?? '', folders: downloadFolders(moduleFile) }
-    const found = await findEtcd({
-      configured,
-      ...included.placesFor({ hasData: await hasMemberData(member) }, usual),
-      included: included.program,
-      fits: async (one) =>
-        (await launchProblem({ folder: member, program: one, tls })) === undefined,
-    })
+    const found = await chooseEtcd({ configured, included, usual, folder: member, tls, joined })
     const { version } = found
     if (isUntested(version))
       warnings.warn({ version }, 'this release of etcd is newer than the tested ones')
@@ -84,6 +82,33 @@ export async function memberSettings(
     clock,
     log,
   }
+}
+
+interface EtcdChoice {
+  /** The option `etcdBin`. */
+  readonly configured: string | undefined
+  readonly included: IncludedEtcd
+  readonly usual: EtcdPlaces
+  /** The folder of the member. */
+  readonly folder: string
+  readonly tls: NodeCertificate | undefined
+  /** The versions of the cluster that a new member joins. */
+  readonly joined: ClusterVersions | undefined
+}
+
+/** Chooses the program for the next start of a member. If no program fits, it returns an unfit one. */
+export async function chooseEtcd(choice: EtcdChoice): Promise<EtcdProgram> {
+  const { configured, included, usual, folder, tls, joined } = choice
+  const joins = joined && clusterRelease(joined.clusterVersions)
+  return await findEtcd({
+    configured,
+    ...included.placesFor({ hasData: await hasMemberData(folder), joins }, usual),
+    included: included.program,
+    fits: async (program) =>
+      (joined
+        ? stepProblem({ program, ...joined })
+        : await launchProblem({ folder, program, tls })) === undefined,
+  })
 }
 
 /** The address at which other members reach this one. */

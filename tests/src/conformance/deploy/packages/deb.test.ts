@@ -78,6 +78,10 @@ test('the packages install without a network, start nothing, and expose neither 
 
 test('three nodes and an agent end with a clean doctor', async () => {
   await site.on('workstation').run(`cd /mnt\n${manualCommands('2. Create the configuration')}`)
+  // This program only claims to be Debian's etcd, so a member that ran it would fail.
+  await site.on('node1').run(`
+    printf '#!/bin/sh\\necho "etcd Version: 3.4.23"\\n' > /usr/local/bin/etcd
+    chmod 0755 /usr/local/bin/etcd`)
   for (const host of NODES) {
     const copy = 'cp -r /mnt/cluster/config /mnt/cluster/rollcall.env .'
     await site.on(host).run(`${copy}\n${manualCommands('3. Start the nodes')}`)

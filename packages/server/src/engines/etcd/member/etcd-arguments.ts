@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { METRICS_NAME, PEER_NAME, PRIVATE_NAME } from './client-socket.ts'
 import { catchUpEntriesOf, SNAPSHOT_ENTRIES, type MemberMemory } from './memory-settings.ts'
 import { isFrom } from './releases.ts'
+import type { ClusterVersions } from './version-step.ts'
 
 export const COPY_SNAPSHOT_ENTRIES = 100
 
@@ -25,6 +26,8 @@ export type MemberStart =
       readonly kind: 'join'
       readonly token: string
       readonly initialCluster: readonly InitialMember[]
+      /** The versions of the cluster, for which the program is chosen. */
+      readonly versions?: ClusterVersions
     }
   /** A member with data. */
   | { readonly kind: 'restart' }

@@ -22,8 +22,10 @@ export interface FindEtcdOptions {
   readonly path: string
   /** Further folders that may contain the program, in order. */
   readonly folders: readonly string[]
-  /** The etcd of Rollcall's package. Only `folders` make it a candidate; otherwise it is advice. */
+  /** The etcd of Rollcall's package. Unless it is preferred or in `folders`, it is only advice. */
   readonly included?: string | undefined
+  /** Whether to try the included etcd before all other places. */
+  readonly prefersIncluded?: (included: EtcdProgram) => boolean
   /** Whether a program may run with the data of the member. */
   readonly fits: (program: EtcdProgram) => Promise<boolean>
 }
@@ -33,6 +35,8 @@ export interface EtcdProgram {
   readonly path: string
   /** For example `3.5.16`. */
   readonly version: string
+  /** The etcd of Rollcall's package, if that is another program. A refusal may advise it. */
+  readonly included?: EtcdProgram
 }
 
 /**
@@ -41,8 +45,19 @@ export interface EtcdProgram {
  * reason. If there is no supported release at all, throws an error that says where to get etcd.
  */
 export async function findEtcd(options: FindEtcdOptions): Promise<EtcdProgram> {
-  const { configured, path, folders, fits } = options
-  if (configured !== undefined) return await configuredEtcd(configured)
+  const { configured, prefersIncluded, fits } = options
+  const included = options.included === undefined ? undefined : await programAt(options.included)
+  const isPreferred = configured === undefined && included && prefersIncluded?.(included) === true
+  if (isPreferred && (await fits(included))) return included
+  const found =
+    configured === undefined
+      ? await searchEtcd(options)
+      : await configuredEtcd(configured, included)
+  return included && included.path !== found.path ? { ...found, included } : found
+}
+
+async function searchEtcd(options: FindEtcdOptions): Promise<EtcdProgram> {
+  const { path, folders, fits } = options
   const programs: EtcdProgram[] = []
   // Relative entries of PATH refer to the working directory, where any user may have put a program.
   for (const folder of new Set([...path.split(delimiter).filter(isAbsolute), ...folders])) {
@@ -77,16 +92,20 @@ function adviceFor({ included, folders }: FindEtcdOptions): string {
   return `This member has not used the etcd of the package. Put its own etcd back on the PATH, or set --etcd-bin to ${included} to change to the included one.`
 }
 
-async function configuredEtcd(configured: string): Promise<EtcdProgram> {
+async function configuredEtcd(
+  configured: string,
+  included: EtcdProgram | undefined,
+): Promise<EtcdProgram> {
   const program = await programAt(configured)
+  const hint = included ? ` The included etcd ${included.version} is ${included.path}.` : ''
   if (!program) {
     throw invalidArgument(
-      `--etcd-bin is "${configured}", which is not an executable etcd; set it to the path of the program etcd.`,
+      `--etcd-bin is "${configured}", which is not an executable etcd; set it to the path of the program etcd.${hint}`,
     )
   }
   if (isSupported(program)) return program
   throw invalidArgument(
-    `--etcd-bin is etcd ${program.version}; use etcd ${OLDEST_RELEASE} or later.`,
+    `--etcd-bin is etcd ${program.version}; use etcd ${OLDEST_RELEASE} or later.${hint}`,
   )
 }
 

@@ -36,6 +36,7 @@ import { logLimitsOf, memberLimitOf } from './memory-settings.ts'
 import { partialCopyBytes, removePartialCopies } from './partial-copies.ts'
 import { logStateAt, memoryAt, type RaftTls } from './raft-api.ts'
 import { StartProgress, type StartProgressOptions } from './start-progress.ts'
+import type { ClusterVersions } from './version-step.ts'
 
 const ASK_EVERY_MS = 50
 const ANSWER_WITHIN_MS = 1_000
@@ -58,9 +59,9 @@ export interface OwnMemberOptions extends Pick<
   readonly listen: string
   /**
    * Finds the program for each start, since a package manager may replace it at any time. Rejects
-   * with a `RegistryError` if none may run.
+   * with a `RegistryError` if none may run. `joined` describes the cluster that a new member joins.
    */
-  readonly program: () => Promise<EtcdProgram>
+  readonly program: (joined?: ClusterVersions) => Promise<EtcdProgram>
   /** Is called with the program before each start of a process. */
   readonly beforeLaunch?: (program: EtcdProgram) => Promise<void>
   /** An existing folder with a short path, for the socket. Only the user of the node can open it. */
@@ -182,9 +183,11 @@ export class OwnMember implements Actor, AsyncDisposable {
    * Returns the program and the listen address for a start. Rejects with a `RegistryError` if the
    * start would fail.
    */
-  async check(): Promise<{ readonly program: EtcdProgram; readonly listen: string }> {
+  async check(
+    joined?: ClusterVersions,
+  ): Promise<{ readonly program: EtcdProgram; readonly listen: string }> {
     try {
-      const program = await this.#options.program()
+      const program = await this.#options.program(joined)
       this.#version = program.version
       return { program, listen: await freeAddress(this.#options.listen) }
     } catch (error) {
@@ -303,7 +306,7 @@ export class OwnMember implements Actor, AsyncDisposable {
 
   async #launch(start: MemberStart, folder = this.#options.folder): Promise<Launched> {
     const { tls, quotaBytes = QUOTA_BYTES, log } = this.#options
-    const { program, listen } = await this.check()
+    const { program, listen } = await this.check(start.kind === 'join' ? start.versions : undefined)
     try {
       await createMemberFolder(folder, tls)
       await this.#options.beforeLaunch?.(program)

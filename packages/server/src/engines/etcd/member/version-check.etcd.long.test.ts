@@ -6,7 +6,13 @@ import type { EtcdRelease } from '../../../../../../scripts/programs/etcd.mjs'
 import { METHODS } from '../client/methods.ts'
 import { readBuckets } from './bolt-file.ts'
 import { ask, FOUND, joinCluster, setUpMember } from './testing/member-fixture.ts'
-import { assertMayJoin, assertMayLaunch, launchProblem, needsRepair } from './version-check.ts'
+import {
+  askVersions,
+  assertMayJoin,
+  assertMayLaunch,
+  launchProblem,
+  needsRepair,
+} from './version-check.ts'
 import { readStored } from './version-facts.ts'
 
 /** The checks never run the program. */
@@ -31,8 +37,11 @@ async function founded(release?: EtcdRelease) {
     member,
     folder,
     launch: (version: string) => assertMayLaunch({ folder, program: programOf(version) }),
-    join: (version: string) =>
-      assertMayJoin({ program: programOf(version) }, [`http://${fixture.raft}`, 'unix://n1:0']),
+    join: async (version: string) =>
+      assertMayJoin(
+        programOf(version),
+        await askVersions([`http://${fixture.raft}`, 'unix://n1:0'], undefined),
+      ),
   }
 }
 

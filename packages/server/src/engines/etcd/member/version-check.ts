@@ -10,7 +10,7 @@ import type { EtcdProgram } from './find-etcd.ts'
 import type { RaftTls } from './raft-api.ts'
 import { releaseOf } from './releases.ts'
 import { askRunning, readStored, type ClusterFacts } from './version-facts.ts'
-import { isForgetful, isOutdated, stepProblem, type VersionStep } from './version-step.ts'
+import { isForgetful, isOutdated, stepProblem, type ClusterVersions } from './version-step.ts'
 
 export interface MemberFolder {
   /** The folder of the member. */
@@ -41,23 +41,25 @@ export async function launchProblem(options: LaunchOptions): Promise<string | un
 }
 
 /**
- * Rejects with `unavailable` if the program must not join the members with these peer URLs, or if
- * none of them answers.
+ * Asks the members with these peer URLs for the versions that a new member must fit. Rejects with
+ * `unavailable` if none of them answers.
  */
-export async function assertMayJoin(
-  { program, tls }: Omit<LaunchOptions, 'folder'>,
+export async function askVersions(
   urls: readonly string[],
-): Promise<void> {
+  tls: RaftTls | undefined,
+): Promise<ClusterVersions> {
   const running = await askRunning(urls, tls)
   if (running.length === 0) throw unreachable(urls)
-  refuse(
-    stepProblem({
-      program,
-      clusterVersions: running.map(({ clusterVersion }) => clusterVersion),
-      // A new member may get a copy of the database of any other one.
-      isListOutdated: running.some(({ version }) => isForgetful(version)),
-    }),
-  )
+  return {
+    clusterVersions: running.map(({ clusterVersion }) => clusterVersion),
+    // A new member may get a copy of the database of any other one.
+    isListOutdated: running.some(({ version }) => isForgetful(version)),
+  }
+}
+
+/** Throws `unavailable` if the program must not join a cluster with these versions. */
+export function assertMayJoin(program: EtcdProgram, versions: ClusterVersions): void {
+  refuse(stepProblem({ program, ...versions }))
 }
 
 /**
@@ -73,7 +75,7 @@ export async function needsRepair({ folder, tls }: MemberFolder): Promise<boolea
 async function compared(
   { clusterVersion, members }: ClusterFacts,
   tls: RaftTls | undefined,
-): Promise<Omit<VersionStep, 'program'>> {
+): Promise<ClusterVersions> {
   const running = await askRunning(
     members.map(({ url }) => url),
     tls,

@@ -74,3 +74,18 @@ test.each([
 ])('recognizes an outdated list: %s', (...[, stored, current, expected]) => {
   expect(isOutdated(listOf(stored), listOf(current))).toBe(expected)
 })
+
+test.each([
+  ['3.4.23', '3.6.0', false, 'Set --etcd-bin to /libexec/etcd, the included etcd 3.6.17.'],
+  ['3.7.5', '3.5.0', false, 'Set --etcd-bin to /libexec/etcd, the included etcd 3.6.17,'],
+  ['3.7.5', '3.5.0', true, 'Install etcd 3.5,'],
+  ['3.4.23', '3.5.0', false, 'Install etcd 3.5,'],
+  ['3.7.5', '3.4.0', false, 'Install etcd 3.4 or 3.5,'],
+])(
+  'never asks to install the included release: etcd %s in a cluster at %s (outdated list: %s)',
+  (...[version, cluster, isListOutdated, advice]) => {
+    const included = { path: '/libexec/etcd', version: '3.6.17' }
+    const program = { path: '/bin/etcd', version, included }
+    expect(stepProblem({ program, clusterVersions: [cluster], isListOutdated })).toContain(advice)
+  },
+)

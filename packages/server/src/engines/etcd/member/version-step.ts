@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { EtcdProgram } from './find-etcd.ts'
 import { isFrom, OLDEST_RELEASE, releaseOf } from './releases.ts'
 
 /** From this release on, etcd reads the list of members from its database. */
@@ -28,8 +29,12 @@ export interface ListedMember {
   readonly hasStarted: boolean
 }
 
-export interface VersionStep {
-  readonly program: { readonly path: string; readonly version: string }
+export interface VersionStep extends ClusterVersions {
+  readonly program: EtcdProgram
+}
+
+/** What decides which etcd programs may run in a cluster. */
+export interface ClusterVersions {
   /**
    * The cluster versions that the database and other members report. A cluster's version only
    * increases.
@@ -49,13 +54,13 @@ export function stepProblem(step: VersionStep): string | undefined {
   const release = releaseOf(program.version)
   if (cluster === undefined || release === cluster) return undefined
   const facts = `${program.path} is etcd ${program.version}, and the catalog is at etcd ${cluster}`
-  const use = (wanted: string) => `Install etcd ${wanted}, or set --etcd-bin to it`
+  const use = (...wanted: readonly string[]): string => adviceFor(step, wanted)
   if (!isFrom(release, cluster)) {
     return `${facts}; etcd cannot return to an earlier release. ${use(cluster)}.`
   }
   const next = nextRelease(cluster)
   if (release !== next) {
-    return `${facts}; skipping a release can crash the other members. ${use(`${cluster} or ${next}`)}, and go beyond ${next} only when all members have run ${next} together for ten seconds.`
+    return `${facts}; skipping a release can crash the other members. ${use(cluster, next)}, and go beyond ${next} only when all members have run ${next} together for ten seconds.`
   }
   if (release === READS_DATABASE && isListOutdated) {
     return `${facts}; an early etcd 3.5 has left an outdated list of members, which etcd ${release} would use. First ${REPAIR}.`
@@ -63,11 +68,22 @@ export function stepProblem(step: VersionStep): string | undefined {
   return undefined
 }
 
+/** Says how to get one of the wanted releases. It never asks to install the included release. */
+function adviceFor(step: VersionStep, wanted: readonly string[]): string {
+  const { included } = step.program
+  const own = included && releaseOf(included.version)
+  const isWanted = included && wanted.some((release) => release === own)
+  if (isWanted && stepProblem({ ...step, program: included }) === undefined)
+    return `Set --etcd-bin to ${included.path}, the included etcd ${included.version}`
+  const others = wanted.filter((release) => release !== own)
+  return `Install etcd ${others.join(' or ')}, or set --etcd-bin to it`
+}
+
 /**
  * Returns the cluster's release. Returns undefined for a new cluster, which reports `not_decided`
  * or 3.0 at first.
  */
-function clusterRelease(versions: readonly string[]): string | undefined {
+export function clusterRelease(versions: readonly string[]): string | undefined {
   return versions
     .filter((version) => /^\d+\.\d+\./.test(version) && isFrom(version, OLDEST_RELEASE))
     .map(releaseOf)
