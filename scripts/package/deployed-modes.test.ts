@@ -29,7 +29,11 @@ test('each unit has its own user, and other users cannot read what the unit writ
       'UMask=0077',
       'User=rollcall',
     ],
-    'rollcall-agent.service': ['UMask=0077', 'User=rollcall-agent'],
+    'rollcall-agent.service': [
+      'ReadWritePaths=-/tmp -/var/tmp',
+      'UMask=0077',
+      'User=rollcall-agent',
+    ],
     // A node may be in the group of the fetchers, to read their metrics.
     'rollcall-sentinel-fetch.service': [
       'StateDirectory=rollcall-sentinel',
@@ -38,6 +42,14 @@ test('each unit has its own user, and other users cannot read what the unit writ
       'User=rollcall-sentinel',
     ],
   })
+})
+
+test("the agent's checks see the machine's home folders and temporary files", () => {
+  const hiding = /^(?:ProtectHome|PrivateTmp|InaccessiblePaths|TemporaryFileSystem)=.*/gm
+  expect(read('deploy/systemd/rollcall-agent.service').match(hiding)).toEqual([
+    'ProtectHome=read-only',
+    'PrivateTmp=no',
+  ])
 })
 
 test('the configuration keeps the data and the backups in the private folders', () => {

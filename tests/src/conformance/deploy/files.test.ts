@@ -21,7 +21,9 @@ test.each(['rollcall.service', 'rollcall-agent.service', 'rollcall-sentinel-fetc
     await writeFile(file, deployed(`systemd/${unit}`).replace('ExecStart=rollcall ', installed))
     // An unknown setting is only a warning.
     expect(await run(['systemd-analyze', 'verify', file])).toBe('')
-    await run(['systemd-analyze', 'security', '--offline=true', '--threshold=25', file])
+    // The agent's checks must see /home and /tmp.
+    const threshold = unit === 'rollcall-agent.service' ? 28 : 25
+    await run(['systemd-analyze', 'security', '--offline=true', `--threshold=${threshold}`, file])
   },
 )
 

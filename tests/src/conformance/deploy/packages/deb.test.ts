@@ -122,6 +122,19 @@ test('the agent recognizes "rollcall register", and waits until it has registere
   await site.on('web1').run('systemctl stop orders')
 })
 
+test("a check under the agent's unit runs a script in /home, and uses the machine's /tmp", async () => {
+  await site.on('web1').run(`
+    mkdir /home/shop
+    printf '#!/bin/sh\\ntest -e /tmp/shop-ready && mktemp\\n' > /home/shop/check
+    chmod 0755 /home/shop /home/shop/check
+    touch /tmp/shop-ready
+    echo 'rules: [{ match: { port: 8085 }, name: shop, checks: [{ command: [/home/shop/check] }] }]' > /etc/rollcall/agent.yaml
+    echo ROLLCALL_AGENT_CONFIG=/etc/rollcall/agent.yaml >> /etc/rollcall/agent.env
+    systemctl restart rollcall-agent
+    systemd-run --unit shop ${WEB_SERVER} 8085`)
+  await site.untilWorks('rollcall instances shop | grep 8085 | grep -w up')
+})
+
 test('a member keeps the included etcd when another one is installed on the PATH', async () => {
   await site.on('node2').run(`cp ${INCLUDED_ETCD} /usr/local/bin/; systemctl restart rollcall`)
   await site.untilReady()
