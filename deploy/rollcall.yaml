@@ -22,7 +22,7 @@ tlsKey: /etc/rollcall/tls.key
 # then takes up to 10 s more, and the unit, Compose and Kubernetes wait for 30 s.
 stopDelay: 10s
 
-# The backups of one week.
+# The backups of one week. Under systemd, another folder must be in ReadWritePaths= of the unit.
 backupDir: /var/backups/rollcall
 backupEvery: 6h
 backupKeep: 28

@@ -16,6 +16,7 @@ import {
   RegistryError,
 } from '@rollcall/protocol'
 import { isSystemError, messageOf } from '@rollcall/runtime'
+import { readOnlyAdvice } from '@rollcall/runtime/user-files'
 import { networkDiskOf } from '@rollcall/runtime/network-disk'
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { DayFolder, type FolderSettings } from './day-folder.ts'
@@ -75,7 +76,7 @@ export class FolderStore implements Store {
       const advice =
         isSystemError(error) && isDiskFull(error.code)
           ? `${capitalized(fileAdvice(error.code, 'write'))}.`
-          : 'Give --store a folder of this user on a local disk.'
+          : `Give --store a folder of this user on a local disk. ${readOnlyAdvice(error) ?? ''}`.trimEnd()
       throw invalidArgument(`Cannot write to ${path} (${messageOf(error)}). ${advice}`)
     }
     this.#outbox = new Outbox({ ...parts, ...COLLECTING, send: (writes) => this.#commit(writes) })

@@ -191,7 +191,8 @@ const FILE_ADVICE: Readonly<Record<string, string | Record<'read' | 'write', str
   ENOSPC: 'the disk is full, so free some space or choose another disk',
   EDQUOT: 'the disk quota of this user is used up, so delete files or choose another disk',
   EFBIG: 'the file is too large, so raise "ulimit -f" or choose another file system',
-  EROFS: 'the file system is read-only, so choose another folder',
+  EROFS:
+    'the file system is read-only, so choose another folder, or under systemd add the folder to ReadWritePaths= of the unit',
   EISDIR: 'it is a folder, so name a file',
   ENOTDIR: 'a part of the path is not a folder, so correct the path',
   EEXIST: 'a file or a link is in the way, so remove it or choose another path',

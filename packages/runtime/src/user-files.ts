@@ -51,6 +51,18 @@ export async function orUnwritable<Result>(
   }
 }
 
+/**
+ * Returns a sentence of advice if an error may come from a read-only file system, as which the
+ * sandbox of a systemd unit presents most folders. Returns undefined for other errors.
+ */
+export function readOnlyAdvice(error: unknown): string | undefined {
+  if (!isSystemError(error)) return undefined
+  // On a read-only file system, a recursive `mkdir` of Node.js fails with ENOENT.
+  const isUncreatable = error.code === 'ENOENT' && error.syscall === 'mkdir'
+  if (error.code !== 'EROFS' && !isUncreatable) return undefined
+  return 'Under systemd, create the folder, add it to ReadWritePaths= with "systemctl edit", and restart the unit. Otherwise, check whether its disk is mounted read-only.'
+}
+
 /** Reads a whole file. Throws `limit_exceeded`, or `invalid_argument` if it cannot be read. */
 export function readInputFile(path: string, maxBytes: number): Promise<Uint8Array> {
   return orUnreadable(path, () => readAll(createReadStream(path), maxBytes))

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { start } from '@rollcall/runtime'
 import { FakeClock, until } from '@rollcall/runtime/testing'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { settled } from '../../instances/warm-start/testing/set-up.ts'
 import { createMetrics } from '../../telemetry/index.ts'
 import { setUpCatalog } from '../../testing/catalog/catalog-harness.ts'
@@ -135,4 +135,13 @@ test('backups of an emptied catalog do not replace the good ones', async () => {
   expect(await node.backups.risks()).toEqual([expect.stringContaining(good.path)])
   await folder.delete(good)
   expect(await node.backups.risks()).toEqual([])
+})
+
+test('names ReadWritePaths in the log and in doctor if the folder is read-only', async () => {
+  const { folder, boot } = await setUp()
+  const error = Object.assign(new Error('EROFS'), { code: 'EROFS', syscall: 'open', errno: -30 })
+  vi.spyOn(folder, 'save').mockRejectedValue(error)
+  await using node = await boot()
+  expect(await node.backups.risks()).toEqual([expect.stringContaining('ReadWritePaths=')])
+  expect(JSON.stringify(node.lines)).toContain('ReadWritePaths=')
 })

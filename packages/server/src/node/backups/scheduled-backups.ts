@@ -14,6 +14,7 @@ import {
   type Actor,
   type ClockAndLog,
 } from '@rollcall/runtime'
+import { readOnlyAdvice } from '@rollcall/runtime/user-files'
 import type { BackupContent, Catalog } from '../../catalog/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { BackupFolder, SavedBackup } from './backup-folder.ts'
@@ -34,6 +35,8 @@ const RETRY_MAX_MS = 900_000
  * other, and that must not count as a failed backup.
  */
 const CATALOG_WAIT_S = 60
+const USUAL_ADVICE =
+  'The node retries; check the space and the permissions of the folder, and the catalog.'
 
 export class ScheduledBackups implements Actor {
   readonly #options: ScheduledBackupsOptions
@@ -45,7 +48,7 @@ export class ScheduledBackups implements Actor {
   /** Why the last check could not read the folder. */
   #unreadable: string | undefined
   /** Why the last attempt failed; undefined if it succeeded. */
-  #problem: string | undefined
+  #problem: { readonly reason: string; readonly advice: string | undefined } | undefined
   /**
    * Backups beyond `keep` that are retained because the catalog has shrunk since they were written.
    */
@@ -87,9 +90,8 @@ export class ScheduledBackups implements Actor {
     const { folder } = this.#options
     const risks: string[] = []
     if (this.#problem !== undefined) {
-      risks.push(
-        `The last backup to ${folder.path} failed (${this.#problem}). The node retries; check the space and the permissions of the folder, and the catalog.`,
-      )
+      const { reason, advice = USUAL_ADVICE } = this.#problem
+      risks.push(`The last backup to ${folder.path} failed (${reason}). ${advice}`)
     }
     await this.#lookForLoss()
     if (this.#unreadable !== undefined && this.#problem === undefined) {
@@ -175,9 +177,9 @@ export class ScheduledBackups implements Actor {
     } catch (error) {
       if (signal.aborted) return false
       if (!(error instanceof RegistryError) && !isSystemError(error)) throw error
-      this.#problem = error.message
+      this.#problem = { reason: error.message, advice: readOnlyAdvice(error) }
       metrics.backupFailures.inc()
-      log.error({ folder: folder.path, reason: error.message }, 'a scheduled backup failed')
+      log.error({ folder: folder.path, ...this.#problem }, 'a scheduled backup failed')
       return false
     }
   }

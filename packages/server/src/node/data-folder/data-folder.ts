@@ -21,6 +21,7 @@ import { join, resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { isSystemError, unlessMissing, unlessRefused, type Logger } from '@rollcall/runtime'
 import { isRunning, ownIdentity, type ProcessIdentity } from '@rollcall/runtime/system'
+import { readOnlyAdvice } from '@rollcall/runtime/user-files'
 import { claimName, HAS_EXCLUSIVE_FILES, openExclusively } from './claim-name.ts'
 import { FolderSocket } from './folder-socket.ts'
 
@@ -70,7 +71,8 @@ export class DataFolder implements AsyncDisposable {
       }
     } catch (error) {
       if (!isSystemError(error)) throw error
-      const message = `The data folder "${folder}" cannot be used (${error.message}); make it writable, or choose another with --data.`
+      const problem = `The data folder "${folder}" cannot be used (${error.message}); make it writable, or choose another with --data.`
+      const message = `${problem} ${readOnlyAdvice(error) ?? ''}`.trimEnd()
       throw new RegistryError('unavailable', message, { details: { folder }, cause: error })
     }
   }

@@ -135,6 +135,23 @@ test("a check under the agent's unit runs a script in /home, and uses the machin
   await site.untilWorks('rollcall instances shop | grep 8085 | grep -w up')
 })
 
+test('a backup to another folder names ReadWritePaths, and works with the drop-in of the manual', async () => {
+  const node = site.on('node3')
+  await node.run(`
+    echo ROLLCALL_BACKUP_DIR=/srv/backups >> /etc/rollcall/rollcall.env
+    systemctl restart rollcall`)
+  await site.untilWorks('rollcall doctor | grep ReadWritePaths')
+  const [dropIn] = manualBlocks('Write to another folder', 'sh', ['docs/reference/deploy.md'])
+  await node.run(`${dropIn}\nsystemctl restart rollcall`)
+  await until('a backup is written', () => node.run('ls /srv/backups/*.ndjson'), SLOWLY)
+  await node.run(`
+    sed -i /ROLLCALL_BACKUP_DIR/d /etc/rollcall/rollcall.env
+    rm -r /etc/systemd/system/rollcall.service.d
+    systemctl daemon-reload
+    systemctl restart rollcall`)
+  await site.untilReady()
+})
+
 test('a member keeps the included etcd when another one is installed on the PATH', async () => {
   await site.on('node2').run(`cp ${INCLUDED_ETCD} /usr/local/bin/; systemctl restart rollcall`)
   await site.untilReady()
