@@ -15,6 +15,7 @@ import {
   parseTlsFiles,
   type TlsFiles,
 } from '../security/index.ts'
+import { uncoveredOwnHost, type NodeAddresses } from './advertised-host.ts'
 
 export type TlsPaths = Partial<Pick<Config, 'tlsCert' | 'tlsKey' | 'tlsClientCa'>>
 
@@ -46,14 +47,20 @@ export async function readTlsFiles(paths: TlsPaths): Promise<TlsFiles | undefine
  * with `invalid_argument`.
  */
 export async function openTlsFiles(
-  paths: TlsPaths,
+  paths: TlsPaths & NodeAddresses,
   following: Following,
 ): Promise<FollowedFiles<ServedTls> | undefined> {
   const source = sourceOf(paths)
   const admit = (next: TlsFiles, current: ServedTls): ServedTls =>
     admitted({ next, current }, paths, following)
   const { clock, log, reloads } = following
-  return source && (await FollowedFiles.open<ServedTls>({ ...source, admit, clock, log, reloads }))
+  if (!source) return undefined
+  const files = await FollowedFiles.open<ServedTls>({ ...source, admit, clock, log, reloads })
+  const uncovered = uncoveredOwnHost(paths, files.current.certificate)
+  // A mistake is a risk, and the node logs all risks at its start.
+  if (uncovered?.isMistake === false)
+    log.warn({ reason: uncovered.message }, 'the certificate lacks the advertised address')
+  return files
 }
 
 /** Returns why no client could connect with these files now, as a sentence. */

@@ -1,5 +1,6 @@
 /**
- * Checks when the configured certificates expire, and whether the TLS files are usable.
+ * Checks when the configured certificates expire, whether the TLS files are usable, and whether the
+ * certificate is valid for the node's own address.
  *
  * @module
  */
@@ -8,6 +9,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { certificateBlocks, decodePem, hasCode } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
+import { uncoveredOwnHost, type NodeAddresses } from '../advertised-host.ts'
 import { faultText, readTlsFiles, type ServedTls, type TlsPaths } from '../tls-files.ts'
 
 const DAY_MS = 86_400_000
@@ -38,10 +40,12 @@ export async function readTlsState(paths: TlsPaths): Promise<TlsState | undefine
 }
 
 export function tlsRisks(
-  { tlsCert = '', tlsClientCa = '' }: TlsPaths,
+  config: TlsPaths & NodeAddresses,
   { current, problem }: TlsState,
   nowMs: number,
 ): string[] {
+  const { tlsCert = '', tlsClientCa = '' } = config
+  const uncovered = current && uncoveredOwnHost(config, current.certificate)
   const expiring = [
     { option: '--tls-cert', path: tlsCert, expiresMs: current?.expiresMs },
     { option: '--tls-client-ca', path: tlsClientCa, expiresMs: current?.authoritiesExpireMs },
@@ -58,7 +62,14 @@ export function tlsRisks(
     ...ofTime,
     ...(fault === undefined ? [] : [fault]),
     ...lostNameRisks(current, nowMs),
+    ...(uncovered?.isMistake === true ? [uncovered.message] : []),
   ]
+}
+
+/** Reports an advertised host that the certificate lacks, where that may be intended. */
+export function tlsNotes(config: NodeAddresses, { current }: TlsState): string[] {
+  const uncovered = current && uncoveredOwnHost(config, current.certificate)
+  return uncovered?.isMistake === false ? [uncovered.message] : []
 }
 
 function lostNameRisks(current: ServedTls | undefined, nowMs: number): string[] {
