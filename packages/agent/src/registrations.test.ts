@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { ADDRESS_PATTERN, LIMITS, isName } from '@rollcall/protocol'
+import { ADDRESS_PATTERN, LIMITS, MEMBER_ARGUMENT, isName } from '@rollcall/protocol'
 import { offersOf } from './registrations.ts'
 import type { ListeningSocket } from './survey/socket-scanner.ts'
 import { rulesOf } from './testing/rules.ts'
@@ -225,4 +225,23 @@ test('says which of the ports of a process a rule names', () => {
 
   const named = offers.map(({ registration }) => registration.body.metadata?.['rollcall.port-role'])
   expect(named).toEqual(['unnamed', 'named', undefined])
+})
+
+test.each([
+  ['match: { program: other }, name: other', ['etcd box:2379']],
+  ['match: { program: etcd }, name: etcd, tags: [db]', ['etcd box:2379']],
+  ['match: { port: 7071 }, tags: [raft]', ['etcd box:2379', 'etcd box:7071']],
+  ['match: { user: rollcall }, name: raft', ['etcd box:2379', 'raft box:7071']],
+])("lists another etcd, but a node's raft port only on request: %s", (rule, listed) => {
+  const survey = surveyOf([
+    socketOn(2379, { name: 'etcd', commandLine: 'etcd --listen-client-urls=http://[::]:2379' }),
+    socketOn(7071, {
+      name: 'etcd',
+      pid: 7,
+      user: 'rollcall',
+      commandLine: `etcd --${MEMBER_ARGUMENT} -x`,
+    }),
+  ])
+  const [, ...offers] = offersOf(survey, { rules: rulesOf(rule) })
+  expect(offers.map(({ registration: { service, id } }) => `${service} ${id}`)).toEqual(listed)
 })

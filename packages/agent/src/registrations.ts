@@ -15,6 +15,7 @@ import {
   KEEP_LISTED_TAG,
   LIMITS,
   MACHINE_SERVICE,
+  MEMBER_ARGUMENT,
   PORT_ROLE_METADATA_KEY,
   PORTS_METADATA_KEY,
   type Check,
@@ -80,7 +81,7 @@ export interface Offer {
 export interface MatchedListener {
   readonly socket: ListeningSocket
   readonly rule: AgentRule | undefined
-  /** Undefined if the rule ignores the listener. */
+  /** Undefined if the listener is ignored, by its rule or as the raft port of a node. */
   readonly service: string | undefined
 }
 
@@ -99,8 +100,15 @@ export function take(
   const rule = ruleFor(rules, socket)
   if (rule?.ignore === true) return { socket, rule, service: undefined }
   const { name, application } = socket.process
-  const service = rule?.name ?? serviceName(withProgramNames === true ? name : application)
-  return { socket, rule, service }
+  const usual = serviceName(withProgramNames === true ? name : application)
+  const service = rule?.name ?? usual
+  const isRequested = service !== usual || rule?.match.port !== undefined
+  return { socket, rule, service: isRaftPort(socket) && !isRequested ? undefined : service }
+}
+
+/** Whether a node's member of etcd owns the socket. Callers of the service `etcd` cannot use it. */
+function isRaftPort({ process }: ListeningSocket): boolean {
+  return process.commandLine?.split(' ').includes(`--${MEMBER_ARGUMENT}`) === true
 }
 
 /** Returns the offer for the machine, followed by the offers for its services in port order. */

@@ -34,6 +34,12 @@ export const DISPLACED_METADATA_KEY = 'rollcall.displaced'
  */
 export const STARTING_TITLE = 'rollcall: starting '
 
+/**
+ * A node starts its member of etcd with this option, by which an agent recognizes the process. The
+ * member's only TCP port is the raft port, which serves no clients.
+ */
+export const MEMBER_ARGUMENT = 'listen-client-urls=unix://private:1'
+
 interface Labels {
   readonly tags?: readonly string[] | undefined
   readonly metadata?: Readonly<Record<string, string>> | undefined

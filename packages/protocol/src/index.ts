@@ -356,6 +356,7 @@ export {
 export {
   BRIDGES_METADATA_KEY,
   DISPLACED_METADATA_KEY,
+  MEMBER_ARGUMENT,
   isAgentListener,
   isContainerBridgeName,
   isDiscovered,

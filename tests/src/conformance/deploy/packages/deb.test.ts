@@ -177,12 +177,12 @@ test('an upgrade restarts nothing, and the running processes keep working', asyn
   expect(await mainPids()).toEqual(before)
 })
 
-test('an agent names a node and its etcd correctly, although their files were replaced', async () => {
+test('an agent names a node whose files were replaced, and omits its raft port', async () => {
   await site
     .on('node2')
     .run(`cp -r /mnt/cluster/agent .\n${manualCommands('5. Connect agents and teams')}`)
   await site.untilWorks('rollcall instances rollcall | grep node2:7070')
-  await site.untilWorks('rollcall instances etcd | grep node2:7071')
+  expect(await site.admin('rollcall services')).not.toContain('etcd')
 })
 
 test('a command from before the upgrade starts the new Node.js, which ends its orphans', async () => {

@@ -1,3 +1,4 @@
+import { MEMBER_ARGUMENT } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { etcdArguments } from './etcd-arguments.ts'
 
@@ -36,4 +37,10 @@ test('only a copy of a database takes a snapshot after few entries', () => {
   const settings = { ...SETTINGS, version: '3.6.17' }
   expect(etcdArguments(settings, { kind: 'copy', token: 't' })).toContain('--snapshot-count=100')
   expect(etcdArguments(settings, { kind: 'restart' })).not.toContain('--snapshot-count=100')
+})
+
+test('a member has the argument by which agents recognize its raft port', () => {
+  const member = { name: 'n1', folder: '/m', listen: 'n1:1', advertise: 'n1:1', hasTls: false }
+  const settings = { ...member, quotaBytes: 1, version: '3.6.17' }
+  expect(etcdArguments(settings, { kind: 'restart' })).toContain(`--${MEMBER_ARGUMENT}`)
 })
