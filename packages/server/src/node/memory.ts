@@ -18,13 +18,14 @@ import {
 } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
+import { groupMemoryLimit } from './group-memory.ts'
 
 export interface MemoryFacts {
   /** The heap limit, for the old and the young generation together. */
   readonly heapBytes: number
   /** The options of Node.js. If an option is repeated, the last value counts. */
   readonly options: string
-  /** The memory of the container, or else of the machine. */
+  /** The memory of the container, the systemd unit or its slices, or else of the machine. */
   readonly machineBytes: number
   /** Whether the node runs a member of etcd. */
   readonly hasMember: boolean
@@ -64,8 +65,12 @@ export function ownMemoryFacts({ raft }: Pick<Config, 'raft'>): MemoryFacts {
   return {
     heapBytes: getHeapStatistics().heap_size_limit,
     options: [process.env['NODE_OPTIONS'], ...process.execArgv].join(' '),
-    // Without a limit, it is undefined, 0 or 2^64, depending on the release of Node.js.
-    machineBytes: Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, totalmem()),
+    machineBytes: Math.min(
+      // Without a limit, it is undefined, 0 or 2^64, depending on the release of Node.js.
+      process.constrainedMemory() || Number.POSITIVE_INFINITY,
+      groupMemoryLimit(),
+      totalmem(),
+    ),
     hasMember: raft !== undefined,
   }
 }
