@@ -7,9 +7,12 @@
 import { createHash } from 'node:crypto'
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { ROOT } from '../processes/run-step.mjs'
 import { nfpmPath } from '../programs/nfpm.mjs'
+import { debianChangelog } from './debian-changelog.ts'
 import { fileNameOf, type Build, type Format } from './editions.ts'
-import { nfpmConfig, scriptOf, SCRIPTS } from './system-package.ts'
+import { CHANGELOGS, nfpmConfig, scriptOf, SCRIPTS } from './system-package.ts'
 import { output } from './tools.ts'
 
 /** Writes a package into the folder `out`, and returns its path. Leaves work files beside the contents. */
@@ -40,6 +43,11 @@ function writeTarball(folder: string, file: string): void {
 function writeNfpmFiles(build: Build): string {
   const folder = mkdtempSync(join(dirname(build.folder), 'nfpm-'))
   for (const name of SCRIPTS) writeFileSync(join(folder, name), scriptOf(name, build.edition))
+  const compress = (name: string, text: string): void => {
+    writeFileSync(join(folder, name), gzipSync(text, { level: 9 }))
+  }
+  compress(CHANGELOGS.own, readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8'))
+  compress(CHANGELOGS.deb, debianChangelog(build, new Date()))
   const config = join(folder, 'nfpm.yaml')
   writeFileSync(config, JSON.stringify(nfpmConfig(build, folder)))
   return config

@@ -15,7 +15,8 @@ export const ARCHITECTURES = {
 
 export interface Edition {
   readonly name: 'rollcall' | 'rollcall-server'
-  readonly description: string
+  /** A summary, and then the lines of the long description. Debian allows 80 columns. */
+  readonly description: readonly string[]
   /** The units of `deploy/systemd`, without `.service`. */
   readonly units: readonly string[]
 }
@@ -26,6 +27,8 @@ export interface Build {
   readonly version: string
   /** Rises when the same version is built again, for example with a newer Node.js. */
   readonly revision: string
+  /** `NAME <ADDRESS>`, or only a name. */
+  readonly maintainer: string
   readonly architecture: keyof typeof ARCHITECTURES
   /** The oldest version of glibc on which the contents run. */
   readonly glibc: string
@@ -33,15 +36,30 @@ export interface Build {
   readonly folder: string
 }
 
+const ABOUT = [
+  'Services register with Rollcall, and clients look them up. It also stores',
+  'settings and locks, and speaks the protocols of Eureka, Consul and Nacos.',
+]
+
 export const COMMAND_EDITION: Edition = {
   name: 'rollcall',
-  description: 'Command and agent of the service registry Rollcall',
+  description: [
+    'Command and agent of the service registry Rollcall',
+    ...ABOUT,
+    'This package has the command, the agent that registers the services of a',
+    'machine, and its own Node.js.',
+  ],
   units: ['rollcall-agent', 'rollcall-sentinel-fetch'],
 }
 
 export const SERVER_EDITION: Edition = {
   name: 'rollcall-server',
-  description: 'Node, command and agent of the service registry Rollcall, with etcd',
+  description: [
+    'Node, command and agent of the service registry Rollcall, with etcd',
+    ...ABOUT,
+    'This package has the node of the registry, the command and the agent, and',
+    'its own Node.js and etcd.',
+  ],
   units: [...COMMAND_EDITION.units, 'rollcall'],
 }
 

@@ -51,13 +51,21 @@ function writePackages(
   architecture: Build['architecture'],
   options: Options,
 ): void {
-  const { formats, revision } = options
+  const { formats, revision, maintainer } = options
   const out = resolve(options.out)
   mkdirSync(out, { recursive: true })
   const glibc = assembleCommand(folder)
   const write = (edition: Edition): string[] =>
     formats.map((format) => {
-      const build = { edition, version: MANIFEST.version, revision, architecture, glibc, folder }
+      const build = {
+        edition,
+        version: MANIFEST.version,
+        revision,
+        maintainer,
+        architecture,
+        glibc,
+        folder,
+      }
       const file = writeArchive(build, format, out)
       console.log(`${file} (${Math.round(statSync(file).size / 2 ** 20)} MiB)`)
       return file

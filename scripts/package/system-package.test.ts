@@ -7,6 +7,7 @@ const SERVER: Build = {
   edition: SERVER_EDITION,
   version: '1.2.3',
   revision: '4',
+  maintainer: 'Jo Doe <jo@example.org>',
   architecture: 'arm64',
   glibc: '2.34',
   folder: '/contents',
@@ -53,3 +54,16 @@ test.each(SCRIPTS)('%s is a valid script, which starts no unit', (name) => {
   expect(spawnSync('sh', ['-n'], { input: script }).status).toBe(0)
   expect(script).not.toMatch(/^\s*systemctl (start|enable|(try-)?restart)/m)
 })
+
+test.for([SERVER_EDITION, COMMAND_EDITION])(
+  '$name has a maintainer, a long description and changelogs',
+  (edition) => {
+    const build = { ...SERVER, edition }
+    expect(nfpmConfig(build, '/scripts')).toMatchObject({
+      maintainer: SERVER.maintainer,
+      description: expect.stringMatching(/^.{1,79}(\n.{1,78}){2,}$/) as string,
+    })
+    for (const name of ['changelog.gz', 'changelog.Debian.gz'])
+      expect(pathsOf(build)).toContain(`/usr/share/doc/${edition.name}/${name}`)
+  },
+)

@@ -22,6 +22,9 @@ import {
 /** The scripts in `system/`, by nFPM's names. */
 export const SCRIPTS = ['preinstall', 'postinstall', 'preremove', 'postremove'] as const
 
+/** The compressed changelogs of Rollcall and of the deb, by the names that Debian requires. */
+export const CHANGELOGS = { own: 'changelog.gz', deb: 'changelog.Debian.gz' } as const
+
 const SYSTEM_FILES = join(ROOT, 'scripts/package/system')
 const INSTALLED = '/usr/lib/rollcall'
 const READABLE = { mode: 0o644 }
@@ -32,21 +35,21 @@ export function scriptOf(name: (typeof SCRIPTS)[number], { units }: Edition): st
   return `#!/bin/sh\nset -e\nUNITS='${units.join(' ')}'\n\n${body}`
 }
 
-/** Returns the configuration for both formats. The folder `scripts` has a file for each of `SCRIPTS`. */
+/** Returns the configuration for both formats. The folder `scripts` has the files of `SCRIPTS` and `CHANGELOGS`. */
 export function nfpmConfig(build: Build, scripts: string): object {
   const { edition, version, revision, architecture, glibc } = build
   // Each package is complete, so that a machine needs only one file. Both have the same paths.
   const other = (edition === SERVER_EDITION ? COMMAND_EDITION : SERVER_EDITION).name
   return {
     name: edition.name,
-    description: edition.description,
+    description: edition.description.join('\n'),
     version,
     release: revision,
     arch: ARCHITECTURES[architecture].deb,
     section: 'net',
-    maintainer: 'The Rollcall authors',
+    maintainer: build.maintainer,
     license: 'Apache-2.0',
-    contents: contentsOf(build),
+    contents: contentsOf(build, scripts),
     scripts: Object.fromEntries(SCRIPTS.map((name) => [name, join(scripts, name)])),
     deb: { compression: 'zstd' },
     rpm: { compression: 'zstd', buildhost: 'localhost' },
@@ -61,7 +64,7 @@ export function nfpmConfig(build: Build, scripts: string): object {
   }
 }
 
-function contentsOf({ edition, folder }: Build): object[] {
+function contentsOf({ edition, folder }: Build, scripts: string): object[] {
   return [
     { src: folder, dst: INSTALLED, type: 'tree' },
     ...COMMANDS.map((name) => ({
@@ -75,6 +78,12 @@ function contentsOf({ edition, folder }: Build): object[] {
     })),
     { dst: `/usr/share/doc/${edition.name}`, type: 'dir' },
     { src: join(folder, 'LICENSE'), dst: `/usr/share/doc/${edition.name}/copyright` },
+    ...Object.values(CHANGELOGS).map((name) => ({
+      src: join(scripts, name),
+      dst: `/usr/share/doc/${edition.name}/${name}`,
+      file_info: READABLE,
+      ...(name === CHANGELOGS.deb && { packager: 'deb' }),
+    })),
     {
       src: join(SYSTEM_FILES, 'needrestart.conf'),
       dst: `/etc/needrestart/conf.d/${edition.name}.conf`,

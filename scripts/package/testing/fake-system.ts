@@ -51,7 +51,7 @@ const ROOT_SLASH = /(?<![\w.*)}])\/(?!dev\/null\b)/g
 /** Returns what nFPM puts into the package of an edition. */
 export function entriesOf(edition: Edition): readonly PackageEntry[] {
   const build = { edition, version: '1.0.0', revision: '1', glibc: '2.34', folder: '/contents' }
-  const config = nfpmConfig({ ...build, architecture: 'x64' }, '/scripts')
+  const config = nfpmConfig({ ...build, maintainer: 'Jo', architecture: 'x64' }, '/scripts')
   return (config as { contents: PackageEntry[] }).contents
 }
 

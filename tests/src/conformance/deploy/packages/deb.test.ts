@@ -76,6 +76,14 @@ test('the packages install without a network, start nothing, and expose neither 
   expect(await site.on('web1').run('find /usr/lib/rollcall -name etcd')).toBe('')
 })
 
+test('a deb has a long description and changelogs', async () => {
+  const inspect = (how: string) => site.on('node1').run(`dpkg-deb ${how} /mnt/1/rollcall_*.deb`)
+  expect(await inspect('--field')).toMatch(/^Description: .+\n +Services register/m)
+  const files = await inspect('--contents')
+  for (const name of ['changelog.gz', 'changelog.Debian.gz'])
+    expect(files).toContain(`/usr/share/doc/rollcall/${name}`)
+})
+
 test('three nodes and an agent end with a clean doctor', async () => {
   await site.on('workstation').run(`cd /mnt\n${manualCommands('2. Create the configuration')}`)
   // This program only claims to be Debian's etcd, so a member that ran it would fail.
