@@ -18,8 +18,10 @@ import {
   MEMBER_ARGUMENT,
   PORT_ROLE_METADATA_KEY,
   PORTS_METADATA_KEY,
+  RESTART_METADATA_KEY,
   type Check,
   type PortRole,
+  type RestartNeed,
 } from '@rollcall/protocol'
 import type { AgentRule } from '@rollcall/protocol/agent-rules'
 import { getOrAdd } from '@rollcall/runtime'
@@ -33,6 +35,8 @@ import type { ListeningSocket, SocketScan } from './survey/socket-scanner.ts'
 export interface Survey {
   readonly machine: MachineFacts
   readonly scan: SocketScan
+  /** Set while the agent runs files that an update has replaced. */
+  readonly restart?: RestartNeed | undefined
 }
 
 /**
@@ -112,7 +116,7 @@ function isRaftPort({ process }: ListeningSocket): boolean {
 }
 
 /** Returns the offer for the machine, followed by the offers for its services in port order. */
-export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offer[] {
+export function offersOf({ machine, scan, restart }: Survey, naming: NamingOptions): Offer[] {
   const groups = new Map<string, Group>()
   const portsByProcess = new Map<string, Set<number>>()
   for (const socket of scan.sockets) {
@@ -131,7 +135,7 @@ export function offersOf({ machine, scan }: Survey, naming: NamingOptions): Offe
     else groups.set(key, { service, group: [taken], ports })
   }
   return [
-    { registration: ofMachine(machine), checks: [], isRemote: false },
+    { registration: ofMachine(machine, restart), checks: [], isRemote: false },
     ...[...groups.values()].map((group) => ofSockets(machine, group)),
   ]
 }
@@ -150,7 +154,7 @@ export function machineId(hostname: string): string {
   return toName(hostname, HOST_MAX_LENGTH)
 }
 
-function ofMachine(machine: MachineFacts): Registration {
+function ofMachine(machine: MachineFacts, restart: RestartNeed | undefined): Registration {
   const { hostname, addresses, bridges, cores, memoryBytes, os, kernel, arch } = machine
   return {
     service: MACHINE_SERVICE,
@@ -171,6 +175,7 @@ function ofMachine(machine: MachineFacts): Registration {
         os: cutToBytes(os, TEXT_MAX_BYTES),
         kernel: cutToBytes(kernel, TEXT_MAX_BYTES),
         arch,
+        ...(restart !== undefined && { [RESTART_METADATA_KEY]: restart }),
       },
     },
   }

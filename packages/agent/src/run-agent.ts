@@ -31,6 +31,7 @@ import { machineId, type NamingOptions, type Survey } from './registrations.ts'
 import { warnIfDrained } from './renamed-drain.ts'
 import { dryRunLines, type FormatTable } from './report.ts'
 import { SelfRegistration } from './self-registration.ts'
+import { restartNeedReader } from './survey/restart-need.ts'
 import { machineSurveyor } from './survey/surveyor.ts'
 
 export interface AgentOptions extends TlsOptions {
@@ -222,8 +223,10 @@ async function sourcesOf(
     hostname: () => machineId(hostname ?? systemHostname()),
   })
   await remote.ask(signal)
+  const surveyMachine = machineSurveyor({ breathe, hostname, withArguments })
+  const readRestartNeed = restartNeedReader(clock)
   return {
-    survey: machineSurveyor({ breathe, hostname, withArguments }),
+    survey: async () => ({ restart: await readRestartNeed(), ...(await surveyMachine()) }),
     naming: () => ({
       rules: [...(file?.current ?? []), ...remote.current],
       isIncomplete: remote.isIncomplete,

@@ -29,6 +29,15 @@ export const BRIDGES_METADATA_KEY = 'rollcall.bridges'
 export const DISPLACED_METADATA_KEY = 'rollcall.displaced'
 
 /**
+ * A machine has this metadata key, with a `RestartNeed`, only while its agent runs files that an
+ * update has replaced.
+ */
+export const RESTART_METADATA_KEY = 'rollcall.restart'
+
+/** `pending` during the time that a rolling upgrade may take, and `overdue` afterwards. */
+export type RestartNeed = 'pending' | 'overdue'
+
+/**
  * Until `rollcall register` has registered the program that it runs, its process title is this text
  * followed by the service. An agent must not list the program meanwhile, since its check may fail.
  */

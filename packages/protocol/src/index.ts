@@ -357,6 +357,8 @@ export {
   BRIDGES_METADATA_KEY,
   DISPLACED_METADATA_KEY,
   MEMBER_ARGUMENT,
+  RESTART_METADATA_KEY,
+  type RestartNeed,
   isAgentListener,
   isContainerBridgeName,
   isDiscovered,

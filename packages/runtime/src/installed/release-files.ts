@@ -48,6 +48,12 @@ export class ReleaseFiles {
     this.#require = createRequire(moduleUrl)
   }
 
+  /** The path of the archive, if an upgrade or a build has replaced or deleted it since the start. */
+  get replacedArchive(): string | undefined {
+    const archive = this.#archive
+    return archive && isReplaced(archive) ? fileURLToPath(archive.url) : undefined
+  }
+
   /**
    * Returns the content that a file had at the start. Returns undefined if the file on the disk is to
    * be read: the installation is unchanged, or the archive does not have that file.

@@ -66,6 +66,12 @@ export class EtcdProcess {
     return new EtcdProcess(child, log)
   }
 
+  /** Undefined once the process has exited, since its id may then be reused. */
+  get pid(): number | undefined {
+    const { exitCode, signalCode, pid } = this.#child
+    return exitCode === null && signalCode === null ? pid : undefined
+  }
+
   /**
    * Stops etcd. A leader first hands over its leadership, but is killed if it has not exited after
    * `withinMs`.

@@ -143,6 +143,11 @@ export class OwnMember implements Actor, AsyncDisposable {
     return this.#socket.url
   }
 
+  /** The process id of etcd, while it runs. */
+  get pid(): number | undefined {
+    return this.#process?.pid
+  }
+
   get isClosed(): boolean {
     return this.#isClosed
   }

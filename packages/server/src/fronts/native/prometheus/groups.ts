@@ -9,6 +9,7 @@ import {
   DISPLACED_METADATA_KEY,
   inBrackets,
   PORT_ROLE_METADATA_KEY,
+  RESTART_METADATA_KEY,
   type InstanceStatus,
   type Whereabouts,
 } from '@rollcall/protocol'
@@ -38,6 +39,7 @@ const INTERNAL_KEYS: ReadonlySet<string> = new Set([
   BRIDGES_METADATA_KEY,
   DISPLACED_METADATA_KEY,
   PORT_ROLE_METADATA_KEY,
+  RESTART_METADATA_KEY,
 ])
 
 /**
