@@ -33,6 +33,12 @@ const NETWORK_TYPES: ReadonlyMap<number, string> = new Map([
   [0x5346414f, 'AFS'],
 ])
 
+/** File systems that keep their files only in memory. */
+const MEMORY_TYPES: ReadonlyMap<number, string> = new Map([
+  [0x01021994, 'tmpfs'],
+  [0x858458f6, 'ramfs'],
+])
+
 export async function readDisk(folder: string): Promise<DiskFacts> {
   try {
     const { type, bsize, blocks, bavail } = await statfs(folder)
@@ -65,4 +71,14 @@ export function diskRisks(disk: DiskFacts): string[] {
     )
   }
   return risks
+}
+
+/** Reports a data folder in memory. That may be intended, as for a trial, so it is not a risk. */
+export function diskNotes(disk: DiskFacts): string[] {
+  // Some systems report the number with a sign.
+  const name = 'problem' in disk ? undefined : MEMORY_TYPES.get(disk.type >>> 0)
+  if (name === undefined) return []
+  return [
+    `The data folder "${disk.folder}" is in memory (${name}), so a reboot deletes it; to keep its data, stop the node, copy the folder to a disk, and set --data to the copy.`,
+  ]
 }
