@@ -41,7 +41,7 @@ tests:
           - exp_labels: { severity: warning, job: rollcall, instance: n1 }
             exp_annotations:
               summary: Prometheus does not reach n1.
-              description: Start the node, or correct the target.
+              description: Check that the node runs and that its port is open to Prometheus, or correct the target.
 
   - name: RollcallNodeDown is quiet
     interval: 1m
@@ -65,8 +65,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: rollcall }
             exp_annotations:
-              summary: rollcall has lost a node.
-              description: '"rollcall members" names the node. Start it, or remove it with "rollcall members remove".'
+              summary: rollcall has a node whose heartbeats do not reach all other nodes.
+              description: The node may be stopped, frozen or cut off. Run "rollcall doctor", which asks every member, and says whether to open a port, or to start or remove the node.
 
   - name: RollcallNodeLost is quiet
     interval: 1m
@@ -93,7 +93,7 @@ tests:
           - exp_labels: { severity: critical, job: rollcall }
             exp_annotations:
               summary: No node of rollcall can write to the catalog.
-              description: Keys, leases and locks fail; service discovery continues. Start the stopped nodes. "rollcall doctor" names other causes.
+              description: Keys, leases and locks fail; service discovery continues. Check that the nodes run and that their raft ports are open. "rollcall doctor" names the cause.
 
   - name: RollcallQuorumLost is quiet
     interval: 1m
@@ -294,7 +294,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: rollcall }
             exp_annotations:
-              summary: rollcall keeps instances that no longer renew.
+              summary: rollcall keeps instances whose renewals are missing.
               description: Too many have missed their deadline at once, so clients may get dead addresses. "rollcall services" shows which are protected.
 
   - name: RollcallProtectionActive is quiet
@@ -850,7 +850,7 @@ tests:
           - exp_labels: { severity: critical, job: rollcall, instance: n1 }
             exp_annotations:
               summary: The database of the member on n1 is damaged.
-              description: The node has stopped its member, and uses the others. Check its disk. Then stop the node, move the folder "member" out of its data folder, and start the node.
+              description: The node has stopped its member, and uses the others. Check its disk, and that the other nodes accept writes. Then stop the node, move the folder "member" out of its data folder, and start the node.
 
   - name: RollcallMemberDamaged is quiet
     interval: 1m
@@ -873,7 +873,7 @@ tests:
           - exp_labels: { severity: critical, job: rollcall, instance: n1 }
             exp_annotations:
               summary: The database of the member on n1 differs from another member.
-              description: No majority shows which is damaged, so reads and backups may be wrong. Start all stopped members. If none is stopped, "rollcall doctor" says what to do.
+              description: No majority shows which is damaged, so reads and backups may be wrong. Start all stopped members, and open their raft ports. If the alert stays, "rollcall doctor" says what to do.
 
   - name: RollcallMembersDiffer is quiet
     interval: 1m
@@ -958,7 +958,7 @@ tests:
           - exp_labels: { severity: critical, job: rollcall, instance: n1, file: /backups/a.ndjson }
             exp_annotations:
               summary: rollcall has lost its catalog. The last backup with data is /backups/a.ndjson.
-              description: Restore this file of n1 with "rollcall restore", not the newest one. If the loss is intended, move it and the older backups out of the folder.
+              description: First check that the nodes use the right data folders, since the data may still be there. Otherwise restore this file of n1 with "rollcall restore", not the newest one. If the loss is intended, move it and the older backups out of the folder.
 
   - name: RollcallDataLost is quiet
     interval: 1m

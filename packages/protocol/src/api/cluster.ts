@@ -69,7 +69,7 @@ export const CLUSTER_ROUTES = {
     id: 'removeZone',
     summary: 'Remove a site that was shut down, with its instances',
     description:
-      'All nodes in the site of the answering node forget the named site. The request also succeeds if that site was already removed. It returns `not_empty` while nodes of that site are still running.',
+      'All nodes in the site of the answering node forget the named site. The request also succeeds if that site was already removed. It returns `not_empty` while the answering node is in contact with that site. A site that is only cut off is removed, although its instances still run.',
     needs: 'write operator',
     params: { zone: Name },
     answers: { 204: null },
@@ -79,7 +79,7 @@ export const CLUSTER_ROUTES = {
   'DELETE /cluster/members/{id}': {
     id: 'removeNode',
     summary: 'Remove a member that will not return',
-    description: `The node informs the other nodes, and logs the removal with the client's address and \`User-Agent\`. If the member is dead, the node answers 204. If the member is running, the node answers 202 and tells the member to leave; a node can also remove itself in this way. The removed member then returns \`not_ready\`, and rejoins when it is restarted.
+    description: `The node informs the other nodes, and logs the removal with the client's address and \`User-Agent\`. If the node receives no heartbeats from the member, it answers 204, although the member may only be cut off. Otherwise the node answers 202 and tells the member to leave; a node can also remove itself in this way. The removed member then returns \`not_ready\`, and rejoins when it is restarted.
 If the removed node runs a catalog member, that member is removed too. The node can then rejoin only after its folder \`<data>/member\` has been moved out of the data folder.`,
     needs: 'write operator',
     params: { id: Name },

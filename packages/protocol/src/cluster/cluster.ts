@@ -192,7 +192,7 @@ export const Member = Type.Object({
   stopped: Type.Optional(
     Type.Literal(true, {
       description:
-        'Only for a node that has left the instance plane, and still has a vote in the catalog. Start it again, or remove it.',
+        'Only for a node that has left the instance plane, and still has a vote in the catalog. Start it again, or remove it if it will not return.',
     }),
   ),
   catalogCopy: Type.Optional(CatalogCopy),

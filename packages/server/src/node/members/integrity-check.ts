@@ -19,6 +19,7 @@ import { RegistryError } from '@rollcall/protocol'
 import type { Comparison, HashVerdict, OwnMemberStatus } from '../../engines/etcd/index.ts'
 import { expectedFailure } from './cluster-memory.ts'
 import { MEMBER_FOLDER, type DamageRecord, type RecordFile } from './records.ts'
+import { toRejoin } from '../../engines/etcd/member/member-problems.ts'
 
 const LOOK_EVERY_MS = 200
 /** How long a start waits for its comparison, which then continues while the member serves. */
@@ -79,12 +80,12 @@ export class IntegrityCheck implements Actor, IntegrityStatus {
   get damage(): string | undefined {
     if (!this.#damage) return undefined
     const { config, folder } = this.#options
-    return `The database of the member "${config.id}" is damaged: it differs from the majority (${this.#damage.others.join(', ')}). The node has stopped this member, and uses the others. Check its disk. Then stop the node, move the folder ${join(folder, MEMBER_FOLDER)} out of the data folder, and start the node, which copies the catalog again.`
+    return `The database of the member "${config.id}" is damaged: it differs from the majority (${this.#damage.others.join(', ')}). The node has stopped this member, and uses the others. Check its disk. To copy the catalog again, ${toRejoin(join(folder, MEMBER_FOLDER))}.`
   }
 
   get dispute(): string | undefined {
     if (this.#verdict?.kind !== 'disputed') return undefined
-    return `The database of the member "${this.#options.config.id}" differs from that of ${this.#verdict.others.join(', ')}, and no majority shows which is damaged, so reads and backups may be wrong. Start all stopped members. If none is stopped, compare the files of "rollcall backup" from each node, remove the node with the wrong content with "rollcall members remove", and start it with an empty data folder.`
+    return `The database of the member "${this.#options.config.id}" differs from that of ${this.#verdict.others.join(', ')}, and no majority shows which is damaged, so reads and backups may be wrong. Start all stopped members, and open the raft ports between all members, so that a majority can decide. Only if all members already run and reach each other, save and compare the files of "rollcall backup" from each node. Then remove the node with the wrong content with "rollcall members remove", stop it, move the folder "${MEMBER_FOLDER}" out of its data folder, and start it again.`
   }
 
   get verifiedAtMs(): number {

@@ -76,6 +76,12 @@ describe.each([{ problem: undefined }, undefined])('with the member %j', (own) =
   const voters = ['a', 'b', 'c']
   const facts = { own, tunnelProblem: undefined, hasCluster: true, voters, isLasting: true }
 
+  test('names the ports, and what to confirm, before it mentions a recovery', () => {
+    expect(obstacleOf({ ...facts, running: ['a'] })).toMatch(
+      /rollcall doctor.*raft ports open\. Only if you have confirmed .*members recover/,
+    )
+  })
+
   test('advises a recovery when most voters are gone', () => {
     expect(obstacleOf({ ...facts, running: ['a', 'x'] })).toContain('members recover')
     expect(obstacleOf({ ...facts, voters: ['a', 'b'], running: ['a'] })).toContain('recover')

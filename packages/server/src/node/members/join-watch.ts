@@ -6,6 +6,7 @@
  */
 
 import { untilAborted, withoutRepeats, type Actor, type ClockAndLog } from '@rollcall/runtime'
+import { WITHOUT_MAJORITY } from './recovery.ts'
 
 const READ_EVERY_MS = 1_000
 const RETRY_AFTER_MS = 250
@@ -94,8 +95,7 @@ export const NOT_JOINED =
 const FOUNDING = 'The nodes are creating their catalog; try again in a few seconds.'
 const NO_ANSWER =
   'No majority of the members of the catalog has answered yet; try again in a few seconds. If this lasts, check that the raft ports are open, and run "rollcall doctor".'
-const NO_MAJORITY =
-  'This node cannot reach a majority of the members of the catalog. Start the others; if they are lost for good, run "rollcall members recover" against a remaining one.'
+const NO_MAJORITY = `This node cannot reach a majority of the members of the catalog. ${WITHOUT_MAJORITY}`
 
 export interface ObstacleFacts {
   /** The member of this node; undefined without `--raft`. */

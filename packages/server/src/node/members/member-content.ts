@@ -49,7 +49,7 @@ export class MemberContent {
   /** The error for a node that would lose its own catalog by joining. */
   ownCatalogRefusal(): RegistryError {
     return invalidArgument(
-      `This node has a catalog of its own, which would not be part of the cluster. To keep its content, start the node without --join and --raft, and run "rollcall kv export" and "rollcall backup"; "rollcall kv import" and "rollcall restore --ns" add their keys and namespaces to the cluster later. Then delete the folder "${this.#oldFolder}" and start the node again.`,
+      `This node has a catalog of its own, which would not be part of the cluster. To keep its content, start the node without --join and --raft, and run "rollcall kv export" and "rollcall backup"; "rollcall kv import" and "rollcall restore --ns" add their keys and namespaces to the cluster later. Then move the folder "${this.#oldFolder}" out of the data folder, and start the node again.`,
     )
   }
 

@@ -18,6 +18,7 @@ import { Serial, tryJson, unlessMissing } from '@rollcall/runtime'
 import { replaceFile } from '@rollcall/runtime/replace-file'
 import { Type, type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
+import { toRejoin } from '../../engines/etcd/member/member-problems.ts'
 
 const ClusterRecord = Type.Object({
   /** A random token that identifies the cluster. */
@@ -76,7 +77,10 @@ export function memberFile(folder: string): RecordFile<MemberRecord> {
 }
 
 export function damageFile(folder: string): RecordFile<DamageRecord> {
-  return new RecordFile(join(folder, MEMBER_FOLDER, 'damaged.json'), DamageRecord, 'delete it')
+  const member = join(folder, MEMBER_FOLDER)
+  // Without the file, the member would serve its damaged database again.
+  const remedy = `it marks the database of the member as damaged too, so ${toRejoin(member)}`
+  return new RecordFile(join(member, 'damaged.json'), DamageRecord, remedy)
 }
 
 /** A JSON file that is replaced as a whole, and its content in memory. */

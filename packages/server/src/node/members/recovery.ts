@@ -27,6 +27,13 @@ export interface RecoveryFacts {
   readonly rejecting: readonly Pick<MisconfiguredNode, 'message'>[]
 }
 
+/**
+ * The advice for a node that misses a majority. To that node, a closed port, a wrong secret and a
+ * frozen process look like a lost machine, so the operator has to find the evidence for a recovery.
+ */
+export const WITHOUT_MAJORITY =
+  'Run "rollcall doctor", and check that the other nodes run, have the same cluster secret, and have their HTTP and raft ports open. Only if you have confirmed that the machines or disks of at least half of the members are permanently gone, run "rollcall members recover" against a remaining member.'
+
 /** Throws `precondition_failed` if a recovery cannot work, or would lose writes that still exist. */
 export function assertMayRecover(facts: RecoveryFacts): void {
   const problem = problemOf(facts)
@@ -36,7 +43,7 @@ export function assertMayRecover(facts: RecoveryFacts): void {
 function problemOf(facts: RecoveryFacts): string | undefined {
   const { id, scheme = 'http', own, hasMajority, voters, reports, rejecting } = facts
   if (hasMajority) {
-    return 'The catalog has a majority and needs no recovery, which would lose writes. To get rid of a lost member, use "rollcall members remove".'
+    return 'The catalog has a majority and needs no recovery, which would lose writes. If a member does not answer, run "rollcall doctor", which says whether to open a port, or to start or remove the member.'
   }
   // No other member can have newer writes, since all others were removed earlier.
   if (own?.isLastCopy === true) return undefined
@@ -58,7 +65,7 @@ function problemOf(facts: RecoveryFacts): string | undefined {
   const up = reports.filter(({ member }) => member && isUp(member))
   const running = voters.filter((name) => name === id || up.some(({ node }) => node === name))
   if (running.length > voters.length / 2) {
-    return `Most members of the catalog run (${running.join(', ')}), so it needs no recovery. Wait for their election, and check that they can reach each other's raft ports. To recover nevertheless, stop the others first.`
+    return `Most members of the catalog run (${running.join(', ')}), so it needs no recovery. Wait for their election, and check that they can reach each other's raft ports; "rollcall doctor" reports closed ports.`
   }
   const revisionOf = ({ member }: Pick<NodeReport, 'member'>): number => member?.revision ?? 0
   const [best] = up.toSorted((one, other) => revisionOf(other) - revisionOf(one))

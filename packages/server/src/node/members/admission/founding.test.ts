@@ -57,6 +57,12 @@ test.each([
   },
 )
 
+test('names the ports before any step that could hide the catalog of a silent node', () => {
+  const holder = report('b', { identity: IDENTITY, member: member('running'), members: ['b', 'c'] })
+  expect(judge('a', [holder])).toEqual(waits('ports open. Only if you have confirmed'))
+  expect(judge('a', [empty('b')])).toEqual(waits('open their HTTP ports to this node. A node that'))
+})
+
 test('a node without --raft, or one that cannot found, has no vote', () => {
   expect(judge('c', [report('a'), empty('b', { founding: 'never' })])).toEqual(FOUND)
 })

@@ -10,6 +10,7 @@
  */
 
 import type { ClusterRecord } from '../records.ts'
+import { WITHOUT_MAJORITY } from '../recovery.ts'
 import { mayHaveData, type NodeReport, type Round } from '../reports.ts'
 
 /**
@@ -62,7 +63,7 @@ function obstacle(facts: FoundingFacts): string | undefined {
     return `The node "${holder.node}" has a catalog, which this node joins as soon as the members have elected a leader. If this lasts, run "rollcall doctor".`
   }
   if (holder) {
-    return `The node "${holder.node}" has a catalog, which this node joins when most of its members run. Start them; if they are lost for good, run "rollcall members recover" against a remaining one.`
+    return `The node "${holder.node}" has a catalog, which this node joins when most of its members run and reach each other. ${WITHOUT_MAJORITY}`
   }
   const listed = join.length > 0 ? join : hasOwnCatalog ? [] : peers
   const silent = listed.flatMap((address) => round.silent.get(address) ?? [])
@@ -70,13 +71,13 @@ function obstacle(facts: FoundingFacts): string | undefined {
     return `No node in --join has a catalog yet. Start one with --raft, correct --join, or list all nodes in it, including this one. ${silent.join(' ')}`.trim()
   }
   if (silent.length > 0) {
-    return `A new catalog is created when all nodes in ${join.length > 0 ? '--join' : '--peers'} have reported that they have none. Start them, or remove them from the list. ${silent.join(' ')}`
+    return `A new catalog is created when all nodes in ${join.length > 0 ? '--join' : '--peers'} have reported that they have none. Start them, or open their HTTP ports to this node. A node that does not answer may have a catalog, so remove it from the list only if you know that it has none. ${silent.join(' ')}`
   }
   // A file without members has only the addresses of the other nodes.
   const unheard = record && !record.members ? record.nodes.filter((at) => round.silent.has(at)) : []
   const missing = [...missingMembers(facts), ...unheard]
   if (missing.length === 0) return undefined
-  return `The catalog may still exist on ${missing.join(', ')}. Start these nodes. To begin with an empty catalog instead, stop all nodes, and delete ${file} on each.`
+  return `The catalog may still exist on ${missing.join(', ')}. Start these nodes, or open their HTTP ports to this node. Only if you have confirmed that their data is permanently gone, begin with an empty catalog: stop all nodes, and delete ${file} on each.`
 }
 
 /**

@@ -71,7 +71,7 @@ export function listsOtherCluster(
   })
   if (!found || replacedCluster(facts)) return undefined
   return refuse(
-    `The data folder "${folder}" belongs to another cluster than the node "${found.node}" at ${found.address}, which --${option} names. Correct --data or --${option}. To join that cluster, start this node with an empty folder. If its catalog is the obsolete one, stop its nodes first.`,
+    `The data folder "${folder}" belongs to another cluster than the node "${found.node}" at ${found.address}, which --${option} names. Correct --data or --${option}. To join that cluster, start this node with an empty folder, and keep the old folder, which may have the only copy of its catalog. If the catalog of "${found.node}" is the obsolete one, stop its nodes first.`,
   )
 }
 

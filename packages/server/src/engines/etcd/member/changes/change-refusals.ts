@@ -60,7 +60,7 @@ const REFUSALS: readonly (readonly [string, () => RegistryError])[] = [
     'unhealthy cluster',
     () =>
       unavailable(
-        'etcd refuses this change, since a member is down or has been connected for less than five seconds; try again. If a member has failed or keeps restarting, repair or remove it first.',
+        'etcd refuses this change, since a member is unreachable or has been connected for less than five seconds; try again. If this lasts, check that the raft ports are open, and run "rollcall doctor".',
         'unhealthy',
       ),
   ],

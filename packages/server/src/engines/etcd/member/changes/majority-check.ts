@@ -40,7 +40,7 @@ async function assertMajority(
   if (voters.length - silent.length > total / 2) return
   const names = silent.map(({ name }) => `"${name}"`).join(', ')
   throw unavailable(
-    `This change could leave the catalog without a majority, since these members do not respond: ${names}. Start or remove them first; if they are running, open their raft ports to this node.`,
+    `This change could leave the catalog without a majority, since these members do not respond: ${names}. If they are running, open their raft ports to this node; otherwise start them. "rollcall doctor" shows which nodes reach them.`,
     'unhealthy',
   )
 }
