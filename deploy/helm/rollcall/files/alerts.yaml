@@ -22,7 +22,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Prometheus does not reach {{ $labels.instance }}.
-          description: Start the node, or correct the target.
+          description: Check that the node runs and that its port is open to Prometheus, or correct the target.
 
       # To accept risks, list their checks as for "rollcall doctor --ignore": check!~"tls|catalog".
       - alert: RollcallRisk
@@ -38,8 +38,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.job }} has lost a node.'
-          description: '"rollcall members" names the node. Start it, or remove it with "rollcall members remove".'
+          summary: '{{ $labels.job }} has a node whose heartbeats do not reach all other nodes.'
+          description: The node may be stopped, frozen or cut off. Run "rollcall doctor", which asks every member, and says whether to open a port, or to start or remove the node.
 
       - alert: RollcallQuorumLost
         expr: min by (job) (rollcall_catalog_broken) == 1
@@ -47,7 +47,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No node of {{ $labels.job }} can write to the catalog.
-          description: Keys, leases and locks fail; service discovery continues. Start the stopped nodes. "rollcall doctor" names other causes.
+          description: Keys, leases and locks fail; service discovery continues. Check that the nodes run and that their raft ports are open. "rollcall doctor" names the cause.
 
       - alert: RollcallCatalogUnavailable
         expr: rollcall_catalog_broken == 1 and on (job) min by (job) (rollcall_catalog_broken) == 0
@@ -109,7 +109,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.job }} keeps instances that no longer renew.'
+          summary: '{{ $labels.job }} keeps instances whose renewals are missing.'
           description: Too many have missed their deadline at once, so clients may get dead addresses. "rollcall services" shows which are protected.
 
       - alert: RollcallShardsFail
@@ -168,7 +168,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} has lost its catalog. The last backup with data is {{ $labels.file }}.'
-          description: Restore this file of {{ $labels.instance }} with "rollcall restore", not the newest one. If the loss is intended, move it and the older backups out of the folder.
+          description: First check that the nodes use the right data folders, since the data may still be there. Otherwise restore this file of {{ $labels.instance }} with "rollcall restore", not the newest one. If the loss is intended, move it and the older backups out of the folder.
 
       - alert: RollcallChecksImpaired
         expr: sum without (cause) (rate(rollcall_checker_faults_total[5m])) > 0 or sum without (outcome) (rate(rollcall_checks_total{outcome="skipped"}[5m])) > 0
@@ -289,7 +289,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The database of the member on {{ $labels.instance }} is damaged.
-          description: The node has stopped its member, and uses the others. Check its disk. Then stop the node, move the folder "member" out of its data folder, and start the node.
+          description: The node has stopped its member, and uses the others. Check its disk, and that the other nodes accept writes. Then stop the node, move the folder "member" out of its data folder, and start the node.
 
       - alert: RollcallMembersDiffer
         expr: rollcall_member_disputed == 1
@@ -297,7 +297,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The database of the member on {{ $labels.instance }} differs from another member.
-          description: No majority shows which is damaged, so reads and backups may be wrong. Start all stopped members. If none is stopped, "rollcall doctor" says what to do.
+          description: No majority shows which is damaged, so reads and backups may be wrong. Start all stopped members, and open their raft ports. If the alert stays, "rollcall doctor" says what to do.
 
       - alert: RollcallCatalogAlarm
         expr: max by (job) (rollcall_member_alarms) > 0
