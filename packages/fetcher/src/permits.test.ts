@@ -32,7 +32,10 @@ test.each([
   [{ callableFrom: 'here' }, undefined],
   [{ callableFrom: 'there' }, 'only a fetcher on the machine there may call its address'],
   [{ delivery: 'not_called', reason: 'not in --call-networks' }, 'not in --call-networks'],
-  [{ delivery: 'unhealthy', reason: 'it sends no heartbeats' }, 'it sends no heartbeats'],
+  [
+    { delivery: 'unhealthy', reason: 'no heartbeats arrive from it' },
+    'no heartbeats arrive from it',
+  ],
   [{ delivery: 'pending' }, expect.stringContaining('no node has confirmed')],
   [{ delivery: 'current' }, expect.stringContaining('no node has confirmed')],
   [{ id: 'another', callableFrom: '*' }, 'the nodes do not list it'],

@@ -186,7 +186,7 @@ async function expectEviction(env: Record<string, string>): Promise<void> {
   expect(evicted.history.map(({ event }) => event)).toEqual(['registered', 'evicted'])
   const { code, stdout } = await runCli(['explain', 'shop', 'till-2'], env)
   expect(code).toBe(0)
-  expect(stdout).toMatch(/^evicted: .*sent no renewal within the ttl of 9 s/)
+  expect(stdout).toMatch(/^evicted: .*accepted no renewal within the ttl of 9 s/)
 }
 
 function removals(line: string): readonly { id: string; reason: string }[] {

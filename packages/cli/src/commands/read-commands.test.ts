@@ -79,7 +79,7 @@ test('instances sends its filters and shows protected instances', async () => {
     'ID  ENV   ZONE  STATUS  ADDRESSES    VERSION  WEIGHT  TAGS  HEARTBEAT',
     'a   prod  z1    up      http://h:80  1.0      1       x,y   -',
     'b   prod  z1    down    -            -        1       -     stopped: kept by protection since 1970-01-01T00:00:01Z',
-    'Protection keeps 2 instances without heartbeats listed, because many stopped at once: since 1970-01-01T00:00:00Z, ' +
+    'Protection keeps 2 instances without heartbeats listed, because many were not renewed at once: since 1970-01-01T00:00:00Z, ' +
       'until 1970-01-01T01:00:00Z at the latest.',
   ])
   expect(registry.seen[0]).toMatchObject({

@@ -90,12 +90,12 @@ A service returns an empty list for two hours after its last instance has ended.
 
 | verdict | meaning |
 | --- | --- |
-| \`visible\` | the instance is listed, and \`up\`; \`overdue\` says whether its heartbeats have stopped |
+| \`visible\` | the instance is listed, and \`up\`; \`overdue\` says whether its heartbeats are missing |
 | \`held_by_status\` | the instance is listed, but its status keeps traffic away |
 | \`protected\` | its deadline has passed, and protection keeps it |
 | \`cancelled\` | its client or an operator cancelled it |
-| \`evicted\` | it was not renewed within its ttl |
-| \`hidden\` | the node that received its heartbeats is lost, and no other node has received a renewal |
+| \`evicted\` | no renewal was accepted within its ttl |
+| \`hidden\` | the node that received its heartbeats became unreachable, stalled or restarted, and the answering node knows of no later renewal |
 | \`other_zone\`, \`other_env\` | it exists in the places that \`elsewhere\` lists |
 | \`never_registered\` | the node has no record of it in the last two hours |
 | \`unknown\` | the node cannot know |`,
@@ -106,7 +106,7 @@ A service returns an empty list for two hours after its last instance has ended.
   },
   'GET /services/{service}/overdue': {
     id: 'listOverdueInstances',
-    summary: 'The instances of a service that are listed, although their heartbeats have stopped',
+    summary: 'The instances of a service that are listed, although their heartbeats are missing',
     description: `A heartbeat is overdue after half the ttl plus one second, or after three quarters of the ttl for the first TTL check of a Consul client. A client that is known to renew more slowly gets more time, up to 90 % of the ttl.
 The node queries the nodes that receive the heartbeats. The answer omits instances that need no heartbeats, instances of other zones, and instances that protection keeps. An overdue heartbeat does not count as a change of the service.`,
     needs: 'read services',

@@ -83,7 +83,7 @@ export const OverdueInstance = Type.Object({
   zone: Type.String(),
   id: Type.String(),
   lastRenewedAt: Optional.Integer(
-    'Epoch milliseconds. Absent if the node that received its heartbeats is lost or has restarted.',
+    'Epoch milliseconds. Absent if the node that received its heartbeats is unreachable or has restarted.',
   ),
   expiresAt: Field.Integer(
     "Epoch milliseconds at which the instance's ttl expires, unless a heartbeat arrives.",

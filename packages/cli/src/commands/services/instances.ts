@@ -46,9 +46,10 @@ const HEADINGS = [
 ]
 
 const HELP = `
-HEARTBEAT is "-" while heartbeats arrive or none are needed. "overdue" means that the heartbeats
-have stopped: the instance is removed when its ttl expires, and clients use it until then. If the
-weights differ, the table also shows each instance's share of the traffic to the listed instances.`
+HEARTBEAT is "-" while heartbeats arrive or none are needed. "overdue" means that the registry has
+accepted none lately: the instance is removed when its ttl expires, and clients use it until then.
+If the weights differ, the table also shows each instance's share of the traffic to the listed
+instances.`
 
 export function addInstances(program: Command, context: CommandContext): void {
   const command = program

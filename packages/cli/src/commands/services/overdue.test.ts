@@ -16,6 +16,6 @@ test('explain and instances show an overdue heartbeat', async () => {
   ])
   expect((await r.run(['instances', 'web', '--tag', 'new'])).err).toEqual([])
   expect((await r.run(['explain', 'web', 'dead'])).text).toMatch(
-    /^overdue: .* no heartbeat for 80 s/,
+    /^overdue: .* No heartbeat of .* has been accepted for 80 s/,
   )
 })

@@ -44,8 +44,8 @@ export function addProtection(program: Command, context: CommandContext): void {
 }
 
 export const PROTECTION_REASONS: Readonly<Record<NonNullable<Protected>['reason'], string>> = {
-  mass_lapse: 'many stopped at once',
-  node_mass_lapse: 'many of one node stopped at once',
+  mass_lapse: 'many were not renewed at once',
+  node_mass_lapse: 'many of one node were not renewed at once',
   isolated: 'this node is cut off',
 }
 

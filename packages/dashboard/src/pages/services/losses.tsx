@@ -18,7 +18,7 @@ import { Affected } from '../consumers/affected.tsx'
 
 const REASONS: Readonly<Record<GoneInstance['reason'], string>> = {
   cancelled: 'was cancelled',
-  evicted: 'sent no heartbeat in time',
+  evicted: 'no heartbeat was accepted in time',
   hidden: 'no node reports it any more',
 }
 
@@ -69,10 +69,10 @@ export function Protection({
       <span>
         Protection keeps {held} of{' '}
         <a href={to('service', { env, service })}>{originalName(service)}</a> listed for up to{' '}
-        {left}, although the heartbeats have stopped:{' '}
+        {left}, although their heartbeats are missing:{' '}
         {isIsolated
           ? 'this node is cut off'
-          : 'so many missing heartbeats at once suggest a network failure'}
+          : 'so many missing heartbeats at once suggest a network failure or a refused token'}
         .
       </span>
       {!isIsolated && (

@@ -139,7 +139,7 @@ test('after a kill of its node, a client has 30 s to reconnect, and keeps its dr
   await run(500)
   n1.process.kill()
   await run(30_000)
-  expect(n3.explain()).toContain('It was tied to a connection to node "n1", which is lost')
+  expect(n3.explain()).toContain('It was tied to a connection to node "n1", which is unreachable')
   n2.connect().register(['a'])
   expect(gaps).toEqual([])
   await run(60_000)
@@ -149,7 +149,7 @@ test('after a kill of its node, a client has 30 s to reconnect, and keeps its dr
     content: { weight: 9 },
   })
   expect(n3.plane.explain({ ...WEB, id: 'dead' }).sentence).toContain(
-    'node "n1", which had the connection of its client, is lost',
+    'node "n1", which had the connection of its client, became unreachable',
   )
 })
 

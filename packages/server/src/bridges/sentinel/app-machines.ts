@@ -69,10 +69,10 @@ const HELD_WITHIN_MS = 5_000
  */
 const HELD_MAX_BYTES = 1_536 * 1_024
 const MACHINES_TRIED = 3
-const UNHEALTHY: DeliveryState = { delivery: 'unhealthy', reason: 'it sends no heartbeats' }
+const UNHEALTHY: DeliveryState = { delivery: 'unhealthy', reason: 'no heartbeats arrive from it' }
 const REPLACED: DeliveryState = {
   delivery: 'unhealthy',
-  reason: 'it sends no heartbeats, and another application has taken its address',
+  reason: 'no heartbeats arrive from it, and another application has taken its address',
 }
 const UNHEARD: DeliveryState = { delivery: 'pending', reason: 'the nodes await its next heartbeat' }
 

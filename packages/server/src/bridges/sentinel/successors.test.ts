@@ -6,7 +6,7 @@ import { beat, createDelivery, createDirectory } from '../../testing/protocols/s
 
 const MACHINE = { ip: '127.0.0.1', port: 8719 }
 const ID = '127.0.0.1:8719'
-const STOPPED = 'it sends no heartbeats'
+const STOPPED = 'no heartbeats arrive from it'
 
 /** The delivery does not run, so nothing calls the address. `shop` has stored rules. */
 async function setUp() {

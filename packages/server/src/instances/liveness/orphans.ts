@@ -82,8 +82,8 @@ export function hide(core: PlaneCore, entry: Entry): void {
 export function whyHidden({ record }: Entry): string {
   const home = record.life?.home.node ?? ''
   if (record.content?.connection)
-    return `node "${home}", which had the connection of its client, is lost, and the client has not connected again`
-  return `node "${home}", which received its heartbeats, is lost, and no other node received a renewal`
+    return `node "${home}", which had the connection of its client, became unreachable, stalled or restarted, and this node knows of no new connection`
+  return `node "${home}", which received its heartbeats, became unreachable, stalled or restarted, and this node knows of no later renewal`
 }
 
 /** Time until an entry leaves the digest, or, if it has left it, until it is dropped. */

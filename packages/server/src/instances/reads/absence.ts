@@ -42,7 +42,7 @@ export function verdictOfAbsent(
     return { verdict: 'other_zone', because }
   }
   if (elsewhere.length > 0) {
-    const because = `is not registered in env "${env}", but in ${where}. Query that env, or correct the env of the client.`
+    const because = `is not registered in env "${env}", but in ${where}. Query that env, or compare the env of the client with the default envs of the nodes, which apply to requests that name no env.`
     return { verdict: 'other_env', because }
   }
   const [closest] = similar
@@ -57,7 +57,7 @@ export function verdictOfAbsent(
     const because = `is not known in env "${env}" on this node, which ${whyUnknown(gap)}. Ask another node, or ask again later.`
     return { verdict: 'never_registered', because }
   }
-  const because = `was not registered in env "${env}" on this node within the last two hours. Check the server address, the env and the service name of the client.`
+  const because = `is not known in env "${env}" on this node, which has no record of it from the last two hours. Its registration may have been refused, or may not have arrived. Check the log, the server address, the env and the service name of the client, and run "rollcall doctor", which reports refused tokens, and nodes whose ports or limits differ.`
   return { verdict: 'never_registered', because }
 }
 

@@ -80,7 +80,7 @@ const rows: readonly Row[] = [
       it.register()
       it.run(92_000)
     },
-    says: /was evicted at 20\d\d-.*the ttl of 90 s \(last renewal 20\d\d-/,
+    says: /was evicted at 20\d\d-.*node "n1" accepted no renewal within the ttl of 90 s \(last renewal 20\d\d-.*refused tokens and closed ports\.$/,
     isShown: false,
   },
   {
@@ -90,7 +90,7 @@ const rows: readonly Row[] = [
       it.stall(10_000)
       it.run(92_000)
     },
-    says: /is hidden: node "n1", which received its heartbeats, is lost, and no other node received a renewal\. A renewal/,
+    says: /is hidden: node "n1", which received its heartbeats, became unreachable, stalled or restarted, and this node knows of no later renewal\. A renewal/,
     isShown: false,
   },
   {
@@ -101,13 +101,13 @@ const rows: readonly Row[] = [
       it.keepAlive([...others, 'a'], 270_000)
       it.run(92_000)
     },
-    says: /did not renew it in time: protection \((node_)?mass_lapse\) keeps it since 20\d\d-/,
+    says: /no renewal was accepted in time: protection \((node_)?mass_lapse\) keeps it since 20\d\d-/,
     isShown: true,
   },
   {
     verdict: 'never_registered',
     story: () => undefined,
-    says: /was not registered in env "default" on this node/,
+    says: /is not known in env "default" on this node, which has no record.*may have been refused/,
     isShown: false,
   },
   {
@@ -155,6 +155,18 @@ test('lists other places of the instance for every verdict', () => {
     { env: 'default', zone: 'z2', id: 'a' },
     { env: 'test', zone: 'z1', id: 'a' },
   ])
+})
+
+test('says that an evicted instance is listed in another env, if the reader may see that env', () => {
+  const it = setUpPlane()
+  it.register()
+  it.run(92_000)
+  it.register({ env: 'test', id: 'b' })
+  expect(it.plane.explain(WEB).sentence).not.toContain('"test"')
+  it.register({ env: 'test' })
+  expect(it.plane.explain(WEB).sentence).toContain('"a" of this service is listed in env "test".')
+  const limited = it.plane.explain({ ...A, among: ({ env }) => env === 'default' })
+  expect(limited.sentence).not.toContain('"test"')
 })
 
 test('explains the instance in the zone where it is closest to being usable', () => {

@@ -25,6 +25,7 @@ import { gapOf } from './completeness.ts'
 import { trafficFactsOf, type Entry, type ShownInstance } from '../table/entry.ts'
 import { byPrincipal, cancelText, reasonText, type History } from './history.ts'
 import { lastRenewedWallMs } from '../liveness/lapse.ts'
+import { defaultEnvsText, fullText } from './node-causes.ts'
 import { whyHidden } from '../liveness/orphans.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import {
@@ -59,6 +60,8 @@ export interface ExplainQuery extends ServiceKey {
   readonly id?: string | undefined
   /** Limits the other services that the explanation names. */
   readonly among?: ((key: ServiceKey) => boolean) | undefined
+  /** True for a reader who may not learn how full the node is. */
+  readonly hidesLimits?: boolean
   /** What the homes of the instances know about their heartbeats. */
   readonly overdue?: OverdueList | undefined
   /** The result of `duplicatesOf` for the same query. */
@@ -121,9 +124,10 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     (entry
       ? verdictOf(core, entry, overdue)
       : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), aliasFor }))
+  const causes = movedText(entry, elsewhere) + nodeCausesText(core, query, entry)
   return {
     verdict,
-    sentence: `${subject(query)} ${because}${more}${siteText(core, core.table.service(query))}`,
+    sentence: `${subject(query)} ${because}${more}${causes}${siteText(core, core.table.service(query))}`,
     instance: entry?.isShown() === true ? entry : undefined,
     traffic,
     weighting:
@@ -135,6 +139,21 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     similar,
     history: entry?.history ?? [],
   }
+}
+
+/** A client that moves to a node with another default env leaves its old registration to lapse. */
+function movedText(entry: Entry | undefined, elsewhere: readonly OtherPlace[]): string {
+  if (!entry || entry.isShown() || entry.record.life?.cancelled === true) return ''
+  const same = elsewhere.find(({ env, id }) => id === entry.id && env !== entry.service.env)
+  return same ? ` An instance "${same.id}" of this service is listed in env "${same.env}".` : ''
+}
+
+function nodeCausesText(core: PlaneCore, query: ExplainQuery, entry: Entry | undefined): string {
+  const isShown = entry?.isShown() === true
+  // A service that has visible instances may still lack others.
+  const mayLack = !isShown || query.id === undefined
+  const full = mayLack && query.hidesLimits !== true ? fullText(core) : ''
+  return full + (isShown ? '' : defaultEnvsText(core, query.among))
 }
 
 function verdictOf(core: PlaneCore, entry: Entry, overdue: OverdueInstance | undefined): Finding {
@@ -154,7 +173,7 @@ function verdictOf(core: PlaneCore, entry: Entry, overdue: OverdueInstance | und
     return { verdict: 'cancelled', because }
   }
   if (record.life?.evicted === true) {
-    const because = `was evicted at ${when}, because its client sent no renewal within ${ttlText(record)} (${lastDetail(entry)}). Its client must register it again.`
+    const because = `was evicted at ${when}, because node "${record.life.home.node}" accepted no renewal within ${ttlText(record)} (${lastDetail(entry)}). It returns when its client registers it again. If the client still runs, its requests may be refused or may not arrive: read its log, and run "rollcall doctor", which reports refused tokens and closed ports.`
     return { verdict: 'evicted', because }
   }
   if (entry.homeZone) {
@@ -167,7 +186,7 @@ function verdictOf(core: PlaneCore, entry: Entry, overdue: OverdueInstance | und
     const because = `is hidden: ${whyHidden(entry)}. A renewal at any node shows it again.`
     return { verdict: 'hidden', because }
   }
-  return { verdict: 'never_registered', because: 'was never registered on this node.' }
+  return { verdict: 'never_registered', because: 'is not known on this node.' }
 }
 
 function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding {
@@ -180,7 +199,7 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
   }
   if (state === 'held' && entry.service.isolated?.has(entry) === true) {
     const because =
-      'is visible although this node received no renewal in time: it reaches fewer than half of the members, and the client may use another node. Prefer other instances, or ask another node.'
+      'is visible although this node accepted no renewal in time: it reaches fewer than half of the members, and the client may use another node. Prefer other instances, or ask another node.'
     return { verdict: 'protected', because }
   }
   if (state === 'held') {
@@ -188,7 +207,7 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
       ? `in site "${homeZone.zone}"`
       : core.protection.stateOf(entry.service, core.time.nowMs())?.reason
     const since = new Date(entry.heldSinceMs).toISOString()
-    const because = `is visible although its client did not renew it in time: protection (${reason ?? 'ending'}) keeps it since ${since}, because the heartbeats of many instances stopped at once, which may be a fault of the network. Prefer other instances, or end the protection of the service.`
+    const because = `is visible although no renewal was accepted in time: protection (${reason ?? 'ending'}) keeps it since ${since}, because the renewals of many instances are missing at once, which may be a fault of the network or a refused token. Prefer other instances, and run "rollcall doctor". If the instances have really stopped, end the protection of the service.`
     return { verdict: 'protected', because }
   }
   // Another node may have received later renewals than this one.
@@ -266,7 +285,7 @@ function connectionText({ record: { life, content }, home }: ShownInstance & Ent
   if (content.connection === 0) return ''
   const node = `node "${life.home.node}"`
   return home?.standing === 'lost'
-    ? ` It was tied to a connection to ${node}, which is lost or has restarted. It stays for its ttl, so that its client can connect again.`
+    ? ` It was tied to a connection to ${node}, which is unreachable or has restarted. It stays for its ttl, so that its client can connect again.`
     : ` It is tied to its client's connection to ${node}, and is cancelled when that connection closes.`
 }
 

@@ -37,16 +37,18 @@ export class OverdueText {
         ? ''
         : ` Heartbeats may have stopped unnoticed: they go to node ${silent}, which gave no answer about them.`
     if (!shown) return doubt
-    const advice = own ? ' Check whether its process still runs.' : ''
+    const advice = own
+      ? ' Check whether its process still runs, and whether its log shows refused requests.'
+      : ''
     return `${several} ${this.#silence(shown)}${advice}${doubt}`
   }
 
   #silence({ id, lastRenewedAt, expiresAt }: OverdueInstance): string {
     const since =
       lastRenewedAt === undefined
-        ? 'since the node that received them was lost or restarted'
+        ? 'since the node that received them became unreachable or restarted'
         : `for ${secondsText(this.#wallMs - lastRenewedAt)}`
-    return `"${id}" has sent no heartbeat ${since}, and its ttl ends in ${secondsText(expiresAt - this.#wallMs)}.`
+    return `No heartbeat of "${id}" has been accepted ${since}, and its ttl ends in ${secondsText(expiresAt - this.#wallMs)}.`
   }
 }
 

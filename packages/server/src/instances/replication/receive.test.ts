@@ -353,7 +353,9 @@ test('an instance that the sender hides is not a change for watchers', () => {
   expect(it.core.feed.revision).toBe(0)
   expect(it.plane.explain(keyOfId('a'))).toMatchObject({
     verdict: 'hidden',
-    sentence: expect.stringContaining('node "n3", which received its heartbeats, is lost'),
+    sentence: expect.stringContaining(
+      'node "n3", which received its heartbeats, became unreachable',
+    ),
   })
   // The entry has the hide time of the sender, and appears with the next claim.
   it.take(lifeOnly(liveRecord({ home: { node: 'n4', inc: 1 }, verMs: WALL_MS + 6 })))

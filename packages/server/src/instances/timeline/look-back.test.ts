@@ -28,7 +28,7 @@ test('explains which instances were missing at a time, and why', async () => {
     '1 of them was cancelled by an operator, or by a client without a session: i0.',
     '1 of them was visible with the status "out_of_service", which an operator had set: i1.',
     '1 of them was visible with the status "down", which the client had set: i2.',
-    '1 of them was evicted, because no renewal arrived within the ttl: i3.',
+    '1 of them was evicted, because no renewal was accepted within the ttl: i3.',
   ])
   expect(answer.events).toHaveLength(answer.eventCount)
   expect(answer.events.map(({ at }) => at)).toEqual(answer.events.map(({ at }) => at).toSorted())

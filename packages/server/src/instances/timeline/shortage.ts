@@ -171,9 +171,9 @@ function reasonOf(change: StatusChange, momentMs: number): string {
   if (after !== undefined) {
     return `visible with the status "${after}", which ${setter ?? impliedSetter(change)} had set`
   }
-  if (event === 'evicted') return 'evicted, because no renewal arrived within the ttl'
+  if (event === 'evicted') return 'evicted, because no renewal was accepted within the ttl'
   if (event === 'cancelled') return `cancelled ${detail}`.trimEnd()
-  return `hidden, because ${detail || 'no node had received a renewal'}`
+  return `hidden, because ${detail || 'this node knew of no renewal'}`
 }
 
 function namesOf(changes: readonly StatusChange[]): string {

@@ -157,7 +157,11 @@ export const instances = {
   shipped: reads(service),
   roll: reads(service),
   explain: reads(service, (scope, query) =>
-    scope.planes.instances.explain({ ...query, among: readableBy(scope) }),
+    scope.planes.instances.explain({
+      ...query,
+      among: readableBy(scope),
+      hidesLimits: !scope.may({ area: 'operator', may: 'read', name: '', below: 'all' }),
+    }),
   ),
   duplicatesOf: reads(service, (scope, query) =>
     scope.planes.instances.duplicatesOf({ ...query, among: readableBy(scope) }),

@@ -29,6 +29,7 @@ export interface PlaneSetUp {
   readonly memoryLimitBytes?: number
   readonly seed?: number
   readonly node?: string
+  readonly env?: string
   readonly zone?: string
   readonly sites?: InstancePlane['place']['sites']
   readonly wallStartMs?: number
@@ -82,7 +83,7 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
     aliases: ALIASES,
     foreignIpOf,
     node,
-    env: 'default',
+    env: setUp.env ?? 'default',
     zone: setUp.zone ?? 'z1',
     sites: setUp.sites ?? 'all',
     clock,

@@ -9,7 +9,7 @@ test('explains with 200 that an instance was never registered', async () => {
     200,
     {
       verdict: 'never_registered',
-      sentence: expect.stringContaining('Instance "a" of "web" was not registered'),
+      sentence: expect.stringContaining('Instance "a" of "web" is not known'),
       elsewhere: [],
       history: [],
       node: 'n1',
