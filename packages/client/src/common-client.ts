@@ -9,6 +9,7 @@ import {
   type AuditPage,
   type Cluster,
   type ClusterAuditQuery,
+  type ClusterDiagnosis,
   type Diagnosis,
   type Explanation,
   type FoundInstances,
@@ -318,6 +319,14 @@ export class CommonClient implements AsyncDisposable {
   /** Asks the node that answers to check itself and its cluster for risks. */
   async diagnose(): Promise<Diagnosis> {
     return (await this.#calls.send('GET /doctor', {})).body
+  }
+
+  /**
+   * Asks the node that answers to examine all nodes of its site. A node of an earlier release answers
+   * `route_not_found`.
+   */
+  async diagnoseCluster(): Promise<ClusterDiagnosis> {
+    return (await this.#calls.send('GET /cluster/doctor', {})).body
   }
 
   /** Reads the metrics of the node that answers, in the text format of Prometheus. */

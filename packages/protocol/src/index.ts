@@ -140,7 +140,19 @@ export {
 } from './cluster/cluster.ts'
 /** @public The SDK's bundled types refer to it. */
 export type { CatalogState } from './cluster/cluster.ts'
-export { CHECKS, Diagnosis, Risk, type CheckName } from './cluster/diagnosis.ts'
+export { CHECKS, Risk, type CheckName } from './cluster/checks.ts'
+export {
+  Diagnosis,
+  type ClusterDiagnosis,
+  type Finding,
+  type UnexaminedNode,
+} from './cluster/diagnosis.ts'
+export type {
+  LinkState,
+  NodeObservations,
+  ObservedPeer,
+  SharedOption,
+} from './cluster/observations.ts'
 export {
   FoundInstances,
   type CatalogEvent,

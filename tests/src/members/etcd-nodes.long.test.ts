@@ -98,7 +98,8 @@ test('reports the failure of one member of three within seconds', async () => {
   await etcd.members[2]?.kill()
   await until('one has failed', () => statesAre('failed,running,running', 0))
   const { code, stdout } = await runCli(['doctor', '--server', node.url, '--ignore', 'memory'])
-  const lost = 'n1: etcd has lost 1 of 3 members (m2); start each again, or replace it.'
+  const lost =
+    'n1: This node gets no answer from 1 of 3 members of etcd (m2); check that they are running, and that their client ports are open.'
   const old = `n1: etcd ${ETCD.version} has known faults in leases and watches; update it to 3.5.8 or later.`
   expect([code, stdout]).toEqual([1, isAtLeast(ETCD, '3.5.8') ? lost : `${lost}\n${old}`])
   etcd.members[2]?.start()

@@ -58,7 +58,9 @@ describe('three nodes', () => {
       await untilMetric(url, 'rollcall_members_alive', 2)
       await untilMetric(url, 'rollcall_members', 4)
       expect((await call(`${url}/readyz?catalog=1`)).status).toBe(503)
-      expect((await call(`${url}${API_BASE}/doctor`)).text).toMatch(/n2 is stopped.*n3 is stopped/)
+      expect((await call(`${url}${API_BASE}/doctor`)).text).toMatch(
+        /no heartbeats from n2 or n3.*Check that n2 and n3 are running/,
+      )
     }
     expect((await nodes.clusterOf('n4')).catalog).toMatchObject({ voters: 3, faultTolerance: 0 })
     await Promise.all(['n2', 'n3'].map((id) => nodes.start(id)))

@@ -9,7 +9,7 @@ import {
   MemberRemoval,
   NewLeader,
 } from '../cluster/cluster.ts'
-import { Diagnosis } from '../cluster/diagnosis.ts'
+import { ClusterDiagnosis, Diagnosis } from '../cluster/diagnosis.ts'
 import { Health, NotReady } from '../problem.ts'
 import { closedObject, Field, Optional } from '../schemas.ts'
 import { Name } from '../services/instance.ts'
@@ -55,8 +55,18 @@ export const CLUSTER_ROUTES = {
   'GET /doctor': {
     id: 'diagnose',
     summary: 'Risks of this node, its machine and its cluster',
+    description:
+      'The node judges by its own `observations`, which a node of an earlier release omits. It first connects to the ports of the other nodes, which takes up to three seconds.',
     needs: 'read operator',
     answers: { 200: Diagnosis },
+  },
+  'GET /cluster/doctor': {
+    id: 'diagnoseCluster',
+    summary: 'Risks of all nodes of this site, with one finding for each cause',
+    description:
+      'The node asks all other nodes for their observations, and waits for them for up to six seconds.',
+    needs: 'read operator',
+    answers: { 200: ClusterDiagnosis },
   },
   ...AUDIT_ROUTES,
   'GET /cluster/members': {

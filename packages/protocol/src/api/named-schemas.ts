@@ -32,7 +32,9 @@ export {
   OwnMemberView,
   ZoneView,
 } from '../cluster/cluster.ts'
-export { Diagnosis, Risk } from '../cluster/diagnosis.ts'
+export { Risk } from '../cluster/checks.ts'
+export { ClusterDiagnosis, Diagnosis, Finding, UnexaminedNode } from '../cluster/diagnosis.ts'
+export { LinkState, NodeObservations, ObservedPeer } from '../cluster/observations.ts'
 export { FoundInstances } from '../cluster/overview.ts'
 export {
   CampaignAnswer,

@@ -22,7 +22,7 @@ export { SENTINEL_ENV, sentinelIdOf, type Heartbeat } from './sentinel/machine.t
 export { SentinelTraffic } from './sentinel/traffic/sentinel-traffic.ts'
 export { EVERY_APP } from './groups/shard-lists.ts'
 export { CallingNodes, rankFor, type CallingNodesOptions } from './calls/calling-nodes.ts'
-export { NodeShares, type QuestionTransport } from './calls/node-shares.ts'
+export { NodeShares, type QuestionTransport, type Topic } from './calls/node-shares.ts'
 export { Consumers } from './consumers/consumers.ts'
 export type { LookUps, ReadingProtocol, WatchTargets } from './consumers/look-ups.ts'
 export { OverdueHeartbeats, type OverdueService } from './overdue/overdue-heartbeats.ts'

@@ -25,6 +25,12 @@ interface Facts {
   }
   /** A known principal lacked the right for a write. */
   readonly refused: { readonly address: string | undefined; readonly message: string }
+  /** A request had no valid token. */
+  readonly unauthenticated: {
+    readonly address: string
+    readonly hasToken: boolean
+    readonly reason: string
+  }
 }
 
 export type ShortfallKind = keyof Facts
@@ -64,6 +70,7 @@ export class Shortfalls {
     mixed: new Map(),
     incomplete: new Map(),
     refused: new Map(),
+    unauthenticated: new Map(),
   }
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
@@ -86,7 +93,11 @@ export class Shortfalls {
   of<Kind extends ShortfallKind>(kind: Kind): Shortfall<Kind>[] {
     return [...this.#cases[kind].values()]
       .filter((one) => this.#isOpen(one))
-      .map(({ facts, count, firstMs, lastMs }) => ({ ...facts, count, forMs: lastMs - firstMs }))
+      .map(({ facts, count, firstMs, lastMs }) => ({
+        ...facts,
+        count,
+        forMs: Math.round(lastMs - firstMs),
+      }))
       .sort((left, right) => right.count - left.count)
   }
 

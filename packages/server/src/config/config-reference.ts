@@ -73,8 +73,16 @@ function article(field: ConfigField): string {
   const lines = [`Must be ${asMarkdown(field.form)}.`]
   for (const [how, cost] of Object.entries(field.costs))
     lines.push(`${capitalized(how)} it: ${cost}`)
+  const agreement = agreementOf(field)
+  if (agreement !== undefined) lines.push(agreement)
   const items = lines.map((line) => `- ${line}`).join('\n')
   return `### ${code(field.key)}\n\n${field.description}\n\n${items}\n`
+}
+
+function agreementOf({ agreement, comparesPresence }: ConfigField): string | undefined {
+  if (agreement !== 'must' && agreement !== 'should') return undefined
+  const what = comparesPresence ? 'on whether it is set' : 'on it'
+  return `Nodes ${agreement} [agree](doctor.md#options) ${what}.`
 }
 
 function table(head: readonly string[], rows: readonly string[][]): string {

@@ -7,9 +7,22 @@
 
 import { Type } from 'typebox'
 
+/**
+ * Whether the nodes of a cluster need the same value:
+ *
+ * - `must`: clients get other answers from a node with another value. `doctor` reports a risk.
+ * - `should`: a difference may be intended. `doctor` has a note.
+ * - `verified`: they must agree, and another check verifies that without the value.
+ * - `own`: each node has its own value.
+ */
+export type Agreement = 'must' | 'should' | 'verified' | 'own'
+
 interface CommonNotes {
   /** What the field decides. `--help` and the reference show it. */
   readonly description: string
+  readonly agreement: Agreement
+  /** Nodes compare only whether the field is set, since each has its own value. */
+  readonly comparesPresence?: true
 }
 
 /** Notes of a field whose value is not a quantity. */

@@ -5,7 +5,7 @@
  */
 
 import type { TSchema } from 'typebox'
-import type { LimitNotes, OptionNotes } from './field-notes.ts'
+import type { Agreement, LimitNotes, OptionNotes } from './field-notes.ts'
 import { ConfigSchema } from './schema.ts'
 
 type FieldKind = 'text' | 'list' | 'boolean' | 'integer' | 'choice'
@@ -36,6 +36,8 @@ export interface ConfigField {
   readonly costs: Readonly<Record<string, string>>
   readonly unit?: string
   readonly secret: boolean
+  readonly agreement: Agreement
+  readonly comparesPresence: boolean
   readonly schema: TSchema
 }
 
@@ -107,6 +109,8 @@ function fieldOf(schema: FieldSchema, path: readonly string[]): ConfigField {
     costs: costsOf(schema),
     ...(schema.unit !== undefined && { unit: schema.unit }),
     secret: schema.secret === true,
+    agreement: schema.agreement ?? 'own',
+    comparesPresence: schema.comparesPresence === true,
     schema,
   }
   return Object.freeze(field)

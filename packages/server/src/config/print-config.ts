@@ -63,7 +63,7 @@ function lineOf(name: string, { value, origin }: ConfigEntry, secret: boolean): 
   return secret ? `# ${name}: ${text} (${origin})` : `${name}: ${text} # ${origin}`
 }
 
-function configValueOf(config: Config, { key, path }: ConfigField): ConfigValue | undefined {
+export function configValueOf(config: Config, { key, path }: ConfigField): ConfigValue | undefined {
   if (key === 'http') return formatListenAddress(config.http)
   let found: unknown = config
   for (const name of path) found = (found as Readonly<Record<string, unknown>>)[name]

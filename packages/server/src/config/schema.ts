@@ -52,6 +52,7 @@ const ORIGINS_MAX = 64
 
 export const ConfigSchema = closedObject({
   id: text({
+    agreement: 'own',
     ...NAME,
     description: 'Name of this node. It must be unique within the site.',
     placeholder: 'NAME',
@@ -59,6 +60,7 @@ export const ConfigSchema = closedObject({
     changing: 'The cluster treats a node with a new id as a new node.',
   }),
   http: text({
+    agreement: 'own',
     default: '127.0.0.1:7070',
     description:
       'Address at which this node listens. With port 0 the node chooses a free port and prints it. On any address other than loopback, the node starts only with `token`, `access` or `insecure`. In a YAML file, an address in brackets needs quotes.',
@@ -67,6 +69,7 @@ export const ConfigSchema = closedObject({
     changing: 'Clients have to use the new address.',
   }),
   data: text({
+    agreement: 'own',
     default: './.rollcall',
     ...PATH,
     description:
@@ -75,6 +78,7 @@ export const ConfigSchema = closedObject({
     changing: 'The node starts without data, unless you move the old directory.',
   }),
   env: text({
+    agreement: 'must',
     default: 'default',
     ...NAME,
     description: 'Default environment for requests that omit `env`, such as `prod` or `staging`.',
@@ -83,6 +87,7 @@ export const ConfigSchema = closedObject({
       'Clients that omit `env` register and read in the new environment, and no longer see the old one.',
   }),
   zone: text({
+    agreement: 'verified',
     default: 'default',
     ...NAME,
     description:
@@ -92,6 +97,7 @@ export const ConfigSchema = closedObject({
       'New instances get the new zone. A registered instance keeps its zone, even if it registers again, until it is cancelled or expires.',
   }),
   peers: list({
+    agreement: 'own',
     maxItems: PEERS_MAX,
     description:
       'Addresses (`http`) of other nodes. The node discovers the other members through them. Listing a node of another site links the two sites. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
@@ -102,6 +108,7 @@ export const ConfigSchema = closedObject({
   }),
   ...ZONE_FIELDS,
   advertise: optionalText({
+    agreement: 'own',
     description:
       'Address at which other nodes and clients reach this node, if it differs from `http`: behind a forwarded port, or when the node listens on all interfaces. A node that listens on all interfaces needs no `advertise` if exactly one entry of `join` matches it. An entry matches if it has the port of the node, and its host is the `id` of the node (with or without a domain) or an IP address of its machine.',
     placeholder: 'HOST:PORT',
@@ -110,6 +117,7 @@ export const ConfigSchema = closedObject({
     changing: 'Other nodes use the new address once the node has started.',
   }),
   engine: choice(ENGINES, {
+    agreement: 'verified',
     default: 'lmdb',
     description:
       'Storage of the catalog (keys, leases, namespaces): `lmdb` writes to the data directory, and acknowledged writes survive a crash of the machine; `memory` loses the catalog when the process exits.',
@@ -119,6 +127,7 @@ export const ConfigSchema = closedObject({
   ...MEMBER_FIELDS,
   ...ETCD_FIELDS,
   rootName: text({
+    agreement: 'must',
     default: 'root',
     minLength: 1,
     maxLength: 64,
@@ -130,6 +139,7 @@ export const ConfigSchema = closedObject({
     changing: 'lodastack clients have to use the new name in every namespace.',
   }),
   clusterSecret: optionalText({
+    agreement: 'verified',
     ...SECRET,
     description:
       'Secret with which nodes authenticate to each other. Use the same long random string on all nodes of a cluster. A node with `token` and `peers` does not start without it, and a node with `token` but without `clusterSecret` rejects all other nodes. Prefer the configuration file or an environment variable: a command line is visible to every user of the machine.',
@@ -137,12 +147,15 @@ export const ConfigSchema = closedObject({
       'Nodes with the old secret and nodes with the new one reject each other, unless the old one is in `oldClusterSecret`.',
   }),
   oldClusterSecret: optionalText({
+    agreement: 'own',
     ...SECRET,
     description:
       'The previous `clusterSecret`, which the node still accepts while the secret is changed. Restart the nodes one at a time, with the new secret in `clusterSecret` and the previous secret here. Then restart each node without this option.',
     changing: 'Without it, the node rejects nodes that have only the previous secret.',
   }),
   token: optionalText({
+    agreement: 'should',
+    comparesPresence: true,
     ...SECRET,
     description:
       'Secret that clients send as `Authorization: Bearer SECRET` on every route except `/healthz` and `/readyz`. Nodes do not use it: a cluster needs `clusterSecret` too. Prefer the configuration file or an environment variable: a command line is visible to every user of the machine.',
@@ -150,6 +163,7 @@ export const ConfigSchema = closedObject({
   }),
   ...ACCESS_FIELDS,
   origins: list({
+    agreement: 'should',
     maxItems: ORIGINS_MAX,
     description:
       'Other origins from which browsers may use this node: the address of a reverse proxy, or of a site with pages that call the API. The node rejects browser requests from all other sites. Other clients do not need this option.',
@@ -158,6 +172,7 @@ export const ConfigSchema = closedObject({
     changing: 'Pages of an added site have all rights of the user who opens them.',
   }),
   insecure: toggle({
+    agreement: 'own',
     default: false,
     description:
       'Allows the node to listen on an address other than loopback without `token` or `access`.',
@@ -165,12 +180,14 @@ export const ConfigSchema = closedObject({
       'When true and neither `token` nor `access` is set, every client that reaches the address can change the registry. Any node can join the cluster, unless `clusterSecret` is set.',
   }),
   logLevel: choice(LOG_LEVELS, {
+    agreement: 'own',
     default: 'info',
     description: 'Lowest level that is logged: `error`, `warn`, `info` or `debug`.',
     placeholder: 'LEVEL',
     changing: '`debug` slows down busy nodes; `error` hides problems that the node worked around.',
   }),
   stopDelay: text({
+    agreement: 'own',
     default: '0s',
     pattern: '^(0|[0-9]{1,5}ms|[0-9]{1,3}s|[0-9]m)$',
     description:
@@ -184,6 +201,8 @@ export const ConfigSchema = closedObject({
   ...BACKUP_FIELDS,
   ...DNS_FIELDS,
   nacosGrpc: optionalText({
+    agreement: 'must',
+    comparesPresence: true,
     description:
       'Address at which this node serves Nacos clients over gRPC. The clients expect this port to be the `http` port plus 1000. Any address other than loopback needs `token`, `access` or `insecure`.',
     placeholder: 'HOST:PORT',
@@ -192,6 +211,7 @@ export const ConfigSchema = closedObject({
       'Clients of Nacos 2 and later can connect only if this port is the port in their configuration plus 1000.',
   }),
   consulInt32Folder: optionalText({
+    agreement: 'must',
     pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$',
     description:
       'Name of a virtual folder in which Consul clients can read all keys with 32-bit indexes, as Micronaut needs. With `int32`, a read of `int32/config/orders` returns the key `config/orders`. Use the same name on all nodes.',

@@ -1,20 +1,28 @@
 /**
  * Runs the checks in `checks/`. The checks of the configuration and the machine run when a node
  * starts, and can also run without a node. All checks run when an operator requests them, and for a
- * metrics scrape.
+ * metrics scrape. A check judges only this node. What the node sees of the others goes into its
+ * observations, from which `@rollcall/protocol/diagnosis` draws the conclusions.
  *
  * @module
  */
 
 import { join } from 'node:path'
-import { DISCOVERY_SERVICE, type Diagnosis } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
+import {
+  DISCOVERY_SERVICE,
+  type CheckName,
+  type Diagnosis,
+  type NodeObservations,
+} from '@rollcall/protocol'
+import { conclude } from '@rollcall/protocol/diagnosis'
+import type { Actor, Clock, Logger } from '@rollcall/runtime'
 import type { ConsulModel } from '../consul/index.ts'
 import type { MemoryRoom } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
+import type { Planes } from '../operations/index.ts'
 import type { InstancePlane, ShownInstance } from '../instances/index.ts'
 import { publishedAccess, type AccessFile } from './access/access.ts'
 import {
@@ -25,32 +33,38 @@ import {
   grpcPortRisks,
   plainTextRisks,
 } from './checks/access.ts'
-import { catalogRisks, etcdRisks, expiryRisks, quotaRisks, sessionRisks } from './checks/catalog.ts'
+import {
+  catalogRisks,
+  etcdRisks,
+  expiryRisks,
+  externalMemberRisks,
+  quotaRisks,
+  sessionRisks,
+} from './checks/catalog.ts'
 import {
   certificateRisks,
   readCertificates,
   readTlsState,
+  tlsNotes,
   tlsRisks,
   type TlsState,
 } from './checks/certificates.ts'
-import { diskRisks, readDisk } from './checks/disk.ts'
+import { diskNotes, diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 import { inventoryNotes, type InventoryParts } from './checks/inventory.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
-import {
-  clockRisks,
-  peerRisks,
-  possiblyRunning,
-  sitePolicyRisks,
-  versionRisks,
-  zoneRisks,
-} from './checks/peers.ts'
+import { sitePolicyRisks, unansweredRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import { findInPrograms, type ProgramParts } from './checks/programs.ts'
+import { findUpdates, type UpdateParts } from './checks/updates.ts'
 import { givenUpRisks } from './members/given-up.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { MEMBER_FOLDER } from './members/records.ts'
+import { ClusterDoctor, type ClusterDoctorOptions } from './observations/cluster-doctor.ts'
+import { expectedPeersOf } from './observations/link-targets.ts'
+import { Observer, type ClusterObservations, type ObserverParts } from './observations/observer.ts'
 import { fileRisks, openFilesMax } from './open-files.ts'
 import { gaugeRisks, type RiskGaugeOptions } from './risk-gauges.ts'
+import type { Safekeeping } from './safekeeping.ts'
 
 export interface DoctorOptions {
   readonly config: Config
@@ -76,9 +90,9 @@ export interface ClusterParts {
   readonly consul: Pick<ConsulModel, 'endlessSessions'>
   readonly memory: Pick<MemoryRoom, 'fullest' | 'describe'>
   /** The audit log and the scheduled backups. */
-  readonly records: { readonly probes: readonly Probe[] }
+  readonly records: Pick<Safekeeping, 'probes' | 'observeBackups'>
   /** Set if the catalog is in a cluster of members. */
-  readonly members: Pick<MemberCatalog, 'own' | 'tls' | 'neighbours' | 'hasMajority'> | undefined
+  readonly members: Pick<MemberCatalog, 'own' | 'tls' | 'neighbours'> | undefined
 }
 
 /** Logs the risks of the configuration and the machine. */
@@ -87,27 +101,82 @@ export async function logRisks(options: DoctorOptions, log: Logger): Promise<voi
   for (const { check, message: reason } of risks) log.warn({ check, reason }, 'found a risk')
 }
 
-/** Returns the function that checks the node and its cluster, and exports its findings as a metric. */
-export function openDoctor(
-  options: DoctorOptions,
-  parts: ClusterParts & InventoryParts & ProgramParts & RiskGaugeOptions,
-): () => Promise<Diagnosis> {
+export type DoctorParts = ClusterParts &
+  InventoryParts &
+  ProgramParts &
+  RiskGaugeOptions &
+  UpdateParts &
+  Omit<ObserverParts, 'versions'> &
+  Pick<ClusterDoctorOptions, 'shares'>
+
+/** The actor observes the other nodes in the background. */
+export interface Doctor extends Actor, Pick<Planes, 'diagnose' | 'diagnoseCluster'> {}
+
+/** Returns the functions that check the node and its cluster, and exports the findings as a metric. */
+export function openDoctor(options: DoctorOptions, parts: DoctorParts): Doctor {
   const { config, folder, clock } = options
+  const observer = new Observer({ ...parts, versions: () => versionsOf(parts.instances) })
   const probes: readonly Probe[] = [
     () => findOwn(options),
     () => Promise.resolve(findInCluster(config, parts)),
     () => findInRelease(folder, parts),
     () => findInSessions(parts),
     () => findInPrograms(parts),
+    async () => ({ updates: (await findUpdates(parts)).risks }),
     ...parts.records.probes,
   ]
-  gaugeRisks(probes, parts)
-  return async () => {
-    const checked = checkedOf(...(await Promise.all(probes.map((probe) => probe()))))
-    const notes = await inventoryNotes(parts)
-    const nowMs = Math.round(clock.wallMs())
-    return { node: config.id, nowMs, ...checked, ...(notes.length > 0 && { notes }) }
+  gaugeRisks([...probes, () => Promise.resolve(concludedFrom(observer.latest()))], parts)
+  const observe = async (): Promise<NodeObservations> => {
+    const [ofCluster, backups, notes, ...found] = await Promise.all([
+      observer.fresh(),
+      parts.records.observeBackups(),
+      notesOf(options, parts),
+      ...probes.map((probe) => probe()),
+    ])
+    return { ...ofCluster, ...checkedOf(...found), notes, ...(backups && { backups }) }
   }
+  const peers = (): string[] => expectedPeersOf(parts).map(({ id }) => id)
+  const ofCluster = new ClusterDoctor({ shares: parts.shares, observe, peers })
+  return {
+    run: (signal) => observer.run(signal),
+    diagnose: async () => diagnosisOf(await observe(), Math.round(clock.wallMs())),
+    diagnoseCluster: () => ofCluster.diagnose(),
+  }
+}
+
+/** A note about this node begins with its id, since the notes of all nodes are shown together. */
+async function notesOf(
+  { config, folder, tls }: DoctorOptions,
+  parts: DoctorParts,
+): Promise<string[]> {
+  const updates = await findUpdates(parts)
+  const own = [
+    ...diskNotes(await readDisk(folder)),
+    ...(tls ? tlsNotes(config, tls) : []),
+    ...updates.ownNotes,
+  ]
+  return [
+    ...own.map((note) => `${config.id}: ${note}`),
+    ...updates.notes,
+    ...(await inventoryNotes(parts)),
+  ]
+}
+
+function diagnosisOf(observations: NodeObservations, nowMs: number): Diagnosis {
+  const { node, checks } = observations
+  const { risks: findings, notes } = conclude({ observations: [observations] })
+  const risks = findings.map(({ check, message }) => ({ check, message }))
+  return { node, nowMs, checks, risks, ...(notes.length > 0 && { notes }), observations }
+}
+
+/** Counts a cause under each check that it makes fail. */
+function concludedFrom(observed: ClusterObservations): Findings {
+  const { risks } = conclude({ observations: [{ ...observed, checks: [], risks: [], notes: [] }] })
+  const findings: Partial<Record<CheckName, string[]>> = {}
+  for (const { check, affects, message } of risks) {
+    for (const name of [check, ...affects]) (findings[name] ??= []).push(message)
+  }
+  return findings
 }
 
 /** Checks the configuration and the machine. */
@@ -149,46 +218,47 @@ async function findInSessions({ consul }: ClusterParts): Promise<Findings> {
   return endless.length > 0 ? { sessions: sessionRisks(endless) } : {}
 }
 
+/** A check without a sentence here still counts as completed, since the conclusions cover it. */
 function findInCluster(
   { peers }: Config,
-  { instances, cluster, catalog, memory, members: ofCatalog }: ClusterParts,
+  { instances, cluster, catalog, memory, members }: ClusterParts,
 ): Findings {
-  const members = cluster.members()
   const { hasOthers } = cluster
+  const nodes = cluster.members()
   const zones = cluster.zones()
   const status = catalog.status()
   const policies = ofNodes(instances, ({ metadata }) => metadata['sites'] ?? 'all')
-  const misconfigured = ofCatalog?.neighbours.misconfigured ?? []
-  const running = possiblyRunning(misconfigured, members)
-  const lacksMajority = ofCatalog?.hasMajority === false
-  const hasPeers =
-    hasOthers || misconfigured.length > 0 || members.some(({ isStopped }) => isStopped)
+  const hasMistakes = (members?.neighbours.misconfigured.length ?? 0) > 0
+  const hasPeers = hasOthers || hasMistakes || nodes.some(({ isStopped }) => isStopped)
+  const own = nodes.find(({ self }) => self)?.address
+  const unanswered = hasPeers || zones.length > 0 ? [] : peers.filter((address) => address !== own)
   return {
     access: differentAccessRisks(ofNodes(instances, ({ metadata }) => publishedAccess(metadata))),
     memory: memory.fullest.level === 'ok' ? [] : [memory.describe()],
     catalog: catalogRisks({ status, hasOthers }),
+    instances: [],
     ...(status.engine === 'etcd' && {
       etcd: [
-        ...etcdRisks(status, running),
+        ...etcdRisks(status),
         ...expiryRisks(status),
-        ...(ofCatalog
-          ? memberRisks({ members: status.cluster?.members ?? [], own: ofCatalog.own })
-          : quotaRisks(status)),
+        ...(members
+          ? memberRisks({ members: status.cluster?.members ?? [], own: members.own })
+          : [...externalMemberRisks(status), ...quotaRisks(status)]),
       ],
     }),
     ...((hasPeers || peers.length + zones.length > 0) && {
       peers: [
-        ...misconfigured.map(({ message }) => message),
-        ...peerRisks({ members, peers: zones.length > 0 ? [] : peers, running, lacksMajority }),
+        ...unansweredRisks(unanswered),
         ...zoneRisks(zones),
         ...(zones.length > 0 ? sitePolicyRisks(policies) : []),
       ],
     }),
-    ...(hasOthers && {
-      clocks: clockRisks(members),
-      versions: versionRisks(ofNodes(instances, ({ version }) => version)),
-    }),
+    ...(hasOthers && { clocks: [], options: [], versions: versionRisks(versionsOf(instances)) }),
   }
+}
+
+function versionsOf(plane: ClusterParts['instances']): Map<string, string> {
+  return ofNodes(plane, ({ version }) => version)
 }
 
 /**

@@ -202,7 +202,18 @@ export class RegistryNode implements Actor {
     const parts = { ...base, ...bridges, instances, catalog, cluster: cluster.view, access, tls }
     const records = await openSafekeeping(parts)
     await using recording = start(records)
-    const diagnose = openDoctor({ ...parts, issuers, root }, { ...parts, members, records })
+    const doctor = openDoctor(
+      { ...parts, issuers, root },
+      {
+        ...parts,
+        members,
+        records,
+        readiness: this.#serving.readiness,
+        questions: cluster.questions,
+        url: () => cluster.urls[0] ?? '',
+      },
+    )
+    await using observing = start(doctor)
     gaugeFiles(metrics, { access, tls, config: this.#options.configReload })
 
     const servers = await createServers({
@@ -211,7 +222,8 @@ export class RegistryNode implements Actor {
       ...records.forApp,
       issuers,
       root,
-      diagnose,
+      diagnose: doctor.diagnose,
+      diagnoseCluster: doctor.diagnoseCluster,
       sentinelMachines: bridges.calls.machines,
       catalogMembers: members && catalogMembersOf(members, clock),
       peers: [...cluster.acceptors, ...(members ? [members.acceptor] : [])],
@@ -226,7 +238,7 @@ export class RegistryNode implements Actor {
     channel('rollcall.listening').publish({ url })
     cluster.listensAt(url)
 
-    const ends = [...node.ends, ...endsOf(recording, servers.nacos)]
+    const ends = [...node.ends, ...endsOf(recording, observing, servers.nacos)]
     await this.#loadInstances({ ...node, ends, instances, cluster, bridges, records, servers, url })
   }
 

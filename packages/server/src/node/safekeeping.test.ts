@@ -43,7 +43,7 @@ test('a node with an access file logs its last request before it stops, and make
   ])
 })
 
-test('doctor reports a write of a principal that is refused for a minute, and no other refusal', async () => {
+test('doctor reports a write and a token that are refused for a minute, and no other refusal', async () => {
   let skippedMs = 0
   const monotonicMs = () => systemClock.monotonicMs() + skippedMs
   const { node, untilReady } = await setUp({ ...systemClock, monotonicMs })
@@ -65,5 +65,6 @@ test('doctor reports a write of a principal that is refused for a minute, and no
     expect.stringContaining(
       'refused 4 times, last from 127.0.0.1: The principal "ops" may not write the key "program"',
     ),
+    expect.stringContaining('n1 refused 3 requests from 127.0.0.1, whose token is wrong'),
   ])
 })

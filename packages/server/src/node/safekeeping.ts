@@ -5,12 +5,13 @@
  */
 
 import { resolve } from 'node:path'
+import type { NodeObservations } from '@rollcall/protocol'
 import { together, untilAborted, type Actor } from '@rollcall/runtime'
 import { ClusterAudit, type Shortfalls } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { backupEveryMs, type Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
-import { Audit } from '../security/index.ts'
+import { Audit, lacksCredentials } from '../security/index.ts'
 import type { NodeMetrics } from '../telemetry/index.ts'
 import { auditAccessFile, type AccessFile } from './access/access.ts'
 import { auditRisks, eventOf, openAuditLog, type AuditParts } from './audit/index.ts'
@@ -41,6 +42,8 @@ export interface Safekeeping extends Actor {
   /** Starts the scheduled backups. Call it when the node is ready. */
   beginBackups(): void
   readonly probes: readonly Probe[]
+  /** Returns undefined without a schedule. */
+  observeBackups(): Promise<NodeObservations['backups']>
 }
 
 /** Rejects with `invalid_argument` if the audit log cannot be written. */
@@ -57,6 +60,11 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
     onRefusedWrite: ({ address }, { message }) => {
       shortfalls.note('refused', message, { address, message })
     },
+    onUnauthenticated: ({ address = 'an unknown address' }, error) => {
+      const hasToken = !lacksCredentials(error)
+      const facts = { address, hasToken, reason: error.message }
+      shortfalls.note('unauthenticated', `${address} ${hasToken}`, facts)
+    },
     hasPrincipals,
   })
   if (parts.access) auditAccessFile(parts.access, audit)
@@ -66,6 +74,7 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
     ...together({ run: untilAborted }, ...actors, ...[log, backups].flatMap((part) => part ?? [])),
     forApp: { audit, clusterAudit, ...tokens },
     beginBackups: () => backups?.begin(),
+    observeBackups: async () => backups?.observe(),
     // Two separate probes, because the backup folder may be on a network disk that hangs.
     probes: [
       () => Promise.resolve(log ? { audit: auditRisks(log) } : {}),

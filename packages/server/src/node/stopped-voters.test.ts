@@ -4,7 +4,6 @@ import type { MemberStatus } from '../instances/index.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { setUpApp } from '../testing/index.ts'
 import { threeMembers } from '../testing/routes/three-members.ts'
-import { peerRisks } from './checks/peers.ts'
 import { gaugeCluster } from './gauges.ts'
 import { withStoppedVoters } from './stopped-voters.ts'
 
@@ -71,10 +70,10 @@ test('the routes mark stopped voters, and keep the states that older clients kno
   expect(members).not.toHaveProperty('0.stopped')
 })
 
-test('the doctor names each stopped voter', () => {
-  const members = setUp(['n1', 'n2', 'n3']).members()
-  expect(peerRisks({ members, peers: [] })).toEqual([
-    expect.stringMatching(/^n2 is stopped.*rollcall members remove n2/),
-    expect.stringMatching(/^n3 is stopped.*rollcall members remove n3/),
+test('only a voter that has announced its stop is known to have left', () => {
+  expect(setUp(['n1', 'n2', 'n3']).members()).toMatchObject([
+    { id: 'n1', hasLeft: false },
+    { id: 'n2', isStopped: true, hasLeft: true },
+    { id: 'n3', isStopped: true, hasLeft: false },
   ])
 })

@@ -55,7 +55,8 @@ function membersOf(known: readonly ClusterNode[], voting: VoterSource): ClusterN
 
 function asVoter(member: ClusterNode): ClusterNode {
   const isCounted = member.state !== 'removed' && member.replacedBy === undefined
-  return { ...member, hasVote: true, isStopped: !isCounted && !member.self }
+  const hasLeft = member.state === 'removed' && member.address !== ''
+  return { ...member, hasVote: true, isStopped: !isCounted && !member.self, hasLeft }
 }
 
 /**

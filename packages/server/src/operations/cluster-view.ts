@@ -12,6 +12,8 @@ export interface ClusterNode extends MemberStatus {
   readonly hasVote?: boolean
   /** Whether the node still has a vote, although the instance plane no longer counts it. */
   readonly isStopped?: boolean
+  /** Whether such a node has announced its stop. Otherwise it may be running behind a closed port. */
+  readonly hasLeft?: boolean
 }
 
 export interface ClusterView {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Diagnosis } from '@rollcall/protocol'
+import type { ClusterDiagnosis, Diagnosis } from '@rollcall/protocol'
 import type {
   AppMachines,
   ClusterAudit,
@@ -58,6 +58,8 @@ export interface Planes {
   readonly catalogMembers: CatalogMembers | undefined
   /** Checks the node and its cluster for risks. */
   readonly diagnose: () => Promise<Diagnosis>
+  /** Checks all nodes of the site. */
+  readonly diagnoseCluster: () => Promise<ClusterDiagnosis>
   readonly principals: Pick<Principals, 'list'>
   readonly audit: Audit
   readonly metrics: Pick<NodeMetrics, 'text'>

@@ -51,6 +51,7 @@ async function scene(t: TestNode): Promise<Cases> {
     'limits.useOf': { ...READ, args: ['team'] },
     'limits.sharesOf': { ...READ, args: ['team'] },
     diagnose: READ,
+    diagnoseCluster: READ,
     'metrics.text': { args: [], needs: 'read metrics all' },
   }
 }

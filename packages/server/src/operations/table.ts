@@ -130,6 +130,7 @@ export const TABLE = {
   principals: { list: operator.reads(allNames) },
   limits: { useOf: operator.reads(allNames), sharesOf: operator.reads(allNames) },
   diagnose: operator.reads(allNames),
+  diagnoseCluster: operator.reads(allNames),
   metrics: { text: area('metrics').reads(allNames) },
 } satisfies Rows<Planes>
 

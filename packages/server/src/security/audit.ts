@@ -60,6 +60,8 @@ export interface AuditOptions {
   readonly refusals: { inc(): void }
   /** Is called when a known principal lacks the right for a write. */
   readonly onRefusedWrite?: ((attempt: AuditAttempt, error: RegistryError) => void) | undefined
+  /** Is called when a request has no valid credentials. */
+  readonly onUnauthenticated?: ((attempt: AuditAttempt, error: RegistryError) => void) | undefined
   /** Whether the node has an access file. Without one, there are only the built-in principals. */
   readonly hasPrincipals: boolean
 }
@@ -125,6 +127,7 @@ export class Audit {
     this.#options.refusals.inc()
     const isOfWrite = error.code === 'forbidden' && error.details['may'] === 'write'
     if (isOfWrite) this.#options.onRefusedWrite?.(attempt, error)
+    if (error.code === 'unauthenticated') this.#options.onUnauthenticated?.(attempt, error)
     this.record({ ...attempt, result: error.code })
   }
 

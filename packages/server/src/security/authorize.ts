@@ -120,6 +120,11 @@ const NOT_VALID = 'The token in the header "Authorization" is not valid for this
 const WRONG_TOKEN = `${NOT_VALID}; send the token with which the node was started.`
 const UNKNOWN_TOKEN = `${NOT_VALID}; send a token whose hash is in the access file of the node.`
 
+/** Whether a request was refused because it had neither a token nor a client certificate. */
+export function lacksCredentials({ message }: RegistryError): boolean {
+  return message === NO_TOKEN
+}
+
 function unknownCertificate(name: string): string {
   return `No principal has the certificate ${JSON.stringify(name)}; add the name to the access file of the node, or send a token.`
 }

@@ -29,7 +29,13 @@ export {
   type AuditSearch,
   type FoundLine,
 } from './audit.ts'
-export { createAuthorize, NACOS_PROBES, type Authorize, type Credentials } from './authorize.ts'
+export {
+  createAuthorize,
+  lacksCredentials,
+  NACOS_PROBES,
+  type Authorize,
+  type Credentials,
+} from './authorize.ts'
 export { bearerOf, isPrintable, subjectNamesOf, type Bearer } from './bearers/bearer.ts'
 export { claimRuleText } from './bearers/claims.ts'
 export { IssuedTokens, UnverifiedTokenError, type VerifiedToken } from './bearers/issued-tokens.ts'

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { conclude } from '@rollcall/protocol/diagnosis'
 import { present } from '@rollcall/protocol'
 import { silentLog, type Logger } from '@rollcall/runtime'
 import { secondFamilyOf } from '../consul/index.ts'
@@ -209,6 +210,13 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
       const nowMs = await Promise.resolve(clock.wallMs())
       return { node: plane.place.node, nowMs, checks: ['disk'], risks: [] }
     },
+    diagnoseCluster: () =>
+      Promise.resolve({
+        node: plane.place.node,
+        ...conclude({ observations: [] }),
+        observations: [],
+        unexamined: [],
+      }),
   }
   return {
     ...harness,

@@ -1,24 +1,19 @@
 /**
- * `rollcall doctor`: prints the risks of nodes, their machines and their cluster.
+ * `rollcall doctor`: prints the risks of all nodes, their machines and their cluster.
  *
  * @module
  */
 
 import type { Command } from 'commander'
 import { CHECKS, countText, invalidArgument } from '@rollcall/protocol'
-import {
-  connect,
-  registrySettings,
-  wantsJson,
-  withClientOptions,
-  type ClientFlags,
-} from '../../client-options.ts'
+import { wantsJson, withClientOptions, type ClientFlags } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
 import { EXIT } from '../../errors.ts'
 import { jsonLine } from '../../io/output.ts'
 import { environmentOf } from '../run/server.ts'
 import { drainedMachineText } from '../services/drained-machines.ts'
-import { ANSWER, examineNode, type NodeExamination } from './examine-node.ts'
+import { examineCluster, examinerOf, type ClusterExamination } from './examine-cluster.ts'
+import { ANSWER, type ClientChecks } from './examine-node.ts'
 import { memoryLines } from './node-memory.ts'
 
 interface DoctorFlags extends ClientFlags {
@@ -27,38 +22,50 @@ interface DoctorFlags extends ClientFlags {
   readonly ignore?: readonly string[]
 }
 
+interface ShownRisk {
+  /** The nodes that the message calls "this node". */
+  readonly nodes: readonly string[]
+  readonly check: string
+  readonly message: string
+}
+
 const NAMES: readonly string[] = [ANSWER, ...CHECKS]
 
 export function addDoctor(program: Command, context: CommandContext): void {
   const command = program
     .command('doctor')
-    .description('check the nodes named in --server, their machines and their cluster for risks')
+    .description('check all nodes of the cluster, their machines and their connections for risks')
     .option('--data <DIR>', 'data folder to check if no node answers (env: ROLLCALL_DATA)')
     .option('--config <FILE>', 'configuration to check if no node answers (env: ROLLCALL_CONFIG)')
     .option('--ignore <CHECK,…>', `skip these checks: ${NAMES.join(', ')}`, parseChecks)
   withClientOptions(command).action(async (flags: DoctorFlags) => {
-    const examined = await examine(flags, context)
-    const isWanted = (check: string) => !flags.ignore?.includes(check)
-    const checks = examined.flatMap((one) => one.checks).filter(isWanted)
-    const risks = examined.flatMap((one) => one.risks).filter(({ check }) => isWanted(check))
-    const memory = isWanted('memory') ? examined.flatMap((one) => one.memory ?? []) : []
-    const drainedMachines = examined.find((one) => one.drainedMachines)?.drainedMachines ?? []
-    const notes = [...new Set(examined.flatMap((one) => one.notes ?? []))]
+    const cluster = await examineCluster(examinerOf(flags, context))
+    const further = await examineWithoutNode(cluster, flags, context)
+    const isWanted = (check: string): boolean => !flags.ignore?.includes(check)
+    const ofClient = [...cluster.servers, ...further].flatMap(({ checks }) => checks)
+    const checks = [...cluster.checks, ...ofClient].filter(isWanted).length
+    const risks = risksOf(cluster, further, isWanted)
+    const memory = isWanted('memory') ? cluster.servers.flatMap((one) => one.memory ?? []) : []
+    const drainedMachines =
+      cluster.servers.find((one) => one.drainedMachines)?.drainedMachines ?? []
+    const { notes, unexamined } = cluster
     const { out, err } = context.io
     if (flags.json ?? wantsJson(context.env)) {
       const facts = {
         ...(memory.length > 0 && { memory }),
         ...(notes.length > 0 && { notes }),
         ...(drainedMachines.length > 0 && { drainedMachines }),
+        ...(unexamined.length > 0 && { unexamined }),
       }
-      out(jsonLine({ checks: checks.length, risks, ...facts }))
+      out(jsonLine({ checks, risks: risks.flatMap(perNode), ...facts }))
     } else {
       // Scripts read each line of stdout as a risk.
       for (const line of memory.flatMap(memoryLines)) err(line)
       for (const note of notes) err(note)
       for (const drain of drainedMachines) err(drainedMachineText(drain))
-      if (risks.length === 0) out(`No risks found in ${countText(checks.length, 'check')}.`)
-      for (const { node, message } of risks) out(node === null ? message : `${node}: ${message}`)
+      if (risks.length === 0) out(`No risks found in ${countText(checks, 'check')}.`)
+      for (const { nodes, message } of risks)
+        out(nodes.length === 0 ? message : `${nodes.join(', ')}: ${message}`)
     }
     if (risks.length > 0) context.exitWith(EXIT.failed)
   })
@@ -71,34 +78,50 @@ function parseChecks(text: string): readonly string[] {
   throw invalidArgument(`--ignore must be a list of ${NAMES.join(', ')}, not "${unknown}".`)
 }
 
-/** Examines each node, or the given configuration if none of them answers. */
-async function examine(flags: DoctorFlags, context: CommandContext): Promise<NodeExamination[]> {
-  const { servers } = registrySettings(flags, context.env)
-  const nodes = await Promise.all(
-    servers.map(async (server) => {
-      await using connection = await connect({ ...flags, server }, context)
-      return await examineNode(connection.client, server, context.warn)
-    }),
+/** Checks the given configuration if no node has answered. */
+async function examineWithoutNode(
+  { servers }: ClusterExamination,
+  flags: DoctorFlags,
+  context: CommandContext,
+): Promise<ClientChecks[]> {
+  const { data, config } = flags
+  const isGiven = Boolean(
+    data ?? config ?? context.env['ROLLCALL_DATA'] ?? context.env['ROLLCALL_CONFIG'],
   )
-  const { ROLLCALL_DATA: data, ROLLCALL_CONFIG: config } = context.env
-  const isGiven = Boolean(flags.data ?? flags.config ?? data ?? config)
-  const isSilent = nodes.every(({ risks }) => risks.some(({ check }) => check === ANSWER))
+  const isSilent = servers.every(({ failure }) => failure !== undefined)
   for (const name of ['data', 'config'] as const) {
     if (isSilent || flags[name] === undefined) continue
     context.warn(`--${name} has no effect, since a node answers and checks its own configuration.`)
   }
-  return isGiven && isSilent ? [...nodes, await examineConfig(flags, context)] : nodes
-}
-
-async function examineConfig(
-  { data, config }: DoctorFlags,
-  context: CommandContext,
-): Promise<NodeExamination> {
+  if (!isGiven || !isSilent) return []
   const server = await context.loadServer()
   const { checks, risks } = await server.checkConfig({
     flags: { data, config },
     env: environmentOf(context),
     warn: context.warn,
   })
-  return { checks, risks: risks.map((risk) => ({ node: null, ...risk })) }
+  return [{ checks, risks: risks.map((risk) => ({ node: null, ...risk })) }]
+}
+
+/** A cause stays as long as any of the checks that it makes fail is wanted. */
+function risksOf(
+  cluster: ClusterExamination,
+  further: readonly ClientChecks[],
+  isWanted: (check: string) => boolean,
+): ShownRisk[] {
+  const ofClient = [...cluster.ownRisks, ...further.flatMap(({ risks }) => risks)]
+  return [
+    ...ofClient
+      .filter(({ check }) => isWanted(check))
+      .map(({ node, ...risk }) => ({ nodes: node === null ? [] : [node], ...risk })),
+    ...cluster.risks.flatMap(({ nodes, message, ...cause }) => {
+      const check = [cause.check, ...cause.affects].find(isWanted)
+      return check === undefined ? [] : { nodes, check, message }
+    }),
+  ]
+}
+
+/** Scripts select the risks of a node by the field `node`. */
+function perNode({ nodes, check, message }: ShownRisk): ClientChecks['risks'] {
+  return (nodes.length === 0 ? [null] : nodes).map((node) => ({ node, check, message }))
 }

@@ -9,11 +9,11 @@ import { once } from 'node:events'
 import { connect as connectTls } from 'node:tls'
 import type { RollcallClient } from '@rollcall/client'
 import {
-  hasCode,
   isRegistryError,
   withoutBrackets,
   type Diagnosis,
   type DrainedMachine,
+  type RegistryError,
   type Risk,
 } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
@@ -25,16 +25,26 @@ import { memoryIn, upgradeRisks, type NodeMemory } from './node-memory.ts'
 /** The name of the check that tests whether the node answers. */
 export const ANSWER = 'answer'
 
-export interface NodeExamination {
+/** A risk that this command has found. */
+export interface ClientRisk {
+  /** The node that the message calls "this node". */
+  readonly node: string | null
+  readonly check: string
+  readonly message: string
+}
+
+export interface ClientChecks {
   readonly checks: readonly string[]
-  readonly risks: readonly {
-    /** The node that found the risk, or null if this client found it. */
-    readonly node: string | null
-    readonly check: string
-    readonly message: string
-  }[]
+  readonly risks: readonly ClientRisk[]
+}
+
+export interface NodeExamination extends ClientChecks {
+  readonly url: string
+  /** Undefined if the node has not sent one. */
+  readonly diagnosis?: Diagnosis
+  /** Why the node has sent no diagnosis. */
+  readonly failure?: RegistryError
   readonly memory?: NodeMemory | undefined
-  readonly notes?: readonly string[] | undefined
   /** Undefined if the node does not list them, or the caller may not read services. */
   readonly drainedMachines?: readonly DrainedMachine[] | undefined
 }
@@ -50,33 +60,33 @@ export async function examineNode(
   warn: (message: string) => void,
 ): Promise<NodeExamination> {
   const certificate = await examineCertificate(url)
-  const sentMs = systemClock.wallMs()
   try {
     const diagnosis = await client.diagnose()
-    const { node, checks, risks } = diagnosis
-    const nowMs = (sentMs + systemClock.wallMs()) / 2
+    const { node } = diagnosis
+    // The node reads its clock at the end of its checks.
+    const nowMs = systemClock.wallMs()
     const memory = await readMemory(client, node, warn)
     const ofUpgrade = memory ? upgradeRisks(memory) : []
     return {
+      url,
+      diagnosis,
       memory,
-      notes: diagnosis.notes,
       drainedMachines: await ifAnswered(client.machines.drains()),
-      checks: [ANSWER, 'clocks', ...certificate.checks, ...checks],
+      checks: [ANSWER, 'clocks', ...certificate.checks],
       risks: [
         ...certificate.risks,
         ...clockRisks(diagnosis, nowMs).map((risk) => ({ node: null, ...risk })),
-        ...risks.map((risk) => ({ node, ...risk })),
         ...ofUpgrade.map((message) => ({ node, check: 'memory', message })),
       ],
     }
   } catch (error) {
     if (!isRegistryError(error)) throw error
     if (error.code === 'invalid_argument') throw error
-    const message = inCommandTerms(silenceText(error, url))
-    const risk = { node: null, check: ANSWER, message }
     return {
+      url,
+      failure: error,
       checks: [ANSWER, ...certificate.checks],
-      risks: [...certificate.risks, risk],
+      risks: certificate.risks,
     }
   }
 }
@@ -95,13 +105,23 @@ async function readMemory(
   }
 }
 
-function silenceText(error: Error, url: string): string {
-  if (hasCode(error, 'route_not_found')) {
+/** Describes a server without a diagnosis. `running` is its id if the other nodes know that it runs. */
+export function answerRisk(
+  url: string,
+  error: RegistryError,
+  running: string | undefined,
+): ClientRisk {
+  return { node: null, check: ANSWER, message: inCommandTerms(silenceText(error, url, running)) }
+}
+
+function silenceText(error: RegistryError, url: string, running: string | undefined): string {
+  if (error.code === 'route_not_found') {
     return `The node at ${url} is older than this command and cannot check itself; update it.`
   }
-  const hasAdvice = url.startsWith('https:') && isRegistryError(error) && 'advice' in error.details
-  if (hasAdvice || !hasCode(error, 'unavailable')) return error.message
-  return `${error.message} Start the node, or correct --server.`
+  const hasAdvice = url.startsWith('https:') && 'advice' in error.details
+  if (hasAdvice || error.code !== 'unavailable') return error.message
+  if (running === undefined) return `${error.message} Start the node, or correct --server.`
+  return `${error.message} The node ${running} is running, so check the name and the port from this machine.`
 }
 
 function clockRisks({ node, nowMs }: Diagnosis, ownMs: number): Risk[] {
@@ -112,7 +132,7 @@ function clockRisks({ node, nowMs }: Diagnosis, ownMs: number): Risk[] {
   return [{ check: 'clocks', message }]
 }
 
-async function examineCertificate(url: string): Promise<NodeExamination> {
+async function examineCertificate(url: string): Promise<ClientChecks> {
   const expiresMs = url.startsWith('https:') ? await expiryOf(new URL(url)) : undefined
   if (expiresMs === undefined) return { checks: [], risks: [] }
   const check = 'certificates'

@@ -14,6 +14,7 @@ import type { CommandContext, Io } from '../../context.ts'
 import { patientlyUntil } from '../../errors.ts'
 import { sectionLines, tableLines } from '../../io/output.ts'
 import { formatDuration } from '../../options/durations.ts'
+import { confirmRemoval } from './confirm-removal.ts'
 import { addDetach } from './members-detach.ts'
 
 const HEADINGS = [
@@ -57,7 +58,10 @@ export function addMembers(program: Command, context: CommandContext): void {
     .command('remove')
     .description('remove a node that will not return to the cluster')
     .argument('<id>')
-  setAction(remove, context, async ({ client, print }: Call, id: string) => {
+    .option('--yes', 'do not ask on a terminal, even if the node is running')
+  setAction(remove, context, async (call: Call<{ readonly yes?: true }>, id: string) => {
+    const { client, print } = call
+    if (call.flags.yes !== true && !call.json) await confirmRemoval(id, call.flags, context)
     const { planes } = await client.removeMember(id)
     const isLeaving = planes.length > 0
     print(
@@ -158,7 +162,7 @@ function offsetText(offsetMs: number | null): string {
 }
 
 const CONSEQUENCES = [
-  'This makes the node that answers the only member of the catalog. Use it only if a majority of the members is lost for good.',
+  'This makes the node that answers the only member of the catalog. Use it only if you have confirmed that the machines or disks of most members are gone. A node that is only cut off accepts a recovery too, and the cluster then has two catalogs.',
   'Writes that this node has not received are gone, and all locks and leaderships end. Start every node that still has its data first: the command then names the one with the newest writes.',
   'To continue, add --force.',
 ]

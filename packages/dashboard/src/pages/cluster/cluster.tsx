@@ -4,17 +4,20 @@
  * @module
  */
 
-import type { CatalogView, Member, ZoneView } from '@rollcall/protocol'
+import type { CatalogView, ClusterDiagnosis, Member, ZoneView } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
 import { status } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
+import { removalWarning } from '../../model/connections.ts'
 import { Action } from '../../parts/action.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
-import { count, number, Sentence, size, span, words } from '../../parts/text.tsx'
+import { count, number, size, span, words } from '../../parts/text.tsx'
+import { Connections } from './connections.tsx'
+import { Findings } from './findings.tsx'
 
 /** The polling interval for replication lag, which changes without events. */
 const LAGS_MS = 10_000
@@ -35,14 +38,19 @@ const NODES: readonly Column<Member>[] = [
     look: 'wide',
     cell: ({ planes: { catalog } }) => (catalog?.state === 'failed' ? 'failed' : catalog?.role),
   },
-  {
+]
+
+function actionColumn(diagnosis: ClusterDiagnosis | undefined): Column<Member> {
+  return {
     title: 'Action',
     width: '6.5rem',
     look: 'end',
     cell: (member) =>
-      (member.stopped ?? member.planes.instances.state === 'lost') && <RemoveMember {...member} />,
-  },
-]
+      (member.stopped ?? member.planes.instances.state === 'lost') && (
+        <RemoveMember member={member} diagnosis={diagnosis} />
+      ),
+  }
+}
 
 const ZONES: readonly Column<ZoneView>[] = [
   {
@@ -79,7 +87,8 @@ export function ClusterPage(): ReactNode {
     () => Promise.all([api().cluster(), api().members()]),
     [health, useEvery(LAGS_MS)],
   )
-  const { value: diagnosis } = useRead(() => api().diagnose(), [health, useEvery(6 * LAGS_MS)])
+  const examination = useRead(() => api().diagnoseCluster(), [health, useEvery(3 * LAGS_MS)])
+  const diagnosis = examination.value
   const [cluster, list] = value ?? []
   return (
     <Page
@@ -93,36 +102,17 @@ export function ClusterPage(): ReactNode {
           </>
         )
       }
-      aside={
-        <>
-          {cluster?.catalog && <Engine {...cluster.catalog} />}
-          {diagnosis && (
-            <Card title="Risks">
-              {diagnosis.risks.length === 0 && (
-                <p className="soft">{count(diagnosis.checks.length, 'check')} found none.</p>
-              )}
-              {diagnosis.risks.map(({ message }) => (
-                <p key={message}>
-                  <Sentence text={message} />
-                </p>
-              ))}
-              {diagnosis.notes?.map((note) => (
-                <p key={note} className="soft">
-                  <Sentence text={note} />
-                </p>
-              ))}
-            </Card>
-          )}
-        </>
-      }
+      aside={cluster?.catalog && <Engine {...cluster.catalog} />}
     >
+      <Findings {...examination} />
       <Table
         label="Nodes"
         rows={{ value: list?.members, error }}
-        columns={NODES}
+        columns={[...NODES, actionColumn(diagnosis)]}
         keyOf={({ id }) => id}
         empty="The node is starting."
       />
+      {diagnosis && <Connections observations={diagnosis.observations} />}
       <Table
         label="Sites"
         rows={{ value: list && (list.zones ?? []) }}
@@ -172,7 +162,13 @@ function Engine({
   )
 }
 
-function RemoveMember({ id, stopped, planes }: Member): ReactNode {
+interface RemovalProps {
+  readonly member: Member
+  readonly diagnosis: ClusterDiagnosis | undefined
+}
+
+function RemoveMember({ member, diagnosis }: RemovalProps): ReactNode {
+  const { id, stopped, planes } = member
   const catalog =
     (stopped ?? planes.catalog)
       ? ' Its catalog member is removed too, and cannot rejoin with its existing data.'
@@ -182,6 +178,7 @@ function RemoveMember({ id, stopped, planes }: Member): ReactNode {
       needs={writing('operator', '')}
       label="Remove"
       effect={`${id} no longer counts as a member, on any node.${catalog} Remove the node only if it will not return.`}
+      warning={removalWarning(id, diagnosis)}
       run={() => api().removeMember(id)}
       done={`Removed ${id}.`}
     />
@@ -193,7 +190,7 @@ function RemoveZone({ zone, instances }: ZoneView): ReactNode {
     <Action
       needs={writing('operator', '')}
       label="Remove"
-      effect={`This removes site ${zone} and ${count(instances, 'instance')} from all nodes of this site. The removed site reappears if its nodes connect again.`}
+      effect={`This removes site ${zone} and ${count(instances, 'instance')} from all nodes of this site. The removed site reappears if its nodes connect again. A site that is only cut off looks the same, so first confirm that it was shut down.`}
       run={() => api().removeZone(zone)}
       done={`Removed site ${zone}.`}
     />

@@ -19,6 +19,7 @@ const DNS_PORT = 53
 const DOMAIN = /^(?=.{1,128}$)[a-z\d-]{1,63}(\.[a-z\d-]{1,63})*$/
 
 const RATE: LimitNotes & { readonly defaultText: string } = {
+  agreement: 'should',
   description:
     'Maximum DNS queries per second from one IP address, counted separately for UDP and TCP. A resolver that forwards for many machines counts as one address.',
   placeholder: 'COUNT',
@@ -30,6 +31,8 @@ const RATE: LimitNotes & { readonly defaultText: string } = {
 
 export const DNS_FIELDS = {
   dns: optionalText({
+    agreement: 'must',
+    comparesPresence: true,
     description:
       'Address at which this node answers DNS queries for services and machines, over UDP and TCP. Queries carry no token, so any address other than loopback needs `access` or `insecure`.',
     placeholder: 'HOST:PORT',
@@ -37,6 +40,7 @@ export const DNS_FIELDS = {
     changing: 'Resolvers have to use the new address.',
   }),
   dnsDomain: list({
+    agreement: 'must',
     default: ['rollcall'],
     minItems: 1,
     maxItems: DOMAINS_MAX,
@@ -47,6 +51,7 @@ export const DNS_FIELDS = {
     changing: 'Queries for a removed domain are refused.',
   }),
   dnsTtl: limit(0, {
+    agreement: 'should',
     minimum: 0,
     maximum: 86_400,
     description: 'Seconds for which resolvers may cache a DNS answer, including a negative answer.',
@@ -57,6 +62,7 @@ export const DNS_FIELDS = {
   }),
   dnsRate: Type.Optional(Type.Integer({ minimum: 1, maximum: 10_000_000, ...RATE })),
   dnsAnswers: limit(100, {
+    agreement: 'should',
     maximum: 4_096,
     description:
       'Maximum number of records in one DNS answer. If a name has more records, each query gets a new random subset.',
@@ -68,6 +74,7 @@ export const DNS_FIELDS = {
       'A load balancer sees only some instances of a larger service, and a different subset with each query.',
   }),
   dnsResolver: list({
+    agreement: 'own',
     maxItems: RESOLVERS_MAX,
     description:
       'DNS servers that the node asks for the addresses of instances that have a host name. With `none`, it asks no server, and returns the host name as a CNAME.',

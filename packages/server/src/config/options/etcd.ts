@@ -14,6 +14,7 @@ const ETCD_URL_FORM =
 
 export const ETCD_FIELDS = {
   etcd: list({
+    agreement: 'verified',
     maxItems: ENDPOINTS_MAX,
     description:
       'Endpoints of the etcd cluster that stores the catalog. Replaces `engine`; several nodes can share one etcd. The node uses one endpoint at a time, and switches to the next when that endpoint fails. If etcd has authentication enabled, set `etcdUser`.',
@@ -22,6 +23,7 @@ export const ETCD_FIELDS = {
     changing: 'The node uses the catalog that this etcd contains. The old catalog is not copied.',
   }),
   etcdPrefix: text({
+    agreement: 'must',
     default: '/rollcall',
     minLength: 2,
     maxLength: 200,
@@ -32,6 +34,7 @@ export const ETCD_FIELDS = {
     changing: 'The node uses the catalog under the new prefix. The old catalog stays in etcd.',
   }),
   etcdUser: optionalText({
+    agreement: 'own',
     minLength: 3,
     maxLength: 1_024,
     pattern: '^[!-9;-~]+:[!-~]+$',
@@ -43,16 +46,19 @@ export const ETCD_FIELDS = {
     secret: true,
   }),
   etcdCa: optionalPath({
+    agreement: 'own',
     description: 'PEM file with the CAs that the node trusts for `https:` endpoints of etcd.',
     defaultText: 'the CAs that Node.js trusts',
     changing: 'The node refuses to connect to an etcd with a certificate from any other CA.',
   }),
   etcdCert: optionalPath({
+    agreement: 'own',
     description:
       'PEM file with the client certificate that this node presents to etcd; needs `etcdKey`.',
     changing: 'The node presents the new certificate from its next start on.',
   }),
   etcdKey: optionalPath({
+    agreement: 'own',
     description: 'PEM file with the private key of `etcdCert`.',
     changing: 'The key has to match the certificate.',
   }),

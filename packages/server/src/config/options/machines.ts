@@ -11,18 +11,21 @@ const MINUTE_MS = 60_000
 
 export const MachinesSchema = closedObject({
   presence: toggle({
+    agreement: 'should',
     default: true,
     description:
       'Updates the `status` of `machine` resources. A machine is `online` while the instance of `infra.machine` with the same name is registered, and `dead` once that instance has been absent for `machines.deadAfterMs`. The node never changes the status `offline`, which an operator sets. Also updates an `ip` that came from the agent.',
     changing: 'When false, only clients change the status and the `ip` of machines.',
   }),
   register: toggle({
+    agreement: 'should',
     default: true,
     description:
       'Adds machines to namespaces automatically. If a machine is present but in no namespace, the node adds it to every leaf whose `match` fits its hostname, or else to `pool`. A removed machine returns only with a new heartbeat or report of its agent.',
     changing: 'When false, only clients add machines to namespaces.',
   }),
   deadAfterMs: limit(10 * MINUTE_MS, {
+    agreement: 'should',
     maximum: CENTURY_MS,
     description:
       'How long a machine must be absent before its status becomes `dead`. The absence begins when the ttl of the machine expires; time in which the node could not receive its heartbeats does not count.',
@@ -31,6 +34,7 @@ export const MachinesSchema = closedObject({
     lowering: 'Machines that restart become `dead`, and each change of status is a commit.',
   }),
   removeAfterMs: limit(0, {
+    agreement: 'should',
     minimum: 0,
     maximum: CENTURY_MS,
     description:
@@ -41,6 +45,7 @@ export const MachinesSchema = closedObject({
       'A machine that was off for a long time has to be added to its namespaces again by hand, unless their `match` finds it.',
   }),
   reportTtlMs: limit(30 * MINUTE_MS, {
+    agreement: 'should',
     minimum: LIMITS.ttlMinMs,
     maximum: LIMITS.ttlMaxMs,
     description:

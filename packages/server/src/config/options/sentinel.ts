@@ -10,6 +10,7 @@ import { limit, CENTURY_MS, optionalPath, optionalText } from '../field-notes.ts
 
 export const SentinelSchema = closedObject({
   unhealthyAfterMs: limit(60_000, {
+    agreement: 'should',
     minimum: 30_000,
     maximum: LIMITS.ttlMaxMs,
     description:
@@ -34,6 +35,8 @@ export const SentinelSchema = closedObject({
     'An application that was off for a short time is missing until its next heartbeat.',
   ),
   store: optionalPath({
+    agreement: 'should',
+    comparesPresence: true,
     description:
       "Directory in which fetchers keep Sentinel's metrics, for charts that go back more than five minutes. The node only reads it.",
     flag: 'sentinelStore',
@@ -41,6 +44,8 @@ export const SentinelSchema = closedObject({
     changing: 'Charts show only what the new directory has.',
   }),
   queryUrl: optionalText({
+    agreement: 'should',
+    comparesPresence: true,
     maxLength: 4_096,
     pattern: '^https?://[!-~]+$',
     description:
@@ -52,12 +57,14 @@ export const SentinelSchema = closedObject({
     secret: true,
   }),
   queryHeaders: optionalPath({
+    agreement: 'own',
     description:
       'File with HTTP headers for requests to `sentinel.queryUrl`, one `Name: value` per line.',
     flag: 'sentinelQueryHeaders',
     changing: 'The node reads the file for each query, so a new token needs no restart.',
   }),
   queryCa: optionalPath({
+    agreement: 'own',
     description: 'PEM file with the CAs that the node trusts for `sentinel.queryUrl`.',
     flag: 'sentinelQueryCa',
     defaultText: 'the CAs that Node.js trusts',
@@ -68,6 +75,7 @@ export const SentinelSchema = closedObject({
 function timer(description: string, raising: string, lowering: string) {
   const about = { description, unit: 'milliseconds', raising, lowering }
   return limit(0, {
+    agreement: 'should',
     minimum: 0,
     maximum: CENTURY_MS,
     ...about,

@@ -11,6 +11,7 @@ const RULES_MAX = 1_024
 
 export const ZONE_FIELDS = {
   sites: choice(['all', 'own-first', 'own'], {
+    agreement: 'verified',
     default: 'all',
     description:
       'The sites from which Consul, DNS, Eureka and Nacos clients get instances. `all`: all linked sites. `own-first`: the site of this node, with a fall-back to one other site while a service has no usable instance here. `own`: only the site of this node. Use the same value on all nodes of a site.',
@@ -18,6 +19,7 @@ export const ZONE_FIELDS = {
     changing: 'With `all`, these clients also call the instances of other sites.',
   }),
   zoneServices: list({
+    agreement: 'must',
     maxItems: RULES_MAX,
     description:
       'The services that this node copies from other sites: `west=orders,west=pay-*` copies only the matching services from site `west`, and `lab=` copies nothing from site `lab`. The site `*` stands for all sites that the list does not name. Use the same list on all nodes of a site.',
@@ -28,6 +30,7 @@ export const ZONE_FIELDS = {
       'Clients of this site no longer find the instances of an omitted service in the other site.',
   }),
   zoneHideAfterMs: limit(7_200_000, {
+    agreement: 'should',
     minimum: 10_000,
     description: 'Time for which the instances of an unreachable site stay listed.',
     placeholder: 'MS',

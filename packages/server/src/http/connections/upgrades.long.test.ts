@@ -134,6 +134,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         clock,
       }),
       principals: { list: () => expect.unreachable() },
+      diagnoseCluster: () => expect.unreachable(),
       clusterAudit: { read: () => expect.unreachable() },
       overdue: { of: () => expect.unreachable(), all: () => expect.unreachable() },
       persistent: {

@@ -24,12 +24,20 @@ interface Question {
   readonly id: string
   /** `host:port` */
   readonly address: string
-  readonly text: string
+  /** Without a text, the channel ends after the handshake. */
+  readonly text?: string
   /** The limit for the complete answer. */
   readonly withinMs: number
 }
 
-type Outcome = { readonly answer: string } | { readonly reason: string; readonly isInTls?: boolean }
+interface Failure {
+  readonly reason: string
+  /** Whether something has answered, but not as the expected peer. */
+  readonly isRejection?: boolean
+  readonly isInTls?: boolean
+}
+
+type Outcome = { readonly answer: string } | Failure
 
 export class NodeQuestions implements Actor {
   readonly acceptor: ChannelAcceptor
@@ -52,17 +60,28 @@ export class NodeQuestions implements Actor {
   }
 
   /** Returns the answer of a node of this zone. Throws `unavailable` if there is none in time. */
-  async ask(question: Question): Promise<string> {
-    const { certificate, mayFallBack } = this.#options
-    const own = await certificate?.()
-    // The WebSocket library passes these options on to Node.js, but declares one of them with a
-    // different type.
-    let outcome = await this.#dial(question, own && (tlsToNode(own) as unknown as ClientOptions))
-    if ('reason' in outcome && outcome.isInTls && mayFallBack) outcome = await this.#dial(question)
+  async ask(question: Required<Question>): Promise<string> {
+    const outcome = await this.#send(question)
     if ('answer' in outcome) return outcome.answer
     const { id, address } = question
     const message = `The node ${id} is not available: ${outcome.reason}.`
     throw new RegistryError('unavailable', message, { details: { address } })
+  }
+
+  /** Returns whether a node completes the handshake, or why it is rejected. */
+  async greet(question: Omit<Question, 'text'>): Promise<boolean | string> {
+    const outcome = await this.#send(question)
+    return 'answer' in outcome || (outcome.isRejection === true && outcome.reason)
+  }
+
+  async #send(question: Question): Promise<Outcome> {
+    const { certificate, mayFallBack } = this.#options
+    const own = await certificate?.()
+    // The WebSocket library passes these options on to Node.js, but declares one of them with a
+    // different type.
+    const outcome = await this.#dial(question, own && (tlsToNode(own) as unknown as ClientOptions))
+    const fallsBack = 'reason' in outcome && outcome.isInTls === true && mayFallBack === true
+    return fallsBack ? await this.#dial(question) : outcome
   }
 
   /** Answers until `signal` aborts. */
@@ -104,8 +123,9 @@ export class NodeQuestions implements Actor {
         if (step.kind === 'send') channel.send(step.text)
         else if (step.kind === 'refuse') channel.refuse(step.reason)
         else if (step.peer.node !== id || step.peer.zone !== self.zone) {
-          finish({ reason: 'another node has its address' })
-        } else {
+          finish({ reason: 'another node has its address', isRejection: true })
+        } else if (text === undefined) finish({ answer: '' })
+        else {
           isAsked = true
           channel.opened()
           channel.send(text)
@@ -125,5 +145,6 @@ export class NodeQuestions implements Actor {
 
 function failureOf(end: ChannelEnd, handshake: Handshake): Outcome {
   if (end.kind === 'broken') return { reason: 'the connection failed' }
-  return { reason: handshake.explain(end.reason), isInTls: end.isInTls === true }
+  const isRejection = end.reason !== 'silent'
+  return { reason: handshake.explain(end.reason), isRejection, isInTls: end.isInTls === true }
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
+import { RegistryError, type NodeObservations } from '@rollcall/protocol'
 import {
   isSystemError,
   unlessRefused,
@@ -83,6 +83,14 @@ export class ScheduledBackups implements Actor {
       waitMs = isDone ? startMs + everyMs - clock.monotonicMs() : Math.min(retryMs, everyMs)
       failures = isDone ? 0 : failures + 1
     }
+  }
+
+  /** Returns the schedule, and the age of the newest backup that still exists. */
+  async observe(): Promise<NodeObservations['backups']> {
+    const { everyMs, clock } = this.#options
+    const [newest] = await this.#listed()
+    if (!newest) return { everyMs }
+    return { everyMs, newestAgeMs: Math.max(0, Math.round(clock.wallMs() - newest.createdMs)) }
   }
 
   /** Returns the sentences for `doctor`. */

@@ -18,47 +18,34 @@ const EXPIRY_LAG_MAX_MS = 5_000
 const SESSIONS_NAMED = 5
 
 export interface CatalogFacts {
-  readonly status: Pick<CatalogStatus, 'engine' | 'state' | 'reason'>
+  readonly status: Pick<CatalogStatus, 'engine'>
   /** Whether the cluster has other nodes. */
   readonly hasOthers: boolean
 }
 
 export function catalogRisks({ status, hasOthers }: CatalogFacts): string[] {
-  const { engine, state, reason = 'it is still being read.' } = status
-  const risks: string[] = []
-  if (state !== 'ok') risks.push(`The catalog is ${state}: ${reason}`)
-  if (hasOthers && engine !== 'etcd') {
-    risks.push(
-      'Each node has its own keys and leases, so a lock on one node does not exist on the others; start the nodes with --raft and --join to share one catalog.',
-    )
-  }
-  return risks
+  if (!hasOthers || status.engine === 'etcd') return []
+  return [
+    'Each node has its own keys and leases, so a lock on one node does not exist on the others; start the nodes with --raft and --join to share one catalog.',
+  ]
 }
 
-/**
- * Checks the members and the version of etcd. `running` lists the nodes whose members only seem
- * failed, because of a mistake that another risk reports.
- */
-export function etcdRisks(
-  { cluster }: Pick<CatalogStatus, 'cluster'>,
-  running: readonly string[] = [],
-): string[] {
-  const risks: string[] = []
-  const { version = '', members = [] } = cluster ?? {}
-  const failed = members
-    .filter(({ state, name }) => state === 'failed' && !running.includes(name))
-    .map(({ id, name }) => name || id)
-  if (failed.length > 0) {
-    risks.push(
-      `etcd has lost ${failed.length} of ${members.length} members (${failed.join(', ')}); start each again, or replace it.`,
-    )
-  }
-  if (version !== '' && !isSoundVersion(version)) {
-    risks.push(
-      `etcd ${version} has known faults in leases and watches; update it to ${SOUND_VERSION} or later.`,
-    )
-  }
-  return risks
+export function etcdRisks({ cluster }: Pick<CatalogStatus, 'cluster'>): string[] {
+  const { version = '' } = cluster ?? {}
+  if (version === '' || isSoundVersion(version)) return []
+  return [
+    `etcd ${version} has known faults in leases and watches; update it to ${SOUND_VERSION} or later.`,
+  ]
+}
+
+/** Checks the members of an external etcd, of which a node knows only whether they answer it. */
+export function externalMemberRisks({ cluster }: Pick<CatalogStatus, 'cluster'>): string[] {
+  const { members = [] } = cluster ?? {}
+  const failed = members.filter(({ state }) => state === 'failed').map(({ id, name }) => name || id)
+  if (failed.length === 0) return []
+  return [
+    `This node gets no answer from ${failed.length} of ${members.length} members of etcd (${failed.join(', ')}); check that they are running, and that their client ports are open.`,
+  ]
 }
 
 /** Checks whether leases in etcd may expire too late or too early. */

@@ -1,38 +1,24 @@
 import { expect, test } from 'vitest'
 import type { Session } from '../../catalog/index.ts'
 import type { DatabaseStatus } from '../../engines/etcd/member/maintenance.ts'
-import type { MemberStatus } from '../../instances/index.ts'
 import { accessRisks, addressRisks, differentAccessRisks, plainTextRisks } from './access.ts'
-import { catalogRisks, etcdRisks, expiryRisks, quotaRisks, sessionRisks } from './catalog.ts'
+import {
+  catalogRisks,
+  etcdRisks,
+  expiryRisks,
+  externalMemberRisks,
+  quotaRisks,
+  sessionRisks,
+} from './catalog.ts'
 import { certificateRisks } from './certificates.ts'
 import { diskRisks, readDisk } from './disk.ts'
 import { memberRisks, releaseRisks } from './members.ts'
-import { clockRisks, peerRisks, sitePolicyRisks, versionRisks } from './peers.ts'
+import { sitePolicyRisks, unansweredRisks, versionRisks } from './peers.ts'
 
 const GIB = 1_024 ** 3
 const DISK = { folder: '/data', freeBytes: 50 * GIB, sizeBytes: 100 * GIB, type: 0xef53 }
 const LOCAL = { http: { host: '127.0.0.1', port: 7070 } }
 const OPEN = { http: { host: '0.0.0.0', port: 7070 } }
-const SELF: MemberStatus = {
-  id: 'n1',
-  address: 'n1:7070',
-  scheme: 'http',
-  zone: 'z',
-  incarnation: 1,
-  self: true,
-  state: 'alive',
-  replacedBy: undefined,
-  lastHeardMs: 0,
-  outbox: 0,
-  lag: 0,
-  digestEqual: true,
-  clockOffsetMs: 0,
-}
-const with2 = (facts: Partial<MemberStatus>): MemberStatus[] => [
-  SELF,
-  { ...SELF, id: 'n2', address: 'n2:7070', self: false, ...facts },
-]
-const peers = ['n1:7070', 'n2:7070']
 const CERTIFICATE = { option: '--etcd-ca', path: '/ca.pem' }
 const AT_MS = Date.UTC(2030, 0, 1)
 const DAY_MS = 86_400_000
@@ -74,20 +60,12 @@ test.each([
   [addressRisks(LOCAL)],
   [addressRisks({ ...OPEN, advertise: 'n1:7070' })],
   [certificateRisks([{ ...CERTIFICATE, expiresMs: AT_MS + 31 * DAY_MS }], AT_MS)],
-  [peerRisks({ members: with2({ lag: 5_000 }), peers })],
-  [peerRisks({ members: with2({ state: 'removed', lastHeardMs: undefined }), peers: ['n1:7070'] })],
-  [
-    peerRisks({
-      members: [...with2({ state: 'lost', replacedBy: 'n3' }), ...with2({ id: 'n3' }).slice(1)],
-      peers,
-    }),
-  ],
-  [clockRisks(with2({ clockOffsetMs: -60_000 }))],
-  [clockRisks(with2({ clockOffsetMs: undefined }))],
   [versionRisks(new Map(Object.entries({ n1: '1.0.0', n2: '1.0.0' })))],
   [catalogRisks({ status: OK, hasOthers: false })],
   [catalogRisks({ status: { ...OK, engine: 'etcd' }, hasOthers: true })],
   [etcdRisks(SOUND)],
+  [externalMemberRisks(SOUND)],
+  [unansweredRisks([])],
   [quotaRisks(SOUND)],
   [expiryRisks({ cluster: { ...SOUND.cluster, expiryLagMs: 5_000 } })],
   [memberRisks({ members: MEMBERS, own: ownMember({}) })],
@@ -131,39 +109,20 @@ test.each([
     ['expired on 2030-01-01; replace it'],
   ],
   [certificateRisks([{ ...CERTIFICATE, expiresMs: undefined }], AT_MS), ['cannot be read']],
-  [peerRisks({ members: [SELF], peers }), ['No other node has answered at n2:7070; check']],
-  [
-    peerRisks({ members: with2({ state: 'lost', lastHeardMs: 61_000 }), peers }),
-    ['no heartbeat from n2 for 61 s; start n2 again, or remove it'],
-  ],
-  [
-    peerRisks({ members: with2({ state: 'lost', lastHeardMs: undefined }), peers }),
-    ['no heartbeat from n2; start n2 again'],
-  ],
-  [
-    peerRisks({ members: with2({ state: 'lost' }), peers, lacksMajority: true }),
-    ['start n2 again, since the catalog has no majority.'],
-  ],
-  [peerRisks({ members: with2({ lag: 12_000 }), peers }), ['waiting for 12 s to be sent to n2']],
-  [clockRisks(with2({ clockOffsetMs: -600_000 })), ['The clock of n2 is 10 min behind']],
-  [clockRisks(with2({ clockOffsetMs: 61_000 })), ['The clock of n2 is 61 s ahead of']],
+  [unansweredRisks(['n2:7070']), ['No other node has answered at n2:7070; check']],
   [
     versionRisks(new Map(Object.entries({ n1: '1.0.0', n2: '1.1.0' }))),
     ['(n1 runs 1.0.0, n2 runs 1.1.0)'],
   ],
   [catalogRisks({ status: OK, hasOthers: true }), ['Each node has its own keys and leases']],
-  [
-    catalogRisks({ status: { engine: 'etcd', state: 'stale', reason: 'Why.' }, hasOthers: true }),
-    ['The catalog is stale: Why.'],
-  ],
   [releaseRisks({ version: '3.10.0', needsRepair: false }), ['tested with etcd up to 3.7']],
   [releaseRisks({ version: '3.5.16', needsRepair: true }), ['cannot be updated to 3.6']],
   [expiryRisks({ cluster: { ...SOUND.cluster, expiryLagMs: 7_200 } }), ['is 7 s behind']],
   [expiryRisks({ cluster: { ...SOUND.cluster, isBehindGrpcProxy: true } }), ['a paused leader']],
   [etcdRisks(etcdOf('3.4.23', 0)), ['etcd 3.4.23 has known faults']],
   [
-    etcdRisks({ ...SOUND, cluster: { ...SOUND.cluster, members: MEMBERS } }),
-    ['etcd has lost 1 of 3 members (b2)'],
+    externalMemberRisks({ cluster: { ...SOUND.cluster, members: MEMBERS } }),
+    ['no answer from 1 of 3 members of etcd (b2); check that they are running'],
   ],
   [quotaRisks(etcdOf('3.5.8', 1.7 * GIB)), ['1741 MiB of its default quota of 2048 MiB']],
   [quotaRisks(etcdOf('3.6.1', 1.7 * GIB, 2 * GIB)), ['1741 MiB of its quota of 2048 MiB']],

@@ -61,13 +61,13 @@ export function diskRisks(disk: DiskFacts): string[] {
   if (freeBytes < FREE_BYTES && freeBytes < sizeBytes * FREE_SHARE) {
     const free = Math.floor(freeBytes / 1_024 ** 2)
     risks.push(
-      `The disk of the data folder "${folder}" has only ${free} MiB left; free some space, or move the folder to a larger disk.`,
+      `The disk of the data folder "${folder}" has only ${free} MiB left; free some space, or stop the node and move the folder to a larger disk.`,
     )
   }
   const network = NETWORK_TYPES.get(type)
   if (network !== undefined) {
     risks.push(
-      `The data folder "${folder}" is on a network disk (${network}), which can damage the catalog; move it to a local disk.`,
+      `The data folder "${folder}" is on a network disk (${network}), which can damage the catalog; stop the node, and move the folder to a local disk.`,
     )
   }
   return risks

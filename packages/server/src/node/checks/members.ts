@@ -87,7 +87,7 @@ function databaseRisks(database: OwnMemberStatus['database']): string[] {
   const risks: string[] = []
   if (alarms.includes('corrupt')) {
     risks.push(
-      'etcd has found damaged data on a member; its log names the member. Remove that node with "rollcall members remove", move the folder "member" out of its data folder, and start it again.',
+      'etcd has found damaged data on a member; its log names the member. First check that the other members run, and make a backup. Then remove that node with "rollcall members remove", move the folder "member" out of its data folder, and start it again.',
     )
   }
   if (alarms.includes('no_space')) {

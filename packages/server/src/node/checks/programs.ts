@@ -6,6 +6,7 @@
  */
 
 import { CONSUL_NODE_SERVICE, faultsText, MIRROR_SERVICE, type CheckName } from '@rollcall/protocol'
+import { PROGRAM_RETRIES } from '@rollcall/protocol/diagnosis'
 import { Slices, type Clock } from '@rollcall/runtime'
 import type { ConsulModel } from '../../consul/index.ts'
 import type { Limits, Shortfalls } from '../../bridges/index.ts'
@@ -23,11 +24,6 @@ export interface ProgramParts {
 
 /** How many cases each check names. It only counts the rest. */
 const NAMED_MAX = 5
-/**
- * Refusals are attributed to a program if there are at least this many, spread over at least this
- * time. A person gives up sooner.
- */
-const PROGRAM_RETRIES = { count: 3, forMs: 60_000 }
 const SHARE_FILLS_AT = 0.9
 /** Netflix's client sends an alias of this form by default, and no client looks it up. */
 const HOST_AND_PORT = /:\d+$/

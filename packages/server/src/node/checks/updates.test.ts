@@ -11,7 +11,7 @@ function judge(files: readonly ReplacedFile[], nowMs: number): UpdateFindings {
 }
 
 /** Returns the findings about agents at a node with these machines, each as `ID NEED ENV`. */
-async function findAmong(machines: readonly string[]): Promise<UpdateFindings> {
+async function findAmong(machines: readonly string[]): Promise<Omit<UpdateFindings, 'ownNotes'>> {
   await using t = await setUpApp()
   for (const [id = '', need, env] of machines.map((machine) => machine.split(' '))) {
     const metadata = need === undefined ? {} : { [RESTART_METADATA_KEY]: need }
@@ -22,8 +22,7 @@ async function findAmong(machines: readonly string[]): Promise<UpdateFindings> {
     members: undefined,
     clock: t.clock,
   })
-  const isOfAgents = (sentence: string): boolean => sentence.startsWith('The agent')
-  return { risks: risks.filter(isOfAgents), notes: notes.filter(isOfAgents) }
+  return { risks: risks.filter((sentence) => sentence.startsWith('The agent')), notes }
 }
 
 test('a rolling upgrade gives a note, and a forgotten restart a risk', () => {
@@ -34,19 +33,23 @@ test('a rolling upgrade gives a note, and a forgotten restart a risk', () => {
   const sentence: unknown = expect.stringMatching(
     /\(Rollcall, libc\.so\.6\).*one node at a time.*readyz/,
   )
-  expect(judge([], RESTART_WITHIN_MS)).toEqual({ risks: [], notes: [] })
-  expect(judge(files, RESTART_WITHIN_MS - 1)).toEqual({ risks: [], notes: [sentence] })
-  expect(judge(files, RESTART_WITHIN_MS)).toEqual({ risks: [sentence], notes: [] })
+  expect(judge([], RESTART_WITHIN_MS)).toEqual({ risks: [], ownNotes: [], notes: [] })
+  expect(judge(files, RESTART_WITHIN_MS - 1)).toEqual({
+    risks: [],
+    ownNotes: [sentence],
+    notes: [],
+  })
+  expect(judge(files, RESTART_WITHIN_MS)).toEqual({ risks: [sentence], ownNotes: [], notes: [] })
 })
 
 test('a rebuilt checkout stays a note', () => {
   const found = judge([{ name: 'Rollcall', sinceMs: 0, isCheckout: true }], 100 * RESTART_WITHIN_MS)
-  expect(found).toEqual({ risks: [], notes: [expect.stringContaining('(Rollcall)')] })
+  expect(found).toEqual({ risks: [], ownNotes: [expect.stringContaining('(Rollcall)')], notes: [] })
 })
 
 test('names five of many files', () => {
   const files = Array.from({ length: 7 }, (_, at) => ({ name: `l${at}.so`, sinceMs: 0 }))
-  expect(judge(files, 0).notes.join()).toContain('l4.so and 2 more)')
+  expect(judge(files, 0).ownNotes.join()).toContain('l4.so and 2 more)')
 })
 
 test('finds the agents of all envs, and ignores machines without a known entry', async () => {

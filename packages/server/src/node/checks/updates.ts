@@ -28,6 +28,8 @@ export interface UpdateParts {
 
 export interface UpdateFindings {
   readonly risks: string[]
+  /** The notes about this node. */
+  readonly ownNotes: string[]
   readonly notes: string[]
 }
 
@@ -64,7 +66,8 @@ export function judgeUpdates({ files, agents, nowMs }: UpdateFacts): UpdateFindi
   const isOverdue = isRestartOverdue(files, nowMs)
   return {
     risks: [...(isOverdue ? own : []), ...agentSentences(agents.overdue, 'an update')],
-    notes: [...(isOverdue ? [] : own), ...agentSentences(agents.pending, 'a recent update')],
+    ownNotes: isOverdue ? [] : own,
+    notes: agentSentences(agents.pending, 'a recent update'),
   }
 }
 

@@ -214,11 +214,6 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     }
   }
 
-  /** Whether the last read of the members has reached a majority. */
-  get hasMajority(): boolean {
-    return this.#memory.hasMajority
-  }
-
   /** The certificate of this node; undefined if the cluster has no secret. */
   get tls(): NodeCertificate | undefined {
     return this.#options.certificate

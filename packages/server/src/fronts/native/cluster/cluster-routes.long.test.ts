@@ -232,6 +232,7 @@ test('a node that is not ready shows the cluster, but rejects a removal', async 
   expect((await t.api('GET /cluster')).status).toBe(200)
   expect((await t.api('GET /cluster/members')).status).toBe(200)
   expect((await t.api('GET /doctor')).status).toBe(200)
+  expect((await t.api('GET /cluster/doctor')).status).toBe(200)
   const refused = await t.api('DELETE /cluster/members/n3')
   expect([refused.status, refused.body['code']]).toEqual([503, 'not_ready'])
   expect(t.cluster.ids()).toHaveLength(3)
@@ -243,6 +244,7 @@ test('requires the token to list the members', async () => {
   for (const line of [
     'GET /cluster',
     'GET /doctor',
+    'GET /cluster/doctor',
     'GET /cluster/members',
     'DELETE /cluster/members/n3',
   ]) {

@@ -50,6 +50,8 @@ export const clusterRoutes: Routes = async (app, options) => {
 
   route(app, 'GET /doctor', ({ operations }) => operations.diagnose())
 
+  route(app, 'GET /cluster/doctor', ({ operations }) => operations.diagnoseCluster())
+
   route(app, 'GET /cluster/audit', ({ operations, query }) => operations.clusterAudit.read(query))
 
   route(app, 'GET /audit', async ({ operations, query }) => ({

@@ -1,0 +1,188 @@
+/**
+ * Collects the observations of the servers and of all other nodes that they know, and draws the
+ * conclusions from them.
+ *
+ * @module
+ */
+
+import {
+  isRegistryError,
+  type Diagnosis,
+  type NodeObservations,
+  type ObservedPeer,
+  type UnexaminedNode,
+} from '@rollcall/protocol'
+import { addressOf, conclude, type Conclusions } from '@rollcall/protocol/diagnosis'
+import { systemClock } from '@rollcall/runtime'
+import { tryPort } from '@rollcall/runtime/try-port'
+import {
+  connect,
+  registrySettings,
+  type ClientFlags,
+  type Connection,
+} from '../../client-options.ts'
+import type { CommandContext } from '../../context.ts'
+import { answerRisk, examineNode, type ClientRisk, type NodeExamination } from './examine-node.ts'
+
+export interface Examiner {
+  readonly servers: readonly string[]
+  /** Connects to one server, with the credentials of the command. */
+  readonly connect: (server: string, timeoutMs?: number) => Promise<Connection>
+  readonly warn: (message: string) => void
+}
+
+export interface ClusterExamination extends Conclusions {
+  /** One for each given server. */
+  readonly servers: readonly NodeExamination[]
+  readonly observations: readonly NodeObservations[]
+  readonly unexamined: readonly UnexaminedNode[]
+  /** What the command has found itself, without the causes that the nodes already explain. */
+  readonly ownRisks: readonly ClientRisk[]
+}
+
+/** A node for which there is no report, as the reporting nodes see it. */
+interface Missing {
+  readonly id: string
+  readonly url: string
+  readonly isHeard: boolean
+}
+
+type Visit = { readonly id: string } & (
+  | { readonly diagnosis: Diagnosis }
+  | { readonly reason: string; readonly isListening: boolean }
+)
+
+/** Longer than a node needs for its report. The address may be one that only the nodes can reach. */
+const VISIT_WITHIN_MS = 5_000
+const CONNECT_WITHIN_MS = 1_000
+
+export function examinerOf(flags: ClientFlags, context: CommandContext): Examiner {
+  return {
+    servers: registrySettings(flags, context.env).servers,
+    connect: (server, timeout) =>
+      connect({ ...(timeout !== undefined && { timeout }), ...flags, server }, context),
+    warn: context.warn,
+  }
+}
+
+export async function examineCluster(examiner: Examiner): Promise<ClusterExamination> {
+  const servers = await Promise.all(
+    examiner.servers.map(async (server) => {
+      await using connection = await examiner.connect(server)
+      return await examineNode(connection.client, server, examiner.warn)
+    }),
+  )
+  const given = servers.flatMap(({ diagnosis }) => diagnosis ?? [])
+  const relayed = await relayedBy(servers, examiner)
+  const missing = missingIn(given, relayed)
+  const visits = await Promise.all(missing.map((node) => visit(node, examiner)))
+
+  const diagnoses = [
+    ...given,
+    ...visits.flatMap((one) => ('diagnosis' in one ? one.diagnosis : [])),
+  ]
+  const failed = visits.flatMap((one) => ('reason' in one ? one : []))
+  const observations = [...diagnoses.flatMap((one) => one.observations ?? []), ...relayed]
+  const unexamined = failed.map(({ id, reason }) => ({ node: id, reason }))
+  const conclusions = conclude({
+    observations,
+    sentences: diagnoses.filter((one) => one.observations === undefined),
+    listening: failed.filter(({ isListening }) => isListening).map(({ id }) => id),
+    unexamined,
+  })
+  const ownRisks = servers.flatMap((server) => ownRisksOf(server, observations, conclusions))
+  return { ...conclusions, servers, observations, unexamined, ownRisks }
+}
+
+/** Asks the servers for the reports of the nodes that they reach, and that are no servers. */
+async function relayedBy(
+  servers: readonly NodeExamination[],
+  examiner: Examiner,
+): Promise<NodeObservations[]> {
+  const given = servers.flatMap(({ diagnosis }) => diagnosis ?? [])
+  const wanted = new Set(missingIn(given, []).map(({ url }) => url))
+  const relays = servers.filter(({ diagnosis }) => {
+    const peers = diagnosis?.observations?.peers ?? []
+    // One relay for each node is enough.
+    return (
+      peers.filter(({ url, http }) => http?.outcome === 'reached' && wanted.delete(url)).length > 0
+    )
+  })
+  const answers = await Promise.all(
+    relays.map(async ({ url }) => {
+      await using connection = await examiner.connect(url)
+      return await connection.client.diagnoseCluster().then(
+        ({ observations }) => observations,
+        (error: unknown) => {
+          // The missing nodes are then visited, or named as not examined.
+          if (!isRegistryError(error)) throw error
+          return []
+        },
+      )
+    }),
+  )
+  return answers.flat()
+}
+
+function missingIn(given: readonly Diagnosis[], relayed: readonly NodeObservations[]): Missing[] {
+  const reports = [...given.flatMap(({ observations }) => observations ?? []), ...relayed]
+  const isExamined = ({ id, url }: ObservedPeer, zone: string): boolean =>
+    reports.some(
+      (one) =>
+        one.node === id &&
+        one.zone === zone &&
+        (url === '' || addressOf(one.url) === addressOf(url)),
+    ) || given.some(({ node, observations }) => node === id && observations === undefined)
+  const missing = new Map<string, Missing>()
+  for (const { zone, peers } of reports) {
+    for (const peer of peers.filter((one) => !isExamined(one, zone))) {
+      const key = `${zone} ${peer.id}`
+      const known = missing.get(key)
+      if (known?.isHeard !== true && (peer.url !== '' || !known))
+        missing.set(key, { id: peer.id, url: peer.url, isHeard: peer.state === 'heard' })
+    }
+  }
+  return [...missing.values()]
+}
+
+/** Asks a node at the address that it advertises. */
+async function visit({ id, url, isHeard }: Missing, examiner: Examiner): Promise<Visit> {
+  if (url === '') return { id, reason: 'its address is unknown.', isListening: false }
+  const state = await tryPort(addressOf(url), { clock: systemClock, withinMs: CONNECT_WITHIN_MS })
+  const isListening = state === 'open'
+  // Another program may have the address of a silent node by now, and must not get the token.
+  const isTrusted =
+    isHeard &&
+    (url.startsWith('https:') || examiner.servers.every((one) => !one.startsWith('https:')))
+  if (!isListening || !isTrusted) {
+    const reason = `no node could pass on its report. To ask it directly, add its URL to --server; it advertises ${url}.`
+    return { id, reason, isListening }
+  }
+  try {
+    await using connection = await examiner.connect(url, VISIT_WITHIN_MS)
+    const diagnosis = await connection.client.diagnose()
+    if (diagnosis.node === id) return { id, diagnosis }
+    return { id, reason: `its address ${url} leads to ${diagnosis.node}.`, isListening: false }
+  } catch (error) {
+    if (!isRegistryError(error)) throw error
+    return { id, reason: error.message, isListening }
+  }
+}
+
+function ownRisksOf(
+  { url, diagnosis, failure, risks }: NodeExamination,
+  observations: readonly NodeObservations[],
+  conclusions: Conclusions,
+): ClientRisk[] {
+  if (failure) {
+    const peers = observations.flatMap((one) => one.peers)
+    const id = peers.find((peer) => addressOf(peer.url) === new URL(url).host)?.id
+    const running = id !== undefined && conclusions.running.includes(id) ? id : undefined
+    return [...risks, answerRisk(url, failure, running)]
+  }
+  // The nodes have already named a clock that differs from theirs.
+  const isNamed = conclusions.risks.some(({ message }) =>
+    message.startsWith(`The clock of ${diagnosis?.node} `),
+  )
+  return risks.filter(({ check }) => check !== 'clocks' || !isNamed)
+}

@@ -1,0 +1,147 @@
+/**
+ * Describes the connections that fail between running nodes.
+ *
+ * @module
+ */
+
+import type { CheckName } from '../cluster/checks.ts'
+import type { LinkOutcome } from '../cluster/observations.ts'
+import { onceLasting, type Cause } from './cause.ts'
+import { addressOf, type ClusterFacts, type Link } from './cluster-facts.ts'
+import { failuresText } from './link-text.ts'
+import { groupsBy, listed, sortedSet, spanText, withVerb } from './phrases.ts'
+
+/** Longer than a node needs to open its ports, and than a pause of a busy node. */
+export const LINK_GRACE_MS = 10_000
+/** Normal lags are far shorter. */
+const LAG_MAX_MS = 5_000
+
+type Fault = 'closed' | 'unresolved' | 'mute' | 'rejected'
+
+const FAULTS: Readonly<Record<LinkOutcome, Fault | undefined>> = {
+  reached: undefined,
+  refused: 'closed',
+  timed_out: 'closed',
+  no_route: 'closed',
+  unresolved: 'unresolved',
+  no_answer: 'mute',
+  rejected: 'rejected',
+}
+
+/** Returns the failed links that no other cause explains. */
+export function brokenLinksOf(facts: ClusterFacts): Link[] {
+  return facts.links.filter((link) => {
+    const { from, to, outcome, port } = link
+    if (outcome === 'reached' || !facts.running.includes(to)) return false
+    if (facts.isMistaken(from) || facts.isMistaken(to)) return false
+    return port === 'http' || expectsMember(link, facts)
+  })
+}
+
+export function brokenLinkCauses(broken: readonly Link[], facts: ClusterFacts): Cause[] {
+  const groups = groupsBy(broken, ({ outcome }) => FAULTS[outcome] ?? '')
+  return groups.map((links) => {
+    const has = (port: Link['port']): boolean => links.some((link) => link.port === port)
+    const check: CheckName = has('http') ? 'peers' : 'etcd'
+    const targets = sortedSet(links.map(({ to }) => to))
+    const message = [
+      `${failuresText(links)}, although ${withVerb(targets, 'is', 'are')} running.`,
+      remedyOf(links, facts),
+      ...(has('http') ? ['Nodes need this connection to send each other their instances.'] : []),
+      ...(has('raft') ? fragilityOf(facts) : []),
+    ].join(' ')
+    const affects: CheckName[] = has('http') && has('raft') ? ['etcd'] : []
+    return onceLasting({ check, affects, message }, lastingMsOf(links, facts), LINK_GRACE_MS)
+  })
+}
+
+/** Returns for how long the oldest of some links has failed while both of its nodes were running. */
+export function lastingMsOf(links: readonly Link[], facts: ClusterFacts): number {
+  const times = links.map(({ from, to, forMs }) => {
+    // Missing heartbeats show that the failure is no accident of one attempt.
+    if (facts.misses(from, to) || facts.misses(to, from)) return Number.POSITIVE_INFINITY
+    return Math.min(forMs, facts.reportOf(to)?.upMs ?? forMs)
+  })
+  return Math.max(0, ...times)
+}
+
+/** Reports the heartbeats and changes that do not arrive, unless a failed link explains that. */
+export function stalledReplicationCauses(broken: readonly Link[], facts: ClusterFacts): Cause[] {
+  const isExplained = (a: string, b: string): boolean =>
+    [a, b].some((id) => facts.isMistaken(id) || !facts.running.includes(id)) ||
+    broken.some(
+      ({ from, to, port }) => port === 'http' && [from, to].every((id) => id === a || id === b),
+    )
+  const open = facts.sightings.filter(({ by, id }) => !isExplained(by, id))
+  const unheard = groupsBy(
+    open.filter(({ state }) => state !== 'heard'),
+    ({ by }) => by,
+  ).map((sightings): Cause => {
+    const { by } = sightings[0]
+    const ids = sightings.map(({ id }) => id)
+    const address = addressOf(facts.reportOf(by)?.url ?? '')
+    const message = `${by} receives no heartbeats from ${listed(ids, 'or')}, although ${withVerb(ids, 'is', 'are')} running. Check that ${listed(ids)} can reach ${address}, and read the logs of these nodes.`
+    return { check: 'peers', message }
+  })
+  const late = groupsBy(
+    open.filter(
+      ({ state, lagMs, by, id }) =>
+        state === 'heard' && lagMs > LAG_MAX_MS && !facts.misses(id, by),
+    ),
+    ({ id }) => id,
+  ).map((sightings): Cause => {
+    const { id } = sightings[0]
+    const waited = spanText(Math.max(...sightings.map(({ lagMs }) => lagMs)))
+    const message = `Changes have been waiting for ${waited} to be sent from ${listed(sightings.map(({ by }) => by))} to ${id}; check the network to ${id}, and its load.`
+    return { check: 'peers', message }
+  })
+  return [...unheard, ...late]
+}
+
+/** Whether a member should answer at the address of a link. Its node explains one that does not run. */
+function expectsMember({ to, outcome }: Link, facts: ClusterFacts): boolean {
+  const report = facts.reportOf(to)
+  if (!report) return facts.voters.includes(to)
+  // A machine refuses a connection to an unused port. Only a firewall drops it.
+  return report.catalog.member === 'running' || (outcome !== 'refused' && outcome !== 'no_answer')
+}
+
+function remedyOf(links: readonly [Link, ...Link[]], facts: ClusterFacts): string {
+  const ports = sortedSet(links.map(({ address }) => address.replace(/^.*:/, '')))
+  const portText = `${ports.length === 1 ? 'port' : 'ports'} ${listed(ports)}`
+  const options = listed(
+    sortedSet(links.map(({ port }) => (port === 'http' ? '--advertise' : '--raft'))),
+  )
+  const address = `that the address in ${options} is right`
+  const fault = FAULTS[links[0].outcome]
+  if (fault === 'unresolved')
+    return `Correct DNS or /etc/hosts on the connecting side, or check ${address}.`
+  if (fault === 'rejected') return `Check ${address}, and read the logs of these nodes.`
+  if (fault === 'mute')
+    return `Check the load of these nodes, that no other program or proxy has ${portText}, and that the network passes large packets (MTU).`
+  const isMemberUnknown = links.some(({ to, port }) => port === 'raft' && !facts.reportOf(to))
+  const further = isMemberUnknown ? `that the etcd behind it runs, and ${address}` : address
+  return `Open ${portText} between these nodes. If it is open, check ${further}.`
+}
+
+/** Names the voters without which no member could reach a majority over the working links. */
+function fragilityOf(facts: ClusterFacts): string[] {
+  const { voters } = facts
+  const running = voters.filter((id) => facts.running.includes(id))
+  // One direction is enough for etcd, since a member also answers over the connections of the other.
+  const areConnected = (a: string, b: string): boolean => {
+    const known = [facts.linkOf(a, b, 'raft'), facts.linkOf(b, a, 'raft')].flatMap(
+      (link) => link ?? [],
+    )
+    return known.length === 0 || known.some(({ outcome }) => outcome === 'reached')
+  }
+  const hasMajority = (left: readonly string[]): boolean =>
+    left.some((a) => 2 * left.filter((b) => a === b || areConnected(a, b)).length > voters.length)
+  if (voters.length < 3) return []
+  if (!hasMajority(running)) return ['Over new connections, no member reaches a majority.']
+  const needed = running.filter((id) => !hasMajority(running.filter((other) => other !== id)))
+  if (needed.length === 0) return []
+  const leaders = facts.reports.map(({ catalog }) => catalog.leader)
+  const names = needed.map((id) => (leaders.includes(id) ? `the leader ${id}` : id))
+  return [`Until then, losing ${listed(names, 'or')} would stop all writes.`]
+}

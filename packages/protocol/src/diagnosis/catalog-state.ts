@@ -1,0 +1,79 @@
+/**
+ * Describes the nodes that cannot use the catalog, have no copy of it, or are not ready.
+ *
+ * @module
+ */
+
+import type { CheckName } from '../cluster/checks.ts'
+import type { NodeObservations } from '../cluster/observations.ts'
+import { onceLasting, type Cause } from './cause.ts'
+import type { ClusterFacts } from './cluster-facts.ts'
+import { groupsBy, listed, withVerb } from './phrases.ts'
+
+/** Longer than a healthy node needs to start and to join. */
+export const START_GRACE_MS = 30_000
+
+/** Adds the effects on the catalog to the cause that keeps some nodes from the members. */
+export function withCatalogEffects(
+  cause: Cause,
+  cutOff: readonly NodeObservations[],
+  facts: ClusterFacts,
+): Cause {
+  const failing = cutOff
+    .filter(({ catalog }) => catalog.problem !== undefined)
+    .map(({ node }) => node)
+  const absent = cutOff.filter((report) => absenceOf(report) !== undefined).map(({ node }) => node)
+  const hasCopies = facts.nodes.some((id) => facts.hasCopy(id))
+  const effects = [
+    ...(failing.length > 0 ? [`The catalog accepts no writes at ${listed(failing)}.`] : []),
+    ...(absent.length > 0 && hasCopies ? [`${absenceText(absent, facts)}.`] : []),
+  ]
+  const affects = new Set<CheckName>(cause.affects)
+  if (failing.length > 0) affects.add('catalog')
+  if (absent.length > 0 && cause.check !== 'etcd') affects.add('etcd')
+  return { ...cause, affects: [...affects], message: [cause.message, ...effects].join(' ') }
+}
+
+/** Passes on the reasons of the nodes for which no other cause is known. */
+export function catalogCauses(reports: readonly NodeObservations[], facts: ClusterFacts): Cause[] {
+  const failing = reports.flatMap(({ node, catalog: { problem } }): Cause[] =>
+    problem === undefined ? [] : [{ check: 'catalog', nodes: [node], message: problem }],
+  )
+  const absent = reports.flatMap((report) => {
+    const absence = absenceOf(report)
+    if (!absence) return []
+    const texts = [report.catalog.problem ?? '', ...report.risks.map(({ message }) => message)]
+    const isReported = texts.some((text) => text.includes(absence.reason))
+    const isOwnFault = report.catalog.member === 'failed' || report.catalog.member === 'removed'
+    return isReported || isOwnFault ? [] : { node: report.node, ...absence }
+  })
+  const unjoined = groupsBy(absent, ({ reason }) => reason).map((group) => {
+    const ids = group.map(({ node }) => node)
+    const message = `${absenceText(ids, facts)}. ${withVerb(ids, 'reports', 'report')}: ${group[0].reason}`
+    const forMs = Math.max(...group.map((one) => one.forMs))
+    return onceLasting({ check: 'etcd', message }, forMs, START_GRACE_MS)
+  })
+  return [...failing, ...unjoined]
+}
+
+export function unreadyCauses({ reports }: ClusterFacts): Cause[] {
+  return reports.flatMap(({ node, unready }) => {
+    const reasons = unready.filter(({ part }) => part !== 'member')
+    if (reasons.length === 0) return []
+    const message = `${node} is not ready, so it refuses clients (${reasons.map(({ reason }) => reason).join('; ')}); read its log.`
+    const forMs = Math.max(...reasons.map((one) => one.forMs))
+    return onceLasting({ check: 'peers', message }, forMs, START_GRACE_MS)
+  })
+}
+
+function absenceOf({ unready }: NodeObservations): NodeObservations['unready'][number] | undefined {
+  return unready.find(({ part }) => part === 'member')
+}
+
+function absenceText(ids: readonly string[], facts: ClusterFacts): string {
+  const absent = `${withVerb(ids, 'has', 'have')} no working member of the catalog`
+  const copies = facts.nodes.filter((id) => facts.hasCopy(id))
+  const areAllKnown = facts.running.every((id) => facts.reportOf(id) !== undefined)
+  if (!areAllKnown || copies.length === 0) return absent
+  return `${absent}, so only ${withVerb(copies, 'has', 'have')} a current copy`
+}

@@ -1,0 +1,10 @@
+/**
+ * Draws the conclusions of `doctor` from the observations of nodes. Pure. `DESIGN.md` has the rules.
+ *
+ * @module
+ */
+
+export { conclude, type Conclusions, type Evidence } from './conclude.ts'
+export { listed, spanText } from './phrases.ts'
+export { PROGRAM_RETRIES } from './refused-clients.ts'
+export { addressOf } from './cluster-facts.ts'
