@@ -58,10 +58,12 @@ export const MIRROR_KEYS = {
   reportedAt: 'reported-at',
   lastSuccess: 'last-success',
 } as const
+/** The service whose instances `rollcall doctor --probe` registers for a moment. */
+export const PROBE_SERVICE = 'infra.probe'
 
 /** Whether the commands of Rollcall register the instances of this reserved service, like any client. */
 export function isRegisteredByCommands(service: string): boolean {
-  return service === MACHINE_SERVICE || service === MIRROR_SERVICE
+  return service === MACHINE_SERVICE || service === MIRROR_SERVICE || service === PROBE_SERVICE
 }
 
 export function isReserved(name: string): boolean {

@@ -235,7 +235,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'members transfer': ['rollcall members transfer node02'],
   'members recover': ['rollcall members recover --force'],
   'members detach': ['rollcall members detach --data ./copy'],
-  doctor: ['rollcall doctor', 'rollcall doctor --server http://10.0.0.5:7070,http://10.0.0.6:7070'],
+  doctor: [
+    'rollcall doctor',
+    'rollcall doctor --server http://10.0.0.5:7070,http://10.0.0.6:7070',
+    'rollcall doctor --probe',
+  ],
   audit: [
     'rollcall audit',
     'rollcall audit --person alice --since 2h',

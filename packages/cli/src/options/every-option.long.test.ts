@@ -29,6 +29,8 @@ const LATER: readonly RegExp[] = [
   // They read the keys first: `kv-copy.long.test.ts`.
   /^kv (copy|move) --(overwrite|skip-existing|dry-run)$/,
   /^kv diff --brief$/,
+  // It matters only on a terminal: `confirm-removal.test.ts`.
+  /^members remove --yes$/,
   /^group get --shards$/,
   // It reads the group first: `group-scale.long.test.ts`.
   /^group scale --(ttl|grace|run-timeout)$/,
@@ -54,6 +56,8 @@ const LATER: readonly RegExp[] = [
   // It needs a terminal: `weight.long.test.ts`.
   /^weight --yes$/,
   /^doctor --(ignore|data|config)$/,
+  // It needs a server that answers: `probe.long.test.ts`.
+  /^doctor --probe$/,
   // `tests/src/security/sign-in.long.test.ts`.
   /^login --(issuer|device|port)$/,
   // `mirror.long.test.ts` and `planner.test.ts`.

@@ -79,6 +79,11 @@ const RefusedClient = Type.Object({
 })
 export type RefusedClient = Static<typeof RefusedClient>
 
+const LISTENER = {
+  host: Field.String('As configured, so it may be a wildcard or a loopback address.'),
+  port: Field.Integer('0 if the system has chosen the port.'),
+}
+
 export const NodeObservations = Type.Object({
   node: Type.String(),
   zone: Type.String(),
@@ -106,6 +111,13 @@ export const NodeObservations = Type.Object({
       newestAgeMs: Optional.Integer('Absent if the folder has no backup.'),
     },
     'Absent without a schedule.',
+  ),
+  clientPorts: Optional.Object(
+    {
+      dns: Optional.Object({ ...LISTENER, domain: Type.String() }),
+      nacosGrpc: Optional.Object(LISTENER),
+    },
+    'Where the node listens for DNS queries and for the gRPC calls of Nacos clients.',
   ),
   refusedClients: Field.Array(RefusedClient, 'Recent senders without a valid token.'),
 })

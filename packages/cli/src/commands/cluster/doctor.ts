@@ -13,13 +13,15 @@ import { jsonLine } from '../../io/output.ts'
 import { environmentOf } from '../run/server.ts'
 import { drainedMachineText } from '../services/drained-machines.ts'
 import { examineCluster, examinerOf, type ClusterExamination } from './examine-cluster.ts'
-import { ANSWER, type ClientChecks } from './examine-node.ts'
+import { ANSWER, PROBE, type ClientChecks } from './examine-node.ts'
 import { memoryLines } from './node-memory.ts'
+import type { ProbeResult } from './probe/probe.ts'
 
 interface DoctorFlags extends ClientFlags {
   readonly data?: string
   readonly config?: string
   readonly ignore?: readonly string[]
+  readonly probe?: true
 }
 
 interface ShownRisk {
@@ -29,7 +31,7 @@ interface ShownRisk {
   readonly message: string
 }
 
-const NAMES: readonly string[] = [ANSWER, ...CHECKS]
+const NAMES: readonly string[] = [ANSWER, PROBE, ...CHECKS]
 
 export function addDoctor(program: Command, context: CommandContext): void {
   const command = program
@@ -37,10 +39,12 @@ export function addDoctor(program: Command, context: CommandContext): void {
     .description('check all nodes of the cluster, their machines and their connections for risks')
     .option('--data <DIR>', 'data folder to check if no node answers (env: ROLLCALL_DATA)')
     .option('--config <FILE>', 'configuration to check if no node answers (env: ROLLCALL_CONFIG)')
+    .option('--probe', 'also write and read test data at each address, and query DNS and gRPC')
     .option('--ignore <CHECK,…>', `skip these checks: ${NAMES.join(', ')}`, parseChecks)
   withClientOptions(command).action(async (flags: DoctorFlags) => {
     const cluster = await examineCluster(examinerOf(flags, context))
-    const further = await examineWithoutNode(cluster, flags, context)
+    const probed = await probeIfAsked(cluster, flags, context)
+    const further = [...(await examineWithoutNode(cluster, flags, context)), ...probed]
     const isWanted = (check: string): boolean => !flags.ignore?.includes(check)
     const ofClient = [...cluster.servers, ...further].flatMap(({ checks }) => checks)
     const checks = [...cluster.checks, ...ofClient].filter(isWanted).length
@@ -48,7 +52,8 @@ export function addDoctor(program: Command, context: CommandContext): void {
     const memory = isWanted('memory') ? cluster.servers.flatMap((one) => one.memory ?? []) : []
     const drainedMachines =
       cluster.servers.find((one) => one.drainedMachines)?.drainedMachines ?? []
-    const { notes, unexamined } = cluster
+    const { unexamined } = cluster
+    const notes = [cluster, ...probed].flatMap((one) => one.notes)
     const { out, err } = context.io
     if (flags.json ?? wantsJson(context.env)) {
       const facts = {
@@ -76,6 +81,20 @@ function parseChecks(text: string): readonly string[] {
   const unknown = checks.find((check) => !NAMES.includes(check))
   if (unknown === undefined) return checks
   throw invalidArgument(`--ignore must be a list of ${NAMES.join(', ')}, not "${unknown}".`)
+}
+
+async function probeIfAsked(
+  cluster: ClusterExamination,
+  flags: DoctorFlags,
+  context: CommandContext,
+): Promise<ProbeResult[]> {
+  if (!flags.probe) return []
+  if (flags.ignore?.includes(PROBE)) {
+    context.warn(`--probe has no effect, since --ignore names the check ${PROBE}.`)
+    return []
+  }
+  const { probeCluster } = await import('./probe/probe.ts')
+  return [await probeCluster(cluster, flags, context)]
 }
 
 /** Checks the given configuration if no node has answered. */

@@ -145,15 +145,18 @@ function missingIn(given: readonly Diagnosis[], relayed: readonly NodeObservatio
   return [...missing.values()]
 }
 
+/** Whether the token is as well protected on its way to `url` as on its way to the given servers. */
+export function keepsTls(url: string, servers: readonly string[]): boolean {
+  return url.startsWith('https:') || servers.every((one) => !one.startsWith('https:'))
+}
+
 /** Asks a node at the address that it advertises. */
 async function visit({ id, url, isHeard }: Missing, examiner: Examiner): Promise<Visit> {
   if (url === '') return { id, reason: 'its address is unknown.', isListening: false }
   const state = await tryPort(addressOf(url), { clock: systemClock, withinMs: CONNECT_WITHIN_MS })
   const isListening = state === 'open'
   // Another program may have the address of a silent node by now, and must not get the token.
-  const isTrusted =
-    isHeard &&
-    (url.startsWith('https:') || examiner.servers.every((one) => !one.startsWith('https:')))
+  const isTrusted = isHeard && keepsTls(url, examiner.servers)
   if (!isListening || !isTrusted) {
     const reason = `no node could pass on its report. To ask it directly, add its URL to --server; it advertises ${url}.`
     return { id, reason, isListening }

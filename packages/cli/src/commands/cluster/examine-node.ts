@@ -24,6 +24,8 @@ import { memoryIn, upgradeRisks, type NodeMemory } from './node-memory.ts'
 
 /** The name of the check that tests whether the node answers. */
 export const ANSWER = 'answer'
+/** The name of the check that `--probe` adds. */
+export const PROBE = 'probe'
 
 /** A risk that this command has found. */
 export interface ClientRisk {

@@ -299,7 +299,7 @@ export function checkName(ref: Pick<InstanceRef, 'service'>, protocol?: string):
   if (!isOpenToChanges(ref.service) || isForApplications(protocol)) checkNewName(ref, protocol)
 }
 
-/** Rejects names under `infra.`, except for those that agents and mirrors register. */
+/** Rejects names under `infra.`, except for those that agents, mirrors and probes register. */
 export function checkNewName({ service }: Pick<InstanceRef, 'service'>, protocol?: string): void {
   if (isReserved(service) && (!isRegisteredByCommands(service) || isForApplications(protocol)))
     throw reservedName(service)

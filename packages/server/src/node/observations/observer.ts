@@ -15,6 +15,7 @@ import type { Readiness } from '../../http/readiness.ts'
 import type { InstancePlane } from '../../instances/index.ts'
 import type { ClusterNode, ClusterView } from '../../operations/cluster-view.ts'
 import type { MemberCatalog } from '../members/index.ts'
+import { clientPortsOf } from './client-ports.ts'
 import { Durations } from './durations.ts'
 import { kernelId } from './kernel-id.ts'
 import { expectedPeersOf, linkTargetsOf, type TargetSources } from './link-targets.ts'
@@ -84,6 +85,7 @@ export class Observer implements Actor {
     return {
       ...this.#fixed,
       url: this.#parts.url(),
+      clientPorts: clientPortsOf(config),
       upMs: Math.round(clock.monotonicMs() - this.#startedMs),
       peers: expectedPeersOf(this.#parts).map((peer) => this.#peerOf(peer)),
       mistakes: (members?.neighbours.misconfigured ?? []).map(({ id, message }) => ({
