@@ -141,3 +141,38 @@ test('changes that wait are one finding for each receiver, unless a port explain
   expect(late(12_000).block('n1>n2', 'http').conclude().risks).toHaveLength(2)
   expect(late(12_000).miss('n3', 'n1', 'n2').conclude().risks).toHaveLength(1)
 })
+
+test('missing heartbeats are a note while a node has only just started', () => {
+  const after = (upMs: number, id: string) => {
+    const trial = cluster().miss('n2', 'n1')
+    trial.at(id).upMs = upMs
+    return trial
+  }
+  for (const id of ['n1', 'n2']) {
+    expect(after(29_999, id).conclude()).toMatchObject({ risks: [], notes: { length: 1 } })
+    expect(after(9_999, id).block('n2>n1', 'http').conclude().risks).toEqual([])
+    expect(after(30_000, id).conclude().risks).toHaveLength(1)
+  }
+})
+
+test('a raft port that is open without an answer points to the etcd behind it', () => {
+  expect(cluster().block('n1,n2>n3', 'raft', { outcome: 'no_answer' }).conclude().risks).toEqual([
+    expect.stringContaining('The etcd of n3 may hang'),
+  ])
+})
+
+test('an address that leads to another node points to the names', () => {
+  const trial = cluster().block('n1>n3', 'http', { outcome: 'rejected' })
+  expect(trial.conclude().risks).toEqual([expect.stringContaining('DNS or /etc/hosts')])
+})
+
+test('the reason of a node that is not ready explains its missing heartbeats', () => {
+  const trial = cluster().miss('n1', 'n3').miss('n2', 'n3')
+  trial.at('n3').unready = [{ part: 'cluster', reason: 'it was removed', forMs: 30_000 }]
+  expect(trial.conclude().risks).toEqual([expect.stringContaining('it was removed')])
+})
+
+test('a node that answers nobody while its etcd does may hang', () => {
+  const trial = cluster().block('n1,n2>n3', 'http', { outcome: 'no_answer' }).omit('n3')
+  expect(trial.conclude().risks).toEqual([expect.stringContaining('The process of n3 may hang')])
+})

@@ -6,6 +6,7 @@
 
 import type { CheckName } from '../cluster/checks.ts'
 import type { LinkOutcome } from '../cluster/observations.ts'
+import { START_GRACE_MS } from './catalog-state.ts'
 import { onceLasting, type Cause } from './cause.ts'
 import { addressOf, type ClusterFacts, type Link } from './cluster-facts.ts'
 import { failuresText } from './link-text.ts'
@@ -59,8 +60,8 @@ export function brokenLinkCauses(broken: readonly Link[], facts: ClusterFacts): 
 export function lastingMsOf(links: readonly Link[], facts: ClusterFacts): number {
   const times = links.map(({ from, to, forMs }) => {
     // Missing heartbeats show that the failure is no accident of one attempt.
-    if (facts.misses(from, to) || facts.misses(to, from)) return Number.POSITIVE_INFINITY
-    return Math.min(forMs, facts.reportOf(to)?.upMs ?? forMs)
+    const isCertain = facts.misses(from, to) || facts.misses(to, from)
+    return Math.min(isCertain ? Number.POSITIVE_INFINITY : forMs, facts.bothUpMs(from, to))
   })
   return Math.max(0, ...times)
 }
@@ -72,7 +73,10 @@ export function stalledReplicationCauses(broken: readonly Link[], facts: Cluster
     broken.some(
       ({ from, to, port }) => port === 'http' && [from, to].every((id) => id === a || id === b),
     )
-  const open = facts.sightings.filter(({ by, id }) => !isExplained(by, id))
+  // A node that was removed sends no heartbeats, and its own reason says so.
+  const isUnready = (id: string): boolean =>
+    facts.reportOf(id)?.unready.some(({ part }) => part !== 'member') === true
+  const open = facts.sightings.filter(({ by, id }) => !isExplained(by, id) && !isUnready(id))
   const unheard = groupsBy(
     open.filter(({ state }) => state !== 'heard'),
     ({ by }) => by,
@@ -81,7 +85,8 @@ export function stalledReplicationCauses(broken: readonly Link[], facts: Cluster
     const ids = sightings.map(({ id }) => id)
     const address = addressOf(facts.reportOf(by)?.url ?? '')
     const message = `${by} receives no heartbeats from ${listed(ids, 'or')}, although ${withVerb(ids, 'is', 'are')} running. Check that ${listed(ids)} can reach ${address}, and read the logs of these nodes.`
-    return { check: 'peers', message }
+    const forMs = Math.max(...ids.map((id) => facts.bothUpMs(by, id)))
+    return onceLasting({ check: 'peers', message }, forMs, START_GRACE_MS)
   })
   const late = groupsBy(
     open.filter(
@@ -116,7 +121,14 @@ function remedyOf(links: readonly [Link, ...Link[]], facts: ClusterFacts): strin
   const fault = FAULTS[links[0].outcome]
   if (fault === 'unresolved')
     return `Correct DNS or /etc/hosts on the connecting side, or check ${address}.`
-  if (fault === 'rejected') return `Check ${address}, and read the logs of these nodes.`
+  if (fault === 'rejected')
+    return `Check ${address}, and that DNS or /etc/hosts on the connecting side leads to that node.`
+  // A node and its etcd are separate processes, so one of them may answer while the other hangs.
+  const isEtcdMute = links.every(({ port }) => port === 'raft')
+  if (fault === 'mute' && (isEtcdMute || links.every(({ to }) => !facts.reportOf(to)))) {
+    const targets = listed(sortedSet(links.map(({ to }) => to)))
+    return `The ${isEtcdMute ? 'etcd' : 'process'} of ${targets} may hang or be overloaded; read the log there, and restart one node at a time if it does not recover. Also check that the network passes large packets (MTU).`
+  }
   if (fault === 'mute')
     return `Check the load of these nodes, that no other program or proxy has ${portText}, and that the network passes large packets (MTU).`
   const isMemberUnknown = links.some(({ to, port }) => port === 'raft' && !facts.reportOf(to))

@@ -75,6 +75,16 @@ export class ClusterFacts {
   }
 
   /**
+   * Returns for how long two nodes have both been running, as far as that is known. The reports are
+   * from different moments, so one may say that a node is stopped while another has reached it.
+   */
+  bothUpMs(by: string, id: string): number {
+    const isStopped = this.sightings.some((one) => one.id === id && one.state === 'stopped')
+    const upMs = this.reportOf(id)?.upMs ?? (isStopped ? 0 : Number.POSITIVE_INFINITY)
+    return Math.min(upMs, this.reportOf(by)?.upMs ?? upMs)
+  }
+
+  /**
    * Whether a node has found that the node `id` runs with another secret, site or catalog. A node with
    * another secret does not reveal its id, so it may be any node whose address is unknown.
    */

@@ -106,25 +106,31 @@ function connectionCauses(broken: readonly Link[], facts: ClusterFacts): Cause[]
     ...brokenLinkCauses(broken, facts),
     ...silentNodeCauses(facts),
   ]
-  const main = causes.findLast(
-    ({ check, affects = [], isNote }) => isNote !== true && [check, ...affects].includes('etcd'),
-  )
+  const risks = causes.filter(({ isNote }) => isNote !== true)
+  const main =
+    risks.findLast(({ check, affects = [] }) => [check, ...affects].includes('etcd')) ??
+    risks.at(-1)
   if (!main) return [...causes, ...catalogCauses(facts.reports, facts)]
   const cutOff = facts.reports.filter((report) => isCutOff(report, broken, facts))
   const others = facts.reports.filter((report) => !cutOff.includes(report))
   return [
-    ...causes.map((cause) => (cause === main ? withCatalogEffects(cause, cutOff, facts) : cause)),
+    ...causes.map((cause) =>
+      cause.message === main.message ? withCatalogEffects(cause, cutOff, facts) : cause,
+    ),
     ...catalogCauses(others, facts),
   ]
 }
 
-/** Whether a failed link or the silence of voters keeps a node from the other members. */
+/** Whether a failed link, a wrong option or the silence of voters keeps a node from the other members. */
 function isCutOff(
-  { node }: NodeObservations,
+  { node, catalog, mistakes }: NodeObservations,
   broken: readonly Link[],
   facts: ClusterFacts,
 ): boolean {
   const { voters, running } = facts
+  // Nodes create their catalog only when all of them reach each other.
+  if (catalog.member === 'empty' && voters.length === 0) return true
+  if (facts.isMistaken(node) && mistakes.length > 0) return true
   if (voters.length > 0 && 2 * voters.filter((id) => running.includes(id)).length <= voters.length)
     return true
   return broken.some(({ from, to, port }) => port === 'raft' && (from === node || to === node))

@@ -53,3 +53,4 @@ function leftBehind(folder: string): Error {
     `The catalog of this node is in its cluster, and "${folder}" has at most an old copy; start the node with ${options} as before. To leave the cluster for good, choose another folder with --data.`,
   )
 }
+export { WITHOUT_MAJORITY } from './recovery.ts'

@@ -20,6 +20,7 @@ import { Durations } from './durations.ts'
 import { kernelId } from './kernel-id.ts'
 import { expectedPeersOf, linkTargetsOf, type TargetSources } from './link-targets.ts'
 import { LinkWatch } from './link-watch.ts'
+import { withoutRecovery } from './without-recovery.ts'
 
 export interface ObserverParts extends TargetSources {
   readonly config: Config
@@ -128,7 +129,7 @@ export class Observer implements Actor {
     const absence = members?.absence
     return [
       ...readiness.reasons(),
-      ...(absence ? [{ part: 'member', reason: absence.reason }] : []),
+      ...(absence ? [{ part: 'member', reason: withoutRecovery(absence.reason) }] : []),
     ]
   }
 
@@ -153,7 +154,10 @@ export class Observer implements Actor {
   #catalog(): NodeObservations['catalog'] {
     const { catalog, members } = this.#parts
     const { engine, state, reason = 'it is still being read.', cluster } = catalog.status()
-    const own = { engine, ...(state !== 'ok' && { problem: `The catalog is ${state}: ${reason}` }) }
+    const own = {
+      engine,
+      ...(state !== 'ok' && { problem: `The catalog is ${state}: ${withoutRecovery(reason)}` }),
+    }
     if (!members)
       return {
         ...own,
