@@ -31,6 +31,7 @@ const CONFORMANCE_COMMANDS = {
   ip: 'iproute2',
   javac: 'default-jdk',
   mvn: 'maven',
+  nft: 'nftables',
   nsenter: 'util-linux',
   python3: 'python3-pip',
   readelf: 'binutils',

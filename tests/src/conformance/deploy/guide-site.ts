@@ -15,7 +15,7 @@ import { Switch } from '../switch.ts'
 import { ETCD } from './image.ts'
 
 export const NODES = ['node1', 'node2', 'node3'] as const
-const HOSTS = [...NODES, 'web1', 'web2', 'workstation'] as const
+const HOSTS = [...NODES, 'web1', 'web2', 'workstation', 'node4'] as const
 export type Host = (typeof HOSTS)[number]
 
 const ENV = { PATH: '/var/bin:/usr/sbin:/usr/bin:/sbin:/bin', TMPDIR: '/var/tmp', DEPLOY }
