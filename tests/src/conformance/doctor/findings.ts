@@ -71,6 +71,8 @@ export class Follower {
     const before = this.steps.length
     for (const { text, nodes } of findings) {
       for (const [, command = ''] of text.matchAll(/"(rollcall [^"]+)"/g)) await this.#run(command)
+      const restarted = NODES.find((host) => text.startsWith(`${host} is not ready`))
+      if (restarted && text.includes('restart it to join again')) await this.#restart(restarted)
       if (!REJOIN.test(text)) continue
       for (const host of NODES.filter((one) => nodes.includes(one))) await this.#rejoin(host)
     }
@@ -82,6 +84,13 @@ export class Follower {
     this.steps.push(command)
     // Without this option, the recovery only prints its consequences, and asks for the option.
     await this.#cluster.attempt(command.replace(/members recover$/, '$& --force'))
+  }
+
+  async #restart(host: Host): Promise<void> {
+    const step = `restart ${host}`
+    if (this.steps.includes(step)) return
+    this.steps.push(step)
+    await this.#cluster.restart(host)
   }
 
   /** The advice begins with "first check that the other nodes accept writes". */

@@ -5,6 +5,7 @@
  */
 
 import { readFileSync } from 'node:fs'
+import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect } from 'vitest'
 import { NODES } from '../deploy/guide-site.ts'
@@ -189,7 +190,7 @@ export const MACHINE_MISTAKES: readonly Mistake[] = [
         harm: async () => {
           await register(cluster, 'node2', '/registry/v1/services/dated/instances/one')
           const [instance] = await instancesAt(cluster, 'node2', 'dated')
-          expect(instance?.registeredAt).toBeGreaterThan(Date.now() + AHEAD_MS / 2)
+          expect(instance?.registeredAt).toBeGreaterThan(systemClock.wallMs() + AHEAD_MS / 2)
         },
         cause: /The clock of node2 is 5 min ahead/,
       }

@@ -7,6 +7,7 @@
 
 import { appendFile, mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { systemClock } from '@rollcall/runtime'
 import { ROOT, until } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { NODES, type Host } from '../deploy/guide-site.ts'
@@ -49,9 +50,9 @@ async function withCluster(
   if (isOnFirstDay) await idle.pop()?.[Symbol.asyncDispose]()
   const used = isOnFirstDay ? undefined : idle.pop()
   const cluster = used ?? (await Cluster.install())
-  const startedMs = performance.now()
+  const startedMs = systemClock.monotonicMs()
   const report = (lines: readonly string[]): Promise<void> => {
-    const seconds = Math.round((performance.now() - startedMs) / 1_000)
+    const seconds = Math.round((systemClock.monotonicMs() - startedMs) / 1_000)
     return appendFile(REPORT, [`## ${name} (${seconds} s)`, ...lines, '\n'].join('\n'))
   }
   try {
@@ -99,12 +100,12 @@ afterAll(async () => {
 describe.concurrent('doctor', () => {
   test('finds nothing while a healthy cluster is in use', () =>
     withCluster({ name: 'a healthy cluster' }, async (cluster) => {
-      const endMs = performance.now() + ALL_GRACES_MS
+      const endMs = systemClock.monotonicMs() + ALL_GRACES_MS
       const findings: Finding[] = []
       const hasOutlastedGraces = async (): Promise<true | undefined> => {
         await use(cluster)
         findings.push(...(await doctor(cluster)))
-        return performance.now() > endMs || undefined
+        return systemClock.monotonicMs() > endMs || undefined
       }
       await until('each grace period has passed', hasOutlastedGraces, { everyMs: 10_000 })
       expect(linesOf(findings).filter((line) => !OVERLOAD.test(line))).toEqual([])
@@ -160,5 +161,5 @@ test('at least nine in ten findings name the cause', () => {
     `doctor names the cause of ${named} of ${MISTAKES.length} mistakes, in ${naming} of ${naming + others.length} findings. ${REPORT} has the findings.\n`,
   )
   expect(outcomes).toHaveLength(MISTAKES.length)
-  expect(naming / (naming + others.length), others.join('\n')).toBeGreaterThanOrEqual(0.9)
+  expect(naming / (naming + others.length)).toBeGreaterThanOrEqual(0.9)
 })
