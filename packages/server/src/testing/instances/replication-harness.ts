@@ -179,6 +179,7 @@ export interface TestNode {
 export interface Machine extends Partial<Omit<ZoneSettings, 'peers'>> {
   readonly definitions?: DefinitionStore
   readonly memoryLimitBytes?: number
+  readonly env?: string
   readonly zone?: string
   readonly sites?: InstancePlane['place']['sites']
   /** The version of messages that it can read. */
@@ -253,6 +254,7 @@ function startNode({
   seeds,
   process,
   network,
+  env = 'default',
   zone = 'z1',
   sites = 'all',
   definitions,
@@ -264,7 +266,7 @@ function startNode({
   const plane = new InstancePlane({
     aliases: ALIASES,
     node: name,
-    env: 'default',
+    env,
     zone,
     sites,
     clock,

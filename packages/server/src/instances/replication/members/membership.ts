@@ -43,19 +43,28 @@ export function* membersSeen(core: PlaneCore): Iterable<KnownMember> {
   for (const service of core.table.named(DISCOVERY_SERVICE)) {
     for (const entry of service.entries()) {
       if (entry.zone !== zone || !entry.record.life) continue
+      if (entry !== memberEntry(core, entry.id)) continue
       const url = entry.record.content?.addresses[0] ?? ''
       yield { node: entry.id, address: addressOf(url), scheme: schemeOf(url), entry }
     }
   }
 }
 
-/** Returns the entry of a current or former member. */
+/**
+ * Returns the entry of a current or former member. A node registers in its default env, so it has
+ * a second entry after a restart with another one. The entry of the later process counts.
+ */
 export function memberEntry(core: PlaneCore, node: string): Entry | undefined {
+  let latest: Entry | undefined
   for (const service of core.table.named(DISCOVERY_SERVICE)) {
     const entry = service.get(core.options.zone, node)
-    if (entry) return entry
+    if (entry && (!latest || incarnationIn(entry) > incarnationIn(latest))) latest = entry
   }
-  return undefined
+  return latest
+}
+
+function incarnationIn({ record }: Entry): number {
+  return record.life?.home.inc ?? 0
 }
 
 /** `http://host:port` → `host:port` */
