@@ -9,7 +9,7 @@ import { Type, type Static } from 'typebox'
 import { Field, Optional } from '../schemas.ts'
 import { Check, Risk } from './checks.ts'
 
-export const LINK_OUTCOMES = [
+const LINK_OUTCOMES = [
   'reached',
   'refused',
   'timed_out',

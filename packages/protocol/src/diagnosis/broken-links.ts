@@ -13,7 +13,7 @@ import { failuresText } from './link-text.ts'
 import { groupsBy, listed, sortedSet, spanText, withVerb } from './phrases.ts'
 
 /** Longer than a node needs to open its ports, and than a pause of a busy node. */
-export const LINK_GRACE_MS = 10_000
+const LINK_GRACE_MS = 10_000
 /** Normal lags are far shorter. */
 const LAG_MAX_MS = 5_000
 
@@ -57,7 +57,7 @@ export function brokenLinkCauses(broken: readonly Link[], facts: ClusterFacts): 
 }
 
 /** Returns for how long the oldest of some links has failed while both of its nodes were running. */
-export function lastingMsOf(links: readonly Link[], facts: ClusterFacts): number {
+function lastingMsOf(links: readonly Link[], facts: ClusterFacts): number {
   const times = links.map(({ from, to, forMs }) => {
     // Missing heartbeats show that the failure is no accident of one attempt.
     const isCertain = facts.misses(from, to) || facts.misses(to, from)

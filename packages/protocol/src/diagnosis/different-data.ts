@@ -10,7 +10,7 @@ import type { ClusterFacts, Sighting } from './cluster-facts.ts'
 import { groupsBy, listed, sortedSet, spanText, withVerb } from './phrases.ts'
 
 /** Peers repair a difference within seconds. */
-export const DIFFERENCE_GRACE_MS = 60_000
+const DIFFERENCE_GRACE_MS = 60_000
 /** During a deployment the digests never agree, but the numbers of instances stay this close. */
 const COUNT_TOLERANCE = 0.1
 

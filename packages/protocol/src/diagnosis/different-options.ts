@@ -9,7 +9,7 @@ import { onceLasting, type Cause } from './cause.ts'
 import { groupsBy, listed } from './phrases.ts'
 
 /** The time after the last start of a node in which a rolling restart reaches the next node. */
-export const OPTION_GRACE_MS = 60_000
+const OPTION_GRACE_MS = 60_000
 
 interface Difference extends Pick<SharedOption, 'key' | 'agreement'> {
   /** The nodes with each value, the rarest value first. */

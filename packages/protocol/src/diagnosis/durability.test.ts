@@ -11,10 +11,10 @@ test.for([
 ] as const)('notes the voters on the machines %s that cost the majority', ([machines, texts]) => {
   const trial = new TrialCluster(Array.from(machines, (_, at) => `n${at + 1}`))
   for (const [at, report] of trial.reports.entries()) report.kernel = machines.charAt(at)
-  expect(trial.conclude()).toEqual({
-    risks: [],
-    notes: texts.map((text): unknown => expect.stringContaining(text)),
-  })
+  const { risks, notes } = trial.conclude()
+  expect(risks).toEqual([])
+  expect(notes).toHaveLength(texts.length)
+  for (const [at, text] of texts.entries()) expect(notes[at]).toContain(text)
 })
 
 test('a node without a vote may share a machine', () => {

@@ -4,7 +4,7 @@
  * @module
  */
 
-export { conclude, type Conclusions, type Evidence } from './conclude.ts'
+export { conclude, type Conclusions } from './conclude.ts'
 export { listed, spanText } from './phrases.ts'
 export { PROGRAM_RETRIES } from './refused-clients.ts'
 export { addressOf } from './cluster-facts.ts'

@@ -15,7 +15,7 @@ function concludeFrom(...ofNodes: Partial<RefusedClient>[][]) {
 test('a program whose token all nodes refuse is one finding', () => {
   expect(concludeFrom([{}], [{ forMs: 0 }], [{ forMs: 0 }])).toEqual({
     risks: [
-      'refusals: n1, n2 and n3 refused 3 requests from 10.0.0.7, whose token is wrong, revoked or expired; give the agent or program there a valid token. The last answer was: Not valid.',
+      'refusals: n1, n2 and n3 refused 3 requests from 10.0.0.7, whose token is wrong, revoked or expired; give the agent or program there a valid token. This finding ends five minutes after the last such request. The last answer was: Not valid.',
     ],
     notes: [],
   })

@@ -32,7 +32,7 @@ export function refusedClientCauses({ reports }: ClusterFacts): Cause[] {
     .map(({ address, hasToken, isProgram, reason, count, nodes }): Cause => {
       const refused = `${listed(nodes)} refused ${countText(count, 'request')} from ${address}`
       const message = hasToken
-        ? `${refused}, whose token is wrong, revoked or expired; give the agent or program there a valid token. The last answer was: ${reason}`
+        ? `${refused}, whose token is wrong, revoked or expired; give the agent or program there a valid token. This finding ends five minutes after the last such request. The last answer was: ${reason}`
         : `${refused}, which sends no token; if an agent or one of your programs runs there, give it one.`
       return { check: 'refusals', message, isNote: !(hasToken && isProgram) }
     })

@@ -83,7 +83,7 @@ export interface DoctorOptions {
   readonly tls?: TlsState | undefined
 }
 
-export interface ClusterParts {
+interface ClusterParts {
   readonly instances: Pick<InstancePlane, 'place' | 'snapshot'>
   readonly cluster: ClusterView
   readonly catalog: Pick<Catalog, 'status'>

@@ -67,7 +67,7 @@ export const MACHINE_MISTAKES: readonly Mistake[] = [
       const resume = hang(cluster.unit('node2'))
       return Promise.resolve({
         truth: { ...without('node2'), copies: 3 },
-        cause: /The process of node2 may hang/,
+        cause: /The process of node2 may hang|The port of node2 is open, so its process may hang/,
         remedy: () => Promise.resolve(resume()),
       })
     },

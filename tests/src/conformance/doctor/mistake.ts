@@ -22,7 +22,7 @@ export interface Mistake {
   readonly make: (cluster: Cluster) => Promise<Situation>
 }
 
-export interface Situation {
+interface Situation {
   /** What clients get. It omits a part that depends on an election or on timing. */
   readonly truth: Partial<Truth>
   /** Shows a harm that `truth` does not cover. */

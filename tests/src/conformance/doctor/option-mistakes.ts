@@ -17,14 +17,13 @@ const CONFIG = '/etc/rollcall/rollcall.yaml'
 export const OPTION_MISTAKES: readonly Mistake[] = [
   {
     name: 'one node has another env',
-    isOnFirstDay: true,
     isSlow: true,
     make: async (cluster) => {
-      await cluster.set('node3', 'ROLLCALL_ENV', 'prod')
+      const remedy = await restartWith(cluster, 'node3', ['ROLLCALL_ENV', 'prod'])
       return {
         truth: { ...HEALTHY, gaps: gapsAround('node3') },
         cause: /env is "prod" on node3/,
-        remedy: () => restartWithout(cluster, 'node3', 'ROLLCALL_ENV'),
+        remedy,
       }
     },
   },

@@ -47,6 +47,12 @@ interface Missing {
   readonly isHeard: boolean
 }
 
+interface Knowledge extends Conclusions {
+  readonly observations: readonly NodeObservations[]
+  /** The nodes without a report whose port accepts connections of the command. */
+  readonly listening: readonly string[]
+}
+
 type Visit = { readonly id: string } & (
   | { readonly diagnosis: Diagnosis }
   | { readonly reason: string; readonly isListening: boolean }
@@ -84,13 +90,16 @@ export async function examineCluster(examiner: Examiner): Promise<ClusterExamina
   const failed = visits.flatMap((one) => ('reason' in one ? one : []))
   const observations = [...diagnoses.flatMap((one) => one.observations ?? []), ...relayed]
   const unexamined = failed.map(({ id, reason }) => ({ node: id, reason }))
+  const listening = failed.filter(({ isListening }) => isListening).map(({ id }) => id)
   const conclusions = conclude({
     observations,
     sentences: diagnoses.filter((one) => one.observations === undefined),
-    listening: failed.filter(({ isListening }) => isListening).map(({ id }) => id),
+    listening,
     unexamined,
   })
-  const ownRisks = servers.flatMap((server) => ownRisksOf(server, observations, conclusions))
+  const ownRisks = servers.flatMap((server) =>
+    ownRisksOf(server, { ...conclusions, observations, listening }),
+  )
   return { ...conclusions, servers, observations, unexamined, ownRisks }
 }
 
@@ -174,17 +183,17 @@ async function visit({ id, url, isHeard }: Missing, examiner: Examiner): Promise
 
 function ownRisksOf(
   { url, diagnosis, failure, risks }: NodeExamination,
-  observations: readonly NodeObservations[],
-  conclusions: Conclusions,
+  known: Knowledge,
 ): ClientRisk[] {
   if (failure) {
-    const peers = observations.flatMap((one) => one.peers)
+    const peers = known.observations.flatMap((one) => one.peers)
     const id = peers.find((peer) => addressOf(peer.url) === new URL(url).host)?.id
-    const running = id !== undefined && conclusions.running.includes(id) ? id : undefined
+    const isRunning = id !== undefined && known.running.includes(id)
+    const running = isRunning ? { id, isListening: known.listening.includes(id) } : undefined
     return [...risks, answerRisk(url, failure, running)]
   }
   // The nodes have already named a clock that differs from theirs.
-  const isNamed = conclusions.risks.some(({ message }) =>
+  const isNamed = known.risks.some(({ message }) =>
     message.startsWith(`The clock of ${diagnosis?.node} `),
   )
   return risks.filter(({ check }) => check !== 'clocks' || !isNamed)

@@ -107,23 +107,32 @@ async function readMemory(
   }
 }
 
-/** Describes a server without a diagnosis. `running` is its id if the other nodes know that it runs. */
+/** A node that is known to run, although it has not answered. */
+export interface RunningNode {
+  readonly id: string
+  /** Whether its port accepts connections of the command. */
+  readonly isListening: boolean
+}
+
+/** Describes a server without a diagnosis. */
 export function answerRisk(
   url: string,
   error: RegistryError,
-  running: string | undefined,
+  running: RunningNode | undefined,
 ): ClientRisk {
   return { node: null, check: ANSWER, message: inCommandTerms(silenceText(error, url, running)) }
 }
 
-function silenceText(error: RegistryError, url: string, running: string | undefined): string {
+function silenceText(error: RegistryError, url: string, running: RunningNode | undefined): string {
   if (error.code === 'route_not_found') {
     return `The node at ${url} is older than this command and cannot check itself; update it.`
   }
   const hasAdvice = url.startsWith('https:') && 'advice' in error.details
   if (hasAdvice || error.code !== 'unavailable') return error.message
   if (running === undefined) return `${error.message} Start the node, or correct --server.`
-  return `${error.message} The node ${running} is running, so check the name and the port from this machine.`
+  if (running.isListening)
+    return `${error.message} The port of ${running.id} is open, so its process may hang or be overloaded.`
+  return `${error.message} The node ${running.id} is running, so check the name and the port from this machine.`
 }
 
 function clockRisks({ node, nowMs }: Diagnosis, ownMs: number): Risk[] {

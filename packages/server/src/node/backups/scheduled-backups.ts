@@ -110,7 +110,7 @@ export class ScheduledBackups implements Actor {
     if (this.#lost) {
       const { path, records } = this.#lost
       risks.push(
-        `The catalog has lost its data, and later backups lack it too. The last backup with that data is ${path} (records: ${records}); restore it with "rollcall restore", or move it and the older backups out of the folder if the loss is intended.`,
+        `The catalog has lost its data, and later backups lack it too. The last backup with that data is ${path} (records: ${records}). First check that --data is right and that its disk is mounted, since the original folder has later writes. Otherwise restore the backup with "rollcall restore", or move it and the older backups out of the folder if the loss is intended.`,
       )
       return risks
     }

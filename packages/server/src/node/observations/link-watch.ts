@@ -31,7 +31,7 @@ export interface LinkWatchOptions {
 
 type Attempt = Omit<LinkState, 'forMs'>
 
-export const LINK_WITHIN_MS = 2_000
+const LINK_WITHIN_MS = 2_000
 /** A bare connection leaves a line in the log of the other side, so it is made only in case of doubt. */
 const DOUBT_AFTER_MS = 500
 export const HEALTHY_EVERY_MS = 15_000

@@ -23,7 +23,7 @@ export interface RealNode {
   readonly client: RollcallClient
 }
 
-export interface ProxiedRequest {
+interface ProxiedRequest {
   readonly method: string
   readonly path: string
   readonly body: Buffer
