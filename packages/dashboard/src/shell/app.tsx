@@ -9,7 +9,6 @@ import { Fragment, lazy, Suspense, useMemo, useState, type ReactNode } from 'rea
 import { readingSome, useMay } from '../live/identity.ts'
 import { roll, status, trouble, useTotal } from '../live/roll.ts'
 import { BackupPage } from '../pages/cluster/backup.tsx'
-import { ClusterPage } from '../pages/cluster/cluster.tsx'
 import { GroupPage, GroupsPage } from '../pages/coordination/groups.tsx'
 import { InstancePage } from '../pages/services/instance.tsx'
 import { LeadersPage } from '../pages/coordination/leaders.tsx'
@@ -35,6 +34,7 @@ const PrincipalPage = onDemand(async () => (await import('../pages/access/index.
 const PrincipalsPage = onDemand(
   async () => (await import('../pages/access/index.ts')).PrincipalsPage,
 )
+const ClusterPage = onDemand(async () => (await import('../pages/cluster/cluster.tsx')).ClusterPage)
 const MachinePage = onDemand(async () => (await import('../pages/resources/index.ts')).MachinePage)
 const MachinesPage = onDemand(
   async () => (await import('../pages/resources/index.ts')).MachinesPage,
