@@ -1,7 +1,8 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
 import { systemClock } from '@rollcall/runtime'
-import { freePort } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { setUpApp, setUpNacosGrpc } from '@rollcall/server/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { askOverTcp, askOverUdp, checkGrpc, type PortCall } from './port-calls.ts'
@@ -27,6 +28,21 @@ test('names the error of a closed port', async () => {
     refused,
     refused,
   ])
+})
+
+test('closes the connection to a gRPC port that never finishes the TLS handshake', async () => {
+  let hasEnded = false
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
+    socket.resume().on('end', () => {
+      hasEnded = true
+      socket.end()
+    })
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  expect(await checkGrpc(at(port, 200), 'https')).toMatchObject({ kind: 'silent' })
+  await until('the connection has ended', () => hasEnded || undefined)
 })
 
 test('gives up on a silent UDP port, and does not accept any datagram as an answer', async () => {

@@ -88,7 +88,8 @@ export function checkGrpc(call: PortCall, scheme: 'http' | 'https'): Promise<Por
   return exchange(call, (end) => {
     // The call carries no secret, and the port has the certificate of the HTTP port.
     const origin = `${scheme}://${inBrackets(call.host)}:${call.port}`
-    const session = connectHttp2(origin, { rejectUnauthorized: false })
+    const ending = new AbortController()
+    const session = connectHttp2(origin, { rejectUnauthorized: false, signal: ending.signal })
     const fail = (error: Error): void => end(silence(error.cause ?? error))
     const stream = session.on('error', fail).request({
       ':method': 'POST',
@@ -108,7 +109,8 @@ export function checkGrpc(call: PortCall, scheme: 'http' | 'https'): Promise<Por
     })
     stream.on('close', () => end({ kind: 'wrong', reason: 'not the answer of a Nacos server' }))
     stream.end(SERVER_CHECK)
-    return () => session.destroy()
+    // `session.destroy` would wait for a connection that is still being opened.
+    return () => ending.abort()
   })
 }
 
