@@ -1,8 +1,18 @@
 import { expect, test } from 'vitest'
 import { CLEAN, TrialCluster } from './testing/trial-cluster.ts'
 
-test('members that have not joined are a note for 30 seconds, and then a risk', () => {
-  const after = (forMs: number) => new TrialCluster().unjoin('n2', forMs).unjoin('n3', 0).conclude()
+test('a voter without a working member is a risk at once', () => {
+  expect(new TrialCluster().unjoin('n3', 0).conclude().risks).toEqual([
+    'etcd: n3 has no working member of the catalog, so only n1 and n2 have a current copy. n3 reports: It has not joined.',
+  ])
+})
+
+test('new members that have not joined are a note for 30 seconds, and then a risk', () => {
+  const after = (forMs: number) => {
+    const trial = new TrialCluster().unjoin('n2', forMs).unjoin('n3', 0)
+    for (const { catalog } of trial.reports) catalog.voters = ['n1']
+    return trial.conclude()
+  }
   const text =
     'n2 and n3 have no working member of the catalog, so only n1 has a current copy. n2 and n3 report: It has not joined.'
   expect(after(29_999)).toEqual({ risks: [], notes: [expect.stringContaining(text)] })
@@ -53,4 +63,14 @@ test('a node that stays unready is a risk', () => {
   expect(after(30_000)).toEqual([
     'peers: n2 is not ready, so it refuses clients (it was removed); read its log.',
   ])
+})
+
+test('a voter that runs without --raft is a risk at once, unlike a node without a vote', () => {
+  const trial = new TrialCluster().block('n1,n2>n3', 'raft', { outcome: 'refused', forMs: 0 })
+  delete trial.at('n3').catalog.member
+  expect(trial.conclude().risks).toEqual([
+    'etcd: n3 has a vote in the catalog, but runs without --raft, so its member counts as failed. Restart n3 with its former --raft before you stop any other node.',
+  ])
+  for (const { catalog } of trial.reports) catalog.voters = ['n1', 'n2']
+  expect(trial.conclude()).toEqual(CLEAN)
 })

@@ -50,10 +50,22 @@ export function catalogCauses(reports: readonly NodeObservations[], facts: Clust
   const unjoined = groupsBy(absent, ({ reason }) => reason).map((group) => {
     const ids = group.map(({ node }) => node)
     const message = `${absenceText(ids, facts)}. ${withVerb(ids, 'reports', 'report')}: ${group[0].reason}`
-    const forMs = Math.max(...group.map((one) => one.forMs))
-    return onceLasting({ check: 'etcd', message }, forMs, START_GRACE_MS)
+    const cause: Cause = { check: 'etcd', message }
+    // A script that waits for a clean report must not stop the next node while a vote is missing.
+    if (ids.some((id) => facts.voters.includes(id))) return cause
+    return onceLasting(cause, Math.max(...group.map(({ forMs }) => forMs)), START_GRACE_MS)
   })
   return [...failing, ...unjoined]
+}
+
+/** Names the running nodes that have a vote in the catalog, but were started without a member. */
+export function unusedVoteCauses(facts: ClusterFacts): Cause[] {
+  return facts.reports
+    .filter(({ node, catalog }) => facts.voters.includes(node) && catalog.member === undefined)
+    .map(({ node }) => ({
+      check: 'etcd',
+      message: `${node} has a vote in the catalog, but runs without --raft, so its member counts as failed. Restart ${node} with its former --raft before you stop any other node.`,
+    }))
 }
 
 export function unreadyCauses({ reports }: ClusterFacts): Cause[] {

@@ -8,7 +8,12 @@ import { CHECKS, type CheckName } from '../cluster/checks.ts'
 import type { Diagnosis, Finding, UnexaminedNode } from '../cluster/diagnosis.ts'
 import type { NodeObservations } from '../cluster/observations.ts'
 import { brokenLinkCauses, brokenLinksOf, stalledReplicationCauses } from './broken-links.ts'
-import { catalogCauses, unreadyCauses, withCatalogEffects } from './catalog-state.ts'
+import {
+  catalogCauses,
+  unreadyCauses,
+  unusedVoteCauses,
+  withCatalogEffects,
+} from './catalog-state.ts'
 import type { Cause } from './cause.ts'
 import { ClusterFacts, type Link } from './cluster-facts.ts'
 import { clockCauses } from './different-clocks.ts'
@@ -86,6 +91,7 @@ function causesIn(facts: ClusterFacts): Cause[] {
     ...connectionCauses(broken, facts),
     ...stalled,
     ...unreadyCauses(facts),
+    ...unusedVoteCauses(facts),
     ...clockCauses(facts),
     ...fullNodeCauses(facts),
     ...(isReplicating ? differentInstanceCauses(facts, full) : []),

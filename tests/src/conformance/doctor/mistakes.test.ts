@@ -82,6 +82,7 @@ function saysIsDown({ check, text }: Finding, host: Host): boolean {
   // A script must not stop the next node while this one still loads the catalog.
   if (check === 'catalog')
     return text === `${host}: The catalog is unavailable: it is still being read.`
+  if (text.startsWith(`${host} has no working member`)) return true
   return text.startsWith(`${host} is stopped`) || text.includes(`Check that ${host} is running`)
 }
 

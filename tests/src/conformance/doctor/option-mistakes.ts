@@ -59,6 +59,30 @@ export const OPTION_MISTAKES: readonly Mistake[] = [
     }),
   },
   {
+    name: 'a voter is restarted without the option raft',
+    make: async (cluster) => {
+      await cluster.run('node3', `sed -i '/^raft:/d' ${CONFIG}`)
+      await cluster.restart('node3')
+      return {
+        truth: { copies: 2 },
+        cause: /node3 has a vote in the catalog, but runs without --raft/,
+        remedy: async () => {
+          await cluster.installFiles(['node3'], 'rollcall.yaml')
+          await cluster.restart('node3')
+        },
+      }
+    },
+  },
+  {
+    name: 'one node has a loopback address for raft',
+    make: async (cluster) => ({
+      remedy: await restartWith(cluster, 'node3', ['ROLLCALL_RAFT', '127.0.0.1:7071']),
+      truth: {},
+      harm: async () => expect(await cluster.connects('node1', 'node3', 7071)).toBe(false),
+      cause: /cannot reach node3 at 127\.0\.0\.1:7071.*its own member.*--raft/,
+    }),
+  },
+  {
     name: 'one node has another cluster secret',
     make: async (cluster) => ({
       remedy: await restartWith(cluster, 'node3', ['ROLLCALL_CLUSTER_SECRET', OTHER_SECRET]),

@@ -5,6 +5,7 @@ import { memoryAudit, operationsOf, setUpApp } from '../../testing/index.ts'
 const LOOKS: ReadonlySet<string> = new Set([
   'GET /registry/v1/cluster',
   'GET /registry/v1/doctor',
+  'GET /registry/v1/cluster/doctor',
   'GET /registry/v1/whoami',
   'GET /registry/v1/sign-in',
   'GET /registry/v1/cluster/members',

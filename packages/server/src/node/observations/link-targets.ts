@@ -4,12 +4,14 @@
  * @module
  */
 
+import { isLoopback, isWildcard } from '@rollcall/protocol'
 import { addressOf } from '@rollcall/protocol/diagnosis'
-import { membersAt } from '../../engines/etcd/index.ts'
+import { parseListenAddress, type Config } from '../../config/index.ts'
+import { connectionTo, type ConnectionEnds } from '../../engines/etcd/index.ts'
 import type { NodeQuestions } from '../../http/peers/index.ts'
 import type { ClusterNode, ClusterView } from '../../operations/cluster-view.ts'
 import type { MemberCatalog } from '../members/index.ts'
-import type { LinkTarget } from './link-watch.ts'
+import type { Greeting, LinkTarget } from './link-watch.ts'
 
 export interface PeerSources {
   readonly cluster: Pick<ClusterView, 'members'>
@@ -18,6 +20,7 @@ export interface PeerSources {
 }
 
 export interface TargetSources extends PeerSources {
+  readonly config: Pick<Config, 'raft'>
   readonly questions: Pick<NodeQuestions, 'greet'>
   /** The release of each running node, by its id. */
   readonly versions: () => ReadonlyMap<string, string>
@@ -25,6 +28,7 @@ export interface TargetSources extends PeerSources {
 
 /** These releases accept no questions. */
 const WITHOUT_QUESTIONS = /^0\.[12]\./
+const OWN_MEMBER = 'the address leads each node to its own member'
 
 /** Returns the nodes that should be running. A voter that this node has not met has its stored address. */
 export function expectedPeersOf({ cluster, members }: PeerSources): ClusterNode[] {
@@ -53,13 +57,31 @@ export function linkTargetsOf(sources: TargetSources): LinkTarget[] {
 }
 
 /** A node without a member reaches the catalog through the HTTP ports, and needs no raft port. */
-function raftTargetOf(id: string, { members }: PeerSources): LinkTarget[] {
+function raftTargetOf(id: string, { members, config }: TargetSources): LinkTarget[] {
   if (!members?.local) return []
   const reported = members.neighbours.reports.find(({ node }) => node === id)?.member?.url
   const url = reported ?? members.identity?.members?.find(({ name }) => name === id)?.peerURLs[0]
   if (url === undefined || !url.startsWith('http')) return []
-  const greet = async (withinMs: number): Promise<boolean> =>
-    (await membersAt({ url, tls: members.tls, signal: AbortSignal.timeout(withinMs) })) !==
-    undefined
-  return [{ node: id, port: 'raft', address: addressOf(url), greet }]
+  const address = addressOf(url)
+  const greet = async (withinMs: number): Promise<Greeting> => {
+    const ends = await connectionTo({
+      url,
+      tls: members.tls,
+      signal: AbortSignal.timeout(withinMs),
+    })
+    if (!ends) return false
+    return leadsToOwnMember(address, ends, config.raft ?? '') ? OWN_MEMBER : true
+  }
+  return [{ node: id, port: 'raft', address, greet }]
+}
+
+/** A member does not say who it is, but only one program can listen at the own `raft` address. */
+export function leadsToOwnMember(
+  address: string,
+  { local, remote }: ConnectionEnds,
+  raft: string,
+): boolean {
+  const own = parseListenAddress(raft)
+  if (!own || own.port !== parseListenAddress(address)?.port) return false
+  return isWildcard(own.host) ? remote === local || isLoopback(remote) : remote === own.host
 }

@@ -67,6 +67,24 @@ export async function isRunningAt(
   return members?.some((member) => member.ID === ID) === true
 }
 
+/** The IP addresses at the two ends of a connection. */
+export interface ConnectionEnds {
+  readonly local: string
+  readonly remote: string
+}
+
+/** Returns where a request to a raft port has led; undefined if no etcd answers. */
+export async function connectionTo(request: RaftRequest): Promise<ConnectionEnds | undefined> {
+  try {
+    const response = await get(request, '/members')
+    const { localAddress: local = '', remoteAddress: remote = '' } = response.socket
+    await text(response)
+    return 'x-etcd-cluster-id' in response.headers ? { local, remote } : undefined
+  } catch {
+    return undefined
+  }
+}
+
 /** Returns the revision of etcd from the metrics of a member; undefined if it does not answer. */
 export async function revisionAt(request: RaftRequest): Promise<number | undefined> {
   const metrics = (await bodyOf(request, '/metrics')) ?? ''
