@@ -58,7 +58,7 @@ const Catalog = Type.Object({
   voters: Field.Array(Type.String(), 'The nodes whose members have a vote.'),
   leader: Optional.String('The node whose member leads.'),
   member: Optional.String('The `state` of the own member. Absent without `--raft`.'),
-  etcdMembers: Optional.Array(Type.String(), 'The ids of the members of an external etcd.'),
+  revisionBase: Optional.Integer('Equal for nodes that use one catalog in an external etcd.'),
 })
 
 const Unready = Type.Object({ part: Type.String(), reason: Type.String(), forMs: Type.Integer() })

@@ -63,11 +63,21 @@ test('a closed HTTP port explains different instances, and a closed raft port do
 })
 
 test.for([
-  [[['a', 'b'], ['b', 'c'], []], []],
-  [[[], ['a'], ['x']], [expect.stringMatching(/^catalog: n3 uses another etcd cluster than n2,/)]],
-] as const)('nodes with the members %j of an external etcd', ([members, risks]) => {
+  [[7, 7, undefined], []],
+  [
+    [undefined, 7, 8],
+    [expect.stringMatching(/^catalog: n3 uses another catalog in etcd than n2,/)],
+  ],
+] as const)('nodes with the revision bases %j in an external etcd', ([bases, risks]) => {
   const trial = new TrialCluster().withoutMembers()
-  for (const [at, { catalog }] of trial.reports.entries())
-    catalog.etcdMembers = [...(members[at] ?? [])]
+  for (const [at, revisionBase] of bases.entries())
+    Object.assign(trial.at(`n${at + 1}`).catalog, { revisionBase })
   expect(trial.conclude().risks).toEqual(risks)
+})
+
+test('a node with a stale catalog may only have missed a restore', () => {
+  const trial = new TrialCluster().withoutMembers()
+  trial.at('n1').catalog.revisionBase = 8
+  Object.assign(trial.at('n2').catalog, { revisionBase: 7, problem: 'The catalog is stale.' })
+  expect(trial.conclude().risks).toEqual(['catalog n2: The catalog is stale.'])
 })

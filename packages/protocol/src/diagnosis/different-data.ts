@@ -57,17 +57,18 @@ export function differentInstanceCauses(
 
 /** Finds nodes whose external etcd clusters have no member in common. */
 export function differentEtcdCauses({ reports }: ClusterFacts): Cause[] {
-  const [first, ...others] = reports.filter(({ catalog }) => (catalog.etcdMembers ?? []).length > 0)
-  const apart = others.filter(({ catalog }) =>
-    catalog.etcdMembers?.every((id) => first?.catalog.etcdMembers?.includes(id) === false),
+  const [first, ...others] = reports.filter(
+    ({ catalog }) => catalog.revisionBase !== undefined && catalog.problem === undefined,
   )
+  // etcd's own ids do not tell, since all etcds with the default settings have the same ones.
+  const apart = others.filter(({ catalog }) => catalog.revisionBase !== first?.catalog.revisionBase)
   if (!first || apart.length === 0) return []
   const nodes = withVerb(
     apart.map(({ node }) => node),
     'uses',
     'use',
   )
-  const message = `${nodes} another etcd cluster than ${first.node}, so these nodes have different keys and locks; give all nodes the same --etcd.`
+  const message = `${nodes} another catalog in etcd than ${first.node}, so these nodes have different keys and locks. Find out which catalog has the data that you need, and give all nodes its --etcd and --etcd-prefix.`
   return [{ check: 'catalog', message }]
 }
 

@@ -246,6 +246,8 @@ export interface EngineCluster {
    */
   readonly leader: string | null | undefined
   readonly term: number
+  /** The offset of the revisions. It starts at the wall clock, so it identifies the content. */
+  readonly revisionBase?: number | undefined
   /** The longest time for which a lease has been waiting for this node to check its expiry. */
   readonly expiryLagMs?: number
   /** Whether this node reaches the cluster through `etcd grpc-proxy`. */

@@ -271,13 +271,14 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   status(): EngineStatus {
     const { broken, seen } = this.#health
     const { sizeBytes = 0, quotaBytes, freeBytes, version = '', term = 0, leader } = seen ?? {}
-    const generation = this.#local.isOpen ? this.#local.generation.number : 0
+    const active = this.#local.isOpen ? this.#local.generation : undefined
+    const { number: generation = 0, base: revisionBase } = active ?? {}
     const { isPending: isCleaning } = this.#sweeper
     const expiry = {
       expiryLagMs: this.#expiry.lagMs,
       isBehindGrpcProxy: this.#proxy?.isGrpcProxy === true,
     }
-    const cluster = { version, members: this.#probes.view(), term, leader, ...expiry }
+    const cluster = { version, members: this.#probes.view(), term, leader, revisionBase, ...expiry }
     const isUnreadable = this.#options.own?.isDisplaced() === true
     const size = { sizeBytes, quotaBytes, freeBytes }
     return { name: 'etcd', broken, isUnreadable, ...size, generation, isCleaning, cluster }

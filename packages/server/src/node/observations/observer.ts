@@ -158,11 +158,12 @@ export class Observer implements Actor {
       engine,
       ...(state !== 'ok' && { problem: `The catalog is ${state}: ${withoutRecovery(reason)}` }),
     }
+    const revisionBase = cluster?.revisionBase
     if (!members)
       return {
         ...own,
         voters: [],
-        ...(cluster && { etcdMembers: cluster.members.map(({ id }) => id) }),
+        ...(revisionBase !== undefined && { revisionBase }),
       }
     const leader = cluster?.members.find(({ id }) => id === cluster.leader)?.name
     return {
