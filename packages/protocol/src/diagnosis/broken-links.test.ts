@@ -176,3 +176,9 @@ test('a node that answers nobody while its etcd does may hang', () => {
   const trial = cluster().block('n1,n2>n3', 'http', { outcome: 'no_answer' }).omit('n3')
   expect(trial.conclude().risks).toEqual([expect.stringContaining('The process of n3 may hang')])
 })
+
+test('does not blame the network for the heartbeats of a node whose member was removed', () => {
+  const trial = new TrialCluster().miss('n1', 'n3').miss('n2', 'n3')
+  trial.at('n3').catalog.member = 'removed'
+  expect(trial.conclude().risks).toEqual([])
+})

@@ -74,8 +74,10 @@ export function stalledReplicationCauses(broken: readonly Link[], facts: Cluster
       ({ from, to, port }) => port === 'http' && [from, to].every((id) => id === a || id === b),
     )
   // A node that was removed sends no heartbeats, and its own reason says so.
-  const isUnready = (id: string): boolean =>
-    facts.reportOf(id)?.unready.some(({ part }) => part !== 'member') === true
+  const isUnready = (id: string): boolean => {
+    const { unready = [], catalog } = facts.reportOf(id) ?? {}
+    return catalog?.member === 'removed' || unready.some(({ part }) => part !== 'member')
+  }
   const open = facts.sightings.filter(({ by, id }) => !isExplained(by, id) && !isUnready(id))
   const unheard = groupsBy(
     open.filter(({ state }) => state !== 'heard'),

@@ -47,3 +47,19 @@ test('does not ask about a node that answers nobody', async () => {
   for (const node of [n2, n3]) cutOff(node.peer('n1'), 'unheard')
   expect((await run(argv, NEVER_ASKED)).code).toBe(0)
 })
+
+test('asks about a node that only this command reaches', async () => {
+  const { n1, n2, n3, argv } = await setUp()
+  for (const node of [n2, n3]) cutOff(node.peer('n1'), 'unheard')
+  const { err } = await run(argv, answering(false))
+  expect(err[0]).toMatch(/^n1 may be running, since its port is open\./)
+  expect([n1.requests(), n3.requests().includes(REMOVAL)]).toEqual([[], false])
+})
+
+test('asks if the server is of an earlier release', async () => {
+  const { n3, argv } = await setUp()
+  Object.assign(n3, { isEarlier: true })
+  const { err } = await run(argv, answering(false))
+  expect(err[0]).toMatch(/^n1 may be running; no node has reported on it\./)
+  expect(n3.requests()).not.toContain(REMOVAL)
+})

@@ -65,6 +65,14 @@ test('sends no request to the address of a silent node, and advises no removal w
   })
 })
 
+test('does not advise to add a server that is already given', async () => {
+  const { n1, n2, n3 } = await observedNodes()
+  for (const node of [n1, n2]) cutOff(node.peer('n3'), 'unheard')
+  await n3.server[Symbol.asyncDispose]()
+  const { err } = await doctor([n1, n2, n3])
+  expect(err).toEqual(['n3 was not examined: no node could pass on its report.'])
+})
+
 test('a node that only the other nodes can reach is no risk, and is named if it sends no report', async () => {
   const { n1, n3 } = await observedNodes()
   Object.assign(n3, { isEarlier: true, isClosing: true })

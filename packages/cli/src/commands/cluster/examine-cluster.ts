@@ -36,6 +36,8 @@ export interface ClusterExamination extends Conclusions {
   readonly servers: readonly NodeExamination[]
   readonly observations: readonly NodeObservations[]
   readonly unexamined: readonly UnexaminedNode[]
+  /** The nodes without a report whose port accepts connections of the command. */
+  readonly listening: readonly string[]
   /** What the command has found itself, without the causes that the nodes already explain. */
   readonly ownRisks: readonly ClientRisk[]
 }
@@ -45,12 +47,6 @@ interface Missing {
   readonly id: string
   readonly url: string
   readonly isHeard: boolean
-}
-
-interface Knowledge extends Conclusions {
-  readonly observations: readonly NodeObservations[]
-  /** The nodes without a report whose port accepts connections of the command. */
-  readonly listening: readonly string[]
 }
 
 type Visit = { readonly id: string } & (
@@ -97,10 +93,8 @@ export async function examineCluster(examiner: Examiner): Promise<ClusterExamina
     listening,
     unexamined,
   })
-  const ownRisks = servers.flatMap((server) =>
-    ownRisksOf(server, { ...conclusions, observations, listening }),
-  )
-  return { ...conclusions, servers, observations, unexamined, ownRisks }
+  const known = { ...conclusions, servers, observations, unexamined, listening }
+  return { ...known, ownRisks: servers.flatMap((server) => ownRisksOf(server, known)) }
 }
 
 /** Asks the servers for the reports of the nodes that they reach, and that are no servers. */
@@ -167,7 +161,11 @@ async function visit({ id, url, isHeard }: Missing, examiner: Examiner): Promise
   // Another program may have the address of a silent node by now, and must not get the token.
   const isTrusted = isHeard && keepsTls(url, examiner.servers)
   if (!isListening || !isTrusted) {
-    const reason = `no node could pass on its report. To ask it directly, add its URL to --server; it advertises ${url}.`
+    const isGiven = examiner.servers.some((server) => new URL(server).host === addressOf(url))
+    const step = isGiven
+      ? ''
+      : ` To ask it directly, add its URL to --server; it advertises ${url}.`
+    const reason = `no node could pass on its report.${step}`
     return { id, reason, isListening }
   }
   try {
@@ -183,14 +181,16 @@ async function visit({ id, url, isHeard }: Missing, examiner: Examiner): Promise
 
 function ownRisksOf(
   { url, diagnosis, failure, risks }: NodeExamination,
-  known: Knowledge,
+  known: Omit<ClusterExamination, 'ownRisks'>,
 ): ClientRisk[] {
   if (failure) {
     const peers = known.observations.flatMap((one) => one.peers)
     const id = peers.find((peer) => addressOf(peer.url) === new URL(url).host)?.id
     const isRunning = id !== undefined && known.running.includes(id)
     const running = isRunning ? { id, isListening: known.listening.includes(id) } : undefined
-    return [...risks, answerRisk(url, failure, running)]
+    const risk = answerRisk(url, failure, running)
+    const isAmbiguous = known.servers.length > 1 && !risk.message.includes(url)
+    return [...risks, isAmbiguous ? { ...risk, message: `${url}: ${risk.message}` } : risk]
   }
   // The nodes have already named a clock that differs from theirs.
   const isNamed = known.risks.some(({ message }) =>

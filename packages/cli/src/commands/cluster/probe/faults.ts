@@ -10,6 +10,7 @@ import { fieldOf } from '@rollcall/runtime'
 /** A step that has failed. */
 export type FailureKind =
   | 'answer'
+  | 'certificate'
   | 'proxy'
   | 'write'
   | 'large'
@@ -65,6 +66,8 @@ const KIND_OF_CODE: Readonly<Partial<Record<ErrorCode, FaultKind>>> = {
   lease_not_found: 'separate',
 }
 
+/** Unlike a missing name, these faults of a certificate affect clients at every address of a node. */
+const UNTRUSTED = /^(?:UNABLE_TO_VERIFY_LEAF_SIGNATURE|CERT_HAS_EXPIRED|\w*SELF_SIGNED_CERT\w*)$/
 const CONTENT_TOO_LARGE = 413
 export const TIMED_OUT = 'timed out'
 
@@ -79,8 +82,10 @@ export function faultOf(error: RegistryError, step: FaultKind): Pick<Fault, 'kin
     return { kind: status === CONTENT_TOO_LARGE ? 'large' : 'proxy', reason: `HTTP ${status}` }
   if (code === 'internal') return { kind: 'proxy', reason: 'an unexpected response' }
   // The SDK names the server in the errors of requests without a response.
-  if (server !== undefined)
-    return { kind: step, reason: cause === undefined ? TIMED_OUT : systemReason(cause) }
+  if (server !== undefined) {
+    const reason = cause === undefined ? TIMED_OUT : systemReason(cause)
+    return { kind: UNTRUSTED.test(reason) ? 'certificate' : step, reason }
+  }
   // A node that refuses a large value has received all of it.
   return { kind: KIND_OF_CODE[code] ?? (step === 'large' ? 'write' : step), reason: code }
 }

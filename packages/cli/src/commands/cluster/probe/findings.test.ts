@@ -45,3 +45,13 @@ test.each(['not_ready', 'shutting_down', 'forbidden', 'rate_limited'] as const)(
     expect(findingsOf([fault], [])).toEqual({ risks: [], notes: [expect.stringContaining(code)] })
   },
 )
+
+test.each([
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'certificate'],
+  ['DEPTH_ZERO_SELF_SIGNED_CERT', 'certificate'],
+  ['ERR_TLS_CERT_ALTNAME_INVALID', 'answer'],
+])('a connection that ends with %s is a fault of the %s', (code, kind) => {
+  const cause = Object.assign(new Error('No.'), { code })
+  const error = new RegistryError('unavailable', 'No.', { details: { server: 'n1' }, cause })
+  expect(faultOf(error, 'answer')).toEqual({ kind, reason: code })
+})

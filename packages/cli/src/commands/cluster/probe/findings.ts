@@ -29,6 +29,11 @@ const FAILURES: Readonly<Record<FailureKind, Failure>> = {
       `The probe got no answer to a small request at ${where}. Read the log of the node, and check the proxies and firewalls between this machine and the node.`,
     explainedBy: ['peers'],
   },
+  certificate: {
+    text: (where) =>
+      `This command does not trust the certificate of ${where}, so clients with the same CA cannot connect there. Install a valid certificate of that CA.`,
+    explainedBy: ['certificates'],
+  },
   proxy: {
     text: (where) =>
       `A request of the probe failed without an error of the registry at ${where}. If there is a proxy, let it pass all methods and headers, and only to ready nodes. Otherwise read the log of the node.`,
