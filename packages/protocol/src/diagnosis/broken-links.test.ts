@@ -157,7 +157,7 @@ test('missing heartbeats are a note while a node has only just started', () => {
 
 test('a raft port that is open without an answer points to the etcd behind it', () => {
   expect(cluster().block('n1,n2>n3', 'raft', { outcome: 'no_answer' }).conclude().risks).toEqual([
-    expect.stringContaining('The etcd of n3 may hang'),
+    expect.stringMatching(/The etcd of n3 may hang.* restart n3, and stop no other node/),
   ])
 })
 

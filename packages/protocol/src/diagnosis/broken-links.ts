@@ -129,7 +129,7 @@ function remedyOf(links: readonly [Link, ...Link[]], facts: ClusterFacts): strin
   const isEtcdMute = links.every(({ port }) => port === 'raft')
   if (fault === 'mute' && (isEtcdMute || links.every(({ to }) => !facts.reportOf(to)))) {
     const targets = listed(sortedSet(links.map(({ to }) => to)))
-    return `The ${isEtcdMute ? 'etcd' : 'process'} of ${targets} may hang or be overloaded; read the log there, and restart one node at a time if it does not recover. Also check that the network passes large packets (MTU).`
+    return `The ${isEtcdMute ? 'etcd' : 'process'} of ${targets} may hang or be overloaded; read the log there. If it does not recover, restart ${targets}, and stop no other node until then. Also check that the network passes large packets (MTU).`
   }
   if (fault === 'mute')
     return `Check the load of these nodes, that no other program or proxy has ${portText}, and that the network passes large packets (MTU).`

@@ -35,7 +35,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
   if (members.filter(({ hasVote }) => hasVote).length === 2) {
     const remedy = members.some(({ hasVote }) => !hasVote)
       ? 'a third member is joining, and "rollcall members" shows its progress'
-      : 'start a third node with --raft and --join'
+      : 'start a third node with --raft and --join, or correct what keeps it from joining'
     risks.push(
       `The catalog has two voting members, and stops when either of them fails; ${remedy}.`,
     )
