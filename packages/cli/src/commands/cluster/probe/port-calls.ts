@@ -89,7 +89,8 @@ export function checkGrpc(call: PortCall, scheme: 'http' | 'https'): Promise<Por
     // The call carries no secret, and the port has the certificate of the HTTP port.
     const origin = `${scheme}://${inBrackets(call.host)}:${call.port}`
     const ending = new AbortController()
-    const session = connectHttp2(origin, { rejectUnauthorized: false, signal: ending.signal })
+    const socketOptions = { rejectUnauthorized: false, signal: ending.signal }
+    const session = connectHttp2(origin, socketOptions)
     const fail = (error: Error): void => end(silence(error.cause ?? error))
     const stream = session.on('error', fail).request({
       ':method': 'POST',
