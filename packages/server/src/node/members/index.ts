@@ -14,6 +14,7 @@ import type { MemberCatalog, MemberCatalogOptions } from './member-catalog.ts'
 import { MEMBER_FOLDER, clusterFile } from './records.ts'
 
 export type { MemberCatalog } from './member-catalog.ts'
+export { WITHOUT_MAJORITY } from './recovery.ts'
 
 export interface MembersOptions extends Omit<MemberCatalogOptions, 'cluster' | 'certificate'> {
   readonly config: MemberCatalogOptions['config'] & Pick<Config, 'engine' | 'etcd'>
@@ -53,4 +54,3 @@ function leftBehind(folder: string): Error {
     `The catalog of this node is in its cluster, and "${folder}" has at most an old copy; start the node with ${options} as before. To leave the cluster for good, choose another folder with --data.`,
   )
 }
-export { WITHOUT_MAJORITY } from './recovery.ts'

@@ -7,7 +7,7 @@
 import { isLoopback, isWildcard } from '@rollcall/protocol'
 import { addressOf } from '@rollcall/protocol/diagnosis'
 import { parseListenAddress, type Config } from '../../config/index.ts'
-import { connectionTo, type ConnectionEnds } from '../../engines/etcd/index.ts'
+import { connectionTo, type ConnectionEnds } from '../../engines/etcd/member/raft-api.ts'
 import type { NodeQuestions } from '../../http/peers/index.ts'
 import type { ClusterNode, ClusterView } from '../../operations/cluster-view.ts'
 import type { MemberCatalog } from '../members/index.ts'
