@@ -22,7 +22,8 @@ const plainExports: Plugin = {
 const OMITTED = process.env['TEST_RUN'] === 'short' ? ['**/*.long.test.ts'] : []
 
 /** `.ci/run` sets the variable for its long run, which follows the short run. */
-const REPEATED = process.env['TEST_LEAN'] === undefined ? [] : repeatedInCheckout()
+const IS_LEAN = process.env['TEST_RUN'] === 'long' && process.env['TEST_LEAN'] !== undefined
+const REPEATED = IS_LEAN ? repeatedInCheckout() : []
 
 const ETCD_TESTS = 'packages/server/src/**/*.etcd{,.long}.test.ts'
 const ALONE_TESTS = 'tests/src/**/*.alone.test.ts'

@@ -99,7 +99,8 @@ export const MOMENTS: readonly Moment[] = [
       const old = await restoring.status()
       restoring.send(newFile)
       return restoring.untilIt('cleans', ({ state, generation }) => {
-        return state === 'cleaning' && generation > old.generation
+        // On a busy machine, the cleaning may be over before the next look.
+        return (state === 'cleaning' || state === 'idle') && generation > old.generation
       })
     },
     leaves: ['new'],
