@@ -3,7 +3,7 @@
 import type { Risk } from '@rollcall/protocol'
 import { TcpProxy, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { Cluster } from '../support/cluster.ts'
+import { startPeerNodes } from '../support/peer-nodes.ts'
 import { runCli } from '../support/run-cli.ts'
 import { SmallDisk } from '../support/small-disk.ts'
 import { startServer } from '../support/spawn-server.ts'
@@ -37,14 +37,14 @@ test('finds a full disk and a low limit of open files, also without a node', asy
 })
 
 test('finds lost nodes and separate catalogs in a cluster', async () => {
-  await using cluster = await Cluster.start()
-  const servers = ['--server', cluster.urls.join(',')]
+  const { a, b, c } = await startPeerNodes()
+  const servers = ['--server', [a, b, c].map(({ url }) => url).join(',')]
   expect(await doctor(...servers)).toEqual([1, ['a catalog', 'b catalog', 'c catalog']])
   const { stdout, stderr } = await runCli(['doctor', ...servers, '--ignore', 'catalog'])
   expect(stdout).toMatch(/^No risks found in \d+ checks\.$/)
   expect(stderr).toMatch(/^Memory of a: .*\n {2}stored data.*\n {2}working memory: cached answers /)
-  await cluster.node('c').kill9()
-  const asked = ['--server', cluster.url('a'), '--ignore', 'catalog']
+  await c.kill9()
+  const asked = ['--server', a.url, '--ignore', 'catalog']
   const found = await until('the node is lost', async () => {
     const [code, risks] = await doctor(...asked)
     return code === 1 ? risks : undefined
