@@ -177,8 +177,8 @@ test('an upgrade restarts nothing, and the running processes keep working', asyn
   expect(await site.on('node1').run(`readlink /proc/${before[0]}/exe`)).toMatch(/\(deleted\)$/)
   expect(await site.on('node1').etcdProcesses()).toMatch(/\(deleted\)$/)
   // These are notes, so `doctor` succeeds.
-  expect(await site.untilWorks('rollcall doctor')).toContain('(Rollcall, Node.js, etcd')
-  await site.untilWorks('rollcall doctor | grep "The agent on web1 still runs"')
+  expect(await site.untilWorks('rollcall doctor 2>&1')).toContain('(Rollcall, Node.js, etcd')
+  await site.untilWorks('rollcall doctor 2>&1 | grep "The agent on web1 still runs"')
 
   expect(await untilEtcdRestarts('node1')).toMatch(new RegExp(`^\\d+ ${INCLUDED_ETCD}$`))
   await site.untilWorks('rollcall kv put color green')
