@@ -225,6 +225,7 @@ function lacksPort(lack: { option: string; variable: string; port: number }): Mi
   const { option, variable, port } = lack
   return {
     name: `one node lacks the option ${option}`,
+    changesCluster: true,
     isOnFirstDay: true,
     isSlow: true,
     make: async (cluster) => {
