@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { run } from '../../testing/run.ts'
+import { refusal, standIn } from '../../testing/stand-in.ts'
 import { cutOff, observedNodes, type ObservedNode } from './testing/observed-nodes.ts'
 
 const FULL = { check: 'disk', message: 'The disk is full.' } as const
@@ -90,6 +91,14 @@ test('does not advise to start a server that the other nodes reach', async () =>
       /The node n3 is running, so check the name and the port from this machine\.$/,
     ),
   ])
+})
+
+test('names a proxy as a possible cause if a node has received no token', async () => {
+  await using server = await standIn(() =>
+    refusal(401, 'unauthenticated', 'This node needs a token.'),
+  )
+  const { out } = await run(['doctor', '--server', server.url, '--token', 'sent'])
+  expect(out).toEqual([expect.stringContaining(`no proxy at ${server.url} removes the header`)])
 })
 
 test('a cause stays until all checks that it fails are ignored', async () => {

@@ -127,6 +127,9 @@ function silenceText(error: RegistryError, url: string, running: RunningNode | u
   if (error.code === 'route_not_found') {
     return `The node at ${url} is older than this command and cannot check itself; update it.`
   }
+  if (error.code === 'unauthenticated' && error.message.startsWith('This node needs a token')) {
+    return `${error.message} If the command has one, check that no proxy at ${url} removes the header "Authorization".`
+  }
   const hasAdvice = url.startsWith('https:') && 'advice' in error.details
   if (hasAdvice || error.code !== 'unavailable') return error.message
   if (running === undefined) return `${error.message} Start the node, or correct --server.`
