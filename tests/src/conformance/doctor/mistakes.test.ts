@@ -25,6 +25,7 @@ const CLUSTERS = 5
 const ALL_GRACES_MS = 70_000
 /** On a busy machine, it is true that a node sometimes needs more than two seconds to answer. */
 const OVERLOAD = /^note: .*\(the port is open, but does not answer\).*counts as a risk once/
+const LOADING = ['it is still being read.', 'the catalog is loading']
 const REPORT = join(ROOT, '.cache/conformance-doctor.log')
 
 /** The mistakes of the first day leave clusters for the others, and no slow one should be the last. */
@@ -81,7 +82,7 @@ function saysIsDown({ check, text }: Finding, host: Host): boolean {
   if (check === 'answer') return text.includes(`https://${host}:7070`)
   // A script must not stop the next node while this one still loads the catalog.
   if (check === 'catalog')
-    return text === `${host}: The catalog is unavailable: it is still being read.`
+    return LOADING.some((reason) => text === `${host}: The catalog is unavailable: ${reason}`)
   if (text.startsWith(`${host} has no working member`)) return true
   return text.startsWith(`${host} is stopped`) || text.includes(`Check that ${host} is running`)
 }
