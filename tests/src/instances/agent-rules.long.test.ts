@@ -8,8 +8,10 @@ import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RollcallClient } from '@rollcall/client'
 import type { Instance, ServiceView } from '@rollcall/protocol'
+import { deferred } from '@rollcall/runtime'
 import { Child, freePort, temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { startHttpProxy } from '../support/http-proxy.ts'
 import { serviceUrl } from '../support/http.ts'
 import { runCli, startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
@@ -27,6 +29,23 @@ async function startWeb(...args: readonly string[]) {
   const child = new Child({ args: ['-e', WEB, ...args] })
   const port = await child.line('its port', (line) => Number(line))
   return Object.assign(child, { port })
+}
+
+/**
+ * The agent reads a renamed instance while it cancels it, and can warn only if the read arrives first.
+ * So this proxy delays cancels until the instance with this port has been read.
+ */
+function delayCancels(target: string, port: number) {
+  const wasRead = deferred<void>()
+  return startHttpProxy({
+    route: async ({ method, url = '' }) => {
+      if (method === 'DELETE') await wasRead.promise
+      return target + url
+    },
+    onAnswer: ({ method, url = '' }) => {
+      if (method === 'GET' && new RegExp(`/instances/.*${port}`).test(url)) wasRead.resolve()
+    },
+  })
 }
 
 test('finds two programs by a rule, and takes the one that hangs out of the traffic', async () => {
@@ -61,7 +80,8 @@ test('finds two programs by a rule, and takes the one that hangs out of the traf
     { properties: { match: `port: [${first.port}, ${third.port}]`, name: 'fleet', checks: 'tcp' } },
     { properties: { match: '{}', ignore: 'true' } },
   ])
-  await using agent = startCli(['agent', '--config', config], env)
+  const proxy = await delayCancels(server.url, second.port)
+  await using agent = startCli(['agent', '--config', config, '--server', proxy])
   const { id } = ofSecond(await untilIs('shop', 'up', 'up'))
   expect(await untilIs('fleet', 'up')).toMatchObject([
     { addresses: [`tcp://127.0.0.1:${third.port}`] },
