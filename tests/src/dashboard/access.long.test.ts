@@ -5,17 +5,14 @@
  */
 
 import { createHash } from 'node:crypto'
-import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer, request } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pipeline } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import { freePort, ROOT } from '@rollcall/runtime/testing'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
+import { startHttpProxy } from '../support/http-proxy.ts'
 import { call, callJson, instanceUrl, registration } from '../support/http.ts'
 import { startServer } from '../support/spawn-server.ts'
 import { act, openTab, press, sees } from '../support/tab.ts'
@@ -34,21 +31,13 @@ const register = (url: string, service: string) =>
 /** Serves a node below `/tools/rollcall`, and records the requested paths. */
 async function proxyTo(target: string) {
   const paths: string[] = []
-  const proxy = createServer((incoming, outgoing) => {
-    const { url = '', method, headers } = incoming
-    paths.push(url)
-    const forwarded = request(
-      target + url.replace('/tools/rollcall', ''),
-      { method, headers },
-      (answer) => {
-        pipeline(answer, outgoing.writeHead(answer.statusCode ?? 502, answer.headers), () => {})
-      },
-    )
-    incoming.pipe(forwarded).on('error', () => outgoing.destroy())
-  }).listen(0, '127.0.0.1')
-  await once(proxy, 'listening')
-  onTestFinished(() => proxy.close().closeAllConnections())
-  return { paths, url: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}/tools/rollcall/` }
+  const proxy = await startHttpProxy({
+    route: ({ url = '' }) => {
+      paths.push(url)
+      return target + url.replace('/tools/rollcall', '')
+    },
+  })
+  return { paths, url: `${proxy}/tools/rollcall/` }
 }
 
 test('behind a token and a path prefix, the token stays in its tab and out of all addresses', async () => {
@@ -110,7 +99,8 @@ policies:
   await sees(tab, 'http://127.0.0.1:8080')
   expect(await buttons()).toEqual([])
   writeFileSync(file, text.replace('web, may: read', 'web, may: write'))
-  await sees(tab, 'Take out of service')
+  // The hold of the machine now covers this service too.
+  await sees(tab, 'Put back in service')
   await callJson(`${server.url}/registry/v1/sentinel/apps/shop/rules/flow`, {
     method: 'PUT',
     body: { rules: [{ resource: 'cart', count: 5 }] },

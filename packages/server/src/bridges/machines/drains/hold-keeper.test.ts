@@ -1,7 +1,7 @@
 import { start } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { MachineInstances } from './machine-instances.ts'
-import { at, HOUR_MS, OUT, ref, setUp } from './testing/set-up.ts'
+import { at, HOUR_MS, OUT, ref, setUp, setUpTeams } from './testing/set-up.ts'
 
 test('a hold catches up when the agent reports a new address', async () => {
   await using s = await setUp()
@@ -13,6 +13,18 @@ test('a hold catches up when the agent reports a new address', async () => {
   await s.machines.keeper.review()
 
   expect([s.statusOf('a'), s.register('b')]).toEqual([OUT, 'up'])
+})
+
+test('a hold catches up when its principal may write another service', async () => {
+  await using s = await setUpTeams()
+  await s.hold('pay')
+  await s.machines.keeper.review()
+  expect(s.both('a')).toEqual([OUT, 'up'])
+
+  s.grant('pay', 'hr')
+  await s.machines.keeper.review()
+
+  expect(s.statusOf('a', 'hr')).toBe(OUT)
 })
 
 test('a record is removed when it holds and explains nothing', async () => {

@@ -1,6 +1,7 @@
 /**
- * Applies holds to the instances that were stored before this node knew of a hold, its undo, or a new
- * address of its machine. Also removes the records of drains that are over.
+ * Applies holds to the instances that were stored before this node knew of a hold, its undo, a new
+ * address of its machine, or new rights of its principal. Also removes the records of drains that are
+ * over.
  *
  * @module
  */
@@ -27,7 +28,7 @@ const CLEAN_EVERY_MS = 60_000
 
 export class HoldKeeper implements Actor {
   readonly #options: HoldKeeperOptions
-  /** The holds, with the addresses of their machines, that all instances were compared with. */
+  /** The holds, with their addresses and rights, that all instances were compared with. */
   #reviewed: ReadonlySet<string> = new Set()
 
   constructor(options: HoldKeeperOptions) {
@@ -76,7 +77,9 @@ export class HoldKeeper implements Actor {
       yield 1
       if (!holds.isInForce(drain)) continue
       const { addresses } = directory.find(drain.name)
-      states.add(JSON.stringify([drain.machine, drain.revision, addresses]))
+      states.add(
+        JSON.stringify([drain.machine, drain.revision, addresses, holds.coverageOf(drain)]),
+      )
     }
     const undone = holds.undone()
     const hasNews = undone.length > 0 || [...states].some((state) => !this.#reviewed.has(state))

@@ -73,6 +73,12 @@ export class Holds {
     return principals?.some((name) => known?.get(name)?.rights.allows(need)) ?? true
   }
 
+  /** Returns a value that changes whenever `covers` may give other results for a drain. */
+  coverageOf({ principals = [] }: StoredDrain): (string | undefined)[] {
+    const known = this.#options.access?.current.principals
+    return principals.map((name) => known?.get(name)?.rights.digest)
+  }
+
   /** Returns the drains of a machine. An address that no machine has now may name a drained one. */
   ofMachine({ key, addresses, isListed }: Machine): StoredDrain[] {
     const { records } = this

@@ -64,6 +64,8 @@ export async function setUpTeams() {
   return {
     ...s,
     machinesOf,
+    grant: (who: keyof typeof RULES, prefix: string) =>
+      s.accessFile?.write(accessText({ ...RULES, [who]: [...RULES[who], write(prefix)] })),
     hold: (who: string) => drainMachine(machinesOf(who), { ...request, holdMs: HOUR_MS }, s.clock),
     undo: (who: string, allHolds = false) =>
       undrainMachine(machinesOf(who), { ...request, allHolds }, s.clock),
