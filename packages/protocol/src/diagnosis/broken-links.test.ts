@@ -7,6 +7,12 @@ const OPEN = (port: string, option: string) =>
   `Open ${port} between these nodes. If it is open, check that the address in ${option} is right.`
 const INSTANCES = 'Nodes need this connection to send each other their instances.'
 
+test('says nothing about the instances of nodes that still hear each other', () => {
+  expect(cluster().block('n1>n3', 'http').conclude().risks).toEqual([
+    `peers: n1 cannot reach n3:7070 (timed out), although n3 is running. ${OPEN('port 7070', '--advertise')}`,
+  ])
+})
+
 test('names the closed port of a node that sees all others as lost', () => {
   const found = cluster().block('n1,n2>n3', 'http').miss('n3', 'n1', 'n2').conclude()
   expect(found.risks).toEqual([

@@ -45,10 +45,14 @@ export function brokenLinkCauses(broken: readonly Link[], facts: ClusterFacts): 
     const has = (port: Link['port']): boolean => links.some((link) => link.port === port)
     const check: CheckName = has('http') ? 'peers' : 'etcd'
     const targets = sortedSet(links.map(({ to }) => to))
+    // Nodes that hear each other have another address, such as one in --peers.
+    const isCutting = (link: Link): boolean => link.port === 'http' && lacksHeartbeats(link, facts)
     const message = [
       `${failuresText(links)}, although ${withVerb(targets, 'is', 'are')} running.`,
       remedyOf(links, facts),
-      ...(has('http') ? ['Nodes need this connection to send each other their instances.'] : []),
+      ...(links.some(isCutting)
+        ? ['Nodes need this connection to send each other their instances.']
+        : []),
       ...(has('raft') ? fragilityOf(facts) : []),
     ].join(' ')
     const affects: CheckName[] = has('http') && has('raft') ? ['etcd'] : []
@@ -56,11 +60,16 @@ export function brokenLinkCauses(broken: readonly Link[], facts: ClusterFacts): 
   })
 }
 
+function lacksHeartbeats({ from, to }: Link, facts: ClusterFacts): boolean {
+  return facts.misses(from, to) || facts.misses(to, from)
+}
+
 /** Returns for how long the oldest of some links has failed while both of its nodes were running. */
 function lastingMsOf(links: readonly Link[], facts: ClusterFacts): number {
-  const times = links.map(({ from, to, forMs }) => {
+  const times = links.map((link) => {
+    const { from, to, forMs } = link
     // Missing heartbeats show that the failure is no accident of one attempt.
-    const isCertain = facts.misses(from, to) || facts.misses(to, from)
+    const isCertain = lacksHeartbeats(link, facts)
     return Math.min(isCertain ? Number.POSITIVE_INFINITY : forMs, facts.bothUpMs(from, to))
   })
   return Math.max(0, ...times)

@@ -4,9 +4,11 @@
  * @module
  */
 
+import type { NodeObservations } from '../cluster/observations.ts'
 import type { Cause } from './cause.ts'
 import type { ClusterFacts } from './cluster-facts.ts'
 import { listed, spanText } from './phrases.ts'
+import { clustersOf } from './separate-clusters.ts'
 
 const CLOCKS_APART_MS = 60_000
 
@@ -15,16 +17,16 @@ interface NodeClock {
   readonly offsetMs: number
 }
 
-export function clockCauses(facts: ClusterFacts): Cause[] {
-  const clocks = clocksOf(facts)
-  // Each clock with those that are at most a minute ahead of it, so that all of a group agree.
-  const groups = clocks.map(({ offsetMs: fromMs }) =>
-    clocks.filter(({ offsetMs }) => offsetMs >= fromMs && offsetMs <= fromMs + CLOCKS_APART_MS),
-  )
-  const [usual = []] = groups.sort((a, b) => b.length - a.length)
+/** The clocks that agree with most others, and the rest. */
+interface Clocks {
+  readonly usual: readonly NodeClock[]
+  readonly skewed: readonly NodeClock[]
+}
+
+export function clockCauses({ reports }: ClusterFacts): Cause[] {
+  const { usual, skewed } = compareClocks(reports)
   const names = listed(usual.map(({ id }) => id))
-  return clocks.flatMap((clock) => {
-    if (usual.includes(clock)) return []
+  return skewed.map((clock) => {
     const distances = usual.map(({ offsetMs }) => clock.offsetMs - offsetMs)
     const side = distances.some((ms) => ms > 0) ? 'ahead of' : 'behind'
     const apart = spanText(Math.max(...distances.map(Math.abs)))
@@ -33,8 +35,23 @@ export function clockCauses(facts: ClusterFacts): Cause[] {
   })
 }
 
+/** Returns the nodes about whose clock there is a finding. */
+export function skewedNodes(reports: readonly NodeObservations[]): string[] {
+  return clustersOf(reports).flatMap((cluster) => compareClocks(cluster).skewed.map(({ id }) => id))
+}
+
+function compareClocks(reports: readonly NodeObservations[]): Clocks {
+  const clocks = clocksOf(reports)
+  // Each clock with those that are at most a minute ahead of it, so that all of a group agree.
+  const groups = clocks.map(({ offsetMs: fromMs }) =>
+    clocks.filter(({ offsetMs }) => offsetMs >= fromMs && offsetMs <= fromMs + CLOCKS_APART_MS),
+  )
+  const [usual = []] = groups.sort((a, b) => b.length - a.length)
+  return { usual, skewed: clocks.filter((clock) => !usual.includes(clock)) }
+}
+
 /** Returns the clocks as the node sees them that knows most of them. */
-function clocksOf({ reports }: ClusterFacts): NodeClock[] {
+function clocksOf(reports: readonly NodeObservations[]): NodeClock[] {
   const views = reports.map(({ node, peers }) => [
     { id: node, offsetMs: 0 },
     ...peers.flatMap(({ id, clockOffsetMs }) =>

@@ -5,6 +5,7 @@
  */
 
 export { conclude, type Conclusions } from './conclude.ts'
+export { skewedNodes } from './different-clocks.ts'
 export { listed, spanText } from './phrases.ts'
 export { PROGRAM_RETRIES } from './refused-clients.ts'
 export { addressOf } from './cluster-facts.ts'

@@ -55,7 +55,7 @@ import { inventoryNotes, type InventoryParts } from './checks/inventory.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
 import { sitePolicyRisks, unansweredRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import { findInPrograms, type ProgramParts } from './checks/programs.ts'
-import { findUpdates, type UpdateParts } from './checks/updates.ts'
+import { findUpdates, type UpdateFindings, type UpdateParts } from './checks/updates.ts'
 import { givenUpRisks } from './members/given-up.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { MEMBER_FOLDER } from './members/records.ts'
@@ -122,18 +122,23 @@ export function openDoctor(options: DoctorOptions, parts: DoctorParts): Doctor {
     () => findInRelease(folder, parts),
     () => findInSessions(parts),
     () => findInPrograms(parts),
-    async () => ({ updates: (await findUpdates(parts)).risks }),
     ...parts.records.probes,
   ]
-  gaugeRisks([...probes, () => Promise.resolve(concludedFrom(observer.latest()))], parts)
+  const forScrapes: readonly Probe[] = [
+    async () => ({ updates: (await findUpdates(parts)).risks }),
+    () => Promise.resolve(concludedFrom(observer.latest())),
+  ]
+  gaugeRisks([...probes, ...forScrapes], parts)
   const observe = async (): Promise<NodeObservations> => {
-    const [ofCluster, backups, notes, ...found] = await Promise.all([
+    const [ofCluster, backups, updates, ...found] = await Promise.all([
       observer.fresh(),
       parts.records.observeBackups(),
-      notesOf(options, parts),
+      findUpdates(parts),
       ...probes.map((probe) => probe()),
     ])
-    return { ...ofCluster, ...checkedOf(...found), notes, ...(backups && { backups }) }
+    const notes = await notesOf(options, parts, updates)
+    const checked = checkedOf(...found, { updates: updates.risks })
+    return { ...ofCluster, ...checked, notes, ...(backups && { backups }) }
   }
   const peers = (): string[] => expectedPeersOf(parts).map(({ id }) => id)
   const ofCluster = new ClusterDoctor({ shares: parts.shares, observe, peers })
@@ -148,8 +153,8 @@ export function openDoctor(options: DoctorOptions, parts: DoctorParts): Doctor {
 async function notesOf(
   { config, folder, tls }: DoctorOptions,
   parts: DoctorParts,
+  updates: UpdateFindings,
 ): Promise<string[]> {
-  const updates = await findUpdates(parts)
   const own = [
     ...diskNotes(await readDisk(folder)),
     ...(tls ? tlsNotes(config, tls) : []),

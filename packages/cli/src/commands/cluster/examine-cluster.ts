@@ -22,7 +22,8 @@ import {
   type Connection,
 } from '../../client-options.ts'
 import type { CommandContext } from '../../context.ts'
-import { answerRisk, examineNode, type ClientRisk, type NodeExamination } from './examine-node.ts'
+import { examineNode, type ClientRisk, type NodeExamination } from './examine-node.ts'
+import { ownRisksOf } from './own-risks.ts'
 
 export interface Examiner {
   readonly servers: readonly string[]
@@ -177,24 +178,4 @@ async function visit({ id, url, isHeard }: Missing, examiner: Examiner): Promise
     if (!isRegistryError(error)) throw error
     return { id, reason: error.message, isListening }
   }
-}
-
-function ownRisksOf(
-  { url, diagnosis, failure, risks }: NodeExamination,
-  known: Omit<ClusterExamination, 'ownRisks'>,
-): ClientRisk[] {
-  if (failure) {
-    const peers = known.observations.flatMap((one) => one.peers)
-    const id = peers.find((peer) => addressOf(peer.url) === new URL(url).host)?.id
-    const isRunning = id !== undefined && known.running.includes(id)
-    const running = isRunning ? { id, isListening: known.listening.includes(id) } : undefined
-    const risk = answerRisk(url, failure, running)
-    const isAmbiguous = known.servers.length > 1 && !risk.message.includes(url)
-    return [...risks, isAmbiguous ? { ...risk, message: `${url}: ${risk.message}` } : risk]
-  }
-  // The nodes have already named a clock that differs from theirs.
-  const isNamed = known.risks.some(({ message }) =>
-    message.startsWith(`The clock of ${diagnosis?.node} `),
-  )
-  return risks.filter(({ check }) => check !== 'clocks' || !isNamed)
 }

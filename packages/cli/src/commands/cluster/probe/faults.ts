@@ -66,10 +66,22 @@ const KIND_OF_CODE: Readonly<Partial<Record<ErrorCode, FaultKind>>> = {
   lease_not_found: 'separate',
 }
 
+const OMITTED_STEPS: ReadonlySet<FaultKind> = new Set([
+  'rights',
+  'limited',
+  'unready',
+  'unfinished',
+])
+
 /** Unlike a missing name, these faults of a certificate affect clients at every address of a node. */
 const UNTRUSTED = /^(?:UNABLE_TO_VERIFY_LEAF_SIGNATURE|CERT_HAS_EXPIRED|\w*SELF_SIGNED_CERT\w*)$/
 const CONTENT_TOO_LARGE = 413
 export const TIMED_OUT = 'timed out'
+
+/** Whether no write or read was omitted at a place. Only then does it count as a completed check. */
+export function isProbed({ label }: Place, faults: readonly Fault[]): boolean {
+  return !faults.some(({ kind, at }) => at.label === label && OMITTED_STEPS.has(kind))
+}
 
 /**
  * Describes a failed request of a step. It quotes codes and not messages, since the advice in a

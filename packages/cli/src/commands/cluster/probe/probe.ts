@@ -12,7 +12,7 @@ import { settingsWithLogin, timeoutOf, type ClientFlags } from '../../../client-
 import type { Context } from '../../../context.ts'
 import type { ClusterExamination } from '../examine-cluster.ts'
 import { PROBE, type ClientChecks } from '../examine-node.ts'
-import type { Fault } from './faults.ts'
+import { isProbed, type Fault } from './faults.ts'
 import { findingsOf } from './findings.ts'
 import { probeInstances } from './instances.ts'
 import { probeKeys } from './keys.ts'
@@ -46,7 +46,7 @@ export async function probeCluster(
     if (signal.aborted) throw new RegistryError('unavailable', 'The probe was interrupted.')
     const { risks, notes } = findingsOf(faults, examination.risks)
     return {
-      checks: targets.map(() => PROBE),
+      checks: targets.filter((target) => isProbed(target, faults)).map(() => PROBE),
       risks: risks.map((message) => ({ node: null, check: PROBE, message })),
       notes,
     }

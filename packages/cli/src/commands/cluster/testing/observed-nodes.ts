@@ -79,7 +79,7 @@ function answerOf(node: ObservedNode, path: string, all: readonly ObservedNode[]
   return { status: 200, body: isEarlier ? body : { ...body, observations: report } }
 }
 
-function reportOf(node: string, url: string): NodeObservations {
+export function reportOf(node: string, url: string): NodeObservations {
   return {
     node,
     zone: 'default',
