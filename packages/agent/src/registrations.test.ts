@@ -38,6 +38,11 @@ test('registers the machine under its hostname, with its facts', () => {
   ])
 })
 
+test.for([true, false])('says whether the agent runs in a container: %s', (isInContainer) => {
+  const [machine] = registrationsOf({ ...surveyOf([]), isInContainer })
+  expect(machine?.body.metadata?.['rollcall.container']).toBe(String(isInContainer))
+})
+
 test('registers a socket under the name of its process', () => {
   expect(servicesOf([socketOn(8080)])).toEqual([
     {

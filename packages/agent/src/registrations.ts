@@ -10,6 +10,7 @@ import {
   BRIDGES_METADATA_KEY,
   CHECKS_METADATA_KEY,
   checksText,
+  CONTAINER_METADATA_KEY,
   inBrackets,
   isLoopback,
   KEEP_LISTED_TAG,
@@ -35,6 +36,8 @@ import type { ListeningSocket, SocketScan } from './survey/socket-scanner.ts'
 export interface Survey {
   readonly machine: MachineFacts
   readonly scan: SocketScan
+  /** Whether the agent runs in a container with its own network, if it can tell. */
+  readonly isInContainer?: boolean | undefined
   /** Set while the agent runs files that an update has replaced. */
   readonly restart?: RestartNeed | undefined
 }
@@ -116,7 +119,8 @@ function isRaftPort({ process }: ListeningSocket): boolean {
 }
 
 /** Returns the offer for the machine, followed by the offers for its services in port order. */
-export function offersOf({ machine, scan, restart }: Survey, naming: NamingOptions): Offer[] {
+export function offersOf(survey: Survey, naming: NamingOptions): Offer[] {
+  const { machine, scan } = survey
   const groups = new Map<string, Group>()
   const portsByProcess = new Map<string, Set<number>>()
   for (const socket of scan.sockets) {
@@ -135,7 +139,7 @@ export function offersOf({ machine, scan, restart }: Survey, naming: NamingOptio
     else groups.set(key, { service, group: [taken], ports })
   }
   return [
-    { registration: ofMachine(machine, restart), checks: [], isRemote: false },
+    { registration: ofMachine(survey), checks: [], isRemote: false },
     ...[...groups.values()].map((group) => ofSockets(machine, group)),
   ]
 }
@@ -154,7 +158,7 @@ export function machineId(hostname: string): string {
   return toName(hostname, HOST_MAX_LENGTH)
 }
 
-function ofMachine(machine: MachineFacts, restart: RestartNeed | undefined): Registration {
+function ofMachine({ machine, isInContainer, restart }: Survey): Registration {
   const { hostname, addresses, bridges, cores, memoryBytes, os, kernel, arch } = machine
   return {
     service: MACHINE_SERVICE,
@@ -175,6 +179,7 @@ function ofMachine(machine: MachineFacts, restart: RestartNeed | undefined): Reg
         os: cutToBytes(os, TEXT_MAX_BYTES),
         kernel: cutToBytes(kernel, TEXT_MAX_BYTES),
         arch,
+        ...(isInContainer !== undefined && { [CONTAINER_METADATA_KEY]: String(isInContainer) }),
         ...(restart !== undefined && { [RESTART_METADATA_KEY]: restart }),
       },
     },

@@ -34,6 +34,12 @@ export const DISPLACED_METADATA_KEY = 'rollcall.displaced'
  */
 export const RESTART_METADATA_KEY = 'rollcall.restart'
 
+/**
+ * The metadata key in which an agent says whether it runs in a container with its own network:
+ * `true` or `false`. A machine lacks the key if its agent cannot tell, or is older than 0.9.0.
+ */
+export const CONTAINER_METADATA_KEY = 'rollcall.container'
+
 /** `pending` during the time that a rolling upgrade may take, and `overdue` afterwards. */
 export type RestartNeed = 'pending' | 'overdue'
 

@@ -7,6 +7,7 @@
 import type { Survey } from '../registrations.ts'
 import { rememberedBridges } from './host-bridges.ts'
 import { readMachineFacts } from './machine-facts.ts'
+import { isInContainer } from './own-container.ts'
 import { procReader } from './proc-reader.ts'
 import { parsePasswd } from './process-facts.ts'
 import { SocketScanner } from './socket-scanner.ts'
@@ -30,6 +31,7 @@ export function machineSurveyor({
   const proc = procReader()
   const osRelease = etc.text('os-release')
   const bridgesAmong = rememberedBridges({ proc, devices: procReader('/sys/class/net') })
+  const place = { isInContainer: isInContainer({ proc, root: procReader('') }) }
   const users = () => parsePasswd(etc.text('passwd') ?? '')
   const scanner = new SocketScanner({
     proc,
@@ -41,6 +43,6 @@ export function machineSurveyor({
   return async () => {
     const facts = readMachineFacts(osRelease, bridgesAmong)
     const machine = hostname === undefined ? facts : { ...facts, hostname }
-    return { machine, scan: await scanner.scan() }
+    return { machine, ...place, scan: await scanner.scan() }
   }
 }

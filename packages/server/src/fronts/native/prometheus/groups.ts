@@ -6,6 +6,7 @@
 
 import {
   BRIDGES_METADATA_KEY,
+  CONTAINER_METADATA_KEY,
   DISPLACED_METADATA_KEY,
   inBrackets,
   PORT_ROLE_METADATA_KEY,
@@ -37,6 +38,7 @@ const META = '__meta_rollcall_'
 /** What agents tell the nodes. As labels, these would start new series at a deployment or an upgrade. */
 const INTERNAL_KEYS: ReadonlySet<string> = new Set([
   BRIDGES_METADATA_KEY,
+  CONTAINER_METADATA_KEY,
   DISPLACED_METADATA_KEY,
   PORT_ROLE_METADATA_KEY,
   RESTART_METADATA_KEY,
