@@ -29,11 +29,9 @@ export {
   type Bridge,
 } from './machines/reported-addresses.ts'
 export { PORT_SERVICE } from './duplicates/auxiliary-ports.ts'
-export {
-  isDefaultContainerIp,
-  isUsualContainerIp,
-  sourceOf,
-} from './duplicates/address-evidence.ts'
+export { isDefaultContainerIp, isUsualContainerIp } from './machines/private-addresses.ts'
+export { sourceOf } from './duplicates/address-evidence.ts'
+export { isSameHostName } from './duplicates/endpoints.ts'
 export { isReleaseBefore } from './table/node-release.ts'
 export { echoesDrain } from './record/echoed-drain.ts'
 export { fixedInstance } from './table/fixed-instance.ts'

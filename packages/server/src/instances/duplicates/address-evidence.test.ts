@@ -2,7 +2,6 @@ import { inBrackets } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { agentsAt, BRIDGE, type Sent } from '../../testing/instances/agent-harness.ts'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
-import { isUsualContainerIp } from './address-evidence.ts'
 
 /** The machine `box`, whose agent lists a program on all of `addresses`. */
 interface Box {
@@ -91,6 +90,12 @@ test.for<[string, unknown, Box, Sent]>([
   ['another stated machine', 'listed', HOST, stating('web-2', at(MAIN, '', ELSEWHERE))],
   ['a floating address of a peer', 'listed', HOST, at(FLOATING, 'b', ELSEWHERE)],
   ['the same behind one proxy', 'listed', { ...HOST, from: PROXY }, at(FLOATING, 'web-2', PROXY)],
+  [
+    'the same in a real 172.17.0.0/24',
+    'listed',
+    { addresses: ['172.17.0.11', '172.17.0.100'] },
+    at('172.17.0.100', 'b', '172.17.0.12'),
+  ],
   ['a floating address without a name', 'provisional', HOST, at(FLOATING, '', ELSEWHERE)],
   ['a floating address of this machine', 'provisional', HOST, at(FLOATING, 'box', MAIN)],
   [
@@ -143,9 +148,4 @@ test("a tool's persistent instance at a second address displaces the listener", 
   program({ ...at(FLOATING, 'orders.example.org', ELSEWHERE), persistence })
 
   expect(listen()).toBe('provisional')
-})
-
-test('the networks of Podman and of Compose are usual for containers, unlike that of libvirt', () => {
-  const ips = ['10.88.0.2', '172.18.0.2', '172.18.7.2', '192.168.122.10']
-  expect(ips.filter(isUsualContainerIp)).toEqual(['10.88.0.2', '172.18.0.2'])
 })

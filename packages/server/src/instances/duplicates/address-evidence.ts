@@ -7,6 +7,12 @@
 
 import { isLoopback, statedMachine } from '@rollcall/protocol'
 import { normalIp } from '@rollcall/runtime/normal-ip'
+import {
+  isDefaultContainerIp,
+  isPrivate,
+  LOOPBACK_SOURCE,
+  type AddressUse,
+} from '../machines/private-addresses.ts'
 import { isOnBridge, type Bridge } from '../machines/reported-addresses.ts'
 import type { Facts } from '../record/facts.ts'
 import { registrantOf } from '../record/registrant.ts'
@@ -22,6 +28,8 @@ export interface ReceivedFacts {
 export interface KnownMachines {
   addressesOf(hostname: string): readonly string[]
   bridgesOf(hostname: string): readonly Bridge[]
+  /** Whether the agent of a machine says that it is not in a container. */
+  isOutsideContainer(hostname: string): boolean
   /** Whether several machines have this address, as with a container bridge. */
   isShared(ip: string): boolean
 }
@@ -32,46 +40,29 @@ export interface Comparison {
   readonly machines: KnownMachines
 }
 
-/** Stands for the source of all requests from the machine of a node. */
-export const LOOPBACK_SOURCE = 'localhost'
-/** Docker takes further networks from 172.16.0.0/12, but so do many data centres. */
-const CONTAINER_POOL = /^172\.(?:1[6-9]|2\d|3[01])\.(?=0\.)/
-
-/** Whether Docker or Podman assigns an address first, on every machine. */
-export function isDefaultContainerIp(ip: string): boolean {
-  return /^(?:172\.17|10\.88)\.0\.\d+$/.test(ip)
-}
-
-/** Whether an address is in a network that Docker or Podman creates, also for a Compose project. */
-export function isUsualContainerIp(ip: string): boolean {
-  return isDefaultContainerIp(ip) || CONTAINER_POOL.test(ip)
-}
-
 /** Whether a registration at `ip`, which is an address of the listener's machine, means that machine. */
 export function meansMachine(ip: string, comparison: Comparison): boolean {
-  const { registration, listener, machines } = comparison
-  if (machines.isShared(ip)) return runsBeside(comparison)
+  const { registration, machines } = comparison
+  if (runsBeside(comparison)) return true
+  if (machines.isShared(ip)) return false
   const name = machineNamedBy(registration.facts)
-  if (isSameHostName(name ?? '', listener.facts.hostname) || isSentFromMachine(comparison))
-    return true
+  const use = useOf(comparison)
+  const hasSameSender = use.source === '' || use.source === use.agentSource
+  if (isPrivate(ip, use)) return name === undefined && hasSameSender
+  if (name === undefined || isSentFromMachine(comparison)) return true
   // A container with its own hostname may register its host, and a tool may register any machine.
   // So another name counts only if it is certain, or if the address may also be elsewhere.
-  if (name !== undefined) {
-    if (isDefaultContainerIp(ip)) return false
-    const isCertain = statedMachine(registration.facts) !== undefined || mayFloat(ip, comparison)
-    if (isCertain && machines.addressesOf(name).length > 0) return false
-  }
-  const source = sourceOf(registration.facts)
-  if (source === '' || source === sourceOf(listener.facts)) return true
-  if (isDefaultContainerIp(ip)) return false
-  if (isInPooledContainer(ip, comparison)) return false
+  const isKnown = machines.addressesOf(name).length > 0
+  if (isKnown && statedMachine(registration.facts) !== undefined) return false
   // Tools register persistent instances, with any hostname.
-  return name === undefined || registration.facts.persistence !== null || !mayFloat(ip, comparison)
+  const isOfPeer = isKnown || (!hasSameSender && registration.facts.persistence === null)
+  return !(isOfPeer && mayFloat(ip, comparison))
 }
 
 /**
  * Whether an address may leave the machine while the listener stays. That is not expected of the
- * machine's first address, of the address from which its agent calls, or of a bridge.
+ * machine's first address, of the address from which its agent calls, of a bridge, or of
+ * the address that a container gets by default.
  */
 export function mayFloat(ip: string, comparison: Comparison): boolean {
   const { facts } = comparison.listener
@@ -82,7 +73,7 @@ export function mayFloat(ip: string, comparison: Comparison): boolean {
     ...boundHostsOf(facts),
     ...comparison.machines.bridgesOf(facts.hostname).map((bridge) => bridge.ip),
   ]
-  return !fixed.includes(ip) && !isDefaultContainerIp(ip)
+  return !fixed.includes(ip) && !(isDefaultContainerIp(ip) && isPrivate(ip, useOf(comparison)))
 }
 
 /** Whether a registration comes from the listener's machine. Used where its address does not tell. */
@@ -113,17 +104,14 @@ function isSentFromMachine({ registration, listener, machines }: Comparison): bo
   return isLocal && registration.node === listener.node
 }
 
-/**
- * Whether the agent's requests arrive from another network than that of `ip`, as they do through
- * the host of a container. A proxy in a data centre with such addresses is in the same network.
- */
-function isInPooledContainer(ip: string, comparison: Comparison): boolean {
-  const [network] = CONTAINER_POOL.exec(ip) ?? []
-  const source = sourceOf(comparison.listener.facts)
-  if (network === undefined || source === LOOPBACK_SOURCE) return false
-  const sources = [source, sourceOf(comparison.registration.facts)]
-  if (sources.some((one) => one !== ip && one.startsWith(network))) return false
-  return !addressesOfMachine(comparison).includes(source)
+function useOf(comparison: Comparison): AddressUse {
+  const { registration, listener, machines } = comparison
+  return {
+    isOutsideContainer: machines.isOutsideContainer(listener.facts.hostname),
+    addresses: addressesOfMachine(comparison),
+    agentSource: sourceOf(listener.facts),
+    source: sourceOf(registration.facts),
+  }
 }
 
 /** The listener's own addresses stand in until its machine is registered. */

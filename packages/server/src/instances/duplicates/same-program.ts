@@ -6,9 +6,9 @@
  */
 
 import { PORTS_METADATA_KEY, statedMachine } from '@rollcall/protocol'
+import { LOOPBACK_SOURCE } from '../machines/private-addresses.ts'
 import type { Facts } from '../record/facts.ts'
 import {
-  LOOPBACK_SOURCE,
   mayFloat,
   meansMachine,
   runsBeside,

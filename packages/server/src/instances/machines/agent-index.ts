@@ -5,7 +5,7 @@
  * @module
  */
 
-import { MACHINE_SERVICE } from '@rollcall/protocol'
+import { CONTAINER_METADATA_KEY, MACHINE_SERVICE } from '@rollcall/protocol'
 import { sourceOf } from '../duplicates/address-evidence.ts'
 import { firstLabelOf, isSameHostName } from '../duplicates/endpoints.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
@@ -79,6 +79,11 @@ export class AgentIndex {
 
   bridgesOf(hostname: string): readonly Bridge[] {
     return this.ownAgentOn(hostname)?.bridges ?? []
+  }
+
+  isOutsideContainer(hostname: string): boolean {
+    const content = this.ownAgentOn(hostname)?.instance.record.content
+    return content?.metadata[CONTAINER_METADATA_KEY] === 'false'
   }
 
   /** Whether an address is that of a host-only bridge, or several machines report it. */

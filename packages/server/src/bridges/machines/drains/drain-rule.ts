@@ -18,6 +18,7 @@ import {
   type InstanceRecord,
   type MachineDecision,
   type MachineDrainFacts,
+  type MachineReason,
   type MachineRule,
   type Reasons,
   type RecordChange,
@@ -27,7 +28,7 @@ import { MachineDirectory, type DirectorySources } from '../identity/machine-dir
 import { cluesOf, type Clues } from '../identity/runs-on.ts'
 import { markOf, type Holds } from './holds.ts'
 import { hashesOf } from './machine-hash.ts'
-import { drainedMachineOf, hasLeft } from './moves.ts'
+import { drainedMachineOf, hasFollowedAddress, hasLeft } from './moves.ts'
 
 export interface DrainRuleOptions extends DirectorySources {
   readonly instances: InstancePlane
@@ -75,7 +76,7 @@ export class DrainRule implements MachineRule {
       return { reasons: withDrain(reasons, markOf(hold)), principal: hold.signature }
     }
     if (isUndone) return { reasons: returned(reasons) }
-    const hasMoved = drain && this.#hasMoved(change, { drained: drain.machine, directory })
+    const hasMoved = drain && this.#hasMoved(change, drain, directory)
     return hasMoved ? { reasons: withDrain(reasons, undefined) } : undefined
   }
 
@@ -91,7 +92,8 @@ export class DrainRule implements MachineRule {
     const candidates = holds
       .near(clues, directory)
       .filter((one) => holds.covers(one, change) && hashesOf(one).has(drain.machine))
-    const stored = candidates.find((one) => holds.isInForce(one)) ?? candidates[0]
+    const endOf = (one: StoredDrain): number => (holds.isInForce(one) ? (one.holdUntilMs ?? 0) : 0)
+    const [stored] = candidates.toSorted((a, b) => endOf(b) - endOf(a))
     if (stored) return factsOf(stored, holds)
     return {
       stored,
@@ -107,18 +109,19 @@ export class DrainRule implements MachineRule {
     return isLive(record) && (catalog.readNow() !== undefined || node === instances.place.node)
   }
 
-  /** Only a registration counts, since the address of a machine that is down may pass to another. */
-  #hasMoved(
-    change: RecordChange,
-    { drained, directory }: { readonly drained: string; readonly directory: MachineDirectory },
-  ): boolean {
-    if (!isLive(change.record)) return false
+  #hasMoved(change: RecordChange, drain: MachineReason, directory: MachineDirectory): boolean {
+    const { record } = change
+    if (!isLive(record)) return false
     const now = this.#cluesOf(change)
     const before = change.before.content
       ? this.#cluesOf({ ...change, record: change.before })
       : undefined
     const isRegistration = isNewLife(change) || !isDeepStrictEqual(now.hosts, before?.hosts)
-    return isRegistration && hasLeft({ drained, before, now }, directory)
+    if (isRegistration) return hasLeft({ drained: drain.machine, before, now }, directory)
+    const origin = this.#options.holds.originOf(drain, now)
+    if (!origin) return false
+    const isNewcomer = record.content.registeredAtMs > origin.sinceMs || drain.hold !== undefined
+    return hasFollowedAddress({ origin, isNewcomer, now }, directory)
   }
 
   #cluesOf(change: RecordedChange): Clues {

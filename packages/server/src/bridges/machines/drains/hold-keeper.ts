@@ -1,13 +1,13 @@
 /**
- * Applies holds to the instances that were stored before this node knew of a hold, its undo, a new
- * address of its machine, or new rights of its principal. Also removes the records of drains that are
- * over.
+ * Applies the rule for drains again to the stored instances, after a hold, the rights of its principal
+ * or the addresses of a drained machine have changed. Also removes the records of drains that are over.
  *
  * @module
  */
 
 import { unlessBug } from '@rollcall/protocol/errors'
 import { stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
+import type { StoredDrain } from '../../../catalog/index.ts'
 import type { InstancePlane, MachineDrains } from '../../../instances/index.ts'
 import { MachineDirectory, type DirectorySources } from '../identity/machine-directory.ts'
 import type { DrainList } from './drain-list.ts'
@@ -28,7 +28,7 @@ const CLEAN_EVERY_MS = 60_000
 
 export class HoldKeeper implements Actor {
   readonly #options: HoldKeeperOptions
-  /** The holds, with their addresses and rights, that all instances were compared with. */
+  /** The states of the drains that all instances were compared with. */
   #reviewed: ReadonlySet<string> = new Set()
 
   constructor(options: HoldKeeperOptions) {
@@ -69,17 +69,25 @@ export class HoldKeeper implements Actor {
     }
   }
 
+  /** Yields the facts about a drain that can change the result of the rule for a stored instance. */
+  *#statesOf(drain: StoredDrain, directory: MachineDirectory): Iterable<unknown> {
+    const { holds } = this.#options
+    for (const ip of drain.addresses) {
+      const owner = directory.ownerOf(ip) ?? drain.machine
+      if (owner !== drain.machine && directory.find(ip).agent) yield [drain.machine, ip, owner]
+    }
+    if (!holds.isInForce(drain)) return
+    const { key, addresses } = directory.find(drain.name)
+    yield [key, drain.revision, addresses, holds.coverageOf(drain)]
+  }
+
   *#review(): Steps {
     const { instances, holds, drains } = this.#options
     const directory = new MachineDirectory(this.#options)
     const states = new Set<string>()
     for (const drain of Array.from(holds.records.all())) {
       yield 1
-      if (!holds.isInForce(drain)) continue
-      const { addresses } = directory.find(drain.name)
-      states.add(
-        JSON.stringify([drain.machine, drain.revision, addresses, holds.coverageOf(drain)]),
-      )
+      for (const state of this.#statesOf(drain, directory)) states.add(JSON.stringify(state))
     }
     const undone = holds.undone()
     const hasNews = undone.length > 0 || [...states].some((state) => !this.#reviewed.has(state))

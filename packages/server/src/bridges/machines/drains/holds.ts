@@ -10,7 +10,7 @@ import { hostKey, type MachineReason, type ServiceKey } from '../../../instances
 import type { AccessList } from '../../../security/index.ts'
 import type { DirectorySources, Machine, MachineDirectory } from '../identity/machine-directory.ts'
 import { runsOn, type Clues } from '../identity/runs-on.ts'
-import { machineHash } from './machine-hash.ts'
+import { hashesOf, machineHash } from './machine-hash.ts'
 
 export interface HoldsOptions {
   readonly catalog: Pick<DirectorySources['catalog'], 'drainedMachines'>
@@ -80,20 +80,22 @@ export class Holds {
   }
 
   /** Returns the drains of a machine. An address that no machine has now may name a drained one. */
-  ofMachine({ key, addresses, isListed }: Machine): StoredDrain[] {
+  ofMachine({ key, formerKeys, addresses, isListed }: Machine): StoredDrain[] {
     const { records } = this
-    const named = [key, ...addresses].flatMap((one) => [...records.of(one)])
+    const named = [key, ...formerKeys, ...addresses].flatMap((one) => [...records.of(one)])
     return [...new Set([...named, ...(isListed ? [] : records.withAddress(key))])]
   }
 
   /** Returns a hold in force that covers an instance. */
   holding(instance: PlacedInstance, directory: MachineDirectory): StoredDrain | undefined {
     if (this.records.holdCount === 0) return undefined
-    return this.near(instance.clues, directory).find(
-      (drain) =>
-        this.isInForce(drain) &&
-        this.covers(drain, instance) &&
-        runsOn(instance.clues, directory.find(drain.name), directory) === true,
+    const { clues } = instance
+    // A program may register under the new name of its machine before the agent has started.
+    const isOn = ({ name, machine }: StoredDrain): boolean =>
+      runsOn(clues, directory.find(name), directory) === true ||
+      directory.find(clues.name).formerKeys.includes(machine)
+    return this.near(clues, directory).find(
+      (drain) => this.isInForce(drain) && this.covers(drain, instance) && isOn(drain),
     )
   }
 
@@ -107,9 +109,16 @@ export class Holds {
       found.push(
         ...records.of(key),
         ...(owner === undefined ? records.withAddress(key) : records.of(owner)),
+        ...directory.formerKeysOf(owner ?? key).flatMap((former) => [...records.of(former)]),
       )
     }
     return found
+  }
+
+  /** Returns the drain that has left a mark on an instance with these addresses, if it is known. */
+  originOf(mark: MachineReason, { hosts }: Clues): StoredDrain | undefined {
+    const drains = hosts.flatMap((host) => [...this.records.withAddress(hostKey(host))])
+    return drains.find((one) => hashesOf(one).has(mark.machine)) ?? this.#applied.get(textOf(mark))
   }
 
   #isStored({ machine, owner, sinceMs }: StoredDrain): boolean {

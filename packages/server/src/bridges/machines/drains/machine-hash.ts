@@ -10,6 +10,9 @@ export function machineHash(name: string): string {
 }
 
 /** Returns the hashes of all names under which a machine may have been drained. */
-export function hashesOf({ name, addresses }: Pick<Machine, 'name' | 'addresses'>): Set<string> {
-  return new Set([name, ...addresses].map(machineHash))
+export function hashesOf(
+  machine: Pick<Machine, 'name' | 'addresses'> & Partial<Pick<Machine, 'formerKeys'>>,
+): Set<string> {
+  const { name, formerKeys = [], addresses } = machine
+  return new Set([name, ...formerKeys, ...addresses].map(machineHash))
 }

@@ -1,5 +1,6 @@
 import { MACHINE_SERVICE } from '@rollcall/protocol'
 import { describe, expect, test } from 'vitest'
+import { setUpSite, type Program } from '../testing/site.ts'
 import { at, OUT, ref, setUp } from './testing/set-up.ts'
 
 describe('a drained instance that registers again', () => {
@@ -51,5 +52,85 @@ describe('a drained instance that registers again', () => {
     s.agent('pay-2', '10.0.0.1')
 
     expect(s.register('a', { ...at('10.0.0.1'), version: '2' })).toBe(OUT)
+  })
+})
+
+describe('when the agent of another machine reports an address of a drained one', () => {
+  const [OLD, FLOATING, FREE] = ['10.0.0.1', '10.0.0.100', '10.0.0.9']
+  const HOLD = { holdMs: 3_600_000 }
+  const setUpTwo = () => setUpSite({ a: { ips: [OLD, FLOATING] }, b: { ips: [FREE] } })
+
+  test.for<[string, Program, isNewcomer: boolean, ips: string[], getsTraffic: boolean]>([
+    ['an old instance at its first address', { host: OLD }, false, [OLD], false],
+    ['the same beside an IPv6 address', { host: OLD }, false, ['fd00::9', OLD], false],
+    ['an old instance at a secondary address', { host: FLOATING }, false, [FREE, FLOATING], true],
+    [
+      'the same with the old name',
+      { host: FLOATING, hostname: 'a' },
+      false,
+      [FREE, FLOATING],
+      false,
+    ],
+    ['an instance at an address that has stayed', { host: OLD }, false, [FREE, FLOATING], false],
+    ['a newcomer with the id of an old instance', { host: OLD }, true, [OLD], true],
+    ['the same with the new name', { host: OLD, hostname: 'new-9' }, true, [OLD], true],
+    ['the same with the old name', { host: OLD, hostname: 'a' }, true, [OLD], false],
+  ])('%s', async ([, sent, isNewcomer, ips, expected]) => {
+    for (const request of [{}, HOLD]) {
+      await using s = await setUpTwo()
+      s.register({ host: sent.host, ...(!isNewcomer && sent) })
+      await s.drain('a', request)
+      s.stopAgent('a')
+      s.stopAgent('b')
+      if (isNewcomer) {
+        s.cancel()
+        s.clock.bendWall(1_000)
+        s.register(sent)
+      }
+      await s.review()
+      expect(s.getsTraffic()).toBe(false)
+
+      s.startAgent('new-9', { ips })
+      await s.review()
+
+      expect([request, s.getsTraffic()]).toEqual([request, expected])
+    }
+  })
+
+  test('an address that both report ends no drain', async () => {
+    await using s = await setUpTwo()
+    s.register({ host: FLOATING })
+    await s.drain('a')
+
+    s.startAgent('b', { ips: [FREE, FLOATING] })
+    await s.review()
+
+    expect(s.getsTraffic()).toBe(false)
+  })
+
+  test('the hold of that machine applies instead', async () => {
+    await using s = await setUpTwo()
+    s.register({ host: FLOATING })
+    for (const name of ['a', 'b']) await s.drain(name, HOLD)
+
+    s.stopAgent('a')
+    s.startAgent('b', { ips: [FREE, FLOATING] })
+    await s.review()
+    await s.undrain('a')
+    await s.review()
+
+    expect(s.getsTraffic()).toBe(false)
+  })
+
+  test('a machine that was drained by an address keeps its drain when it loses that address', async () => {
+    await using s = await setUpTwo()
+    s.register({ host: FLOATING })
+    await s.drain(OLD)
+
+    s.startAgent('a', { ips: ['10.0.0.7', FLOATING] })
+    s.startAgent('b', { ips: [OLD] })
+    await s.review()
+
+    expect(s.getsTraffic()).toBe(false)
   })
 })

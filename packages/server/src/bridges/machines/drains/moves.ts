@@ -1,14 +1,15 @@
 /**
- * Decides whether a drained instance has registered on another machine. In case of doubt it has not,
+ * Decides whether a drained instance is on another machine now. In case of doubt it is not,
  * since a machine may return from a reboot with a new address before its agent reports that.
  *
  * @module
  */
 
 import { isIP } from 'node:net'
-import { hostKey } from '../../../instances/index.ts'
+import type { StoredDrain } from '../../../catalog/index.ts'
+import { hostKey, reportedAddresses } from '../../../instances/index.ts'
 import type { Machine, MachineDirectory } from '../identity/machine-directory.ts'
-import { hasNameOf, machineOf, runsOn, type Clues } from '../identity/runs-on.ts'
+import { hasNameOf, identifies, machineOf, runsOn, type Clues } from '../identity/runs-on.ts'
 import { hashesOf, machineHash } from './machine-hash.ts'
 
 export interface Move {
@@ -16,6 +17,14 @@ export interface Move {
   readonly drained: string
   /** Undefined if the node has forgotten the previous registration. */
   readonly before: Clues | undefined
+  readonly now: Clues
+}
+
+export interface AddressMove {
+  /** The drain that the instance has. */
+  readonly origin: Pick<StoredDrain, 'machine' | 'addresses'>
+  /** Whether the instance has registered since the drain, so that its machine was only assumed. */
+  readonly isNewcomer: boolean
   readonly now: Clues
 }
 
@@ -33,6 +42,27 @@ export function hasLeft({ drained, before, now }: Move, directory: MachineDirect
   if (hasName && hasNameOf(before, former)) return true
   // Only a running agent can confirm that the new address is not one of its machine.
   return former.agent !== undefined || !former.isListed
+}
+
+/**
+ * Whether the running agent of another machine reports an address of an instance, and the instance
+ * belongs to that address. An old instance at the first address of that machine does not: its own
+ * machine is down, and the address was given away.
+ */
+export function hasFollowedAddress(
+  { origin, isNewcomer, now }: AddressMove,
+  directory: MachineDirectory,
+): boolean {
+  if (hostKey(now.name) === origin.machine) return false
+  const present = machineOf(now, directory)
+  if (!present?.agent || identifies(origin.machine, present)) return false
+  const { all } = reportedAddresses(present.agent.record.content.metadata)
+  const isSecondary = (ip: string): boolean => all.find((one) => isIP(one) === isIP(ip)) !== ip
+  const wasMistaken = (ip: string): boolean =>
+    isNewcomer && !now.isPersistent && (origin.addresses.includes(ip) || !hasNameOf(now, present))
+  return now.hosts
+    .map(hostKey)
+    .some((ip) => all.includes(ip) && (isSecondary(ip) || wasMistaken(ip)))
 }
 
 /** Returns the machine with this hash among those that an instance names. */

@@ -81,6 +81,7 @@ describe('names and addresses', () => {
       isListed: false,
       addresses: [],
       shared: [],
+      formerKeys: [],
       unconfirmed: [],
       bridges: [],
       agent: undefined,

@@ -12,6 +12,7 @@ import {
   fixedInstance,
   hostKey,
   instanceKeyOf,
+  isSameHostName,
   reportedAddresses,
   sourceOf,
   type Bridge,
@@ -34,6 +35,8 @@ export interface Machine {
   readonly name: string
   /** The `hostKey` of the name. */
   readonly key: string
+  /** The keys under which it was drained before it gained or lost its domain. */
+  readonly formerKeys: readonly string[]
   /** Whether the inventory or an agent has the machine. */
   readonly isListed: boolean
   /** The IP addresses that only this machine has. */
@@ -70,12 +73,16 @@ export class MachineDirectory {
     this.#viewer = viewer
   }
 
-  /** Returns the machine with a hostname or an IP address. Any other host is an unlisted machine. */
+  /**
+   * Returns the machine with a hostname or an IP address, or the one that had this name when it was
+   * drained. Any other host is an unlisted machine.
+   */
   find(host: string): Machine {
     return getOrAdd(this.#found, host, () => {
       const owner = this.ownerOf(host)
       const machine = owner === undefined ? undefined : this.#named(owner)
-      return machine?.addresses.includes(hostKey(host)) ? machine : this.#named(host)
+      if (machine?.addresses.includes(hostKey(host))) return machine
+      return this.#named(this.#presentKeyOf(hostKey(host)) ?? host)
     })
   }
 
@@ -83,6 +90,12 @@ export class MachineDirectory {
   ownerOf(host: string): string | undefined {
     const ip = normalIp(host)
     return ip === undefined ? undefined : this.#ownersOf(ip)?.values().next().value
+  }
+
+  /** Returns `formerKeys` of a machine with a running agent. Much cheaper than `find`. */
+  formerKeysOf(key: string): string[] {
+    const agents = this.#sources.instances.agents.named(key)
+    return agents.flatMap(({ instance, all }) => this.#formerKeys(instance.id, all))
   }
 
   /** Whether the agent of another machine calls through this address, as with a proxy or a NAT. */
@@ -135,6 +148,7 @@ export class MachineDirectory {
     return {
       name: listedName ?? host,
       key,
+      formerKeys: listedName === undefined ? [] : this.#formerKeys(listedName, [...ips]),
       isListed: listedName !== undefined,
       addresses: [...ips].filter((ip) => !shared.includes(ip) && isOwn(ip)),
       shared,
@@ -142,6 +156,26 @@ export class MachineDirectory {
       bridges: agents.flatMap(({ bridges }) => bridges),
       agent,
     }
+  }
+
+  /** A drained machine is the same if it returns at one of its addresses, with or without a domain. */
+  #formerKeys(name: string, ips: readonly string[]): string[] {
+    if (this.#viewer?.seesMachines === false) return []
+    const { catalog, instances } = this.#sources
+    const drains = ips.flatMap((ip) => [...catalog.drainedMachines.records.withAddress(ip)])
+    const keys = drains.filter((one) => isSameHostName(one.name, name)).map((one) => one.machine)
+    return [...new Set(keys)].filter(
+      (key) => key !== hostKey(name) && instances.agents.named(key).length === 0,
+    )
+  }
+
+  /** The reverse of `formerKeysOf`. */
+  #presentKeyOf(key: string): string | undefined {
+    for (const ip of this.#drainsOf(key).flatMap(({ addresses }) => addresses)) {
+      for (const agent of this.#sources.instances.agents.at(ip))
+        if (this.formerKeysOf(agent.key).includes(key)) return agent.key
+    }
+    return undefined
   }
 
   #drainsOf(key: string): StoredDrain[] {

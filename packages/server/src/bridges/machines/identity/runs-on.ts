@@ -163,12 +163,14 @@ function isBehindUnknownBridge(key: string, { agent, addresses }: Machine): bool
  * another site, because sites may use the same private addresses.
  */
 export function hasNameOf({ name }: Clues, machine: Machine): boolean {
-  return hostKey(name) === machine.key && isIP(name) === 0 && identifies(machine.key, machine)
+  const key = hostKey(name)
+  if (machine.formerKeys.includes(key)) return true
+  return key === machine.key && isIP(name) === 0 && identifies(key, machine)
 }
 
 /** Whether a `hostKey` belongs to this machine and to no other. */
 export function identifies(key: string, machine: Machine): boolean {
-  if (machine.addresses.includes(key)) return true
+  if (machine.addresses.includes(key) || machine.formerKeys.includes(key)) return true
   return key === machine.key && !isOnEveryMachine(key) && !machine.shared.includes(key)
 }
 
