@@ -403,6 +403,7 @@ export type {
   DrainedInstance,
   DrainedMachine,
   DrainResult,
+  EndedHold,
   MachineCount,
   MachineCounts,
   MachineDoubt,

@@ -54,7 +54,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   consumers: ['rollcall consumers orders'],
   dependencies: ['rollcall dependencies orders'],
   drain: ['rollcall drain orders o-1', 'rollcall drain --machine pay-7 --hold 4h --reason reboot'],
-  undrain: ['rollcall undrain orders o-1', 'rollcall undrain --machine pay-7'],
+  undrain: [
+    'rollcall undrain orders o-1',
+    "rollcall undrain --machine pay-7 --reason 'kernel update'",
+  ],
   weight: [
     'rollcall weight orders o-1 0.1',
     'rollcall weight orders o-1 --factor 0.5',

@@ -199,7 +199,7 @@ const MACHINES: Table<Client['machines']> = {
   // Programs pass an instance, with all its fields.
   of: [_],
   drain: [_, only('holdMs', 'reason', 'onlyWritable')],
-  undrain: [_, only('onlyWritable', 'allHolds')],
+  undrain: [_, only('onlyWritable', 'allHolds', 'reason')],
 }
 
 /** Makes the calls of `client.kv` and of the other groups check their options. */

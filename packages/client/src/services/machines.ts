@@ -15,6 +15,8 @@ interface MachineScope {
 export interface MachineUndrainOptions extends MachineScope {
   /** Also ends the holds of other principals, if you may write all their services. */
   readonly allHolds?: boolean | undefined
+  /** Ends only the hold with this reason; `''` means the hold without one. Needs nodes of 0.9.0. */
+  readonly reason?: string | undefined
 }
 
 export interface MachineDrainOptions extends MachineScope {
@@ -65,7 +67,8 @@ export class Machines {
 
   /** Undoes `drain`, also for instances that have not registered again yet. Other drains stay. */
   async undrain(host: string, options: MachineUndrainOptions = {}): Promise<MachineDrain> {
-    const query = { ...scopeOf(host, options), ...(options.allHolds && { allHolds: '1' as const }) }
+    const { allHolds, reason } = options
+    const query = { ...scopeOf(host, options), reason, ...(allHolds && { allHolds: '1' as const }) }
     return (await this.#calls.send('POST /machine/undrain', { query })).body
   }
 

@@ -14,7 +14,7 @@ import { Attempts, type Attempt } from '../model/attempts.ts'
 import { inPageTerms } from '../model/page-terms.ts'
 import { closeDialog, openDialog, type DialogOptions } from './dialog.tsx'
 import { useDraft } from './drafts.ts'
-import { optionsOf, submitting, VERBATIM } from './fields.tsx'
+import { optionsOf, submitting, VERBATIM, type Options } from './fields.tsx'
 import { Failure } from './page.tsx'
 import { route } from './route.ts'
 
@@ -25,7 +25,7 @@ export interface Field {
   readonly example?: string
   readonly isRequired?: boolean
   /** Default: one line of text. A list gives the choices. */
-  readonly kind?: 'number' | 'fraction' | readonly string[]
+  readonly kind?: 'number' | 'fraction' | Options
   /** A component that renders the field instead of the plain label and input. */
   readonly View?: (field: Field) => ReactNode
 }

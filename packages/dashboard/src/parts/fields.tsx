@@ -14,7 +14,7 @@ export interface ControlledProps<Value> {
 /**
  * The options of a `select`. Each is a string that is both value and label, or a pair of the two.
  */
-type Options = Iterable<string | readonly [value: string | number, text: ReactNode]>
+export type Options = Iterable<string | readonly [value: string | number, text: ReactNode]>
 type InputProps = Omit<ComponentProps<'input'>, 'onChange'> & ControlledProps<string>
 type SelectProps = Omit<ComponentProps<'select'>, 'onChange'> &
   ControlledProps<string> & { readonly options: Options }

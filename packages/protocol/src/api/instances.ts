@@ -165,7 +165,10 @@ After \`instance_not_found\`, register again; the node returns this code even if
         description:
           'For this time, or until the undo, each instance that registers on the machine is drained, if you may write its service.',
       }),
-      reason: sought(LIMITS.statusReasonMaxLength, 'Why the machine is drained.'),
+      reason: sought(
+        LIMITS.statusReasonMaxLength,
+        'Why the machine is drained. You have one hold for each reason.',
+      ),
       writable,
     },
     answers: { 200: MachineDrain },
@@ -176,11 +179,16 @@ After \`instance_not_found\`, register again; the node returns this code even if
     id: 'undrainMachine',
     summary: 'Undo the drain of a machine',
     description:
-      'It ends your hold, and also covers instances that have stopped and have not registered again yet. An instance that was drained separately stays drained.',
+      'It ends your holds, and also covers instances that have stopped and have not registered again yet. An instance that was drained separately stays drained.',
     needs: 'write services',
     query: {
       ...MACHINE,
       writable,
+      reason: Optional.String({
+        maxLength: LIMITS.statusReasonMaxLength,
+        description:
+          'Ends only the hold with this reason. An empty text means the hold without a reason.',
+      }),
       allHolds: switchFor('also end the holds of principals whose services you may all write'),
     },
     answers: { 200: MachineDrain },

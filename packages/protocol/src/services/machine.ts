@@ -70,9 +70,13 @@ export const DrainedMachine = Type.Object({
 })
 export type DrainedMachine = Static<typeof DrainedMachine>
 
+export const EndedHold = Type.Omit(DrainedMachine, ['instances'])
+export type EndedHold = Static<typeof EndedHold>
+
 export const DrainedMachines = Type.Object({
   drains: Type.Array(DrainedMachine, {
-    description: 'By name. A machine has one item for each principal that has drained it.',
+    description:
+      'By name. A machine has one item for each principal that has drained it, and for each further hold.',
   }),
 })
 
@@ -135,6 +139,9 @@ export const MachineDrain = Type.Object({
   counts: DrainCounts,
   holds: Type.Optional(
     Type.Array(DrainedMachine, { description: 'The holds that are in force after the request.' }),
+  ),
+  endedHolds: Type.Optional(
+    Type.Array(EndedHold, { description: 'The holds that an undo has ended.' }),
   ),
   warning: Type.Optional(
     Type.String({

@@ -38,7 +38,7 @@
  * v/<id>/<key>                a version of a stored key
  * j/<record>/…                the history of resources; see `resource-history/record-format.ts`
  * c/<prefix>                  the users' keys with this prefix refuse broken values
- * w/<machine>/<principal>     who has drained a machine, and its hold
+ * w/<machine>/<principal>     who has drained a machine, and its hold; further holds add `#<hash>`
  * m/…, u/…                    marks of users' keys, and sessions; see `sessions/records.ts`
  * ```
  *

@@ -205,6 +205,31 @@ test('a hold drains a new id, and the doctor and explain say why', async () => {
   expect((await s.cli('doctor')).err.join()).not.toContain('pay-7')
 })
 
+test('a reboot leaves the hold for a bad disk, and a plain undo names each hold that it ends', async () => {
+  await using s = await setUp()
+  await s.cli('drain --machine pay-7 --hold 30d --reason disk')
+  const reboot = () => s.cli('drain --machine pay-7 --hold 4h --reason kernel')
+
+  expect((await reboot()).out.slice(1, 3).join()).toMatch(/"disk".*"kernel"/)
+  expect(await s.cli('undrain --machine pay-7 --reason kernel')).toMatchObject({
+    code: 0,
+    out: expect.arrayContaining([
+      'Undrained 0 instances on pay-7 (192.0.2.7); 2 still drained.',
+      expect.stringMatching(/^Ended the hold for "kernel", which was set until /),
+    ]),
+    err: [expect.stringMatching(/"disk".*stays in force, since it has another reason\.$/)],
+  })
+  await reboot()
+  const { out } = await s.cli('undrain --machine pay-7')
+  expect(out.slice(0, 3).join()).toMatch(/^Undrained 2 .*Ended .*"disk".*Ended .*"kernel"/)
+})
+
+test('says that a node of 0.8.0 cannot end a single hold', async () => {
+  await using old = await standIn(() => refusal(400, 'invalid_argument', 'Unknown: reason'))
+  const args = ['undrain', '--machine', 'a', '--reason', 'kernel', '--server', old.url]
+  expect(await run(args)).toMatchObject({ code: 1, err: [expect.stringContaining('before 0.9.0')] })
+})
+
 test('fails if the hold cannot be stored, and drains nevertheless', async () => {
   await using s = await setUp()
   s.t.plane.registerSelf({ addresses: [], version: '0.7.0' })

@@ -14,6 +14,7 @@ import {
   MACHINE_GAP_TEXTS,
   RegistryError,
   shownName,
+  type DrainedMachine,
   type DrainResult,
   type MachineDrain,
 } from '@rollcall/protocol'
@@ -21,7 +22,7 @@ import type { Call } from '../../action.ts'
 import { ifOlder } from '../../errors.ts'
 import { sectionLines, withUsed } from '../../io/output.ts'
 import { durationOption } from '../../options/durations.ts'
-import { drainedMachineText } from './drained-machines.ts'
+import { drainedMachineText, endedHoldText } from './drained-machines.ts'
 
 export type DrainKind = 'drain' | 'undrain'
 
@@ -46,6 +47,8 @@ const MACHINE_OPTIONS = {
 const DAY_MS = 86_400_000
 const WITHOUT_HOLDS =
   'The node runs a release before 0.8.0, which lacks --hold, --reason, --only-writable and --all-holds, so nothing was changed. Upgrade the node, or omit these options.'
+const WITHOUT_REASONS =
+  'The node runs a release before 0.9.0, which cannot end a single hold, so nothing was changed. Use an upgraded node, or omit --reason if you have no other hold on the machine.'
 const OLDER =
   'The node runs a release before 0.7.0, which lacks --machine, so nothing was changed. Upgrade the node, or name each instance by its service and id.'
 
@@ -67,7 +70,9 @@ export function withMachineOptions(command: Command, kind: DrainKind): Command {
     )
     .option('--only-writable', 'with --machine: only the services that you may write')
   if (kind === 'undrain')
-    return command.option('--all-holds', 'with --machine: also end the holds of other principals')
+    return command
+      .option('--reason <TEXT>', 'with --machine: end only the hold with this reason')
+      .option('--all-holds', 'with --machine: also end the holds of other principals')
   return command
     .option(
       '--allow-uncertain',
@@ -79,7 +84,10 @@ export function withMachineOptions(command: Command, kind: DrainKind): Command {
         'with --machine: for this time, or until the undo, also drain whatever registers on it',
       ),
     )
-    .option('--reason <TEXT>', 'with --machine: why the machine is drained')
+    .option(
+      '--reason <TEXT>',
+      'with --machine: why the machine is drained; each reason has its own hold',
+    )
 }
 
 /** Refuses or warns of the options that the drain of a single instance cannot follow. */
@@ -112,6 +120,7 @@ export async function changeMachine(
   call.print(answer, () => [
     summary(kind, answer),
     ...(kind === 'drain' ? (answer.holds?.map(drainedMachineText) ?? []) : []),
+    ...(answer.endedHolds?.map(endedHoldText) ?? []),
     ...sectionLines(...table, call.io),
   ])
   for (const warning of warningsOf(answer, kind, call.flags)) call.warn(warning)
@@ -125,17 +134,18 @@ async function send(
 ): Promise<MachineDrain> {
   if (holdMs !== undefined && (holdMs < 1_000 || holdMs > LIMITS.holdMaxMs))
     throw invalidArgument(`--hold must be from 1s to ${LIMITS.holdMaxMs / DAY_MS}d.`)
-  if (reason !== undefined && (reason === '' || reason.length > LIMITS.statusReasonMaxLength))
+  if ((reason === '' && kind === 'drain') || (reason?.length ?? 0) > LIMITS.statusReasonMaxLength)
     throw invalidArgument(`--reason must have 1 to ${LIMITS.statusReasonMaxLength} characters.`)
   const request =
     kind === 'drain'
       ? client.machines.drain(name, { holdMs, reason, onlyWritable })
-      : client.machines.undrain(name, { onlyWritable, allHolds })
+      : client.machines.undrain(name, { onlyWritable, allHolds, reason })
   return request.catch(ifOlder('precondition_failed', OLDER)).catch((cause: unknown) => {
     // The values were checked above, so the node does not know these parameters.
     const isUnknown =
       hasCode(cause, 'invalid_argument') && /holdMs|reason|writable|allHolds/.test(cause.message)
-    throw isUnknown ? new RegistryError('precondition_failed', WITHOUT_HOLDS, { cause }) : cause
+    const text = kind === 'undrain' && reason !== undefined ? WITHOUT_REASONS : WITHOUT_HOLDS
+    throw isUnknown ? new RegistryError('precondition_failed', text, { cause }) : cause
   })
 }
 
@@ -143,11 +153,10 @@ function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags)
   const { name, addresses, unconfirmed, holds = [], gaps, warning } = answer
   if (warning !== undefined && !gaps.includes('hold')) yield warning
   if (kind === 'undrain') {
-    const cause = flags.allHolds
-      ? ', since you may not write all its services'
-      : '; --all-holds ends it'
-    const advice = gaps.includes('hold') ? '' : cause
-    for (const hold of holds) yield `${drainedMachineText(hold)} That hold stays in force${advice}.`
+    for (const hold of holds) {
+      const cause = gaps.includes('hold') ? '' : whyItStays(hold, flags)
+      yield `${drainedMachineText(hold)} That hold stays in force${cause}.`
+    }
     return
   }
   if (addresses.length === 0)
@@ -157,6 +166,11 @@ function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags)
   const unless = holds.length > 0 ? ', unless a listed hold covers its service' : ''
   if (flags.hold === undefined)
     yield `A program that registers on ${name} with a new id gets traffic${unless}. To drain it too, add --hold DURATION.`
+}
+
+function whyItStays(hold: DrainedMachine, { reason, allHolds }: MachineFlags): string {
+  if (reason !== undefined && reason !== (hold.reason ?? '')) return ', since it has another reason'
+  return allHolds ? ', since you may not write all its services' : '; --all-holds ends it'
 }
 
 function summary(kind: DrainKind, { name, addresses, counts }: MachineDrain): string {

@@ -41,9 +41,10 @@ with 1 if an instance on the machine may still get traffic, and with 3 if the ma
 A program that registers there with a new id gets traffic, unless the drain has a --hold.`
 
 const UNDRAIN_HELP = `
-With --machine, the command undoes "rollcall drain --machine" and ends your hold, also for programs
+With --machine, the command undoes "rollcall drain --machine" and ends your holds, also for programs
 that have not registered again yet. An instance stays drained if it was drained separately, is in
-maintenance, or has the hold of another principal.
+maintenance, or has another hold. In a script, give the --reason of the drain, so that your other
+holds stay.
 With a service and an id, the command ends all drains of that instance.`
 
 /** After the drain of a machine, at most this many services are checked for a last instance. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { countText, signerText, type DrainedMachine } from '@rollcall/protocol'
+import { countText, signerText, type DrainedMachine, type EndedHold } from '@rollcall/protocol'
 import { plainText, timeText } from '../../io/output.ts'
 
 export function drainedMachineText(drain: DrainedMachine): string {
@@ -16,6 +16,18 @@ export function drainedMachineText(drain: DrainedMachine): string {
     reason === undefined ? '' : ` for ${JSON.stringify(reason)}`,
     instances === 0 ? '' : ` (${countText(instances, 'instance')})`,
     holdUntilMs === undefined ? '' : `, with a hold until ${timeText(holdUntilMs)}`,
+  ]
+  return plainText(`${parts.join('')}.`)
+}
+
+export function endedHoldText(hold: EndedHold): string {
+  const { reason, holdUntilMs } = hold
+  const signer = signerText(hold)
+  const parts = [
+    'Ended the hold',
+    signer === undefined ? '' : ` of ${signer}`,
+    reason === undefined ? '' : ` for ${JSON.stringify(reason)}`,
+    holdUntilMs === undefined ? '' : `, which was set until ${timeText(holdUntilMs)}`,
   ]
   return plainText(`${parts.join('')}.`)
 }

@@ -22,6 +22,7 @@ import { identity, readingSome, useMay } from '../../live/identity.ts'
 import { roll } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { drainOf, emptiedBy, isDrained, returnOf } from '../../model/drain.ts'
+import { holdChoices } from '../../model/hold-choices.ts'
 import { askAfter, type Plan } from '../../parts/action.tsx'
 import { count, number, some } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
@@ -56,8 +57,9 @@ export function DrainActions({ machine }: { readonly machine: MachineView }): Re
   }
   return (
     <>
-      {(lacksHold || own.some((one) => machine.more || !isDrained(one))) &&
-        button('Drain all', drainPlan)}
+      {lacksHold || own.some((one) => machine.more || !isDrained(one))
+        ? button('Drain all', drainPlan)
+        : holds.some(isOwn) && mayHold && button('Add a hold', drainPlan)}
       {hasDrained || (holds.length > 0 && mayHold) || machine.drained.some(mayChange)
         ? button('Undo the drain', undoPlan)
         : own.some(isDrained) && button('Put all back in service', returnPlan)}
@@ -81,6 +83,7 @@ function drainPlan(machine: MachineView, context: Context): Plan {
     fields: [{ label: 'Reason' }, { label: 'Hold', kind: HOLDS }],
     children: (
       <>
+        <HoldNotes holds={holdsOf(machine)} />
         {warnings.length > 0 && <p className="caution">{warnings.join(' ')}</p>}
         {emptied.slice(0, NAMES_MAX).map(({ env, service }) => (
           <Affected key={`${env} ${service}`} env={env} service={service} />
@@ -98,25 +101,33 @@ function drainPlan(machine: MachineView, context: Context): Plan {
 
 function undoPlan(machine: MachineView, context: Context): Plan {
   const { name, drained } = machine
-  const others = holdsOf(machine).filter((hold) => !isOwn(hold))
+  const holds = holdsOf(machine)
+  const choices = holdChoices(holds.filter(isOwn), !holds.every(isOwn))
   const own = drained.filter(context.mayChange)
   const names = own.length > 0 ? `: ${namesOf(own)}` : ''
+  const hasChoice = choices.length > 1
   return {
     label: context.label,
-    effect: `This puts the instances that were drained with ${name} back in service${names}, and ends your hold. Instances that were drained separately${others.length > 0 ? ', or have the hold of another principal,' : ''} stay drained.${deniedText(drained, context)}`,
-    fields: others.length > 0 ? [{ label: 'Holds of others', kind: ['keep', 'end'] }] : [],
-    children: others.map((hold) => (
-      <p key={hold.principal} className="caution">
-        <DrainNote drain={hold} />
-      </p>
-    )),
-    async run([holds]) {
-      const answer = await api().machines.undrain(name, { allHolds: holds === 'end' })
+    effect: `This puts the instances that were drained with ${name} back in service${names}, and ends ${hasChoice ? 'the chosen holds' : 'your hold'}. Instances that were drained separately${hasChoice ? ', or have another hold,' : ''} stay drained.${deniedText(drained, context)}`,
+    fields: hasChoice
+      ? [{ label: 'Holds to end', kind: choices.map(({ text }, at) => [`${at}`, text]) }]
+      : [],
+    children: hasChoice && <HoldNotes holds={holds} />,
+    async run([chosen = '0']) {
+      const answer = await api().machines.undrain(name, choices[Number(chosen)]?.undo)
       context.setHasDrained(false)
-      const stays = answer.holds ? ' The hold of another principal stays in force.' : ''
+      const stays = answer.holds ? ' Another hold stays in force.' : ''
       return resultText('Put back', answer, context) + (answer.gaps.includes('hold') ? '' : stays)
     },
   }
+}
+
+function HoldNotes({ holds }: { readonly holds: readonly DrainedMachine[] }): ReactNode {
+  return holds.map((hold, at) => (
+    <p key={at} className="caution">
+      <DrainNote drain={hold} />
+    </p>
+  ))
 }
 
 /** Ends the drains that were set for single instances, which the undo leaves in place. */

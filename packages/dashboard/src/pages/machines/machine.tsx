@@ -150,7 +150,7 @@ function Notices({ machine }: { readonly machine: MachineView }): ReactNode {
         </p>
       ))}
       {drains?.map((drain) => (
-        <p key={`${drain.sinceMs} ${drain.principal}`} className="notice">
+        <p key={`${drain.sinceMs} ${drain.principal} ${drain.reason}`} className="notice">
           <DrainNote drain={drain} />
         </p>
       ))}

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { encodeJson } from '../engine/json-value.ts'
-import { machineDrainKey } from './drain-keys.ts'
+import { machineDrainKey, slotOf } from './drain-keys.ts'
 import { MachineDrainTable, type StoredDrain } from './drain-table.ts'
 
 const RECORD = { name: 'East', addresses: ['10.0.0.1'], sinceMs: 1 }
@@ -19,6 +19,17 @@ test('a drain has the place of its key, whatever its value says', () => {
   const { table, put } = setUp()
   put(keyOf('a/b', ''), { machine: 'other', owner: 'other' })
   expect(table.get(keyOf('a/b', ''))).toEqual({ ...RECORD, machine: 'a/b', owner: '', revision: 7 })
+})
+
+test.each(['', 'pay', 'a#b'])('a further hold of the owner "%s" has its own record', (owner) => {
+  const { table, put } = setUp()
+  const places = [
+    { machine: 'east', owner },
+    { machine: 'east', owner, slot: slotOf('disk') },
+    { machine: 'east', owner, slot: slotOf(undefined) },
+  ]
+  for (const place of places) put(machineDrainKey(place))
+  expect([...table.of('east')]).toEqual(places.map((one) => ({ ...RECORD, ...one, revision: 7 })))
 })
 
 test('the drains of two owners and two machines are found and deleted separately', () => {

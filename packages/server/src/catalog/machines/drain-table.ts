@@ -26,7 +26,7 @@ export interface StoredDrain extends MachineDrainPlace, Readonly<DrainRecord> {
 
 type Index = Map<string, Map<string, StoredDrain>>
 
-/** The drains of machines. Each principal has at most one for a machine. */
+/** The drains of machines. Each principal has one for a machine, and one for each further hold. */
 export class MachineDrainTable implements Reducer {
   readonly #byKey = new Map<string, StoredDrain>()
   readonly #byMachine: Index = new Map()

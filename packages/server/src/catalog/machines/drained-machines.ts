@@ -12,7 +12,11 @@ import { MachineDrainTable, type DrainRecord, type StoredDrain } from './drain-t
 export const DRAINED_MACHINES_MAX = 20_000
 const ATTEMPTS = 5
 
-const Place = Type.Object({ machine: Type.String(), owner: Type.String() })
+const Place = Type.Object({
+  machine: Type.String(),
+  owner: Type.String(),
+  slot: Type.Optional(Type.String()),
+})
 
 export type DrainRecords = Omit<MachineDrainTable, 'put' | 'delete'>
 

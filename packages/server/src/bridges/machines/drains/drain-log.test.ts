@@ -1,7 +1,7 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { accessText } from '../../../testing/index.ts'
 import { MachineInstances } from './machine-instances.ts'
-import { drainMachine } from './drain-machine.ts'
+import { drainMachine, undrainMachine } from './drain-machine.ts'
 import { HOUR_MS, OUT, ref, RULES, setUp, setUpTeams } from './testing/set-up.ts'
 
 test('a hold covers only the services that its principal may write now', async () => {
@@ -145,4 +145,107 @@ test.each([
   await s.undo('ci', true)
 
   expect(s.recordCount()).toBe(left)
+})
+
+describe('the holds of one principal', () => {
+  const MONTH_MS = 720 * HOUR_MS
+
+  async function setUpHeld() {
+    const s = await setUp()
+    s.register('a')
+    await s.drain({ holdMs: MONTH_MS, reason: 'disk' })
+    s.pass(1)
+    const holds = async () =>
+      (await s.machines.list.all())
+        .map(({ reason = '', holdUntilMs = 0 }) => {
+          return `${reason} ${Math.round((holdUntilMs - s.clock.wallMs()) / HOUR_MS)}`
+        })
+        .toSorted()
+    const undo = async (reason?: string) => {
+      const answer = await undrainMachine(s.machines, { name: 'pay-1', reason }, s.clock)
+      await s.machines.keeper.review()
+      return answer.endedHolds?.map((hold) => hold.reason)
+    }
+    return { ...s, holds, undo }
+  }
+
+  test('coexist, and a repetition sets a new end for its own reason', async () => {
+    await using s = await setUpHeld()
+    await s.drain({ holdMs: HOUR_MS, reason: 'kernel' })
+    await s.drain({ holdMs: 3 * HOUR_MS })
+    expect(await s.holds()).toEqual([' 3', 'disk 720', 'kernel 1'])
+
+    await s.drain({ holdMs: 2 * HOUR_MS, reason: 'kernel' })
+    await s.drain({ holdMs: 5 * HOUR_MS, reason: 'disk' })
+
+    expect(await s.holds()).toEqual([' 3', 'disk 5', 'kernel 2'])
+  })
+
+  test.each([
+    ['disk', 'kernel'],
+    ['kernel', 'disk'],
+  ])('keep the instances drained after the undo of %s, until that of %s', async (first, second) => {
+    await using s = await setUpHeld()
+    await s.drain({ holdMs: HOUR_MS, reason: 'kernel' })
+    s.register('b')
+
+    expect(await s.undo(first)).toEqual([first])
+    expect([s.statusOf('a'), s.statusOf('b'), s.register('c')]).toEqual([OUT, OUT, OUT])
+    await s.drain({ holdMs: HOUR_MS, reason: second })
+    expect(s.recordCount()).toBe(1)
+    expect(await s.undo(second)).toEqual([second])
+    expect(['a', 'b', 'c'].map((id) => s.statusOf(id))).toEqual(['up', 'up', 'up'])
+  })
+
+  test('are explained by the one that ends last', async () => {
+    await using s = await setUpHeld()
+    await s.drain({ holdMs: HOUR_MS, reason: 'kernel' })
+    expect(s.plane.explain(ref('a')).sentence).toContain('"disk"')
+    await s.drain({ holdMs: 2 * MONTH_MS, reason: 'kernel' })
+    expect(s.plane.explain(ref('a')).sentence).toContain('"kernel"')
+  })
+
+  test('end by an exact reason, by an empty one, or all together', async () => {
+    await using s = await setUpHeld()
+    await s.drain({ holdMs: HOUR_MS })
+    await s.drain({ holdMs: HOUR_MS, reason: 'kernel' })
+
+    expect(await s.undo('Disk')).toBeUndefined()
+    expect(await s.undo('')).toEqual([undefined])
+    expect(await s.undo()).toEqual(['disk', 'kernel'])
+  })
+
+  test('are not changed by a drain without a hold', async () => {
+    await using s = await setUpHeld()
+
+    expect((await s.drain()).warning).toBeUndefined()
+    expect((await s.drain({ reason: 'kernel' })).warning).toContain('The reason was not stored')
+    await s.undo('kernel')
+
+    expect([await s.holds(), s.statusOf('a')]).toEqual([['disk 720'], OUT])
+  })
+
+  test('do not overwrite each other if they begin at the same time', async () => {
+    await using s = await setUp()
+    await Promise.all(['x', 'y', 'z'].map((reason) => s.drain({ holdMs: HOUR_MS, reason })))
+    expect(s.recordCount()).toBe(3)
+  })
+
+  test('give their place to the next one when their time is over', async () => {
+    await using s = await setUpHeld()
+    s.pass(MONTH_MS)
+    await s.drain({ holdMs: HOUR_MS, reason: 'kernel' })
+    expect([await s.holds(), s.recordCount()]).toEqual([['kernel 1'], 1])
+  })
+})
+
+test('the undo of a reason ends the hold of another principal only with all holds', async () => {
+  await using s = await setUpTeams()
+  for (const reason of ['disk', 'kernel'])
+    await s.machinesOf('pay').log.begin('pay-1', { holdMs: HOUR_MS, reason })
+  const end = (allHolds: boolean) =>
+    s.machinesOf('ops').log.end('pay-1', { reason: 'disk', allHolds })
+
+  expect((await end(false)).holds).toEqual([])
+  expect((await end(true)).holds).toMatchObject([{ owner: 'pay', reason: 'disk' }])
 })

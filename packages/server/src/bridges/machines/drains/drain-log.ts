@@ -7,10 +7,20 @@
 import { present, RegistryError, signerOf } from '@rollcall/protocol'
 import { unlessBug } from '@rollcall/protocol/errors'
 import { within, type Clock } from '@rollcall/runtime'
-import type { DrainRecord, StoredDrain } from '../../../catalog/index.ts'
+import {
+  machineDrainKey,
+  slotOf,
+  type DrainRecord,
+  type MachineDrainPlace,
+  type StoredDrain,
+} from '../../../catalog/index.ts'
 import type { InstancePlane } from '../../../instances/index.ts'
 import type { AccessList, Rights } from '../../../security/index.ts'
-import { MachineDirectory, type DirectorySources } from '../identity/machine-directory.ts'
+import {
+  MachineDirectory,
+  type DirectorySources,
+  type Machine,
+} from '../identity/machine-directory.ts'
 import { lacksHolds } from '../../releases.ts'
 import type { Holds } from './holds.ts'
 
@@ -38,10 +48,14 @@ export interface DrainNote extends DrainAuthor {
 export interface UndoNote extends DrainAuthor {
   /** Also ends the holds of other principals, as far as the caller's rights cover theirs. */
   readonly allHolds?: boolean | undefined
+  /** Ends only the holds with this reason. Empty: those without a reason. */
+  readonly reason?: string | undefined
 }
 
 export interface EndedDrains {
   readonly count: number
+  /** Those that had a hold in force. */
+  readonly holds: readonly StoredDrain[]
   /** Those that other principals had set. */
   readonly ofOthers: readonly StoredDrain[]
 }
@@ -59,19 +73,70 @@ export class DrainLog {
   }
 
   /**
-   * Records a drain. A repetition keeps the start, and also the hold and the reason unless it gives
-   * new ones. Returns what the hold cannot cover, if anything. Rejects with `precondition_failed`
-   * after it has omitted a hold that some nodes would ignore, or as a write to the catalog does.
+   * Records a drain. A principal has one hold for each reason, and no request changes a hold with
+   * another reason. Returns what was not stored or what the hold cannot cover, if anything. Rejects with
+   * `precondition_failed` after it has omitted a hold that some nodes would ignore, or as a write to the
+   * catalog does.
    */
   async begin(name: string, note: DrainNote = {}): Promise<string | undefined> {
-    const { catalog, instances, nodes, clock } = this.#options
-    const { reason, principal: signature, limited } = note
+    const { catalog, instances, holds, nodes } = this.#options
     const holdMs = note.holdMs !== undefined && lacksHolds(instances) ? undefined : note.holdMs
     checkCurrent(catalog)
     const machine = new MachineDirectory(this.#options).find(name)
+    const first = { machine: machine.key, owner: ownerOf(note) }
+    const further = { ...first, slot: slotOf(note.reason) }
+    const hasFurther = holds.records.get(machineDrainKey(further)) !== undefined
+    const write = (place: MachineDrainPlace): Promise<boolean> =>
+      this.#write(place, machine, { ...note, holdMs })
+    const isStored =
+      (await write(hasFurther ? further : first)) ||
+      (holdMs !== undefined && (await write(further)))
+    if (holdMs !== note.holdMs) {
+      const message = 'A node runs a release before 0.8.0, which ignores holds; upgrade all nodes.'
+      throw new RegistryError('precondition_failed', message)
+    }
+    if (!isStored && note.reason !== undefined)
+      return 'The reason was not stored, since you have a hold with another reason. To store both, add a hold.'
+    if (holdMs === undefined || nodes?.areSeparate !== true) return undefined
+    return `The nodes do not share a catalog, so only the node "${instances.place.node}" has the hold. Another node lists a new instance until it has reached that node. Send the undo to that node too.`
+  }
+
+  /**
+   * Ends the drains of a machine that the caller may end. A hold in force belongs to its principal,
+   * so that the reboot script of one operator does not end the hold of another.
+   */
+  async end(name: string, note: UndoNote = {}): Promise<EndedDrains> {
+    const { catalog, holds, clock } = this.#options
+    const isOwn = ({ owner }: StoredDrain): boolean => owner === ownerOf(note)
+    const isMeant = (hold: StoredDrain): boolean =>
+      (isOwn(hold) || note.allHolds === true) &&
+      (note.reason === undefined || note.reason === (hold.reason ?? ''))
+    const drains = holds
+      .ofMachine(new MachineDirectory(this.#options).find(name))
+      .filter((one) => !holds.isInForce(one) || isMeant(one))
+      .filter((one) => this.#mayEnd(one, note))
+    const ended = drains.filter((one) => holds.isInForce(one))
+    if (ended.length > 0) checkCurrent(catalog)
+    for (const drain of drains) {
+      const removal = catalog.drainedMachines.update(drain, () => undefined)
+      if (holds.isInForce(drain)) await removal
+      else await within(removal.catch(unlessBug), { clock, ms: RECORD_WAIT_MS })
+    }
+    return { count: drains.length, holds: ended, ofOthers: drains.filter((one) => !isOwn(one)) }
+  }
+
+  /**
+   * Returns false if the place has a hold with another reason. A repetition keeps the start, and also
+   * the hold and the reason unless it gives new ones.
+   */
+  async #write(place: MachineDrainPlace, machine: Machine, note: DrainNote): Promise<boolean> {
+    const { catalog, holds, clock } = this.#options
+    const { holdMs, reason, principal: signature, limited } = note
     const nowMs = Math.floor(clock.wallMs())
-    const place = { machine: machine.key, owner: ownerOf(note) }
+    let isFree = true
     await catalog.drainedMachines.update(place, (before): DrainRecord => {
+      isFree = !before || !holds.isInForce(before) || before.reason === reason
+      if (before && !isFree) return before
       return {
         name: machine.name,
         addresses: machine.addresses.slice(0, ADDRESSES_MAX),
@@ -84,32 +149,7 @@ export class DrainLog {
         }),
       }
     })
-    if (holdMs !== note.holdMs) {
-      const message = 'A node runs a release before 0.8.0, which ignores holds; upgrade all nodes.'
-      throw new RegistryError('precondition_failed', message)
-    }
-    if (holdMs === undefined || nodes?.areSeparate !== true) return undefined
-    return `The nodes do not share a catalog, so only the node "${instances.place.node}" has the hold. Another node lists a new instance until it has reached that node. Send the undo to that node too.`
-  }
-
-  /**
-   * Ends the drains of a machine that the caller may end. A hold in force belongs to its principal,
-   * so that the reboot script of one operator does not end the hold of another.
-   */
-  async end(name: string, note: UndoNote = {}): Promise<EndedDrains> {
-    const { catalog, holds, clock } = this.#options
-    const isOwn = ({ owner }: StoredDrain): boolean => owner === ownerOf(note)
-    const drains = holds
-      .ofMachine(new MachineDirectory(this.#options).find(name))
-      .filter((one) => isOwn(one) || note.allHolds === true || !holds.isInForce(one))
-      .filter((one) => this.#mayEnd(one, note))
-    if (drains.some((one) => holds.isInForce(one))) checkCurrent(catalog)
-    for (const drain of drains) {
-      const removal = catalog.drainedMachines.update(drain, () => undefined)
-      if (holds.isInForce(drain)) await removal
-      else await within(removal.catch(unlessBug), { clock, ms: RECORD_WAIT_MS })
-    }
-    return { count: drains.length, ofOthers: drains.filter((one) => !isOwn(one)) }
+    return isFree
   }
 
   /** A caller may end its own drain, and the drain of a principal whose services it may all write. */

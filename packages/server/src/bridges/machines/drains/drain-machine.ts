@@ -13,6 +13,7 @@ import {
   signerOf,
   type DrainedMachine,
   type DrainResult,
+  type EndedHold,
   type MachineDrain,
 } from '@rollcall/protocol'
 import { unlessBug } from '@rollcall/protocol/errors'
@@ -52,6 +53,7 @@ interface MachineRequest {
 
 export interface UndrainRequest extends MachineRequest {
   readonly allHolds?: boolean | undefined
+  readonly reason?: string | undefined
 }
 
 export interface DrainRequest extends MachineRequest {
@@ -104,11 +106,11 @@ export async function drainMachine(
 /** Throws `instance_not_found` for an unknown machine. */
 export async function undrainMachine(
   machines: MachineOperations,
-  { name, onlyWritable, allHolds }: UndrainRequest,
+  { name, onlyWritable, allHolds, reason }: UndrainRequest,
   clock: Clock,
 ): Promise<MachineDrain> {
   // The hold ends first, so that the survey finds all instances that it has drained.
-  const ended = await machines.log.end(name, { allHolds }).catch(unlessBug)
+  const ended = await machines.log.end(name, { allHolds, reason }).catch(unlessBug)
   const hasFailed = ended instanceof RegistryError
   const found = await machines.survey(name, { onlyWritable })
   if (!hasFailed && ended.count === 0) checkKnown(found)
@@ -120,12 +122,14 @@ export async function undrainMachine(
   if (isStuck) report.warn(`The hold has not ended. ${ended.message}`, true)
   if (!hasFailed && ended.ofOthers.length > 0)
     report.warn(ended.ofOthers.map(endedText).join(' '), false)
+  if (!hasFailed && ended.holds.length > 0)
+    report.answer.endedHolds = ended.holds.map((hold) => presentEnded(hold, found))
   for (const instance of survey.instances) {
     if (hasOwnDrain(instance.record) && !reasonsOf(instance.record).drain)
       report.add(instanceKeyOf(instance), 'kept')
   }
   const held = hasFailed ? new Set<InstanceKey>() : survey.held
-  for (const key of held) report.add(key, 'kept', 'The hold of another principal covers it.')
+  for (const key of held) report.add(key, 'kept', 'Another hold covers it.')
   const keys = survey.drained.filter((key) => !held.has(key))
   await report.addChanges(keys, (key) => machines.drains.undrain(key), clock)
   return report.answer
@@ -139,6 +143,17 @@ export function presentDrain(drain: ListedDrain): DrainedMachine {
     sinceMs,
     ...present({ reason, holdUntilMs }),
     instances,
+  }
+}
+
+/** The caller may know the machine only by an address. */
+function presentEnded(hold: StoredDrain, { machine }: MachineSurvey): EndedHold {
+  const { signature, sinceMs, reason, holdUntilMs } = hold
+  return {
+    name: machine.name,
+    ...(signature !== undefined && signerOf(signature)),
+    sinceMs,
+    ...present({ reason, holdUntilMs }),
   }
 }
 

@@ -44,6 +44,17 @@ test('a node that starts without the catalog applies the holds that it last knew
   expect(readdirSync(folder.path)).toEqual([])
 })
 
+test('the file keeps the holds of one principal apart', async () => {
+  await using folder = await temporaryFolder()
+  await using t = await setUpPlanes()
+  const { log } = t.planes.machineInstances
+  await log.begin('pay-1', { holdMs: 60_000, reason: 'disk' })
+  await log.begin('pay-1', { holdMs: -1, reason: 'kernel' })
+  await fileOf(t, folder.path).save()
+
+  expect(await statusWithoutCatalog(folder.path)).toBe('out_of_service')
+})
+
 test.each(['[{"name', '{}', '[null,{"machine":"pay-1"}]'])(
   'the file %s has no hold',
   async (text) => {
@@ -84,10 +95,12 @@ test('the running file follows a change of one of several holds', async () => {
   await file.save()
   const running = start(file)
 
-  await log.begin('pay-2', { reason: 'disk' })
+  await log.begin('pay-2', { holdMs: 777_000 })
   await running[Symbol.asyncDispose]()
 
-  expect(readFileSync(join(folder.path, 'holds.json'), 'utf8')).toContain('disk')
+  expect(readFileSync(join(folder.path, 'holds.json'), 'utf8')).toContain(
+    `${Math.floor(t.clock.wallMs()) + 777_000}`,
+  )
 })
 
 test('a folder that cannot be written gives a warning, and the next change is saved', async () => {

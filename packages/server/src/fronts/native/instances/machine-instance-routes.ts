@@ -63,8 +63,8 @@ export const machineInstanceRoutes: Routes = async (app, { clock }) => {
 
   route(app, 'POST /machine/undrain', ({ operations, query }) => {
     operations.demand('instances.set', [WRITE_SOME])
-    const { host: name, writable, allHolds } = query
-    const request = { name, onlyWritable: writable === '1', allHolds: allHolds === '1' }
+    const { host: name, writable, allHolds, reason } = query
+    const request = { name, reason, onlyWritable: writable === '1', allHolds: allHolds === '1' }
     return undrainMachine(operations.machineInstances, request, clock)
   })
 
