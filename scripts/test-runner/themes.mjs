@@ -153,7 +153,7 @@ const WHOLE_LONG_RUN = [
   { ...project('unit', 0.5), stage: 'shared' },
   { ...project('simulator', 0.5), stage: 'shared' },
   { ...project('etcd', 0.5), stage: 'shared', needs: ETCDS },
-  { ...project('process', 2), stage: 'shared', needs: [...ETCDS, 'chromium'] },
+  { ...project('process', 3), stage: 'shared', needs: [...ETCDS, 'chromium'] },
   ALONE,
 ]
 
