@@ -36,7 +36,7 @@ async function startWeb(...args: readonly string[]) {
  * So this proxy delays cancels until the instance with this port has been read.
  */
 function delayCancels(target: string, port: number) {
-  const wasRead = deferred<void>()
+  const wasRead = deferred()
   return startHttpProxy({
     route: async ({ method, url = '' }) => {
       if (method === 'DELETE') await wasRead.promise

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Diagnosis, NodeObservations } from '@rollcall/protocol'
+import type { NodeObservations } from '@rollcall/protocol'
 import { addressOf, skewedNodes } from '@rollcall/protocol/diagnosis'
 import { answerRisk, type ClientRisk, type NodeExamination } from './examine-node.ts'
 
@@ -15,10 +15,8 @@ export interface KnownOfCluster {
   readonly listening: readonly string[]
 }
 
-export function ownRisksOf(
-  { url, diagnosis, failure, risks }: NodeExamination,
-  known: KnownOfCluster,
-): ClientRisk[] {
+export function ownRisksOf(server: NodeExamination, known: KnownOfCluster): ClientRisk[] {
+  const { url, failure, risks } = server
   if (failure) {
     const peers = known.observations.flatMap((one) => one.peers)
     const id = peers.find((peer) => addressOf(peer.url) === new URL(url).host)?.id
@@ -28,16 +26,17 @@ export function ownRisksOf(
     const isAmbiguous = known.servers.length > 1 && !risk.message.includes(url)
     return [...risks, isAmbiguous ? { ...risk, message: `${url}: ${risk.message}` } : risk]
   }
-  return risks.filter(({ check }) => !diagnosis || !isReported(check, url, diagnosis, known))
+  return risks.filter(({ check }) => !isReported(check, server, known))
 }
 
 /** Whether the nodes have already reported what a check of the command has found at a server. */
 function isReported(
   check: string,
-  url: string,
-  { node, risks, observations }: Diagnosis,
+  { url, diagnosis }: NodeExamination,
   known: KnownOfCluster,
 ): boolean {
+  if (!diagnosis) return false
+  const { node, risks, observations } = diagnosis
   if (check === 'clocks') return skewedNodes(known.observations).includes(node)
   // At another address than the advertised one, the certificate may be that of a proxy.
   const isDirect = observations !== undefined && addressOf(observations.url) === new URL(url).host
