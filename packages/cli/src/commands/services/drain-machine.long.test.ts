@@ -219,6 +219,7 @@ test('a reboot leaves the hold for a bad disk, and a plain undo names each hold 
     ]),
     err: [expect.stringMatching(/"disk".*stays in force, since it has another reason\.$/)],
   })
+  expect((await s.cli('undrain --machine pay-7 --reason=')).code).toBe(0)
   await reboot()
   const { out } = await s.cli('undrain --machine pay-7')
   expect(out.slice(0, 3).join()).toMatch(/^Undrained 2 .*Ended .*"disk".*Ended .*"kernel"/)

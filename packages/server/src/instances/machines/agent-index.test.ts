@@ -57,3 +57,12 @@ test('an address is shared if it is that of a bridge, or if two machines report 
   expect(addresses.split(',').map((ip) => agents.isShared(ip))).toEqual([false, true, true])
   expect(['a', 'b', 'c'].map((name) => agents.bridgesOf(name).length)).toEqual([1, 0, 0])
 })
+
+test('a machine is outside a container only if its agent says so', () => {
+  const { agents, report } = setUp()
+  report('old', '')
+  for (const said of ['true', 'false'])
+    report(said, '', { metadata: { 'rollcall.container': said } })
+  const names = ['old', 'true', 'false', 'none']
+  expect(names.filter((name) => agents.isOutsideContainer(name))).toEqual(['false'])
+})

@@ -66,6 +66,6 @@ test.each<[FaultKind, boolean]>([
     { label: 'n1', node: 'n1' },
     { label: 'n2', node: 'n2' },
   ]
-  const faults = [{ kind, at: n1, reason: '' }]
+  const faults = [{ kind, at: n1, reason: '' }, { kind: 'dns', at: n1, reason: '' } as const]
   expect([isProbed(n1, faults), isProbed(n2, faults)]).toEqual([expected, true])
 })

@@ -170,6 +170,21 @@ test('missing rights are notes, and cause no refused write', async () => {
   ])
 })
 
+test('counts an address as a check only if it could be probed', async () => {
+  const writes = (['keys', 'services'] as const).map(
+    (area) => ({ area, prefix: '', may: 'write' }) as const,
+  )
+  const access = accessText({ monitor: OPERATOR, prober: [...OPERATOR, ...writes] })
+  const { url } = await startNode('n1', { access })
+  const checksOf = async (token: string, ...args: string[]) => {
+    const { text } = await run(['doctor', '--json', '--server', url, '--token', token, ...args])
+    return (JSON.parse(text) as Report).checks
+  }
+  const unprobed = await checksOf('monitor')
+  expect(await checksOf('monitor', '--probe')).toBe(unprobed)
+  expect(await checksOf('prober', '--probe')).toBe(unprobed + 1)
+})
+
 test('needs only the rights for its own names', async () => {
   const own = (['keys', 'services'] as const).map(
     (area) => ({ area, prefix: 'infra.probe', may: 'write' }) as const,

@@ -218,7 +218,7 @@ describe('the holds of one principal', () => {
   test('are not changed by a drain without a hold', async () => {
     await using s = await setUpHeld()
 
-    expect((await s.drain()).warning).toBeUndefined()
+    expect(await s.machines.log.begin('pay-1')).toBeUndefined()
     expect((await s.drain({ reason: 'kernel' })).warning).toContain('The reason was not stored')
     await s.undo('kernel')
 
@@ -234,8 +234,10 @@ describe('the holds of one principal', () => {
   test('give their place to the next one when their time is over', async () => {
     await using s = await setUpHeld()
     s.pass(MONTH_MS)
-    await s.drain({ holdMs: HOUR_MS, reason: 'kernel' })
+    expect((await s.drain({ holdMs: HOUR_MS, reason: 'kernel' })).warning).toBeUndefined()
     expect([await s.holds(), s.recordCount()]).toEqual([['kernel 1'], 1])
+    s.pass(HOUR_MS)
+    expect([await s.undo('disk'), s.statusOf('a')]).toEqual([undefined, 'up'])
   })
 })
 
@@ -247,5 +249,11 @@ test('the undo of a reason ends the hold of another principal only with all hold
     s.machinesOf('ops').log.end('pay-1', { reason: 'disk', allHolds })
 
   expect((await end(false)).holds).toEqual([])
+  const { endedHolds } = await undrainMachine(
+    s.machinesOf('pay'),
+    { name: 'pay-1', reason: 'kernel' },
+    s.clock,
+  )
+  expect(endedHolds).toMatchObject([{ name: 'pay-1', principal: 'pay', reason: 'kernel' }])
   expect((await end(true)).holds).toMatchObject([{ owner: 'pay', reason: 'disk' }])
 })

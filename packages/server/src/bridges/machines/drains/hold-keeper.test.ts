@@ -1,5 +1,6 @@
+import { MACHINE_SERVICE } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { MachineInstances } from './machine-instances.ts'
 import { at, HOUR_MS, OUT, ref, setUp, setUpTeams } from './testing/set-up.ts'
 
@@ -81,4 +82,24 @@ test('the running keeper reviews each second, and cleans each minute', async () 
   expect([s.statusOf('a'), s.recordCount()]).toEqual([OUT, 2])
   await s.clock.advance(60_000)
   await expect.poll(s.recordCount).toBe(1)
+})
+
+test('scans the instances only when another agent reports an address of a drained machine', async () => {
+  await using s = await setUp()
+  const serviceKeys = vi.spyOn(s.plane, 'serviceKeys')
+  const scans = async () => {
+    serviceKeys.mockClear()
+    await s.machines.keeper.review()
+    return serviceKeys.mock.calls.length
+  }
+  for (const name of ['pay-1', 'pay-2']) await s.drain({ name })
+  expect(await scans()).toBe(0)
+  for (const name of ['pay-1', 'pay-2']) s.plane.cancel(ref(name, MACHINE_SERVICE))
+  await s.catalog.catalog.machines.register('new-8', { ip: '10.0.0.1' })
+  expect(await scans()).toBe(0)
+
+  s.agent('new-8', '10.0.0.1')
+  expect([await scans(), await scans()]).toEqual([1, 0])
+  s.agent('new-9', '10.0.0.2')
+  expect(await scans()).toBe(1)
 })

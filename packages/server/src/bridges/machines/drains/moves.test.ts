@@ -97,6 +97,34 @@ describe('when the agent of another machine reports an address of a drained one'
     }
   })
 
+  test('an instance without a record of its drain stays drained', async () => {
+    await using s = await setUpTwo()
+    s.register({ host: FLOATING })
+    await s.drain('a')
+    await s.machines.log.end('a')
+    s.stopAgent('a')
+    s.startAgent('b', { ips: [FREE, FLOATING] })
+
+    s.register({ host: FLOATING, from: FREE })
+
+    expect(s.getsTraffic()).toBe(false)
+  })
+
+  test('an address that the held machine got later is given up too', async () => {
+    await using s = await setUpTwo()
+    await s.drain('a', HOLD)
+    s.startAgent('a', { ips: ['10.0.0.7'] })
+    s.register({ host: '10.0.0.7' })
+    await s.review()
+    expect(s.getsTraffic()).toBe(false)
+
+    s.stopAgent('a')
+    s.startAgent('new-9', { ips: ['10.0.0.7'] })
+    await s.review()
+
+    expect(s.getsTraffic()).toBe(true)
+  })
+
   test('an address that both report ends no drain', async () => {
     await using s = await setUpTwo()
     s.register({ host: FLOATING })

@@ -344,3 +344,44 @@ test('the machine of a node is empty until the node states it', async () => {
   plane.registerSelf({ addresses: [], metadata: { machine: 'east' } })
   expect(['n1', 'n2'].map((node) => directory().machineOfNode(node))).toEqual(['east', ''])
 })
+
+describe('a drained machine that returns with a domain', () => {
+  async function setUpRenamed() {
+    const s = await setUp()
+    for (const name of ['east', 'west']) await s.drain(name, ['10.0.0.1'])
+    s.runAgent('north', '10.0.0.2')
+    s.runAgent('east.example.org', '10.0.0.1')
+    await s.drain('east-example-org', ['10.0.0.1'])
+    return s
+  }
+
+  test('is found under both names, unlike an earlier machine at its address', async () => {
+    const { find, directory } = await setUpRenamed()
+    const renamed = { key: 'east-example-org', formerKeys: ['east'] }
+    expect(['East', 'east.example.org', 'west'].map((name) => find(name))).toMatchObject([
+      renamed,
+      renamed,
+      { key: 'west', formerKeys: [] },
+    ])
+    expect(['east-example-org', 'east'].map((key) => directory().formerKeysOf(key))).toEqual([
+      ['east'],
+      [],
+    ])
+  })
+
+  test('is another machine if the old name has an agent', async () => {
+    const { find, runAgent } = await setUpRenamed()
+    runAgent('east', '10.0.0.3')
+    expect([find('east').key, find('east.example.org').formerKeys]).toEqual(['east', []])
+  })
+
+  test('shows its old name only to a caller that may read all machines', async () => {
+    const { find } = await setUpRenamed()
+    const keysFor = (seesMachines: boolean) => {
+      const viewer = viewerOf('default', { seesMachines })
+      return [find('east', viewer).key, find('east.example.org', viewer).formerKeys]
+    }
+    expect(keysFor(true)).toEqual(['east-example-org', ['east']])
+    expect(keysFor(false)).toEqual(['east', []])
+  })
+})
