@@ -2,7 +2,7 @@ import { RegistryError } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { Announcer } from './announcer.ts'
-import { registrationsOf, socketOn, surveyOf } from './testing/surveys.ts'
+import { machineWith, registrationsOf, socketOn, surveyOf } from './testing/surveys.ts'
 
 test('the table omits what the registry has rejected', async () => {
   const lines: string[] = []
@@ -44,4 +44,30 @@ test('says once that a program has its own registration, and when it is listed a
     '= api box:80 tcp://192.0.2.5:80 is left to another registration of the program',
     '+ api box:80 tcp://192.0.2.5:80',
   ])
+})
+
+test('says when --networks begins or ceases to match no address', async () => {
+  const lines: string[] = []
+  const announcer = new Announcer({
+    print: (line) => lines.push(line),
+    table: () => [],
+    log: silentLog,
+    lookAt: '',
+  })
+  const settled = Promise.resolve()
+  const change = (interfaces: string): string[] => {
+    const survey = { ...surveyOf([]), machine: machineWith(interfaces, 'eth0') }
+    const changed = registrationsOf(survey)
+    announcer.changes(
+      { survey, appeared: [], changed, gone: [], turned: [] },
+      { settled: () => settled },
+    )
+    return lines.splice(0)
+  }
+  change('eth1 10.9.0.1/24')
+  await settled
+  expect(lines.splice(0).join()).toContain('matches no address')
+  expect(change('eth1 10.9.0.2/24')).toEqual([])
+  expect(change('eth0 10.0.0.1/24')).toEqual(['Offered to callers: 10.0.0.1'])
+  expect(change('eth1 10.9.0.1/24').join()).toContain('matches no address')
 })

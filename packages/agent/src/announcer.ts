@@ -8,9 +8,10 @@ import type { Registrar, Registration } from '@rollcall/client'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { isDisplacedBy } from './listener-processes.ts'
+import { machineOffer } from './offered-addresses.ts'
 import { oneLine } from './plain-text.ts'
 import { keyOf, type Survey } from './registrations.ts'
-import { lookAtLines, reportLines, type FormatTable } from './report.ts'
+import { lookAtLines, offerLines, reportLines, type FormatTable } from './report.ts'
 import type { Changes } from './self-registration.ts'
 
 export interface AnnouncerOptions {
@@ -30,6 +31,8 @@ export class Announcer {
   readonly #waiting = new Set<string>()
   /** The rows of the table, starting with the machine. Undefined once the table is printed. */
   #listed: Map<string, Registration> | undefined = new Map()
+  /** Whether the output last said that `--networks` matches no address. */
+  #isUnmatched = false
 
   constructor(options: AnnouncerOptions) {
     this.#options = options
@@ -45,6 +48,7 @@ export class Announcer {
     const listed = this.#listed
     for (const one of gone) this.#waiting.delete(keyOf(one))
     if (!listed) {
+      this.#printNetworkChange(survey)
       for (const one of appeared) print(`+ ${briefly(one)}${failure(one)}`)
       for (const one of turned) print(`~ ${briefly(one)}${failure(one) || ' is up'}`)
       for (const one of gone) print(`- ${briefly(one)}`)
@@ -64,11 +68,19 @@ export class Announcer {
     )
   }
 
+  #printNetworkChange({ machine }: Survey): void {
+    const { isUnmatched } = machineOffer(machine)
+    if (isUnmatched === this.#isUnmatched) return
+    this.#isUnmatched = isUnmatched
+    for (const line of offerLines(machine)) this.#options.print(line)
+  }
+
   #printTable(survey: Survey, all: readonly Registration[]): void {
     const { print, table, lookAt } = this.#options
     const listed = all.filter((one, at) => at === 0 || !this.#omitted.has(keyOf(one)))
     this.#listed = undefined
     this.#omitted.clear()
+    this.#isUnmatched = machineOffer(survey.machine).isUnmatched
     for (const line of [...reportLines(survey, listed, table), '', ...lookAtLines(lookAt)])
       print(line)
     for (const one of listed) if (failure(one) !== '') print(`~ ${briefly(one)}${failure(one)}`)

@@ -17,9 +17,12 @@ import {
   LIMITS,
   MACHINE_SERVICE,
   MEMBER_ARGUMENT,
+  NETWORKS_METADATA_KEY,
+  NO_CHOSEN_NETWORK,
   PORT_ROLE_METADATA_KEY,
   PORTS_METADATA_KEY,
   RESTART_METADATA_KEY,
+  UNOFFERED_METADATA_KEY,
   type Check,
   type PortRole,
   type RestartNeed,
@@ -27,6 +30,7 @@ import {
 import type { AgentRule } from '@rollcall/protocol/agent-rules'
 import { getOrAdd } from '@rollcall/runtime'
 import { ruleFor } from './matching.ts'
+import { hostsOf, machineOffer } from './offered-addresses.ts'
 import { cutToBytes } from './plain-text.ts'
 import { serviceName, toName } from './service-name.ts'
 import type { MachineFacts } from './survey/machine-facts.ts'
@@ -60,9 +64,6 @@ const TEXT_MAX_BYTES = 256
 
 /** Leaves room for `:` and a port after the hostname in an id. */
 const HOST_MAX_LENGTH = LIMITS.nameMaxLength - ':65535'.length
-
-const ANY_IPV4 = '0.0.0.0'
-const ANY_IPV6 = '::'
 
 /** How listeners become instances. */
 export interface NamingOptions {
@@ -159,7 +160,9 @@ export function machineId(hostname: string): string {
 }
 
 function ofMachine({ machine, isInContainer, restart }: Survey): Registration {
-  const { hostname, addresses, bridges, cores, memoryBytes, os, kernel, arch } = machine
+  const { hostname, bridges, cores, memoryBytes, os, kernel, arch } = machine
+  const { all, unoffered, severalNetworks, isUnmatched } = machineOffer(machine)
+  const networks = isUnmatched ? NO_CHOSEN_NETWORK : listed(severalNetworks)
   return {
     service: MACHINE_SERVICE,
     id: machineId(hostname),
@@ -172,7 +175,9 @@ function ofMachine({ machine, isInContainer, restart }: Survey): Registration {
       tags: ['agent'],
       ttlMs: MACHINE_TTL_MS,
       metadata: {
-        addresses: listed(addresses),
+        addresses: all.join(','),
+        ...(unoffered.length > 0 && { [UNOFFERED_METADATA_KEY]: listed(unoffered) }),
+        ...(networks !== '' && { [NETWORKS_METADATA_KEY]: networks }),
         ...(bridges.length > 0 && { [BRIDGES_METADATA_KEY]: listed(bridges) }),
         cores: String(cores),
         memoryBytes: String(memoryBytes),
@@ -197,7 +202,7 @@ function ofSockets(machine: MachineFacts, { service, group, ports }: Group): Off
   const { pid, command, user } = socket.process
   const { scheme = 'tcp', tags = [], metadata, ttlMs = SOCKET_TTL_MS, checks = [] } = rule ?? {}
   const bound = group.map((taken) => taken.socket.address)
-  const hosts = hostsOf(bound, machine)
+  const { offered: hosts, unoffered } = hostsOf(bound, machine)
   const isLocal = bound.every((address) => isLoopback(address))
   const role: PortRole = rule?.match.port ? 'named' : 'unnamed'
   const id = `${machineId(machine.hostname)}:${port}`
@@ -213,6 +218,7 @@ function ofSockets(machine: MachineFacts, { service, group, ports }: Group): Off
       ...(command !== undefined && { command }),
       ...(user !== undefined && { user: cutToBytes(user, TEXT_MAX_BYTES) }),
       bind: listed(bound),
+      ...(unoffered.length > 0 && { [UNOFFERED_METADATA_KEY]: listed(unoffered) }),
       ...(ports.size > 1 && {
         [PORTS_METADATA_KEY]: [...ports].join(','),
         [PORT_ROLE_METADATA_KEY]: role,
@@ -231,26 +237,6 @@ function ofSockets(machine: MachineFacts, { service, group, ports }: Group): Off
     isRemote: rule?.isRemote ?? false,
     process: socket.process,
   }
-}
-
-/**
- * Returns the hosts at which a socket is reachable: its bound address, or the machine's addresses
- * if it is bound to all addresses. Assumes that `::` includes IPv4, which is the default. The
- * kernel's socket table does not show that setting. Omits host-only bridges, unless other machines
- * could use none of the remaining hosts either.
- */
-function hostsOf(bound: readonly string[], { addresses, bridges }: MachineFacts): string[] {
-  const ipv4 = addresses.filter((address) => !address.includes(':'))
-  const hosts = bound.flatMap((address) => {
-    if (address === ANY_IPV6) return addresses
-    if (address === ANY_IPV4) return ipv4.length > 0 ? ipv4 : ['127.0.0.1']
-    return [address]
-  })
-  const real = hosts.filter((host) => !bridges.some((bridge) => bridge.startsWith(`${host}/`)))
-  return [...new Set(real.every((host) => isLoopback(host)) ? hosts : real)].slice(
-    0,
-    LIMITS.addressesMax,
-  )
 }
 
 function addressOf(scheme: string, host: string, port: number): string {

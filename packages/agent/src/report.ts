@@ -5,14 +5,18 @@
  */
 
 import type { Registration } from '@rollcall/client'
-import { checksText, inBrackets } from '@rollcall/protocol'
+import { checksText, inBrackets, isLoopback } from '@rollcall/protocol'
+import { getOrAdd } from '@rollcall/runtime'
 import { unreadReason, type NamespaceRules } from './namespace-rules.ts'
+import { hostsOf, machineOffer } from './offered-addresses.ts'
 import { oneLine } from './plain-text.ts'
 import { take, type NamingOptions, type Survey, type MatchedListener } from './registrations.ts'
 
 const HEADINGS = ['SERVICE', 'INSTANCE', 'BIND', 'PID', 'USER', 'COMMAND']
 const ROWS_MAX = 25
 const BYTES_PER_GIB = 2 ** 30
+const UNMATCHED =
+  '--networks (ROLLCALL_AGENT_NETWORKS) matches no address that this machine can offer, so it has no effect.'
 
 /** Formats rows under headings, as lines that fit the output. */
 export type FormatTable = (
@@ -33,10 +37,22 @@ export function reportLines(
     `${machine.hostname}: ${machine.cores} cores, ${memory} GiB memory, ${machine.os}, ` +
       `kernel ${machine.kernel} ${machine.arch}`,
     `Addresses: ${machine.addresses.join(', ')}`,
+    ...offerLines(machine),
     '',
     ...table(HEADINGS, services.slice(0, ROWS_MAX).map(serviceRow)),
     ...(services.length > ROWS_MAX ? [`… and ${services.length - ROWS_MAX} more`] : []),
     ...leftOut(scan),
+  ]
+}
+
+/** Says which addresses callers get, if `--networks` is set or the agent omits an address. */
+export function offerLines(machine: Survey['machine']): string[] {
+  const { offered, unoffered, isUnmatched } = machineOffer(machine)
+  if (!machine.chosen && unoffered.length === 0) return []
+  const omitted = unoffered.length > 0 ? ` (not ${unoffered.join(', ')})` : ''
+  return [
+    ...(isUnmatched ? [UNMATCHED] : []),
+    `Offered to callers: ${offered.join(', ')}${omitted}`,
   ]
 }
 
@@ -83,12 +99,30 @@ export function dryRunLines({ survey, naming, remote, table }: DryRun): string[]
     ...table(DRY_RUN_HEADINGS, rows),
     ...leftOut(survey.scan),
     '',
+    ...offerLines(survey.machine),
+    ...outsideLines(survey.machine, taken),
     ...(idle.length > 0 ? [`Rules that match no listener: ${idle.join(', ')}`] : []),
     remote.problem
       ? `The namespace rules are not included: ${unreadReason(remote.problem)}`
       : `Namespaces of this machine: ${oneLine(remote.namespaces.join(', '))}`,
     'Nothing was registered, and no check has run.',
   ]
+}
+
+/** Names the listeners that keep their addresses, because `--networks` chooses none of them. */
+function outsideLines(machine: Survey['machine'], taken: readonly MatchedListener[]): string[] {
+  const { chosen } = machine
+  if (!chosen || machineOffer(machine).isUnmatched) return []
+  const bound = new Map<string, string[]>()
+  for (const { socket, service } of taken) {
+    if (service === undefined) continue
+    getOrAdd(bound, `${service} at port ${socket.port}`, () => []).push(socket.address)
+  }
+  return [...bound].flatMap(([listener, addresses]) => {
+    const hosts = hostsOf(addresses, machine).offered.filter((host) => !isLoopback(host))
+    if (hosts.every((host) => chosen.includes(host))) return []
+    return `${listener} has no address in --networks, so callers get ${hosts.join(', ')}.`
+  })
 }
 
 function takenRow({ socket, rule, service }: MatchedListener): string[] {

@@ -31,6 +31,7 @@ import { machineId, type NamingOptions, type Survey } from './registrations.ts'
 import { warnIfDrained } from './renamed-drain.ts'
 import { dryRunLines, type FormatTable } from './report.ts'
 import { SelfRegistration } from './self-registration.ts'
+import { parseNetworkChoice, type NetworkChoice } from './survey/network-choice.ts'
 import { restartNeedReader } from './survey/restart-need.ts'
 import { machineSurveyor } from './survey/surveyor.ts'
 
@@ -66,9 +67,12 @@ export interface AgentOptions extends TlsOptions {
   readonly config?: string | undefined
   /** True to name services after their processes, not after their applications. */
   readonly withProgramNames?: boolean
+  /** The networks and interfaces whose addresses callers get, separated by commas. Default: all. */
+  readonly networks?: string | undefined
 }
 
-type Context = Required<Pick<AgentOptions, 'log' | 'clock' | 'random'>> & AgentOptions
+type Context = Required<Pick<AgentOptions, 'log' | 'clock' | 'random'>> &
+  AgentOptions & { readonly choice: NetworkChoice | undefined }
 
 /** What the agent knows about its machine and its rules. */
 interface Sources {
@@ -98,7 +102,7 @@ const SILENT_WAIT_MS = 3_000
 /**
  * Runs the agent until `signal` aborts. Then spends at most 3 s cancelling its registrations, and
  * resolves. Never stops trying to reach the servers. Rejects with `invalid_argument` for an invalid
- * file.
+ * file, or invalid networks.
  */
 export async function runAgent(options: AgentOptions): Promise<void> {
   const context = contextOf(options)
@@ -174,7 +178,8 @@ function registering(
 }
 
 /**
- * Prints the rule that matches each listener. Rejects with `invalid_argument` for an invalid file.
+ * Prints the rule that matches each listener. Rejects with `invalid_argument` for an invalid file,
+ * or invalid networks.
  */
 export async function dryRunAgent(options: AgentOptions): Promise<void> {
   const context = contextOf(options)
@@ -188,8 +193,9 @@ export async function dryRunAgent(options: AgentOptions): Promise<void> {
 }
 
 function contextOf(options: AgentOptions): Context {
-  const { log = silentLog, clock = systemClock, random = systemRandom } = options
-  return { ...options, log, clock, random }
+  const { log = silentLog, clock = systemClock, random = systemRandom, networks } = options
+  const choice = networks === undefined ? undefined : parseNetworkChoice(networks)
+  return { ...options, log, clock, random, choice }
 }
 
 function clientOf(context: Context, timeoutMs?: number): RollcallClient {
@@ -213,7 +219,7 @@ async function sourcesOf(
   { resources }: RollcallClient,
   file: RuleFile | undefined,
 ): Promise<Sources> {
-  const { hostname, withArguments = false, withProgramNames, clock, signal } = context
+  const { hostname, withArguments = false, withProgramNames, choice, clock, signal } = context
   const breathe = async (): Promise<void> => {
     await clock.sleep(0, signal)
   }
@@ -223,7 +229,7 @@ async function sourcesOf(
     hostname: () => machineId(hostname ?? systemHostname()),
   })
   await remote.ask(signal)
-  const surveyMachine = machineSurveyor({ breathe, hostname, withArguments })
+  const surveyMachine = machineSurveyor({ breathe, hostname, withArguments, choice })
   const readRestartNeed = restartNeedReader(clock)
   return {
     survey: async () => ({ restart: await readRestartNeed(), ...(await surveyMachine()) }),

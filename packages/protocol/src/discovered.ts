@@ -25,6 +25,20 @@ export type PortRole = 'named' | 'unnamed' | 'auxiliary'
  */
 export const BRIDGES_METADATA_KEY = 'rollcall.bridges'
 
+/**
+ * The metadata key of a listener or a machine that lists the IP addresses which lead to it, but which
+ * its agent does not offer to callers. A machine has them in `addresses` too.
+ */
+export const UNOFFERED_METADATA_KEY = 'rollcall.unoffered'
+
+/**
+ * A machine has this metadata key if its agent may offer addresses that callers cannot reach. Without
+ * the option `--networks`, it lists several networks, such as `10.0.0.1/24,10.9.0.1/24`. If that
+ * option matches no address, it is `NO_CHOSEN_NETWORK`.
+ */
+export const NETWORKS_METADATA_KEY = 'rollcall.networks'
+export const NO_CHOSEN_NETWORK = 'unmatched'
+
 /** The metadata key of a machine in which an agent leaves its displaced listeners for the next agent. */
 export const DISPLACED_METADATA_KEY = 'rollcall.displaced'
 

@@ -371,6 +371,8 @@ export {
   CONTAINER_METADATA_KEY,
   DISPLACED_METADATA_KEY,
   MEMBER_ARGUMENT,
+  NETWORKS_METADATA_KEY,
+  NO_CHOSEN_NETWORK,
   RESTART_METADATA_KEY,
   type RestartNeed,
   isAgentListener,
@@ -380,6 +382,7 @@ export {
   PORT_ROLE_METADATA_KEY,
   PORTS_METADATA_KEY,
   STARTING_TITLE,
+  UNOFFERED_METADATA_KEY,
   type PortRole,
 } from './discovered.ts'
 export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'

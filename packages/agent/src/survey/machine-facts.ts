@@ -7,9 +7,10 @@
 import { arch, availableParallelism, hostname, networkInterfaces, release, totalmem } from 'node:os'
 import { oneLine } from '../plain-text.ts'
 import type { InterfaceAddress, Interfaces } from './host-bridges.ts'
+import { networkFacts, type NetworkFacts, type NetworkSources } from './network-facts.ts'
 
 /** The registered facts of a machine. */
-export interface MachineFacts {
+export interface MachineFacts extends NetworkFacts {
   readonly hostname: string
   /** All addresses, with those of host-only bridges last. If there are none, the loopback address. */
   readonly addresses: readonly string[]
@@ -31,11 +32,14 @@ const LOOPBACK = '127.0.0.1'
 export function readMachineFacts(
   osRelease: string | undefined,
   bridgesAmong: (interfaces: Interfaces) => readonly string[],
+  sources: Omit<NetworkSources, 'bridgeNames'> = {},
 ): MachineFacts {
   const interfaces = networkInterfaces()
+  const bridgeNames = bridgesAmong(interfaces)
   return {
     hostname: hostname(),
-    ...machineAddresses(interfaces, bridgesAmong(interfaces)),
+    ...machineAddresses(interfaces, bridgeNames),
+    ...networkFacts(interfaces, { ...sources, bridgeNames }),
     cores: availableParallelism(),
     memoryBytes: totalmem(),
     os: osName(osRelease ?? '') ?? process.platform,

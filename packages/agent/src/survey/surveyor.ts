@@ -7,6 +7,7 @@
 import type { Survey } from '../registrations.ts'
 import { rememberedBridges } from './host-bridges.ts'
 import { readMachineFacts } from './machine-facts.ts'
+import type { NetworkChoice } from './network-choice.ts'
 import { isInContainer } from './own-container.ts'
 import { procReader } from './proc-reader.ts'
 import { parsePasswd } from './process-facts.ts'
@@ -19,6 +20,7 @@ export interface SurveyorOptions {
   readonly hostname?: string | undefined
   /** True to read the arguments of processes. */
   readonly withArguments: boolean
+  readonly choice: NetworkChoice | undefined
 }
 
 /** Returns a function that surveys this machine. Calls must not overlap. */
@@ -26,6 +28,7 @@ export function machineSurveyor({
   breathe,
   hostname,
   withArguments,
+  choice,
 }: SurveyorOptions): () => Promise<Survey> {
   const etc = procReader('/etc')
   const proc = procReader()
@@ -41,7 +44,8 @@ export function machineSurveyor({
     withArguments,
   })
   return async () => {
-    const facts = readMachineFacts(osRelease, bridgesAmong)
+    const ipv6Table = proc.text('net/if_inet6')
+    const facts = readMachineFacts(osRelease, bridgesAmong, { choice, ipv6Table })
     const machine = hostname === undefined ? facts : { ...facts, hostname }
     return { machine, ...place, scan: await scanner.scan() }
   }

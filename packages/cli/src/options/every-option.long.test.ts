@@ -23,7 +23,7 @@ const LATER: readonly RegExp[] = [
   // All commands pass these to the same client: `client-options.test.ts`.
   / --(server|timeout|token-file|ca|client-cert|client-key)$/,
   /^(lock|leader|work|register|lease run) --grace$/,
-  /^agent --(publish-arguments|config|program-names|dry-run)$/,
+  /^agent --(publish-arguments|config|networks|program-names|dry-run)$/,
   // `export.long.test.ts` checks what they write.
   /^(kv|resource) export --(file|format)$/,
   // They read the keys first: `kv-copy.long.test.ts`.

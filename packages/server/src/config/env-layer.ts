@@ -18,6 +18,7 @@ const NOT_OPTIONS: ReadonlySet<string> = new Set([
     'TIMEOUT',
     'CONSUMER',
     'AGENT_CONFIG',
+    'AGENT_NETWORKS',
     'PROGRAM_NAMES',
     'PUBLISH_ARGUMENTS',
     'TOKEN_FILE',

@@ -26,6 +26,7 @@ export {
   hostKey,
   isOnBridge,
   reportedAddresses,
+  unofferedAddresses,
   type Bridge,
 } from './machines/reported-addresses.ts'
 export { PORT_SERVICE } from './duplicates/auxiliary-ports.ts'

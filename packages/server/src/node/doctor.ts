@@ -52,6 +52,7 @@ import {
 import { diskNotes, diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 import { inventoryNotes, type InventoryParts } from './checks/inventory.ts'
+import { machineNetworkNotes } from './checks/machine-networks.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
 import { sitePolicyRisks, unansweredRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import { findInPrograms, type ProgramParts } from './checks/programs.ts'
@@ -163,6 +164,7 @@ async function notesOf(
   return [
     ...own.map((note) => `${config.id}: ${note}`),
     ...updates.notes,
+    ...(await machineNetworkNotes(parts)),
     ...(await inventoryNotes(parts)),
   ]
 }

@@ -72,6 +72,8 @@ test('only facts about the node are open to everybody', () => {
     ...below('catalog.keyTexts', 'confirm onConfirmed'),
     ...below('catalog.namespaces', 'rootName onRestart'),
     'locations.offered',
+    'locations.unofferedOn',
+    'locations.offersVersion',
     'shortfalls.note',
     ...below('coordinator', 'node planOf countsOf'),
     'health',

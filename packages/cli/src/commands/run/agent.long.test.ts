@@ -91,3 +91,15 @@ test('sends and prints no password with which a program was started', LONG, asyn
   const asked = await runAgent(['--publish-arguments'], { pids })
   expect(JSON.stringify(asked)).toContain(PASSWORD)
 })
+
+test('takes the networks from the option, or else from the variable', LONG, async () => {
+  await using registry = await standIn(() => ({ status: 200, body: instanceOf() }))
+  const env = { ROLLCALL_AGENT_NETWORKS: '10.0.0/24' }
+  const refused = begin(['agent', '--server', registry.url], { env })
+  expect(await refused.code).not.toBe(0)
+  expect(refused.err.join()).toContain('"10.0.0/24", which is neither')
+  expect(registry.seen).toEqual([])
+
+  const { seen } = await runAgent(['--networks', 'no-such-card'], { env })
+  expect(JSON.stringify(seen)).toContain('"rollcall.networks":"unmatched"')
+})

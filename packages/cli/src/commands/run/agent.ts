@@ -20,6 +20,7 @@ import { tableLines } from '../../io/output.ts'
 interface AgentFlags extends RegistryFlags {
   readonly config?: string
   readonly dryRun?: true
+  readonly networks?: string
   readonly programNames?: true
   readonly publishArguments?: true
 }
@@ -37,6 +38,10 @@ export function addAgent(program: Command, context: CommandContext): void {
     .option(
       '--dry-run',
       'show which rule matches each listener, without registering or checking anything',
+    )
+    .option(
+      '--networks <NETWORK,…>',
+      'offer callers only the addresses in these networks or on these interfaces, such as 10.0.0.0/16 or eth0; default: all (env: ROLLCALL_AGENT_NETWORKS)',
     )
     .option(
       '--program-names',
@@ -58,6 +63,7 @@ export function addAgent(program: Command, context: CommandContext): void {
       hostname,
       withArguments: flags.publishArguments ?? isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
       config: flags.config ?? setIn(env, 'ROLLCALL_AGENT_CONFIG'),
+      networks: flags.networks ?? setIn(env, 'ROLLCALL_AGENT_NETWORKS'),
       withProgramNames: flags.programNames ?? isOn(env, 'ROLLCALL_PROGRAM_NAMES'),
       reloads,
       restart: restart.signal,

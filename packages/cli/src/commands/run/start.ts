@@ -131,6 +131,7 @@ async function runAgentAt(url: string, beside: Beside): Promise<void> {
     reloads,
     hostname,
     withArguments: isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
+    networks: setIn(env, 'ROLLCALL_AGENT_NETWORKS'),
     withProgramNames: isOn(env, 'ROLLCALL_PROGRAM_NAMES'),
     signal,
     print: io.out,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { setUpApp } from '../../testing/app-harness.ts'
-import { Locations } from './locations.ts'
+import { hostsOfMachine, Locations } from './locations.ts'
 
 const LOCAL = 'http://127.0.0.1:80'
 const CARD = 'http://10.0.0.9:80'
@@ -32,4 +32,9 @@ test.each([
   expect(
     locations.offered({ id: 'b', facts: { ...instance, addresses: [LOCAL, CARD] } }, '10.0.0.3'),
   ).toEqual([CARD])
+})
+
+test('lists the unoffered addresses of a machine last', () => {
+  const metadata = { addresses: '10.9.0.1,10.0.0.2,10.0.0.1', 'rollcall.unoffered': '10.9.0.1' }
+  expect(hostsOfMachine(metadata)).toEqual(['10.0.0.2', '10.0.0.1', '10.9.0.1'])
 })

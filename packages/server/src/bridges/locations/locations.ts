@@ -25,7 +25,13 @@ import {
   type Steps,
 } from '@rollcall/runtime'
 import { networkAddresses } from '@rollcall/runtime/system'
-import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
+import {
+  hostKey,
+  unofferedAddresses,
+  type InstancePlane,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../instances/index.ts'
 import { AddressIndex, ipsOf, type IndexedInstances, type SecondFamilyOf } from './address-index.ts'
 import { placesOf, type ListenPlace } from './host-and-port.ts'
 import { HostAddresses, type Resolve } from './host-addresses.ts'
@@ -42,7 +48,7 @@ interface Placed {
 }
 
 export interface LocationsOptions {
-  readonly instances: Pick<InstancePlane, 'elsewhere' | 'instance'> & IndexedInstances
+  readonly instances: Pick<InstancePlane, 'agents' | 'elsewhere' | 'instance'> & IndexedInstances
   readonly clock: Clock
   readonly log?: Logger
   /** The resolver of the node. */
@@ -76,6 +82,16 @@ export class Locations {
   /** Returns the addresses of an instance for a caller with this IP address, in their order. */
   offered(instance: Placed, caller: string | undefined): readonly string[] {
     return reachableAddresses(instance.facts.addresses, () => this.#isElsewhere(instance, caller))
+  }
+
+  /** Returns the addresses of a machine that its running agent does not offer to callers. */
+  unofferedOn(machine: string): string[] {
+    return this.#options.instances.agents.named(hostKey(machine)).flatMap((one) => one.unoffered)
+  }
+
+  /** Returns a number that changes whenever a result of `unofferedOn` does. */
+  offersVersion(): number {
+    return this.#options.instances.agents.offersVersion
   }
 
   /** Returns the visible instances of a service that have this address, whatever their ids. */
@@ -142,10 +158,12 @@ export function machineNameOf({ id, facts }: Placed): string {
 
 /**
  * Reads the IP addresses of a machine: `addresses` from Rollcall's agent, and `ip` from lodastack's
- * agent.
+ * agent. The addresses that the agent does not offer to callers come last.
  */
 export function hostsOfMachine(facts: Readonly<Record<string, string>>): string[] {
-  return `${facts['addresses'] ?? ''},${facts['ip'] ?? ''}`.split(/[\s,]+/).filter(Boolean)
+  const all = `${facts['addresses'] ?? ''},${facts['ip'] ?? ''}`.split(/[\s,]+/).filter(Boolean)
+  const unoffered = unofferedAddresses(facts)
+  return all.sort((a, b) => Number(unoffered.includes(a)) - Number(unoffered.includes(b)))
 }
 
 function* withPlace(

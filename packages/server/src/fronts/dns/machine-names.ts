@@ -10,7 +10,7 @@ import { hostname } from 'node:os'
 import { domainToUnicode } from 'node:url'
 import { isLoopback } from '@rollcall/protocol'
 import { withoutPrefixLength } from '@rollcall/runtime/normal-ip'
-import { MACHINE, type Operations, type Resource } from '../../operations/index.ts'
+import { HOSTNAME, MACHINE, type Operations, type Resource } from '../../operations/index.ts'
 import type { ConsulCalls } from '../../consul/index.ts'
 import { serverNamed } from '../shared/servers.ts'
 import { joinLabels } from './names.ts'
@@ -80,11 +80,13 @@ export class MachineNames {
   #namespace(head: readonly string[], operations: Operations): RecordSet | undefined {
     if (head.some((label) => label.includes('/'))) return undefined
     const ns = head.toReversed().join('/')
-    const { catalog, caller } = operations
+    const { catalog, caller, locations } = operations
     const id = `${caller.rights.digest} ${isLoopback(caller.address ?? '')} ${ns}`
     const missing = ns === '' ? NO_RECORDS : undefined
-    const revision = unlessRefused(catalog.namespaces.version)
-    if (revision === undefined) return missing
+    const version = unlessRefused(catalog.namespaces.version)
+    if (version === undefined) return missing
+    // Both numbers only grow, so their sum changes with each of them.
+    const revision = version + locations.offersVersion()
     const cached = this.#cache.get(id)
     if (cached?.revision === revision) return cached.records
     const list = (): readonly Resource[] | undefined =>
@@ -98,11 +100,17 @@ export class MachineNames {
     return records
   }
 
-  #recordsOf(rows: readonly Resource[], { caller }: Operations): RecordSet {
+  #recordsOf(rows: readonly Resource[], { caller, locations }: Operations): RecordSet {
     const isOffered = ({ text }: DnsHost): boolean =>
       !isLoopback(text) || isLoopback(caller.address ?? '')
+    const offeredHosts = (row: Resource): DnsHost[] => {
+      const hosts = hostsOf(row).filter(isOffered)
+      const unoffered = locations.unofferedOn(row.properties[HOSTNAME] ?? '')
+      const kept = hosts.filter(({ text }) => !unoffered.includes(text))
+      return kept.length > 0 ? kept : hosts
+    }
     return addressRecords(
-      rows.flatMap((row) => mainHosts(hostsOf(row).filter(isOffered))),
+      rows.flatMap((row) => mainHosts(offeredHosts(row))),
       this.#ttl,
     )
   }

@@ -53,6 +53,26 @@ test('answers machines, and the machines of a namespace', async () => {
   expect(dns.look('rollcall', 'SOA')).toBe('SOA')
 })
 
+test('omits the addresses that the agent of a machine does not offer, unless none remains', async () => {
+  await using dns = await withMachines()
+  const look = (): unknown[] => [
+    dns.look('web-1.node.rollcall'),
+    dns.look('web.shop.loda'),
+    dns.look('web-1.node.rollcall', 'AAAA'),
+  ]
+  const report = (id: string, unoffered: string): void => {
+    const metadata = { 'rollcall.unoffered': unoffered }
+    dns.app.register({ service: 'infra.machine', id }, { addresses: [], metadata })
+  }
+  report('other', '10.0.0.1')
+  const all = look()
+  expect(all).toEqual(['10.0.0.1, 10.1.0.1', '10.0.0.1, 10.1.0.1', '2001:db8::1'])
+  report('web-1', '10.1.0.1,2001:db8::1')
+  expect(look()).toEqual(['10.0.0.1', '10.0.0.1', 'NODATA'])
+  report('web-1', '10.0.0.1,172.17.0.1,10.1.0.1,2001:db8::1')
+  expect(look()).toEqual(all)
+})
+
 test('finds a namespace by its name in UTF-8 and in Punycode', async () => {
   await using dns = await withMachines()
   const { namespaces } = dns.app.catalog.catalog

@@ -4,8 +4,9 @@
  * @module
  */
 
-import { foldName, isLoopback, isWildcard, splitAddress } from '@rollcall/protocol'
+import { foldName, isAgentListener, isLoopback, isWildcard, splitAddress } from '@rollcall/protocol'
 import { normalIp } from '@rollcall/runtime/normal-ip'
+import { unofferedAddresses } from '../machines/reported-addresses.ts'
 import type { Facts } from '../record/facts.ts'
 
 export interface Endpoint {
@@ -19,6 +20,7 @@ export interface Endpoint {
 /** Reads the IP address that a protocol registers beside a host name, from the fact `foreign`. */
 export type ForeignIpOf = (foreign: string) => string | undefined
 
+/** For an agent's listener, the result includes the addresses that are not offered to callers. */
 export function endpointsOf(facts: Facts, foreignIpOf: ForeignIpOf | undefined): Endpoint[] {
   const endpoints: Endpoint[] = []
   for (const address of facts.addresses) {
@@ -29,6 +31,9 @@ export function endpointsOf(facts: Facts, foreignIpOf: ForeignIpOf | undefined):
     const ip = endpoint.kind === 'name' ? foreignIpOf?.(facts.foreign) : undefined
     if (ip !== undefined) endpoints.push(endpointAt(ip, parts.port))
   }
+  const [first] = endpoints
+  if (!first || !isAgentListener(facts)) return endpoints
+  for (const ip of unofferedAddresses(facts.metadata)) endpoints.push(endpointAt(ip, first.port))
   return endpoints
 }
 

@@ -18,6 +18,7 @@ const at = (host: string, more: Sent = {}): Sent => ({ addresses: [`http://${hos
 const on = (machine: string): Sent => ({ metadata: { 'rollcall.machine': machine } })
 const LOCAL: Listening = { bind: '127.0.0.1' }
 const PROXY = { from: '192.0.2.99' }
+const STORAGE: Listening = { metadata: { bind: '::', 'rollcall.unoffered': '10.9.0.1,fd09::1' } }
 
 type Row = [what: string, registration: Sent, listener?: Listening]
 
@@ -29,6 +30,8 @@ const SAME: Row[] = [
   ],
   ['the bound address', {}, { bind: '192.0.2.1' }],
   ['another notation of IPv6', at('[2001:DB8:0::1]'), { addresses: ['tcp://[2001:db8::1]:80'] }],
+  ['an address that the agent does not offer', at('10.9.0.1'), STORAGE],
+  ['an IPv6 address that the agent does not offer', at('[FD09:0::1]'), STORAGE],
   ['another declared zone', { zone: 'z2' }],
   ['a published port of a container', { hostname: '3f9c01d2', ...on('3f9c01d2') }],
   ['the hostname', at('web-1')],
@@ -52,6 +55,11 @@ const SAME: Row[] = [
 
 const DIFFERENT: Row[] = [
   ['another port', { addresses: ['http://192.0.2.1:81'] }],
+  ['an unoffered address at another port', { addresses: ['http://10.9.0.1:81'] }, STORAGE],
+  [
+    "the agent's metadata, but another address",
+    at('192.0.2.2', { metadata: { 'rollcall.unoffered': '192.0.2.1' } }),
+  ],
   ['another service', { service: 'api', status: 'down' }],
   ['another env', { env: 'test' }],
   ['no address', { addresses: [], hostname: 'web-1' }],

@@ -29,6 +29,17 @@ test('finds the agents of a machine in all envs, by its exact name', () => {
   expect([agents.named('web'), agents.isShared('192.0.2.1')]).toEqual([[], false])
 })
 
+test('an unoffered address identifies its machine, and only its changes are counted', () => {
+  const { plane, ref, agents, report, keysAt } = setUp()
+  const metadata = { addresses: '10.0.0.1,10.9.0.1', 'rollcall.unoffered': '10.9.0.1' }
+  report('b', '10.0.0.2')
+  report('a', '', { metadata })
+  report('a', '', { metadata: { ...metadata, cores: '2' } })
+  expect([keysAt('10.9.0.1'), agents.offersVersion]).toEqual([['a'], 1])
+  plane.cancel(ref({ service: SERVICE, id: 'a' }))
+  expect(agents.offersVersion).toBe(2)
+})
+
 test('follows a change of address, a cancel and an expiry', () => {
   const { plane, ref, run, report, keysAt } = setUp()
   report('a', '192.0.2.1')

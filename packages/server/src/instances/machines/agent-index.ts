@@ -13,6 +13,7 @@ import { HashedEntries } from '../table/hashed-entries.ts'
 import {
   hostKey,
   reportedAddresses,
+  unofferedAddresses,
   type Bridge,
   type ReportedAddresses,
 } from './reported-addresses.ts'
@@ -22,9 +23,11 @@ export interface RunningAgent extends ReportedAddresses {
   readonly instance: ShownInstance
   /** The `hostKey` of the machine's name. */
   readonly key: string
+  /** The addresses that identify the machine, but are not offered to callers. */
+  readonly unoffered: readonly string[]
 }
 
-export type Agents = Pick<AgentIndex, 'named' | 'at' | 'callingFrom'>
+export type Agents = Pick<AgentIndex, 'named' | 'at' | 'callingFrom' | 'offersVersion'>
 
 interface Indexed {
   readonly agent: RunningAgent
@@ -34,15 +37,33 @@ interface Indexed {
 export class AgentIndex {
   readonly #entries = new HashedEntries()
   readonly #indexed = new Map<Entry, Indexed>()
+  #offersVersion = 0
+
+  /** Changes whenever the unoffered addresses of any machine change. */
+  get offersVersion(): number {
+    return this.#offersVersion
+  }
 
   /** Call it when an entry has appeared or disappeared, or its content has changed. */
   changed(entry: Entry): void {
     if (entry.service.name !== MACHINE_SERVICE) return
+    const unoffered = (): string => this.#indexed.get(entry)?.agent.unoffered.join() ?? ''
+    const before = unoffered()
+    this.#index(entry)
+    if (unoffered() !== before) this.#offersVersion += 1
+  }
+
+  #index(entry: Entry): void {
     for (const key of this.#indexed.get(entry)?.keys ?? []) this.#entries.delete(key, entry)
     this.#indexed.delete(entry)
     if (!entry.isShown()) return
     const { hostname, metadata } = entry.record.content
-    const agent = { instance: entry, key: hostKey(entry.id), ...reportedAddresses(metadata) }
+    const agent = {
+      instance: entry,
+      key: hostKey(entry.id),
+      ...reportedAddresses(metadata),
+      unoffered: unofferedAddresses(metadata),
+    }
     const keys = [agent.key, firstLabelOf(hostname), sourceKeyOf(agent), ...agent.all]
     for (const key of keys) this.#entries.add(key, entry)
     this.#indexed.set(entry, { agent, keys })

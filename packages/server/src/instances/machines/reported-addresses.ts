@@ -5,7 +5,7 @@
  */
 
 import { BlockList, isIPv4 } from 'node:net'
-import { BRIDGES_METADATA_KEY, foldName } from '@rollcall/protocol'
+import { BRIDGES_METADATA_KEY, foldName, LIMITS, UNOFFERED_METADATA_KEY } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
 import { normalIp, withoutPrefixLength } from '@rollcall/runtime/normal-ip'
 
@@ -43,6 +43,13 @@ export function reportedAddresses(metadata: Metadata): ReportedAddresses {
     all: [...new Set(listed.flatMap((text) => normalIp(withoutPrefixLength(text)) ?? []))],
     bridges: itemsOf(metadata[BRIDGES_METADATA_KEY] ?? '').flatMap((text) => bridgeOf(text) ?? []),
   }
+}
+
+/** Returns the addresses of a machine or a listener that its agent does not offer to callers. */
+export function unofferedAddresses(metadata: Metadata): string[] {
+  const list = metadata[UNOFFERED_METADATA_KEY]
+  if (list === undefined) return []
+  return list.split(',', LIMITS.addressesMax).flatMap((text) => normalIp(text) ?? [])
 }
 
 /** Whether an IP address in its normal form belongs to the network of a bridge. */

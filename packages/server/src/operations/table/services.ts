@@ -197,6 +197,10 @@ export const instances = {
 export const locations = {
   // It needs no right, because it only computes from an instance that the caller has already read.
   offered: OPEN_METHOD,
+  // These need no right, because they only select among the addresses of a machine that the caller
+  // has already read.
+  unofferedOn: OPEN_METHOD,
+  offersVersion: OPEN_METHOD,
   instancesAt: reads(service),
   hostAddresses: { of: reads(someName) },
   byAddress: {
