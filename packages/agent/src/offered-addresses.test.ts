@@ -32,10 +32,15 @@ test.for([
   ['eth0 169.254.1.2/16 fd00::7e/64', '::', 'fd00::7e'],
   ['eth0 10.0.0.1/24', 'fe80::1 10.0.0.1', '10.0.0.1'],
   ['eth0 10.0.0.1/24', '::1 fe80::1', '::1 fe80::1'],
-  ['eth0 10.169.254.1/24 fd00::fe80:1/64', '::', '10.169.254.1 fd00::fe80:1'],
+  ['eth0 10.169.254.1/24 fd00::fe80:1/64 fd00::1/64', '::', '10.169.254.1 fd00::fe80:1 fd00::1'],
 ] as const)('link-local and temporary addresses come last: %s on %s', ([text, bound, hosts]) => {
   const machine = { ...machineWith(text), temporary: ['fd00::7e'] }
   expect(hostsOf(bound.split(' '), machine).offered.join(' ')).toBe(hosts)
+})
+
+test('omits each of several bridges', () => {
+  const machine = machineWith('eth0 10.0.0.1/24; docker0 172.17.0.1/16 172.18.0.1/16')
+  expect(hostsOf(['::'], machine)).toEqual({ offered: ['10.0.0.1'], unoffered: [] })
 })
 
 test('offers a link-local address that alone is chosen', () => {

@@ -28,6 +28,7 @@ test("reads the temporary addresses from the kernel's table", () => {
 
 test.for([
   ['dual stack', 'eth0 10.0.0.1/24 fd00::1/64 2001:db8::1/64', '10.0.0.1/24'],
+  ['dual stack, with IPv6 first', 'eth0 fd00::1/64 10.0.0.1/24', '10.0.0.1/24'],
   ['IPv6 with two prefixes', 'eth0 fd00::1/64 2001:db8::1/64', 'fd00::1/64'],
   ['floating addresses', 'eth0 10.0.0.1/24 10.0.0.9/24; eth0:1 192.0.2.1/32', '10.0.0.1/24'],
   ['two cards in one network', 'eth0 10.0.0.1/24; eth1 10.0.0.2/32', '10.0.0.1/24'],

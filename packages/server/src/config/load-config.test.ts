@@ -194,6 +194,7 @@ test('ignores variables that are not options of a node', () => {
     ROLLCALL_JSON: '1',
     ROLLCALL_TIMEOUT: '5s',
     ROLLCALL_CONSUMER: 'billing',
+    ROLLCALL_AGENT_NETWORKS: 'eth0',
     ROLLCALL_PUBLISH_ARGUMENTS: '1',
     // Kubernetes sets these for services named "rollcall" and "rollcall-http".
     ROLLCALL_SERVICE_HOST: '10.0.0.1',

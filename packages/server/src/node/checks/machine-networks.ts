@@ -20,7 +20,7 @@ const NAMED_MAX = 3
 const NO_ENV = ''
 /** Any client may write the metadata, so a note repeats only a short list of networks. */
 const NETWORK_LIST = /^[\da-f.:/,]{1,200}$/
-const OPTION = '--networks (ROLLCALL_AGENT_NETWORKS)'
+const OPTION = '"rollcall agent --networks" (ROLLCALL_AGENT_NETWORKS)'
 
 /** Reads what the agents of this site report, in all envs. The notes are the same at every node. */
 export async function machineNetworkNotes(parts: MachineNetworkParts): Promise<string[]> {
@@ -39,11 +39,11 @@ export async function machineNetworkNotes(parts: MachineNetworkParts): Promise<s
   return [
     ...several.notes(
       (machines) =>
-        `Agents offer addresses in several networks on ${machines}. If callers cannot reach one of these networks, choose the others with the agent's option ${OPTION}; if they reach all, set it to "*".`,
+        `Agents offer addresses in several networks on ${machines}. If callers cannot reach one of these networks, choose the others with ${OPTION}; if they reach all, set it to "*".`,
     ),
     ...unmatched.notes(
       (machines) =>
-        `The agent's option ${OPTION} matches no address on ${machines}, so it has no effect there. Correct the option, or check the machine's network.`,
+        `The option ${OPTION} matches no address on ${machines}, so it has no effect there. Correct the option, or check the machine's network.`,
     ),
   ]
 }
