@@ -22,7 +22,7 @@ export interface AnnouncerOptions {
 }
 
 export class Announcer {
-  readonly #options: AnnouncerOptions
+  #options: AnnouncerOptions
   readonly #refusals = new Set<string>()
   /** The rejected registrations to omit from the table. Cleared when the table is printed. */
   readonly #omitted = new Set<string>()
@@ -72,6 +72,11 @@ export class Announcer {
     for (const line of [...reportLines(survey, listed, table), '', ...lookAtLines(lookAt)])
       print(line)
     for (const one of listed) if (failure(one) !== '') print(`~ ${briefly(one)}${failure(one)}`)
+  }
+
+  /** Prints nothing more. After the loss of the machine, all other losses are only its effects. */
+  close(): void {
+    this.#options = { ...this.#options, print: () => {} }
   }
 
   /** Prints a listener that is listed after it had to wait. */

@@ -252,6 +252,7 @@ function addressOf(scheme: string, host: string, port: number): string {
   return `${scheme}://${inBrackets(host)}:${port}`
 }
 
-function listed(items: readonly string[]): string {
+/** Joins items for a value of the metadata. */
+export function listed(items: readonly string[]): string {
   return [...new Set(items)].slice(0, LIST_MAX).join(',')
 }

@@ -91,19 +91,6 @@ test('cancels nothing before a restart', async () => {
   expect(isRegistered(registry, registry.port)()).toBeDefined()
 })
 
-test('cancels everything and reports it when a newer agent registers this machine', async () => {
-  await using registry = await RegistryStandIn.open()
-  registry.hasNewerAgent = true
-  const agent = startAgent(registry)
-  const refused = (line: string) => line.includes('rejected infra.machine box')
-  const isWithdrawn = () => (registry.instances.size === 0 ? true : undefined)
-
-  await until('the agent reports it', () => agent.lines.find(refused))
-  await until('everything is cancelled', isWithdrawn)
-  expect(isRegistered(registry, registry.port)()).toBeUndefined()
-  await agent.stop()
-})
-
 test('a registry that never answers does not delay the stop', async () => {
   const silent = await listen()
   const stopping = new AbortController()

@@ -1,6 +1,7 @@
 /**
  * Runs the agent. It waits for a registry, registers this machine and its services, and prints
  * changes. When stopped, it cancels its registrations, unless another agent is about to replace it.
+ * While a newer agent has the name of the machine, it stands by.
  *
  * @module
  */
@@ -13,11 +14,13 @@ import { parseRuleFile, type AgentRule } from '@rollcall/protocol/agent-rules'
 import { decodeYaml } from '@rollcall/protocol/yaml'
 import {
   Backoff,
+  LinkedSignal,
   silentLog,
   systemClock,
   systemRandom,
   together,
   untilAborted,
+  type Actor,
   type Clock,
   type Logger,
   type Random,
@@ -30,7 +33,8 @@ import { Predecessor } from './predecessor.ts'
 import { machineId, type NamingOptions, type Survey } from './registrations.ts'
 import { warnIfDrained } from './renamed-drain.ts'
 import { dryRunLines, type FormatTable } from './report.ts'
-import { SelfRegistration } from './self-registration.ts'
+import { SelfRegistration, type MachineLoss } from './self-registration.ts'
+import { standBy } from './stand-by.ts'
 import { restartNeedReader } from './survey/restart-need.ts'
 import { machineSurveyor } from './survey/surveyor.ts'
 
@@ -80,7 +84,17 @@ interface Sources {
 interface Connection {
   readonly client: RollcallClient
   readonly session: number
-  readonly predecessor: Predecessor | undefined
+  readonly predecessor?: Predecessor | undefined
+  /** The listeners that were left to their own registrations before this session. */
+  readonly displaced: string | undefined
+}
+
+/** The registrations of one session. */
+interface Registering {
+  readonly registrar: Registrar
+  readonly self: SelfRegistration
+  /** Runs until the agent stops or loses its machine, and then cancels what is still its own. */
+  readonly untilLoss: () => Promise<MachineLoss | undefined>
 }
 
 /** How long the first table waits for the results of the listeners' checks. */
@@ -116,24 +130,30 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   ])
   signal.removeEventListener('abort', breakOff)
   if (signal.aborted) return
-  const { registrar, self } = registering(context, { ...sources, client, session, predecessor })
-  context.restart?.addEventListener('abort', () => registrar.leaveToSuccessor())
-  file?.onChange(() => self.lookNow())
-  const inherit = async (stopping: AbortSignal): Promise<void> => {
-    const stopped = untilAborted(stopping)
-    const inherited = predecessor && (await Promise.race([predecessor.registrations(), stopped]))
-    if (inherited) self.inherit(inherited)
-    await stopped
+  let current: Registering | undefined
+  context.restart?.addEventListener('abort', () => current?.registrar.leaveToSuccessor())
+  file?.onChange(() => current?.self.lookNow())
+  const work = async (stopping: AbortSignal): Promise<void> => {
+    const own = { ...context, signal: stopping }
+    let connection: Connection = { client, session, predecessor, displaced: predecessor?.displaced }
+    while (!stopping.aborted) {
+      current = registering(own, { ...sources, ...connection })
+      const loss = await current.untilLoss()
+      if (!loss) return
+      await standBy({ ...own, client, survey: sources.survey, loss, startedAtMs: session })
+      connection = { client, session: clock.wallMs(), displaced: loss.displaced }
+    }
   }
-  const actors = [registrar, self, sources.remote, { run: inherit }, ...(file ? [file] : [])]
-  await together(...actors).run(signal)
+  await together({ run: work }, sources.remote, ...(file ? [file] : [])).run(signal)
 }
 
 /** Connects the surveys with the registrar and the output. */
 function registering(
   { servers, signal, print, table, log, clock, random }: Context,
-  { client, session, predecessor, survey, naming }: Sources & Connection,
-): { readonly registrar: Registrar; readonly self: SelfRegistration } {
+  { client, session, predecessor, displaced, survey, naming }: Sources & Connection,
+): Registering {
+  const ending = new LinkedSignal(signal)
+  let loss: MachineLoss | undefined
   const announcer = new Announcer({ print, table, log, lookAt: servers[0] ?? '' })
   const registrar: Registrar = new Registrar({
     client,
@@ -141,8 +161,8 @@ function registering(
     log,
     clock,
     random,
-    onRegistered: (registration) => {
-      self.registered(registration)
+    onRegistered: (registration, instance) => {
+      self.registered(registration, instance)
       announcer.registered(registration)
     },
     onLost: (registration, error) => {
@@ -154,7 +174,7 @@ function registering(
     registrar,
     survey,
     uptimeMs: () => uptime() * 1_000,
-    displacedBefore: predecessor?.displaced,
+    displacedBefore: displaced,
     naming,
     prober: new Prober(clock, { log }),
     clock,
@@ -162,6 +182,11 @@ function registering(
     log,
     cancelInherited: (registration) => void predecessor?.cancel(registration),
     onRename: (rename) => void warnIfDrained(client, rename, log),
+    onMachineLost: (lost) => {
+      loss = lost
+      announcer.close()
+      ending.abort()
+    },
     onChanges: (changes) => {
       announcer.changes(changes, { settled })
     },
@@ -170,7 +195,22 @@ function registering(
     if (self.isChecking) await clock.sleep(FIRST_CHECKS_MS, signal)
     await registrar.settled()
   }
-  return { registrar, self }
+  const untilLoss = async (): Promise<MachineLoss | undefined> => {
+    using _ = ending
+    await together(registrar, self, inheriting(self, predecessor)).run(ending.signal)
+    return loss
+  }
+  return { registrar, self, untilLoss }
+}
+
+function inheriting(self: SelfRegistration, predecessor: Predecessor | undefined): Actor {
+  const run = async (signal: AbortSignal): Promise<void> => {
+    const stopped = untilAborted(signal)
+    const inherited = predecessor && (await Promise.race([predecessor.registrations(), stopped]))
+    if (inherited) self.inherit(inherited)
+    await stopped
+  }
+  return { run }
 }
 
 /**

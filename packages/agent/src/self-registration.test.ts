@@ -2,9 +2,9 @@ import { Prober } from '@rollcall/checks'
 import type { InstanceAt, Registration } from '@rollcall/client'
 import { RegistryError, type ErrorCode } from '@rollcall/protocol'
 import { silentLog, start } from '@rollcall/runtime'
-import { FakeClock } from '@rollcall/runtime/testing'
+import { FakeClock, instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { SelfRegistration, type Changes } from './self-registration.ts'
+import { SelfRegistration, type Changes, type MachineLoss } from './self-registration.ts'
 import { socketOn, surveyOf } from './testing/surveys.ts'
 
 const LOOK_EVERY_MS = 2_000
@@ -17,6 +17,7 @@ function setUp() {
   const warnings: string[] = []
   const puts: Registration[] = []
   const changes: Changes[] = []
+  const losses: MachineLoss[] = []
   const machine = { survey: surveyOf([socketOn(80)]), looks: 0, pending: Promise.resolve() }
   const name = ({ service, id }: InstanceAt) => `${service} ${id}`
   const self = new SelfRegistration({
@@ -39,6 +40,7 @@ function setUp() {
     random: () => 0.5,
     log: { ...silentLog, warn: (_facts, message) => warnings.push(message) },
     onChanges: (change) => changes.push(change),
+    onMachineLost: (loss) => losses.push(loss),
   })
   const last = (service: string) => puts.findLast((put) => put.service === service)
   const lose = (service: string, code: ErrorCode, details = {}) => {
@@ -46,7 +48,7 @@ function setUp() {
     if (registration) self.lost(registration, new RegistryError(code, 'Gone.', { details }))
     return registration
   }
-  return { clock, told, warnings, changes, machine, self, lose, last }
+  return { clock, told, warnings, changes, losses, machine, self, lose, last }
 }
 
 test('registers the machine and its services at once, and nothing again without changes', async () => {
@@ -152,19 +154,41 @@ test('registers a rejected service again only with new content', async () => {
   expect(told).toEqual(['put api box:80'])
 })
 
-test('cancels everything for a newer agent on the same machine', async () => {
-  const { clock, told, machine, self, lose } = setUp()
+test.each([false, true])('stops when it loses its machine; cancelled: %s', async (cancelled) => {
+  const { clock, told, warnings, losses, machine, self, lose } = setUp()
   await using _ = start(self)
   await clock.advance(0)
   told.length = 0
 
-  lose('infra.machine', 'superseded')
-  expect(told).toEqual(['remove api box:80'])
+  lose('infra.machine', 'superseded', { cancelled })
+  expect(losses).toEqual([
+    {
+      isCancelled: cancelled,
+      machine: { service: 'infra.machine', id: 'box' },
+      addresses: '192.0.2.5,2001:db8::5',
+    },
+  ])
 
   machine.survey = surveyOf([socketOn(81)])
   await clock.advance(5 * LOOK_EVERY_MS)
-  expect(told).toHaveLength(1)
-  expect(machine.looks).toBe(1)
+  expect([told, warnings, machine.looks]).toEqual([[], [], 1])
+})
+
+test('a listener that was lost together with the machine does not stay displaced', async () => {
+  const { clock, losses, machine, self, lose, last } = setUp()
+  machine.survey = surveyOf([socketOn(80), socketOn(81, { name: 'web', pid: 101 })])
+  await using _ = start(self)
+  await clock.advance(0)
+  lose('api', 'already_exists', { displacement: 'final' })
+  await clock.advance(LOOK_EVERY_MS)
+  for (const one of [last('infra.machine'), last('web')])
+    if (one) self.registered(one, instanceOf({ metadata: { ...one.body.metadata } }))
+
+  lose('web', 'superseded')
+  await clock.advance(LOOK_EVERY_MS)
+  const sent = lose('infra.machine', 'superseded')?.body.metadata?.['rollcall.displaced']
+  expect(sent?.split(',')).toEqual([losses[0]?.displaced, expect.any(String)])
+  expect(losses[0]?.machine).toMatchObject({ env: 'prod', zone: 'z1' })
 })
 
 test('stops when the signal aborts', async () => {

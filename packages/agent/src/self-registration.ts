@@ -7,8 +7,8 @@
 
 import type { Prober } from '@rollcall/checks'
 import { isDeepStrictEqual } from 'node:util'
-import type { Registrar, Registration } from '@rollcall/client'
-import { MACHINE_SERVICE, hasCode, type RegistryError } from '@rollcall/protocol'
+import type { InstanceAt, Registrar, Registration } from '@rollcall/client'
+import { DISPLACED_METADATA_KEY, MACHINE_SERVICE, hasCode, type Instance, type RegistryError } from '@rollcall/protocol'
 import {
   isSystemError,
   Pauses,
@@ -50,6 +50,19 @@ export interface Changes {
   readonly turned: readonly Registration[]
 }
 
+/** How an agent has lost the instance of its machine, and what it had registered. */
+export interface MachineLoss {
+  /** True if somebody has cancelled the instance, and false if a newer agent has taken it. */
+  readonly isCancelled: boolean
+  readonly machine: InstanceAt
+  readonly addresses: string
+  /**
+   * The displaced listeners in the last confirmed registration of the machine. A listener that was
+   * lost later may have been taken by the newer agent, and not by its own program.
+   */
+  readonly displaced: string | undefined
+}
+
 export interface SelfRegistrationOptions extends Surroundings {
   readonly registrar: Pick<Registrar, 'put' | 'remove'>
   readonly survey: () => Promise<Survey>
@@ -64,6 +77,8 @@ export interface SelfRegistrationOptions extends Surroundings {
   readonly cancelInherited?: (registration: Registration) => void
   /** Called when a listener gets another service name, just before the old instance is cancelled. */
   readonly onRename?: (rename: Rename) => void
+  /** Called when the machine's instance is lost. The caller must then stop the registrar. */
+  readonly onMachineLost?: (loss: MachineLoss) => void
   /** Called after each survey with changes, when the registrar has received them. */
   readonly onChanges?: (changes: Changes) => void
 }
@@ -88,6 +103,7 @@ export class SelfRegistration implements Actor {
   #naming: NamingOptions | undefined
   #cancelGathering: (() => void) | undefined
   #known = new Map<string, Known>()
+  #confirmedMachine: Instance | undefined
   #isStopped = false
 
   constructor(options: SelfRegistrationOptions) {
@@ -135,6 +151,10 @@ export class SelfRegistration implements Actor {
   lost(registration: Registration, error: RegistryError): void {
     const { log, clock } = this.#options
     const { service, id } = registration
+    if (service === MACHINE_SERVICE && hasCode(error, 'superseded')) {
+      this.#loseMachine(registration, error)
+      return
+    }
     const key = keyOf(registration)
     const { displacement, what } = error.details
     const isKnown = this.#refused.delete(key)
@@ -152,21 +172,25 @@ export class SelfRegistration implements Actor {
       this.#processes.withdrawConfirmed(registration, isDisplaced ? 'displaced' : 'cancelled')
     else return
     this.#known.delete(key)
-    if (service === MACHINE_SERVICE) this.#yieldToNewerAgent(id)
-    else this.#updateSoon()
+    this.#updateSoon()
   }
 
-  /** Cancels all registrations and stays idle, because two agents would overwrite each other. */
-  #yieldToNewerAgent(id: string): void {
-    const { log, registrar } = this.#options
+  /** Stops all surveys, because two agents would overwrite each other. */
+  #loseMachine({ service, id, body }: Registration, { details }: RegistryError): void {
+    const { onMachineLost, displacedBefore } = this.#options
+    const confirmed = this.#confirmedMachine
     this.#stop()
-    for (const known of this.#known.values()) registrar.remove(known.registration)
-    this.#known.clear()
-    log.warn({ id }, 'a newer agent runs on this machine; cancelled all registrations')
+    onMachineLost?.({
+      isCancelled: details['cancelled'] === true,
+      machine: { service, id, ...(confirmed && { env: confirmed.env, zone: confirmed.zone }) },
+      addresses: body.metadata?.['addresses'] ?? '',
+      displaced: confirmed ? confirmed.metadata[DISPLACED_METADATA_KEY] : displacedBefore,
+    })
   }
 
   /** Handles a registration that the registry has confirmed. */
-  registered(registration: Registration): void {
+  registered(registration: Registration, instance?: Instance): void {
+    if (registration.service === MACHINE_SERVICE) this.#confirmedMachine = instance
     this.#refused.delete(keyOf(registration))
     this.#processes.confirm(registration)
   }

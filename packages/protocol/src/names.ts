@@ -46,6 +46,17 @@ export function isAtOrBelow(path: string, top: string): boolean {
 /** Reserved for the services that the agent and the registry register themselves. */
 export const RESERVED_PREFIX = 'infra.'
 export const MACHINE_SERVICE = 'infra.machine'
+/**
+ * The service with an instance for each agent that waits while a newer agent has its hostname. A
+ * right for the prefix `infra.machine` covers it. Its metadata has the `WAITING_KEYS`.
+ */
+export const WAITING_SERVICE = 'infra.machine-waiting'
+export const WAITING_KEYS = {
+  machine: 'machine',
+  addresses: 'addresses',
+  pid: 'pid',
+  startedAt: 'started-at',
+} as const
 export const DISCOVERY_SERVICE = 'infra.discovery'
 /** The service with an instance for each Consul node that exists independently of its services. */
 export const CONSUL_NODE_SERVICE = 'infra.consul-node'
@@ -63,7 +74,7 @@ export const PROBE_SERVICE = 'infra.probe'
 
 /** Whether the commands of Rollcall register the instances of this reserved service, like any client. */
 export function isRegisteredByCommands(service: string): boolean {
-  return service === MACHINE_SERVICE || service === MIRROR_SERVICE || service === PROBE_SERVICE
+  return [MACHINE_SERVICE, WAITING_SERVICE, MIRROR_SERVICE, PROBE_SERVICE].includes(service)
 }
 
 export function isReserved(name: string): boolean {

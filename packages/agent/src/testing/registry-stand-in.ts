@@ -6,20 +6,12 @@
  */
 
 import { StandIn, type Seen } from '@rollcall/runtime/testing'
-import {
-  MACHINE_SERVICE,
-  type HeartbeatsBody,
-  type Instance,
-  type Problem,
-  type RegisterBody,
-} from '@rollcall/protocol'
+import type { HeartbeatsBody, Instance, RegisterBody } from '@rollcall/protocol'
 
 export class RegistryStandIn implements AsyncDisposable {
   /** By `<service> <id>`. */
   readonly instances = new Map<string, Instance>()
   isReady = true
-  /** Rejects the registration of the machine, because a newer agent owns it. */
-  hasNewerAgent = false
   /** The number of requests for its readiness. */
   readyAsked = 0
   readonly #http: StandIn
@@ -70,22 +62,10 @@ export class RegistryStandIn implements AsyncDisposable {
     const key = `${service} ${id}`
     if (request.method === 'GET') return [404, { code: 'instance_not_found' }]
     if (request.method === 'DELETE') return [this.instances.delete(key) ? 204 : 404]
-    if (service === MACHINE_SERVICE && this.hasNewerAgent) return [409, superseded()]
     const created = !this.instances.has(key)
     const instance = asInstance({ service, id, body: body as RegisterBody })
     this.instances.set(key, instance)
     return [created ? 201 : 200, instance]
-  }
-}
-
-function superseded(): Problem {
-  return {
-    type: 'urn:rollcall:error:superseded',
-    code: 'superseded',
-    title: 'Superseded',
-    status: 409,
-    detail: 'A newer process owns the instance.',
-    details: { session: 4_000_000_000_000 },
   }
 }
 

@@ -30,6 +30,7 @@ export const CHECKS = [
   'consul',
   'lodastack',
   'mirrors',
+  'agents',
   'options',
   'instances',
   'updates',

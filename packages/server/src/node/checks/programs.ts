@@ -11,11 +11,12 @@ import { Slices, type Clock } from '@rollcall/runtime'
 import type { ConsulModel } from '../../consul/index.ts'
 import type { Limits, Shortfalls } from '../../bridges/index.ts'
 import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
+import { agentRisks, type AgentParts } from './agents.ts'
 import type { Findings } from './findings.ts'
 import { mirrorRisks } from './mirrors.ts'
 
 export interface ProgramParts {
-  readonly instances: Pick<InstancePlane, 'omittedAliases' | 'place' | 'snapshot'>
+  readonly instances: AgentParts['instances'] & Pick<InstancePlane, 'omittedAliases' | 'place'>
   readonly shortfalls: Pick<Shortfalls, 'of'>
   readonly limits: Pick<Limits, 'accounts' | 'sharesOf'>
   readonly consul: Pick<ConsulModel, 'deserted'>
@@ -38,6 +39,7 @@ export async function findInPrograms(parts: ProgramParts): Promise<Findings> {
     ['consul', await consulRisks(parts)],
     ['lodastack', lodastackRisks(parts)],
     ['mirrors', mirrorRisks(ownMirrors(parts), parts.clock.wallMs())],
+    ['agents', await agentRisks(parts)],
   ]
   return Object.fromEntries(
     found.flatMap(([check, risks]) => (risks.length > 0 ? [[check, shortened(check, risks)]] : [])),
