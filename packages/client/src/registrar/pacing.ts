@@ -12,7 +12,12 @@ export const REGISTERS_AT_ONCE = 16
 export const CANCELS_AT_ONCE = 64
 
 /** Renewals are up to a fifth early, at random, to spread the load of clients started together. */
-export const RENEW_JITTER = 0.2
+const RENEW_JITTER = 0.2
+
+/** Returns the time between two renewals. `spread` is a random number from 0 to 1. */
+export function renewalDelayMs(ttlMs: number, spread: number): number {
+  return (ttlMs / 3) * (1 - RENEW_JITTER * spread)
+}
 
 /** How long registrations are sent one by one after a server or a proxy has rejected a batch. */
 export const SINGLY_MS = 60_000

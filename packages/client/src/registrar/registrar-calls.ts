@@ -17,7 +17,7 @@ import {
 import { batchesOf, type BatchLimits, type LogFields } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
-import { refusesService } from '../http/problems.ts'
+import { mayPass, refusesService } from '../http/problems.ts'
 import type { TrackedRegistration, Renewable } from './registrar-state.ts'
 
 type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }
@@ -70,6 +70,15 @@ export async function registerAtAnyRelease(
     if (newest === undefined || !hasCode(error, 'invalid_argument')) throw error
     return await registerAtAnyRelease(client, at, { ...body, [newest]: undefined })
   }
+}
+
+/**
+ * Whether to repeat a failed registration. If the registry is full, a new instance is lost. An
+ * instance that was confirmed before is retried until there is room again.
+ */
+export function isWorthRetry({ confirmed }: TrackedRegistration, error: RegistryError): boolean {
+  const lacksRoom = error.code === 'engine_full' || error.details['what'] === 'instances'
+  return lacksRoom ? confirmed !== undefined : mayPass(error)
 }
 
 /** Renews a batch. Reports each entry that the principal may not write, and renews the others. */

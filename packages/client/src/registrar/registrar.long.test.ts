@@ -118,6 +118,21 @@ test('retries the first register once with a greater session after a 409, and ke
   expect(s.lost).toEqual([])
 })
 
+test('renews before it takes an id, and leaves that id alone if it stops meanwhile', async () => {
+  await using s = await setUp()
+  s.registrar.put(registrationOf('a'))
+  await s.registrar.settled()
+  s.far.script = (seen, response) => {
+    if (pathOf(seen) === HEARTBEATS) s.registrar.remove(registrationOf('b'))
+    if (seen.method !== 'PUT') healthy(seen, response)
+    else problem(response, 409, { code: 'superseded', details: { session: SESSION + 40 } })
+  }
+  s.registrar.put(registrationOf('b'))
+  await s.registrar.settled()
+
+  expect(s.far.seen.map(({ method }) => method)).toEqual(['PUT', 'PUT', 'POST'])
+})
+
 test('gives up when the greater session is superseded too', async () => {
   await using s = await setUp((_, response) => {
     problem(response, 409, { code: 'superseded', details: { session: SESSION + 40 } })
@@ -356,8 +371,9 @@ test('registers in batches within the limits of a node, and handles each result'
   expect(s.puts('taken').map(sessionOf)).toEqual([SESSION + 41])
   expect(s.lost).toEqual(['bad limit_exceeded'])
   expect(s.registered).toHaveLength(1_201)
-  await s.until('the renewal', () => s.renewals().length === 1, 5_000)
-  expect(itemsOf(s.renewals()[0])).toHaveLength(1_201)
+  // The first renewal has preceded the greater session.
+  await s.until('the renewal', () => s.renewals().length === 2, 5_000)
+  expect(itemsOf(s.renewals()[1])).toHaveLength(1_201)
 })
 
 test.for([200, 400, 404, 405, 413, 'no answer'] as const)(

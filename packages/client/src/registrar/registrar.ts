@@ -35,7 +35,7 @@ import {
   CANCELS_AT_ONCE,
   IDLE_MS,
   REGISTERS_AT_ONCE,
-  RENEW_JITTER,
+  renewalDelayMs,
   RETRY_FIRST_MS,
   RETRY_MAX_MS,
   SHUTDOWN_MAX_MS,
@@ -45,6 +45,7 @@ import {
   bodyOf,
   cancelledByOther,
   factsOf,
+  isWorthRetry,
   OF_REGISTRATIONS,
   OF_RENEWALS,
   outcomeOf,
@@ -236,8 +237,7 @@ export class Registrar implements Actor {
   /** Schedules the next renewal after a third of the ttl, unless an earlier one is scheduled. */
   #renewWithin(ttlMs: number | undefined, sinceMs: number): void {
     if (ttlMs === undefined) return
-    const jitter = 1 - RENEW_JITTER * this.#random()
-    this.#renewAtMs = Math.min(this.#renewAtMs, sinceMs + (ttlMs / 3) * jitter)
+    this.#renewAtMs = Math.min(this.#renewAtMs, sinceMs + renewalDelayMs(ttlMs, this.#random()))
   }
 
   #isToRegister(entry: TrackedRegistration): boolean {
@@ -310,12 +310,9 @@ export class Registrar implements Actor {
     sent: Registration,
     error: RegistryError,
   ): boolean | 'again' {
-    // If the registry is full, a new instance is lost. An instance that was confirmed before is
-    // retried until there is room again.
-    const lacksRoom = error.code === 'engine_full' || error.details['what'] === 'instances'
-    if (lacksRoom ? entry.confirmed : mayPass(error)) return this.#retry(error, entry)
+    if (isWorthRetry(entry, error)) return this.#retry(error, entry)
     if (error.code === 'superseded') {
-      if (this.#state.raiseSession(entry, error, this.#random())) return 'again'
+      if (this.#state.raiseSession(entry, error, this.#random())) return this.#afterRaise(entry)
       if (entry.confirmed && error.details['session'] === entry.session) {
         this.#lose(entry, cancelledByOther(entry))
         return true
@@ -325,6 +322,13 @@ export class Registrar implements Actor {
       return true
     }
     this.#lose(entry, error)
+    return true
+  }
+
+  /** Renews first, so that a process which has been replaced learns so before it takes an id. */
+  #afterRaise(entry: TrackedRegistration): true | 'again' {
+    if (entry.confirmed || this.#renewAtMs === Infinity) return 'again'
+    this.#renewAtMs = 0
     return true
   }
 
