@@ -15,7 +15,7 @@ test.each([
   ['an outage interrupts the silence', 'silent silent unanswered silent silent silent silent', 6],
   ['the other agent ends after an outage', 'unanswered taken ended ended', 3],
   ['an earlier agent returns', 'queued queued ended taken', undefined],
-  ['an earlier agent stops waiting', 'queued queued ended ended', 3],
+  ['an earlier agent stops waiting', 'queued queued ended ended ended ended', 5],
 ])('if %s, the readings "%s" allow a return at %s', (_, readings, expected) => {
   const claim = new NameClaim()
   const due = readings

@@ -22,7 +22,7 @@ export const SILENCE_MS = 45_000
 export class NameClaim {
   /** The time of the first of the consecutive readings in which the name was free. */
   #freeSinceMs: number | undefined
-  /** Whether the other agent may be missing only because of an outage of the registry. */
+  /** Whether a running agent may be about to register: after an outage, or from the queue. */
   #isInDoubt = false
 
   /**
@@ -31,7 +31,7 @@ export class NameClaim {
    */
   isDueAfter(reading: NameReading, nowMs: number): boolean {
     if (reading === 'taken') this.#isInDoubt = false
-    else if (reading === 'silent' || reading === 'unanswered') this.#isInDoubt = true
+    else if (reading !== 'ended') this.#isInDoubt = true
     if (reading !== 'ended' && reading !== 'silent') {
       this.#freeSinceMs = undefined
       return false

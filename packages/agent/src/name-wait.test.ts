@@ -70,6 +70,7 @@ test.each<[string, Partial<Node>, 'soon' | 'late' | 'never']>([
   ['an earlier agent is silent', { ...GONE, waiting: waiting('2025', { heldSince: 1 }) }, 'soon'],
 ])('decides when to return if %s', async (_, node, expected) => {
   await using t = setUp(node)
+  await t.clock.advance(0)
   await t.clock.advance(READ_EVERY_MS)
   expect(t.state.isFree).toBe(expected === 'soon')
   await t.clock.advance(SILENCE_MS)

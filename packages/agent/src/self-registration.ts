@@ -8,7 +8,13 @@
 import type { Prober } from '@rollcall/checks'
 import { isDeepStrictEqual } from 'node:util'
 import type { InstanceAt, Registrar, Registration } from '@rollcall/client'
-import { DISPLACED_METADATA_KEY, MACHINE_SERVICE, hasCode, type Instance, type RegistryError } from '@rollcall/protocol'
+import {
+  DISPLACED_METADATA_KEY,
+  MACHINE_SERVICE,
+  hasCode,
+  type Instance,
+  type RegistryError,
+} from '@rollcall/protocol'
 import {
   isSystemError,
   Pauses,

@@ -37,9 +37,9 @@ async function setUp() {
       [...t.plane.serviceKeys()]
         .flatMap((key) => (key ? own(key.service) : []))
         .find((one) => one.id === id),
-    soon: <T>(what: string, look: () => T | undefined | false) =>
+    soon: <T>(what: string, look: () => T | undefined | false, stepMs = 1_000) =>
       until(what, async () => {
-        await clock.advance(250)
+        await clock.advance(stepMs)
         return look() || undefined
       }),
     startAgent() {
@@ -66,10 +66,10 @@ test('an agent waits while a clone has its name, and returns with its services',
   // The clone's clock is an hour ahead.
   const session = clock.wallMs() + 3_600_000
   const paths = [MACHINE, `/services/${service.name}/instances/${id}`]
-  for (const path of paths) {
-    const body = { addresses: [], tags: ['agent'], metadata: { addresses: CLONE_IP }, session }
-    await t.api(`PUT ${path}`, { body })
-  }
+  const metadata = { addresses: CLONE_IP, bind: '::' }
+  const body = { addresses: [], tags: ['agent'], metadata, session }
+  await t.api(`PUT ${MACHINE}`, { body: { ...body, metadata: { addresses: CLONE_IP } } })
+  await t.api(`PUT ${paths[1]}`, { body })
   await soon('the wait', () => first.said(`agent at ${CLONE_IP}`) && own(WAITING_SERVICE)[0])
   expect(await risks()).toEqual([expect.stringContaining(`at ${CLONE_IP} has the name`)])
 
@@ -95,7 +95,8 @@ test('the first of three agents returns, and a cancelled agent does not', async 
   await untilWaiting(2)
 
   await third[Symbol.asyncDispose]()
-  await soon('the return', () => first.said('is free again') && own(MACHINE_SERVICE)[0])
+  await soon('the return', () => first.said('is free again'))
+  await soon('the machine', () => own(MACHINE_SERVICE)[0], 0)
   await soon('the listener', listener)
   expect(second.said('is free again')).toBe(false)
 
