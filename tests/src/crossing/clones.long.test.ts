@@ -42,7 +42,7 @@ async function setUp() {
         await clock.advance(stepMs)
         return look() || undefined
       }),
-    startAgent() {
+    startAgent: () => {
       const output: string[] = []
       const options = {
         servers: [url],

@@ -3,13 +3,20 @@ import { expect, test } from 'vitest'
 import { setUpApp, type AppHarness } from '../../testing/index.ts'
 import { agentRisks, OVERLAP_MS } from './agents.ts'
 
+interface Given {
+  readonly env?: string
+  readonly zone?: string
+  readonly tags?: string[]
+  readonly pid?: string
+}
+
 const find = (t: AppHarness) => agentRisks({ instances: t.plane, clock: t.clock })
 
-function hold(t: AppHarness, addresses: string, { tags = ['agent'], ...at } = {}) {
+function hold(t: AppHarness, addresses: string, { tags = ['agent'], ...at }: Given = {}) {
   t.register({ service: MACHINE_SERVICE, id: 'db-1', ...at }, { tags, metadata: { addresses } })
 }
 
-function wait(t: AppHarness, addresses: string, { pid = '7', ...at } = {}) {
+function wait(t: AppHarness, addresses: string, { pid = '7', ...at }: Given = {}) {
   const ref = { service: WAITING_SERVICE, id: `db-1:${addresses.length}${addresses.at(-1)}`, ...at }
   t.register(ref, { metadata: { machine: 'db-1', addresses, pid } })
 }
