@@ -6,7 +6,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ROOT, until } from '@rollcall/runtime/testing'
+import { ROOT, until, type Child } from '@rollcall/runtime/testing'
 import { expect } from 'vitest'
 import type { Machine } from './machine.ts'
 import { debianPackage } from './programs.ts'
@@ -21,10 +21,10 @@ export function inManual(page: string, language: string): string {
   return block
 }
 
-export async function startHaproxy(machine: Machine, config: string): Promise<void> {
+export async function startHaproxy(machine: Machine, config: string): Promise<Child> {
   const haproxy = await debianPackage('haproxy', LIBRARIES)
   const libraries = `usr/lib/${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`
-  machine.start([join(haproxy, 'usr/sbin/haproxy'), '-db', '-f', config], {
+  return machine.start([join(haproxy, 'usr/sbin/haproxy'), '-db', '-f', config], {
     LD_LIBRARY_PATH: join(haproxy, libraries),
   })
 }

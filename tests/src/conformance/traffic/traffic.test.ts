@@ -6,7 +6,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { temporaryFolder, type Child, type TemporaryFolder } from '@rollcall/runtime/testing'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hang, Machine, rollcall } from '../machine.ts'
 import { debianPackage } from '../programs.ts'
 import { becomes, inManual, series, startHaproxy } from '../steps.ts'
@@ -61,17 +61,21 @@ async function startWebMachine(hostname: string): Promise<void> {
   machine.start(rollcall('agent', '--server', server, '--config', await file('rules.yaml', RULES)))
 }
 
-async function startProxies(): Promise<void> {
-  await startHaproxy(front, await file('haproxy.cfg', inManual('use/load-balancers.md', 'haproxy')))
+/** `edit` changes the configurations of the manual. Returns HAProxy. */
+async function startProxies(machine: Machine, edit = (text: string) => text): Promise<Child> {
+  const example = (language: string) => edit(inManual('use/load-balancers.md', language))
+  const ownFile = (name: string, text: string) => file(`${machine.hostname}/${name}`, text)
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (kind) => `${kind}_temp_path ${kind};`,
   )
   // The manual has the same port for both proxies.
-  const server = inManual('use/load-balancers.md', 'nginx').replace(':8080', ':8081')
+  const server = example('nginx').replace(':8080', ':8081')
   const whole = `daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
     http { access_log off; ${paths.join(' ')} ${server} }`
   const nginx = join(await debianPackage('nginx'), 'usr/sbin/nginx')
-  front.start([nginx, '-e', 'stderr', '-p', folder.path, '-c', await file('nginx.conf', whole)])
+  const config = await ownFile('nginx.conf', whole)
+  machine.start([nginx, '-e', 'stderr', '-p', join(config, '..'), '-c', config])
+  return startHaproxy(machine, await ownFile('haproxy.cfg', example('haproxy')))
 }
 
 async function startPrometheus(): Promise<void> {
@@ -88,12 +92,12 @@ beforeAll(async () => {
   folder = await temporaryFolder()
   network = await Switch.open()
   front = await openMachine('front')
-  const listen = ['--http', '0.0.0.0:7070', '--insecure', '--dns', '127.0.0.1:8600']
+  const listen = ['--http', '0.0.0.0:7070', '--insecure', '--dns', '0.0.0.0:8600']
   const node = front.start(rollcall('server', ...listen, '--data', join(folder.path, 'data')))
   await node.line('where it listens', (line) => /^listening on/.exec(line)?.[0])
   await startWebMachine('web-1')
   await startWebMachine('web-2')
-  await startProxies()
+  await startProxies(front)
   await startPrometheus()
 })
 
@@ -168,4 +172,49 @@ test('a program that hangs leaves the traffic, with its reason, and returns', as
   const all = ['web-1', 'web-2']
   await becomes(both, [all, all])
   await becomes(scraped, { '10.77.0.2:9000': '1', '10.77.0.3:9000': '1' })
+})
+
+describe('with 100 instances, and the proxies on another machine than the node', () => {
+  const hosts = Array.from({ length: 100 }, (_, at) => `10.77.0.${at + 101}`)
+  const ANSWER_WITH_ADDRESS = `require('node:http')
+    .createServer(({ socket }, response) => response.end(socket.localAddress + '\\n'))
+    .listen(9000, '0.0.0.0')`
+  let balancer: Machine
+  let haproxy: Child
+
+  /** Returns the different answers to so many requests that a random choice misses no instance. */
+  async function reached(proxy: string): Promise<string[]> {
+    // curl repeats the request for each number, and does not send the fragment.
+    const text = await balancer.get(`${proxy}#[1-2000]`)
+    return [...new Set(text.split('\n').filter(Boolean))].sort()
+  }
+
+  beforeAll(async () => {
+    const many = await openMachine('many')
+    const lines = hosts.map((host) => `address add ${host}/24 dev eth0\n`)
+    await many.start(['ip', '-batch', await file('addresses', lines.join(''))]).succeed()
+    many.start([process.execPath, '-e', ANSWER_WITH_ADDRESS])
+    const put = ['--next', '--silent', '--fail', '--noproxy', '*', '-X', 'PUT', '--data']
+    const calls = hosts.flatMap((Address) => [
+      ...put,
+      JSON.stringify({ Name: 'large', ID: Address, Address, Port: 9000 }),
+      `${REGISTRY}/v1/agent/service/register`,
+    ])
+    await front.start(['curl', '--fail-early', ...calls.slice(1)]).succeed()
+    balancer = await openMachine('balancer')
+    haproxy = await startProxies(balancer, (text) =>
+      text.replaceAll('orders', 'large').replaceAll('127.0.0.1:8600', `${front.address}:8600`),
+    )
+  })
+
+  test.each(Object.entries(PROXIES))('%s reaches all of them', async (_, proxy) => {
+    await becomes(() => reached(proxy), hosts)
+  })
+
+  test('HAProxy drops only the instance that is deregistered', async () => {
+    const [gone, ...others] = hosts
+    await front.get(`${REGISTRY}/v1/agent/service/deregister/${gone}`, ['-X', 'PUT'])
+    for (const proxy of Object.values(PROXIES)) await becomes(() => reached(proxy), others)
+    expect(haproxy.output.match(/is going DOWN/g)).toHaveLength(1)
+  })
 })
