@@ -8,12 +8,13 @@
 import { CONSUL_NODE_SERVICE, RegistryError } from '@rollcall/protocol'
 import { chunksOf, together, withoutRepeats, type Actor, type Logger } from '@rollcall/runtime'
 import { WriteQueue, type Session } from '../catalog/index.ts'
-import type { ServiceChanges } from '../instances/index.ts'
+import type { InstanceKey, ServiceChanges, ServiceKey } from '../instances/index.ts'
 import type { Operations } from '../operations/index.ts'
 import { CALLERS, unlessRefused } from '../security/index.ts'
 import { hasEarlierRelease } from '../bridges/index.ts'
 import { CatalogWriter } from './catalog-writer.ts'
 import { isService } from './ids.ts'
+import { IgnoredDeregistrations } from './ignored-deregistrations.ts'
 import { Liveness, type DesertedNode } from './liveness.ts'
 import type { ConsulModelOptions, ConsulParts, DueWrite } from './parts.ts'
 import { Registrar } from './registrar.ts'
@@ -23,12 +24,13 @@ import { Resolver } from './resolver.ts'
 import { SessionEnds } from './session-ends.ts'
 import { Siblings } from './siblings.ts'
 import { nodeTie, tiesFor, type WantedTies } from './ties.ts'
+import { findUnwatched, type Unwatched } from './unwatched.ts'
 
 /**
  * The methods that fronts use. Each takes the operations of the caller, and has only the caller's
  * rights.
  */
-export type ConsulCalls = Omit<ConsulModel, 'run' | 'endlessSessions' | 'deserted'>
+export type ConsulCalls = Omit<ConsulModel, 'run' | 'endlessSessions' | 'deserted' | 'unwatched'>
 
 const SESSIONS_EVERY_MS = 250
 const MACHINES_EVERY_MS = 1_000
@@ -47,7 +49,8 @@ export class ConsulModel implements Actor {
     const index = new RegistrationIndex(instances)
     const canStoreNodes = (): boolean => !hasEarlierRelease(instances)
     const siblings = new Siblings(index, options)
-    const parts = { ...options, index, siblings, queue: new WriteQueue(), canStoreNodes }
+    const ignored = new IgnoredDeregistrations({ ...options, index })
+    const parts = { ...options, index, siblings, ignored, queue: new WriteQueue(), canStoreNodes }
     // The node writes for itself, so it calls the planes without limits and audit lines.
     const own = { instances, persistent, caller: CALLERS.node, demand() {} }
     this.#parts = parts
@@ -89,6 +92,20 @@ export class ConsulModel implements Actor {
   /** See `Liveness.deserted`. */
   async deserted(): Promise<DesertedNode[]> {
     return this.#parts.catalog.readNow() ? await this.#liveness.deserted() : []
+  }
+
+  /** See `findUnwatched`. */
+  unwatched(): Promise<Unwatched> {
+    return findUnwatched(this.#parts)
+  }
+
+  /** Returns the sentences of `explain` about a deregistration that was ignored, or no text. */
+  explainIgnored(operations: Operations, query: ServiceKey & Partial<InstanceKey>): string {
+    const { env, service, id, zone } = query
+    const asked = [...operations.instances.snapshot({ env, service }).own].filter(
+      (one) => (id ?? one.id) === one.id && (zone ?? one.zone) === one.zone,
+    )
+    return this.#parts.ignored.describe(asked)
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -11,11 +11,12 @@
  */
 
 import { isIP } from 'node:net'
-import { CONSUL_NODE_SERVICE, isLoopback, LIMITS } from '@rollcall/protocol'
+import { CONSUL_NODE_SERVICE, LIMITS } from '@rollcall/protocol'
 import { inSlices, Slices } from '@rollcall/runtime'
-import { checksOf, type ShownInstance } from '../instances/index.ts'
+import { checksOf } from '../instances/index.ts'
 import { Absences, hostsOfMachine, isReport, rankFor } from '../bridges/index.ts'
 import { isService } from './ids.ts'
+import { namesOf } from './machine-names.ts'
 import { NODE_CHECKS } from './maintenance.ts'
 import type { Registrar } from './registrar.ts'
 import type { IndexedRegistration } from './registration-index.ts'
@@ -187,11 +188,4 @@ export class Liveness {
 
 function isOfOwnAgent({ registration }: IndexedRegistration): boolean {
   return registration.via === undefined
-}
-
-function namesOf({ id, record: { content } }: ShownInstance): Set<string> {
-  const names = [id, content.hostname, ...hostsOfMachine(content.metadata)]
-  return new Set(
-    names.filter((name) => name !== '' && !isLoopback(name)).map((name) => name.toLowerCase()),
-  )
 }

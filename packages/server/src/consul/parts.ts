@@ -2,6 +2,7 @@ import type { Clock, ClockAndLog } from '@rollcall/runtime'
 import type { Catalog, WriteQueue } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { CallingNodes, PersistentInstances, Sightings } from '../bridges/index.ts'
+import type { IgnoredDeregistrations } from './ignored-deregistrations.ts'
 import type { RegistrationIndex } from './registration-index.ts'
 import type { Siblings } from './siblings.ts'
 
@@ -22,6 +23,7 @@ export interface ConsulModelOptions extends ClockAndLog {
 export interface SharedState {
   readonly index: RegistrationIndex
   readonly siblings: Siblings
+  readonly ignored: IgnoredDeregistrations
   /** Runs the changes of one id in the order of their arrival. */
   readonly queue: WriteQueue
   /**

@@ -28,12 +28,13 @@ import {
   UNIQUE_IDS,
   type LocalId,
 } from './ids.ts'
+import type { Sender } from './ignored-deregistrations.ts'
+import { hasNodeMaintenance, inheritedMaintenance, isSameNode } from './inherited-maintenance.ts'
 import type { SharedState } from './parts.ts'
 import {
   beginMaintenance,
   endMaintenance,
   isCheckOfNode,
-  maintenanceOf,
   type MaintenanceKey,
 } from './maintenance.ts'
 import type { IndexedRegistration } from './registration-index.ts'
@@ -76,6 +77,7 @@ export class Registrar {
   readonly resolver: Resolver
   readonly #shared: SharedState
   readonly #rights: ServiceRights
+  readonly #caller: CallerOperations['caller']
   readonly #instances: CallerOperations['instances']
   readonly #persistent: CallerOperations['persistent']
 
@@ -83,6 +85,7 @@ export class Registrar {
     this.resolver = new Resolver(shared, operations)
     this.#shared = shared
     this.#rights = this.resolver.rights
+    this.#caller = operations.caller
     this.#instances = operations.instances
     this.#persistent = operations.persistent
   }
@@ -101,13 +104,18 @@ export class Registrar {
 
   async deregister(target: AskedRegistrations): Promise<'done' | 'sibling'> {
     const found = this.resolver.toWrite('instances.cancelAnywhere', target)
-    if (this.resolver.areSiblings(found, target)) return 'sibling'
-    await this.#eachInTurn(found, async (current) => {
-      // An earlier update of `agents` in the registrations that share this id may have failed.
-      await this.#updateSharers(current.registration)
-      await this.#cancel(current)
-    })
-    return 'done'
+    if ('node' in target || !this.resolver.areSiblings(found, target)) {
+      await this.#remove(found)
+      return 'done'
+    }
+    const sender: Sender = {
+      agent: target.agent,
+      caller: this.#caller,
+      remove: (one) => this.#remove([one]),
+      store: (one, ignored) => this.#replace(one, { ignored }),
+    }
+    for (const one of found) this.#shared.ignored.note(one, sender)
+    return 'sibling'
   }
 
   /** Changes the registrations that `target` means. Returns false if the target is unknown. */
@@ -193,6 +201,14 @@ export class Registrar {
     await this.#maintain(writable(), NODE_MAINTENANCE_KEY, reason)
   }
 
+  async #remove(all: readonly IndexedRegistration[]): Promise<void> {
+    await this.#eachInTurn(all, async (current) => {
+      // An earlier update of `agents` in the registrations that share this id may have failed.
+      await this.#updateSharers(current.registration)
+      await this.#cancel(current)
+    })
+  }
+
   async #change(
     { key, registration: old }: IndexedRegistration,
     change: RegistrationChange,
@@ -234,7 +250,10 @@ export class Registrar {
     const { facts, from } = wanted
     const stored = { protocol: 'consul', facts, registration, checks, from } as const
     const hasMoved = same !== undefined && !isSameNode(same.registration, registration)
-    const inherited = same && !hasMoved ? [] : this.#maintenanceFor(registration, replaced)
+    const neighbourOn = (node: string): IndexedRegistration | undefined =>
+      this.resolver.firstOn(node) ?? this.#shared.index.nodeNamed(node)
+    const inherited =
+      same && !hasMoved ? [] : inheritedMaintenance(registration, replaced[0], neighbourOn)
     if (hasMoved && hasNodeMaintenance(same)) {
       // End the maintenance before the move, so that no reader sees the old node's maintenance on
       // the new node.
@@ -316,25 +335,6 @@ export class Registrar {
   }
 
   /**
-   * Returns the maintenance that a new instance inherits from the service that it replaces and from
-   * its node.
-   */
-  #maintenanceFor(
-    registration: Registration,
-    [old]: readonly IndexedRegistration[],
-  ): ReturnType<typeof maintenanceOf> {
-    const own = old ? maintenanceOf(old.instance) : []
-    if (old && isSameNode(old.registration, registration)) return own
-    const { node } = registration
-    const neighbour = this.resolver.firstOn(node) ?? this.#shared.index.nodeNamed(node)
-    const ofNode = neighbour ? maintenanceOf(neighbour.instance) : []
-    return [
-      ...own.filter(([kind]) => kind === MAINTENANCE_KEY),
-      ...ofNode.filter(([kind]) => kind === NODE_MAINTENANCE_KEY),
-    ]
-  }
-
-  /**
    * Refuses a second replica. Sets `isContested` on the first replica, so that the refused replica
    * cannot deregister it.
    */
@@ -377,12 +377,4 @@ export class Registrar {
 
 function keptOf(checks: readonly WantedCheck[]): NonNullable<Registration['checks']> {
   return checks.map(({ kept }) => kept)
-}
-
-function isSameNode(left: Registration, right: Registration): boolean {
-  return left.node === right.node && left.via === right.via
-}
-
-function hasNodeMaintenance({ instance }: IndexedRegistration): boolean {
-  return NODE_MAINTENANCE_KEY in instance.record.content.metadata
 }

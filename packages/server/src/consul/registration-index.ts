@@ -123,6 +123,12 @@ export class RegistrationIndex {
     return this.#sets.bare.values()
   }
 
+  /** The registrations of all services. Consume them before you await. */
+  services(): Iterable<IndexedRegistration> {
+    this.#catchUp()
+    return this.#sets.id.values()
+  }
+
   at({ service, zone, id }: InstanceKey): IndexedRegistration | undefined {
     this.#catchUp()
     return this.#at(service, zone, id)

@@ -54,6 +54,9 @@ const KeptCheck = Type.Object({
 })
 export type KeptCheck = Sparse<Static<typeof KeptCheck>>
 
+const IgnoredCall = Type.Object({ from: Type.String(), principal: Text, atMs: Type.Integer() })
+export type IgnoredCall = Sparse<Static<typeof IgnoredCall>>
+
 const Registration = Type.Object({
   /** `NODE_ID` in the registration of the node itself. */
   id: Type.String(),
@@ -81,6 +84,8 @@ const Registration = Type.Object({
   agents: Type.Optional(Type.Union([Type.Array(Type.String()), Type.Literal(true)])),
   /** Whether a replica with this id and agent was refused. It may still send calls with the id. */
   isContested: Type.Optional(Type.Boolean()),
+  /** A deregistration that was ignored, although its sender kept running. Only for `explain`. */
+  ignored: Type.Optional(IgnoredCall),
 })
 export type Registration = Sparse<Omit<Static<typeof Registration>, 'checks'>> & {
   checks?: KeptCheck[]

@@ -213,7 +213,10 @@ function withSharedParts(
   metrics.connections.collect(() => given.room.count)
   metrics.unreadBytes.collect(() => unread.bytes)
   metrics.queuedRequests.collect(() => order.waiting)
-  return { ...given, log, bodies: new ServiceBodies(given.answers), waits, unread, requestBodies }
+  const bodies = new ServiceBodies(given.answers)
+  const explainMore: SharedParts['explainMore'] = (operations, query) =>
+    given.consul.explainIgnored(operations, query)
+  return { ...given, log, bodies, waits, unread, requestBodies, explainMore }
 }
 
 function unused(): never {

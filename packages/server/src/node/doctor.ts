@@ -49,6 +49,7 @@ import {
   tlsRisks,
   type TlsState,
 } from './checks/certificates.ts'
+import { consulNotes, type ConsulNoteParts } from './checks/consul-notes.ts'
 import { diskNotes, diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 import { inventoryNotes, type InventoryParts } from './checks/inventory.ts'
@@ -102,6 +103,7 @@ export async function logRisks(options: DoctorOptions, log: Logger): Promise<voi
 }
 
 export type DoctorParts = ClusterParts &
+  ConsulNoteParts &
   InventoryParts &
   ProgramParts &
   RiskGaugeOptions &
@@ -164,6 +166,7 @@ async function notesOf(
     ...own.map((note) => `${config.id}: ${note}`),
     ...updates.notes,
     ...(await inventoryNotes(parts)),
+    ...(await consulNotes(parts)),
   ]
 }
 

@@ -60,6 +60,11 @@ export interface SharedParts {
   readonly bodies: ServiceBodies
   readonly waits: PollWaits
   readonly unread: UnreadAnswers
+  /** Returns the sentences of `explain` that only the model of another protocol knows. */
+  readonly explainMore: (
+    operations: Operations,
+    query: { env: string; service: string; zone?: string; id?: string },
+  ) => string
 }
 
 export type FrontOptions = NodeParts & SharedParts & { readonly admit: Admit }

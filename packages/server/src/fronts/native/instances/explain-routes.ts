@@ -10,7 +10,7 @@ import { presentInDetail } from '../../shared/answers/present-instance.ts'
 import type { Routes } from '../../shared/front.ts'
 
 export const explainRoutes: Routes = async (app, options) => {
-  const { node } = options
+  const { node, explainMore } = options
 
   route(app, 'GET /services/{service}/overdue', ({ operations, params, query }) =>
     operations.overdue.of({ ...params, env: query.env ?? operations.instances.place.env }),
@@ -32,9 +32,10 @@ export const explainRoutes: Routes = async (app, options) => {
     const weightWarning =
       explained.weighting &&
       (await consumers.weightWarningFor({ env, service }, explained.weighting))
+    const more = explainMore(operations, { ...query, env })
     return {
       verdict,
-      sentence: sentence + asking + (weightWarning ? ` ${weightWarning}` : ''),
+      sentence: sentence + more + asking + (weightWarning ? ` ${weightWarning}` : ''),
       askedBy,
       weightWarning,
       ...(instance && { instance: presentInDetail(instance) }),

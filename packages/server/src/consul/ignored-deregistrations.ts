@@ -1,0 +1,165 @@
+/**
+ * Follows up on the deregistrations that `Siblings` has made a node ignore. It completes those of a
+ * machine that has changed its address, and describes the others for `explain`.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { Sightings } from '../bridges/index.ts'
+import {
+  mayHaveField,
+  principalText,
+  type InstanceKey,
+  type ShownInstance,
+} from '../instances/index.ts'
+import type { Caller } from '../security/index.ts'
+import { isAddressChange } from './address-change.ts'
+import { isOfAgent } from './ids.ts'
+import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
+import { registrationIn, type Agent, type IgnoredCall } from './registration.ts'
+
+/** The caller of a deregistration. Its writes have its rights, and leave its audit lines. */
+export interface Sender {
+  readonly agent: Agent
+  readonly caller: Pick<Caller, 'principal' | 'by'>
+  readonly remove: (target: IndexedRegistration) => Promise<void>
+  /** Stores the call in the registration, so that all nodes can explain it. */
+  readonly store: (target: IndexedRegistration, ignored: IgnoredCall) => Promise<void>
+}
+
+export interface IgnoredParts {
+  readonly index: RegistrationIndex
+  readonly sightings: Pick<Sightings, 'allOf'>
+  readonly clock: Clock
+}
+
+/** One registration of an id. After a deregistration, the same key has another time. */
+interface Lifetime {
+  readonly key: InstanceKey
+  readonly sinceMs: number
+}
+
+/** The deregistrations that one caller has sent for one service in quick succession. */
+interface Batch {
+  readonly sender: Sender
+  /** The caller's instances of the service at its first call. */
+  readonly own: readonly Lifetime[]
+  readonly targets: Map<ShownInstance, Lifetime & { readonly call: IgnoredCall }>
+  readonly nodes: Set<string>
+  cancelReview?: () => void
+}
+
+/** A replica that stops has deregistered itself within this time, and all nodes know that. */
+export const REVIEW_EVERY_MS = 5_000
+/** Reviews last longer than the ttl of a machine, since its agent may need time to reconnect. */
+export const REVIEWS_MAX = 24
+
+export class IgnoredDeregistrations {
+  readonly #parts: IgnoredParts
+  /** The batches that wait for their first review, by service, caller and principal. */
+  readonly #open = new Map<string, Batch>()
+  readonly #latest = new WeakMap<ShownInstance, IgnoredCall>()
+
+  constructor(parts: IgnoredParts) {
+    this.#parts = parts
+  }
+
+  note(target: IndexedRegistration, sender: Sender): void {
+    const { clock } = this.#parts
+    const { agent, caller } = sender
+    const principal = caller.by === 'nothing' ? undefined : caller.principal
+    const call = { from: agent.name, principal, atMs: Math.round(clock.wallMs()) }
+    this.#latest.set(target.instance, call)
+    const service = target.key.service.toLowerCase()
+    const name = [service, agent.name, caller.principal].join(' ')
+    const batch: Batch = this.#open.get(name) ?? {
+      sender,
+      own: this.#instancesOf(agent, service),
+      targets: new Map(),
+      nodes: new Set(),
+    }
+    if (batch.own.length === 0 || batch.targets.has(target.instance)) return
+    batch.targets.set(target.instance, { ...lifetimeOf(target), call })
+    batch.nodes.add(target.registration.node)
+    batch.cancelReview?.()
+    const review = (): void => {
+      this.#open.delete(name)
+      void this.#review(batch, 1)
+    }
+    batch.cancelReview = clock.after(REVIEW_EVERY_MS, review, 'background')
+    this.#open.set(name, batch)
+  }
+
+  /** Describes the latest ignored deregistration of these instances. Empty if there is none. */
+  describe(instances: Iterable<ShownInstance>): string {
+    let latest: (IgnoredCall & { readonly instance: ShownInstance }) | undefined
+    for (const instance of instances) {
+      const { foreign, registeredAtMs } = instance.record.content
+      const stored = mayHaveField(foreign, '"ignored"') ? registrationIn(foreign) : undefined
+      for (const call of [this.#latest.get(instance), stored?.ignored]) {
+        if (call && call.atMs >= (latest?.atMs ?? registeredAtMs)) latest = { ...call, instance }
+      }
+    }
+    if (!latest) return ''
+    const { from, principal, atMs, instance } = latest
+    const by = principal === undefined ? '' : ` by ${principalText(principal)}`
+    return ` A Consul deregistration of "${instance.id}", sent${by} from ${from}, was ignored at ${new Date(atMs).toISOString()}: the sender counted as another replica of this service, and some clients deregister all replicas when they stop. If the instance no longer runs at its address, run "rollcall cancel ${instance.service.name} ${instance.id}".`
+  }
+
+  #instancesOf({ name }: Agent, service: string): Lifetime[] {
+    const { index } = this.#parts
+    return [...index.find('node', name), ...index.find('host', name)]
+      .filter((one) => isOfAgent(one) && one.key.service.toLowerCase() === service)
+      .map(lifetimeOf)
+  }
+
+  async #review(batch: Batch, count: number): Promise<void> {
+    for (const [instance, target] of batch.targets) {
+      if (!batch.own.every((own) => this.#current(own))) return
+      const current = this.#current(target)
+      if (!current || (await this.#settle(current, target.call, batch)))
+        batch.targets.delete(instance)
+    }
+    if (batch.targets.size === 0 || count === REVIEWS_MAX) return
+    const next = (): void => void this.#review(batch, count + 1)
+    this.#parts.clock.after(REVIEW_EVERY_MS, next, 'background')
+  }
+
+  /** Returns false if a later review must look at the target again. */
+  async #settle(target: IndexedRegistration, call: IgnoredCall, batch: Batch): Promise<boolean> {
+    const { index, sightings } = this.#parts
+    const { sender, own, nodes } = batch
+    const { registration } = target
+    const machine = index.nodeNamed(registration.node)?.registration.machine
+    const isOnlyNode = nodes.size === 1
+    const hasChanged = isAddressChange({
+      caller: sender.agent,
+      callerSinceMs: own.reduce((newest, { sinceMs }) => Math.max(newest, sinceMs), 0),
+      isOnlyNode,
+      target: registration,
+      targetSinceMs: lifetimeOf(target).sinceMs,
+      machine: machine === undefined ? undefined : sightings.allOf(machine).map((one) => one.shown),
+    })
+    try {
+      if (hasChanged) await sender.remove(target)
+      // A client that names all its siblings would cause a write to the catalog for each of them.
+      else if (isOnlyNode && registration.ignored?.from !== call.from)
+        await sender.store(target, call)
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      return false
+    }
+    return hasChanged || machine === undefined
+  }
+
+  #current({ key, sinceMs }: Lifetime): IndexedRegistration | undefined {
+    const found = this.#parts.index.at(key)
+    return found && lifetimeOf(found).sinceMs === sinceMs ? found : undefined
+  }
+}
+
+function lifetimeOf({ key, instance }: IndexedRegistration): Lifetime {
+  return { key, sinceMs: instance.record.content.registeredAtMs }
+}
