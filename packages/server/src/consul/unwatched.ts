@@ -14,7 +14,7 @@ import type { IndexedRegistration } from './registration-index.ts'
 import { hostIn } from './registration.ts'
 
 /** `no_agent`: its node follows no machine. `lost_address`: that machine lacks its address. */
-export type UnwatchedKind = 'no_agent' | 'lost_address'
+type UnwatchedKind = 'no_agent' | 'lost_address'
 
 /** For each kind, the number of instances without a check by service name. */
 export type Unwatched = Readonly<Record<UnwatchedKind, ReadonlyMap<string, number>>>

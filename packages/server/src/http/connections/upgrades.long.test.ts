@@ -98,6 +98,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       registrar: () => expect.unreachable(),
       catalogWriter: () => expect.unreachable(),
       tiesFor: () => expect.unreachable(),
+      explainIgnored: () => expect.unreachable(),
       deregisterNode: () => expect.unreachable(),
     },
     operationsOf: createOperations({
