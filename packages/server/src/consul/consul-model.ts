@@ -101,11 +101,9 @@ export class ConsulModel implements Actor {
 
   /** Returns the sentences of `explain` about a deregistration that was ignored, or no text. */
   explainIgnored(operations: Operations, query: ServiceKey & Partial<InstanceKey>): string {
-    const { env, service, id, zone } = query
-    const asked = [...operations.instances.snapshot({ env, service }).own].filter(
-      (one) => (id ?? one.id) === one.id && (zone ?? one.zone) === one.zone,
-    )
-    return this.#parts.ignored.describe(asked)
+    return this.resolver(operations).rights.may('read', query)
+      ? this.#parts.ignored.describe(query)
+      : ''
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -32,7 +32,7 @@ async function setUpMoved({ hasAgent = false, more = {}, headers = {} } = {}) {
         clock: t.clock,
         sightings: { allOf: () => [] },
       })
-      return other.describe(t.plane.snapshot(KEY).own)
+      return other.describe(KEY)
     },
   })
 }
@@ -190,6 +190,10 @@ test('every node explains an ignored call of a sender that keeps running', async
   )
   expect(text).toContain(`run "rollcall cancel orders a:${A}"`)
   expect([t.explained({ id: `b:${B}` }), t.explained({ zone: 'other' })]).toEqual(['', ''])
+  expect([
+    t.explained({ env: 'other' }),
+    t.consul.explainIgnored(t.operationsAs('pay'), KEY),
+  ]).toEqual(['', ''])
   await t.pass(REVIEW_EVERY_MS)
   expect(t.explainedElsewhere()).toBe(text)
   await t.by('orders', B).deregister('a')
@@ -204,4 +208,21 @@ test('the answer of explain has the sentence', async () => {
   expect((await t.api(`GET /explain?service=orders&id=a:${A}`)).body).toMatchObject({
     sentence: expect.stringContaining(`of "a:${A}", sent from ${B}, was ignored`) as string,
   })
+})
+
+test('a replica that stops at the same moment does not share the review of a moved machine', async () => {
+  await using t = await setUpMoved()
+  await t.by('orders', C).register({ ...ORDERS, ID: 'c' })
+  await t.moved.deregister('a')
+  for (const id of ['b', 'c']) await t.by('orders', C).deregister(id)
+  await t.pass(REVIEW_EVERY_MS)
+  expect(t.ids()).toEqual(['b', 'new'])
+})
+
+test('a machine counts as stopping if one of its two replicas has left', async () => {
+  await using t = await setUpMoved()
+  await t.moved.register({ ...ORDERS, ID: 'other', Port: 81 })
+  for (const id of ['a', 'new']) await t.moved.deregister(id)
+  await t.pass(REVIEW_EVERY_MS)
+  expect(t.ids()).toEqual(['a', 'b', 'other'])
 })

@@ -6,19 +6,19 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { getOrAdd, type Clock } from '@rollcall/runtime'
 import type { Sightings } from '../bridges/index.ts'
 import {
-  mayHaveField,
   principalText,
   type InstanceKey,
+  type ServiceKey,
   type ShownInstance,
 } from '../instances/index.ts'
 import type { Caller } from '../security/index.ts'
 import { isAddressChange } from './address-change.ts'
 import { isOfAgent } from './ids.ts'
 import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
-import { registrationIn, type Agent, type IgnoredCall } from './registration.ts'
+import type { Agent, IgnoredCall } from './registration.ts'
 
 /** The caller of a deregistration. Its writes have its rights, and leave its audit lines. */
 export interface Sender {
@@ -60,10 +60,16 @@ export class IgnoredDeregistrations {
   readonly #parts: IgnoredParts
   /** The batches that wait for their first review, by service, caller and principal. */
   readonly #open = new Map<string, Batch>()
-  readonly #latest = new WeakMap<ShownInstance, IgnoredCall>()
+  /** The latest call that this node has received for each registration, by service. */
+  readonly #received = new Map<string, Map<IndexedRegistration, IgnoredCall>>()
 
   constructor(parts: IgnoredParts) {
     this.#parts = parts
+    parts.index.removals.add((removed) => {
+      const calls = this.#received.get(removed.key.service)
+      if (calls?.delete(removed) === true && calls.size === 0)
+        this.#received.delete(removed.key.service)
+    })
   }
 
   note(target: IndexedRegistration, sender: Sender): void {
@@ -71,7 +77,11 @@ export class IgnoredDeregistrations {
     const { agent, caller } = sender
     const principal = caller.by === 'nothing' ? undefined : caller.principal
     const call = { from: agent.name, principal, atMs: Math.round(clock.wallMs()) }
-    this.#latest.set(target.instance, call)
+    getOrAdd(
+      this.#received,
+      target.key.service,
+      () => new Map<IndexedRegistration, IgnoredCall>(),
+    ).set(target, call)
     const service = target.key.service.toLowerCase()
     const name = [service, agent.name, caller.principal].join(' ')
     const batch: Batch = this.#open.get(name) ?? {
@@ -92,20 +102,22 @@ export class IgnoredDeregistrations {
     this.#open.set(name, batch)
   }
 
-  /** Describes the latest ignored deregistration of these instances. Empty if there is none. */
-  describe(instances: Iterable<ShownInstance>): string {
-    let latest: (IgnoredCall & { readonly instance: ShownInstance }) | undefined
-    for (const instance of instances) {
-      const { foreign, registeredAtMs } = instance.record.content
-      const stored = mayHaveField(foreign, '"ignored"') ? registrationIn(foreign) : undefined
-      for (const call of [this.#latest.get(instance), stored?.ignored]) {
-        if (call && call.atMs >= (latest?.atMs ?? registeredAtMs)) latest = { ...call, instance }
-      }
+  /** Describes the latest ignored deregistration of a service or instance. Empty if there is none. */
+  describe({ env, service, zone, id }: ServiceKey & Partial<InstanceKey>): string {
+    // The look-up comes first, since it lets the index report its removals.
+    const stored = this.#parts.index.find('ignored', service)
+    const received = this.#received.get(service)
+    let latest: (IgnoredCall & { readonly key: InstanceKey }) | undefined
+    for (const one of [...stored, ...(received?.keys() ?? [])]) {
+      const { key, registration } = one
+      if (key.env !== env || (zone ?? key.zone) !== key.zone || (id ?? key.id) !== key.id) continue
+      const call = received?.get(one) ?? registration.ignored
+      if (call && call.atMs >= (latest?.atMs ?? 0)) latest = { ...call, key }
     }
     if (!latest) return ''
-    const { from, principal, atMs, instance } = latest
+    const { from, principal, atMs, key } = latest
     const by = principal === undefined ? '' : ` by ${principalText(principal)}`
-    return ` A Consul deregistration of "${instance.id}", sent${by} from ${from}, was ignored at ${new Date(atMs).toISOString()}: the sender counted as another replica of this service, and some clients deregister all replicas when they stop. If the instance no longer runs at its address, run "rollcall cancel ${instance.service.name} ${instance.id}".`
+    return ` A Consul deregistration of "${key.id}", sent${by} from ${from}, was ignored at ${new Date(atMs).toISOString()}: the sender counted as another replica of this service, and some clients deregister all replicas when they stop. If the instance no longer runs at its address, run "rollcall cancel ${key.service} ${key.id}".`
   }
 
   #instancesOf({ name }: Agent, service: string): Lifetime[] {

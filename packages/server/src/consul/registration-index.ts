@@ -63,9 +63,9 @@ export interface IndexedRegistration {
 /**
  * The kinds of look-up. Node names are case-insensitive. `node` finds the node itself and its
  * services, and `bare` finds only the node. A registration made through a proxy is also found under
- * the node `PROXY`.
+ * the node `PROXY`. `ignored` finds, by service, those that store an ignored deregistration.
  */
-export type By = 'id' | 'check' | 'node' | 'host' | 'bare'
+export type By = 'id' | 'check' | 'node' | 'host' | 'bare' | 'ignored'
 
 type Instances = Pick<InstancePlane, 'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot'>
 type Changed = Parameters<Parameters<Instances['subscribeAll']>[0]>[1]
@@ -84,6 +84,7 @@ export class RegistrationIndex {
     host: new MultiMap(),
     node: new MultiMap(),
     bare: new MultiMap(),
+    ignored: new MultiMap(),
   }
   /** The registrations by stored id. That id includes the host, so few services share an id. */
   readonly #stored = new MultiMap<IndexedRegistration>()
@@ -174,12 +175,12 @@ export class RegistrationIndex {
     const key = { env: service.env, service: service.name, zone, id }
     const indexed = { key, instance, registration, foreign }
     this.#stored.add(id, indexed)
-    for (const [by, text] of textsOf(registration)) this.#sets[by].add(text, indexed)
+    for (const [by, text] of textsOf(indexed)) this.#sets[by].add(text, indexed)
   }
 
   #remove(indexed: IndexedRegistration): void {
     this.#stored.delete(indexed.key.id, indexed)
-    for (const [by, text] of textsOf(indexed.registration)) this.#sets[by].delete(text, indexed)
+    for (const [by, text] of textsOf(indexed)) this.#sets[by].delete(text, indexed)
     this.removals.notify(indexed)
   }
 }
@@ -195,7 +196,7 @@ export function inBoth(
   return found
 }
 
-function* textsOf(registration: Registration): Iterable<readonly [By, string]> {
+function* textsOf({ key, registration }: IndexedRegistration): Iterable<readonly [By, string]> {
   const node = registration.node.toLowerCase()
   if (isNode(registration)) yield ['bare', node]
   else {
@@ -203,6 +204,7 @@ function* textsOf(registration: Registration): Iterable<readonly [By, string]> {
     yield ['host', hostIn(registration)]
   }
   yield ['node', node]
+  if (registration.ignored) yield ['ignored', key.service]
   if (registration.via === 'proxy') yield ['node', PROXY]
   for (const { id } of registration.checks ?? []) yield ['check', id]
 }
