@@ -329,6 +329,7 @@ export {
   type SentinelFigures,
   type SentinelSortField,
 } from './sentinel/activity.ts'
+export { sentinelTotals } from './sentinel/totals.ts'
 export { loggedName } from './sentinel/logged-name.ts'
 export { sentinelNameWarnings } from './sentinel/name-warnings.ts'
 export { readSentinelRules } from './sentinel/rules.ts'
@@ -345,6 +346,7 @@ export {
   SentinelHistory,
   SentinelMachine,
   SentinelMetrics,
+  type SentinelNotice,
   SentinelPoint,
   SentinelResources,
   SentinelRules,

@@ -222,3 +222,21 @@ test('the charts, the list and the form warn of a process that reports the log o
   expect(await tab.locator('.rates .notice').innerText()).not.toContain(idle.id)
   expect(await flawsOf(tab, 'shared-log')).toEqual([])
 })
+
+test("a reader sees a machine's own rules, and that a stored rule lacks its token server", async () => {
+  await using machine = await SentinelStandIn.open()
+  machine.rules.set('flow', [{ resource: 'from-nacos', count: 4 }])
+  machine.script = (name) => (name === 'getClusterMode' ? [200, '{"mode":-1}'] : undefined)
+  const headers = { authorization: `Bearer ${ROOT_TOKEN}` }
+  await call(server.url + machine.heartbeat('shop-own'), { headers })
+  const tab = await open('reader')
+  await tab.getByRole('link', { name: 'Call tree' }).waitFor()
+  await tab.goto(`${server.url}/ui/#application?name=shop-own&tab=rules`)
+  await sees(tab, `These are the own rules of ${machine.id}`)
+  await sees(tab, 'At most 4 calls')
+  await sees(tab, `${machine.id} has none.`)
+  const shared = { resource: 'pay', count: 10, clusterMode: true, clusterConfig: { flowId: 1 } }
+  await client.sentinel.putRules({ app: 'shop-own', kind: 'flow' }, [shared])
+  await sees(tab, 'on 1 of 1 machine, so each machine limits by itself')
+  expect(await flawsOf(tab, 'own-rules')).toEqual([])
+})

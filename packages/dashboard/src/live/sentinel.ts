@@ -14,6 +14,7 @@ import {
   type SentinelAdoption,
   type SentinelApp,
   type SentinelAppList,
+  type SentinelHeldRules,
   type SentinelHistory,
   type SentinelMetrics,
   type SentinelRemoval,
@@ -72,6 +73,10 @@ export function readRules(at: RulesAt): Promise<SentinelRules> {
  */
 export function readLatest(at: RulesAt): Promise<SentinelRules> {
   return send('GET', rulesPath(at) + queryOf({ consistency: 'linearizable' }))
+}
+
+export function readHeld(at: RulesAt): Promise<SentinelHeldRules> {
+  return send('GET', `${rulesPath(at)}/held`)
 }
 
 export function readHistory(at: RulesAt): Promise<SentinelRulesHistory> {

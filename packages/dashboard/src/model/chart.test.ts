@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { axisTop, finishedSpan, pauseAfter, ratesOf, rounded, stepPath, totalOf } from './chart.ts'
+import { axisTop, finishedSpan, pauseAfter, ratesOf, rounded, stepPath } from './chart.ts'
 
 const POINTS = [
   { at: 11_000, passed: 1, blocked: 4, failed: 0, responseMs: 100 },
@@ -9,11 +9,6 @@ const POINTS = [
 test('a second without calls is zero', () => {
   const points = ratesOf(POINTS, { from: 10_000, to: 15_000, stepMs: 1_000 })
   expect(points.map(({ passed }) => passed)).toEqual([0, 1, 0, 9, 0])
-})
-
-test('the response time is weighted by the calls', () => {
-  expect(totalOf(POINTS)).toEqual({ passed: 10, blocked: 4, failed: 2, responseMs: 19 })
-  expect(totalOf([]).responseMs).toBe(0)
 })
 
 test('an axis ends at a round number', () => {

@@ -6,7 +6,7 @@
 
 import type { SentinelHistory, SentinelPoint } from '@rollcall/protocol'
 
-export type Series = Exclude<keyof SentinelPoint, 'at'>
+export type Series = Exclude<keyof SentinelPoint, 'at' | 'completed'>
 export type Span = Pick<SentinelHistory, 'from' | 'to' | 'stepMs'>
 
 /** The height of a chart in its own units. One step is one unit wide. */
@@ -63,19 +63,6 @@ export function ratesOf(
  */
 export function rounded(value: number): number {
   return value < 10 ? Number(value.toPrecision(2)) : Math.round(value)
-}
-
-/** The sums of the calls, and the mean response time of those that passed. */
-export function totalOf(points: readonly SentinelPoint[]): Record<Series, number> {
-  const sum = (of: (point: SentinelPoint) => number): number =>
-    points.reduce((total, point) => total + of(point), 0)
-  const passed = sum((point) => point.passed)
-  return {
-    passed,
-    blocked: sum((point) => point.blocked),
-    failed: sum((point) => point.failed),
-    responseMs: passed && sum((point) => point.passed * point.responseMs) / passed,
-  }
 }
 
 /** The top of an axis: a round number that is at least `peak` and `least`. */

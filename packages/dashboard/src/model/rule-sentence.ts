@@ -92,7 +92,7 @@ const PARTS: Readonly<Record<SentinelRuleKind, (rule: Known) => Parts>> = {
 export function ruleSentence(kind: SentinelRuleKind, rule: SentinelRule): string {
   const parts = [
     ...PARTS[kind](rule as Known),
-    rule['clusterMode'] === true && 'counted by a token server',
+    rule['clusterMode'] === true && 'counted by a token server if one has the rule',
     rule['regex'] === true && 'for each resource that matches',
     resourceOf(rule) !== resourceOf(rule).trim() && 'only for the name with its outer spaces',
   ]

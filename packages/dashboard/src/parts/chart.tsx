@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { SentinelPoint } from '@rollcall/protocol'
+import { sentinelTotals, type SentinelPoint } from '@rollcall/protocol'
 import { useLayoutEffect, useMemo, useRef, useState, type ReactNode, type RefObject } from 'react'
 import {
   axisTop,
@@ -12,7 +12,6 @@ import {
   ratesOf,
   rounded,
   stepPath,
-  totalOf,
   type Series,
   type Span,
 } from '../model/chart.ts'
@@ -45,7 +44,8 @@ export function Chart({ title, series, points, span, range, ...rules }: ChartPro
   const rates = useMemo(() => ratesOf(points, span), [points, span])
   const point = rates[pointed]
   const steps = rates.length
-  const shown = point ?? totalOf(points)
+  const total = sentinelTotals(point ? points.filter(({ at }) => at === point.at) : points)
+  const shown = { ...total, ...point, responseMs: total.responseMs }
   const when = point ? stepText(point.at, span.stepMs) : `In ${range}`
   const values = series.map((name) => amount(name, shown[name], point ? '/s' : ''))
   const peakOf = (name: Series): number => Math.max(0, ...rates.map((one) => one[name]))
@@ -141,7 +141,8 @@ function useWidth(element: RefObject<Element | null>): number {
   return widthPx
 }
 
-function amount(name: Series, value: number, unit = ''): string {
+function amount(name: Series, value: number | undefined, unit = ''): string {
+  if (value === undefined) return 'no completed call'
   return `${decimal(value)} ${name === 'responseMs' ? 'ms' : name + unit}`
 }
 

@@ -101,7 +101,7 @@ export const SENTINEL_ROUTES = {
     summary: 'The rules of one kind that a running machine has, without storing them',
     description:
       'The errors are those of `adopt`. The request also returns `unavailable` if the machine has no usable answer for this kind.',
-    needs: 'write sentinel',
+    needs: 'read sentinel',
     params: withKind,
     answers: { 200: SentinelHeldRules },
     errors: ['instance_not_found', 'unavailable'],

@@ -155,12 +155,23 @@ export const SentinelMachine = Type.Object({
 })
 export type SentinelMachine = Static<typeof SentinelMachine>
 
+const SentinelNotice = Type.Object({
+  kind: Kind,
+  level: Type.Enum(['warning', 'info']),
+  message: Type.String(),
+})
+export type SentinelNotice = Static<typeof SentinelNotice>
+
 export const SentinelApp = Type.Object({
   app: Type.String(),
   rules: Type.Array(Type.Object({ kind: Kind, revision: Type.Integer(), count: Type.Integer() }), {
     description: 'The kinds of rules that are stored.',
   }),
   machines: Type.Array(SentinelMachine),
+  notices: Optional.Array(SentinelNotice, {
+    description:
+      'What else decides how the stored rules act: a token server, or another source of rules. Omitted if there is nothing to say.',
+  }),
 })
 export type SentinelApp = Static<typeof SentinelApp>
 
@@ -194,6 +205,10 @@ export const SentinelPoint = Type.Object({
   passed: Type.Integer(),
   blocked: Type.Integer(),
   failed: Type.Integer(),
+  completed: Optional.Integer({
+    description:
+      'The calls that ended in this second or step, which may have passed earlier. Use it as the weight of `responseMs`. Nodes before 0.9.0 omit it.',
+  }),
   responseMs: Type.Number({
     description: 'The mean response time of the calls that ended in this second or step.',
   }),

@@ -21,6 +21,14 @@ const sentinel = (version: string, transport: string): string[] => [
 
 const RELEASES = {
   current: [...sentinel('1.8.8', 'transport-simple-http'), 'com/alibaba/fastjson/1.2.83'],
+  cluster: [
+    ...sentinel('1.8.8', 'transport-simple-http'),
+    ...['common', 'client', 'server'].map(
+      (part) => `com/alibaba/csp/sentinel-cluster-${part}-default/1.8.8`,
+    ),
+    'com/alibaba/fastjson/1.2.83',
+    'io/netty/netty-all/4.1.31.Final',
+  ],
   old: [...sentinel('1.6.3', 'transport-simple-http'), 'com/alibaba/fastjson/1.2.56'],
   netty: [
     ...sentinel('1.8.0', 'transport-netty-http'),

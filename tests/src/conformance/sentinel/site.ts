@@ -135,6 +135,12 @@ export class Site implements AsyncDisposable {
     return texts.join('').split(new RegExp(`[Ss]ocket income: \\w+ /${command}\\b`)).length - 1
   }
 
+  /** Sends a command to Sentinel on a machine, as the original dashboard does. */
+  async command({ address }: Plug, name: string, fields: Record<string, string>): Promise<void> {
+    const url = `http://${address}:8719/${name}?${new URLSearchParams(fields).toString()}`
+    await run(['nsenter', this.#desk.net, 'curl', '-sf', '--noproxy', '*', url])
+  }
+
   async statusOf(url: string): Promise<number> {
     const curl = ['curl', '-s', '--noproxy', '*', '-o', '/dev/null', '-w', '%{http_code}', url]
     return Number(await run(['nsenter', this.#desk.net, ...curl]))

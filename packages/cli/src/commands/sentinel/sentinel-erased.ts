@@ -54,7 +54,7 @@ export function warnOfErased(
   if (erased.length === 0) return
   const word = shellWord(shownName(app))
   warn(
-    `This erases ${kind} rules that ${held.machine} had. If they come from the application's code, you can run "rollcall sentinel rules delete ${word} ${kind}", restart a machine, and run "rollcall sentinel adopt ${word} --machine IP:PORT". Otherwise, add those that you need to your list: ${JSON.stringify(erased)}`,
+    `This erases ${kind} rules that ${held.machine} had. If they come from the application's code, you can run "rollcall sentinel rules delete ${word} ${kind}", restart a machine, and run "rollcall sentinel adopt ${word} --machine IP:PORT". If they come from a data source, the nodes now undo its changes. Otherwise, add those that you need to your list: ${JSON.stringify(erased)}`,
   )
 }
 

@@ -12,6 +12,7 @@ import {
   present,
   RegistryError,
   SENTINEL_OTHER_RESOURCES as OTHER_RESOURCES,
+  sentinelTotals,
   shellWord,
   type SentinelHistory,
   type SentinelMetrics,
@@ -224,13 +225,6 @@ function secondsOf({ resources }: SentinelMetrics): string[][] {
 }
 
 function cellsOf(points: readonly SentinelPoint[]): string[] {
-  const sum = (valueOf: (point: SentinelPoint) => number): number =>
-    points.reduce((total, point) => total + valueOf(point), 0)
-  const passed = sum((point) => point.passed)
-  // A slow call may finish in a second in which no call passed. Such a second gets the weight 1.
-  const weightOf = (point: SentinelPoint): number => point.passed || Math.sign(point.responseMs)
-  const weight = sum(weightOf)
-  const meanMs = sum((point) => point.responseMs * weightOf(point)) / weight
-  const counts = [passed, sum((point) => point.blocked), sum((point) => point.failed)]
-  return [...counts.map(String), weight === 0 ? '-' : meanMs.toFixed(1)]
+  const { passed, blocked, failed, responseMs } = sentinelTotals(points)
+  return [...[passed, blocked, failed].map(String), responseMs?.toFixed(1) ?? '-']
 }

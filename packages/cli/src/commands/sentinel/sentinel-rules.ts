@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Argument, type Command } from 'commander'
+import { Argument, Option, type Command } from 'commander'
 import {
   countText,
   invalidArgument,
@@ -34,12 +34,14 @@ import {
   type WaitFlags,
 } from './sentinel-delivery.ts'
 import { readUnmanaged, warnOfErased } from './sentinel-erased.ts'
+import { printHeld, showOwnRules } from './sentinel-held.ts'
 import { parseRules } from './sentinel-input.ts'
-import { warnOfNames } from './sentinel-warnings.ts'
+import { printNotices, warnOfNames } from './sentinel-warnings.ts'
 
 interface Flags extends WaitFlags {
   readonly ifRevision?: number
   readonly revision?: number
+  readonly held?: true
   readonly to?: number
   readonly file?: string
   readonly encoding?: string
@@ -77,7 +79,8 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
     'a version from "sentinel rules history"',
     revisionOf('--revision'),
   )
-  setAction(get, context, getRules)
+  const held = 'print the rules that a running machine has, whatever their source'
+  setAction(get.addOption(new Option('--held', held).conflicts('revision')), context, getRules)
   const set = add('set', 'replace the rules of one kind, and send them to the machines')
     .option('--file <FILE>', 'read this file instead of standard input')
     .option('--encoding <NAME>', 'the encoding of a file that is not Unicode, such as gbk')
@@ -90,9 +93,9 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
     const rules = await parseRules(bytes, { name, kind, encoding })
     await using call = await openCall(flags, context)
     const { sentinel } = call.client
-    const held = await readUnmanaged(sentinel, { app, kind })
+    const own = await readUnmanaged(sentinel, { app, kind })
     const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
-    if (held) warnOfErased(written, held, call)
+    if (own) warnOfErased(written, own, call)
     await report(call, written)
   })
   const remove = add(
@@ -126,15 +129,19 @@ function revisionOf(option: string): (text: string) => number {
 
 async function getRules(call: Call<Flags>, app: string, kind: SentinelRuleKind): Promise<void> {
   const { sentinel } = call.client
-  const { revision } = call.flags
+  const { revision, held } = call.flags
+  if (held) return printHeld(call, { app, kind })
   const found =
     revision === undefined
       ? await sentinel.rules({ app, kind })
       : versionIn(await sentinel.history({ app, kind }), revision)
   // Fail instead of printing an empty list. Piped into "set", that list would remove the rules that
   // the application sets in its code.
+  if (found.revision === 0) await showOwnRules(call, { app, kind })
   demandStored(found)
   call.print(found, JSON.stringify(found.rules, undefined, 2))
+  const state = revision === undefined && (await sentinel.get(app).catch(() => undefined))
+  if (state) printNotices(state, call, kind)
 }
 
 function versionIn({ app, kind, versions }: SentinelRulesHistory, revision: number): SentinelRules {
@@ -191,6 +198,7 @@ async function report(call: Call<Flags>, written: SentinelRules): Promise<void> 
     if (json) io.out(jsonLine(written))
     // The write has succeeded, whatever happens to this read.
     const known = await client.sentinel.get(app).catch(() => undefined)
+    if (known) printNotices(known, call, kind)
     if (known?.machines.length === 0) {
       warn(
         `No machine of ${shownName(app)} has reported. Compare the name with: rollcall sentinel list`,
@@ -204,6 +212,7 @@ async function report(call: Call<Flags>, written: SentinelRules): Promise<void> 
   const current = `Current on ${countText(machines.length - behind.length, 'machine')}.`
   const lines = [...(problem === undefined ? [current] : []), ...machineLines(behind, io)]
   for (const line of json ? [jsonLine({ ...written, machines })] : lines) io.out(line)
+  printNotices(state, call, kind)
   if (problem === undefined) return
   warn(`${problem} The rules stay stored.`)
   call.exitWith(EXIT.failed)

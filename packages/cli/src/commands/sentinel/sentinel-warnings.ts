@@ -1,4 +1,10 @@
-import { countText, sentinelNameWarnings, type SentinelRules } from '@rollcall/protocol'
+import {
+  countText,
+  sentinelNameWarnings,
+  type SentinelApp,
+  type SentinelRuleKind,
+  type SentinelRules,
+} from '@rollcall/protocol'
 import type { CommandContext } from '../../context.ts'
 
 const WARNINGS_SHOWN = 10
@@ -12,4 +18,13 @@ export function warnOfNames({ kind, rules }: SentinelRules, { warn }: CommandCon
   if (warnings.length > WARNINGS_SHOWN) {
     warn(`These are the first ${WARNINGS_SHOWN} of ${countText(warnings.length, 'warning')}.`)
   }
+}
+
+/** Prints what else decides how the stored rules act: of one kind, or of all. */
+export function printNotices(
+  { notices = [] }: SentinelApp,
+  { warn }: CommandContext,
+  kind?: SentinelRuleKind,
+): void {
+  for (const notice of notices) if (notice.kind === (kind ?? notice.kind)) warn(notice.message)
 }

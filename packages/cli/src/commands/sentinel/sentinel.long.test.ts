@@ -230,7 +230,8 @@ test('warns of mistyped callers, and stores them unchanged', async () => {
   const allowed = [{ resource: 'a', limitApp: 'gateway、admin' }]
   const warned = { code: 0, err: [expect.stringContaining('Write "gateway,admin".')] }
   machine.rules.set('authority', allowed)
-  expect(await sentinel('adopt typed')).toMatchObject(warned)
+  const err = [...warned.err, expect.stringContaining('the nodes now undo its changes')]
+  expect(await sentinel('adopt typed')).toMatchObject({ ...warned, err })
   expect(await sentinel('rules set typed authority', JSON.stringify(allowed))).toMatchObject(warned)
   expect((await rulesOf('typed authority')).rules).toEqual(allowed)
 
@@ -239,11 +240,60 @@ test('warns of mistyped callers, and stores them unchanged', async () => {
     limitApp: 'b,c',
     count,
   }))
-  const { err } = await sentinel('rules set typed flow --json', JSON.stringify(limits))
-  expect(err.slice(9)).toEqual([
+  const many = await sentinel('rules set typed flow --json', JSON.stringify(limits))
+  expect(many.err.slice(9)).toEqual([
     expect.stringMatching(/In flow rule 10: .* Write one rule for each caller/),
     expect.stringContaining('the first 10 of 11 warnings'),
   ])
+})
+
+test('shows the own rules of a machine, but not as stored ones', async () => {
+  await using machine = await machineOf('own')
+  const rules = [{ resource: 'a', count: 4 }]
+  expect((await sentinel('rules get own flow')).err).toHaveLength(1)
+  machine.rules.set('flow', rules)
+  expect(await sentinel('rules get own flow')).toMatchObject({
+    code: 3,
+    out: [],
+    err: [
+      expect.stringContaining(`${machine.id} has 1 flow rule of its own`),
+      JSON.stringify(rules[0]),
+      expect.stringContaining('No flow rules of own are stored.'),
+    ],
+  })
+  const held = await sentinel('rules get own flow --held')
+  expect([held.code, JSON.parse(held.text), held.err]).toEqual([
+    0,
+    rules,
+    [`These are the flow rules that ${machine.id} has now.`],
+  ])
+})
+
+test('warns of a rule that needs a token server, with the commands of its kind', async () => {
+  const rules = [{ resource: 'a', count: 10, clusterMode: true, clusterConfig: { flowId: 1 } }]
+  const warning = expect.stringContaining('Without one, each machine limits by itself.')
+  expect((await sentinel('rules set shared flow', JSON.stringify(rules))).err).toContainEqual(
+    warning,
+  )
+  for (const line of [
+    'rules get shared flow',
+    'get shared',
+    'rules rollback shared flow --wait 0s',
+  ]) {
+    if (line.includes('rollback')) await sentinel('rules delete shared flow')
+    expect((await sentinel(line)).err).toContainEqual(warning)
+  }
+  expect((await sentinel('rules set shared system', '[]')).err).not.toContainEqual(warning)
+})
+
+test('the mean time counts the slow calls that end after their second', async () => {
+  await using machine = await machineOf('slow')
+  const at = s.t.clock.wallMs() - 20_000
+  machine.seconds = [
+    { at, resource: 'login', passed: 100, ended: 50, responseMs: 20 },
+    { at: at + 4_000, resource: 'login', passed: 0, ended: 50, responseMs: 4_000 },
+  ]
+  expect((await sentinel('metrics slow')).out[1]).toMatch(/^login +100 +0 +0 +2010\.0$/)
 })
 
 test('shows the current activity as a list, as a tree and for each machine', async () => {

@@ -33,11 +33,13 @@ import { addSentinelFetch } from './sentinel-fetch.ts'
 import { addSentinelMetrics } from './sentinel-metrics.ts'
 import { addSentinelRemove } from './sentinel-remove.ts'
 import { addSentinelRules } from './sentinel-rules.ts'
-import { warnOfNames } from './sentinel-warnings.ts'
+import { printNotices, warnOfNames } from './sentinel-warnings.ts'
 
 type Listed = SentinelAppList['apps'][number]
 
 const HEADINGS = ['APPLICATION', 'MACHINES', 'HEALTHY', 'RULES', 'MATCHES']
+const ADOPTED_SOURCE =
+  'If these rules come from a data source, such as a key of Nacos, remove it from the application: the nodes now undo its changes.'
 
 export function addSentinel(program: Command, context: CommandContext): void {
   const sentinel = program
@@ -86,6 +88,7 @@ function addGet(sentinel: Command, context: CommandContext): void {
     demandKnown(state)
     const lines = [...summaryOf(state), ...machineLines(state.machines, call.io)]
     call.print(state, () => lines)
+    printNotices(state, call)
     if (call.flags.wait === undefined || problem === undefined) return
     call.warn(problem)
     call.exitWith(EXIT.failed)
@@ -137,6 +140,7 @@ function addSentinelAdopt(sentinel: Command, context: CommandContext): void {
     ]
     print(answer, () => lines)
     for (const rules of answer.adopted) warnOfNames(rules, context)
+    if (adopted.length > 0) context.warn(ADOPTED_SOURCE)
     // A script must not go on to replace rules that it believes are stored.
     if (answer.skipped.some(({ failed }) => failed)) context.exitWith(EXIT.failed)
   })

@@ -113,6 +113,11 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
       error={error ?? stored.error}
       actions={<Filter label={TABS[tab][1]} />}
     >
+      {value?.notices?.map(({ level, message }) => (
+        <p key={message} className={level === 'warning' ? 'notice' : 'soft'} role="status">
+          {message}
+        </p>
+      ))}
       <div className="tabs">
         {Object.entries(TABS).map(([name, [text]]) => (
           <a
@@ -126,9 +131,7 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
       </div>
       {tab === 'calls' && <Calls {...part} {...{ resource, since, rulesVersion }} />}
       {tab === 'resources' && <Resources {...part} machines={value?.machines ?? []} />}
-      {stored.value && tab === 'rules' && (
-        <Rules {...part} hasGateway={value?.machines.some(({ gateway }) => gateway) ?? false} />
-      )}
+      {stored.value && tab === 'rules' && <Rules {...part} machines={value?.machines ?? []} />}
       {value && tab === 'machines' && <Machines app={value} q={q} />}
     </Page>
   )

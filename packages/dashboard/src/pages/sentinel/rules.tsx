@@ -9,12 +9,14 @@ import {
   isGatewayKind,
   SENTINEL_RULE_KINDS,
   sentinelNameWarnings,
+  type SentinelApp,
   type SentinelRule,
   type SentinelRuleKind,
   type SentinelRules,
 } from '@rollcall/protocol'
 import { useMay, writing } from '../../live/identity.ts'
-import { adoptRules, deleteRules, putRules } from '../../live/sentinel.ts'
+import { adoptRules, deleteRules, putRules, readHeld } from '../../live/sentinel.ts'
+import { useEvery, useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import { resourceOf } from '../../model/rule-form.ts'
 import { KIND_NAMES, ruleSentence } from '../../model/rule-sentence.ts'
@@ -37,6 +39,7 @@ const TITLES: Readonly<Record<SentinelRuleKind, string>> = {
   gateway: 'Gateway rules',
   api: 'API groups',
 }
+const HELD_MS = 10_000
 const KEEP = 'keep them'
 const GATEWAY_KINDS = SENTINEL_RULE_KINDS.filter(isGatewayKind)
 const COMMON_KINDS = SENTINEL_RULE_KINDS.filter((kind) => !isGatewayKind(kind))
@@ -49,8 +52,10 @@ export function Rules({
   app,
   q,
   stored,
-  hasGateway,
-}: TabProps & { readonly hasGateway: boolean }): ReactNode {
+  machines,
+}: TabProps & Pick<SentinelApp, 'machines'>): ReactNode {
+  const hasGateway = machines.some(({ gateway }) => gateway)
+  const mayAsk = machines.some(({ callableFrom }) => callableFrom !== undefined)
   const [isAsked, setAsked] = useState(false)
   const mayWrite = useMay()(writing('sentinel', app))
   const isGateway = hasGateway || isAsked || stored.some(({ kind }) => isGatewayKind(kind))
@@ -65,7 +70,7 @@ export function Rules({
       {[...(isGateway ? GATEWAY_KINDS : []), ...COMMON_KINDS].map((kind) => (
         <Kind
           key={kind}
-          q={q}
+          {...{ q, mayAsk }}
           base={stored.find((one) => one.kind === kind) ?? { app, kind, revision: 0, rules: [] }}
         />
       ))}
@@ -73,15 +78,27 @@ export function Rules({
   )
 }
 
-function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string }): ReactNode {
-  const { app, kind, revision, rules } = base
+interface KindProps {
+  readonly base: SentinelRules
+  readonly q: string
+  /** Whether the nodes call a machine of the application. */
+  readonly mayAsk: boolean
+}
+
+/** Shows the stored rules of a kind or, if none are stored, those that a machine has. */
+function Kind({ base, q, mayAsk }: KindProps): ReactNode {
+  const { app, kind, revision } = base
+  const asks = mayAsk && revision === 0
+  const read = useRead(async () => (asks ? readHeld(base) : undefined), [asks, useEvery(HELD_MS)])
+  const { value: held, error } = asks ? read : {}
+  const { rules } = held ?? base
   const name = KIND_NAMES[kind]
   const title = TITLES[kind]
   const mayWrite = useMay()(writing('sentinel', app))
   const matches = matcher<Row>(q, ([, rule]) => [resourceOf(rule), ruleSentence(kind, rule)])
   const none =
     revision === 0
-      ? 'None are stored, so machines keep their own.'
+      ? `None are stored, so machines keep their own. ${held ? `${held.machine} has none.` : (error?.message ?? '')}`
       : 'The stored list is empty, so machines have none.'
   return (
     <section aria-label={title}>
@@ -99,10 +116,19 @@ function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string })
         )}
         <AddRule {...{ app, kind }} label={`Add ${name}`} />
       </div>
+      {held && rules.length > 0 && (
+        <p className="soft">
+          None are stored. These are the own rules of {held.machine}, for example from a data source
+          or its code. Storing a rule replaces them.
+        </p>
+      )}
       <Table
         label={title}
         rows={{ value: [...rules.entries()].filter(matches) }}
-        columns={columnsOf(base).slice(kind === 'system' ? 1 : 0, mayWrite ? undefined : -1)}
+        columns={columnsOf(base).slice(
+          kind === 'system' ? 1 : 0,
+          mayWrite && !held ? undefined : -1,
+        )}
         keyOf={([index]) => index}
         empty={rules.length > 0 ? 'No rule matches.' : none}
         isOrderFixed

@@ -21,7 +21,8 @@ import type { CalledMachine, SentinelCallers } from './callers.ts'
 import type { RuleDelivery } from './delivery.ts'
 import type { SentinelDirectory } from './directory.ts'
 import { sentinelIdOf, reportsGateway } from './machine.ts'
-import { SENDING, type DeliveryState } from './recipient.ts'
+import { noticesOf } from './notices.ts'
+import { SENDING, type DeliveryState, type Observations } from './recipient.ts'
 import { getCommand, rulesIn, type RuleList } from './rule-formats.ts'
 import { NO_RULES, kindRefusal, failureText, type CalledPort } from './shipment.ts'
 
@@ -29,7 +30,7 @@ export interface AppMachinesOptions {
   readonly catalog: Pick<Catalog, 'sentinelRules'>
   readonly directory: Pick<SentinelDirectory, 'find' | 'isReplaced'>
   readonly callers: Pick<SentinelCallers, 'all'>
-  readonly delivery: Pick<RuleDelivery, 'stateOf'>
+  readonly delivery: Pick<RuleDelivery, 'stateOf' | 'observationsOf'>
   readonly shares: Pick<NodeShares, 'topic'>
   readonly port: CalledPort
   /** The id of this node. */
@@ -61,6 +62,9 @@ interface StatesQuestion {
   readonly revision: number
 }
 
+/** A node before 0.9.0 sends no observations, and ignores them. */
+type MachineState = [id: string, state: DeliveryState, observations?: Observations]
+
 const STATES_WITHIN_MS = 2_000
 const HELD_WITHIN_MS = 5_000
 /**
@@ -77,7 +81,7 @@ const REPLACED: DeliveryState = {
 const UNHEARD: DeliveryState = { delivery: 'pending', reason: 'the nodes await its next heartbeat' }
 
 interface Topics {
-  readonly states: Topic<StatesQuestion, [string, DeliveryState][]>
+  readonly states: Topic<StatesQuestion, MachineState[]>
   readonly held: Topic<HeldQuery, HeldKind[]>
 }
 
@@ -119,7 +123,7 @@ export class AppMachines {
     const question = { app, revision: this.#revisionOf(app) }
     const topics = rules.some(({ kind }) => isGatewayKind(kind)) ? this.#ofGateways : this.#common
     const { answers, failures } = await topics.states.askAll(question, nodes)
-    const states = new Map([...answers.values()].flat())
+    const states = new Map([...answers.values()].flat().map(([id, ...rest]) => [id, rest]))
     const machines = listed.map((machine): SentinelMachine => {
       const { hostname, version, isHealthy: healthy, lastHeartbeatMs: lastHeartbeatAt } = machine
       const id = sentinelIdOf(machine)
@@ -128,16 +132,22 @@ export class AppMachines {
       const facts = { id, hostname, version, ...gateway, healthy, lastHeartbeatAt }
       if (node === undefined) {
         if (healthy) return { ...facts, ...UNHEARD }
-        return { ...facts, ...(directory.isReplaced(machine) ? REPLACED : UNHEALTHY) }
+        const isReplaced = directory.isReplaced({ app, id }, lastHeartbeatAt)
+        return { ...facts, ...(isReplaced ? REPLACED : UNHEALTHY) }
       }
-      const state = states.get(id)
+      const [state] = states.get(id) ?? []
       const reason = failures.get(node) ?? 'another node is taking it over'
       if (!state) return { ...facts, node, delivery: 'pending', reason }
       // An origin names a machine only if no other machine may call the address.
       const callable = state.delivery !== 'not_called' && { callableFrom: origin?.machine ?? '*' }
       return { ...facts, node, ...callable, ...state }
     })
-    return { app, rules, machines }
+    const notices = noticesOf({
+      app,
+      rulesOf: (kind) => catalog.sentinelRules.get(app, kind)?.rules,
+      machines: Array.from(called.values(), (one) => ({ ...one, ...states.get(one.id)?.[1] })),
+    })
+    return { app, rules, machines, ...(notices.length > 0 && { notices }) }
   }
 
   /**
@@ -187,13 +197,14 @@ export class AppMachines {
     return Math.max(0, ...stored.map(({ revision }) => revision))
   }
 
-  #ownStates({ app, revision }: StatesQuestion): [string, DeliveryState][] {
+  #ownStates({ app, revision }: StatesQuestion): MachineState[] {
     const { callers, delivery, node } = this.#options
     const isBehind = this.#revisionOf(app) < revision
     const own = callers.all(app).filter((machine) => machine.node === node)
     return own.map((machine) => {
       const state = delivery.stateOf(machine)
-      return [machine.id, isBehind && state.delivery === 'current' ? SENDING : state]
+      const shown = isBehind && state.delivery === 'current' ? SENDING : state
+      return [machine.id, shown, delivery.observationsOf(machine)]
     })
   }
 

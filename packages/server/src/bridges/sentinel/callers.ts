@@ -14,6 +14,8 @@ import { ORIGIN_KEY, type Origins } from './origin.ts'
 export interface CalledMachine extends SentinelMachine {
   /** The version of its Sentinel client. */
   readonly version: string
+  /** The time of its first heartbeat, in epoch milliseconds. */
+  readonly registeredAtMs: number
   /** Whether its heartbeats say that it is a gateway. */
   readonly reportsGateway: boolean
   /** Undefined if no node that calls machines has accepted its last heartbeat. */
@@ -62,7 +64,8 @@ export class SentinelCallers {
       const { content } = shown.record
       const address = machineAddressOf(id)
       if (!address) return []
-      const machine = { app, id, ...address, hostname: content.hostname, version: content.version }
+      const { hostname, version, registeredAtMs } = content
+      const machine = { app, id, ...address, hostname, version, registeredAtMs }
       if (!this.#origins.has(content)) {
         this.#origins.set(content, origins.read(machine, content.metadata[ORIGIN_KEY]))
       }

@@ -60,6 +60,11 @@ async function setUp(ids = ['n1']) {
       await soon('the calls end', () => world.open <= world.hanging)
     }
   }
+  /** Lets time pass after a heartbeat of the machine. */
+  const hear = (machine: Parameters<typeof beat>[1], ms = 1_200) => {
+    beat(directory, machine)
+    return pass(ms)
+  }
   const show = (at = 0) => (nodes[at] ?? expect.unreachable()).machines.show('shop')
   return {
     world,
@@ -67,8 +72,10 @@ async function setUp(ids = ['n1']) {
     lines,
     catalog,
     directory,
+    silentDirectory: createDirectory({ instances, catalog, clock }),
     nodes,
     pass,
+    hear,
     show,
     async open() {
       const machine = await openMachine(directory)
@@ -141,7 +148,7 @@ test('names a node that does not answer, and takes over its machines', async () 
   expect([machine.rules.get('flow'), await t.stateOf(machine)]).toEqual([limit(5), 'current'])
 })
 
-test('replaces an older version that arrives late, also without a heartbeat', async () => {
+test('replaces an older version that arrives late', async () => {
   const t = await setUp()
   const machine = await t.open()
   machine.onRules = () => {
@@ -150,12 +157,84 @@ test('replaces an older version that arrives late, also without a heartbeat', as
   }
   await t.put(limit(5))
   expect(await t.stateOf(machine)).toContain('failed: after accepting the rules, it lacks flow')
-  await t.pass(1_000)
+  await t.hear(machine)
   expect(machine.rules.get('flow')).toEqual(limit(5))
+})
 
-  machine.rules.set('flow', limit(1))
+test.each(['is unreachable', 'is replaced at once'])(
+  'a process at the address of a machine that %s gets no rules without a heartbeat',
+  async (what) => {
+    const t = await setUp()
+    const machine = await t.open()
+    await t.put(limit(5))
+    await t.hear(machine)
+    if (what === 'is unreachable') machine.behavior = 'garbage'
+    machine.rules.clear()
+    await t.pass(13_000)
+    machine.behavior = 'answer'
+    await t.put(limit(2))
+    await t.pass(30_000)
+    expect(machine.rules.size).toBe(0)
+    expect(await t.stateOf(machine)).toMatch(
+      /^failed: the answer is not HTTP|^pending: it has lost/,
+    )
+    await t.hear(machine)
+    expect([machine.rules.get('flow'), await t.stateOf(machine)]).toEqual([limit(2), 'current'])
+  },
+)
+
+test('the first rules wait for a heartbeat if another application has reported the address', async () => {
+  const t = await setUp()
+  opened.push(start(t.directory))
+  const machine = await t.open()
+  await t.pass(200)
+  beat(t.directory, machine, 'cart')
   await t.pass(5_000)
+  await t.put(limit(5))
+  expect(await t.stateOf(machine)).toContain('pending: another application has reported')
+  expect(machine.commands).toEqual([])
+  await t.hear(machine)
+  await t.put(limit(6))
+  expect(machine.rules.get('flow')).toEqual(limit(6))
+})
+
+test('a machine that stays healthy gets its rules, although no node passes its heartbeats on', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  await t.put(limit(5))
+  machine.rules.clear()
+  for (let beats = 0; beats < 4; beats += 1) {
+    expect(machine.rules.size).toBe(0)
+    beat(t.silentDirectory, machine)
+    await t.pass(32_000)
+  }
   expect(machine.rules.get('flow')).toEqual(limit(5))
+})
+
+test('every node names the conflict with another source, until the machine starts without it', async () => {
+  const t = await setUp(['n1', 'n2'])
+  const machine = await t.open()
+  await t.put(limit(5))
+  machine.rules.set('flow', limit(9))
+  await t.hear(machine)
+  expect(machine.rules.get('flow')).toEqual(limit(5))
+  expect(t.lines).toEqual([expect.stringMatching(/^warn: replaced rules from another source/)])
+  const message = expect.stringContaining('replaced flow rules from another source on 1 machine')
+  for (const at of [0, 1]) expect((await t.show(at)).notices).toMatchObject([{ message }])
+  machine.rules.clear()
+  await t.hear(machine)
+  expect((await t.show()).notices).toBeUndefined()
+})
+
+test('a machine is current with a rule in cluster mode once its token server is known', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  machine.script = (name) => (name === 'getClusterMode' ? [200, '{"mode":-1}'] : undefined)
+  await t.put(limit(5))
+  expect(machine.commands).not.toContain('getClusterMode')
+  await t.put([{ resource: 'a', count: 10, clusterMode: true, clusterConfig: { flowId: 1 } }])
+  await expect.poll(() => t.stateOf(machine)).toBe('current')
+  expect((await t.show()).notices?.[0]?.message).toContain('so each machine limits by itself')
 })
 
 test('without a majority, it fills an empty machine, and overwrites no rules', async () => {
@@ -166,7 +245,7 @@ test('without a majority, it fills an empty machine, and overwrites no rules', a
   t.world.isCutOff = true
   const restartWith = async (rules: ReturnType<typeof limit>) => {
     machine.rules.set('flow', rules)
-    await t.pass(5_000)
+    await t.hear(machine)
     return machine.rules.get('flow')
   }
   expect(await restartWith(limit(6))).toEqual(limit(6))
@@ -199,7 +278,7 @@ test('bad machines show why, delay no other, and catch up', async () => {
   expect(t.nodes[0]?.delivery.counts()).toEqual({ kept: 4, behind: 3 })
 
   hanging.behavior = 'answer'
-  await t.pass(9_000)
+  await t.hear(hanging)
   await soon('it has both kinds', () => hanging.rules.size === 2)
 })
 
@@ -208,10 +287,10 @@ test('rarely repeats rules that a machine ignores, unless it restarts', async ()
   const machine = await t.open()
   machine.onRules = (kind, rules) => machine.rules.set(kind, rules.slice(1))
   await t.put([...limit(5), { resource: 'b', count: 1 }])
-  await t.pass(15_000)
+  for (let beats = 0; beats < 3; beats += 1) await t.hear(machine)
   expect(sets(machine)).toHaveLength(2)
   machine.rules.clear()
-  await t.pass(5_000)
+  await t.hear(machine)
   expect(machine.rules.get('flow')).toHaveLength(1)
 })
 
@@ -269,7 +348,7 @@ test('only gateways get their kinds, and only a gateway fails without the adapte
   expect(t.nodes[0]?.delivery.counts()).toEqual({ kept: 3, behind: 1 })
 
   plain.hasGatewayAdapter = true
-  await t.pass(5_000)
+  await t.hear(plain)
   expect([plain.rules.size, await t.stateOf(plain)]).toEqual([2, 'current'])
 })
 

@@ -21,7 +21,13 @@ import type { NodeShares, Topic } from '../calls/node-shares.ts'
 import type { CalledMachine, SentinelCallers } from './callers.ts'
 import type { SentinelDirectory } from './directory.ts'
 import { SENTINEL_ENV } from './machine.ts'
-import { Recipient, SENDING, type DeliveryState, type RecipientParts } from './recipient.ts'
+import {
+  Recipient,
+  SENDING,
+  type DeliveryState,
+  type Observations,
+  type RecipientParts,
+} from './recipient.ts'
 import { Shipment, type CalledPort } from './shipment.ts'
 
 export interface DeliveryOptions extends ClockAndLog {
@@ -29,7 +35,7 @@ export interface DeliveryOptions extends ClockAndLog {
   readonly node: string
   readonly instances: Pick<InstancePlane, 'revisionOf'>
   readonly catalog: Pick<Catalog, 'sentinelRules' | 'readNow' | 'readable'>
-  readonly directory: Pick<SentinelDirectory, 'beats'>
+  readonly directory: Pick<SentinelDirectory, 'beats'> & RecipientParts['directory']
   readonly nodes: Pick<CallingNodes, 'live' | 'isCutOff'>
   readonly callers: Pick<SentinelCallers, 'all'>
   readonly shares: Pick<NodeShares, 'topic'>
@@ -104,6 +110,11 @@ export class RuleDelivery implements Actor {
       for (const [app, id] of heard) this.#apps.get(app)?.recipients.get(id)?.heard()
       return null
     })
+  }
+
+  /** What this node has seen at a machine that it calls. */
+  observationsOf({ app, id }: CalledMachine): Observations {
+    return this.#apps.get(app)?.recipients.get(id)?.observations ?? {}
   }
 
   /** The state of a machine that this node calls. */
@@ -184,8 +195,8 @@ export class RuleDelivery implements Actor {
   }
 
   /**
-   * Forwards each heartbeat to the node that calls its machine. Without this, that node would
-   * compare the rules only on its timer.
+   * Forwards each heartbeat to the node that calls its machine. That node needs it to send
+   * the rules again.
    */
   #tell(nowMs: number): void {
     const heard = new Map<string, Heard>()

@@ -114,8 +114,7 @@ export class SentinelDirectory implements Actor {
     this.#options = options
     this.#settings = withMinimums(options.settings)
     this.#log = withoutRepeats(options.log, options.clock)
-    const rules = options.catalog.sentinelRules
-    this.#successors = new Successors({ ...options, rules, log: this.#log })
+    this.#successors = new Successors(options.clock)
     this.#listing = new AppListing({
       ...options,
       stored: options.catalog.sentinel,
@@ -148,6 +147,11 @@ export class SentinelDirectory implements Actor {
         if (address) yield { app, id, ...address, hostname: record.content.hostname }
       }
     }
+  }
+
+  /** The time without a heartbeat after which a machine is unhealthy. */
+  get unhealthyAfterMs(): number {
+    return this.#settings.unhealthyAfterMs
   }
 
   /** A counter that increases with each change of `live`, and sometimes without a change. */
@@ -203,10 +207,9 @@ export class SentinelDirectory implements Actor {
     return { app, machines, isShown: hideAppAfterMs === 0 || machines.some(isRecent) }
   }
 
-  /** Whether another application has recently taken the address of an unhealthy machine. */
-  isReplaced(machine: ListedMachine): boolean {
-    const { app, lastHeartbeatMs } = machine
-    return this.#successors.of(app, sentinelIdOf(machine), lastHeartbeatMs) !== undefined
+  /** Whether another application has recently taken a machine's address, after its last heartbeat. */
+  isReplaced({ app, id }: Pick<SentinelMachine, 'app' | 'id'>, lastHeartbeatMs: number): boolean {
+    return this.#successors.exists(app, id, lastHeartbeatMs)
   }
 
   /**

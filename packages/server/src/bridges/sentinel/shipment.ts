@@ -17,6 +17,7 @@ import {
   setCommand,
   type RuleList,
 } from './rule-formats.ts'
+import { asksTokenServer } from './token-role.ts'
 
 export type CalledPort = Pick<MachinePort, 'call' | 'refusal'>
 
@@ -40,6 +41,8 @@ const SAME: Comparison = { outcome: 'same' }
 const ANSWER_BYTES = { least: 65_536, eachRule: 1_024, eachCharacter: 2 }
 
 export class Shipment {
+  /** Whether one of the rules has an effective `clusterMode`. */
+  readonly asksTokenServer: boolean
   readonly #kind: SentinelRuleKind
   readonly #rules: RuleList
   readonly #set: Command
@@ -53,6 +56,7 @@ export class Shipment {
   constructor(kind: SentinelRuleKind, rules: RuleList) {
     this.#kind = kind
     this.#rules = rules
+    this.asksTokenServer = rules.some((rule) => asksTokenServer(kind, rule))
     this.#set = setCommand(kind, rules)
     const { least, eachRule, eachCharacter } = ANSWER_BYTES
     const characters = this.#set.params?.['data']?.length ?? 0

@@ -65,7 +65,7 @@ async function scene({ planes: { catalog }, sentinel }: TestNode): Promise<Cases
     'sentinelMachines.show': { args: ['shop'], needs: READ },
     'sentinelMachines.held': {
       args: [{ app: 'shop', kinds: ['flow'] }],
-      needs: OF_RULES.needs,
+      needs: READ,
       fails: 'invalid_argument',
     },
     'catalog.sentinelRules.get': { args: ['shop', 'flow'], needs: READ },

@@ -16,7 +16,7 @@ import type { AuditSubject } from '../../security/index.ts'
 import { costOfSentinelBeat } from '../costs.ts'
 import { area, oneName, someName, type FirstArg, type RowNeed, type Rows } from '../rows.ts'
 
-const { reads, readsAsWriter, removes, writes } = area('sentinel')
+const { reads, removes, writes } = area('sentinel')
 const services = area('services')
 
 const app = (place: { readonly app: string }): RowNeed => place.app
@@ -86,6 +86,5 @@ export const sentinelRules = {
 
 export const sentinelMachines = {
   show: reads(oneName),
-  // The rules that a machine holds are read only to adopt or replace them, which is a write.
-  held: readsAsWriter(app),
+  held: reads(app),
 } satisfies Rows<AppMachines>

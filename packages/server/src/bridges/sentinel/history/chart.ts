@@ -69,7 +69,8 @@ export function pointsOf(row: Float64Array, { from, stepMs }: Range): SentinelPo
     const failed = count(3)
     if (passed + blocked + ended + failed === 0) continue
     const responseMs = ended === 0 ? 0 : Math.round((100 * (row[at + 4] ?? 0)) / ended) / 100
-    points.push({ at: from + (at / WIDTH) * stepMs, passed, blocked, failed, responseMs })
+    const calls = { passed, blocked, failed, completed: ended }
+    points.push({ at: from + (at / WIDTH) * stepMs, ...calls, responseMs })
   }
   return points
 }

@@ -45,8 +45,8 @@ test('sums the unsorted lines of all files by step, and weights response times b
     `${JSON.stringify({ time: new Date(atMs), app, machine: 'm', seconds: 7, reason: 'gone' })}\n`
   const losses = [loss('shop', NOW), loss('shop', NOW - HOUR), loss('db', NOW)]
   writeFileSync(t.folder.fileOf(NOW, 'lost.jsonl'), losses.join(''))
-  const cart = { at: NOW - HOUR, passed: 0, blocked: 9, failed: 0, responseMs: 0 }
-  const pay = { at: NOW - 10_000, passed: 4, blocked: 0, failed: 2, responseMs: 8.25 }
+  const cart = { at: NOW - HOUR, passed: 0, blocked: 9, failed: 0, completed: 0, responseMs: 0 }
+  const pay = { at: NOW - 10_000, passed: 4, blocked: 0, failed: 2, completed: 4, responseMs: 8.25 }
   expect(await t.read()).toEqual({
     from: NOW - HOUR,
     to: NOW + 10_000,

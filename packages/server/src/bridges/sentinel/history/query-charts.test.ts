@@ -72,9 +72,16 @@ test('ranks the resources, and joins the coarse steps of a day with the newest f
     const name = /sentinel_(\w+)_total/.exec(query)?.[1]
     return answers[`${path.replace('/prom/api/v1/', '')} ${name}`] ?? found()
   })
-  const busy = { at: NOON - 600_000, passed: 5, blocked: 0, failed: 3, responseMs: 12.5 }
-  const running = { at: NOON, passed: 0, blocked: 2, failed: 0, responseMs: 0 }
-  const oldest = { at: NOON - DAY, passed: 6, blocked: 0, failed: 0, responseMs: 0 }
+  const busy = {
+    at: NOON - 600_000,
+    passed: 5,
+    blocked: 0,
+    failed: 3,
+    completed: 4,
+    responseMs: 12.5,
+  }
+  const running = { at: NOON, passed: 0, blocked: 2, failed: 0, completed: 0, responseMs: 0 }
+  const oldest = { at: NOON - DAY, passed: 6, blocked: 0, failed: 0, completed: 0, responseMs: 0 }
   expect(await t.read({ sinceMs: DAY, limit: 1 })).toEqual({
     from: NOON - DAY,
     to: NOON + 300_000,

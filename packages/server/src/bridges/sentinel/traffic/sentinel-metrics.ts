@@ -147,7 +147,7 @@ function sumOf(points: readonly Point[]): SentinelPoint[] {
     .sort(([a], [b]) => a - b)
     .map(([at, passed, blocked, ended, failed, totalMs]) => {
       const responseMs = ended === 0 ? 0 : Math.round((100 * totalMs) / ended) / 100
-      return { at, passed, blocked, failed, responseMs }
+      return { at, passed, blocked, failed, completed: ended, responseMs }
     })
 }
 

@@ -35,6 +35,7 @@ async function setUp(...callers: string[]) {
           hostname: hostnames[index] ?? '',
           reportsGateway: false,
           version: '1.8.8',
+          registeredAtMs: 0,
           origin: { address: ip, machine: 'here' },
           node: views[node][index] ?? '',
         }))
@@ -83,8 +84,8 @@ test('the first request to any node returns the sums of five minutes, with weigh
   log(2, { ...pay(-200, 0), blocked: 1 }, { ...pay(-3, 0), blocked: 2 })
   const metrics = await a.metrics('shop', ALL)
   const points = [
-    { at: startMs - 200_000, passed: 11, blocked: 5, failed: 1, responseMs: 20 },
-    { at: startMs - 3_000, passed: 0, blocked: 2, failed: 0, responseMs: 0 },
+    { at: startMs - 200_000, passed: 11, blocked: 5, failed: 1, completed: 10, responseMs: 20 },
+    { at: startMs - 3_000, passed: 0, blocked: 2, failed: 0, completed: 0, responseMs: 0 },
   ]
   expect(metrics).toEqual({
     app: 'shop',
