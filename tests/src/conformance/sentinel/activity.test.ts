@@ -6,11 +6,11 @@
 import type { SentinelActivity } from '@rollcall/protocol'
 import { pause, systemClock } from '@rollcall/runtime'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import type { Release } from './jars.ts'
 import { NODES, Site, type Shop } from './site.ts'
 
 /** The calls per second of each client. The Spring application refuses `/jsonTree`. */
 const RATES = { current: 100, old: 80, netty: 60, spring: 40 }
+type Release = keyof typeof RATES
 const RELEASES = Object.keys(RATES) as Release[]
 const TOTAL = 280
 const LIMIT = 20

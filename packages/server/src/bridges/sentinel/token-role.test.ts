@@ -1,4 +1,4 @@
-import type { CallResult, Command } from '@rollcall/sentinel'
+import type { Command } from '@rollcall/sentinel'
 import { expect, test } from 'vitest'
 import type { CalledMachine } from './callers.ts'
 import { readTokenRole } from './token-role.ts'
@@ -34,11 +34,11 @@ test.each<[Answers, object]>([
     UNKNOWN,
   ]),
 ])('the role for the answers %j', async (answers, role) => {
-  const call = async (_: unknown, { name }: Command): Promise<CallResult> => {
+  const call = async (_: unknown, { name }: Command) => {
     const answer = answers[name]
-    if (answer === undefined) return { outcome: 'rejected', reason: 'unknown command' }
+    if (answer === undefined) return { outcome: 'rejected' as const, reason: 'unknown command' }
     return {
-      outcome: 'answered',
+      outcome: 'answered' as const,
       text: typeof answer === 'string' ? answer : JSON.stringify(answer),
     }
   }
