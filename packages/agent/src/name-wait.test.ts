@@ -77,6 +77,16 @@ test.each<[string, Partial<Node>, 'soon' | 'late' | 'never']>([
   expect(t.state.isFree).toBe(expected !== 'never')
 })
 
+test('returns late after an outage, in which the other agent may have been cut off too', async () => {
+  await using t = setUp({ holder: 'unavailable' })
+  await t.clock.advance(0)
+  Object.assign(t.node, GONE)
+  await t.clock.advance(SILENCE_MS)
+  expect(t.state.isFree).toBe(false)
+  await t.clock.advance(2 * READ_EVERY_MS)
+  expect(t.state.isFree).toBe(true)
+})
+
 test('does not queue behind its own instance', async () => {
   await using t = setUp()
   await t.clock.advance(0)

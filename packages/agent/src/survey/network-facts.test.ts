@@ -12,6 +12,12 @@ test('never chooses loopback or a host-only bridge', () => {
   expect(chosen).toEqual(['10.5.0.1', '10.0.0.1'])
 })
 
+test('chooses only the addresses that the option matches', () => {
+  const interfaces = interfacesOf('eth0 10.0.0.1/24; eth1 10.9.0.1/24')
+  const choice = parseNetworkChoice('eth1')
+  expect(networkFacts(interfaces, { bridgeNames: [], choice }).chosen).toEqual(['10.9.0.1'])
+})
+
 test("reads the temporary addresses from the kernel's table", () => {
   const ipv6Table = [
     '20010db8000000000000000000000005 02 40 00 00     eth0',

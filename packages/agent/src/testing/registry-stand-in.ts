@@ -60,13 +60,17 @@ export class RegistryStandIn implements AsyncDisposable {
         .exec(pathname)
         ?.map((part) => decodeURIComponent(part)) ?? []
     const key = `${service} ${id}`
-    if (request.method === 'GET') return [404, { code: 'instance_not_found' }]
+    if (request.method === 'GET' || pathname.endsWith('/heartbeat')) return notFound(pathname)
     if (request.method === 'DELETE') return [this.instances.delete(key) ? 204 : 404]
     const created = !this.instances.has(key)
     const instance = asInstance({ service, id, body: body as RegisterBody })
     this.instances.set(key, instance)
     return [created ? 201 : 200, instance]
   }
+}
+
+function notFound(path: string): [number, unknown] {
+  return [404, { code: path.includes('/instances/') ? 'instance_not_found' : 'service_not_found' }]
 }
 
 function asInstance(sent: { service: string; id: string; body: RegisterBody }): Instance {
