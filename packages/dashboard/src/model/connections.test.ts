@@ -47,5 +47,5 @@ test('has a row for each node, and shows only the ports that fail', () => {
 test('warns of a removal unless the nodes were examined and none has an answer of the node', () => {
   expect(removalWarning('a', undefined)).toContain('may be running')
   expect(removalWarning('a', { running: ['a', 'b'] })).toMatch(/^a is running/)
-  expect(removalWarning('a', { running: ['b'] })).toBeUndefined()
+  expect(removalWarning('a', { running: ['b'] })).toContain('behind closed ports looks the same')
 })

@@ -34,9 +34,10 @@ export function connectionRows(reports: readonly Report[]): ConnectionRow[] {
 export function removalWarning(
   id: string,
   diagnosis: Pick<ClusterDiagnosis, 'running'> | undefined,
-): string | undefined {
+): string {
   if (!diagnosis) return `The nodes have not been examined, so ${id} may be running.`
-  if (!diagnosis.running.includes(id)) return undefined
+  if (!diagnosis.running.includes(id))
+    return `No node reaches ${id}, but a node that runs behind closed ports looks the same. Check its machine first.`
   return `${id} is running. Correct the risks on this page instead: the removal takes a working node from the cluster.`
 }
 

@@ -74,3 +74,19 @@ test('a voter that runs without --raft is a risk at once, unlike a node without 
   for (const { catalog } of trial.reports) catalog.voters = ['n1', 'n2']
   expect(trial.conclude()).toEqual(CLEAN)
 })
+
+test('names the voters that run with an empty folder, if the majority depends on them', () => {
+  const withEmpty = (...ids: string[]) => {
+    const trial = new TrialCluster()
+    for (const id of ids) trial.at(id).catalog.member = 'empty'
+    return trial
+  }
+  expect(withEmpty('n3').conclude()).toEqual(CLEAN)
+  const trial = withEmpty('n2', 'n3').unjoin('n1')
+  for (const { catalog } of trial.reports) catalog.problem = 'Check the ports.'
+  expect(trial.conclude().risks).toEqual([
+    expect.stringMatching(
+      /^etcd.*: n2 and n3 have a vote .* Keep the data of n1\. .* against n1\. The catalog accepts no writes at n1, n2 and n3\.$/,
+    ),
+  ])
+})

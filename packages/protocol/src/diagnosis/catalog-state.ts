@@ -68,6 +68,20 @@ export function unusedVoteCauses(facts: ClusterFacts): Cause[] {
     }))
 }
 
+/** Returns the voters that run without the data of their member. */
+export function emptyVoters(facts: ClusterFacts): string[] {
+  return facts.voters.filter((id) => facts.reportOf(id)?.catalog.member === 'empty')
+}
+
+/** A single such voter joins again by itself, but that needs a majority of the others. */
+export function emptyVoterCauses(facts: ClusterFacts): Cause[] {
+  const empty = emptyVoters(facts)
+  if (empty.length === 0 || 2 * empty.length < facts.voters.length) return []
+  const others = facts.voters.filter((id) => !empty.includes(id))
+  const message = `${withVerb(empty, 'has', 'have')} a vote in the catalog, but no catalog in the data folder, so there is no majority. Keep the data of ${listed(others)}. Check --data and the mounts of ${listed(empty)}, and restart each with its former folder. Only if those folders are lost for good, run "rollcall members recover" against ${listed(others, 'or')}.`
+  return [{ check: 'etcd', message }]
+}
+
 export function unreadyCauses({ reports }: ClusterFacts): Cause[] {
   return reports.flatMap(({ node, unready }) => {
     const reasons = unready.filter(({ part }) => part !== 'member')

@@ -10,6 +10,8 @@ import type { NodeObservations } from '../cluster/observations.ts'
 import { brokenLinkCauses, brokenLinksOf, stalledReplicationCauses } from './broken-links.ts'
 import {
   catalogCauses,
+  emptyVoterCauses,
+  emptyVoters,
   unreadyCauses,
   unusedVoteCauses,
   withCatalogEffects,
@@ -111,6 +113,7 @@ function connectionCauses(broken: readonly Link[], facts: ClusterFacts): Cause[]
     ...mistakeCauses(facts),
     ...brokenLinkCauses(broken, facts),
     ...silentNodeCauses(facts),
+    ...emptyVoterCauses(facts),
   ]
   const risks = causes.filter(({ isNote }) => isNote !== true)
   const main =
@@ -137,8 +140,9 @@ function isCutOff(
   // Nodes create their catalog only when all of them reach each other.
   if (catalog.member === 'empty' && voters.length === 0) return true
   if (facts.isMistaken(node) && mistakes.length > 0) return true
-  if (voters.length > 0 && 2 * voters.filter((id) => running.includes(id)).length <= voters.length)
-    return true
+  const empty = emptyVoters(facts)
+  const voting = voters.filter((id) => running.includes(id) && !empty.includes(id))
+  if (voters.length > 0 && 2 * voting.length <= voters.length) return true
   return broken.some(({ from, to, port }) => port === 'raft' && (from === node || to === node))
 }
 

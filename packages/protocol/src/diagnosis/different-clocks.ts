@@ -11,6 +11,8 @@ import { listed, spanText } from './phrases.ts'
 import { clustersOf } from './separate-clusters.ts'
 
 const CLOCKS_APART_MS = 60_000
+/** The stamps of a process never go back, and other nodes refuse those that are a day ahead. */
+const RESTART_AHEAD_MS = 86_400_000
 
 interface NodeClock {
   readonly id: string
@@ -31,7 +33,11 @@ export function clockCauses({ reports }: ClusterFacts): Cause[] {
     const side = distances.some((ms) => ms > 0) ? 'ahead of' : 'behind'
     const apart = spanText(Math.max(...distances.map(Math.abs)))
     const message = `The clock of ${clock.id} is ${apart} ${side} the clock of ${names}; synchronize these machines, for example with NTP.`
-    return { check: 'clocks', message }
+    const isFarAhead = distances.some((ms) => ms > RESTART_AHEAD_MS)
+    return {
+      check: 'clocks',
+      message: isFarAhead ? `${message} Then restart ${clock.id}.` : message,
+    }
   })
 }
 

@@ -12,6 +12,8 @@ import { withVerb } from './phrases.ts'
 /** The sentences of those releases no longer change. The group has the names of the nodes. */
 const REMOVAL = /; start \S+ again, or remove it with "rollcall members remove (\S+)"\.$/
 const REPLACEMENT = /(?<=\(([^()]*)\)); start each again, or replace it\.$/
+const RECOVERY =
+  / Start (?:them|the others); if they are lost for good, run "rollcall members recover" against a remaining one\./
 
 export function earlierReleaseCauses(diagnosis: Diagnosis, running: readonly string[]): Cause[] {
   const { node, risks, notes = [] } = diagnosis
@@ -27,7 +29,8 @@ export function earlierReleaseCauses(diagnosis: Diagnosis, running: readonly str
 
 function withSafeAdvice(message: string, running: readonly string[]): string {
   const advice = REMOVAL.exec(message) ?? REPLACEMENT.exec(message)
-  if (!advice) return message
+  if (!advice)
+    return message.replace(RECOVERY, ' Check that the other nodes run, and reach each other.')
   const observed = message.slice(0, advice.index)
   const answering = (advice[1] ?? '').split(', ').filter((id) => running.includes(id))
   if (answering.length === 0)

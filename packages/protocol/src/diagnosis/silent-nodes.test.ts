@@ -9,7 +9,7 @@ test('a node that nobody reaches may be removed if the others have the majority 
     'peers+etcd: n1 and n2 receive no heartbeats from n3, and n1 and n2 cannot reach n3:7070 or n3:7071 (connection refused). Check that n3 is running, and that the names and ports between the nodes work. Only if n3 is gone for good, run "rollcall members remove n3".',
   ])
   expect(cluster().stop('n3').conclude().risks).toEqual([
-    'peers+etcd: n3 is stopped, but still has a vote in the catalog; start n3 again. Only if n3 is gone for good, run "rollcall members remove n3".',
+    'peers+etcd: n3 has announced its stop, but still has a vote in the catalog; start n3 again. If it runs already, check that it listens on the address of its name, which may be an IPv6 address. Only if n3 is gone for good, run "rollcall members remove n3".',
   ])
 })
 

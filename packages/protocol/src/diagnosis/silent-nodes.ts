@@ -22,7 +22,10 @@ export function silentNodeCauses(facts: ClusterFacts): Cause[] {
   })
   return [
     ...stopped.map((id) =>
-      causeOf([id], `${id} is stopped, but still has a vote in the catalog; start ${id} again.`),
+      causeOf(
+        [id],
+        `${id} has announced its stop, but still has a vote in the catalog; start ${id} again. If it runs already, check that it listens on the address of its name, which may be an IPv6 address.`,
+      ),
     ),
     ...(unreached.length > 0 ? [causeOf(unreached, unreachedText(unreached, facts))] : []),
   ]

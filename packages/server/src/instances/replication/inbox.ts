@@ -4,9 +4,10 @@
  * @module
  */
 
-import { LOST_MS } from '../constants.ts'
+import { LOST_MS, REFUSE_MS } from '../constants.ts'
 import { reincarnateAfter } from '../liveness/lapse.ts'
 import type { DiskCache } from '../loading/disk-cache.ts'
+import { stampAt } from '../record/stamp.ts'
 import type { Batches, BatchesOptions } from './batches.ts'
 import { BATCH_RECORDS_MAX } from './constants.ts'
 import type { RenewalForwarder } from './forwarding.ts'
@@ -166,9 +167,10 @@ export class Inbox {
 
   #hear(beats: readonly Beat[], nowMs: number): void {
     const { core, members } = this.#options
+    const incMax = stampAt(core.options.clock.wallMs() + REFUSE_MS)
     for (const beat of beats) {
-      this.#reincarnateAfter(beat.node, beat.inc)
-      if (beat.node === core.options.node || !members.hear(beat, nowMs)) continue
+      if (beat.inc <= incMax) this.#reincarnateAfter(beat.node, beat.inc)
+      if (beat.node === core.options.node || !members.hear(beat, nowMs, incMax)) continue
       // This is the first beat from that node. Until now, this node decided about the other node's
       // instances, which it knew from disk, so visit those instances again.
       for (const group of core.homes.groups()) {

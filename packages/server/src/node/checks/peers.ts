@@ -40,6 +40,6 @@ export function sitePolicyRisks(policies: ReadonlyMap<string, string>): string[]
 /** Reports nodes that run different versions. `versions` has the version by node id. */
 export function versionRisks(versions: ReadonlyMap<string, string>): string[] {
   if (new Set(versions.values()).size <= 1) return []
-  const list = [...versions].map(([id, version]) => `${id} runs ${version}`)
+  const list = [...versions].map(([id, version]) => `${id} runs ${version}`).sort()
   return [`The nodes run different versions (${list.join(', ')}); update the older nodes.`]
 }

@@ -152,3 +152,21 @@ test('a new incarnation of this node knows only which nodes have left', () => {
   expect(it.members.standing({ node: 'n3', inc: 1 }, 20_000)).toBe('lost')
   expect(it.hear(20_100, { counter: 20 })).toBe(true)
 })
+
+test.each(['was killed', 'has left'])(
+  'hears a node again that %s while its clock was days ahead',
+  (how) => {
+    const { members } = setUp()
+    const [incMax, future] = [100, 101]
+    const hear = (nowMs: number, inc: number, ageMs = 0) =>
+      members.hear({ node: 'n2', inc, counter: 1, ageMs }, nowMs, incMax)
+    hear(11_000, future)
+    if (how === 'has left') members.leave('n2', future)
+    hear(20_000, 5, 10_000)
+    expect(members.isAlive('n2', 20_000)).toBe(false)
+    hear(20_000, incMax)
+    // Another node still gossips the wrong incarnation.
+    hear(21_000, future, 10_000)
+    expect([members.isAlive('n2', 21_000), members.incarnationOf('n2')]).toEqual([true, incMax])
+  },
+)

@@ -45,9 +45,15 @@ export class Members {
     this.#bootAtMs = nowMs
   }
 
-  /** Records a beat. Returns true for the first beat of a node. */
-  hear({ node, inc, counter, ageMs }: Beat, nowMs: number): boolean {
-    if (inc <= (this.#left.get(node) ?? 0)) return false
+  /**
+   * Records a beat. Returns true for the first beat of a node. An incarnation above `incMax` comes
+   * from a clock that was so far ahead that the node's next process starts below it. So in that case
+   * the more recent beat counts, and not the higher number.
+   */
+  hear({ node, inc, counter, ageMs }: Beat, nowMs: number, incMax = Infinity): boolean {
+    const left = this.#left.get(node) ?? 0
+    if (left > incMax && inc <= incMax && ageMs < LOST_MS) this.#left.delete(node)
+    else if (inc <= left) return false
     const sentAtMs = nowMs - ageMs
     const heard = this.#heard.get(node)
     if (!heard) {
@@ -55,8 +61,9 @@ export class Members {
       this.#heard.set(node, fresh)
       return true
     }
-    const isNewLife = inc > heard.inc
-    if (!isNewLife && (inc < heard.inc || counter <= heard.counter)) return false
+    const isLater = Math.max(inc, heard.inc) > incMax ? sentAtMs > heard.heardAtMs : inc > heard.inc
+    const isNewLife = inc !== heard.inc && isLater
+    if (!isNewLife && (inc !== heard.inc || counter <= heard.counter)) return false
     const wasLost = nowMs - heard.heardAtMs >= LOST_MS
     heard.inc = inc
     heard.counter = counter
