@@ -22,7 +22,7 @@ test("reads the temporary addresses from the kernel's table", () => {
   const ipv6Table = [
     '20010db8000000000000000000000005 02 40 00 00     eth0',
     '20010db80000000011112222333300aa 02 40 00 01     eth0',
-    '20010db80000000011112222333300bb 1a3 40 00 21     eth0',
+    '20010db80000000011112222333300bb 1a3 40 00 c8     eth0',
     '00000000000000000000000000000001 01 80 10 80       lo',
   ].join('\n')
   expect(networkFacts({}, { bridgeNames: [], ipv6Table })).toEqual({

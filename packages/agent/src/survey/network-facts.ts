@@ -22,7 +22,7 @@ export interface NetworkFacts {
   readonly assigned: readonly AssignedAddress[]
   /** Those that `--networks` chooses. Undefined without that option. */
   readonly chosen: readonly string[] | undefined
-  /** The temporary IPv6 addresses, which the system replaces about once a day. */
+  /** The IPv6 addresses that the system replaces about once a day, or has found on another machine. */
   readonly temporary: readonly string[]
 }
 
@@ -34,6 +34,7 @@ export interface NetworkSources {
 }
 
 const IFA_F_TEMPORARY = 0x01
+const IFA_F_DADFAILED = 0x08
 /** The address, the index of the interface, the prefix length, the scope and the flags. */
 const IPV6_ROW = /^([\da-f]{32}) +\S+ +\S+ +\S+ +([\da-f]+) /gm
 
@@ -51,7 +52,7 @@ export function networkFacts(interfaces: Interfaces, sources: NetworkSources): N
     assigned,
     chosen: chosen?.map(({ address }) => address),
     temporary: [...ipv6Table.matchAll(IPV6_ROW)]
-      .filter(([, , flags]) => (Number(`0x${flags}`) & IFA_F_TEMPORARY) !== 0)
+      .filter(([, , flags]) => (Number(`0x${flags}`) & (IFA_F_TEMPORARY | IFA_F_DADFAILED)) !== 0)
       .map(([, hex = '']) => decodeAddress(hex, 'BE')),
   }
 }

@@ -26,8 +26,11 @@ export interface ChangeEvidence {
   readonly machine: readonly ShownInstance[] | undefined
 }
 
-/** Whether the target is the caller's own instance at an address that the caller has lost. */
-export function isAddressChange(evidence: ChangeEvidence): boolean {
+/**
+ * Whether the target may be the caller's own instance at an address that the caller has lost. A clone,
+ * or a replica whose calls reach different nodes, looks the same.
+ */
+export function mayBeAddressChange(evidence: ChangeEvidence): boolean {
   const { caller, target, machine } = evidence
   if (machine) {
     const has = (name: string): boolean => machine.some((shown) => namesOf(shown).has(name))

@@ -10,8 +10,10 @@ const KEY = { env: 'default', service: 'orders' }
 const BIND_MS = 3_000
 
 /** `a` and `b` run on `A` and `B`. Later, `new` has registered from `NEW`. */
-async function setUpMoved({ hasAgent = false, more = {}, headers = {} } = {}) {
-  const t = await setUp()
+async function setUpMoved({ hasAgent = false, more = {}, headers = {}, isSilent = true } = {}) {
+  const t = await setUp({
+    isSilent: ({ host, from }) => Promise.resolve(isSilent && host === from),
+  })
   await t.by('orders', A).register({ ...ORDERS, ID: 'a', ...more })
   await t.by('orders', B).register({ ...ORDERS, ID: 'b', ...more })
   const stop = hasAgent ? t.machine('web-1', A) : () => {}
@@ -31,6 +33,7 @@ async function setUpMoved({ hasAgent = false, more = {}, headers = {} } = {}) {
         index,
         clock: t.clock,
         sightings: { allOf: () => [] },
+        isSilent: () => Promise.resolve(false),
       })
       return other.describe(KEY)
     },
@@ -48,6 +51,18 @@ test('a machine without an agent removes its old instance without a check, in it
   expect(t.ids()).toEqual(['b', 'new'])
   expect(t.audited()).toMatchObject([{ principal: 'orders', id: `a:${A}` }])
   expect(t.explained()).toBe('')
+})
+
+test.for([
+  ['a replica whose other calls reach other nodes', false],
+  ['a clone whose agent has taken the hostname', true],
+] as const)('%s removes no instance that accepts connections', async ([, hasAgent]) => {
+  await using t = await setUpMoved({ hasAgent, isSilent: false })
+  t.machine('web-1', NEW)
+  await t.moved.deregister('a')
+  await t.pass(2 * REVIEW_EVERY_MS)
+  expect(t.ids()).toEqual(['a', 'b', 'new'])
+  expect(t.explainedElsewhere()).toContain('was ignored')
 })
 
 test('a machine may change its address twice, and may have had several instances', async () => {

@@ -15,10 +15,10 @@ import {
   type ShownInstance,
 } from '../instances/index.ts'
 import type { Caller } from '../security/index.ts'
-import { isAddressChange } from './address-change.ts'
+import { mayBeAddressChange } from './address-change.ts'
 import { isOfAgent } from './ids.ts'
 import type { IndexedRegistration, RegistrationIndex } from './registration-index.ts'
-import type { Agent, IgnoredCall } from './registration.ts'
+import { hostIn, type Agent, type IgnoredCall } from './registration.ts'
 
 /** The caller of a deregistration. Its writes have its rights, and leave its audit lines. */
 export interface Sender {
@@ -29,7 +29,16 @@ export interface Sender {
   readonly store: (target: IndexedRegistration, ignored: IgnoredCall) => Promise<void>
 }
 
+/** Where an instance listens, and the address from which it was registered. */
+interface ProbedPort {
+  readonly host: string
+  readonly port: number
+  readonly from: string
+}
+
 export interface IgnoredParts {
+  /** Resolves to true only if this node may connect to the port, and that has failed. */
+  readonly isSilent: (port: ProbedPort) => Promise<boolean>
   readonly index: RegistrationIndex
   readonly sightings: Pick<Sightings, 'allOf'>
   readonly clock: Clock
@@ -146,7 +155,7 @@ export class IgnoredDeregistrations {
     const { registration } = target
     const machine = index.nodeNamed(registration.node)?.registration.machine
     const isOnlyNode = nodes.size === 1
-    const hasChanged = isAddressChange({
+    const isSuspected = mayBeAddressChange({
       caller: sender.agent,
       callerSinceMs: own.reduce((newest, { sinceMs }) => Math.max(newest, sinceMs), 0),
       isOnlyNode,
@@ -154,6 +163,7 @@ export class IgnoredDeregistrations {
       targetSinceMs: lifetimeOf(target).sinceMs,
       machine: machine === undefined ? undefined : sightings.allOf(machine).map((one) => one.shown),
     })
+    const hasChanged = isSuspected && (await this.#isGone(target))
     try {
       if (hasChanged) await sender.remove(target)
       // A client that names all its siblings would cause a write to the catalog for each of them.
@@ -164,6 +174,15 @@ export class IgnoredDeregistrations {
       return false
     }
     return hasChanged || machine === undefined
+  }
+
+  /** An instance that still accepts connections is not removed, whatever else is known. */
+  async #isGone(target: IndexedRegistration): Promise<boolean> {
+    const { registration } = target
+    const { node, port = 0 } = registration
+    const lifetime = lifetimeOf(target)
+    const isSilent = await this.#parts.isSilent({ host: hostIn(registration), port, from: node })
+    return isSilent && this.#current(lifetime) !== undefined
   }
 
   #current({ key, sinceMs }: Lifetime): IndexedRegistration | undefined {

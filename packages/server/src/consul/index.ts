@@ -32,3 +32,4 @@ export {
   type Registration,
 } from './registration.ts'
 export type { Resolver } from './resolver.ts'
+export type { IgnoredParts } from './ignored-deregistrations.ts'

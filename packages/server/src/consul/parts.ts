@@ -2,11 +2,11 @@ import type { Clock, ClockAndLog } from '@rollcall/runtime'
 import type { Catalog, WriteQueue } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { CallingNodes, PersistentInstances, Sightings } from '../bridges/index.ts'
-import type { IgnoredDeregistrations } from './ignored-deregistrations.ts'
+import type { IgnoredDeregistrations, IgnoredParts } from './ignored-deregistrations.ts'
 import type { RegistrationIndex } from './registration-index.ts'
 import type { Siblings } from './siblings.ts'
 
-export interface ConsulModelOptions extends ClockAndLog {
+export interface ConsulModelOptions extends ClockAndLog, Pick<IgnoredParts, 'isSilent'> {
   readonly instances: InstancePlane
   readonly catalog: Pick<Catalog, 'sessions' | 'definitions' | 'readNow'>
   readonly persistent: PersistentInstances

@@ -8,6 +8,7 @@ import { hostname } from 'node:os'
 import { Prober, systemLookup } from '@rollcall/checks'
 import { together, within, type Actor } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
+import { silentPortTest } from './silent-port.ts'
 import { checksOfNode, ConsulModel, secondFamilyOf } from '../consul/index.ts'
 import {
   CallingNodes,
@@ -107,7 +108,8 @@ export function createBridges(options: BridgesOptions): Bridges {
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel, limits })
   const resolver = createResolver(config.dnsResolver)
   const { sightings } = machines
-  const consul = new ConsulModel({ ...parts, persistent, sightings, nodes: callers })
+  const isSilent = silentPortTest(new Prober(parts.clock), rule)
+  const consul = new ConsulModel({ ...parts, persistent, sightings, nodes: callers, isSilent })
   const consumers = new Consumers({
     ...parts,
     secondFamilyOf,

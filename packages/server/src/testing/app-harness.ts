@@ -124,6 +124,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     sightings: new Sightings({ plane, onAppeared: () => {} }),
     nodes: { live: [{ id: plane.place.node, machine: 'here', isStale: false }] },
     isHearing: () => readiness.isReady,
+    isSilent: () => Promise.resolve(false),
     clock,
     log,
   })

@@ -59,6 +59,7 @@ export async function setUp(more: Partial<ConsulModelOptions> = {}) {
     sightings: new Sightings({ plane, onAppeared: () => {} }),
     nodes: { live: [{ id: plane.place.node, machine: 'here', isStale: false }] },
     isHearing: () => readiness.isReady,
+    isSilent: () => Promise.resolve(true),
     clock,
     log,
     ...more,

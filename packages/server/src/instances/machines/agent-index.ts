@@ -17,6 +17,7 @@ import {
   type Bridge,
   type ReportedAddresses,
 } from './reported-addresses.ts'
+import { WaitingAgents } from './waiting-agents.ts'
 
 /** An agent, with what it reports about its machine. */
 export interface RunningAgent extends ReportedAddresses {
@@ -27,7 +28,7 @@ export interface RunningAgent extends ReportedAddresses {
   readonly unoffered: readonly string[]
 }
 
-export type Agents = Pick<AgentIndex, 'named' | 'at' | 'callingFrom' | 'offersVersion'>
+export type Agents = Pick<AgentIndex, 'waiting' | 'named' | 'at' | 'callingFrom' | 'offersVersion'>
 
 interface Indexed {
   readonly agent: RunningAgent
@@ -35,6 +36,7 @@ interface Indexed {
 }
 
 export class AgentIndex {
+  readonly waiting = new WaitingAgents()
   readonly #entries = new HashedEntries()
   readonly #indexed = new Map<Entry, Indexed>()
   #offersVersion = 0
@@ -46,6 +48,7 @@ export class AgentIndex {
 
   /** Call it when an entry has appeared or disappeared, or its content has changed. */
   changed(entry: Entry): void {
+    this.waiting.changed(entry)
     if (entry.service.name !== MACHINE_SERVICE) return
     const unoffered = (): string => this.#indexed.get(entry)?.agent.unoffered.join() ?? ''
     const before = unoffered()

@@ -16,7 +16,7 @@ test('has no note if all services are watched', async () => {
 test('has one note for each kind, with the services in the order of their names', async () => {
   expect(await notesFor({ pay: 1, orders: 2 }, { mail: 1 })).toEqual([
     expect.stringContaining('has failed: "orders" (2 instances), "pay" (1 instance). Give each'),
-    expect.stringContaining('no longer reports: "mail" (1 instance). Unless'),
+    expect.stringContaining('no longer reports: "mail" (1 instance). The address may still work'),
   ])
 })
 

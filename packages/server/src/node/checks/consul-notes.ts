@@ -23,7 +23,7 @@ export async function consulNotes({ consul }: ConsulNoteParts): Promise<string[]
   }
   if (lost.size > 0) {
     notes.push(
-      `Consul services without a check are registered at an address that the agent of their machine no longer reports: ${listOf(lost)}. Unless the address has moved to another machine that serves it, remove these instances with "rollcall cancel".`,
+      `Consul services without a check are registered at an address that the agent of their machine no longer reports: ${listOf(lost)}. The address may still work, as on another machine with the same hostname. Only if an instance does not answer, remove it with "rollcall cancel".`,
     )
   }
   return notes

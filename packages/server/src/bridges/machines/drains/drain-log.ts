@@ -86,10 +86,13 @@ export class DrainLog {
     const first = { machine: machine.key, owner: ownerOf(note) }
     const further = { ...first, slot: slotOf(note.reason) }
     const hasFurther = holds.records.get(machineDrainKey(further)) !== undefined
+    const underFormerName = machine.formerKeys
+      .flatMap((key) => [...holds.records.of(key)])
+      .find(({ owner, reason }) => owner === first.owner && reason === note.reason)
     const write = (place: MachineDrainPlace): Promise<boolean> =>
       this.#write(place, machine, { ...note, holdMs })
     const isStored =
-      (await write(hasFurther ? further : first)) ||
+      (await write(underFormerName ?? (hasFurther ? further : first))) ||
       (holdMs !== undefined && (await write(further)))
     if (holdMs !== note.holdMs) {
       const message = 'A node runs a release before 0.8.0, which ignores holds; upgrade all nodes.'

@@ -1,4 +1,4 @@
-import { MACHINE_SERVICE } from '@rollcall/protocol'
+import { MACHINE_SERVICE, WAITING_SERVICE } from '@rollcall/protocol'
 import { describe, expect, test } from 'vitest'
 import { setUpSite, type Program } from '../testing/site.ts'
 import { at, OUT, ref, setUp } from './testing/set-up.ts'
@@ -160,5 +160,57 @@ describe('when the agent of another machine reports an address of a drained one'
     await s.review()
 
     expect(s.getsTraffic()).toBe(false)
+  })
+})
+
+describe('on a site with two machines', () => {
+  const [A, B] = [{ ips: ['10.0.0.1', 'fd00::1'] }, { ips: ['10.0.0.2', 'fd00::2'] }]
+  const HOLD = { holdMs: 3_600_000, reason: 'disk' }
+
+  test.each([
+    ['returns if it has floated, although Linux lists it first', ['fd00::2'], true],
+    ['stays drained if it is the only one of a new machine', [], false],
+  ])('an instance at an IPv6 address %s', async (_, fixed, getsTraffic) => {
+    await using t = await setUpSite({ a: { ips: ['10.0.0.1', 'fd00::100', 'fd00::1'] }, b: B })
+    t.register({ host: '[fd00::100]', isPersistent: true })
+    await t.drain('a')
+    t.startAgent('a', A)
+    t.startAgent('b', { ips: ['10.0.0.2', 'fd00::100', ...fixed] })
+    await t.review()
+    expect(t.getsTraffic()).toBe(getsTraffic)
+  })
+
+  test.each([
+    ['a held machine stays held', HOLD, false, 0],
+    ['the instances of another machine are uncertain', undefined, true, 1],
+  ])('while a clone has the hostname, %s', async (_, hold, getsTraffic, uncertain) => {
+    await using t = await setUpSite({ a: A })
+    if (hold) await t.drain('a', hold)
+    t.startAgent('a', B)
+    const ref = { env: 'default', service: WAITING_SERVICE, id: 'a:x' }
+    const metadata = { machine: 'a', addresses: A.ips.join() }
+    t.plane.register({ ref, facts: { addresses: [], metadata, ttlMs: 30_000 } })
+    t.register({ host: '10.0.0.1' })
+    expect(t.getsTraffic()).toBe(getsTraffic)
+    expect((await t.drain('a')).counts.uncertain).toBe(uncertain)
+    t.plane.cancel(ref)
+    expect((await t.drain('a')).counts.uncertain).toBe(0)
+  })
+
+  test('a hold can be shortened after its machine has gained a domain', async () => {
+    await using t = await setUpSite({ a: A })
+    await t.drain('a', HOLD)
+    t.stopAgent('a')
+    t.startAgent('a.example.org', A)
+    await t.drain('a.example.org', { ...HOLD, reason: 'other' })
+    const { holds = [] } = await t.drain('a.example.org', { ...HOLD, holdMs: 60_000 })
+    const ends = holds.map(({ reason, holdUntilMs = 0 }) => [
+      reason,
+      holdUntilMs - t.clock.wallMs(),
+    ])
+    expect(ends.sort()).toEqual([
+      ['disk', 60_000],
+      ['other', HOLD.holdMs],
+    ])
   })
 })

@@ -56,8 +56,11 @@ export function hasFollowedAddress(
   if (hostKey(now.name) === origin.machine) return false
   const present = machineOf(now, directory)
   if (!present?.agent || identifies(origin.machine, present)) return false
-  const { all } = reportedAddresses(present.agent.record.content.metadata)
-  const isSecondary = (ip: string): boolean => all.find((one) => isIP(one) === isIP(ip)) !== ip
+  const { all, bridges } = reportedAddresses(present.agent.record.content.metadata)
+  const ipv6 = all.filter((one) => isIP(one) === 6 && !bridges.some(({ ip }) => ip === one))
+  // Linux lists the newest IPv6 address first, so their order does not show which one is fixed.
+  const isSecondary = (ip: string): boolean =>
+    isIP(ip) === 6 ? ipv6.length > 1 : all.find((one) => isIP(one) === 4) !== ip
   const wasMistaken = (ip: string): boolean =>
     isNewcomer && !now.isPersistent && (origin.addresses.includes(ip) || !hasNameOf(now, present))
   return now.hosts

@@ -41,7 +41,7 @@ export interface Machine {
   readonly isListed: boolean
   /** The IP addresses that only this machine has. */
   readonly addresses: readonly string[]
-  /** The IP addresses that other machines have too. */
+  /** The IP addresses that other machines have too, and those of other agents with this hostname. */
   readonly shared: readonly string[]
   /** The addresses in the inventory that the machine's running agent does not report. */
   readonly unconfirmed: readonly string[]
@@ -132,11 +132,12 @@ export class MachineDirectory {
       ...reported,
       ...agents.map(({ instance }) => sourceOf(instance.record.content)),
     ]
-    const drains = agent ? [] : this.#drainsOf(key)
-    // A drained machine keeps its addresses while its agent is down, unless another machine has them.
-    const remembered = drains
+    const waiting = agent ? this.#sources.instances.agents.waiting.addressesOf(key) : []
+    // A drained machine keeps its addresses while its agent is down or has lost the name to a clone,
+    // unless another machine has them.
+    const remembered = this.#drainsOf(key)
       .flatMap(({ addresses }) => addresses)
-      .filter((ip) => this.#ownersOf(ip)?.size === 0)
+      .filter((ip) => (!agent || waiting.includes(ip)) && this.#ownersOf(ip)?.size === 0)
     const ips = new Set([
       ...reportedAddresses({ ip: host }).all,
       ...listed,
@@ -151,7 +152,7 @@ export class MachineDirectory {
       formerKeys: listedName === undefined ? [] : this.#formerKeys(listedName, [...ips]),
       isListed: listedName !== undefined,
       addresses: [...ips].filter((ip) => !shared.includes(ip) && isOwn(ip)),
-      shared,
+      shared: [...shared, ...waiting.filter((ip) => !ips.has(ip))],
       unconfirmed: isReporting ? [...new Set(listed)].filter((ip) => !confirmed.includes(ip)) : [],
       bridges: agents.flatMap(({ bridges }) => bridges),
       agent,
