@@ -13,6 +13,20 @@ export const BASELINE: Release = '0.8.0'
 
 export const INTENDED: readonly IntendedDifference[] = [
   {
+    reason: 'The parameter is new.',
+    call: /POST \/registry\/v1\/machine\/undrain.* \[query reason=/,
+    place: 'status',
+    old: 400,
+    new: 200,
+  },
+  ...['body.detail', 'body.details.reason'].map((place) => ({
+    reason: 'The refusal lists the new parameter.',
+    call: /POST \/registry\/v1\/machine\/undrain/,
+    place,
+    old: /host, writable, allHolds/,
+    new: /host, writable, reason, allHolds/,
+  })),
+  {
     reason: 'The route is new.',
     call: /GET \/registry\/v1\/cluster\/doctor/,
     place: 'status',
