@@ -18,11 +18,17 @@ import type { TokenUses } from './token-uses.ts'
 
 /** The paths at which gateways ask Nacos whether it is alive and ready. */
 export const NACOS_PROBES: readonly string[] = [
-  'v1/console/health',
-  'v2/console/health',
-  'v3/console/health',
-  'v3/admin/core/state',
-].flatMap((at) => [`/nacos/${at}/liveness`, `/nacos/${at}/readiness`])
+  '/nacos/actuator/health',
+  ...[
+    'actuator/health',
+    'v1/console/health',
+    'v2/console/health',
+    'v3/console/health',
+    'v3/admin/core/state',
+  ].flatMap((at) => [`/nacos/${at}/liveness`, `/nacos/${at}/readiness`]),
+]
+/** The paths of the Nacos console. They show a link to the dashboard, and whether the node is ready. */
+export const NACOS_PAGES: readonly string[] = ['/nacos', '/nacos/', '/nacos/index.html']
 /** Routes that need no token, since they only show whether the node is alive and ready. */
 const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz', ...NACOS_PROBES])
 /** Static files, which contain no registry data. The sign-in page has to load without a token. */
@@ -196,7 +202,8 @@ function afterScheme(header = ''): string {
 function isOpen({ method, path }: Credentials): boolean {
   if (HEALTH_PATHS.has(path) || (method === 'OPTIONS' && path === '/')) return true
   if (method === 'POST' && path === SIGN_IN) return true
-  return (method === 'GET' || method === 'HEAD') && (path === ISSUERS || FILES.test(path))
+  if (method !== 'GET' && method !== 'HEAD') return false
+  return path === ISSUERS || FILES.test(path) || NACOS_PAGES.includes(path)
 }
 
 /**

@@ -32,6 +32,7 @@ export {
 export {
   createAuthorize,
   lacksCredentials,
+  NACOS_PAGES,
   NACOS_PROBES,
   type Authorize,
   type Credentials,

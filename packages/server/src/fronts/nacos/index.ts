@@ -20,8 +20,9 @@ import { addPrometheusRoutes } from './naming/prometheus-routes.ts'
 import { addReadRoutes } from './naming/read-routes.ts'
 import { addServiceRoutes } from './naming/service-routes.ts'
 import { addWriteRoutes } from './naming/write-routes.ts'
+import { addProbeRoutes } from './probes.ts'
 import { refusalAt } from './refusals.ts'
-import { addProbeRoutes, addServerRoutes } from './server-routes.ts'
+import { addServerRoutes } from './server-routes.ts'
 
 export { sendNacosError } from './answers.ts'
 

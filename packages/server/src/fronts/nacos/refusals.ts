@@ -28,7 +28,7 @@ const PATHS: readonly (readonly [RegExp, Part])[] = [
   [/^\/nacos\/v\d[^?]*\/(?:ai|mcp|a2a)\b/, 'ai'],
   [/^\/nacos\/v\d[^?]*\/(?:beta|gray)\b/, 'gray'],
   [/^\/nacos\/v\d[^?]*\/locks?\b/, 'locks'],
-  [/^\/nacos\/(?:$|\?|index\.html|v\d\/(?:admin|auth|console|core|cmdb|cs|ns)\/)/, 'console'],
+  [/^\/nacos\/v\d\/(?:admin|auth|console|core|cmdb|cs|ns)\//, 'console'],
 ]
 
 export function notOffered(part: Part): RegistryError {

@@ -117,20 +117,6 @@ test('a node that allows everything accepts every login', async () => {
   }
 })
 
-test('probes need no token, and only readiness follows the node', async () => {
-  await using t = await setUpNacos({ token: TOKEN })
-  const probe = async (path: string) => {
-    const { status, text } = await t.nacos(`GET ${path}`)
-    return `${status} ${text}`
-  }
-  expect(await probe('/v1/console/health/readiness')).toBe('200 OK')
-  t.readiness.block('catalog', 'loading')
-
-  expect(await probe('/v1/console/health/readiness')).toMatch(/^503 This node is not ready/)
-  expect(await probe('/v2/console/health/readiness')).toMatch(/^503 {"code":30000/)
-  expect(await probe('/v3/admin/core/state/liveness')).toMatch(/^200 .*"data":"ok"/)
-})
-
 test('a node that may lack instances sends no list', async () => {
   await using t = await setUpNacos()
   t.plane.core.completeness.startOver(t.plane.core.time.nowMs())

@@ -6,15 +6,12 @@
 
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { inBrackets } from '@rollcall/protocol'
-import { URGENT } from '../../http/order/urgent-routes.ts'
 import { credentialsOf } from '../../http/callers/credentials.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
-import type { Readiness } from '../../http/readiness.ts'
 import { toOperate, toReadSome } from '../../operations/index.ts'
-import { NACOS_PROBES } from '../../security/index.ts'
 import { serversOf } from '../shared/servers.ts'
-import { resultAnswer, textAnswer } from './answers.ts'
+import { resultAnswer } from './answers.ts'
 
 const LOGINS = ['/v1/auth/login', '/v1/auth/users/login', '/v3/auth/user/login']
 /**
@@ -23,19 +20,6 @@ const LOGINS = ['/v1/auth/login', '/v1/auth/users/login', '/v3/auth/user/login']
  */
 const TOKEN_TTL_S = 18_000
 const UP = { status: 'UP' }
-
-/**
- * Adds the health probe routes. They need no token, and answer even while the node is not ready.
- */
-export function addProbeRoutes(app: FastifyInstance, readiness: Readiness): void {
-  for (const path of NACOS_PROBES) {
-    const answer = path.includes('/v1/') ? textAnswer('OK') : resultAnswer('ok')
-    app.get(path, { config: URGENT }, (_request, reply) => {
-      if (path.endsWith('/readiness')) readiness.checkProbe()
-      return sendPlain(reply, answer)
-    })
-  }
-}
 
 export function addServerRoutes(api: FastifyInstance): void {
   for (const path of LOGINS) api.post(path, logIn)

@@ -7,7 +7,7 @@
 
 import type { Area } from '@rollcall/protocol'
 import { ROUTES } from '@rollcall/protocol/api'
-import { NACOS_PROBES } from '../../security/index.ts'
+import { NACOS_PAGES, NACOS_PROBES } from '../../security/index.ts'
 import { fileOf } from '../catalog/backup-files.ts'
 import type { SoundCall } from '../bad-input/bad-common-rows.ts'
 import { SOUND } from './sound-calls.ts'
@@ -47,7 +47,7 @@ export const OPEN_ROUTES: readonly string[] = [
   'GET /api/v1/user/signout',
   'GET /v1/status/leader',
   'GET /v1/catalog/services',
-  ...NACOS_PROBES.map((path) => `GET ${path}`),
+  ...[...NACOS_PROBES, ...NACOS_PAGES].map((path) => `GET ${path}`),
   // They show only the token that they were given.
   ...['v1/auth', 'v1/auth/users', 'v3/auth/user'].map((at) => `POST /nacos/${at}/login`),
 ]
