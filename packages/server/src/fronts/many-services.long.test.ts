@@ -29,6 +29,7 @@ const LISTS = [
   'GET /nacos/prometheus',
   `GET /nacos/v1/ns/service/list?pageNo=1&pageSize=${2 * SERVICES}`,
   'GET /nacos/v3/admin/ns/service/list?withInstances=true',
+  `GET /nacos/v3/admin/ns/service/list?ignoreEmptyService=true&pageSize=${2 * SERVICES}`,
 ]
 
 let dns: DnsHarness

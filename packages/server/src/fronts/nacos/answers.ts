@@ -5,11 +5,12 @@
  * @module
  */
 
-import { withShownNames, type ErrorCode, type RegistryError } from '@rollcall/protocol'
+import { withShownNames, type RegistryError } from '@rollcall/protocol'
 import type { FastifyReply } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { INTERNAL, retryHeader, STATUS_OF } from '../../http/problem.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
+import { kindOf } from './error-codes.ts'
 import { isNotOffered } from './refusals.ts'
 
 export const TEXT_HEADERS: PlainAnswer['headers'] = { 'content-type': 'text/plain; charset=utf-8' }
@@ -18,25 +19,6 @@ export const NOT_CACHED: PlainAnswer['headers'] = {
   'cache-control': 'no-cache,no-store',
   pragma: 'no-cache',
   expires: new Date(0).toUTCString(),
-}
-
-interface Kind {
-  readonly code: number
-  readonly message: string
-}
-
-export const INSTANCE_NOT_FOUND: Kind = { code: 21_003, message: 'instance not found' }
-const DENIED: Kind = { code: 10_001, message: 'access denied' }
-const INVALID: Kind = { code: 20_002, message: 'parameter validate error' }
-const SERVER_ERROR: Kind = { code: 30_000, message: 'server error' }
-const KIND_OF_CODE: Partial<Record<ErrorCode, Kind>> = {
-  service_not_found: { code: 21_008, message: 'service not exist' },
-}
-const KIND_OF_STATUS: Readonly<Record<number, Kind>> = {
-  403: DENIED,
-  404: { code: 20_004, message: 'resource not found' },
-  409: { code: 20_005, message: 'resource conflict' },
-  429: SERVER_ERROR,
 }
 
 const WITH_RESULTS = /^\/nacos\/v[23]\//
@@ -63,8 +45,8 @@ export function sendNacosError(
   if (!WITH_RESULTS.test(reply.request.url)) {
     return reply.headers(TEXT_HEADERS).header('x-content-type-options', 'nosniff').send(data)
   }
-  const usual = status < 500 ? INVALID : SERVER_ERROR
-  return reply.send({ ...(KIND_OF_CODE[failure.code] ?? KIND_OF_STATUS[status] ?? usual), data })
+  const { status: ownStatus = status, ...kind } = kindOf(failure, status, reply.request)
+  return reply.code(ownStatus).send({ ...kind, data })
 }
 
 /**

@@ -9,7 +9,7 @@ import { refusal } from '../../http/problem.ts'
 
 const SENTENCES = {
   console:
-    'Rollcall does not have the Nacos console and administration APIs. Use the dashboard at /ui/, or the rollcall command.',
+    'Rollcall does not have this part of the Nacos console and administration APIs. Use the dashboard at /ui/, or the rollcall command.',
   threshold:
     'Rollcall has no protectThreshold, and never lists an unhealthy instance as healthy. Set it to 0.',
   selector:

@@ -12,6 +12,16 @@ import { refusal } from '../../http/problem.ts'
 import { toOperate, toReadSome } from '../../operations/index.ts'
 import { serversOf } from '../shared/servers.ts'
 import { resultAnswer } from './answers.ts'
+import { Parameters } from './parameters.ts'
+import { fault } from './values.ts'
+
+/** A node, as Nacos lists a server of its cluster. */
+interface Member {
+  readonly ip: string
+  readonly port: number
+  readonly address: string
+  readonly state: string
+}
 
 const LOGINS = ['/v1/auth/login', '/v1/auth/users/login', '/v3/auth/user/login']
 /**
@@ -20,18 +30,39 @@ const LOGINS = ['/v1/auth/login', '/v1/auth/users/login', '/v3/auth/user/login']
  */
 const TOKEN_TTL_S = 18_000
 const UP = { status: 'UP' }
+const STATES = ['STARTING', 'UP', 'SUSPICIOUS', 'DOWN', 'ISOLATION']
 
 export function addServerRoutes(api: FastifyInstance): void {
   for (const path of LOGINS) api.post(path, logIn)
   api.get('/v1/ns/operator/metrics', (request) => stateOf(request))
-  api.get('/v2/ns/operator/metrics', (request, reply) =>
-    sendPlain(reply, resultAnswer(stateOf(request))),
-  )
-  api.get('/v1/ns/operator/servers', ({ operations }) => ({
-    servers: serversOf(operations).map(({ host: ip, port }) => {
-      const address = `${inBrackets(ip)}:${port}`
-      return { ip, port, address, state: 'UP', servePort: port, key: address, alive: true }
-    }),
+  for (const path of ['/v2/ns/operator/metrics', '/v3/admin/ns/ops/metrics']) {
+    api.get(path, (request, reply) => sendPlain(reply, resultAnswer(stateOf(request))))
+  }
+  api.get('/v1/ns/operator/servers', (request) => ({
+    servers: membersOf(request).map((member) => ({
+      ...member,
+      servePort: member.port,
+      key: member.address,
+      alive: true,
+    })),
+  }))
+  api.get('/v3/admin/core/cluster/node/list', (request, reply) => {
+    const members = membersOf(request)
+    const sent = new Parameters(request)
+    const state = sent.text('state').toUpperCase() || UP.status
+    if (!STATES.includes(state)) throw fault('state', `must be one of ${STATES.join(', ')}`)
+    const start = sent.text('address')
+    const wanted = members.filter((one) => one.state === state && one.address.startsWith(start))
+    return sendPlain(reply, resultAnswer(wanted))
+  })
+}
+
+function membersOf({ operations }: FastifyRequest): Member[] {
+  return serversOf(operations).map(({ host: ip, port }) => ({
+    ip,
+    port,
+    address: `${inBrackets(ip)}:${port}`,
+    state: UP.status,
   }))
 }
 

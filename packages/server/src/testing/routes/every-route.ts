@@ -189,6 +189,7 @@ const CONSUL_AGENT = [
 ]
 
 const AT_WEB = 'serviceName=web&ip=10.0.0.1&port=81'
+const ADMIN = '/nacos/v3/admin'
 const NACOS_NAMING = [
   ...['/nacos/v1/ns', '/nacos/v2/ns'].flatMap((at) => [
     services.writes(`POST,PUT,PATCH ${at}/instance?${AT_WEB}&weight=2`),
@@ -201,12 +202,22 @@ const NACOS_NAMING = [
     services.writes(`DELETE ${at}/instance?${AT_WEB}`),
     services.writes(`POST,PUT,DELETE ${at}/service?serviceName=empty&protectThreshold=0`),
   ]),
+  services.writes(`POST,PUT ${ADMIN}/ns/instance?${AT_WEB}&weight=2`),
+  services.writes(`PUT ${ADMIN}/ns/instance/partial?${AT_WEB}&weight=3`),
+  ...['instance', 'instance/list', 'service', 'service/list', 'ops/metrics'].map((path) =>
+    services.reads(`GET ${ADMIN}/ns/${path}?${AT_WEB}`),
+  ),
+  services.writes(`POST ${ADMIN}/ns/instance?${AT_WEB}&ephemeral=false&healthy=false`),
+  services.writes(`PUT ${ADMIN}/ns/health/instance?${AT_WEB}&healthy=true`),
+  services.writes(`DELETE ${ADMIN}/ns/instance?${AT_WEB}`),
+  services.writes(`POST,PUT,DELETE ${ADMIN}/ns/service?serviceName=empty&protectThreshold=0`),
+  services.reads(`GET ${ADMIN}/core/cluster/node/list`),
   services.writes(`POST,DELETE /nacos/v3/client/ns/instance?${AT_WEB}`),
   services.reads(`GET /nacos/v3/client/ns/instance/list?${AT_WEB}`),
   // No id has this address, so the node searches for it.
   services.reads(`GET /nacos/v1/ns/instance?${AT_WEB}1`, { outcome: 404 }),
   services.reads('GET /nacos/v1/ns/operator/servers'),
-  services.reads('GET /nacos/v3/admin/ns/service/list?withInstances=true'),
+  services.reads(`GET ${ADMIN}/ns/service/list?withInstances=true`),
   ...['', '/namespaceId/{env}', '/namespaceId/{env}/service/{service}'].map((path) =>
     services.reads(`GET /nacos/prometheus${path}`, { path: { env: 'public', service: 'web' } }),
   ),
@@ -214,7 +225,7 @@ const NACOS_NAMING = [
 
 const AT_CONFIG = 'dataId=a&group=g&content=1'
 const NACOS_CONFIG = [
-  ...['/nacos/v1/cs/configs', '/nacos/v2/cs/config'].flatMap((at) => [
+  ...['/nacos/v1/cs/configs', '/nacos/v2/cs/config', `${ADMIN}/cs/config`].flatMap((at) => [
     keys.writes(`POST ${at}?${AT_CONFIG}`),
     keys.reads(`GET ${at}?${AT_CONFIG}`),
     keys.writes(`DELETE ${at}?${AT_CONFIG}`),

@@ -65,7 +65,7 @@ export function configKeyOf(
 export interface ConfigForm<Answer extends SizedValue> {
   readonly answers: AnswerCache
   readonly id: string
-  encode(fields: ConfigFields, slot: Slot): Answer
+  encode(fields: ConfigFields, slot: Slot, key: string): Answer
 }
 
 /**
@@ -93,7 +93,7 @@ export function readConfig<Answer extends SizedValue>(
     return form.answers.get<Answer>({
       id: `nacos config ${form.id} ${key}`,
       version: () => text.modRevision,
-      make: (slot) => atOnce(form.encode(fieldsOf(), slot)),
+      make: (slot) => atOnce(form.encode(fieldsOf(), slot, key)),
     })
   })
 }

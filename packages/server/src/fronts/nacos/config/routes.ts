@@ -34,6 +34,7 @@ import { pollConfigs } from './long-poll.ts'
 const V1 = '/v1/cs/configs'
 const V2 = '/v2/cs/config'
 const V3 = '/v3/client/cs/config'
+const ADMIN = '/v3/admin/cs/config'
 
 const FIELDS = ['dataId', 'content', 'type', 'tag', 'grayName', 'encryptedDataKey']
 /** These parameters turn a request to the version 1 path into a request of the Nacos console. */
@@ -41,8 +42,10 @@ const OF_CONSOLE = ['search', 'show', 'export', 'exportV2', 'import', 'clone', '
 
 const NOT_FOUND = { code: 20_004, message: 'resource not found', data: MISSING_TEXT }
 
+type AnswerOf = (fields: ConfigFields, key: string) => PlainAnswer
+
 /** For each path, the answers for a configuration and for a missing one. */
-const READS: readonly (readonly [string, (fields: ConfigFields) => PlainAnswer, PlainAnswer])[] = [
+const READS: readonly (readonly [string, AnswerOf, PlainAnswer])[] = [
   [V1, rawAnswer, { ...textAnswer(MISSING_TEXT), status: 404 }],
   [V2, wrappedAnswer, { ...jsonAnswer(NOT_FOUND), status: 404 }],
   [
@@ -50,12 +53,13 @@ const READS: readonly (readonly [string, (fields: ConfigFields) => PlainAnswer, 
     (fields) => resultAnswer({ resultCode: 200, errorCode: 0, success: true, ...fields }),
     jsonAnswer(NOT_FOUND),
   ],
+  [ADMIN, detailAnswer, { ...jsonAnswer(NOT_FOUND), status: 404 }],
 ]
 
 export function addConfigRoutes(api: FastifyInstance, options: FrontOptions): void {
   for (const [url, answerOf, missing] of READS) {
-    const encode = (fields: ConfigFields, slot: Slot): SharedBody => {
-      const { body = '', ...head } = answerOf(fields)
+    const encode = (fields: ConfigFields, slot: Slot, key: string): SharedBody => {
+      const { body = '', ...head } = answerOf(fields, key)
       return new SharedBody(slot, head, piecesOf(body))
     }
     const form = { answers: options.answers, id: url, encode }
@@ -68,7 +72,7 @@ export function addConfigRoutes(api: FastifyInstance, options: FrontOptions): vo
   }
   const publisher = new Publisher(options.log)
   const withForm = { bodyLimit: options.limits.catalogBodyMaxBytes }
-  for (const url of [V1, V2]) {
+  for (const url of [V1, V2, ADMIN]) {
     const done = url === V1 ? jsonAnswer(true) : resultAnswer(true)
     api.post(url, withForm, async (request, reply) => {
       await publisher.publish(request.operations, sentIn(request))
@@ -116,6 +120,14 @@ function rawAnswer(fields: ConfigFields): PlainAnswer & AnswerHead {
 function wrappedAnswer(fields: ConfigFields): PlainAnswer {
   const answer = resultAnswer(fields.content)
   return { ...answer, headers: { ...answer.headers, ...headersOf(fields) } }
+}
+
+/** Omits the fields that Rollcall does not store, such as `id`, `desc` and `createTime`. */
+function detailAnswer(fields: ConfigFields, key: string): PlainAnswer {
+  const { content, md5, contentType: type, lastModified: modifyTime, encryptedDataKey } = fields
+  const [, namespaceId, groupName, ...rest] = key.split('/')
+  const name = { namespaceId, groupName, dataId: rest.join('/') }
+  return resultAnswer({ ...name, content, md5, type, modifyTime, encryptedDataKey })
 }
 
 function headersOf({ md5, contentType, lastModified }: ConfigFields): PlainAnswer['headers'] {

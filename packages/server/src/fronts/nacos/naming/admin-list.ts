@@ -1,72 +1,148 @@
 /**
- * Lists all instances of a namespace, including disabled ones, as Nacos 3 does for operators. The
- * route exists for `rollcall mirror`, and returns a single page.
+ * Lists the services of a namespace as Nacos 3 does for operators: with the numbers of their
+ * instances, or with the instances themselves. Disabled instances are included. `rollcall mirror`
+ * reads the list with instances.
  *
  * @module
  */
 
 import { appendTo, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { checkComplete, type Operations, type ServiceKey } from '../../../operations/index.ts'
+import {
+  checkComplete,
+  checkStarted,
+  type Operations,
+  type ServiceKey,
+} from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { jsonListPieces, streamOf } from '../../shared/answers/long-text.ts'
-import { envOf } from '../names.ts'
+import { envOf, type NacosService } from '../names.ts'
 import { Parameters } from '../parameters.ts'
-import { notOffered } from '../refusals.ts'
-import { hostOf, serviceAt } from './host.ts'
+import { fault } from '../values.ts'
+import { hostOf, serviceAt, type NacosHost } from './host.ts'
 import { offerTo } from './lists.ts'
+
+interface PageQuery {
+  readonly withInstances: boolean
+  /** What the group and the name of a listed service must contain. */
+  readonly groupPart: string
+  readonly namePart: string
+  readonly omitsEmpty: boolean
+  /** The page number, starting at 1. */
+  readonly pageNo: number
+  readonly pageSize: number
+}
+
+/** The hosts of a service, and undefined for each instance that Nacos clients cannot call. */
+type Hosts = Iterable<(NacosHost & { readonly rollcallId: string }) | undefined>
+
+const USUAL_PAGE_SIZE = 100
 
 export function addAdminList(api: FastifyInstance, clock: Clock): void {
   api.get('/v3/admin/ns/service/list', (request, reply) => {
     const { operations } = request
     const { instances } = operations
     const sent = new Parameters(request)
-    if (sent.flag('withInstances') !== true) throw notOffered('console')
+    const query = queryIn(sent)
     const services = instances.list({ env: envOf(sent.get('namespaceId'), instances.place.env) })
     // If this node lacked instances, a mirror would remove their copies.
-    checkComplete(instances)
-    return reply.type(JSON_TYPE).send(streamOf(clock, piecesOf(operations, services.withGaps)))
+    if (query.withInstances) checkComplete(instances)
+    else checkStarted(instances)
+    const pieces = pagePieces(operations, services.withGaps, query)
+    return reply.type(JSON_TYPE).send(streamOf(clock, pieces))
   })
+}
+
+function queryIn(sent: Parameters): PageQuery {
+  const positive = (name: string): number | undefined => {
+    const number = sent.number(name)
+    if (number === undefined || (Number.isInteger(number) && number > 0)) return number
+    throw fault(name, 'must be a whole number from 1')
+  }
+  const withInstances = sent.flag('withInstances') === true
+  return {
+    withInstances,
+    groupPart: sent.text('groupNameParam'),
+    namePart: sent.text('serviceNameParam'),
+    omitsEmpty: !withInstances && sent.flag('ignoreEmptyService') === true,
+    pageNo: positive('pageNo') ?? 1,
+    // Callers rely on getting all instances of a namespace unless they ask for pages.
+    pageSize: positive('pageSize') ?? (withInstances ? Number.MAX_SAFE_INTEGER : USUAL_PAGE_SIZE),
+  }
 }
 
 /**
  * Yields the JSON in pieces. Yields an empty string for each skipped item, so that the stream can
  * pause.
  */
-function* piecesOf(
+function* pagePieces(
   operations: Operations,
   services: Iterable<ServiceKey | undefined>,
+  query: PageQuery,
 ): Iterable<string> {
-  const { instances } = operations
-  const offer = offerTo(operations)
+  const { pageNo, pageSize } = query
+  const from = (pageNo - 1) * pageSize
+  const itemPieces = query.withInstances ? detailPieces : summaryPieces
   let count = 0
-  yield '{"code":0,"message":"success","data":{"pageNumber":1,"pagesAvailable":1,"pageItems":['
+  yield `{"code":0,"message":"success","data":{"pageNumber":${pageNo},"pageItems":[`
   for (const key of services) {
     yield ''
-    if (!key) continue
-    const service = serviceAt(instances, key)
-    if (!service) continue
-    const clusters = new Map<string, string[]>()
-    for (const instance of instances.snapshot(key, 'own-and-chosen').instances) {
-      yield ''
-      const host = hostOf(service, instance, offer)
-      if (!host) continue
-      appendTo(clusters, host.clusterName, JSON.stringify({ ...host, rollcallId: instance.id }))
+    const service = key && serviceAt(operations.instances, key)
+    if (!service?.group.includes(query.groupPart) || !service.name.includes(query.namePart))
+      continue
+    if (query.omitsEmpty && !(yield* hasHost(hostsOf(operations, service)))) continue
+    if (count >= from && count < from + pageSize) {
+      if (count > from) yield ','
+      yield* itemPieces(service, hostsOf(operations, service))
     }
-    const names = JSON.stringify({ groupName: service.group, serviceName: service.name })
-    yield `${count > 0 ? ',' : ''}${names.slice(0, -1)},"clusterMap":{`
-    yield* clusterPieces(clusters)
-    yield '}}'
     count += 1
   }
-  yield `],"totalCount":${count}}}`
+  yield `],"pagesAvailable":${Math.ceil(count / pageSize)},"totalCount":${count}}}`
 }
 
-function* clusterPieces(clusters: ReadonlyMap<string, readonly string[]>): Iterable<string> {
+function* hostsOf(operations: Operations, service: NacosService): Hosts {
+  const offer = offerTo(operations)
+  for (const instance of operations.instances.snapshot(service.key, 'own-and-chosen').instances) {
+    const host = hostOf(service, instance, offer)
+    yield host && { ...host, rollcallId: instance.id }
+  }
+}
+
+function* hasHost(hosts: Hosts): Generator<string, boolean> {
+  for (const host of hosts) {
+    if (host) return true
+    yield ''
+  }
+  return false
+}
+
+function* summaryPieces({ group, name }: NacosService, hosts: Hosts): Iterable<string> {
+  const clusters = new Set<string>()
+  const counts = { ipCount: 0, healthyInstanceCount: 0 }
+  for (const host of hosts) {
+    yield ''
+    if (!host) continue
+    clusters.add(host.clusterName)
+    counts.ipCount += 1
+    if (host.healthy) counts.healthyInstanceCount += 1
+  }
+  // `triggerFlag` says whether the `protectThreshold` is reached, which Rollcall does not have.
+  const view = { name, groupName: group, clusterCount: clusters.size, triggerFlag: 'false' }
+  yield JSON.stringify({ ...view, ...counts })
+}
+
+function* detailPieces({ group, name }: NacosService, hosts: Hosts): Iterable<string> {
+  const clusters = new Map<string, string[]>()
+  for (const host of hosts) {
+    yield ''
+    if (host) appendTo(clusters, host.clusterName, JSON.stringify(host))
+  }
+  yield `${JSON.stringify({ groupName: group, serviceName: name }).slice(0, -1)},"clusterMap":{`
   let separator = ''
-  for (const [name, hosts] of clusters) {
-    const start = `${separator}${JSON.stringify(name)}:{"hosts":[`
-    yield* jsonListPieces(hosts, (host) => host, [start, ']}'])
+  for (const [cluster, texts] of clusters) {
+    const start = `${separator}${JSON.stringify(cluster)}:{"hosts":[`
+    yield* jsonListPieces(texts, (text) => text, [start, ']}'])
     separator = ','
   }
+  yield '}}'
 }

@@ -27,8 +27,11 @@ export interface InstanceListQuery {
   /** The clusters to list, separated by commas; empty for all. See `clustersIn`. */
   readonly clusters: string
   readonly healthyOnly: boolean
-  /** The `grpc` form is only the `serviceInfo` field; the other forms are whole answers. */
-  readonly form: 'grpc' | 'v1' | 'v2' | 'v3'
+  /**
+   * The `grpc` form is only the `serviceInfo` field; the other forms are whole answers. Only the
+   * `admin` form includes disabled instances.
+   */
+  readonly form: 'grpc' | 'v1' | 'v2' | 'v3' | 'admin'
   /**
    * Whether the list is for a subscriber. A subscriber does not ask again, so its lists always
    * carry the current time.
@@ -50,12 +53,15 @@ export interface NacosList extends SizedValue {
   readonly lastRefTime: number
   /** Whether the service has loopback addresses, so that callers at other addresses may get other lists. */
   readonly isPerCaller: boolean
+  /** Whether the clusters have any instance, even one that the list omits. */
+  readonly hasInstances: boolean
 }
 
 /** The JSON of a list before its `lastRefTime`. */
 interface Body extends BufferedBody {
   readonly revision: number
   readonly isPerCaller: boolean
+  readonly hasInstances: boolean
 }
 
 const CLUSTERS_MAX_LENGTH = 1_024
@@ -120,11 +126,12 @@ export class NacosLists {
     if (isCurrent(known, instances.revisionOf(key) ?? 0)) return known
     const form = {
       id,
-      scope: 'chosen' as const,
+      // An operator must see the instances of this site, even while clients get those of another.
+      scope: query.form === 'admin' ? ('own-and-chosen' as const) : ('chosen' as const),
       encode: (snapshot: ServiceSnapshot, slot: Slot) => encode(snapshot, slot, { query, offer }),
     }
     return andThen(this.#bodies.inForm(instances, key, form), (encoded) => {
-      const { json: content, pieces, revision, isPerCaller } = encoded
+      const { json: content, pieces, revision, isPerCaller, hasInstances } = encoded
       const last = answers.last(id) as NacosList | undefined
       const lastRefTime = Math.max(instances.leadingMs, (last?.lastRefTime ?? 0) + 1)
       if (isCurrent(last, revision)) return last
@@ -133,7 +140,16 @@ export class NacosLists {
       // Count the content twice: the answer may also exist joined with its head, or as a gRPC
       // message.
       const heldBytes = 2 * content.length
-      const list = { content, end, body, revision, lastRefTime, isPerCaller, heldBytes }
+      const list = {
+        content,
+        end,
+        body,
+        revision,
+        lastRefTime,
+        isPerCaller,
+        hasInstances,
+        heldBytes,
+      }
       answers.keep(id, list)
       return list
     })
@@ -152,24 +168,29 @@ function* encode(
   slot: Slot,
   { query, offer }: { readonly query: InstanceListQuery; readonly offer: Offer },
 ): Steps<Body> {
-  const { service, clusters, healthyOnly } = query
+  const { service, clusters, healthyOnly, form } = query
   const wanted = clusters === '' ? undefined : new Set(clusters.split(','))
   const text = new LongText().add(startOf(query, snapshot))
   let isPerCaller = false
+  let hasInstances = false
   const noting: Offer = (instance) => {
     isPerCaller ||= isLoopback(hostAndPortOf(allAddresses(instance))?.host ?? '')
     return offer(instance)
   }
   for (const instance of snapshot.instances) {
     const host = hostOf(service, instance, noting)
-    const isListed = host?.enabled === true && (host.healthy || !healthyOnly)
-    if (isListed && wanted?.has(host.clusterName) !== false) text.addItem(JSON.stringify(host))
+    if (host && wanted?.has(host.clusterName) !== false) {
+      hasInstances = true
+      const isListed = (host.enabled || form === 'admin') && (host.healthy || !healthyOnly)
+      if (isListed) text.addItem(JSON.stringify(host))
+    }
     yield 1
   }
   const { revision } = snapshot
   return Object.assign(new BufferedBody(slot, JSON_HEADERS, text.bytes()), {
     revision,
     isPerCaller,
+    hasInstances,
   })
 }
 
@@ -177,7 +198,7 @@ function startOf(
   { service, clusters, form }: InstanceListQuery,
   snapshot: ServiceSnapshot,
 ): string {
-  if (form === 'v3') return `${RESULT}[`
+  if (form === 'v3' || form === 'admin') return `${RESULT}[`
   const fields = JSON.stringify({
     name: form === 'grpc' ? service.name : withNacosGroup(service),
     groupName: service.group,
@@ -192,5 +213,6 @@ function startOf(
 }
 
 function endOf({ form }: InstanceListQuery, lastRefTime: number): string {
-  return form === 'v3' ? ']}' : `],"lastRefTime":${lastRefTime}}${form === 'v2' ? '}' : ''}`
+  if (form === 'v3' || form === 'admin') return ']}'
+  return `],"lastRefTime":${lastRefTime}}${form === 'v2' ? '}' : ''}`
 }

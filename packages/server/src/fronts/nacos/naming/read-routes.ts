@@ -4,6 +4,7 @@
  * @module
  */
 
+import { withNacosGroup } from '@rollcall/protocol'
 import { andThen, type Later } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import {
@@ -13,6 +14,7 @@ import {
   type PlainRequest,
 } from '../../../http/frequent-calls.ts'
 import { Memo } from '../../../http/memo.ts'
+import { refusal } from '../../../http/problem.ts'
 import { checkStarted } from '../../../operations/index.ts'
 import type { AnswerCache } from '../../shared/answers/answer-cache.ts'
 import { acceptsGzip } from '../../shared/answers/gzip.ts'
@@ -22,6 +24,7 @@ import { resultAnswer } from '../answers.ts'
 import { Parameters } from '../parameters.ts'
 import { findHost } from './find.ts'
 import type { NacosHost } from './host.ts'
+import { DEFAULT_CLUSTER } from './instance.ts'
 import { clustersIn, NacosLists, type InstanceListQuery, type ListsOptions } from './lists.ts'
 import { sentService, sentSpot } from './sent.ts'
 import { serviceNames, type ServiceNamePage } from './service-list.ts'
@@ -30,6 +33,7 @@ const LISTS = [
   ['v1', '/v1/ns/instance/list'],
   ['v2', '/v2/ns/instance/list'],
   ['v3', '/v3/client/ns/instance/list'],
+  ['admin', '/v3/admin/ns/instance/list'],
 ] as const
 const QUERIES_MAX = 2_048
 const REMEMBERED_URL_MAX_LENGTH = 1_024
@@ -45,7 +49,10 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
       lookUpsOf(request, 'nacos').service(query.service.key)
       checkStarted(request.operations.instances)
       const list = lists.get(request.operations, query)
-      return andThen(list, ({ body }) => body.answer(acceptsGzip(request)))
+      return andThen(list, ({ body, hasInstances }) => {
+        if (form === 'admin' && !hasInstances) throw noInstances(query)
+        return body.answer(acceptsGzip(request))
+      })
     }
     declareFrequent(api, { method: 'GET', url, handle })
   }
@@ -56,7 +63,9 @@ export function addReadRoutes(api: FastifyInstance, options: ListsOptions): void
     const host = await detailOf(request)
     return jsonAnswer({ service: host.serviceName, ...host })
   })
-  get('/v2/ns/instance', async (request) => resultAnswer(await detailOf(request)))
+  for (const url of ['/v2/ns/instance', '/v3/admin/ns/instance']) {
+    get(url, async (request) => resultAnswer(await detailOf(request)))
+  }
   get('/v1/ns/service/list', async (request) => {
     const { count, names } = await pageOf(request, answers)
     return jsonAnswer({ count, doms: names })
@@ -74,13 +83,19 @@ function queryOf(
   queries: Memo<InstanceListQuery>,
 ): InstanceListQuery {
   const sent = new Parameters({ url })
+  const clusters = clustersIn(sent.get(form === 'v1' ? 'clusters' : 'clusterName'))
   const query = {
     service: sentService(operations, sent),
-    clusters: clustersIn(sent.get(form === 'v1' ? 'clusters' : 'clusterName')),
+    clusters: form === 'admin' ? clusters || DEFAULT_CLUSTER : clusters,
     healthyOnly: sent.flag('healthyOnly') ?? false,
     form,
   }
   return url.length > REMEMBERED_URL_MAX_LENGTH ? query : queries.offer(url, query)
+}
+
+function noInstances({ service, clusters }: InstanceListQuery): Error {
+  const message = `Service "${withNacosGroup(service)}" was not found in the cluster "${clusters}"; set clusterName, or register an instance.`
+  return refusal('service_not_found', message)
 }
 
 async function detailOf(request: PlainRequest): Promise<NacosHost> {

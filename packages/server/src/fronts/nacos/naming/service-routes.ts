@@ -39,7 +39,8 @@ const CLUSTER_SETTINGS = { healthChecker: { type: 'TCP' }, metadata: {} }
 
 const VERSIONS = [
   ['/v1/ns/service', bareDetail, textAnswer('ok')],
-  ['/v2/ns/service', detailInResult, resultAnswer('ok')],
+  ['/v2/ns/service', detailInResult('namespace'), resultAnswer('ok')],
+  ['/v3/admin/ns/service', detailInResult('namespaceId'), resultAnswer('ok')],
 ] as const
 
 export function addServiceRoutes(api: FastifyInstance, clock: Clock): void {
@@ -82,7 +83,7 @@ function checkSettings(sent: Parameters): void {
 function checkEmpty(detail: Detail): void {
   if (detail.clusters.length === 0) return
   const message = `Service "${withNacosGroup(detail)}" has instances; deregister them first.`
-  throw invalidArgument(message, { field: 'serviceName' })
+  throw invalidArgument(message, { field: 'serviceName', hasInstances: true })
 }
 
 function detailOf(operations: Operations, sent: Parameters, clock: Clock): Later<Detail> {
@@ -114,16 +115,19 @@ function bareDetail({ namespace, group, name, clusters }: Detail): PlainAnswer {
   })
 }
 
-function detailInResult({ namespace, group, name, clusters, ephemeral }: Detail): PlainAnswer {
-  const entries = clusters.map(
-    (clusterName) => [clusterName, { clusterName, ...CLUSTER_SETTINGS }] as const,
-  )
-  return resultAnswer({
-    namespace,
-    groupName: group,
-    serviceName: name,
-    ...SETTINGS,
-    ephemeral,
-    clusterMap: Object.fromEntries(entries),
-  })
+/** Versions 2 and 3 differ only in the name of the field for the namespace. */
+function detailInResult(namespaceField: string): (detail: Detail) => PlainAnswer {
+  return ({ namespace, group, name, clusters, ephemeral }) => {
+    const entries = clusters.map(
+      (clusterName) => [clusterName, { clusterName, ...CLUSTER_SETTINGS }] as const,
+    )
+    return resultAnswer({
+      [namespaceField]: namespace,
+      groupName: group,
+      serviceName: name,
+      ...SETTINGS,
+      ephemeral,
+      clusterMap: Object.fromEntries(entries),
+    })
+  }
 }

@@ -14,7 +14,8 @@ import {
 } from '../../../http/frequent-calls.ts'
 import { directAddress, toWrite, type Operations } from '../../../operations/index.ts'
 import { jsonAnswer } from '../../shared/json-type.ts'
-import { resultAnswer, shared, textAnswer, INSTANCE_NOT_FOUND } from '../answers.ts'
+import { resultAnswer, shared, textAnswer } from '../answers.ts'
+import { INSTANCE_NOT_FOUND } from '../error-codes.ts'
 import type { NacosService } from '../names.ts'
 import { Parameters } from '../parameters.ts'
 import { fault, isAbsent, objectIn } from '../values.ts'
@@ -48,15 +49,18 @@ const FREQUENT: readonly (readonly ['POST' | 'PUT', string, Handle])[] = [
   ['PUT', '/v2/ns/instance/beat', beat],
   ['POST', '/v1/ns/instance', (request, sent) => andThen(register(request, sent), () => OK)],
   ['POST', '/v2/ns/instance', registerWithResult],
+  ['POST', '/v3/admin/ns/instance', registerWithResult],
   ['POST', '/v3/client/ns/instance', registerOrBeat],
 ]
 
 const CHANGES: readonly (readonly [HTTPMethods[], string, Change])[] = [
   [['DELETE'], '/v3/client/ns/instance', cancel],
-  ...['/v1', '/v2'].flatMap((version): typeof CHANGES => [
+  [['PATCH'], '/v1/ns/instance', updateWith(undefined)],
+  [['PATCH'], '/v2/ns/instance', updateWith(undefined)],
+  [['PUT'], '/v3/admin/ns/instance/partial', updateWith(undefined)],
+  ...['/v1', '/v2', '/v3/admin'].flatMap((version): typeof CHANGES => [
     [['DELETE'], `${version}/ns/instance`, cancel],
     [['PUT'], `${version}/ns/instance`, updateWith({})],
-    [['PATCH'], `${version}/ns/instance`, updateWith(undefined)],
     [['PUT'], `${version}/ns/health/instance`, report],
   ]),
 ]
