@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { FROM_SOURCE, ROOT, type Child } from '@rollcall/runtime/testing'
 import { buildJava } from '../../../../bench/src/tools/maven.ts'
 import { cached, pythonPackage, run } from '../programs.ts'
-import { NODES, TOKEN, type Host, type OldSpring, type Sdk, type Site } from './site.ts'
+import { NODES, TOKEN, type Host, type OldSpring, type Sdk, type Shop, type Site } from './site.ts'
 
 type Settings = Readonly<Record<string, string>>
 
@@ -47,13 +47,18 @@ const pairs = (prefix: string, settings: Settings): string[] =>
 
 /** Starts the application that also runs on Eureka and Consul, with Spring Cloud Alibaba's starters. */
 export function startSpring(site: Site): Promise<Child> {
-  const rules = { ...REGISTRY, 'data-id': 'orders-flow-rules', 'rule-type': 'flow' }
   const main = [
     ...shop('orders'),
     ...pairs('--spring.cloud.sentinel.', { 'transport.dashboard': 'r3:8848', eager: 'true' }),
-    ...pairs('--spring.cloud.sentinel.datasource.flow.nacos.', rules),
+    ...rulesFrom('orders-flow-rules', 'flow'),
   ]
   return startJava(site, { host: 'spring', build: SHOP_BUILD, main })
+}
+
+/** Starts that application as one of several instances, without a Sentinel dashboard. */
+export function startOrders(site: Site, host: Shop): Promise<Child> {
+  const main = [...shop('orders'), ...rulesFrom('orders-flow-rules', 'flow')]
+  return startJava(site, { host, build: SHOP_BUILD, main })
 }
 
 /** Starts that application with an earlier release, as a service with the name of its machine. */
@@ -64,6 +69,23 @@ export function startOldSpring(site: Site, host: OldSpring): Promise<Child> {
     build,
     main: [...shop(host), '--spring.cloud.sentinel.enabled=false'],
   })
+}
+
+/** Starts Spring Cloud Gateway. Its balancer caches lists, as it does by default. */
+export function startGateway(site: Site): Promise<Child> {
+  const main = [
+    'edge.Edge',
+    ...pairs('--spring.', { 'application.name': 'edge', 'config.import': 'nacos:edge.yaml' }),
+    ...pairs('--spring.cloud.nacos.', REGISTRY),
+    ...rulesFrom('edge-gateway-rules', 'gw-flow'),
+  ]
+  return startJava(site, { host: 'edge', build: ['gateway'], main })
+}
+
+/** Returns the arguments that give Sentinel a Nacos data source. */
+function rulesFrom(dataId: string, type: 'flow' | 'gw-flow'): string[] {
+  const source = { ...REGISTRY, 'data-id': dataId, 'rule-type': type }
+  return pairs('--spring.cloud.sentinel.datasource.flow.nacos.', source)
 }
 
 function shop(name: string): string[] {
@@ -174,7 +196,7 @@ async function startJava(site: Site, { host, build, system, main }: JavaProgram)
 }
 
 async function untilStarted(child: Child): Promise<Child> {
-  const hasStarted = (line: string) => /^started$|Started Shop/.test(line) || undefined
+  const hasStarted = (line: string) => /^started$|Started (Shop|Edge)/.test(line) || undefined
   await child.line('that it runs', hasStarted, 300_000)
   return child
 }

@@ -19,12 +19,14 @@ export const NODES = ['r1', 'r2', 'r3'] as const
 const TOKENLESS = ['provider', 'consumer'] as const
 export const SDKS = ['rust', 'go', 'python-0', 'python-1'] as const
 export const OLD_SPRINGS = ['spring-2021-1', 'spring-2021-5', 'spring-2022'] as const
-const OTHERS = ['spring', 'java-2', 'java-3', 'sdk', 'tls', 'desk'] as const
-const HOSTS = [...NODES, ...TOKENLESS, ...OTHERS, ...SDKS, ...OLD_SPRINGS] as const
+export const SHOPS = ['shop-1', 'shop-2'] as const
+const OTHERS = ['spring', 'edge', 'java-2', 'java-3', 'sdk', 'tls', 'desk'] as const
+const HOSTS = [...NODES, ...TOKENLESS, ...OTHERS, ...SDKS, ...OLD_SPRINGS, ...SHOPS] as const
 
 export type Node = (typeof NODES)[number]
 export type Sdk = (typeof SDKS)[number]
 export type OldSpring = (typeof OLD_SPRINGS)[number]
+export type Shop = (typeof SHOPS)[number]
 export type Host = (typeof HOSTS)[number]
 type Env = Readonly<Record<string, string>>
 
