@@ -30,12 +30,13 @@ test.each<[string, (t: NacosHarness) => void]>([
   ['is about to stop', (t) => t.readiness.announceStop()],
 ])('probes need no token, and only liveness succeeds at a node that %s', async (_state, change) => {
   await using t = await setUpNacos({ token: 'root' })
-  for (const [path, ready] of PROBES) expect(await probe(t, path), path).toBe(ready)
-  for (const path of PAGES) expect((await t.ask(`HEAD ${path}`)).status, path).toBe(200)
+  for (const [path, ready] of PROBES) expect([path, await probe(t, path)]).toEqual([path, ready])
+  for (const path of PAGES) expect((await t.ask(`HEAD ${path}`)).status).toBe(200)
 
   change(t)
 
-  for (const [path, , notReady] of PROBES) expect(await probe(t, path), path).toEqual(notReady)
+  for (const [path, , notReady] of PROBES)
+    expect([path, await probe(t, path)]).toEqual([path, notReady])
   for (const path of PAGES) {
     const answer = await t.ask(`GET ${path}`)
     expect(answer).toMatchObject({ status: 503, text: expect.stringContaining('is not ready') })
@@ -54,7 +55,7 @@ test('a link to the console leads to the dashboard, also below the prefix of a p
     const links = [...answer.text.matchAll(/(?:url=|href=")([^"]+)/g)].map(
       ([, link = '']) => new URL(link, `http://proxy/prefix${path}`).pathname,
     )
-    expect([answer.status, links], path).toEqual([200, ['/prefix/ui/', '/prefix/ui/']])
+    expect([answer.status, links]).toEqual([200, ['/prefix/ui/', '/prefix/ui/']])
     expect(answer.headers['content-type']).toContain('text/html')
   }
 })
