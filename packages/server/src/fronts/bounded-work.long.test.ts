@@ -69,7 +69,7 @@ const FAILING: readonly RegExp[] = [
   /v1\/(agent\/(health\/)?service\/|(perm|event)\/(group|user)\?)/,
   /\/eureka.*\/h\/?$|\/lease\/timetolive|\/join/,
   /v1\/(locks|elections|groups|resource-changes)\//,
-  /\/nacos\/v\d\/ns\/instance\?/,
+  /\/nacos\/v\d(\/admin)?\/ns\/instance\?/,
   /\/rules\/flow\/held$/,
 ]
 

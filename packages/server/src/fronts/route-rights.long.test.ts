@@ -46,6 +46,8 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     '/nacos/v1/ns/operator/metrics',
     '/nacos/v1/ns/operator/servers',
     '/nacos/v2/ns/operator/metrics',
+    '/nacos/v3/admin/core/cluster/node/list',
+    '/nacos/v3/admin/ns/ops/metrics',
     '/registry/machine',
     // The search, and requests in bulk without an item.
     '/registry/v1/heartbeats',
