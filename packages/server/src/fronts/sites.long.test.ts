@@ -278,11 +278,12 @@ test('the mirror, alerts and a read by id still see the own site during a fall-b
     await ipsAt(t.east, HEALTH, MIRROR),
     await ipsAt(t.east, 'GET /eureka/apps', MIRROR),
     await ipsAt(t.east, 'GET /nacos/v3/admin/ns/service/list?withInstances=true'),
+    await ipsAt(t.east, 'GET /nacos/v3/admin/ns/instance/list?serviceName=db'),
     await ipsAt(t.east, 'GET /v1/health/state/any'),
   ]
-  expect(await seen()).toEqual([[E1], [E1], [E1], [E1]])
+  expect(await seen()).toEqual([[E1], [E1], [E1], [E1], [E1]])
   t.east.put(E1, DOWN)
   await expectOffered(t.east, [W1])
-  expect(await seen()).toEqual(Array.from({ length: 4 }, () => [E1, W1]))
+  expect(await seen()).toEqual(Array.from({ length: 5 }, () => [E1, W1]))
   expect(await ipsAt(t.east, `GET /eureka/apps/DB/${E1}`, JSON_WANTED)).toEqual([E1])
 })
