@@ -102,4 +102,7 @@ test('the nodes are filtered by their state and the start of their address', asy
   expect(await nodes({ state: 'up', address: '10.0' })).toEqual(all)
   expect(await nodes({ state: 'DOWN' })).toEqual([])
   expect(await nodes({ address: 7070 })).toEqual([])
+  expect((await t.nacos('GET /v1/ns/operator/servers')).body).toEqual({
+    servers: [{ ...all[0], servePort: 7070, key: '10.0.0.9:7070', alive: true }],
+  })
 })

@@ -21,6 +21,7 @@ const open = setUpOnce(async () => {
   await t.enter({ serviceName: 'old-orders', groupName: 'SHOP' })
   await t.enter({ serviceName: 'other', namespaceId: 'dev' })
   t.register({ service: 'worker' }, { addresses: [] })
+  t.plane.registerSelf({ addresses: ['http://10.0.0.9:7070'] })
   return t
 })
 
