@@ -9,7 +9,7 @@ import { refusal } from '../../http/problem.ts'
 
 const SENTENCES = {
   console:
-    'Rollcall does not have the Nacos console and administration APIs. Use the dashboard at /ui/, or the rollcall command.',
+    'Rollcall does not have this part of the Nacos console and administration APIs. Use the dashboard at /ui/, or the rollcall command.',
   threshold:
     'Rollcall has no protectThreshold, and never lists an unhealthy instance as healthy. Set it to 0.',
   selector:
@@ -28,7 +28,7 @@ const PATHS: readonly (readonly [RegExp, Part])[] = [
   [/^\/nacos\/v\d[^?]*\/(?:ai|mcp|a2a)\b/, 'ai'],
   [/^\/nacos\/v\d[^?]*\/(?:beta|gray)\b/, 'gray'],
   [/^\/nacos\/v\d[^?]*\/locks?\b/, 'locks'],
-  [/^\/nacos\/(?:$|\?|index\.html|v\d\/(?:admin|auth|console|core|cmdb|cs|ns)\/)/, 'console'],
+  [/^\/nacos\/v\d\/(?:admin|auth|console|core|cmdb|cs|ns)\//, 'console'],
 ]
 
 export function notOffered(part: Part): RegistryError {
