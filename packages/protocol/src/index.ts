@@ -331,7 +331,7 @@ export {
 } from './sentinel/activity.ts'
 export { loggedName } from './sentinel/logged-name.ts'
 export { sentinelNameWarnings } from './sentinel/name-warnings.ts'
-export { readSentinelRules } from './sentinel/rules.ts'
+export { ignoredSentinelFields, readSentinelRules } from './sentinel/rules.ts'
 export {
   isGatewayKind,
   SENTINEL_OTHER_RESOURCES,

@@ -15,6 +15,7 @@ import {
   type SentinelField,
   type SentinelFields,
 } from './fields.ts'
+import { withoutOtherKinds } from './other-kinds.ts'
 import { isGatewayKind, type SentinelRule, type SentinelRuleKind } from './sentinel.ts'
 
 const RULES_MAX = 10_000
@@ -53,8 +54,8 @@ interface Place {
 
 /**
  * Returns the rules as they are stored: with the fields in one order, numbers as numbers, and without
- * nulls and the additions of the original dashboard. Throws `invalid_argument` with `index` and
- * `field` in its details, or `limit_exceeded`.
+ * nulls, the additions of the original dashboard and `ignoredSentinelFields`. Throws
+ * `invalid_argument` with `index` and `field` in its details, or `limit_exceeded`.
  */
 export function readSentinelRules(
   kind: SentinelRuleKind,
@@ -64,13 +65,18 @@ export function readSentinelRules(
   const conflictOf = conflictsIn(kind)
   return given.map((one, index) => {
     const place = { index, path: '', applies: true }
-    const plain = unwrapped(one, place)
+    const { rule: plain } = withoutOtherKinds(kind, unwrapped(one, place))
     const fields = isGatewayKind(kind) && isObject(plain) ? ofGateway(plain, place) : plain
     const rule = readObject(SENTINEL_RULE_FIELDS[kind], fields, place)
     const fault = faultOf(kind, rule) ?? conflictOf(rule, index)
     if (fault) throw refused(inside(place, fault.field), fault.reason)
     return rule
   })
+}
+
+/** Returns the fields of other kinds that `readSentinelRules` drops from a rule that it accepts. */
+export function ignoredSentinelFields(kind: SentinelRuleKind, given: unknown): readonly string[] {
+  return withoutOtherKinds(kind, unwrapped(given, { index: 0, path: '', applies: true })).dropped
 }
 
 /**

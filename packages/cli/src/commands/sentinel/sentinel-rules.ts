@@ -35,7 +35,7 @@ import {
 } from './sentinel-delivery.ts'
 import { readUnmanaged, warnOfErased } from './sentinel-erased.ts'
 import { parseRules } from './sentinel-input.ts'
-import { warnOfNames } from './sentinel-warnings.ts'
+import { warnOfIgnoredFields, warnOfNames } from './sentinel-warnings.ts'
 
 interface Flags extends WaitFlags {
   readonly ifRevision?: number
@@ -92,6 +92,7 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
     const { sentinel } = call.client
     const held = await readUnmanaged(sentinel, { app, kind })
     const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
+    warnOfIgnoredFields({ kind, rules }, call)
     if (held) warnOfErased(written, held, call)
     await report(call, written)
   })

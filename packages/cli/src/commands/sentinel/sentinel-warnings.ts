@@ -1,4 +1,9 @@
-import { countText, sentinelNameWarnings, type SentinelRules } from '@rollcall/protocol'
+import {
+  countText,
+  ignoredSentinelFields,
+  sentinelNameWarnings,
+  type SentinelRules,
+} from '@rollcall/protocol'
 import type { CommandContext } from '../../context.ts'
 
 const WARNINGS_SHOWN = 10
@@ -8,6 +13,23 @@ export function warnOfNames({ kind, rules }: SentinelRules, { warn }: CommandCon
   const warnings = rules.flatMap((rule, at) =>
     sentinelNameWarnings(kind, rule).map(({ message }) => `In ${kind} rule ${at + 1}: ${message}`),
   )
+  warnOfFirst(warnings, warn)
+}
+
+/** Warns about the fields that the node has dropped from the rules of a file. */
+export function warnOfIgnoredFields(
+  { kind, rules }: Pick<SentinelRules, 'kind' | 'rules'>,
+  { warn }: CommandContext,
+): void {
+  const warnings = rules.flatMap((rule, at) => {
+    const fields = ignoredSentinelFields(kind, rule).map((name) => JSON.stringify(name))
+    if (fields.length === 0) return []
+    return `In ${kind} rule ${at + 1}: Dropped ${fields.join(', ')}, which Sentinel ignores in ${kind} rules.`
+  })
+  warnOfFirst(warnings, warn)
+}
+
+function warnOfFirst(warnings: readonly string[], warn: CommandContext['warn']): void {
   for (const warning of warnings.slice(0, WARNINGS_SHOWN)) warn(warning)
   if (warnings.length > WARNINGS_SHOWN) {
     warn(`These are the first ${WARNINGS_SHOWN} of ${countText(warnings.length, 'warning')}.`)

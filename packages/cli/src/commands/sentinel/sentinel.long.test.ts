@@ -225,6 +225,14 @@ test('--wait fails for the rules of a gateway if no machine is one', async () =>
   })
 })
 
+test('warns of the fields of flow rules that it drops from a gateway rule', async () => {
+  const rule = { resource: 'orders', count: 50 }
+  const rules = JSON.stringify([rule, { ...rule, limitApp: 'default', strategy: 0 }])
+  const { code, err } = await sentinel('rules set copied gateway', rules)
+  expect(code).toBe(0)
+  expect(err[0]).toContain('In gateway rule 2: Dropped "limitApp", "strategy", which Sentinel')
+})
+
 test('warns of mistyped callers, and stores them unchanged', async () => {
   await using machine = await machineOf('typed')
   const allowed = [{ resource: 'a', limitApp: 'gateway、admin' }]
