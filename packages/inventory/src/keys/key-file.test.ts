@@ -17,6 +17,18 @@ test('moves the keys of one folder, and omits a folder whose name only starts th
   })
 })
 
+test.for([
+  Buffer.from('-- A dump\r\n/*!40101 SET NAMES utf8 */;\r\nDROP TABLE IF EXISTS `config_info`;'),
+  Buffer.from('\uFEFFinsert  into config_info values (1);', 'utf16le'),
+  Buffer.from('# \xC4\xE3\n  CREATE DATABASE nacos;', 'latin1'),
+])('names an SQL dump as the cause, whatever its encoding: %#', (bytes) => {
+  expect(() => parseKeyFile(bytes, 'The input', UNMOVED)).toThrow(/is an SQL dump.*config_info/)
+})
+
+test('does not take SQL in a key for a dump', () => {
+  expect(parse([{ key: 'a\nINSERT INTO b\u2028DROP TABLE c' }]).keys).toHaveLength(1)
+})
+
 test('rejects a folder that contains none of the keys', () => {
   expect(() => parse([{ key: 'test/a' }], { from: 'prod', to: '' })).toThrow(
     'has no key that starts with "prod/"',

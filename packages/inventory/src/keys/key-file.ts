@@ -30,6 +30,11 @@ export interface FileKey {
 
 const PROBLEMS_SHOWN = 20
 const FIELDS: readonly string[] = ['key', 'flags', 'value', 'namespace', 'partition']
+const SQL_GUIDE = '/ui/manual/docs/reference/keys.html#an-sql-dump-of-nacos'
+/** No line of a JSON text can start like this. */
+const SQL_STATEMENT =
+  /(?:^|[\r\n])[ \t\uFFFD]*(?:(?:create|drop)\s+(?:table|database|schema)|(?:insert|replace)\s+(?:ignore\s+)?into)\b/i
+const SQL_SEARCHED_BYTES = 65_536
 
 /**
  * Reads keys, and returns the text of their export file. Omits keys with a lease, because an import
@@ -106,6 +111,11 @@ export function parseKeyFile(
 ): { readonly keys: readonly FileKey[]; readonly warnings: readonly string[] } {
   const from = asFolder(folders.from)
   const to = asFolder(folders.to)
+  if (isSqlDump(bytes)) {
+    throw invalidArgument(
+      `${name} is an SQL dump, which cannot be imported directly. If it is from the database of Nacos, load it into MySQL or MariaDB, and convert the table config_info with the query at ${SQL_GUIDE} on any node.`,
+    )
+  }
   const list = parseJsonText(withFlagsAsText(decodeText(bytes, { name })), name)
   if (!Array.isArray(list)) {
     throw invalidArgument(
@@ -141,6 +151,12 @@ export function parseKeyFile(
     throw invalidArgument(`${name} has no key that starts with ${folder}. Its first is ${first}.`)
   }
   return { keys, warnings: omitted(outside, `outside ${JSON.stringify(from)}`) }
+}
+
+/** Reads only ASCII, so that it also recognises a dump in UTF-16 or GBK, or one with binary data. */
+function isSqlDump(bytes: Uint8Array): boolean {
+  const start = new TextDecoder().decode(bytes.subarray(0, SQL_SEARCHED_BYTES))
+  return SQL_STATEMENT.test(start.replaceAll('\0', ''))
 }
 
 /** Adds a missing slash, so that `prod` does not match `production/`. */

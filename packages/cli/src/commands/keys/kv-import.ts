@@ -77,12 +77,14 @@ function readKeyFile(
   { bytes, name }: Input,
   { prefix = '', stripPrefix = '', namespace }: Flags,
 ): ReturnType<typeof parseKeyFile> {
+  // An SQL dump is often given with --namespace, and the error about the dump is the more useful.
+  const file = parseKeyFile(bytes, name, { from: stripPrefix, to: prefix })
   if (namespace !== undefined) {
     throw invalidArgument(
       `${name} is not a zip archive, and --namespace applies only to a Nacos export.`,
     )
   }
-  return parseKeyFile(bytes, name, { from: stripPrefix, to: prefix })
+  return file
 }
 
 async function readArchive(
