@@ -30,23 +30,33 @@ test('the keyboard sets a fraction on the page of a service, which holds until i
   const tab = await open('service?service=orders')
   const weightOf = (id: string) =>
     tab.getByRole('row').filter({ hasText: id }).getByRole('cell').nth(3)
-  await weightOf('o-1').getByText('9 (90%)').waitFor()
+  await weightOf('o-1').getByText('9 (90% by weight)').waitFor()
   await tab.getByRole('button', { name: 'Change weight of o-1' }).press('Enter')
   await tab.getByRole('dialog').getByLabel('Weight').fill('0.25')
   await tab.keyboard.press('Enter')
-  await weightOf('o-2').getByText('1 (80%)').waitFor()
+  await weightOf('o-2').getByText('1 (80% by weight)').waitFor()
 
   await register('orders', 'o-1', { session, weight: 3, status: 'down' })
-  await weightOf('o-1').getByText('0.25 (0%)').waitFor()
+  await weightOf('o-1').getByText('0.25 (0% by weight)').waitFor()
   await register('orders', 'o-1', { session, weight: 3 })
-  await weightOf('o-1').getByText('0.25 (20%)').waitFor()
+  await weightOf('o-1').getByText('0.25 (20% by weight)').waitFor()
   await weightOf('o-1').getByText('set by an operator; its client has 3').waitFor()
   expect(await flawsOf(tab, 'service')).toEqual([])
 
   await tab.getByRole('button', { name: 'Reset weight of o-1' }).press('Enter')
   await tab.getByRole('dialog').getByRole('button', { name: 'Reset weight' }).press('Enter')
   await sees(tab, 'o-1 now has the weight 3.')
-  await weightOf('o-1').getByText('3 (75%)').waitFor()
+  await weightOf('o-1').getByText('3 (75% by weight)').waitFor()
+})
+
+test('the page of a service warns of consumers that may ignore its weights', async () => {
+  await register('greeter', 'g-1', { weight: 0 })
+  await register('greeter', 'g-2')
+  const list = `${server.url}/nacos/v1/ns/instance/list?serviceName=greeter`
+  await call(list, { ...REPEATED, headers: { app: 'cart' } })
+  const tab = await open('service?service=greeter')
+  await sees(tab, 'Dubbo still call an instance with the weight 0, which may affect cart.')
+  expect(await flawsOf(tab, 'service')).toEqual([])
 })
 
 test("the page of an instance shows an operator's values beside those of its client", async () => {

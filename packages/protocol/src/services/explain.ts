@@ -96,7 +96,7 @@ export const Explanation = Type.Object({
           '`up` gets traffic. `zero_weight`, `held` and `unreachable` get traffic only while no instance is in a state that comes earlier in the list of values.',
       }),
       share: Optional.Number(
-        "The instance's share of the traffic, from 0 to 1, for the callers at the site of the node. Absent in a service of more than 2,000 instances.",
+        "The instance's share of the traffic, from 0 to 1, for the callers at the site of the node that follow weights. Absent in a service of more than 2,000 instances.",
       ),
     },
     'Whether `instance` gets traffic.',

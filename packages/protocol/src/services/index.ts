@@ -71,6 +71,7 @@ export {
 export { offeredWeightOf, offerOf, sharesOf, type OfferFacts } from './offer.ts'
 export {
   FAILING_STATES,
+  hasUnequalWeights,
   shareText,
   TRAFFIC_STATES,
   trafficRankOf,

@@ -61,6 +61,10 @@ export function trafficRankOf(instance: TrafficFacts): number {
   )
 }
 
+export function hasUnequalWeights(instances: readonly TrafficFacts[]): boolean {
+  return new Set(instances.map(({ weight, exactWeight = weight }) => exactWeight)).size > 1
+}
+
 /**
  * Formats a share as a percentage. Never rounds to 0% or 100% unless the share is exactly 0 or 1.
  */

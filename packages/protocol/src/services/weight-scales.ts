@@ -59,7 +59,10 @@ const KRATOS_2_WEIGHT = 100
 /** The significant digits of a computed weight, which hide the errors of floating point. */
 const PRECISION = 7
 
-const OWN_SCALE: Scale = { clients: 'the SDK, DNS and Nacos clients', weightOf: exactWeightOf }
+const OWN_SCALE: Scale = {
+  clients: 'the SDK, and DNS and Nacos clients that follow weights',
+  weightOf: exactWeightOf,
+}
 const KEY_SCALES: readonly Scale[] = [
   {
     clients: 'Eureka and Consul clients that read the metadata "weight"',

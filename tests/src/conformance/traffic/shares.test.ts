@@ -136,7 +136,7 @@ test.each(CLIENTS)('with equal weights, %s calls both instances equally', (clien
 
 describe('with the weights 1 and 3', () => {
   test('the command promises three quarters', async () => {
-    expect(await operate('weight', 'new', '3')).toContain('It gets 75% of the traffic.')
+    expect(await operate('weight', 'new', '3')).toContain('It has a share of 75% by weight.')
   })
 
   test.each(CLIENTS)('%s follows the weights', (client) => expectShareOfOld(client, 0.25))
@@ -183,7 +183,7 @@ describe('two Consul registrations with the weight 30, of which one is lowered t
       '--server',
       SERVER,
     )
-    expect(await site.on('r1').output(command)).toContain('It gets 25% of the traffic.')
+    expect(await site.on('r1').output(command)).toContain('It has a share of 25% by weight.')
   })
 
   test.each(['eureka', 'consul', 'nacos', 'sdk'] as const)('%s follows the weights', (client) =>

@@ -9,6 +9,7 @@ import type { RollcallClient } from '@rollcall/client'
 import {
   countText,
   hasCode,
+  hasUnequalWeights,
   present,
   shellWord,
   shownName,
@@ -30,6 +31,7 @@ import { filtersOf, withFilters, type FilterFlags } from '../../options/filters.
 import { checkLines, checksCell } from './check-lines.ts'
 import { protectedText } from './protection.ts'
 import { withSuggestion } from './similar-names.ts'
+import { warnIfIgnored } from './weight.ts'
 
 type Flags = FilterFlags & { readonly near?: string }
 
@@ -48,8 +50,8 @@ const HEADINGS = [
 const HELP = `
 HEARTBEAT is "-" while heartbeats arrive or none are needed. "overdue" means that the registry has
 accepted none lately: the instance is removed when its ttl expires, and clients use it until then.
-If the weights differ, the table also shows each instance's share of the traffic to the listed
-instances.`
+If the weights differ, the table also shows each instance's share by weight among the listed
+instances. Clients that ignore weights divide their calls differently.`
 
 export function addInstances(program: Command, context: CommandContext): void {
   const command = program
@@ -72,6 +74,7 @@ export function addInstances(program: Command, context: CommandContext): void {
     const overdue = await overdueIn(view, call.client)
     for (const line of instanceLines(view, overdue.instances, call.io)) out(line)
     for (const warning of warningsOf(overdue, service)) call.warn(warning)
+    if (hasUnequalWeights(view.instances)) await warnIfIgnored(call, { env: view.env, service })
     const protection = protectedText(view.protected)
     if (protection !== undefined) out(protection)
   })
@@ -113,7 +116,7 @@ function instanceLines(
 ): string[] {
   const late = new Map(overdue.map((one) => [zoneAndIdOf(one), one]))
   const shares = sharesOf(instances, sites)
-  const isEven = new Set(instances.map((one) => one.exactWeight ?? one.weight)).size < 2
+  const isEven = !hasUnequalWeights(instances)
   const rows = instances.map((one, at) => {
     const share = isEven ? '-' : shareText(shares[at] ?? 0)
     const row = instanceRow(one, one.homeZone ? undefined : late.get(zoneAndIdOf(one)))

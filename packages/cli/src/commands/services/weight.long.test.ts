@@ -19,9 +19,9 @@ test('a weight holds when the same process registers again, until --reset', asyn
   const set = await it.out('weight web a 0.25')
   it.t.register({ id: 'a' }, { weight: 3 }, it.session)
   expect([set, await it.out('weight web a'), await it.out('weight web a --reset')].flat()).toEqual([
-    'web a in default/z1 has the weight 0.25, set by an operator; its client has 9. It gets 20% of the traffic.',
-    'web a in default/z1 has the weight 0.25, set by an operator; its client has 3. It gets 20% of the traffic.',
-    'web a in default/z1 has the weight 3. It gets 75% of the traffic.',
+    'web a in default/z1 has the weight 0.25, set by an operator; its client has 9. It has a share of 20% by weight.',
+    'web a in default/z1 has the weight 0.25, set by an operator; its client has 3. It has a share of 20% by weight.',
+    'web a in default/z1 has the weight 3. It has a share of 75% by weight.',
   ])
 })
 
@@ -35,7 +35,7 @@ test('instances and explain show the share, and the weight of the client', async
     ['1', '80%', '-'],
   ])
   expect((await it.out('explain web a')).join(' ')).toContain(
-    'It gets 20% of the traffic. An operator has set its weight to 0.25; its client has 9.',
+    'It has a share of 20% by weight. An operator has set its weight to 0.25; its client has 9.',
   )
 })
 
@@ -43,11 +43,13 @@ test('explain says when an instance with the weight 0 gets traffic', async () =>
   await using it = await setUp()
   const explained = async (line: string) => (await it.out(`explain ${line}`)).join(' ')
   await it.line('weight web a 0')
-  expect(await explained('web a')).toContain('It has the weight 0, and gets no traffic while')
+  expect(await explained('web a')).toContain(
+    'It has the weight 0, and gets no traffic from clients that follow weights while',
+  )
   expect(await explained('web')).toContain('Its instance "a" has the weight 0.')
   await it.line('drain web b')
   expect(await explained('web')).toContain(
-    '"a" has the weight 0, and gets 100% of the traffic only',
+    '"a" has the weight 0, and has a share of 100% by weight only',
   )
 })
 
@@ -86,6 +88,7 @@ test('the command and explain name the consumers that will not follow a weight',
   expect((await it.line('weight web a 0')).err.join()).toContain(warning)
   expect((await it.out('explain web a')).join()).toContain(warning)
   expect((await it.out('explain web')).join()).toContain(warning)
+  expect((await it.line('instances web')).err.join()).toContain(warning)
   expect((await it.out('explain web b')).join()).toContain('Consul clients ignore weights unless')
   expect((await it.line('weight web a 0.1')).err.join()).toContain(
     'Consul clients get each weight rounded to a whole number of at least 1 and ignore weights unless',
@@ -96,6 +99,15 @@ test('the command and explain name the consumers that will not follow a weight',
   expect((await it.out('explain web b')).join()).not.toContain('Consul')
   await it.line('undrain web a')
   expect((await it.line('weight web a 1')).err).toEqual([])
+})
+
+test('the command warns of Nacos consumers, whose balancer the node does not know', async () => {
+  await using it = await setUp()
+  await it.t.ask('GET /nacos/v1/ns/instance/list?serviceName=web', { headers: { app: 'cart' } })
+  expect((await it.line('weight web a 0')).err.join()).toContain(
+    'Nacos clients such as Dubbo still call an instance with the weight 0, which may affect cart. To stop the traffic from all clients, drain the instance.',
+  )
+  expect((await it.line('weight web a 99')).err.join()).toContain("Spring without Nacos' balancer")
 })
 
 /** Three instances have the weight 1 and the metadata `weight=100`. */
@@ -139,7 +151,7 @@ test('--factor changes both scales, and --reset restores both', async () => {
     return text.match(/(?<="weight":")\d+/g)
   }
   expect(await keysAfter('--factor 0.5')).toEqual(['50', '100', '100'])
-  expect((await it.out('weight pay a')).join()).toContain('It gets 20% of the traffic.')
+  expect((await it.out('weight pay a')).join()).toContain('It has a share of 20% by weight.')
   expect(await keysAfter('--factor 0.5')).toEqual(['25', '100', '100'])
   expect(await keysAfter('--reset')).toEqual(['100', '100', '100'])
 })

@@ -38,8 +38,9 @@ type Flags = ClientFlags & { readonly reset?: true; readonly factor?: number; re
 const HELP = `
 Clients divide their requests among instances by weight. A weight may be fractional, such as 0.1,
 and applies as long as the instance's process runs. An instance with the weight 0 gets traffic only
-if no other instance is up. Some clients ignore weights; the command warns if such clients have
-looked up the service. "rollcall drain" stops the traffic from all clients.
+if no other instance is up. Some clients ignore weights, such as Dubbo, and Spring by default. The
+share that the command prints does not apply to them, and it warns if such clients may use the
+service. "rollcall drain" stops the traffic from all clients.
 
 Spring and APISIX read the metadata "weight", which may be on a different scale, such as 100 for an
 instance with the weight 1. The command then shows the effect on each scale before it changes
@@ -86,7 +87,7 @@ export function addWeight(program: Command, context: CommandContext): void {
     const view = await client.service(service, { env: instance.env })
     call.print(instance, withShownNames(sentences(instance, view) + idle))
     if (change?.weight === 0) await warnIfLast(call, service)
-    await warnIfIgnored(call, instance)
+    await warnIfIgnored(call, { env: instance.env, service, zone: instance.zone, id })
   })
 }
 
@@ -141,10 +142,12 @@ async function warnOfScales(
  * Warns if consumers of the service ignore the weight. Errors from the node are ignored, because
  * the command itself has already succeeded.
  */
-async function warnIfIgnored({ client, warn }: Call, instance: Instance): Promise<void> {
-  const { env, service, zone, id } = instance
+export async function warnIfIgnored(
+  { client, warn }: Call,
+  query: Parameters<Call['client']['explain']>[0],
+): Promise<void> {
   try {
-    const { weightWarning } = await client.explain({ env, service, zone, id })
+    const { weightWarning } = await client.explain(query)
     if (weightWarning !== undefined) warn(withShownNames(weightWarning))
   } catch (error) {
     if (!isRegistryError(error)) throw error
@@ -171,5 +174,5 @@ function sentences(instance: Instance, view: ServiceView | undefined): string {
   const origin = own === undefined ? '' : `, set by an operator; its client has ${own}`
   const others = view?.instances.filter((one) => one.id !== id || one.zone !== zone) ?? []
   const [share = 0] = sharesOf([instance, ...others], view?.sites)
-  return `${service} ${id} in ${env}/${zone} has the weight ${exactWeight}${origin}. It gets ${shareText(share)} of the traffic.`
+  return `${service} ${id} in ${env}/${zone} has the weight ${exactWeight}${origin}. It has a share of ${shareText(share)} by weight.`
 }

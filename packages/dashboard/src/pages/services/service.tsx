@@ -41,7 +41,7 @@ import { InstanceHistory } from './instance.tsx'
 import { InstanceFilter, QueryHint } from './instance-filter.tsx'
 import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
-import { WeightCell } from './weight.tsx'
+import { IgnoredWeights, WeightCell } from './weight.tsx'
 
 const COLUMNS: readonly Column<ShownInstance & { readonly share: number | undefined }>[] = [
   {
@@ -140,6 +140,7 @@ export function ServicePage(params: Params): ReactNode {
       ) : (
         <>
           <BrokenDependencies usage={usage} />
+          {view.value && <IgnoredWeights view={view.value} />}
           {roll && <Squares roll={roll} />}
           <Instances {...{ env, service, roll, view }} typed={typedOf(params)} />
         </>

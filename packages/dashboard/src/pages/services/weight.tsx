@@ -6,6 +6,7 @@
 
 import type { ReactNode } from 'react'
 import {
+  hasUnequalWeights,
   LISTED_CALLERS_MAX,
   originalName,
   scaleWarningOf,
@@ -13,13 +14,16 @@ import {
   type Instance,
   type Need,
   type PatchBody,
+  type ServiceView,
 } from '@rollcall/protocol'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
+import { useRead } from '../../live/use-read.ts'
 import type { ShownInstance } from '../../model/health.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { ask, type Plan } from '../../parts/action.tsx'
 import { SetByOperator } from '../../parts/instance.tsx'
+import { Sentence } from '../../parts/text.tsx'
 import { createWarnOnce } from '../../parts/use-warnings.ts'
 
 export interface InstanceWithShare {
@@ -34,7 +38,7 @@ export function Weight({ instance, share }: InstanceWithShare): ReactNode {
       {share !== undefined && (
         <span className="soft">
           {' '}
-          ({shareText(share)}
+          ({shareText(share)} by weight
           {instance.homeZone && ' from this site'})
         </span>
       )}
@@ -67,6 +71,24 @@ export function WeightCell({ instance, share }: InstanceWithShare): ReactNode {
   )
 }
 
+/** Names the consumers of a service that may not follow its weights. */
+export function IgnoredWeights({ view }: { readonly view: ServiceView }): ReactNode {
+  const { env, service, instances, revision } = view
+  const isUnequal = hasUnequalWeights(instances)
+  const { value } = useRead(
+    async () => (isUnequal ? await api().explain({ env, service }) : undefined),
+    [env, service, revision],
+  )
+  const warning = isUnequal ? value?.weightWarning : undefined
+  return (
+    warning && (
+      <p className="notice">
+        <Sentence text={warning} />
+      </p>
+    )
+  )
+}
+
 export function needOf({ service, env }: Pick<Instance, 'service' | 'env'>): Need {
   return writing('services', service, { env })
 }
@@ -81,7 +103,7 @@ export function weightPlans(instance: Instance): Plan[] {
   const warnOnce = createWarnOnce('Change weight')
   const change: Plan = {
     label: 'Change weight',
-    effect: `Clients divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new weight as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
+    effect: `Clients that follow weights divide their requests by weight, which may be a fraction such as 0.1. ${id} keeps the new weight as long as ${instance.persistent ? 'it is registered' : 'its process runs'}.`,
     fields: [{ label: 'Weight', kind: 'fraction', value: weightOf(instance) }],
     async run([text]) {
       const weight = Number(text)

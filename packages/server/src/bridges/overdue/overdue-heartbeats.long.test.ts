@@ -45,7 +45,7 @@ test('every node of the zone names the dead instance, and watchers see no change
     expect(await node.late()).toEqual(['dead'])
     expect((await node.explain('dead')).sentence).toBe(
       'Instance "dead" of "web" is still listed as up, but its heartbeats are overdue. ' +
-        'No heartbeat of "dead" has been accepted for 80 s, and its ttl ends in 10 s. Check whether its process still runs, and whether its log shows refused requests. It gets 50% of the traffic.',
+        'No heartbeat of "dead" has been accepted for 80 s, and its ttl ends in 10 s. Check whether its process still runs, and whether its log shows refused requests. It has a share of 50% by weight.',
     )
     expect(await node.explain()).toMatchObject({
       instance: { id: 'alive' },

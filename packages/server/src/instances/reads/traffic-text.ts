@@ -66,7 +66,8 @@ export function weightingOf(service: ServiceTable, asked?: ShownInstance): Weigh
 
 /**
  * Returns the sentence about the traffic of an instance. `isAsked` is false if the query was for
- * the service and this instance represents it.
+ * the service and this instance represents it. The node does not see the calls between services, so
+ * the sentence states what follows from the weights, and not what the instance gets.
  */
 export function trafficText(
   { id, record }: ShownInstance,
@@ -75,15 +76,15 @@ export function trafficText(
 ): string {
   if (share === undefined) return state === 'zero_weight' ? ` "${id}" has the weight 0.` : ''
   const it = isAsked ? 'It' : `"${id}"`
-  const gets = `gets ${shareText(share)} of the traffic`
+  const hasShare = `has a share of ${shareText(share)} by weight`
   if (state === 'up' && share === 0)
     return ` ${it} gets no traffic from callers at this site, who prefer the instances here.`
-  if (state === 'up') return isAsked && share < 1 ? ` It ${gets}.` : ''
+  if (state === 'up') return isAsked && share < 1 ? ` It ${hasShare}.` : ''
   if (state !== 'zero_weight' && state !== 'held' && state !== 'unreachable') return ''
   const subject = record.content.weight === 0 ? `${it} has the weight 0, and` : it
-  return share > 0
-    ? ` ${subject} ${gets} only because no instance is in a better state.`
-    : ` ${subject} gets no traffic while an instance is in a better state.`
+  if (share > 0) return ` ${subject} ${hasShare} only because no instance is in a better state.`
+  const from = state === 'zero_weight' ? ' from clients that follow weights' : ''
+  return ` ${subject} gets no traffic${from} while an instance is in a better state.`
 }
 
 export function editsText({ record: { content } }: ShownInstance): string {
