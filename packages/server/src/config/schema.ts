@@ -210,6 +210,14 @@ export const ConfigSchema = closedObject({
     changing:
       'Clients of Nacos 2 and later can connect only if this port is the port in their configuration plus 1000.',
   }),
+  nacosUpdatesExpire: toggle({
+    agreement: 'must',
+    default: false,
+    description:
+      'Forgets the `enabled` of a Nacos update a minute after its instance has ended, as Nacos does. Without this option, a process that registers at the same address within two hours inherits it. Drains by `rollcall drain`, holds of machines and persistent instances are not affected.',
+    changing:
+      'When true, an instance that was disabled through Nacos gets traffic again if it returns after more than a minute, also after a crash or a network failure.',
+  }),
   consulInt32Folder: optionalText({
     agreement: 'must',
     pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$',

@@ -15,6 +15,7 @@ test('compares values, the presence of addresses, and lists in any order', () =>
     env: 'must "prod"',
     dns: 'must set',
     nacosGrpc: 'must not set',
+    nacosUpdatesExpire: 'must false',
     dnsDomain: 'must ["a","b"]',
     dnsTtl: 'should 0',
     'limits.instancesMax': 'must 2000000',

@@ -43,6 +43,8 @@ export interface PlaneOptions {
    * for a site.
    */
   readonly sites: 'all' | 'own-first' | 'own'
+  /** Whether a status from a Nacos update ends a minute after its instance. */
+  readonly nacosUpdatesExpire?: boolean | undefined
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger

@@ -27,6 +27,7 @@ export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): I
     env: config.env,
     zone: config.zone,
     sites: config.sites,
+    nacosUpdatesExpire: config.nacosUpdatesExpire,
     limits: config.limits,
     memoryLimitBytes: workingMemory.limitBytes,
     aliases: ALIASES,

@@ -99,13 +99,21 @@ export function liftOwnOverride(
   const { protocol, local } = context
   const entry = core.table.find(key)
   if (!entry || protocol === undefined || !hasOverrideOf(entry.record, protocol)) return false
-  const { record } = entry
-  const reasons = isOfUncertainOrigin(record)
-    ? NO_REASONS
-    : withoutProtocol(reasonsOf(record), protocol)
-  const override = signed(overrideFor(core, record, reasons), signerAfter(record, reasons, context))
+  const override = overrideWithout(core, entry.record, { ...context, protocol })
   writeOverride(core, entry, { override, local })
   return true
+}
+
+/** Returns the override of a record after the status of one protocol has ended. */
+export function overrideWithout(
+  core: PlaneCore,
+  record: InstanceRecord,
+  context: CancelContext & { readonly protocol: Protocol },
+): Override {
+  const reasons = isOfUncertainOrigin(record)
+    ? NO_REASONS
+    : withoutProtocol(reasonsOf(record), context.protocol)
+  return signed(overrideFor(core, record, reasons), signerAfter(record, reasons, context))
 }
 
 /** Also changes a hidden instance or a tombstone, which a patch would not find. */

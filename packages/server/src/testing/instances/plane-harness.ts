@@ -32,6 +32,7 @@ export interface PlaneSetUp {
   readonly env?: string
   readonly zone?: string
   readonly sites?: InstancePlane['place']['sites']
+  readonly nacosUpdatesExpire?: boolean
   readonly wallStartMs?: number
   readonly metrics?: Partial<Metrics>
   readonly log?: Logger
@@ -86,6 +87,7 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
     env: setUp.env ?? 'default',
     zone: setUp.zone ?? 'z1',
     sites: setUp.sites ?? 'all',
+    nacosUpdatesExpire: setUp.nacosUpdatesExpire,
     clock,
     random: seededRandom(seed),
     log,

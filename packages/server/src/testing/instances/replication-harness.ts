@@ -182,6 +182,7 @@ export interface Machine extends Partial<Omit<ZoneSettings, 'peers'>> {
   readonly env?: string
   readonly zone?: string
   readonly sites?: InstancePlane['place']['sites']
+  readonly nacosUpdatesExpire?: boolean
   /** The version of messages that it can read. */
   readonly version?: number
   readonly skewMs?: number
@@ -269,6 +270,7 @@ function startNode({
     env,
     zone,
     sites,
+    nacosUpdatesExpire: machine.nacosUpdatesExpire,
     clock,
     random: seededRandom(1),
     log,

@@ -1,0 +1,53 @@
+/**
+ * Handles the status that a Nacos update has left on an instance that ended more than a minute ago.
+ * Nacos has forgotten such an update, so deployment scripts disable an instance, kill it, and expect
+ * its successor to get traffic. Other users rely on the update to last, which is the default.
+ *
+ * The node that accepts the next registration decides. No timer is needed, since nobody sees the
+ * status of an instance that has ended.
+ *
+ * @module
+ */
+
+import { UNKNOWN } from '../constants.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { changedOverrideNote } from '../reads/history.ts'
+import { reasonsOf } from '../record/reasons-codec.ts'
+import { statusBy } from '../record/reasons.ts'
+import { isLive } from '../record/record.ts'
+import { instanceKeyOf, type Entry } from '../table/entry.ts'
+import { overrideWithout } from './overrides.ts'
+import type { WriteContext } from './write-context.ts'
+
+/** The default of `nacos.naming.clean.expired-metadata.expired-time`. */
+const EXPIRY_MS = 60_000
+
+/** Ends an old Nacos update or warns of it. Call it before an ephemeral instance registers. */
+export function reviewNacosUpdate(core: PlaneCore, entry: Entry, { local }: WriteContext): void {
+  const { record } = entry
+  if (!record.override) return
+  const endedMs = endedForMs(core, entry)
+  const status = endedMs > EXPIRY_MS ? statusBy(reasonsOf(record), 'nacos') : undefined
+  if (status === undefined) return
+  if (core.options.nacosUpdatesExpire !== true) {
+    core.limitedLog.warn(
+      { ...instanceKeyOf(entry), status, endedMs },
+      'a registration inherited the status of an old Nacos update; if that was not intended, update the instance again, or set nacosUpdatesExpire',
+    )
+    return
+  }
+  const { over, ...rest } = overrideWithout(core, record, { protocol: 'nacos' })
+  // The expiry is no request, so it must lose against a drain that this node has not received yet.
+  // It therefore takes the earliest stamp that wins over the update.
+  const override = { ...rest, over: { at: record.override.over.at + 1, by: over.by } }
+  const note = changedOverrideNote(record, override)
+  core.write(entry, { override, local }, note && { ...note, detail: 'the Nacos update expired' })
+}
+
+/** Returns how long ago an instance ended, or 0 if it has not ended or the time is unknown. */
+function endedForMs(core: PlaneCore, { record, hidden, hideAtMs }: Entry): number {
+  // The instances of a lost or restarted node are hidden, and get no tombstone.
+  if (isLive(record)) return hidden && hideAtMs !== UNKNOWN ? core.time.lastMs - hideAtMs : 0
+  const endedAtMs = record.life?.tombAtMs
+  return endedAtMs ? core.options.clock.wallMs() - endedAtMs : 0
+}
