@@ -26,7 +26,7 @@ test('gives limits a variable and no flag', () => {
 test('has every option in the order of the reference', () => {
   const flags = FIELDS.flatMap(({ flagName }) => flagName ?? [])
   const contract =
-    '--id --http --data --env --zone --peers --sites --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd-quota-bytes --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --old-cluster-secret --token --access --trusted-proxies --call-networks --tls-cert --tls-key --tls-client-ca --tls-allow-plain --origins --insecure --log-level --stop-delay --audit-log --backup-dir --backup-every --backup-keep --dns --dns-domain --dns-ttl --dns-rate --dns-answers --dns-resolver --nacos-grpc --consul-int32-folder --sentinel-store --sentinel-query --sentinel-query-headers --sentinel-query-ca'
+    '--id --http --data --env --zone --peers --sites --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd-quota-bytes --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --old-cluster-secret --token --access --trusted-proxies --call-networks --tls-cert --tls-key --tls-client-ca --tls-allow-plain --origins --insecure --log-level --stop-delay --audit-log --backup-dir --backup-every --backup-keep --dns --dns-domain --dns-ttl --dns-rate --dns-answers --dns-resolver --nacos-grpc --nacos-updates-expire --consul-int32-folder --sentinel-store --sentinel-query --sentinel-query-headers --sentinel-query-ca'
   expect(flags).toEqual(contract.split(' '))
 })
 

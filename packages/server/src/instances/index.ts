@@ -74,7 +74,7 @@ export {
 } from './record/registrant.ts'
 export type { Facts, FactsRequest } from './record/facts.ts'
 export { InstancePlane } from './plane.ts'
-export type { PlaneLimits } from './plane-options.ts'
+export type { PlaneLimits, StatusExpiry } from './plane-options.ts'
 export type {
   CancelContext,
   CancelOutcome,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Protocol } from '@rollcall/protocol'
 import type { Clock, Logger, Random } from '@rollcall/runtime'
 import type { Metrics } from '../telemetry/index.ts'
 import type { ForeignIpOf } from './duplicates/endpoints.ts'
@@ -33,6 +34,16 @@ export interface PlaneLimits {
   readonly defaultTtlMs: number
 }
 
+/** How long the original registry of a protocol keeps a status after its instance has ended. */
+export interface StatusExpiry {
+  readonly protocol: Protocol
+  readonly afterMs: number
+  /** If false, the status stays, and the node only warns when a registration inherits it. */
+  readonly isApplied: boolean
+  /** The option of the node that sets `isApplied`, for the warning. */
+  readonly option: string
+}
+
 export interface PlaneOptions {
   /** The node's id. */
   readonly node: string
@@ -43,8 +54,7 @@ export interface PlaneOptions {
    * for a site.
    */
   readonly sites: 'all' | 'own-first' | 'own'
-  /** Whether a status from a Nacos update ends a minute after its instance. */
-  readonly nacosUpdatesExpire?: boolean | undefined
+  readonly statusExpiry?: StatusExpiry | undefined
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger

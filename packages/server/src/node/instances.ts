@@ -12,6 +12,7 @@ import { foreignIpOf } from '../bridges/locations/foreign-ip.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { InstancePlane, WarmStart } from '../instances/index.ts'
 import { gaugeInstances } from './gauges.ts'
+import { nacosExpiryOf } from './nacos-expiry.ts'
 
 /**
  * The time limit for the final write of the instance table, which is needed if the journal has
@@ -27,7 +28,7 @@ export function createPlane(parts: NodeParts & { readonly catalog: Catalog }): I
     env: config.env,
     zone: config.zone,
     sites: config.sites,
-    nacosUpdatesExpire: config.nacosUpdatesExpire,
+    statusExpiry: nacosExpiryOf(config),
     limits: config.limits,
     memoryLimitBytes: workingMemory.limitBytes,
     aliases: ALIASES,

@@ -78,7 +78,7 @@ test('the commands of the manual import every configuration with its type', asyn
   expect(output).toContain(`Created ${ROWS.length} keys`)
   for (const [tenant, group, dataId, type, content] of ROWS) {
     const query = new URLSearchParams({ tenant, group, dataId })
-    const answer = await fetch(`${node.url}/nacos/v1/cs/configs?${query}`)
+    const answer = await fetch(`${node.url}/nacos/v1/cs/configs?${query.toString()}`)
     expect(await answer.text()).toBe(content)
     expect(answer.headers.get('config-type')).toBe(type.toLowerCase() || 'yaml')
   }

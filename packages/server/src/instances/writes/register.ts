@@ -48,7 +48,7 @@ import {
   type LiveRecord,
 } from '../record/record.ts'
 import { protocolOf, registrantText, type RegistrantFields } from '../record/registrant.ts'
-import { reviewNacosUpdate } from './nacos-expiry.ts'
+import { reviewOldStatus } from './status-expiry.ts'
 import { renewEntry } from './renew.ts'
 import { checkRoom } from '../table/table.ts'
 import { CLIENT, compareStamps, lifetimeOf, type Stamp } from '../record/stamp.ts'
@@ -176,7 +176,7 @@ interface Registration extends WriteContext {
 }
 
 export function applyRegistration(core: PlaneCore, given: Registration): RegisterOutcome {
-  if (!given.facts.persistence) reviewNacosUpdate(core, given.entry, given)
+  if (!given.facts.persistence) reviewOldStatus(core, given.entry, given)
   const outcome = writeRegistration(core, withEdits(core, given))
   if (!isAgentListener(given.facts)) displaceDuplicates(core, given.entry)
   return outcome

@@ -32,7 +32,7 @@ export interface PlaneSetUp {
   readonly env?: string
   readonly zone?: string
   readonly sites?: InstancePlane['place']['sites']
-  readonly nacosUpdatesExpire?: boolean
+  readonly statusExpiry?: InstancePlane['core']['options']['statusExpiry']
   readonly wallStartMs?: number
   readonly metrics?: Partial<Metrics>
   readonly log?: Logger
@@ -87,7 +87,7 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
     env: setUp.env ?? 'default',
     zone: setUp.zone ?? 'z1',
     sites: setUp.sites ?? 'all',
-    nacosUpdatesExpire: setUp.nacosUpdatesExpire,
+    statusExpiry: setUp.statusExpiry,
     clock,
     random: seededRandom(seed),
     log,

@@ -182,7 +182,7 @@ export interface Machine extends Partial<Omit<ZoneSettings, 'peers'>> {
   readonly env?: string
   readonly zone?: string
   readonly sites?: InstancePlane['place']['sites']
-  readonly nacosUpdatesExpire?: boolean
+  readonly statusExpiry?: InstancePlane['core']['options']['statusExpiry']
   /** The version of messages that it can read. */
   readonly version?: number
   readonly skewMs?: number
@@ -270,7 +270,7 @@ function startNode({
     env,
     zone,
     sites,
-    nacosUpdatesExpire: machine.nacosUpdatesExpire,
+    statusExpiry: machine.statusExpiry,
     clock,
     random: seededRandom(1),
     log,

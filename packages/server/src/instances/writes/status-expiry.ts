@@ -1,7 +1,7 @@
 /**
- * Handles the status that a Nacos update has left on an instance that ended more than a minute ago.
- * Nacos has forgotten such an update, so deployment scripts disable an instance, kill it, and expect
- * its successor to get traffic. Other users rely on the update to last, which is the default.
+ * Handles the status that a protocol has left on an instance that ended some time ago. The original
+ * registry has forgotten such a status, so deployment scripts disable an instance, kill it, and expect
+ * its successor to get traffic. Other users rely on the status to last, which is the default.
  *
  * The node that accepts the next registration decides. No timer is needed, since nobody sees the
  * status of an instance that has ended.
@@ -19,29 +19,32 @@ import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { overrideWithout } from './overrides.ts'
 import type { WriteContext } from './write-context.ts'
 
-/** The default of `nacos.naming.clean.expired-metadata.expired-time`. */
-const EXPIRY_MS = 60_000
-
-/** Ends an old Nacos update or warns of it. Call it before an ephemeral instance registers. */
-export function reviewNacosUpdate(core: PlaneCore, entry: Entry, { local }: WriteContext): void {
+/** Ends an old status or warns of it. Call it before an ephemeral instance registers. */
+export function reviewOldStatus(core: PlaneCore, entry: Entry, { local }: WriteContext): void {
   const { record } = entry
-  if (!record.override) return
+  const { statusExpiry } = core.options
+  if (!record.override || !statusExpiry) return
+  const { protocol, afterMs, isApplied, option } = statusExpiry
   const endedMs = endedForMs(core, entry)
-  const status = endedMs > EXPIRY_MS ? statusBy(reasonsOf(record), 'nacos') : undefined
+  const status = endedMs > afterMs ? statusBy(reasonsOf(record), protocol) : undefined
   if (status === undefined) return
-  if (core.options.nacosUpdatesExpire !== true) {
+  if (!isApplied) {
     core.limitedLog.warn(
-      { ...instanceKeyOf(entry), status, endedMs },
-      'a registration inherited the status of an old Nacos update; if that was not intended, update the instance again, or set nacosUpdatesExpire',
+      { ...instanceKeyOf(entry), protocol, status, endedMs, option },
+      'a registration inherited the status of an old update; if that was not intended, update the instance again, or set the option that lets such updates expire',
     )
     return
   }
-  const { over, ...rest } = overrideWithout(core, record, { protocol: 'nacos' })
+  const { over, ...rest } = overrideWithout(core, record, { protocol })
   // The expiry is no request, so it must lose against a drain that this node has not received yet.
   // It therefore takes the earliest stamp that wins over the update.
   const override = { ...rest, over: { at: record.override.over.at + 1, by: over.by } }
   const note = changedOverrideNote(record, override)
-  core.write(entry, { override, local }, note && { ...note, detail: 'the Nacos update expired' })
+  core.write(
+    entry,
+    { override, local },
+    note && { ...note, detail: `the update through "${protocol}" expired` },
+  )
 }
 
 /** Returns how long ago an instance ended, or 0 if it has not ended or the time is unknown. */

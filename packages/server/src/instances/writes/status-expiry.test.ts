@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { recordingLog } from '../../testing/index.ts'
 import { setUpPlane } from '../../testing/instances/plane-harness.ts'
 import { testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
+import type { StatusExpiry } from '../plane-options.ts'
 import { reasonsOf } from '../record/reasons-codec.ts'
 import type { Patch } from '../record/record.ts'
 
@@ -9,12 +10,19 @@ const OUT = 'out_of_service'
 const DISABLE: Patch = { statusOverride: OUT, protocol: 'nacos' }
 const DRAIN: Patch = { statusOverride: OUT }
 const KEY = { env: 'default', service: 'web', zone: 'z1', id: 'a' }
-const WARNING = 'warn: a registration inherited the status of an old Nacos update'
+const WARNING = 'warn: a registration inherited the status of an old update'
+
+const expiry = (isApplied: boolean): StatusExpiry => ({
+  protocol: 'nacos',
+  afterMs: 60_000,
+  isApplied,
+  option: 'expire',
+})
 
 /** Patches an instance, ends it, and registers it again after `goneMs`. */
-function restart(patches: readonly Patch[], goneMs: number, nacosUpdatesExpire = true) {
+function restart(patches: readonly Patch[], goneMs: number, isApplied = true) {
   const { log, lines } = recordingLog()
-  const it = setUpPlane({ log, nacosUpdatesExpire })
+  const it = setUpPlane({ log, statusExpiry: expiry(isApplied) })
   it.register({}, { ttlMs: 9_000 })
   for (const patch of patches) it.plane.set(it.ref(), patch, { principal: 'ann' })
   while (it.shown()) it.run(250)
@@ -30,7 +38,9 @@ test('by default, a registration inherits an old update with a warning', () => {
   register()
   expect(override?.value).toBe(OUT)
   expect(warnings()).toEqual([
-    expect.stringContaining('"id":"a","status":"out_of_service","endedMs":120000'),
+    expect.stringContaining(
+      '"id":"a","protocol":"nacos","status":"out_of_service","endedMs":120000',
+    ),
   ])
 })
 
@@ -47,7 +57,7 @@ test.for([OUT, 'up'] as const)('with the option, the status %s expires', (status
   const it = restart([{ statusOverride, protocol: 'nacos' }], 60_250)
   expect([it.override?.value, it.warnings()]).toEqual([null, []])
   expect(it.entry()?.history.slice(-2)).toMatchObject([
-    { event: 'override_lifted', detail: 'the Nacos update expired' },
+    { event: 'override_lifted', detail: 'the update through "nacos" expired' },
     { event: 'registered' },
   ])
 })
@@ -70,7 +80,7 @@ test.for<Patch>([
 })
 
 test('the update of a running instance does not expire', () => {
-  const it = setUpPlane({ nacosUpdatesExpire: true })
+  const it = setUpPlane({ statusExpiry: expiry(true) })
   it.register()
   it.plane.set(it.ref(), DISABLE)
   it.keepAlive(['a'], 120_000)
@@ -82,7 +92,7 @@ test('the update of a running instance does not expire', () => {
 function setUpCluster() {
   const { start, run, links } = testNodes()
   const a = start('a', [])
-  const b = start('b', ['a'], { nacosUpdatesExpire: true })
+  const b = start('b', ['a'], { statusExpiry: expiry(true) })
   const c = start('c', ['a'])
   run(5_000)
   a.plane.register({ ref: KEY, facts: { addresses: [], ttlMs: 9_000 } })
