@@ -49,16 +49,6 @@ test('the keyboard sets a fraction on the page of a service, which holds until i
   await weightOf('o-1').getByText('3 (75% by weight)').waitFor()
 })
 
-test('the page of a service warns of consumers that may ignore its weights', async () => {
-  await register('greeter', 'g-1', { weight: 0 })
-  await register('greeter', 'g-2')
-  const list = `${server.url}/nacos/v1/ns/instance/list?serviceName=greeter`
-  await call(list, { ...REPEATED, headers: { app: 'cart' } })
-  const tab = await open('service?service=greeter')
-  await sees(tab, 'Dubbo still call an instance with the weight 0, which may affect cart.')
-  expect(await flawsOf(tab, 'service')).toEqual([])
-})
-
 test("the page of an instance shows an operator's values beside those of its client", async () => {
   await register('pay', 'p-1', { weight: 9, metadata: { color: 'blue', old: 'x' } })
   const metadata = { color: 'green', old: null, canary: 'yes' }
@@ -106,4 +96,14 @@ test('the dialog shows the effect on different scales before it saves a weight',
   expect(await client.instance({ service: 'cart', id: 'c-1' })).toMatchObject({ weight: 1 })
   await tab.getByRole('dialog').getByRole('button', { name: 'Change weight' }).click()
   await sees(tab, 'c-1 now has the weight 50.')
+})
+
+test('the page of a service warns of consumers that may ignore its weights', async () => {
+  await register('greeter', 'g-1', { weight: 0 })
+  await register('greeter', 'g-2')
+  const list = `${server.url}/nacos/v1/ns/instance/list?serviceName=greeter`
+  await call(list, REPEATED)
+  const tab = await open('service?service=greeter')
+  await sees(tab, 'Dubbo still call an instance with the weight 0, which may affect 1 caller.')
+  expect(await flawsOf(tab, 'service')).toEqual([])
 })

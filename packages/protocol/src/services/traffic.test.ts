@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { shareText, trafficStateOf, type TrafficFacts } from './traffic.ts'
+import { hasUnequalWeights, shareText, trafficStateOf, type TrafficFacts } from './traffic.ts'
 
 const UP: TrafficFacts = { status: 'up', weight: 1 }
 const ZERO = { ...UP, weight: 0 }
@@ -22,4 +22,9 @@ test.for([
 test('a share is 0% only without traffic, and 100% only with all of it', () => {
   const texts = [0, 0.0004, 0.001, 1 / 11, 0.999, 0.9996, 1].map(shareText)
   expect(texts).toEqual(['0%', '<0.1%', '0.1%', '9.1%', '99.9%', '>99.9%', '100%'])
+})
+
+test('weights are unequal if their exact values differ', () => {
+  expect(hasUnequalWeights([UP, DOWN])).toBe(false)
+  expect(hasUnequalWeights([UP, { ...UP, exactWeight: 0.5 }])).toBe(true)
 })

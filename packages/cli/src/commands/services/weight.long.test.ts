@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { openRegistry } from '../../testing/registry.ts'
 
 async function setUp() {
-  const registry = await openRegistry({ fronts: ['eureka', 'consul'] })
+  const registry = await openRegistry({ fronts: ['eureka', 'consul', 'nacos'] })
   const session = registry.t.clock.wallMs()
   registry.t.register({ id: 'a' }, { weight: 9 }, session)
   registry.t.register({ id: 'b' })
@@ -103,9 +103,10 @@ test('the command and explain name the consumers that will not follow a weight',
 
 test('the command warns of Nacos consumers, whose balancer the node does not know', async () => {
   await using it = await setUp()
-  await it.t.ask('GET /nacos/v1/ns/instance/list?serviceName=web', { headers: { app: 'cart' } })
+  it.t.cluster.hidesOthers = true
+  await it.t.ask('GET /nacos/v1/ns/instance/list?serviceName=web')
   expect((await it.line('weight web a 0')).err.join()).toContain(
-    'Nacos clients such as Dubbo still call an instance with the weight 0, which may affect cart. To stop the traffic from all clients, drain the instance.',
+    'Nacos clients such as Dubbo still call an instance with the weight 0, which may affect 1 caller. To stop the traffic from all clients, drain the instance.',
   )
   expect((await it.line('weight web a 99')).err.join()).toContain("Spring without Nacos' balancer")
 })

@@ -37,12 +37,7 @@ const SUPPORT: Readonly<Record<ReadingProtocol, WeightSupport | undefined>> = {
     limitation: `such as Dubbo, and Spring without Nacos' balancer, ignore weights`,
     isOfSomeClients: true,
   },
-  dns: {
-    name: 'DNS',
-
-    hasFractions: true,
-    limitation: 'get weights only in SRV records',
-  },
+  dns: { name: 'DNS', hasFractions: true, limitation: 'get weights only in SRV records' },
   bilibili: { name: 'bilibili', atZero: CALLS_ZERO, hasFractions: false },
   consul: { name: 'Consul', atZero: CALLS_ZERO, hasFractions: false, limitation: OPT_IN },
   eureka: { name: 'Eureka', atZero: CALLS_ZERO, hasFractions: false, limitation: OPT_IN },

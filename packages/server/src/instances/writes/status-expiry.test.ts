@@ -130,6 +130,17 @@ test.for([
   expect([b, c].map(statusAt)).toEqual([status, status])
 })
 
+test('an instance of a lost node has not ended while protection keeps it visible', () => {
+  const it = setUpPlane({ statusExpiry: expiry(true) })
+  it.register()
+  it.plane.set(it.ref(), DISABLE)
+  const entry = it.entry() ?? expect.unreachable()
+  entry.hideAtMs = it.plane.core.time.lastMs
+  it.run(70_000)
+  it.register()
+  expect(it.record()?.override?.value).toBe(OUT)
+})
+
 test('a drain wins over an expiry at a node that has not received the drain', () => {
   const { a, b, c, run, links, isolate } = setUpCluster()
   run(20_000)
