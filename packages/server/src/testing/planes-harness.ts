@@ -45,7 +45,7 @@ import { createPersistent } from './instances/persistent-harness.ts'
 import { createDelivery, createDirectory, createTraffic } from './protocols/sentinel-harness.ts'
 import { threeMembers, type ThreeMembers } from './routes/three-members.ts'
 
-export interface PlanesSetUp extends Pick<PlaneSetUp, 'node' | 'zone' | 'sites'> {
+export interface PlanesSetUp extends Pick<PlaneSetUp, 'node' | 'zone' | 'sites' | 'statusExpiry'> {
   /** The text of an access file. `accessText` writes one. */
   readonly access?: string
   readonly auditLog?: AuditWriter
@@ -110,6 +110,7 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
   const harness = setUpPlane({
     definitions: served.definitions,
     metrics,
+    statusExpiry: setUp.statusExpiry,
     ...present({ node: setUp.node, zone: setUp.zone, sites: setUp.sites }),
     ...(limits && { limits: planeLimitsOf(limits) }),
   })
