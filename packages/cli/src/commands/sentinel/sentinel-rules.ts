@@ -36,7 +36,7 @@ import {
 import { readUnmanaged, warnOfErased } from './sentinel-erased.ts'
 import { printHeld, showOwnRules } from './sentinel-held.ts'
 import { parseRules } from './sentinel-input.ts'
-import { printNotices, warnOfNames } from './sentinel-warnings.ts'
+import { printNotices, warnOfIgnoredFields, warnOfNames } from './sentinel-warnings.ts'
 
 interface Flags extends WaitFlags {
   readonly ifRevision?: number
@@ -95,6 +95,7 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
     const { sentinel } = call.client
     const own = await readUnmanaged(sentinel, { app, kind })
     const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
+    warnOfIgnoredFields({ kind, rules }, call)
     if (own) warnOfErased(written, own, call)
     await report(call, written)
   })

@@ -182,6 +182,7 @@ export interface Machine extends Partial<Omit<ZoneSettings, 'peers'>> {
   readonly env?: string
   readonly zone?: string
   readonly sites?: InstancePlane['place']['sites']
+  readonly statusExpiry?: InstancePlane['core']['options']['statusExpiry']
   /** The version of messages that it can read. */
   readonly version?: number
   readonly skewMs?: number
@@ -269,6 +270,7 @@ function startNode({
     env,
     zone,
     sites,
+    statusExpiry: machine.statusExpiry,
     clock,
     random: seededRandom(1),
     log,
