@@ -18,8 +18,9 @@ let second: Shop
 
 const stateOf = (app: string) => site.get<SentinelApp>(`/sentinel/apps/${app}`, 'n3')
 const notices = async () => (await stateOf('shop')).notices?.map(({ message }) => message) ?? []
-const saysSoon = (text: string) =>
-  expect.poll(notices, TWO_HEARTBEATS).toEqual([expect.stringContaining(text)])
+const saysSoon = async (text: string) => {
+  await expect.poll(notices, TWO_HEARTBEATS).toEqual([expect.stringContaining(text)])
+}
 const passedOnBoth = async () => {
   const [one, other] = await Promise.all([first.passed('pay'), second.passed('pay')])
   return one + other

@@ -23,7 +23,7 @@ import type { RuleList } from './rule-formats.ts'
 import { asksTokenServer, CLUSTER_KINDS, flowIdOf, type ClusterKind } from './token-role.ts'
 
 /** A healthy machine, with what its calling node has seen. */
-export type ObservedMachine = Pick<SentinelMachine, 'id' | 'ip' | 'hostname'> & Observations
+type ObservedMachine = Pick<SentinelMachine, 'id' | 'ip' | 'hostname'> & Observations
 
 export interface NoticeFacts {
   readonly app: string

@@ -180,10 +180,10 @@ describe('on a site with two machines', () => {
     expect(t.getsTraffic()).toBe(getsTraffic)
   })
 
-  test.each([
+  test.for([
     ['a held machine stays held', HOLD, false, 0],
     ['the instances of another machine are uncertain', undefined, true, 1],
-  ])('while a clone has the hostname, %s', async (_, hold, getsTraffic, uncertain) => {
+  ] as const)('while a clone has the hostname, %s', async ([, hold, getsTraffic, uncertain]) => {
     await using t = await setUpSite({ a: A })
     if (hold) await t.drain('a', hold)
     t.startAgent('a', B)
