@@ -103,8 +103,9 @@ test('logs rejected tokens and pages with the sender, never with the token', asy
 
 /** Paths that no route answers: reserved for files, unknown, and not encoded correctly. */
 const NOWHERE = ['GET /', 'GET /ui/app.js', 'POST /nothing/here', 'GET /key/%zz']
-const FILES = /^(GET|HEAD) \/($|ui\b|registry\/v1\/sign-in$)/
-const HEALTH = /^(\w+ \/(healthz|readyz|nacos\/.*\/(liveness|readiness))|OPTIONS \/)$/
+const FILES = /^(GET|HEAD) \/($|ui\b|registry\/v1\/sign-in$|nacos(\/|\/index\.html)?$)/
+const HEALTH =
+  /^(\w+ \/(healthz|readyz|nacos\/(actuator\/health|.*\/(liveness|readiness)))|OPTIONS \/)$/
 const EUREKA = / \/eureka\//
 const CONSUL = / \/v1\//
 const NACOS = / \/nacos\//

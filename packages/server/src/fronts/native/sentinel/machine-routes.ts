@@ -52,6 +52,7 @@ async function adopt(
 ): Promise<SentinelAdoption> {
   const { operations, params, body } = request
   const { app } = params
+  operations.demand('catalog.sentinelRules.put', [{ area: 'sentinel', may: 'write', name: app }])
   const kinds = SENTINEL_RULE_KINDS.filter((kind) => body.kinds?.includes(kind) ?? true)
   const held = await operations.sentinelMachines.held({ app, machine: body.machine, kinds })
   const adoption: SentinelAdoption = { machine: held.machine, adopted: [], skipped: [] }
