@@ -14,6 +14,7 @@ import {
   type SentinelMachine,
   type SentinelRuleKind,
 } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
 import { GARBLES, isGarbled, type CallFailure } from '@rollcall/sentinel'
 import type { Catalog } from '../../catalog/index.ts'
 import type { NodeShares, Topic } from '../calls/node-shares.ts'
@@ -28,7 +29,8 @@ import { NO_RULES, kindRefusal, failureText, type CalledPort } from './shipment.
 
 export interface AppMachinesOptions {
   readonly catalog: Pick<Catalog, 'sentinelRules'>
-  readonly directory: Pick<SentinelDirectory, 'find' | 'isReplaced'>
+  readonly directory: Pick<SentinelDirectory, 'find' | 'isReplaced' | 'unhealthyAfterMs'>
+  readonly clock: Pick<Clock, 'wallMs'>
   readonly callers: Pick<SentinelCallers, 'all'>
   readonly delivery: Pick<RuleDelivery, 'stateOf' | 'observationsOf'>
   readonly shares: Pick<NodeShares, 'topic'>
@@ -209,8 +211,14 @@ export class AppMachines {
   }
 
   #read(query: HeldQuery): Promise<HeldKind[]> {
-    const machine = this.#options.callers.all(query.app).find(({ id }) => id === query.machine)
+    const { callers, directory, clock } = this.#options
+    const machine = callers.all(query.app).find(({ id }) => id === query.machine)
     if (!machine) throw noMachine(query)
+    const heardAfterMs = clock.wallMs() - directory.unhealthyAfterMs
+    if (directory.isReplaced(machine, Math.max(machine.registeredAtMs, heardAfterMs))) {
+      const message = `The rules of ${machine.id} cannot be read: another application has just reported this address. Try again later, or name another machine.`
+      throw new RegistryError('unavailable', message)
+    }
     return Promise.all(query.kinds.map((kind) => this.#readKind(machine, kind)))
   }
 

@@ -198,6 +198,34 @@ test('the first rules wait for a heartbeat if another application has reported t
   expect(machine.rules.get('flow')).toEqual(limit(6))
 })
 
+test('a node that takes over compares first, and sends only after a heartbeat', async () => {
+  const t = await setUp(['n1', 'n2'])
+  const [kept, replaced] = [await t.open(), await t.open()]
+  const [n1 = expect.unreachable(), n2 = expect.unreachable()] = t.world.live
+  t.world.live = [n2]
+  await t.pass(16_000)
+  await t.put(limit(5))
+  replaced.rules.clear()
+  t.world.live = [n1]
+  await t.pass(1_000)
+  expect([sets(kept).length, await t.stateOf(kept), replaced.rules.size]).toEqual([1, 'current', 0])
+  await t.hear(replaced)
+  expect(replaced.rules.get('flow')).toEqual(limit(5))
+})
+
+test('reads no rules at an address that another application has just reported', async () => {
+  const t = await setUp()
+  opened.push(start(t.directory))
+  const machine = await t.open()
+  const read = () => t.nodes[0]?.machines.held({ app: 'shop', kinds: ['flow'] })
+  await t.pass(200)
+  beat(t.directory, machine, 'cart')
+  await t.pass(5_000)
+  await expect(read()).rejects.toThrow('another application has just reported this address')
+  await t.hear(machine, 56_000)
+  expect(await read()).toMatchObject({ machine: machine.id })
+})
+
 test('a machine that stays healthy gets its rules, although no node passes its heartbeats on', async () => {
   const t = await setUp()
   const machine = await t.open()

@@ -73,6 +73,8 @@ const VISITS_PER_TURN = 50
  */
 const TELL_EVERY_MS = 600
 const TELL_WITHIN_MS = 2_000
+/** Rules and machines that appear so soon after the start probably existed before it. */
+const STARTING_MS = 15_000
 
 export class RuleDelivery implements Actor {
   readonly #options: DeliveryOptions
@@ -84,6 +86,7 @@ export class RuleDelivery implements Actor {
   readonly #afterDue: (() => void)[] = []
   #catchingUp: Promise<boolean> | undefined
   #toldAtMs = -Infinity
+  #startedAtMs = 0
   #cancelTick: (() => void) | undefined
   #cancelTurn: (() => void) | undefined
   /** Makes `run` reject after a bug. */
@@ -137,6 +140,7 @@ export class RuleDelivery implements Actor {
 
   async run(signal: AbortSignal): Promise<void> {
     const rules = this.#options.catalog.sentinelRules
+    this.#startedAtMs = this.#options.clock.monotonicMs()
     const unfollow = rules.onChange((app) => this.#changed(app))
     try {
       for (const app of rules.apps()) this.#changed(app)
@@ -212,8 +216,10 @@ export class RuleDelivery implements Actor {
   }
 
   #divide(name: string, app: App): void {
-    const { callers, node: self } = this.#options
+    const { callers, clock, node: self } = this.#options
     const machines = callers.all(name)
+    const before = app.nodes
+    const hasJustStarted = clock.monotonicMs() - this.#startedAtMs < STARTING_MS
     app.nodes = new Map(machines.map(({ id, node }) => [id, node]))
     for (const [id, recipient] of app.recipients) {
       recipient.isDropped = app.nodes.get(id) !== self
@@ -221,7 +227,9 @@ export class RuleDelivery implements Actor {
     }
     for (const machine of machines) {
       if (machine.node !== self) continue
-      const recipient = app.recipients.get(machine.id) ?? new Recipient(machine, this.#parts)
+      const isTakenOver = hasJustStarted || before.has(machine.id)
+      const recipient =
+        app.recipients.get(machine.id) ?? new Recipient(machine, this.#parts, isTakenOver)
       recipient.machine = machine
       app.recipients.set(machine.id, recipient)
     }

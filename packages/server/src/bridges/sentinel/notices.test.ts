@@ -13,7 +13,7 @@ const rule = (resource: string, flowId: number, config = {}) => ({
 })
 const RULES: RuleList = [rule('a', 1), { resource: 'local', count: 1 }, rule('b', 2)]
 const ALONE: TokenRole = { role: 'alone' }
-const server = (flow: Record<string, number>, port = 18730): TokenRole => ({
+const server = (flow: Record<string, string>, port = 18730): TokenRole => ({
   role: 'server',
   port,
   flow,
@@ -37,7 +37,7 @@ function said(roles: Roles, rules = RULES, stored = 'flow') {
 
 const BOTH = 'the flow rule of "a" and 1 more with clusterMode'
 const HAS = `info: The token server on 10.0.0.1:8719 has ${BOTH}.`
-const COMPLETE = server({ 1: 10, 2: 10 })
+const COMPLETE = server({ 1: '10 for each machine', 2: '10 for each machine' })
 const NEEDED = `warning: A token server is needed for ${BOTH}, and Rollcall does not know whether`
 
 test.each<[Roles, string[]]>([
@@ -58,10 +58,10 @@ test.each<[Roles, string[]]>([
     ],
   ),
   [
-    [server({ 2: 50 })],
+    [server({ 2: '10 for all machines together' })],
     [
       'warning: The token server on 10.0.0.1:8719 lacks the flow rule of "a" with clusterMode, so each machine limits by itself',
-      'warning: The token server on 10.0.0.1:8719 applies another limit to the flow rule of "b" with clusterMode: 50 instead of 10',
+      'warning: The token server on 10.0.0.1:8719 applies another limit to the flow rule of "b" with clusterMode: 10 for all machines together instead of 10 for each machine',
     ],
   ],
 ])('token servers: %j', (roles, sentences) => {

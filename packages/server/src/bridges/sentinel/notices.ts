@@ -20,7 +20,13 @@ import { appendTo } from '@rollcall/runtime'
 import type { SentinelMachine } from './machine.ts'
 import type { Observations } from './recipient.ts'
 import type { RuleList } from './rule-formats.ts'
-import { asksTokenServer, CLUSTER_KINDS, flowIdOf, type ClusterKind } from './token-role.ts'
+import {
+  asksTokenServer,
+  CLUSTER_KINDS,
+  flowIdOf,
+  limitTextOf,
+  type ClusterKind,
+} from './token-role.ts'
 
 /** A healthy machine, with what its calling node has seen. */
 type ObservedMachine = Pick<SentinelMachine, 'id' | 'ip' | 'hostname'> & Observations
@@ -64,7 +70,7 @@ function conflictOf(kind: SentinelRuleKind, { app, rulesOf, machines }: NoticeFa
   const remove = `rollcall sentinel rules delete ${shellWord(shownName(app))} ${kind}`
   return [
     warning(
-      `Rollcall has replaced ${kind} rules from another source on ${countText(times.length, 'machine')}, last at ${last}. If the application has a data source for them, such as a key of Nacos, each change there is undone: remove the data source, or run "${remove}" and change the key again. Rules in the application's code also cause this after a restart.`,
+      `Rollcall has replaced ${kind} rules from another source on ${countText(times.length, 'machine')}, last at ${last}. If the application has a data source for them, such as a key of Nacos, each change there is undone: remove the data source, or run "${remove}" and give the key a new value. Rules in the application's code also cause this after a restart.`,
     ),
   ]
 }
@@ -122,17 +128,17 @@ function outsideServerOf(
 
 function serverSentences({ kind, rules }: ClusterRules, machine: ObservedMachine): Sentence[] {
   const limits = machine.tokens?.role === 'server' ? machine.tokens[kind] : {}
-  const limitOf = (rule: SentinelRule): number | undefined => limits[flowIdOf(rule)]
+  const limitOf = (rule: SentinelRule): string | undefined => limits[flowIdOf(rule)]
   const server = `The token server on ${machine.id}`
   const lacking = { kind, rules: rules.filter((rule) => limitOf(rule) === undefined) }
-  const other = rules.filter((rule) => ![undefined, rule['count']].includes(limitOf(rule)))
+  const other = rules.filter((rule) => ![undefined, limitTextOf(rule)].includes(limitOf(rule)))
   const sentences: Sentence[] = []
   if (lacking.rules.length > 0) {
     const lack = `${server} lacks ${subjectOf(lacking)}`
     sentences.push(warning(`${lack}, so ${fallbackOf(lacking)}. ${NOT_SENT}`))
   }
   if (other[0]) {
-    const limit = `${limitOf(other[0])} instead of ${Number(other[0]['count'])}`
+    const limit = `${limitOf(other[0])} instead of ${limitTextOf(other[0])}`
     const subject = subjectOf({ kind, rules: other })
     sentences.push(warning(`${server} applies another limit to ${subject}: ${limit}. ${NOT_SENT}`))
   }

@@ -114,6 +114,8 @@ export class Recipient {
   /** The kinds of rules that were sent from a view that may have been outdated. */
   readonly #filled = new Set<SentinelRuleKind>()
   readonly #overwrittenAtMs = new Map<SentinelRuleKind, number>()
+  /** The versions that the machine should have had before this node took it over. */
+  readonly #inherited: WeakSet<StoredRules>
   readonly #createdAtMs: number
   /** Why another process may have the address now. While it is set, only a heartbeat causes calls. */
   #doubt: DeliveryState | undefined
@@ -123,7 +125,10 @@ export class Recipient {
   /** Whether a heartbeat has arrived since the last visit began. */
   #isHeard = false
 
-  constructor(machine: CalledMachine, parts: RecipientParts) {
+  /** `isTakenOver`: another node or process may have called the machine, and seen it fail. */
+  constructor(machine: CalledMachine, parts: RecipientParts, isTakenOver: boolean) {
+    const isNew = parts.clock.wallMs() - machine.registeredAtMs < HEARD_WITHIN_MS
+    this.#inherited = new WeakSet(isTakenOver && !isNew ? parts.rules.of(machine.app).values() : [])
     this.machine = machine
     this.#parts = parts
     this.#createdAtMs = parts.clock.monotonicMs()
@@ -243,7 +248,8 @@ export class Recipient {
     if (last && !wasCurrent && !mayRepair) return undefined
     const isFutile = this.#parts.clock.monotonicMs() < (last?.futileUntilMs ?? 0)
     // A new version is always sent: the answers of some clients do not show all characters.
-    let found = wasCurrent || isFutile ? await shipment.compare(port, this.machine) : undefined
+    const isExpected = last ? wasCurrent || isFutile : this.#inherited.has(stored)
+    let found = isExpected ? await shipment.compare(port, this.machine) : undefined
     if (found && found.outcome !== 'different') return this.#note(kind, stored, found)
     if (found && found.digest === last?.digest) return undefined
     if (found && !mayRepair) return CHANGED
@@ -257,6 +263,7 @@ export class Recipient {
       return undefined
     }
     if (!isCertain) this.#filled.add(kind)
+    this.#tokens = undefined
     const failure = await shipment.send(port, this.machine)
     if (failure) return this.#note(kind, stored, failure)
     await this.#parts.afterOthers()

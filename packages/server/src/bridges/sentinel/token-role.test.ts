@@ -13,7 +13,8 @@ const asClient = (config?: object) => ({
 const SERVER = {
   getClusterMode: { mode: 1 },
   'cluster/server/info': { port: 18730 },
-  'cluster/server/flowRules': '[{"count":5.0,"clusterConfig":{"flowId":9007199254740993}}]',
+  'cluster/server/flowRules':
+    '[{"count":5.0,"clusterConfig":{"flowId":9007199254740993,"thresholdType":1}}]',
   'cluster/server/paramRules': [],
 }
 const UNKNOWN = { role: 'unknown' }
@@ -28,7 +29,15 @@ test.each<[Answers, object]>([
   [asClient({ ...CLIENT, serverHost: null }), UNKNOWN],
   [asClient({ ...CLIENT, serverPort: 'x' }), UNKNOWN],
   [asClient(undefined), UNKNOWN],
-  [SERVER, { role: 'server', port: 18730, flow: { '9007199254740993': 5 }, param: {} }],
+  [
+    SERVER,
+    {
+      role: 'server',
+      port: 18730,
+      flow: { '9007199254740993': '5 for all machines together' },
+      param: {},
+    },
+  ],
   ...['info', 'flowRules', 'paramRules'].map((name): [Answers, object] => [
     { ...SERVER, [`cluster/server/${name}`]: undefined },
     UNKNOWN,

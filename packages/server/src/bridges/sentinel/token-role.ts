@@ -12,8 +12,8 @@ import { rulesIn } from './rule-formats.ts'
 export const CLUSTER_KINDS = ['flow', 'param'] as const
 export type ClusterKind = (typeof CLUSTER_KINDS)[number]
 
-/** The `count` of each rule that a token server has, by `flowId`. */
-type ServerLimits = Readonly<Record<string, number>>
+/** The `limitTextOf` each rule that a token server has, by `flowId`. */
+type ServerLimits = Readonly<Record<string, string>>
 
 /** `alone`: it neither is a token server, nor has a connection to one. */
 export type TokenRole =
@@ -37,6 +37,12 @@ export function asksTokenServer(kind: SentinelRuleKind, rule: SentinelRule): boo
 
 export function flowIdOf({ clusterConfig }: SentinelRule): string {
   return String(isObject(clusterConfig) ? clusterConfig['flowId'] : undefined)
+}
+
+/** By default, a token server multiplies the limit by the number of its clients. */
+export function limitTextOf({ count, clusterConfig }: SentinelRule): string {
+  const isTotal = isObject(clusterConfig) && clusterConfig['thresholdType'] === 1
+  return `${Number(count)} for ${isTotal ? 'all machines together' : 'each machine'}`
 }
 
 export async function readTokenRole(
@@ -70,7 +76,7 @@ async function readServer(ask: Ask): Promise<TokenRole> {
 }
 
 function limitsIn(text: string): ServerLimits | undefined {
-  const limits = rulesIn(text)?.map((rule) => [flowIdOf(rule), Number(rule['count'])] as const)
+  const limits = rulesIn(text)?.map((rule) => [flowIdOf(rule), limitTextOf(rule)] as const)
   return limits && Object.fromEntries(limits)
 }
 
