@@ -12,6 +12,15 @@ import type { IntendedDifference } from './judge/explain.ts'
 export const BASELINE: Release = '0.8.0'
 
 export const INTENDED: readonly IntendedDifference[] = [
+  ...[
+    { place: 'status', old: 403, new: 404 },
+    { place: 'body.detail', old: /may not write/, new: /may not read/ },
+    { place: 'body.details.may', old: 'write', new: 'read' },
+  ].map((difference) => ({
+    reason: "A reader may see a machine's own rules.",
+    call: /GET \/registry\/v1\/sentinel\/apps\/.*\/held/,
+    ...difference,
+  })),
   {
     reason: 'The parameter is new.',
     call: /POST \/registry\/v1\/machine\/undrain.* \[query reason=/,
