@@ -411,6 +411,7 @@ export type {
   DrainedMachine,
   DrainResult,
   EndedHold,
+  EndedInstance,
   MachineCount,
   MachineCounts,
   MachineDoubt,
@@ -419,5 +420,6 @@ export type {
   MachineView,
   UncertainInstance,
 } from './services/machine.ts'
+export { machineTimeMsOf } from './services/machine-times.ts'
 export { MACHINE_DOUBT_TEXTS, MACHINE_GAP_TEXTS } from './services/machine-texts.ts'
 export { tradedIdWarning } from './services/traded-ids.ts'

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
+import { faultsText, invalidArgument, machineTimeMsOf, type Resource } from '@rollcall/protocol'
+import { timeText } from '../io/output.ts'
 
 type Properties = Readonly<Record<string, string>>
 
@@ -25,9 +26,13 @@ export function propertiesText(properties: Properties): string {
   return names.map((name) => `${name}=${valueText(properties[name] ?? '')}`).join(' ') || '-'
 }
 
-/** Formats the properties of a resource, and what an incomplete one lacks. */
-export function contentText({ properties, incomplete }: Resource): string {
-  const text = propertiesText(properties)
+/** Formats the properties of a resource, the dates of its times, and what an incomplete one lacks. */
+export function contentText({ type, properties, incomplete }: Resource): string {
+  const times = Object.entries(properties).flatMap(([name, value]) => {
+    const atMs = machineTimeMsOf(type, name, value)
+    return atMs === undefined ? [] : ` (${name}: ${timeText(atMs)})`
+  })
+  const text = propertiesText(properties) + times.join('')
   return incomplete ? `${text} (incomplete: ${faultsText(incomplete)})` : text
 }
 

@@ -52,6 +52,15 @@ export type UncertainInstance = Static<typeof UncertainInstance>
 export const DrainedInstance = Type.Object(KEY)
 export type DrainedInstance = Static<typeof DrainedInstance>
 
+export const EndedInstance = Type.Object({
+  ...KEY,
+  at: Type.Integer({ description: 'When it disappeared, in epoch milliseconds.' }),
+  reason: Type.Enum(['cancelled', 'evicted', 'hidden'], {
+    description: '`evicted`: its heartbeats have stopped. `hidden`: no node reports it any more.',
+  }),
+})
+export type EndedInstance = Static<typeof EndedInstance>
+
 export const DrainedMachine = Type.Object({
   name: Type.String({ description: 'The hostname of the machine, or the address that was given.' }),
   principal: Type.Optional(Type.String({ description: 'Who has drained it, if known.' })),
@@ -83,8 +92,15 @@ export const DrainedMachines = Type.Object({
 export const MachineView = Type.Object({
   ...MACHINE,
   agent: Type.Optional(Instance),
+  endedAgent: Type.Optional(EndedInstance),
   instances: Type.Array(Instance, { description: 'The instances that run on the machine.' }),
   uncertain: Type.Array(UncertainInstance, { description: 'The instances that may run on it.' }),
+  ended: Type.Optional(
+    Type.Array(EndedInstance, {
+      description:
+        'The last 1,000 instances that have disappeared from the machine, newest first. The node remembers them for up to two hours. Cancelled instances are listed only if the machine has no instance left. Absent if there are none.',
+    }),
+  ),
   drained: Type.Array(DrainedInstance, {
     description: 'The instances that an undrain would change, including those that have stopped.',
   }),

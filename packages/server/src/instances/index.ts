@@ -35,6 +35,7 @@ export { sourceOf } from './duplicates/address-evidence.ts'
 export { isSameHostName } from './duplicates/endpoints.ts'
 export { isReleaseBefore } from './table/node-release.ts'
 export { echoesDrain } from './record/echoed-drain.ts'
+export { goneOf } from './reads/roll.ts'
 export { fixedInstance } from './table/fixed-instance.ts'
 export { inCapitals } from './names/service-names.ts'
 export {

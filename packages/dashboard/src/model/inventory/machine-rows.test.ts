@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { nameOf } from '../names.ts'
 import { byRank } from '../order.ts'
 import { group, machine, service } from '../testing/rows.ts'
-import { notesOf, rankOfMachine, rowForEachMachine } from './machine-rows.ts'
+import { notesOf, rankOfMachine, rowForEachMachine, withNewMachines } from './machine-rows.ts'
 import { filterRows, matchingResources, parseFilter } from './row-filter.ts'
 
 const ROWS = rowForEachMachine([
@@ -82,6 +82,38 @@ test('a failure at an address counts for the only machine that has the address',
 test('a missing agent is noted if the status hides it and the agents are known', () => {
   const rows = ['active', 'dead', 'offline', ''].map((status) => machine('a', 'pool', { status }))
   rows.push(machine('B', 'pool', { status: 'active' }))
-  expect(rows.filter(notesOf(rows, [], new Set(['b'])).lacksAgent)).toEqual([rows[0]])
-  expect(rows.filter(notesOf(rows, []).lacksAgent)).toEqual([])
+  expect(rows.filter(notesOf(rows, [], new Set(['b'])).agentNoteOf)).toEqual([rows[0]])
+  expect(rows.filter(notesOf(rows, []).agentNoteOf)).toEqual([])
+})
+
+test('an online machine is noted and ranked as soon as its agent is silent', () => {
+  const names = ['well', 'moved', 'stopped', 'late', 'held', 'held-too', 'lost']
+  const rows = names.map((name) => machine(name, 'pool'))
+  const gone = (id: string, reason: 'evicted' | 'cancelled') => ({ zone: 'a', id, at: 1, reason })
+  const overdue = (id: string) => ({ count: 1, instances: [{ zone: 'a', id, expiresAt: 1 }] })
+  const groups = [
+    group('up', 1, { ids: ['well'] }),
+    group('held', 2, { ids: ['held'], hostnames: ['held-too'] }),
+  ]
+  const services = [
+    service('web', [], { overdue: overdue('well') }),
+    service('infra.machine', groups, {
+      overdue: overdue('LATE'),
+      gone: [gone('Lost', 'evicted'), gone('moved', 'evicted'), gone('stopped', 'cancelled')],
+    }),
+  ]
+  const notes = notesOf(rows, services, new Set(['well', 'moved', 'late', 'held', 'held-too']))
+  expect(rows.map((row) => `${rankOfMachine(row, notes)} ${notes.agentNoteOf(row)}`)).toEqual([
+    '2 undefined',
+    '2 undefined',
+    '1 no agent',
+    ...Array.from({ length: 4 }, () => '0 agent silent'),
+  ])
+  expect(notes.textsOf(machine('lost', 'pool'))).toEqual(['agent silent'])
+})
+
+test('an outdated list of agents says nothing about a machine that has appeared or returned', () => {
+  const before = [machine('old', 'pool'), machine('back', 'pool', { status: 'dead' })]
+  const now = ['old', 'back', 'New'].map((name) => machine(name, 'pool'))
+  expect([...withNewMachines(new Set(['a']), before, now)]).toEqual(['a', 'back', 'new'])
 })

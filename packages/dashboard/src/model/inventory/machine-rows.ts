@@ -7,6 +7,7 @@
 import {
   foldName,
   isLoopback,
+  MACHINE_SERVICE,
   originalName,
   type Resource,
   type ServiceRoll,
@@ -19,15 +20,17 @@ import { propertyOf, valuesOf, type TableRow } from './rows.ts'
 export interface MachineNotes {
   /** Returns the services that have a failing instance on the machine. */
   readonly failingOn: (row: Resource) => readonly string[]
-  /** Returns whether the machine has no agent, although its status does not say so. */
-  readonly lacksAgent: (row: Resource) => boolean
+  /** Says that the machine's agent is silent or missing, if its status does not say so. */
+  readonly agentNoteOf: (row: Resource) => AgentNote | undefined
   /** Returns the notes as a filter finds them. */
   readonly textsOf: (row: Resource) => readonly string[]
 }
 
 export const NO_AGENT = 'no agent'
-/** The node maintains the first three, and a machine that is `offline` needs no agent. */
-const STATUSES_WITHOUT_NOTE: ReadonlySet<string> = new Set(['', 'online', 'dead', 'offline'])
+export const AGENT_SILENT = 'agent silent'
+type AgentNote = typeof NO_AGENT | typeof AGENT_SILENT
+/** These statuses do not claim that the machine runs. */
+const STATUSES_WITHOUT_NOTE: ReadonlySet<string> = new Set(['', 'dead', 'offline'])
 
 export function rowForEachMachine(resources: readonly Resource[]): TableRow[] {
   return machinesOf(resources).flatMap(({ status = '', resources: copies }) => {
@@ -42,7 +45,7 @@ export function hostKeyOf(hostname: string): string {
   return foldName(hostname.replace(/\.$/, ''))
 }
 
-/** Returns whether a machine has a status such as `active`, which stays after its agent has gone. */
+/** Returns whether a machine has a status such as `online` or `active`, which stays after its agent has gone. */
 export function hidesAgent(row: Resource): boolean {
   return !STATUSES_WITHOUT_NOTE.has(propertyOf(row, STATUS) ?? '')
 }
@@ -59,21 +62,61 @@ export function failuresIn(services: Iterable<ServiceRoll>): Map<string, string[
   return failures
 }
 
+/**
+ * Returns the keys of the machines whose agent is listed without heartbeats (`late`), or has lately
+ * disappeared without a cancel (`lost`).
+ */
+export function silentAgentsIn(
+  services: Iterable<ServiceRoll>,
+): Readonly<Record<'late' | 'lost', readonly string[]>> {
+  const rolls = [...services].filter(({ service }) => service === MACHINE_SERVICE)
+  const late = rolls.flatMap(({ overdue, groups }) => [
+    ...(overdue?.instances.map(({ id }) => id) ?? []),
+    ...groups.flatMap(({ state, ids, hostnames = [] }) =>
+      state === 'held' ? [...ids, ...hostnames] : [],
+    ),
+  ])
+  const lost = rolls.flatMap(({ gone }) => gone.filter(({ reason }) => reason !== 'cancelled'))
+  return { late: late.map(hostKeyOf), lost: lost.map(({ id }) => hostKeyOf(id)) }
+}
+
+/**
+ * Adds to an outdated set of agents the machines that have appeared or returned since, because
+ * their agents may have registered after the read.
+ */
+export function withNewMachines(
+  agents: ReadonlySet<string>,
+  before: readonly Resource[],
+  now: readonly Resource[],
+): Set<string> {
+  const keysOf = (rows: readonly Resource[]): string[] =>
+    rows.filter(hidesAgent).map((row) => hostKeyOf(nameOf(row)))
+  const known = new Set(keysOf(before))
+  return new Set([...agents, ...keysOf(now).filter((key) => !known.has(key))])
+}
+
 /** `agents` has the hostnames of all agents, folded by `hostKeyOf`, or is undefined if they are unknown. */
 export function notesOf(
   machines: readonly TableRow[],
-  services: Iterable<ServiceRoll>,
+  services: readonly ServiceRoll[],
   agents?: ReadonlySet<string>,
 ): MachineNotes {
   const failing = failingByMachine(machines, failuresIn(services))
   const failingOn = (row: Resource): readonly string[] => failing.get(nameOf(row)) ?? []
-  const lacksAgent = (row: Resource): boolean =>
-    agents !== undefined && hidesAgent(row) && !agents.has(hostKeyOf(nameOf(row)))
+  const silent = silentAgentsIn(services)
+  const [late, lost] = [new Set(silent.late), new Set(silent.lost)]
+  const agentNoteOf = (row: Resource): AgentNote | undefined => {
+    if (!hidesAgent(row)) return undefined
+    const key = hostKeyOf(nameOf(row))
+    if (late.has(key)) return AGENT_SILENT
+    if (agents?.has(key)) return undefined
+    return lost.has(key) ? AGENT_SILENT : agents && NO_AGENT
+  }
   const textsOf = (row: Resource): string[] => [
     ...failingOn(row).map((service) => `failing: ${service}`),
-    ...(lacksAgent(row) ? [NO_AGENT] : []),
+    ...[agentNoteOf(row) ?? []].flat(),
   ]
-  return { failingOn, lacksAgent, textsOf }
+  return { failingOn, agentNoteOf, textsOf }
 }
 
 function failingByMachine(
@@ -100,8 +143,11 @@ function failingByMachine(
   return failing
 }
 
-/** Machines with failing services come first, then dead ones. */
-export function rankOfMachine(row: Resource, { failingOn }: MachineNotes): number {
-  if (failingOn(row).length > 0) return 0
-  return propertyOf(row, STATUS) === 'dead' ? 1 : 2
+/** Machines with failing services or a silent agent come first, then dead ones. */
+export function rankOfMachine(row: Resource, { failingOn, agentNoteOf }: MachineNotes): number {
+  const note = agentNoteOf(row)
+  if (failingOn(row).length > 0 || note === AGENT_SILENT) return 0
+  const status = propertyOf(row, STATUS)
+  // A machine that is `online` without an agent is about to become dead.
+  return status === 'dead' || (status === 'online' && note) ? 1 : 2
 }

@@ -16,7 +16,7 @@ import {
   storedIn,
   type Condition,
 } from './conditions.ts'
-import { NO_AGENT } from './machine-rows.ts'
+import { AGENT_SILENT, NO_AGENT } from './machine-rows.ts'
 import { propertyNamesOf, resourcesOf, valuesOf, type TableRow } from './rows.ts'
 
 export interface RowFilter {
@@ -62,7 +62,9 @@ const STATE_WORDS: ReadonlySet<string> = new Set([
   'incomplete',
   UNKNOWN,
   NO_AGENT,
+  AGENT_SILENT,
   'agent',
+  'silent',
 ])
 
 /**

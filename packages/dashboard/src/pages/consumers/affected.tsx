@@ -1,6 +1,6 @@
 /**
- * Lists the consumers of a service in a dialog whose action would leave the service with no
- * instance up.
+ * Lists the consumers of a service that has no instance up, or would have none after the action of
+ * a dialog.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The state of a machine in a table: its status, failing services, a missing agent, and drains.
+ * The state of a machine in a table: its status, failing services, a silent agent, and drains.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import type { Resource, RollState } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { STATUS, UNKNOWN } from '../../model/inventory/columns.ts'
-import { NO_AGENT, type MachineNotes } from '../../model/inventory/machine-rows.ts'
+import type { MachineNotes } from '../../model/inventory/machine-rows.ts'
 import { propertyOf } from '../../model/inventory/rows.ts'
 import { nameOf } from '../../model/names.ts'
 import { State } from '../../parts/squares.tsx'
@@ -19,9 +19,15 @@ const STATES = new Map<string | undefined, RollState>([
   ['dead', 'gone'],
 ])
 
-export function MachineState({ status }: { readonly status: string | undefined }): ReactNode {
+/** `isSilent`: the machine sends no heartbeats, so the status `online` is in doubt. */
+export function MachineState(props: {
+  readonly status: string | undefined
+  readonly isSilent: boolean
+}): ReactNode {
+  const { status, isSilent } = props
   if (!status) return <span className="soft">{UNKNOWN}</span>
-  return <State state={STATES.get(status) ?? 'out_of_service'}>{status}</State>
+  const state = STATES.get(status) ?? 'out_of_service'
+  return <State state={state === 'up' && isSilent ? 'overdue' : state}>{status}</State>
 }
 
 export function StateCell(props: {
@@ -31,10 +37,11 @@ export function StateCell(props: {
 }): ReactNode {
   const { row, notes, counts } = props
   const failing = notes?.failingOn(row) ?? []
+  const note = notes?.agentNoteOf(row)
   return (
     <>
-      <MachineState status={propertyOf(row, STATUS)} />
-      {notes?.lacksAgent(row) && <small className="reason">{NO_AGENT}</small>}
+      <MachineState status={propertyOf(row, STATUS)} isSilent={note !== undefined} />
+      {note && <small className="reason">{note}</small>}
       {failing.length > 0 && <small className="reason">failing: {some(failing)}</small>}
       <MachineDrains counts={counts} hostname={nameOf(row)} />
     </>

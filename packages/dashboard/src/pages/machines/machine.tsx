@@ -28,6 +28,7 @@ import {
   withOverdue,
   type ShownInstance,
 } from '../../model/health.ts'
+import { shownProperties } from '../../model/inventory/shown-values.ts'
 import { machinesOf, type InventoryMachine } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
@@ -39,6 +40,7 @@ import { History } from '../resources/history.tsx'
 import { EditResource } from '../resources/resource-form.tsx'
 import { DrainNote } from './drain-note.tsx'
 import { DrainActions } from './drain.tsx'
+import { AgentNotice, Ended, useAgentState } from './ended.tsx'
 import { MachineState } from './machine-state.tsx'
 import { Uncertain } from './uncertain.tsx'
 
@@ -47,6 +49,8 @@ import { Uncertain } from './uncertain.tsx'
  */
 const NEW_SERVICES_MS = 3_000
 const NO_CHECK = 'no check'
+const NONE_NOW = 'No instance is registered on this machine now.'
+const NONE_KNOWN = `${NONE_NOW} The node remembers earlier ones for at most two hours.`
 
 const COLUMNS: readonly Column<ShownInstance>[] = [
   {
@@ -105,7 +109,7 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
         seesCatalog &&
         catalog.value && (
           <>
-            <About machine={machine} agent={found?.agent} />
+            <About machine={machine} found={found} />
             {machine?.resources.map((resource) => (
               <Properties key={resource.ns} resource={resource} />
             ))}
@@ -120,15 +124,12 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
           rows={{ value: instances && byRank(instances.filter(matches), rankOfInstance), error }}
           columns={COLUMNS}
           keyOf={keyOfInstance}
-          empty={
-            q
-              ? 'No service matches.'
-              : 'No instance has the hostname or an address of this machine.'
-          }
+          empty={q ? 'No service matches.' : found?.ended ? NONE_NOW : NONE_KNOWN}
         />
       ) : (
         <p className="empty">You may not read services.</p>
       )}
+      {found?.ended && <Ended instances={found.ended} />}
       {found && <Uncertain rows={found.uncertain} />}
       {seesCatalog && (
         <>
@@ -144,6 +145,7 @@ function Notices({ machine }: { readonly machine: MachineView }): ReactNode {
   const { gaps, drains, unconfirmed } = machine
   return (
     <>
+      <AgentNotice machine={machine} />
       {gaps.map((gap) => (
         <p key={gap} className="notice">
           {MACHINE_GAP_TEXTS[gap]}
@@ -217,19 +219,22 @@ function Lead({
 
 function About({
   machine,
-  agent,
+  found,
 }: {
   readonly machine: InventoryMachine | undefined
-  readonly agent: Instance | undefined
+  readonly found: MachineView | undefined
 }): ReactNode {
+  const agent = found?.agent
+  const { kind } = useAgentState(found)
+  const isSilent = kind !== 'registered' && kind !== 'unknown'
   return (
     <Card title="The machine">
       <Facts
         of={{
-          Status: machine?.status && <MachineState status={machine.status} />,
+          Status: machine?.status && <MachineState status={machine.status} isSilent={isSilent} />,
           Address: machine?.addresses.join(' ') || undefined,
           System: agent?.metadata['os'],
-          Agent: agent ? <a href={toInstance(agent)}>registered</a> : 'none',
+          Agent: agent ? <a href={toInstance(agent)}>{kind}</a> : kind,
           Namespaces: machine ? undefined : 'none',
         }}
       />
@@ -247,7 +252,7 @@ function Properties({ resource }: { readonly resource: Resource }): ReactNode {
         </h2>
         <EditResource resource={resource} />
       </div>
-      <Facts of={resource.properties} />
+      <Facts of={shownProperties(resource)} />
     </section>
   )
 }

@@ -9,7 +9,7 @@ import { STATUS } from '../../model/inventory/columns.ts'
 import { pastedList } from '../../model/inventory/row-filter.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { CommandCard, Filter, Page } from '../../parts/page.tsx'
-import type { Params } from '../../parts/route.ts'
+import { to, type Params } from '../../parts/route.ts'
 import { Command, count, number, quoted } from '../../parts/text.tsx'
 import { AddResource } from '../resources/resource-form.tsx'
 import { readMatches, useRows, type RowQuery, type Rows } from '../resources/resource-rows.ts'
@@ -47,17 +47,34 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
 }
 
 function Lead({ all, notes, list }: Rows): ReactNode {
-  const [online, failing] = useMemo(
-    () => [
-      all.filter(({ properties }) => properties[STATUS] === 'online').length,
-      all.filter((row) => notes.failingOn(row).length > 0).length,
-    ],
-    [all, notes],
-  )
+  const { online, silent, dead, failing } = useMemo(() => {
+    const withStatus = (status: string): typeof all =>
+      all.filter(({ properties }) => properties[STATUS] === status)
+    return {
+      online: withStatus('online').length,
+      silent: withStatus('online').filter(notes.agentNoteOf).length,
+      dead: withStatus('dead').length,
+      failing: all.filter((row) => notes.failingOn(row).length > 0).length,
+    }
+  }, [all, notes])
   return (
     <>
       <b>{number(online)}</b> of {list.more && 'the first '}
-      {count(all.length, 'machine')} online.{' '}
+      {count(all.length, 'machine')} online
+      {silent > 0 && (
+        <>
+          , but{' '}
+          <b>
+            {number(silent)} of them {silent === 1 ? 'sends' : 'send'} no heartbeats
+          </b>
+        </>
+      )}
+      .{' '}
+      {dead > 0 && (
+        <a href={to('machines', { q: `${STATUS}=dead` })}>
+          {count(dead, 'machine')} {dead === 1 ? 'is' : 'are'} dead.
+        </a>
+      )}{' '}
       {failing > 0 && <b>Services fail on {count(failing, 'machine')}.</b>}
     </>
   )

@@ -19,6 +19,7 @@ import {
 } from '../../model/inventory/columns.ts'
 import type { MachineNotes } from '../../model/inventory/machine-rows.ts'
 import { propertyOf, resourcesOf, valuesOf, type TableRow } from '../../model/inventory/rows.ts'
+import { shownValue } from '../../model/inventory/shown-values.ts'
 import { nameOf } from '../../model/names.ts'
 import { MACHINE } from '../../model/tree.ts'
 import { closeDialog } from '../../parts/dialog.tsx'
@@ -31,6 +32,8 @@ export interface ColumnContent {
   readonly title: string
   /** The text by which the column is sorted. */
   readonly valueOf: (row: TableRow) => string
+  /** The text that the cell shows, if it differs. */
+  readonly textOf?: (row: TableRow) => string
   readonly cell: (row: TableRow) => ReactNode
 }
 
@@ -75,7 +78,11 @@ export function contentOf(
     }
   }
   const name = propertyIn(column)
-  const plain = textColumn(name, (row) => valuesOf(row, name).join(', '))
+  const textOf = (row: TableRow): string =>
+    valuesOf(row, name)
+      .map((value) => shownValue(shape.type, name, value))
+      .join(', ')
+  const plain = textColumn(name, (row) => valuesOf(row, name).join(', '), textOf)
   if (shape.type !== MACHINE || column !== STATUS) return plain
   return { ...plain, cell: (row) => <StateCell {...{ row, notes, counts }} /> }
 }
@@ -98,13 +105,18 @@ function nameColumn({ nameProperty: property, isByMachine }: TableShape): Column
   }
 }
 
-function textColumn(title: string, valueOf: ColumnContent['valueOf']): ColumnContent {
+function textColumn(
+  title: string,
+  valueOf: ColumnContent['valueOf'],
+  textOf = valueOf,
+): ColumnContent {
   return {
     title,
     valueOf,
+    textOf,
     cell: (row) => (
       <bdi className="clipped" title={valueOf(row)}>
-        {valueOf(row)}
+        {textOf(row)}
       </bdi>
     ),
   }

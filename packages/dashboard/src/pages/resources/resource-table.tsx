@@ -186,8 +186,8 @@ function useColumns(
     const step = Math.ceil(all.length / SAMPLE_ROWS)
     const sample = all.filter((_, at) => at % step === 0)
     return shownColumns(shape, columns).map((column) => {
-      const { title, valueOf, cell } = contentOf(column, shape, facts)
-      const texts = column === INSTANCES ? [] : sample.map(valueOf)
+      const { title, valueOf, textOf = valueOf, cell } = contentOf(column, shape, facts)
+      const texts = column === INSTANCES ? [] : sample.map(textOf)
       if (column === STATUS && shape.type === MACHINE) texts.push(NOTES_SAMPLE)
       return {
         title: column,

@@ -11,6 +11,7 @@ import { useVersion } from '../../live/roll.ts'
 import { api } from '../../live/connection.ts'
 import { useRead, type ListRead } from '../../live/use-read.ts'
 import { pairsOf, type Texts } from '../../model/filter.ts'
+import { shownProperties } from '../../model/inventory/shown-values.ts'
 import { nameOf } from '../../model/names.ts'
 import { Action, Form } from '../../parts/action.tsx'
 import { openDialog } from '../../parts/dialog.tsx'
@@ -43,10 +44,12 @@ export function Resources({
     },
     {
       title: 'Properties',
-      cell: ({ properties, incomplete }) => (
+      cell: (row) => (
         <>
-          <code className="clipped">{pairsOf(properties).join('  ')}</code>
-          {incomplete && <small className="reason">Incomplete: {faultsText(incomplete)}</small>}
+          <code className="clipped">{pairsOf(shownProperties(row)).join('  ')}</code>
+          {row.incomplete && (
+            <small className="reason">Incomplete: {faultsText(row.incomplete)}</small>
+          )}
         </>
       ),
     },
@@ -103,7 +106,7 @@ export function ResourcePage({ type = '', ns = '', id = '', ...params }: Params)
           Incomplete, and not sent to lodastack’s services: {faultsText(resource.incomplete)}.
         </p>
       )}
-      {resource && <Facts of={resource.properties} />}
+      {resource && <Facts of={shownProperties(resource)} />}
     </Page>
   )
 }

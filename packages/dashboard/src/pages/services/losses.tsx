@@ -16,7 +16,7 @@ import { to, toInstance } from '../../parts/route.ts'
 import { Ago, count, span } from '../../parts/text.tsx'
 import { Affected } from '../consumers/affected.tsx'
 
-const REASONS: Readonly<Record<GoneInstance['reason'], string>> = {
+export const GONE_REASONS: Readonly<Record<GoneInstance['reason'], string>> = {
   cancelled: 'was cancelled',
   evicted: 'no heartbeat was accepted in time',
   hidden: 'no node reports it any more',
@@ -46,7 +46,7 @@ export function GoneLately({
                 <a href={toInstance(gone)}>
                   {originalName(gone.service)} {originalName(gone.id)}
                 </a>
-                <small>{REASONS[gone.reason]}</small>
+                <small>{GONE_REASONS[gone.reason]}</small>
               </div>
             </li>
           ))}

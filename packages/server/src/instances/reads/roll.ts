@@ -109,23 +109,30 @@ function stateOf(instance: ShownInstance, newest: string | undefined): RollState
   return state === 'up' && instance.record.content.version !== newest ? 'older' : state
 }
 
-/**
- * Returns the instances that disappeared after `sinceMs`, newest first. An instance that has moved
- * to another site does not count.
- */
+/** Returns the instances that disappeared after `sinceMs`, newest first. */
 function goneSince(absent: readonly Entry[], sinceMs: number): GoneInstance[] {
   const gone = new Map<string, GoneInstance>()
-  for (const { service, zone, id, record, history } of absent) {
-    const { life } = record
-    const at = life?.tombAtMs || (history.at(-1)?.atMs ?? 0)
-    if (!life || at <= sinceMs || displacementOf(life)) continue
-    if (
-      service.remotes &&
-      [...service.shown(service.withRemotes(id))].some((other) => other.zone === zone)
-    )
-      continue
-    const reason = life.cancelled ? 'cancelled' : life.evicted ? 'evicted' : 'hidden'
-    gone.set(zoneAndIdOf({ zone, id }), { zone, id, at, reason })
+  for (const entry of absent) {
+    const one = goneOf(entry, sinceMs)
+    if (one) gone.set(zoneAndIdOf(one), one)
   }
   return [...gone.values()].sort((left, right) => right.at - left.at)
+}
+
+/**
+ * Returns when and why an instance that is not shown has disappeared, if that was after `sinceMs`.
+ * An instance that has moved to another site, or has given way to a registration, does not count.
+ */
+export function goneOf(entry: Readonly<Entry>, sinceMs = 0): GoneInstance | undefined {
+  const { service, zone, id, record, history } = entry
+  const { life } = record
+  const at = life?.tombAtMs || (history.at(-1)?.atMs ?? 0)
+  if (!life || at <= sinceMs || displacementOf(life)) return undefined
+  if (
+    service.remotes &&
+    [...service.shown(service.withRemotes(id))].some((other) => other.zone === zone)
+  )
+    return undefined
+  const reason = life.cancelled ? 'cancelled' : life.evicted ? 'evicted' : 'hidden'
+  return { zone, id, at, reason }
 }

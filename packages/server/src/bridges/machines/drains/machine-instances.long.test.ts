@@ -1,6 +1,7 @@
 import { MACHINE_SERVICE, type MachineView } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import type { FactsRequest } from '../../../instances/index.ts'
+import { evictOrHide, onStall } from '../../../instances/liveness/lapse.ts'
 import { accessText, as, setUpApp } from '../../../testing/index.ts'
 import { testNodes } from '../../../testing/instances/replication-harness.ts'
 import { drainMachine, undrainMachine } from './drain-machine.ts'
@@ -64,6 +65,30 @@ test.each<[Partial<FactsRequest>, verdict: string, machine: string | undefined]>
     expect((await s.api('GET /machine/counts')).body).toEqual({ gaps: [], machines })
   },
 )
+
+test('a crashed machine names its agent and its instances, to those who may read them', async () => {
+  const read = (prefix: string) => [{ area: 'services', prefix, may: 'read' } as const]
+  await using s = await setUp({ access: accessText({ ops: read(''), pay: read('pay') }) })
+  for (const service of ['pay', 'hr', 'job']) s.register(service, 'a', { hostname: 'pay-7' })
+  s.register('pay', 'elsewhere', { hostname: 'pay-9' })
+  s.plane.cancel(request('job', 'a', {}).ref)
+  expect(await s.get('pay-7', as('ops'))).not.toHaveProperty('ended')
+
+  const { core } = s.plane
+  s.clock.bendWall(1_000)
+  for (const entry of core.table.entries()) if (entry.isShown()) evictOrHide(core, entry)
+  const all = await s.get('PAY-7', as('ops'))
+  expect(all.endedAgent).toMatchObject({ id: 'pay-7', reason: 'evicted', at: s.clock.wallMs() })
+  const names = all.ended?.map(({ service, reason }) => `${service} ${reason}`)
+  expect(names).toEqual(['pay evicted', 'hr evicted', 'job cancelled'])
+  const own = await s.get('pay-7', as('pay'))
+  expect([own.endedAgent, own.ended]).toMatchObject([undefined, [{ service: 'pay', id: 'a' }]])
+
+  s.register(MACHINE_SERVICE, 'pay-7', {})
+  s.register('pay', 'a', { hostname: 'pay-7' })
+  const back = await s.get('pay-7', as('ops'))
+  expect([back.endedAgent, back.ended]).toMatchObject([undefined, [{ service: 'hr' }]])
+})
 
 test('finds a machine by any spelling, and by any address of its own', async () => {
   await using s = await setUp()

@@ -6,7 +6,9 @@
 
 import {
   isReserved,
+  MACHINE_SERVICE,
   trafficStateOf,
+  type EndedInstance,
   type MachineCount,
   type MachineCounts,
   type MachineDoubt,
@@ -15,6 +17,8 @@ import {
 import { getOrAdd, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import {
   fixedInstance,
+  goneOf,
+  hostKey,
   instanceKeyOf,
   MachineDrains,
   reasonsOf,
@@ -60,6 +64,8 @@ interface Findings {
   readonly uncertain: { readonly instance: ShownInstance; readonly doubt: MachineDoubt }[]
   /** The instances that have expired or are hidden, and may return at any time. */
   readonly missing: InstanceKey[]
+  /** The instances that have disappeared for any reason, in no particular order. */
+  readonly ended: EndedInstance[]
   /** The instances that a drain of the machine has marked, including tombstones. */
   readonly drained: InstanceKey[]
   /** Those of `drained` that a hold in force covers. */
@@ -68,6 +74,8 @@ interface Findings {
 
 export interface MachineSurvey extends Readonly<Findings> {
   readonly machine: Machine
+  /** The machine's last agent, if none is running. */
+  readonly endedAgent?: EndedInstance | undefined
   readonly gaps: readonly MachineGap[]
   /** Who has drained the machine, with the number of instances that have each drain. */
   readonly drains: readonly ListedDrain[]
@@ -177,7 +185,26 @@ export class MachineInstances {
     if (maySeeHolds) for (const hold of inForce) tally.add(factsOf(hold, holds), machine.name)
     // The caller may know the machine only by an address.
     const drains = tally.drains.map((drain) => ({ ...drain, name: machine.name }))
-    return { ...own, isKnown: own.isKnown || drains.length > 0, machine, gaps, drains }
+    const endedAgent = machine.agent ? undefined : yield* this.#endedAgent(machine, viewer)
+    return { ...own, isKnown: own.isKnown || drains.length > 0, machine, endedAgent, gaps, drains }
+  }
+
+  *#endedAgent(
+    machine: Machine,
+    viewer: MachineViewer | undefined,
+  ): Steps<EndedInstance | undefined> {
+    let last: EndedInstance | undefined
+    for (const key of this.#options.instances.serviceKeys()) {
+      yield 1
+      if (key.service !== MACHINE_SERVICE || viewer?.mayRead(key) === false) continue
+      for (const entry of this.drains.recordsOf(key)) {
+        yield 1
+        if (entry.homeZone || entry.isShown() || hostKey(entry.id) !== machine.key) continue
+        const ended = endedOf(entry)
+        if (ended && ended.at > (last?.at ?? 0)) last = ended
+      }
+    }
+    return last
   }
 
   /** The gap `rights` depends only on the rights, so that it reveals nothing about hidden services. */
@@ -212,7 +239,20 @@ function isSurveyed(key: ServiceKey, viewer: MachineViewer | undefined): boolean
 }
 
 function noFindings(): Findings {
-  return { isKnown: false, instances: [], uncertain: [], missing: [], drained: [], held: new Set() }
+  return {
+    isKnown: false,
+    instances: [],
+    uncertain: [],
+    missing: [],
+    ended: [],
+    drained: [],
+    held: new Set(),
+  }
+}
+
+function endedOf(entry: RecordedInstance): EndedInstance | undefined {
+  const gone = goneOf(entry)
+  return gone && { ...instanceKeyOf(entry), ...gone }
 }
 
 /** Returns whether the instance has the drain of the machine. */
@@ -232,5 +272,7 @@ function add(findings: Findings, entry: RecordedInstance, judgement: Judgement):
     if (verdict === true) findings.instances.push(instance)
     else findings.uncertain.push({ instance, doubt: verdict })
   }
+  const ended = verdict === true && !entry.isShown() && endedOf(entry)
+  if (ended) findings.ended.push(ended)
   return isDrained
 }

@@ -22,8 +22,12 @@ const WRITE_SOME = { area: 'services', may: 'write', name: '', below: 'some' } a
 
 export const machineInstanceRoutes: Routes = async (app, { clock }) => {
   route(app, 'GET /machine', async ({ operations, query }) => {
-    const { machine, gaps, instances, uncertain, drained, drains } =
+    const { machine, gaps, instances, uncertain, drained, drains, ended, endedAgent } =
       await operations.machineInstances.survey(query.host)
+    // On a machine that works, cancels are routine, and would crowd out the losses.
+    const listed = ended
+      .filter(({ reason }) => reason !== 'cancelled' || instances.length === 0)
+      .sort((left, right) => right.at - left.at)
     return {
       name: machine.name,
       addresses: [...machine.addresses],
@@ -31,6 +35,8 @@ export const machineInstanceRoutes: Routes = async (app, { clock }) => {
       gaps: [...gaps],
       drains: drains.map(presentDrain),
       ...(machine.agent && { agent: presentInstance(machine.agent) }),
+      ...(endedAgent && { endedAgent }),
+      ...(listed.length > 0 && { ended: listed.slice(0, MACHINE_LIST_MAX) }),
       instances: instances.slice(0, MACHINE_LIST_MAX).map(presentInstance),
       uncertain: uncertain
         .slice(0, MACHINE_LIST_MAX)
