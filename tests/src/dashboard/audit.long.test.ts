@@ -15,7 +15,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
 import { call, callJson, instanceUrl, registration, serviceUrl } from '../support/http.ts'
 import { startServer } from '../support/spawn-server.ts'
-import { flawsOf, openTab, press, sees } from '../support/tab.ts'
+import { clippedIn, flawsOf, openTab, press, sees } from '../support/tab.ts'
 
 const MARKUP = '<img src=x onerror=alert(1)>\u202e'
 const browser = await launchChromium()
@@ -117,6 +117,7 @@ test('the audit log joins the nodes, filters by its address, and names a missing
   const tab = await signedIn(`${a}/ui/#audit`, 'ops')
   await sees(tab, MARKUP)
   expect(await flawsOf(tab, 'audit')).toEqual([])
+  expect(await clippedIn(tab)).toEqual([])
   await search(tab, { Person: 'ALICE' })
   await shows(tab, 'on a alice@example.org as payments', 'on b alice@example.org')
   expect(new URL(tab.url()).hash).toBe('#audit?person=ALICE')

@@ -72,6 +72,27 @@ export async function edit(tab: Page, value: string): Promise<void> {
   await press(tab, 'Review')
 }
 
+/** Runs in the page. A `select` needs 18 px for its arrow. */
+const FIND_CLIPPED = `[...document.querySelectorAll('main :is(th, select, [placeholder])')].flatMap((one) => {
+  if (!one.checkVisibility()) return []
+  const style = getComputedStyle(one)
+  const room = one.clientWidth - parseFloat(style.paddingLeft) - (one.options ? 18 : 0)
+  const pen = Object.assign(new OffscreenCanvas(1, 1).getContext('2d'), { font: style.fontSize + ' Inter' })
+  const texts = one.matches('th') ? one.innerText.split(' ') : [one.placeholder ?? one.selectedOptions[0].text]
+  const padding = one.matches('th') ? 0 : parseFloat(style.paddingRight)
+  return texts.filter((text) => pen.measureText(text).width > room - padding)
+})`
+
+/** Returns the texts of fields, and the words of column headings, that do not fit: narrow and wide. */
+export async function clippedIn(tab: Page): Promise<string[]> {
+  const found: string[] = []
+  for (const width of [375, 1_440]) {
+    await tab.setViewportSize({ width, height: 800 })
+    found.push(...(await tab.evaluate<string[]>(FIND_CLIPPED)))
+  }
+  return found
+}
+
 /** Returns what axe finds, and whether the page is too wide: narrow and dark, wide and light. */
 export async function flawsOf(tab: Page, page: string): Promise<unknown[]> {
   if (await tab.evaluate('typeof axe === "undefined"')) await tab.evaluate(axe.source)

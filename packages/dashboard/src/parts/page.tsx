@@ -5,7 +5,7 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import { Fragment, useEffect, useRef, type ComponentProps, type ReactNode } from 'react'
+import { Fragment, useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
 import { inPageTerms } from '../model/page-terms.ts'
 import { Select } from './fields.tsx'
 import { refine, route, type Params } from './route.ts'
@@ -49,8 +49,8 @@ export function Page({
           <h1 ref={heading} tabIndex={-1}>
             <bdi>{title}</bdi>
           </h1>
-          <p className="lead">{lead}</p>
         </div>
+        <p className="lead">{lead}</p>
         <div className="actions">{actions}</div>
       </div>
       <Failure error={error} />
@@ -59,6 +59,16 @@ export function Page({
         {aside && <div className="aside">{aside}</div>}
       </div>
     </>
+  )
+}
+
+/** On a narrow screen, hides the controls that follow it, except a primary button, until it is pressed. */
+export function More({ startsOpen = false }: { readonly startsOpen?: boolean }): ReactNode {
+  const [isOpen, setOpen] = useState(startsOpen)
+  return (
+    <button type="button" className="more" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      {isOpen ? 'Less' : 'More'}
+    </button>
   )
 }
 

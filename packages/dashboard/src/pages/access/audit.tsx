@@ -25,7 +25,7 @@ import {
   type AuditParams,
 } from '../../model/audit.ts'
 import { optionsOf, submitting } from '../../parts/fields.tsx'
-import { Failure, Page } from '../../parts/page.tsx'
+import { Failure, More, Page } from '../../parts/page.tsx'
 import { refine, route, to } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
@@ -140,6 +140,7 @@ function AuditForm({ params, onSearch }: AuditFormProps): ReactNode {
         Name
         <input name="name" defaultValue={area === 'services' ? originalName(name) : name} />
       </label>
+      <More startsOpen={[area, since, until, refused].some(Boolean)} />
       <label>
         Match
         <select name="area" defaultValue={area}>

@@ -38,12 +38,18 @@ const REASONS: Readonly<Record<NonNullable<ShardView['reason']>, string>> = {
   limit: 'all groups together have too many shards',
 }
 
+const COUNT_WIDTH = 'max(4.25rem, 12vw)'
 const GROUPS: readonly Column<GroupSummary>[] = [
-  { title: 'Group', width: '40%', cell: ({ name }) => <a href={to('group', { name })}>{name}</a> },
-  { title: 'Workers', look: 'end', cell: ({ members }) => number(members) },
-  { title: 'Shards', look: 'end', cell: ({ shards }) => number(shards) },
-  { title: 'No owner', look: 'end', cell: ({ unassigned }) => number(unassigned) },
-  { title: 'Failing', look: 'end', cell: ({ failing = 0 }) => number(failing) },
+  { title: 'Group', cell: ({ name }) => <a href={to('group', { name })}>{name}</a> },
+  { title: 'Workers', width: COUNT_WIDTH, look: 'end', cell: ({ members }) => number(members) },
+  { title: 'Shards', width: COUNT_WIDTH, look: 'end wide', cell: ({ shards }) => number(shards) },
+  {
+    title: 'No owner',
+    width: COUNT_WIDTH,
+    look: 'end',
+    cell: ({ unassigned }) => number(unassigned),
+  },
+  { title: 'Failing', width: COUNT_WIDTH, look: 'end', cell: ({ failing = 0 }) => number(failing) },
 ]
 const FAILURES: readonly Column<ShardFailure>[] = [
   {

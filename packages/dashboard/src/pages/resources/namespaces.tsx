@@ -15,7 +15,7 @@ import type { Texts } from '../../model/filter.ts'
 import { filterRows, parseFilter, pastedList } from '../../model/inventory/row-filter.ts'
 import { countsOf, everyBelow, leavesOf, MACHINE, templatesOf } from '../../model/tree.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
-import { Choice, Facts, Filter, Page } from '../../parts/page.tsx'
+import { Choice, Facts, Filter, More, Page } from '../../parts/page.tsx'
 import { refine, to, toResource, type Params } from '../../parts/route.ts'
 import { count, number, quoted } from '../../parts/text.tsx'
 import { SideTree } from './compact-tree.tsx'
@@ -75,6 +75,7 @@ export function NamespacesPage({ ns = '', q = '', ...params }: Params): ReactNod
         tree && (
           <>
             <AddResource ns={ns} type={type} template={template} />
+            <More />
             <Transfer
               ns={ns}
               types={type && q ? [type] : [...new Set([type ?? [], types].flat())]}
@@ -121,12 +122,12 @@ function Content(props: View & { readonly tree: Subtree }): ReactNode {
           'Hostname pattern': tree.match && (
             <>
               <code>{tree.match}</code>
-              <small>New machines whose hostname matches are placed here.</small>
+              <small className="wide">New machines whose hostname matches are placed here.</small>
             </>
           ),
         }}
       />
-      <div className="actions">
+      <div className="actions resource-filter">
         <Filter
           label={isHistory ? 'A whole hostname, name or id' : 'Filter or search'}
           rewrite={hasMachines ? pastedList : undefined}

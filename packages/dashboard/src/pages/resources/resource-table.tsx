@@ -138,9 +138,12 @@ function Summary(
           {count(total, 'row')}.
         </b>{' '}
         {q && <a href={to('namespaces', { ns, q, mode })}>Search all types</a>}
-        {!q &&
-          mode === 'contains' &&
-          `Filter by words, or by conditions such as rack=r7,r8.${shape.type === MACHINE ? ' You can also paste hostnames.' : ''}`}
+        {!q && mode === 'contains' && (
+          <span className="wide">
+            Filter by words, or by conditions such as rack=r7,r8.
+            {shape.type === MACHINE && ' You can also paste hostnames.'}
+          </span>
+        )}
       </span>
       <button onClick={choose}>Columns</button>
     </div>

@@ -142,7 +142,7 @@ function columnsOf(base: SentinelRules): Column<Row>[] {
   return [
     {
       title: 'Resource',
-      width: '30%',
+      width: 'max(8rem, 22vw)',
       cell: ([, rule]) => (
         <a href={to('application', { name: app, resource: resourceOf(rule) })}>
           {resourceOf(rule)}
