@@ -27,6 +27,7 @@ import { addResourceExport } from './resource-export.ts'
 import { addResourceHistory } from './resource-history.ts'
 import { addResourceImport } from './resource-import.ts'
 import { addDescribe, addTypes } from './resource-types.ts'
+import { warnOfSilentMachines } from './silent-machines.ts'
 
 interface PlaceFlags extends ClientFlags {
   readonly ns?: string
@@ -79,6 +80,7 @@ function addList(resource: Command, context: CommandContext): void {
     const query = { ...resourcePlaceOf(type, read.flags), ...read.freshness }
     const resources = await allOf(read.client.resources.every(query))
     show(resources, read)
+    await warnOfSilentMachines(resources, read)
   })
 }
 
@@ -97,6 +99,7 @@ function addGet(resource: Command, context: CommandContext): void {
     const rows = await read.client.resources.rows(atOf(type, id, read.flags), read.freshness)
     if (rows.length === 0) throw resourceNotFound(type, id)
     show(rows, read)
+    await warnOfSilentMachines(rows, read)
   })
 }
 
