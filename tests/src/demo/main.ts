@@ -10,7 +10,7 @@ import { temporaryFolder } from '@rollcall/runtime/testing'
 import { stopRequests } from '../../../scripts/processes/child.mjs'
 import { startServer } from '../support/spawn-server.ts'
 import { consumeSample } from './consumers.ts'
-import { fillSample, workOnSample } from './sample.ts'
+import { fillSample, registerAgents, workOnSample } from './sample.ts'
 import { keepSentinelSample, runSentinelSample } from './sentinel.ts'
 
 const done = new AbortController()
@@ -26,6 +26,7 @@ await using west = await startServer({
 await using client = new RollcallClient({ servers: [east.url] })
 await using ofWest = new RollcallClient({ servers: [west.url] })
 await fillSample(client)
+await registerAgents(client)
 await using _sentinel = await runSentinelSample(client, east.url)
 for (const at of [1, 2, 3, 4]) {
   await ofWest.register(

@@ -5,7 +5,7 @@
  */
 
 import type { RollcallClient } from '@rollcall/client'
-import { CHECKS_METADATA_KEY, type RegisterBody } from '@rollcall/protocol'
+import { CHECKS_METADATA_KEY, MACHINE_SERVICE, type RegisterBody } from '@rollcall/protocol'
 import { systemClock, untilAborted } from '@rollcall/runtime'
 
 const DAY_MS = 86_400_000
@@ -95,6 +95,17 @@ export async function fillSample(client: RollcallClient): Promise<void> {
   await client.kv.put('config/orders', '{\n  "retries": 3,\n  "timeoutMs": 2000\n}')
   await client.kv.put('flags/new-checkout', 'on')
   await client.groups.put('metric-fetchers', { source: { service: 'session-cache' } })
+}
+
+/** Gives each machine of the sample an agent, so that it stays online. */
+export async function registerAgents(client: RollcallClient): Promise<void> {
+  for await (const { properties } of client.resources.every({ type: 'machine', ns: 'shop' })) {
+    const { hostname = '', ip = '' } = properties
+    await client.register(
+      { service: MACHINE_SERVICE, id: hostname },
+      { addresses: [], hostname, metadata: { addresses: ip, os: 'linux' }, ttlMs: DAY_MS },
+    )
+  }
 }
 
 /** Leads, locks and works until `signal` aborts. A third worker comes and goes. */

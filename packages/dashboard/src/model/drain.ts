@@ -30,7 +30,12 @@ export interface OverrideResults {
  */
 const AT_ONCE = 4
 
-export function keyOfInstance({ env, service, zone, id }: Instance): string {
+export function keyOfInstance({
+  env,
+  service,
+  zone,
+  id,
+}: Pick<Instance, 'env' | 'service' | 'zone' | 'id'>): string {
   return `${env} ${service} ${zone} ${id}`
 }
 

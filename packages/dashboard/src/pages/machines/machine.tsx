@@ -6,6 +6,7 @@
 
 import { useEffect, useRef, type ReactNode } from 'react'
 import {
+  machineTimeMsOf,
   originalName,
   MACHINE_GAP_TEXTS,
   trafficStateOf,
@@ -35,7 +36,7 @@ import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
 import { refine, to, toInstance, toResource, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
-import { count, number } from '../../parts/text.tsx'
+import { Ago, count, number } from '../../parts/text.tsx'
 import { History } from '../resources/history.tsx'
 import { EditResource } from '../resources/resource-form.tsx'
 import { DrainNote } from './drain-note.tsx'
@@ -48,9 +49,10 @@ import { Uncertain } from './uncertain.tsx'
  * The polling interval for new services. The stream does not say on which machine a service starts.
  */
 const NEW_SERVICES_MS = 3_000
+const DEAD_SINCE = 'deadSince'
 const NO_CHECK = 'no check'
-const NONE_NOW = 'No instance is registered on this machine now.'
-const NONE_KNOWN = `${NONE_NOW} The node remembers earlier ones for at most two hours.`
+const NONE_REMEMBERED =
+  'The node knows of no earlier instance either, but remembers them for at most two hours.'
 
 const COLUMNS: readonly Column<ShownInstance>[] = [
   {
@@ -95,7 +97,12 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
     <Page
       title={name}
       above={seesCatalog && <a href={to('machines')}>Machines</a>}
-      lead={instances && <Lead instances={instances} isAll={!found?.more} />}
+      lead={
+        <>
+          <Death machine={machine} />
+          {instances && <Lead instances={instances} isAll={!found?.more} />}
+        </>
+      }
       error={catalog.error}
       actions={
         found && (
@@ -105,17 +112,7 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
           </>
         )
       }
-      aside={
-        seesCatalog &&
-        catalog.value && (
-          <>
-            <About machine={machine} found={found} />
-            {machine?.resources.map((resource) => (
-              <Properties key={resource.ns} resource={resource} />
-            ))}
-          </>
-        )
-      }
+      aside={seesCatalog && catalog.value && <About machine={machine} found={found} />}
     >
       {found && <Notices machine={found} />}
       {seesServices ? (
@@ -124,7 +121,7 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
           rows={{ value: instances && byRank(instances.filter(matches), rankOfInstance), error }}
           columns={COLUMNS}
           keyOf={keyOfInstance}
-          empty={q ? 'No service matches.' : found?.ended ? NONE_NOW : NONE_KNOWN}
+          empty={instances?.length ? 'No service matches.' : !found?.ended && NONE_REMEMBERED}
         />
       ) : (
         <p className="empty">You may not read services.</p>
@@ -194,6 +191,25 @@ function checksText(instance: Instance): string {
   return instance.checkStates?.length ? '' : NO_CHECK
 }
 
+function Death({ machine }: { readonly machine: InventoryMachine | undefined }): ReactNode {
+  if (machine?.status !== 'dead') return undefined
+  const [atMs] = machine.resources.flatMap(
+    ({ type, properties }) => machineTimeMsOf(type, DEAD_SINCE, properties[DEAD_SINCE] ?? '') ?? [],
+  )
+  return (
+    <b>
+      Declared dead
+      {atMs !== undefined && (
+        <>
+          {' '}
+          <Ago at={atMs} />
+        </>
+      )}
+      .{' '}
+    </b>
+  )
+}
+
 function Lead({
   instances,
   isAll,
@@ -201,7 +217,7 @@ function Lead({
   readonly instances: readonly ShownInstance[]
   readonly isAll: boolean
 }): ReactNode {
-  if (instances.length === 0) return undefined
+  if (instances.length === 0) return 'No instance is registered on this machine now.'
   const states = instances.map(trafficStateOf)
   const failing = states.filter((state) => FAILING.includes(state)).length
   const overdue = instances.filter((instance) => instance.overdue).length
@@ -228,17 +244,22 @@ function About({
   const { kind } = useAgentState(found)
   const isSilent = kind !== 'registered' && kind !== 'unknown'
   return (
-    <Card title="The machine">
-      <Facts
-        of={{
-          Status: machine?.status && <MachineState status={machine.status} isSilent={isSilent} />,
-          Address: machine?.addresses.join(' ') || undefined,
-          System: agent?.metadata['os'],
-          Agent: agent ? <a href={toInstance(agent)}>{kind}</a> : kind,
-          Namespaces: machine ? undefined : 'none',
-        }}
-      />
-    </Card>
+    <>
+      <Card title="The machine">
+        <Facts
+          of={{
+            Status: machine?.status && <MachineState status={machine.status} isSilent={isSilent} />,
+            Address: machine?.addresses.join(' ') || undefined,
+            System: agent?.metadata['os'],
+            Agent: agent ? <a href={toInstance(agent)}>{kind}</a> : kind,
+            Namespaces: machine ? undefined : 'none',
+          }}
+        />
+      </Card>
+      {machine?.resources.map((resource) => (
+        <Properties key={resource.ns} resource={resource} />
+      ))}
+    </>
   )
 }
 

@@ -1,7 +1,7 @@
 import { MACHINE_SERVICE, type MachineView } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import type { FactsRequest } from '../../../instances/index.ts'
-import { evictOrHide, onStall } from '../../../instances/liveness/lapse.ts'
+import { evictOrHide } from '../../../instances/liveness/lapse.ts'
 import { accessText, as, setUpApp } from '../../../testing/index.ts'
 import { testNodes } from '../../../testing/instances/replication-harness.ts'
 import { drainMachine, undrainMachine } from './drain-machine.ts'
