@@ -1,6 +1,8 @@
 import { join } from 'node:path'
 import { ROOT } from '@rollcall/runtime/testing'
+import type { Browser } from 'playwright-core'
 import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
+import { MemberNodes } from '../support/member-nodes.ts'
 
 const PICTURES = [
   { name: 'services', page: 'services', shows: '.notice' },
@@ -16,20 +18,34 @@ const PICTURES = [
     page: 'application?name=checkout&tab=resources&mode=tree',
     shows: 'text=At most',
   },
-  { name: 'cluster', page: 'cluster', shows: 'text=Risks', isDark: true },
 ]
+const CLUSTER = {
+  name: 'cluster',
+  page: 'cluster',
+  shows: 'table[aria-label=Connections] .up >> nth=5',
+  isDark: true,
+}
 
-/** Writes `docs/images/` from a node with the sample data. */
+type Picture = (typeof PICTURES)[number] & { readonly isDark?: boolean }
+
+/** Writes `docs/images/` from a node with the sample data, and from a cluster of three. Needs etcd. */
 export async function takeScreenshots(url: string): Promise<void> {
   await using browser = await launchChromium()
-  for (const { name, page, shows, isDark } of PICTURES) {
-    await using tab = await browser.newPage({
-      viewport: { width: 1_360, height: 720 },
-      colorScheme: isDark ? 'dark' : 'light',
-    })
-    await tab.goto(`${url}/ui/#${page}`)
-    for (const selector of ['td, .card', shows])
-      await tab.waitForSelector(selector, { timeout: 100_000 })
-    await tab.screenshot({ path: join(ROOT, 'docs/images', `${name}.png`) })
-  }
+  for (const picture of PICTURES) await take(browser, url, picture)
+  await using nodes = new MemberNodes()
+  await nodes.startAll(['n1', 'n2', 'n3'])
+  await nodes.putSoon('n1', 'ready')
+  await take(browser, nodes.server('n1').url, CLUSTER)
+}
+
+async function take(browser: Browser, url: string, picture: Picture): Promise<void> {
+  const { name, page, shows, isDark } = picture
+  await using tab = await browser.newPage({
+    viewport: { width: 1_360, height: 720 },
+    colorScheme: isDark ? 'dark' : 'light',
+  })
+  await tab.goto(`${url}/ui/#${page}`)
+  for (const selector of ['td, .card', shows])
+    await tab.waitForSelector(selector, { timeout: 100_000 })
+  await tab.screenshot({ path: join(ROOT, 'docs/images', `${name}.png`) })
 }

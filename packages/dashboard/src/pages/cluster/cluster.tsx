@@ -24,12 +24,7 @@ const LAGS_MS = 10_000
 const LOOKS = { alive: 'up', lost: 'gone', stopped: 'down', removed: 'out_of_service' } as const
 
 const NODES: readonly Column<Member>[] = [
-  {
-    title: 'Node',
-    width: 'max(9.75rem, 13vw)',
-    cell: ({ id }) => <b>{id}</b>,
-    note: ({ http }) => http,
-  },
+  { title: 'Node', cell: ({ id }) => <b>{id}</b>, note: ({ http }) => http },
   {
     title: 'State',
     cell: ({ stopped, planes }) => {

@@ -52,7 +52,7 @@ const NEW_SERVICES_MS = 3_000
 const DEAD_SINCE = 'deadSince'
 const NO_CHECK = 'no check'
 const NONE_REMEMBERED =
-  'The node knows of no earlier instance either, but remembers them for at most two hours.'
+  'No earlier instance is listed either. The node remembers them for at most two hours.'
 
 const COLUMNS: readonly Column<ShownInstance>[] = [
   {
@@ -217,7 +217,7 @@ function Lead({
   readonly instances: readonly ShownInstance[]
   readonly isAll: boolean
 }): ReactNode {
-  if (instances.length === 0) return 'No instance is registered on this machine now.'
+  if (instances.length === 0) return 'No instance is listed for this machine now.'
   const states = instances.map(trafficStateOf)
   const failing = states.filter((state) => FAILING.includes(state)).length
   const overdue = instances.filter((instance) => instance.overdue).length

@@ -26,25 +26,16 @@ const ORDER = Object.keys(STATES)
 const RETURNS = 'The stored rules stay, and a machine that sends a heartbeat again returns.'
 
 const COLUMNS: readonly Column<SentinelMachine>[] = [
-  {
-    title: 'Machine',
-    width: 'max(10.5rem, 14vw)',
-    cell: ({ id }) => <b>{id}</b>,
-    note: ({ hostname }) => hostname,
-  },
+  { title: 'Machine', cell: ({ id }) => <b>{id}</b>, note: ({ hostname }) => hostname },
   {
     title: 'Rules',
+    width: '40%',
     cell: ({ delivery }) => <State state={STATES[delivery][1]}>{STATES[delivery][0]}</State>,
     note: ({ reason }) => reason,
   },
-  { title: 'Sentinel', width: '6rem', look: 'wide', cell: ({ version }) => version },
-  { title: 'Node that calls it', width: '15%', look: 'wide', cell: ({ node }) => node },
-  {
-    title: 'Heartbeat',
-    width: '6.5rem',
-    look: 'end wide',
-    cell: (one) => <Ago at={one.lastHeartbeatAt} />,
-  },
+  { title: 'Sentinel', look: 'wide', cell: ({ version }) => version },
+  { title: 'Node that calls it', look: 'wide', cell: ({ node }) => node },
+  { title: 'Heartbeat', look: 'end wide', cell: (one) => <Ago at={one.lastHeartbeatAt} /> },
 ]
 
 export function Machines({ app, q }: { readonly app: SentinelApp; readonly q: string }): ReactNode {
@@ -63,13 +54,15 @@ export function Machines({ app, q }: { readonly app: SentinelApp; readonly q: st
   return (
     <>
       <RemoveUnhealthy {...app} />
-      <Table
-        label="Machines"
-        rows={{ value: machines }}
-        columns={columns}
-        keyOf={({ id }) => id}
-        empty={q ? 'No machine matches.' : 'No machine has reported.'}
-      />
+      <div className="stacked">
+        <Table
+          label="Machines"
+          rows={{ value: machines }}
+          columns={columns}
+          keyOf={({ id }) => id}
+          empty={q ? 'No machine matches.' : 'No machine has reported.'}
+        />
+      </div>
     </>
   )
 }
@@ -78,7 +71,6 @@ export function Machines({ app, q }: { readonly app: SentinelApp; readonly q: st
 function removeColumn(app: string): Column<SentinelMachine> {
   return {
     title: 'Change',
-    width: '6.5rem',
     look: 'end',
     cell: ({ id, healthy }) =>
       !healthy && (
