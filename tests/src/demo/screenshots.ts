@@ -24,9 +24,10 @@ const CLUSTER = {
   page: 'cluster',
   shows: 'table[aria-label=Connections] .up >> nth=5',
   isDark: true,
+  height: 830,
 }
 
-type Picture = (typeof PICTURES)[number] & { readonly isDark?: boolean }
+type Picture = (typeof PICTURES)[number] & { readonly isDark?: boolean; readonly height?: number }
 
 /** Writes `docs/images/` from a node with the sample data, and from a cluster of three. Needs etcd. */
 export async function takeScreenshots(url: string): Promise<void> {
@@ -39,9 +40,9 @@ export async function takeScreenshots(url: string): Promise<void> {
 }
 
 async function take(browser: Browser, url: string, picture: Picture): Promise<void> {
-  const { name, page, shows, isDark } = picture
+  const { name, page, shows, isDark, height = 720 } = picture
   await using tab = await browser.newPage({
-    viewport: { width: 1_360, height: 720 },
+    viewport: { width: 1_360, height },
     colorScheme: isDark ? 'dark' : 'light',
   })
   await tab.goto(`${url}/ui/#${page}`)

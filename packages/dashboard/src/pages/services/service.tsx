@@ -71,7 +71,7 @@ const COLUMNS: readonly Column<ShownInstance & { readonly share: number | undefi
   },
   {
     title: 'Weight',
-    width: '21%',
+    width: '19%',
     look: 'wide',
     cell: (instance) => <WeightCell instance={instance} share={instance.share} />,
   },
