@@ -138,9 +138,12 @@ function Summary(
           {count(total, 'row')}.
         </b>{' '}
         {q && <a href={to('namespaces', { ns, q, mode })}>Search all types</a>}
-        {!q &&
-          mode === 'contains' &&
-          `Filter by words, or by conditions such as rack=r7,r8.${shape.type === MACHINE ? ' You can also paste hostnames.' : ''}`}
+        {!q && mode === 'contains' && (
+          <span className="wide">
+            Filter by words, or by conditions such as rack=r7,r8.
+            {shape.type === MACHINE && ' You can also paste hostnames.'}
+          </span>
+        )}
       </span>
       <button onClick={choose}>Columns</button>
     </div>
@@ -186,8 +189,8 @@ function useColumns(
     const step = Math.ceil(all.length / SAMPLE_ROWS)
     const sample = all.filter((_, at) => at % step === 0)
     return shownColumns(shape, columns).map((column) => {
-      const { title, valueOf, cell } = contentOf(column, shape, facts)
-      const texts = column === INSTANCES ? [] : sample.map(valueOf)
+      const { title, valueOf, textOf = valueOf, cell } = contentOf(column, shape, facts)
+      const texts = column === INSTANCES ? [] : sample.map(textOf)
       if (column === STATUS && shape.type === MACHINE) texts.push(NOTES_SAMPLE)
       return {
         title: column,

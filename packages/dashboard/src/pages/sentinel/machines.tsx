@@ -54,13 +54,15 @@ export function Machines({ app, q }: { readonly app: SentinelApp; readonly q: st
   return (
     <>
       <RemoveUnhealthy {...app} />
-      <Table
-        label="Machines"
-        rows={{ value: machines }}
-        columns={columns}
-        keyOf={({ id }) => id}
-        empty={q ? 'No machine matches.' : 'No machine has reported.'}
-      />
+      <div className="stacked">
+        <Table
+          label="Machines"
+          rows={{ value: machines }}
+          columns={columns}
+          keyOf={({ id }) => id}
+          empty={q ? 'No machine matches.' : 'No machine has reported.'}
+        />
+      </div>
     </>
   )
 }
