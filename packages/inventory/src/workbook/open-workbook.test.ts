@@ -146,3 +146,14 @@ test('refuses a workbook that is too large before it unpacks it', async () => {
     details: { what: 'unpacked bytes', limit: 2 ** 27 },
   })
 })
+
+test('reads text in CDATA, and rows and cells without an address', async () => {
+  const cell = (text: string) => `<c t="inlineStr"><is><t><![CDATA[${text}]]></t></is></c>`
+  const row = (...texts: string[]) => `<row>${texts.map(cell).join('')}</row>`
+  const data = `<sheetData>${row('hostname', 'owner')}${row('web-1', 'R&D')}</sheetData>`
+  const bytes = edited(SHEET, /<sheetData>.*(?=<\/worksheet>)/s, data)
+
+  expect((await read(bytes, { sheet: 'machines' })).rows).toEqual([
+    { number: 2, properties: { hostname: 'web-1', owner: 'R&D' } },
+  ])
+})

@@ -14,6 +14,7 @@ import { countText, invalidArgument } from '@rollcall/protocol'
 import { demandAtMost, filesIn } from '../zip.ts'
 import { adapted, withoutPlaceholders } from './adapted-xml.ts'
 import { dateText } from './date-text.ts'
+import { withAddresses, withoutCdata } from './plain-xml.ts'
 import { markupOf, paddedCells, sheetEntries, type SheetMarkup } from './sheet-markup.ts'
 import type { Sheet, Workbook } from './workbook.ts'
 
@@ -43,7 +44,7 @@ export async function openWorkbook(bytes: Uint8Array, name: string): Promise<Wor
     )
   }
   const entries = sheetEntries(workbook, relations).map(({ path, ...entry }) => {
-    const sheet = withoutPlaceholders(parts.get(path) ?? '', workbook)
+    const sheet = withoutPlaceholders(withAddresses(parts.get(path) ?? ''), workbook)
     if (parts.has(path)) parts.set(path, sheet)
     const padded = paddedCells(sheet, parts.get('xl/styles.xml') ?? '')
     return { ...entry, ...markupOf(sheet), padded }
@@ -87,7 +88,8 @@ async function partsOf(bytes: Uint8Array, name: string): Promise<Map<string, str
   const actual = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   demandAtMost(name, { what: 'unpacked bytes', limit: UNPACKED_MAX_BYTES, actual }, ADVICE)
   const parts = new Map<string, string>()
-  for (const { path, read } of files) parts.set(path, new TextDecoder().decode(await read()))
+  for (const { path, read } of files)
+    parts.set(path, withoutCdata(new TextDecoder().decode(await read())))
   return parts
 }
 

@@ -105,14 +105,14 @@ function tagsOf(xml: string, name: string): string[] {
   return Array.from(tags, ([, tag = '']) => tag)
 }
 
-function valueOf(tag: string, attribute: string): string {
+export function valueOf(tag: string, attribute: string): string {
   for (const [, name, double, single] of tag.matchAll(/\b(\w+)\s*=\s*(?:"([^"]*)"|'([^']*)')/g)) {
     if (name === attribute) return double ?? single ?? ''
   }
   return ''
 }
 
-function indexesOf(address: string): [row: number, column: number] {
+export function indexesOf(address: string): [row: number, column: number] {
   const [, letters = 'A', digits = '1'] = /^([A-Z]+)(\d+)$/.exec(address) ?? []
   const column = Array.from(letters).reduce((sum, letter) => sum * 26 + parseInt(letter, 36) - 9, 0)
   return [Number(digits) - 1, column - 1]
