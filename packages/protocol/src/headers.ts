@@ -30,6 +30,8 @@ export const HEADERS = {
   idempotencyKey: 'idempotency-key',
   /** In requests: writes of resources with the same value are one change in the history. */
   change: 'x-rollcall-change',
+  /** In requests: the id of the change that a write of resources undoes. */
+  undoes: 'x-rollcall-undoes',
   /**
    * In requests: the sequence number of a checkpoint for its owner. A late checkpoint is ignored.
    */

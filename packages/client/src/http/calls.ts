@@ -80,12 +80,13 @@ export class Calls {
   async write<L extends KeyedLine>(
     line: L,
     request: NoInfer<RequestTo<L>>,
-    options: WriteOptions & { readonly change?: string },
+    options: WriteOptions & { readonly change?: string; readonly undoes?: string },
   ): Promise<AnswerTo<L>> {
     const { transport, clock, random } = this.#options
     const { idempotencyKey = drawIdempotencyKey(random, clock.wallMs()), signal } = options
     const headers: Record<string, string> = { [HEADERS.idempotencyKey]: idempotencyKey }
     if (options.change !== undefined) headers[HEADERS.change] = options.change
+    if (options.undoes !== undefined) headers[HEADERS.undoes] = options.undoes
     try {
       const answer = await transport.callOnce({ headers, signal, ...callTo(line, request) })
       if (!(PREPARATORY in options)) this.#warnIfLocal(line, answer)

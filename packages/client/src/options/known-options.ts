@@ -142,7 +142,7 @@ const NAMESPACES: Table<Client['namespaces']> = {
   watch: [only('path', 'from', 'signal')],
 }
 
-const CHANGE = only(...WRITE.names, 'change')
+const CHANGE = only(...WRITE.names, 'change', 'undoes')
 
 const RESOURCES: Table<Client['resources']> = {
   list: [only(...READ.names, 'type', 'ns', 'template', ...PAGE)],

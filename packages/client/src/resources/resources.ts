@@ -76,6 +76,8 @@ export interface ChangeOptions extends WriteOptions {
    * dots, hyphens and underscores. Default: each write is a change.
    */
   readonly change?: string
+  /** The id of the change that this one undoes, which the history then names. */
+  readonly undoes?: string
 }
 
 export interface ChangePageQuery extends ReadOptions {

@@ -57,4 +57,8 @@ export const CHANGE_HEADERS = Type.Object({
     ChangeId,
     'The history shows all writes of a principal with the same value as one change, with this id.',
   ),
+  'x-rollcall-undoes': Optional.Like(
+    ChangeId,
+    'The history shows the write as an undo of the change with this id.',
+  ),
 })

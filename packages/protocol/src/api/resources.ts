@@ -170,7 +170,7 @@ export const RESOURCE_ROUTES = {
     id: 'replaceResources',
     summary: 'Replace all resources of a type in a namespace',
     description:
-      'Resources that have an id in the request keep that id. One request may add, change and delete at most 4,000 resources in total.',
+      'Resources that have an id in the request keep that id. One request may add, change and delete at most 4,000 resources in total. In a type without a primary key, a resource without an id is added, and the stored one is deleted, so it counts twice.',
     ...CHANGE,
     query: IN_ONE,
     body: ReplaceBody,

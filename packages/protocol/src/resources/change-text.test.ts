@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { authorText, changeText, editText, newChangeId } from './change-text.ts'
+import { authorText, changeText, editText, newChangeId, reachText } from './change-text.ts'
 
 test('a change names its counts, and its gap', () => {
   const counts = [
@@ -48,4 +48,30 @@ test.each([
   const edit = { action, type: 'note', id: 'n-1', ns: 'a', before: {}, after: {} }
 
   expect(editText(edit, 'planned')).toBe(expected)
+})
+
+test('a change names the change that it undoes, and its deleted namespaces', () => {
+  const moved = { counts: [{ action: 'move' as const, type: 'machine', count: 3 }], hasGap: false }
+  const deleted = (...paths: string[]) =>
+    changeText({ counts: [], hasGap: false, deletedNamespaces: paths.map((path) => ({ path })) })
+
+  expect([changeText({ ...moved, undoes: 'c1' }), deleted('a/b'), deleted('a', 'b')]).toEqual([
+    'undid the change c1: moved 3 machines',
+    'deleted the namespace a/b',
+    'deleted 2 namespaces',
+  ])
+})
+
+test('the reach names each author whose changes are lost, and never guesses', () => {
+  const shortened = [
+    { origin: 'client' as const, principal: 'job', since: 9 },
+    { origin: 'node' as const, since: 8 },
+    { origin: 'client' as const, since: 7 },
+  ]
+
+  expect(reachText({ since: 1, shortened }, String)).toMatch(
+    /^The history reaches back to 1\. .* job before 9\. .* the node before 8\. .* some clients before 7\.$/,
+  )
+  expect(reachText({ since: null, shortened: [] }, String)).toContain('unknown')
+  expect(reachText(undefined, String)).toContain('does not say')
 })

@@ -75,6 +75,9 @@ export const NewNamespace = closedObject({
   kind: Kind,
   match: Optional.String(MATCH),
   comment: Optional.String(),
+  copyTemplates: Optional.Boolean(
+    "With false, the namespace gets no copies of its parent's templates. Default: true.",
+  ),
 })
 export type NewNamespace = Static<typeof NewNamespace>
 

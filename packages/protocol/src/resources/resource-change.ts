@@ -43,10 +43,30 @@ export const ResourceEdit = Type.Object(
     ),
     after: values('The new values, likewise. An add has all properties.'),
     ipFromAgent: Optional.Boolean('True for a deleted machine whose `ip` came from its agent.'),
+    alsoIn: Type.Optional(
+      Type.Array(Type.String(), {
+        description:
+          'For a deleted machine: the other namespaces that had its hostname, and that the caller may read. Absent if that is unknown.',
+      }),
+    ),
   },
   { title: 'edit' },
 )
 export type ResourceEdit = Static<typeof ResourceEdit>
+
+const DeletedNamespace = Type.Object(
+  {
+    path: Field.String('It counts as a child of its last parent.'),
+    settings: Type.Optional(
+      Type.Object(
+        { kind: Type.Enum(['leaf', 'inner']), match: Optional.String(), comment: Type.String() },
+        { description: 'Absent after a purge, or if a node of 0.8.0 has deleted the namespace.' },
+      ),
+    ),
+  },
+  { title: 'deleted namespace' },
+)
+export type DeletedNamespace = Static<typeof DeletedNamespace>
 
 export const ResourceChange = Type.Object(
   {
@@ -57,6 +77,10 @@ export const ResourceChange = Type.Object(
     }),
     principal: Optional.String('Absent on a node without an access file.'),
     ...SUBJECT_FIELDS,
+    undoes: Optional.String('The id of the change that this one undoes, as its client says.'),
+    deletedNamespaces: Type.Optional(
+      Type.Array(DeletedNamespace, { description: 'Oldest first. Absent if there are none.' }),
+    ),
     counts: Type.Array(Type.Object({ ...KIND, count: Type.Integer() }), {
       description: 'All edits that the caller may read, whatever the query selects.',
     }),
@@ -67,11 +91,34 @@ export const ResourceChange = Type.Object(
 )
 export type ResourceChange = Static<typeof ResourceChange>
 
+const HistoryReach = Type.Object(
+  {
+    since: nullable(Type.Integer(), {
+      description:
+        'The time of the oldest record, in epoch milliseconds. Null if the history is empty.',
+    }),
+    shortened: Type.Array(
+      Type.Object({
+        origin: Type.Enum(['client', 'node']),
+        principal: Optional.String('Absent if there is none, or if the caller may not learn it.'),
+        since: Field.Integer('Its changes are complete since this time, in epoch milliseconds.'),
+      }),
+      {
+        description:
+          'The principals that have lost newer records in the selected namespaces, because they held the most of a full history. The latest first.',
+      },
+    ),
+  },
+  { title: 'reach', description: 'How far back the history reaches. Nodes of 0.8.0 omit it.' },
+)
+export type HistoryReach = Static<typeof HistoryReach>
+
 export const ResourceChangeList = pageOf({
   changes: Type.Array(ResourceChange, {
     description: 'Newest first, each with its first 10 edits that the query selects.',
   }),
   isRecording: Field.Boolean('False if the history is turned off on this node.'),
+  reach: Type.Optional(HistoryReach),
 })
 export type ResourceChangeList = Static<typeof ResourceChangeList>
 

@@ -173,7 +173,9 @@ async function deleteNamespace(
       ],
     }
     const lists = [resources, templates].flatMap((table) => deletedLists(table, node.id))
-    const deleted = { id: node.id, parent: node.parent, name: node.name }
+    const { id, parent, name, kind, match, comment } = node
+    const settings = { kind, ...(match !== undefined && { match }), comment }
+    const deleted = { id, parent, name, settings }
     const revision = await recorder.commit(commit, { author, lists, deleted })
     if (revision instanceof Lost) return revision
     return { revision, isBehind: !(await core.waitForView(revision)) }

@@ -17,6 +17,8 @@ import type { TreeParts } from './tree-parts.ts'
 export interface FirstContent extends HostClaimOptions {
   /** Further resources by type; for an inner namespace, templates. */
   readonly resources?: ReadonlyMap<string, readonly Properties[]> | undefined
+  /** False omits the copies of the parent's templates. */
+  readonly copyTemplates?: boolean | undefined
   /** Returns the properties of the copy of a template. Throws to reject the namespace. */
   readonly copyOf?: ((type: string, template: Properties) => Properties) | undefined
 }
@@ -45,7 +47,7 @@ export function planCopies(
   parent: NamespaceNode,
   child: Pick<NamespaceNode, 'id' | 'kind'> & FirstContent,
 ): CommitPart {
-  const { resources, copyOf } = child
+  const { resources, copyOf, copyTemplates = true } = child
   const family = child.kind === 'leaf' ? FAMILY.resource : FAMILY.template
   const templates = contentOf(core.tables, parent)
   const revision = core.view.revision
@@ -63,7 +65,8 @@ export function planCopies(
     const add = (properties: Properties) =>
       draft.add(child.id, { id: drawUuid(core.options.random), properties })
     for (const properties of resources?.get(name) ?? []) add(properties)
-    for (const { properties } of NOT_COPIED.has(name) ? [] : templates.rows(name, parent.id)) {
+    const isCopied = copyTemplates && !NOT_COPIED.has(name)
+    for (const { properties } of isCopied ? templates.rows(name, parent.id) : []) {
       add(copyOf?.(name, properties) ?? properties)
     }
 

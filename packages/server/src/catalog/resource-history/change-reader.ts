@@ -9,7 +9,7 @@ import { getOrAdd } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { ViewTables } from '../view/tables.ts'
-import type { EditCount, ResourceChange, ResourceEdit } from './changes.ts'
+import type { DeletedNamespace, EditCount, ResourceChange, ResourceEdit } from './changes.ts'
 import {
   editsIn,
   groupsOf,
@@ -18,6 +18,7 @@ import {
   timeOf,
   type EditGroup,
   type Place,
+  type RecordHead,
   type StoredEdit,
 } from './record-format.ts'
 import type { ConfirmedRecord } from './record-table.ts'
@@ -53,6 +54,7 @@ export class ChangeReader {
   readonly #filter: EditFilter
   readonly #counts = new Map<string, EditCount>()
   readonly #parts: SeenPart[] = []
+  readonly #deleted: DeletedNamespace[] = []
   #hasGap: boolean
 
   constructor(core: CatalogCore, records: readonly ConfirmedRecord[], filter: EditFilter) {
@@ -67,6 +69,7 @@ export class ChangeReader {
     const tokens = this.#filter.names?.map(nameToken)
     for (const { id, head, parts } of this.#records) {
       if (parts.length < head.parts) this.#hasGap = true
+      if (head.deleted) this.#seeDeleted(head.deleted)
       for (const [index, part] of parts.entries()) {
         const groups = part && groupsOf(part.summary)
         if (!groups) this.#hasGap = true
@@ -84,6 +87,12 @@ export class ChangeReader {
     return this.#parts.length > 0
   }
 
+  /** Whether the change has deleted a namespace that the filter selects. */
+  get hasNamespaces(): boolean {
+    const { type, names, ns = '' } = this.#filter
+    return !type && !names && this.#deleted.some(({ path }) => isAtOrBelow(path, ns))
+  }
+
   /** The counts cover all edits that the caller may read, whatever the filter selects. */
   summary(): Omit<ResourceChange, 'edits'> {
     const { id, head } = this.#records.at(-1) as ConfirmedRecord
@@ -92,6 +101,8 @@ export class ChangeReader {
       at: timeOf(id),
       origin: head.author ? 'client' : 'node',
       ...head.author,
+      ...(head.undoes !== undefined && { undoes: head.undoes }),
+      ...(this.#deleted.length > 0 && { deletedNamespaces: this.#deleted }),
       counts: [...this.#counts.values()],
       hasGap: this.#hasGap,
     }
@@ -105,7 +116,8 @@ export class ChangeReader {
       for (const [index, stored] of (await this.#read(key)).entries()) {
         const group = groups[stored.group]
         if (!group || (key === lastKey && index <= Number(lastIndex))) continue
-        const edit = presentEdit(group, stored)
+        const alsoIn = stored.alsoIn?.flatMap((id) => this.#readablePathOf(id) ?? [])
+        const edit = { ...presentEdit(group, stored), ...(alsoIn && { alsoIn }) }
         if (this.#hasName(edit, stored)) yield { edit, place: `${key} ${index}` }
       }
     }
@@ -132,9 +144,18 @@ export class ChangeReader {
     const kind = { action, type, ...(template && { template }) }
     getOrAdd(this.#counts, JSON.stringify(kind), () => ({ ...kind, count: 0 })).count += count
     const { type: wanted = type, ns: top = '' } = this.#filter
-    const isBelow = (path: string): boolean => top === '' || `${path}/`.startsWith(`${top}/`)
-    if (wanted !== type || !paths.some(isBelow)) return undefined
+    if (wanted !== type || !paths.some((path) => isAtOrBelow(path, top))) return undefined
     return { ...kind, ns, ...(from !== undefined && { from }) }
+  }
+
+  #seeDeleted({ id, settings }: NonNullable<RecordHead['deleted']>): void {
+    const path = this.#readablePathOf(id)
+    if (path !== undefined) this.#deleted.push({ path, ...(settings && { settings }) })
+  }
+
+  #readablePathOf(nsId: string): string | undefined {
+    const path = lastPathOf(this.#core.tables, nsId)
+    return path === undefined || this.#filter.among?.(path) === false ? undefined : path
   }
 
   /** If the history lacks the delete of a namespace, only readers of all namespaces see its edits. */
@@ -146,8 +167,15 @@ export class ChangeReader {
   }
 }
 
+export function isAtOrBelow(path: string, top: string): boolean {
+  return top === '' || `${path}/`.startsWith(`${top}/`)
+}
+
 /** Returns the path of a namespace. A deleted one follows its last parent. */
-function lastPathOf({ namespaces, resourceHistory }: ViewTables, nsId: string): string | undefined {
+export function lastPathOf(
+  { namespaces, resourceHistory }: ViewTables,
+  nsId: string,
+): string | undefined {
   const names: string[] = []
   const visited = new Set<string>()
   for (let id = nsId; !visited.has(id);) {

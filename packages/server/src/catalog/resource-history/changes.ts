@@ -5,6 +5,8 @@
  * @module
  */
 
+import type { NamespaceKind } from '../namespaces/namespace-record.ts'
+
 export const ACTIONS = ['add', 'update', 'move', 'delete'] as const
 export type Action = (typeof ACTIONS)[number]
 
@@ -29,6 +31,26 @@ export interface ResourceEdit extends EditKind {
   readonly after: Values
   /** Marks a deleted machine whose `ip` came from its agent. */
   readonly ipFromAgent?: boolean
+  /** The other readable namespaces that had this deleted machine. Absent if that is unknown. */
+  readonly alsoIn?: string[]
+}
+
+export interface DeletedNamespace {
+  readonly path: string
+  /** Absent if the history lacks them. */
+  readonly settings?: {
+    readonly kind: NamespaceKind
+    readonly match?: string
+    readonly comment: string
+  }
+}
+
+/** How far back the history reaches. Times are in epoch milliseconds. */
+export interface HistoryReach {
+  /** The time of the oldest record, or null if there is none. */
+  readonly since: number | null
+  /** The principals whose changes are complete only since a later time, the latest first. */
+  readonly shortened: (Pick<ResourceChange, 'origin' | 'principal'> & { readonly since: number })[]
 }
 
 export interface EditCount extends EditKind {
@@ -43,6 +65,9 @@ export interface ResourceChange {
   readonly principal?: string
   readonly subject?: string
   readonly user?: string
+  readonly undoes?: string
+  /** Oldest first. Absent if there are none. */
+  readonly deletedNamespaces?: DeletedNamespace[]
   readonly counts: EditCount[]
   readonly hasGap: boolean
   readonly edits: ResourceEdit[]

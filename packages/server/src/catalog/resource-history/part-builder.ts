@@ -6,6 +6,7 @@
 
 import { getOrAdd, type Steps } from '@rollcall/runtime'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
+import { hostnameOf } from '../machines/host-index.ts'
 import { MACHINE, OWN_TYPES } from '../resource-types/known-types.ts'
 import type { DraftRow } from '../resources/row-draft.ts'
 import type { ViewTables } from '../view/tables.ts'
@@ -36,6 +37,8 @@ export interface PartOptions {
 const NAMED_TYPES: ReadonlySet<string> = new Set([OWN_TYPES.user, OWN_TYPES.group])
 /** A part ends after this much JSON, which takes about two milliseconds to deflate or to parse. */
 const PART_CHARACTERS = 128 * 1_024
+/** The delete of a machine with more rows does not name their namespaces. */
+const MACHINE_ROWS_MAX = 32
 /** Long enough to make the work look at the clock. */
 const STEPS_PER_PART = 1_024
 
@@ -95,8 +98,12 @@ class PartBuilder {
     }
     if (key !== undefined) stored.key = key
     if (oldKey !== undefined && oldKey !== key) stored.oldKey = oldKey
-    if (!after && list.type === MACHINE && this.#tables.agents.isSourceOf(row))
-      stored.ipFromAgent = true
+    if (!after && list.type === MACHINE) {
+      if (this.#tables.agents.isSourceOf(row)) stored.ipFromAgent = true
+      const rows = this.#tables.hosts.spelled(hostnameOf(row))
+      if (list.family === FAMILY.resource && rows.length <= MACHINE_ROWS_MAX)
+        stored.alsoIn = rows.flatMap(({ nsId }) => (nsId === row.nsId ? [] : [nsId]))
+    }
     for (const name of [stored.id, stored.key, stored.oldKey])
       if (name !== undefined) this.#tokens.push(nameToken(name))
     const text = JSON.stringify(stored)

@@ -6,6 +6,8 @@
  * j/<record>/<number>  a part: one line of JSON with its summary, then its edits as deflated JSON
  * ```
  *
+ * A key `j/cut/<id>` says that a principal has lost records that are newer than the oldest one.
+ *
  * Nodes keep heads and summaries in memory, and read the edits from the engine when they are needed.
  * A record that lacks parts is a gap in the history.
  *
@@ -25,6 +27,8 @@ export const RecordHead = Type.Object({
   change: Type.String(),
   /** Whether the change had earlier records. */
   continues: Type.Optional(Type.Literal(true)),
+  /** The change that this one undoes, as its client says. */
+  undoes: Type.Optional(Type.String()),
   /** The newest revision that the writer knew. It orders the records of one resource. */
   after: Type.Integer(),
   /** Absent for a write of the node itself. */
@@ -38,10 +42,33 @@ export const RecordHead = Type.Object({
   parts: Type.Integer({ minimum: 0 }),
   /** The namespace that the transaction has deleted. Its last place decides who reads its history. */
   deleted: Type.Optional(
-    Type.Object({ id: Type.String(), parent: Type.String(), name: Type.String() }),
+    Type.Object({
+      id: Type.String(),
+      parent: Type.String(),
+      name: Type.String(),
+      /** Absent after a purge, and in the records of 0.8.0. */
+      settings: Type.Optional(
+        Type.Object({
+          kind: Type.Enum(['leaf', 'inner']),
+          match: Type.Optional(Type.String()),
+          comment: Type.String(),
+        }),
+      ),
+    }),
   ),
 })
 export type RecordHead = Static<typeof RecordHead>
+
+/** What a principal has lost because it held the most of a full history. */
+export const Cut = Type.Object({
+  origin: Type.Enum(['client', 'node']),
+  principal: Type.Optional(Type.String()),
+  /** The time of its newest deleted record, in epoch milliseconds. */
+  until: Type.Integer(),
+  /** The ids of the namespaces that those records concerned. Absent if there are too many. */
+  namespaces: Type.Optional(Type.Array(Type.String())),
+})
+export type Cut = Static<typeof Cut>
 
 /** A namespace, with its path at the time of the edit. */
 const Place = Type.Object({ id: Type.String(), path: Type.String() })
@@ -69,6 +96,8 @@ const StoredEdit = Type.Object({
   before: Values,
   after: Values,
   ipFromAgent: Type.Optional(Type.Literal(true)),
+  /** The ids of the other namespaces that had this deleted machine. Absent if that is unknown. */
+  alsoIn: Type.Optional(Type.Array(Type.String())),
 })
 export type StoredEdit = Static<typeof StoredEdit>
 
@@ -82,6 +111,7 @@ export interface Part {
 
 export const HEAD = 'head'
 const PREFIX = `${FAMILY.resourceHistory}/`
+export const CUT_PREFIX = `${PREFIX}cut/`
 const TIME_DIGITS = 9
 const RECORD_KEY = new RegExp(`^${PREFIX}([0-9a-z]{${TIME_DIGITS}}-[0-9a-f]+)/(${HEAD}|\\d{1,4})$`)
 /** Far more than a part has. It protects the node from a damaged backup. */

@@ -2,7 +2,7 @@ import { compareText, countOfFirst, getOrAdd, ownText } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { decodeRecord } from '../json-record.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { HEAD, parseRecordKey, RecordHead, summaryOf } from './record-format.ts'
+import { Cut, CUT_PREFIX, HEAD, parseRecordKey, RecordHead, summaryOf } from './record-format.ts'
 
 interface StoredPart {
   readonly summary: string
@@ -28,6 +28,8 @@ export interface RecordPlace {
 
 /** What a record counts besides its parts. It is more than the memory of its head and its indexes. */
 const RECORD_BYTES = 1_024
+/** The memory of a namespace's id in a cut. */
+const ID_BYTES = 64
 
 /**
  * The heads and summaries of the history of resources. Keys in an unknown format are skipped, so a
@@ -38,6 +40,7 @@ export class RecordTable implements Reducer {
   readonly #ordered: ConfirmedRecord[] = []
   readonly #changes = new Map<string, ConfirmedRecord[]>()
   readonly #deleted = new Map<string, RecordHead['deleted']>()
+  readonly #cuts = new Map<string, Cut>()
   #bytes = 0
   #heldBytes = 0
 
@@ -49,6 +52,11 @@ export class RecordTable implements Reducer {
   /** An upper estimate of the table's memory. */
   get heldBytes(): number {
     return this.#heldBytes
+  }
+
+  /** The cuts by their keys. A principal may have several until the next pass joins them. */
+  get cuts(): ReadonlyMap<string, Cut> {
+    return this.#cuts
   }
 
   records(): Iterable<StoredRecord> {
@@ -76,6 +84,7 @@ export class RecordTable implements Reducer {
   }
 
   put({ key, value }: KeyValue): void {
+    if (key.startsWith(CUT_PREFIX)) this.#setCut(key, decodeRecord(Cut, value))
     const place = parseRecordKey(key)
     if (!place) return
     this.#edit(place.record, (record) => {
@@ -85,12 +94,19 @@ export class RecordTable implements Reducer {
   }
 
   delete(key: string): void {
+    this.#setCut(key, undefined)
     const place = parseRecordKey(key)
     if (!place) return
     this.#edit(place.record, (record) => {
       if (place.part === HEAD) this.#setHead(record, undefined)
       else record.parts[place.part] = undefined
     })
+  }
+
+  #setCut(key: string, cut: Cut | undefined): void {
+    this.#heldBytes += bytesOfCut(cut) - bytesOfCut(this.#cuts.get(key))
+    if (cut) this.#cuts.set(ownText(key), cut)
+    else this.#cuts.delete(key)
   }
 
   #edit(id: string, edit: (record: StoredRecord) => void): void {
@@ -142,7 +158,13 @@ function heldBytesOf(record: StoredRecord): number {
 
 function sizeOf({ head, parts }: StoredRecord, bytesOfPart: (part: StoredPart) => number): number {
   const bytes = parts.reduce((sum, part) => sum + (part ? bytesOfPart(part) : 0), 0)
-  return head || parts.some(Boolean) ? RECORD_BYTES + bytes : 0
+  const { match = '', comment = '' } = head?.deleted?.settings ?? {}
+  const texts = 2 * (match.length + comment.length)
+  return head || parts.some(Boolean) ? RECORD_BYTES + texts + bytes : 0
+}
+
+function bytesOfCut(cut: Cut | undefined): number {
+  return cut ? RECORD_BYTES + ID_BYTES * (cut.namespaces?.length ?? 0) : 0
 }
 
 /** Counts the older records. The clocks of the nodes may differ, so revisions decide first. */

@@ -92,8 +92,9 @@ test('a deleted namespace leaves its resources and templates in the history', as
   for (const path of ['a', 'b', 'branch'])
     await t.catalog.namespaces.delete(path, { principal: 'ann' })
 
-  expect((await t.list()).slice(0, 2)).toMatchObject([
+  expect((await t.list()).slice(0, 3)).toMatchObject([
     { principal: 'ann', edits: [{ action: 'delete', template: true, ns: 'branch', id: 'n' }] },
+    { deletedNamespaces: [{ path: 'b' }], edits: [] },
     { edits: [{ action: 'delete', ns: 'a', key: 'disk', before: { name: 'disk' } }] },
   ])
 })

@@ -21,6 +21,8 @@ import { deleteKeys, type Retention } from './retention.ts'
 export interface ChangeAuthor extends VersionAuthor {
   /** The id that the client gives all transactions of one action. Default: a new id. */
   readonly change?: string | undefined
+  /** The id of the change that this one undoes. */
+  readonly undoes?: string | undefined
 }
 
 export interface RecordedWrite {
@@ -128,7 +130,7 @@ export class Recorder {
 
   #headOf(signed: ChangeAuthor | undefined, parts: number): RecordHead {
     const { tables, newestRevision: after, options } = this.#core
-    const { principal, bearer } = signed ?? {}
+    const { principal, bearer, undoes } = signed ?? {}
     const author = signed && { ...(principal !== undefined && { principal }), ...bearer }
     let change = signed?.change ?? drawChangeId(options.random)
     const [first] = tables.resourceHistory.of(change)
@@ -136,7 +138,8 @@ export class Recorder {
     if (first && ownerOf(first.head.author) !== ownerOf(author))
       change = `${change.slice(0, SUFFIXED_LENGTH)}-${crc32(ownerOf(author)).toString(16)}`
     const continues = tables.resourceHistory.of(change).length > 0
-    return { change, after, parts, ...(author && { author }), ...(continues && { continues }) }
+    const rare = { ...(continues && { continues }), ...(undoes !== undefined && { undoes }) }
+    return { change, after, parts, ...(author && { author }), ...rare }
   }
 }
 

@@ -151,8 +151,8 @@ describe('a reader of one namespace', () => {
     await namespaces.delete('store')
 
     expect(await t.list(only('a'))).toEqual([])
-    expect(await t.list(only('store/a'))).toHaveLength(2)
-    expect(await t.list()).toHaveLength(2)
+    expect(await t.list(only('store/a'))).toHaveLength(3)
+    expect(await t.list()).toHaveLength(4)
   })
 
   test('does not see a namespace whose delete the history lacks', async () => {
@@ -214,4 +214,31 @@ test.each([
     true,
     ['added machine web-2'],
   ])
+})
+
+test('a deleted namespace is a change for its readers, and a purge removes its settings', async () => {
+  await using t = await setUp()
+  const settings = { kind: 'leaf', match: '^web', comment: 'shop' } as const
+  await t.catalog.namespaces.create('', { name: 'c', ...settings })
+  await t.catalog.namespaces.delete('c', { change: 'gone' })
+  const among = (path: string) => path === 'c'
+  const change = { id: 'gone', deletedNamespaces: [{ path: 'c', settings }] }
+
+  for (const query of [{}, { ns: 'c' }, { among }])
+    expect(await t.list(query)).toMatchObject([change])
+  for (const query of [{ ns: 'a' }, { type }, { name: 'c' }, { among: () => false }])
+    expect(await t.list(query)).toEqual([])
+  expect(await t.history.get('gone', { limit: 1, among })).toMatchObject({ change })
+  await t.history.purge('gone')
+  expect((await t.list())[0]?.deletedNamespaces).toEqual([{ path: 'c' }])
+})
+
+test('the delete of a machine names the other leaves that have it, if they are readable', async () => {
+  await using t = await setUp()
+  for (const ns of ['a', 'b']) await t.add('web-1', {}, { ns })
+  await t.resources.delete({ type, id: 'id-web-1', ns: 'a' })
+  const alsoIn = async (query: object) => (await t.list(query))[0]?.edits[0]?.alsoIn
+
+  expect(await alsoIn({})).toEqual(['b'])
+  expect(await alsoIn({ among: (path: string) => path === 'a' })).toEqual([])
 })

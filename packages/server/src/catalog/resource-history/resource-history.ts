@@ -1,10 +1,12 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { awaited, stepwise, type Steps } from '@rollcall/runtime'
 import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
+import { putRecord } from '../json-record.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { ChangeReader, type EditFilter, type PlacedEdit } from './change-reader.ts'
-import type { ResourceChange, ResourceEdit } from './changes.ts'
-import { nameToken } from './record-format.ts'
+import type { HistoryReach, ResourceChange, ResourceEdit } from './changes.ts'
+import { reachOf } from './reach.ts'
+import { HEAD, nameToken, recordKey } from './record-format.ts'
 import type { ConfirmedRecord, RecordPlace } from './record-table.ts'
 import { deleteKeys, partKeysOf, type Retention } from './retention.ts'
 
@@ -24,6 +26,7 @@ export interface ChangePage {
   readonly changes: readonly ResourceChange[]
   readonly next: string | undefined
   readonly isRecording: boolean
+  readonly reach: HistoryReach
 }
 
 export interface EditPage {
@@ -58,8 +61,12 @@ export class ResourceHistory {
 
   /** Returns the changes with an edit that the query selects, newest first. */
   async list(query: HistoryQuery): Promise<ChangePage> {
-    const page = await stepwise(this.#core.options.clock, this.#list(query))
-    return { ...page, isRecording: !this.#retention.isOff }
+    const { clock } = this.#core.options
+    const page = await stepwise(clock, this.#list(query))
+    // The reach is read last, so it covers the records that were deleted during the search.
+    const scope = { ns: query.ns?.normalize(), among: query.among }
+    const reach = await stepwise(clock, reachOf(this.#core.tables, scope))
+    return { ...page, isRecording: !this.#retention.isOff, reach }
   }
 
   /** Returns a change with a page of its edits, oldest first. Rejects with `resource_not_found`. */
@@ -67,7 +74,7 @@ export class ResourceHistory {
     const records = this.#recordsOf(id)
     const reader = new ChangeReader(this.#core, records, { among })
     await stepwise(this.#core.options.clock, reader.survey())
-    if (among && !reader.mayHaveEdits) throw changeNotFound(id)
+    if (among && !reader.mayHaveEdits && !reader.hasNamespaces) throw changeNotFound(id)
     const { edits, next } = await pageOf(reader.edits(after), limit)
     return { change: { ...reader.summary(), edits }, next }
   }
@@ -75,11 +82,17 @@ export class ResourceHistory {
   /** Deletes the edits of a change, and leaves a gap. Rejects with `resource_not_found`. */
   async purge(id: string): Promise<WriteOutcome> {
     await this.#core.readable({ consistency: 'linearizable' })
-    await deleteKeys(this.#core, this.#recordsOf(id).flatMap(partKeysOf))
+    const records = this.#recordsOf(id)
+    await deleteKeys(this.#core, records.flatMap(partKeysOf))
+    for (const { id: record, head } of records) {
+      if (!head.deleted?.settings) continue
+      const { settings: _, ...deleted } = head.deleted
+      await this.#core.write([putRecord(recordKey(record, HEAD), { ...head, deleted })])
+    }
     return this.#core.written(this.#core.newestRevision)
   }
 
-  *#list(query: HistoryQuery): Steps<Omit<ChangePage, 'isRecording'>> {
+  *#list(query: HistoryQuery): Steps<Pick<ChangePage, 'changes' | 'next'>> {
     const { type, ns, name, among, limit } = query
     const names = name === undefined ? undefined : this.#namesFor(name, among)
     const tokens = names?.map(nameToken)
@@ -101,10 +114,11 @@ export class ResourceHistory {
         among,
       })
       yield* reader.survey()
-      if (!reader.mayHaveEdits && !showsGaps) continue
+      if (!reader.mayHaveEdits && !reader.hasNamespaces && !showsGaps) continue
       const page = yield* awaited(pageOf(reader.edits(), LISTED_EDITS))
       const summary = reader.summary()
-      if (page.edits.length === 0 && !(showsGaps && summary.hasGap)) continue
+      if (page.edits.length === 0 && !reader.hasNamespaces && !(showsGaps && summary.hasGap))
+        continue
       changes.push({ ...summary, edits: page.edits })
       characters += page.characters
       next = `${last.head.after} ${last.id}`

@@ -4,13 +4,20 @@
  * @module
  */
 
-import { unlessBug } from '@rollcall/protocol/errors'
+import { hasCode, unlessBug } from '@rollcall/protocol/errors'
 import { RESOURCE_HISTORY_DEFAULTS } from '@rollcall/protocol/limits'
-import { chunksOf, repeating, SharedRun, type Actor } from '@rollcall/runtime'
+import { chunksOf, repeating, SharedRun, stepwise, type Actor } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
-import { HEAD, recordKey, timeOf } from './record-format.ts'
-import { bytesOf, type RecordTable, type StoredRecord } from './record-table.ts'
+import { putRecord } from '../json-record.ts'
+import { CUT_PREFIX, drawChangeId, HEAD, recordKey, timeOf, type Cut } from './record-format.ts'
+import {
+  bytesOf,
+  type ConfirmedRecord,
+  type RecordTable,
+  type StoredRecord,
+} from './record-table.ts'
+import { cutsOf, oldestOf, surplusOf } from './surplus.ts'
 
 export interface HistoryLimits {
   readonly maxAgeMs: number
@@ -29,6 +36,8 @@ const TRIMMED_SHARE = 0.9
 const UNCONFIRMED_MS = 600_000
 /** Below the 128 operations that an etcd with default options accepts. */
 const DELETES_PER_COMMIT = 100
+/** A cut has up to 8 KiB. */
+const CUTS_PER_COMMIT = 50
 
 /** Deletes the records that exceed a limit. Every node does so, which needs no coordination. */
 export class Retention implements Actor {
@@ -81,31 +90,56 @@ export class Retention implements Actor {
         'etcd is near its quota; shortening the history of resources',
       )
     }
-    const surplus = surplusOf(table, limits, this.#core.options.clock.wallMs())
-    const keys = surplus.flatMap((record) => [...partKeysOf(record), recordKey(record.id, HEAD)])
-    await deleteKeys(this.#core, keys).catch(unlessBug)
+    await this.#trim(table, limits).catch(unlessBug)
   }
-}
 
-/** Returns the records to delete, oldest first. */
-function surplusOf(
-  table: RecordTable,
-  { maxAgeMs, maxBytes }: HistoryLimits,
-  nowMs: number,
-): StoredRecord[] {
-  const isExpired = ({ id, head }: StoredRecord): boolean =>
-    nowMs - timeOf(id) > (head ? maxAgeMs : UNCONFIRMED_MS)
-  const surplus = [...table.records()].filter(isExpired)
-  // Parts without a head may belong to a write that fails, so they displace no record.
-  const kept = table.ordered.filter((record) => !isExpired(record))
-  let bytes = kept.reduce((sum, record) => sum + bytesOf(record), 0)
-  if (bytes <= maxBytes) return surplus
-  for (const record of kept) {
-    if (bytes <= maxBytes * TRIMMED_SHARE) break
-    surplus.push(record)
-    bytes -= bytesOf(record)
+  async #trim(table: RecordTable, { maxAgeMs, maxBytes }: HistoryLimits): Promise<void> {
+    const { clock } = this.#core.options
+    const nowMs = clock.wallMs()
+    const isExpired = ({ id, head }: StoredRecord): boolean =>
+      nowMs - timeOf(id) > (head ? maxAgeMs : UNCONFIRMED_MS)
+    const expired = [...table.records()].filter(isExpired)
+    // Parts without a head may belong to a write that fails, so they displace no record.
+    const fresh = table.ordered.filter((record) => !isExpired(record))
+    const bytes = fresh.reduce((sum, record) => sum + bytesOf(record), 0)
+    const excess = bytes > maxBytes ? bytes - maxBytes * TRIMMED_SHARE : 0
+    let surplus = excess > 0 ? await stepwise(clock, surplusOf(fresh, excess)) : []
+    let outdated: readonly string[] = []
+    try {
+      outdated = await this.#storeCuts(table.cuts, fresh, surplus)
+    } catch (error) {
+      if (!hasCode(error, 'engine_full')) throw error
+      // Deleting the oldest records needs no cut.
+      surplus = oldestOf(fresh, excess)
+    }
+    const keys = [...expired, ...surplus].flatMap((record) => [
+      ...partKeysOf(record),
+      recordKey(record.id, HEAD),
+    ])
+    await deleteKeys(this.#core, [...keys, ...outdated])
   }
-  return surplus
+
+  /**
+   * Stores what the principals are about to lose, and returns the keys of the cuts that are no longer
+   * needed. Each cut has a new key, so nodes that trim at once cannot overwrite each other's.
+   */
+  async #storeCuts(
+    stored: ReadonlyMap<string, Cut>,
+    records: readonly ConfirmedRecord[],
+    surplus: readonly ConfirmedRecord[],
+  ): Promise<string[]> {
+    const { clock, random } = this.#core.options
+    const gone = new Set(surplus)
+    const oldest = records.find((record) => !gone.has(record))
+    const isNeeded = ({ until }: Cut): boolean => oldest !== undefined && until >= timeOf(oldest.id)
+    const earlier = [...stored]
+    if (surplus.length === 0) return earlier.flatMap(([key, cut]) => (isNeeded(cut) ? [] : [key]))
+    const needed = earlier.map(([, cut]) => cut).filter(isNeeded)
+    const cuts = (await stepwise(clock, cutsOf(surplus, needed))).filter(isNeeded)
+    const puts = cuts.map((cut) => putRecord(CUT_PREFIX + drawChangeId(random), cut))
+    for (const some of chunksOf(puts, CUTS_PER_COMMIT)) await this.#core.write(some)
+    return earlier.map(([key]) => key)
+  }
 }
 
 export function partKeysOf({ id, parts }: StoredRecord): string[] {

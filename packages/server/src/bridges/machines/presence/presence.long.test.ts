@@ -350,6 +350,16 @@ describe('a machine that disappears', () => {
     await s.pass(2 * MINUTE_MS)
     expect(s.statuses('h')).toEqual([])
   })
+
+  test('gets the full delay again if it is restored right after its removal', async () => {
+    const s = await setUp({ removeAfterMs: MINUTE_MS, deadAfterMs: 1_000 })
+    s.follow()
+    await s.pass(30_000, 'h')
+    while (s.statuses('h').length > 0) await s.pass(1_000)
+    await s.add('pool', { hostname: 'h', status: 'dead' })
+    await s.pass(MINUTE_MS)
+    expect(s.statuses('h')).toEqual(['dead'])
+  })
 })
 
 describe('a registry that could not receive heartbeats', () => {

@@ -86,8 +86,9 @@ export class PresenceWriter {
       const unlessNewer = { ns: task.ns, ifRevision: task.revision }
       if (task.verdict === 'remove') await machines.remove(hostname, unlessNewer)
       else await machines.merge(hostname, writtenBy(task.verdict, clock.wallMs()), unlessNewer)
-      // After its sleep, the machine gets a grace period, however long it was absent.
-      if (verdict === 'wake') absences.forget(subjectOf(task))
+      // After its sleep, or if it is restored, the machine gets a grace period, however long it was
+      // absent.
+      if (verdict === 'wake' || verdict === 'remove') absences.forget(subjectOf(task))
     }
     log.debug({ machine: hostname, verdict }, 'updated a machine')
     return verdict

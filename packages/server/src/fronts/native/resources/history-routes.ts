@@ -37,13 +37,15 @@ export const historyRoutes: Routes = async (app, { limits }) => {
 interface ChangeOptions {
   readonly idempotency: Idempotency | undefined
   readonly change: string | undefined
+  readonly undoes: string | undefined
 }
 
-/** As `commit`, for a route whose schema has checked the id of the change. */
+/** As `commit`, for a route whose schema has checked the ids of the changes. */
 export function commitChange<Result extends WriteOutcome>(
   reply: FastifyReply,
   write: (how: ChangeOptions) => Promise<Result>,
 ): Promise<Result> {
   const change = reply.request.headers[HEADERS.change]?.toString()
-  return commit(reply, ({ idempotency }) => write({ idempotency, change }))
+  const undoes = reply.request.headers[HEADERS.undoes]?.toString()
+  return commit(reply, ({ idempotency }) => write({ idempotency, change, undoes }))
 }
