@@ -15,6 +15,7 @@ export type {
   PropertyChanges,
 } from './import/plan.ts'
 export { checkImportOptions, knownProperties, planImport } from './import/plan-import.ts'
+export { secretColumns } from './import/secrets.ts'
 export { refusalOf } from './import/problems.ts'
 export {
   checkPartialOptions,
@@ -31,6 +32,8 @@ export { writeResources, type ExportFormat } from './formats/write-resources.ts'
 export { parseDocuments } from './formats/yaml-values.ts'
 export { readSettled } from './read-settled.ts'
 export { applyUndo } from './undo/apply-undo.ts'
+export { purgeNote } from './undo/notes.ts'
+export type { RestoredNamespace } from './undo/plan-namespaces.ts'
 export { planUndo, type UndoPlan } from './undo/plan-undo.ts'
 export { readChange } from './undo/reads.ts'
 export type { UndoConflict } from './undo/reverse.ts'

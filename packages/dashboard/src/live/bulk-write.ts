@@ -64,7 +64,7 @@ export async function writePlan(
   type: string,
   plan: BulkPlan,
   { signal, onProgress }: WriteOptions,
-): Promise<BulkResult> {
+): Promise<BulkResult & Pick<BulkAction, 'changeId'>> {
   const written: WrittenRow[] = []
   const remaining = [...plan.refusals]
   const changeId = newChangeId()
@@ -85,7 +85,7 @@ export async function writePlan(
       hasFailed = true
     }
   }
-  return { written, remaining }
+  return { written, remaining, changeId }
 }
 
 async function writeBatch(

@@ -52,6 +52,7 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
   [/(?<=whose sample is right): .*/g, '.'],
   [/--update --map (\S+)=ip/g, '“Update”, and rename $1 to ip under “Columns”'],
   [/use --map status=\w+/g, 'rename it under “Columns”'],
+  [/Omit a column with --map .*$/g, 'To omit a column, clear its name under “Columns”.'],
   [/--sheet\b/g, '“Sheet”'],
   [/ \| rollcall resource import machine --ns LEAF/g, ' > hosts.json, and choose that file'],
   [/--map\b( COLUMN=\w*)?/g, '“Columns”'],

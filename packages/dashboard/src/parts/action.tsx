@@ -36,9 +36,18 @@ export interface Field {
  */
 type Run<Result> = (values: readonly string[], attempt: Attempt) => Promise<Result>
 
+/** A button in the message of an action, such as Undo. */
+interface Offer {
+  readonly label: string
+  readonly run: () => void
+}
+
+/** The message that reports the result of an action. */
+export type Report = string | { readonly text: string; readonly offer: Offer }
+
 /** `done` is the success message. Without `done`, `run` resolves with the message. */
 type Work =
-  | { readonly run: Run<string>; readonly done?: undefined }
+  | { readonly run: Run<Report>; readonly done?: undefined }
   | { readonly run: Run<unknown>; readonly done: string }
 
 export type Plan = Work & {
@@ -66,6 +75,13 @@ const DESTRUCTIVE = /^(?:Delete|Remove|Revoke|End|Cancel)\b/
 
 /** The message that reports the result of the last action. It ends when the user leaves its page. */
 export const outcome = new Store('')
+const offered = new Store<Offer | undefined>(undefined)
+outcome.subscribe(() => offered.set(undefined))
+
+export function report(result: Report): void {
+  outcome.set(typeof result === 'string' ? result : result.text)
+  if (typeof result !== 'string') offered.set(result.offer)
+}
 
 // An action may open a page just before it reports. The address has then changed, and the route not yet.
 let hashOfOutcome = ''
@@ -120,11 +136,16 @@ export function LoadedAction({
 
 export function Outcome(): ReactNode {
   const text = outcome.use()
+  const offer = offered.use()
   return (
     <div role="status" className="outcome-place">
       {text && (
         <p className="outcome">
-          {inPageTerms(text)} <button onClick={() => outcome.set('')}>Close</button>
+          {inPageTerms(text)}{' '}
+          <span>
+            {offer && <button onClick={offer.run}>{offer.label}</button>}{' '}
+            <button onClick={() => outcome.set('')}>Close</button>
+          </span>
         </p>
       )}
     </div>
@@ -146,7 +167,7 @@ export function Form(plan: Plan): ReactNode {
       const values = Array.from(inputs, ({ value }) => value)
       const result = await attempts.run<unknown>((attempt) => run(values, attempt))
       if (next) location.assign(next)
-      outcome.set(done ?? (result as string))
+      report(done ?? (result as Report))
       if (form.isConnected) closeDialog()
     } catch (thrown) {
       const failure = hasCode(thrown, 'revision_conflict') ? new Error(CONFLICT) : (thrown as Error)

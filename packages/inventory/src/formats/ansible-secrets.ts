@@ -12,7 +12,7 @@ export type Variables = Readonly<Record<string, unknown>>
 const SECRET_NAME =
   /pass(?:wd|word|phrase)|(?:^|_)(?:pwd|psk|secrets?|credentials?|(?:api|access|private)_?keys?)\d*(?:_|$)|(?:(?<!by)pass|pw|tokens?|webhooks?)\d*(?:_|$)|(?:(?<!pub|public_)key|(?<!(?:use|enable)_o)auth|(?<!lets)encrypt|community)\d*$|^vault_/i
 /** A vault value, a private key, or a URL, an assignment or a command with a password. */
-const SECRET_TEXT =
+export const SECRET_TEXT =
   /^\s*\$ANSIBLE_VAULT;|PRIVATE KEY-----|:\/\/[^\s/:@]*:[^\s/@]+@|(?:passw(?:or)?d|secret|token)=\S|sshpass\s/i
 const NAMES_SHOWN = 30
 /** Ends the recursion in an inventory. Reading a row refuses a value that is nested this deeply. */
@@ -50,7 +50,7 @@ function isSecret(name: string, value: unknown): boolean {
   return isObject(value) && 'value' in value && isSecretName(String(value['name']))
 }
 
-function isSecretName(name: string): boolean {
+export function isSecretName(name: string): boolean {
   const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])|[\s.-]/g, '_')
   return SECRET_NAME.test(words) || /密码|口令/.test(name)
 }
@@ -64,7 +64,7 @@ export function decryptionNote(kept: readonly string[]): string {
   return `These variables become properties: ${namesText(kept)}. Values from an encrypted file cannot be recognized; drop a secret with --map NAME=.`
 }
 
-function namesText(names: readonly string[]): string {
+export function namesText(names: readonly string[]): string {
   const shown = names.slice(0, NAMES_SHOWN).map((name) => `"${name}"`)
   return `${shown.join(', ')}${names.length > NAMES_SHOWN ? ' and more' : ''}`
 }

@@ -15,6 +15,8 @@ export interface ImportResult {
   readonly ids: readonly string[]
   /** The revision of the last write. Undefined if nothing was written. */
   readonly revision: number | undefined
+  /** The id of the import in the history, if something was written. */
+  readonly change: string
 }
 
 /**
@@ -37,7 +39,8 @@ export async function applyImport(
       properties,
       ...(id !== undefined && { id }),
     }))
-    return client.resources.replace({ type, ns: work.replaces }, resources, options)
+    const answer = await client.resources.replace({ type, ns: work.replaces }, resources, options)
+    return { ...answer, change: options.change }
   }
   const total = work.batches.reduce((sum, { length }) => sum + length, 0)
   const ids = new Map(work.ids)
@@ -57,7 +60,7 @@ export async function applyImport(
     done += batch.length
     onProgress?.({ phase: 'writing', done, total })
   }
-  return { ids: [...ids.values()].flatMap((id) => id ?? []), revision }
+  return { ids: [...ids.values()].flatMap((id) => id ?? []), revision, change: options.change }
 }
 
 /** Creates the namespaces, and then checks the rows again, now in their real namespaces. */

@@ -4,12 +4,13 @@
  * @module
  */
 
-import { isAtOrBelow, LIMITS, type Resource } from '@rollcall/protocol'
+import { isAtOrBelow, type Resource } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import { Difference, type DifferenceRules } from './difference.ts'
 import { matchRows, type PlacedRow, type Match } from './match.ts'
 import type { ImportProblem, ImportRequest } from './plan.ts'
 import { MACHINE, POOL, changesOf, propertyOf } from './properties.ts'
+import { replaceLimitProblems } from './replace-limit.ts'
 
 /** What the registry contains. */
 export interface Stock {
@@ -47,7 +48,7 @@ export function compare(request: ImportRequest, stock: Stock): Comparison {
   const problems = [...repeats, ...difference.problems]
   if (request.replace === true) {
     for (const resource of existing) difference.remove(resource)
-    problems.push(...replaceProblems(request))
+    problems.push(...replaceProblems(request, stock))
   } else if (request.prune === true) {
     const scope = existing.filter(pruneScope(request, entries))
     const kept = new Set(matches.flatMap(({ found }) => found))
@@ -161,14 +162,13 @@ function pruneProblems(
   return [{ rows: [], code: 'precondition_failed', message }]
 }
 
-function replaceProblems({ rows: { rows, format } }: ImportRequest): ImportProblem[] {
-  const { resourcesPerRequestMax: limit } = LIMITS
-  if (rows.length > limit) {
-    const message = `--replace takes at most ${limit} rows, and the file has ${rows.length}; use --update --prune.`
-    return [{ rows: [], code: 'limit_exceeded', message }]
-  }
+function replaceProblems(
+  { rows: { rows, format } }: ImportRequest,
+  { existing, rules }: Stock,
+): ImportProblem[] {
   // Only in JSON is an empty list evidently complete, rather than a truncated file.
-  if (rows.length > 0 || format === 'json') return []
+  if (rows.length > 0 || format === 'json')
+    return replaceLimitProblems({ rows, existing, primaryKey: rules.primaryKey })
   const message = 'The file has no rows. To remove all resources with --replace, import [].'
   return [{ rows: [], code: 'precondition_failed', message }]
 }

@@ -17,6 +17,8 @@ import { planNamespaces } from './plan-namespaces.ts'
 import type { ImportClient, ImportPlan, ImportRequest } from './plan.ts'
 import { joinProblems } from './problems.ts'
 import { MACHINE, MAINTAINED, propertyOf } from './properties.ts'
+import { replaceLimitNotes } from './replace-limit.ts'
+import { secretColumnNotes, secretColumns } from './secrets.ts'
 import { spellingNotes } from './spellings.ts'
 
 /** Keeps a request below the body size limit, even with the longest hostnames. */
@@ -80,8 +82,11 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
     ...all.flatMap((one) => one.rows),
   ])
   const mayChange = rules.update || request.replace === true
+  const replacement = { rows: rows.rows, existing, primaryKey }
   const notes = [
     ...rows.notes,
+    ...secretColumnNotes(secretColumns(rows.rows, primaryKey)),
+    ...(request.replace === true ? replaceLimitNotes(replacement) : []),
     ...doubtsAbout(type, rows.rows),
     ...(type === MACHINE ? spellingNotes(existing, rows, mayChange) : []),
     ...incompleteNotes(incomplete),

@@ -1,6 +1,7 @@
 import type { Identity, ResourceChange } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { undoNotes } from './notes.ts'
+import { deadNotes, namespaceNotes, purgeNote, twinNotes, undoNotes } from './notes.ts'
+import { edit, row } from './testing/scripted-client.ts'
 
 const HIDDEN = expect.stringContaining('namespaces that you may not read, they stay')
 
@@ -26,4 +27,34 @@ test.each([
 
 test('nothing is hidden from a caller that may read all namespaces', () => {
   expect(undoNotes(changeBy({ principal: 'pay' }), caller({ principal: 'ops' }, ''))).toEqual([])
+})
+
+test('names the purge of a change that has stored a secret, and of its undo', () => {
+  const change = (after: Record<string, string>) =>
+    changeBy({ id: 'c1', edits: [edit('add', { after })] })
+  expect(purgeNote(change({ rack: 'r1' }))).toBeUndefined()
+  expect(purgeNote(change({ 密码: 'x' }))).toMatch(/"密码".* purge c1" and the same for the undo/)
+  expect(purgeNote(change({ 密码: 'x' }), 'u1')).toMatch(/purge c1" and ".* purge u1"\.$/)
+})
+
+test('names a restored namespace whose settings are unknown', () => {
+  const deletedNamespaces = [{ path: 'a' }, { path: 'b' }, { path: 'c', settings: {} }]
+  const restored = ['a', 'c'].map((path) => ({ path, kind: 'leaf' as const }))
+  expect(namespaceNotes(changeBy({ deletedNamespaces }), restored)).toEqual([
+    'The history lacks the pattern and the comment of a; set them again.',
+  ])
+})
+
+test('counts the restored machines that stay in another leaf too', () => {
+  const doubled = { name: 'web', stored: undefined, wanted: row(), twins: [row({}, { ns: 'b' })] }
+  expect(twinNotes([{ ...doubled, wanted: undefined }])).toEqual([])
+  expect(twinNotes([doubled])[0]).toMatch(/^The machine web is in b too, and stays there. Delete/)
+  expect(twinNotes([doubled, doubled])[0]).toContain('holds for 1 other machine.')
+})
+
+test('counts the dead machines that an undo restores', () => {
+  const after = { status: 'dead' }
+  const others = [edit('add'), edit('update', { after }), edit('add', { after, type: 'app' })]
+  expect(deadNotes(others)).toEqual([])
+  expect(deadNotes([edit('add', { after }), ...others])[0]).toContain('restores 1 dead machine.')
 })

@@ -1,14 +1,27 @@
 /**
- * Warnings about the edits of a change that its undo does not reverse.
+ * Warnings about what an undo does not reverse.
  *
  * @module
  */
 
-import { rightsOf, type Identity, type ResourceChange } from '@rollcall/protocol'
+import {
+  countText,
+  rightsOf,
+  type Identity,
+  type ResourceChange,
+  type ResourceEdit,
+} from '@rollcall/protocol'
+import { namesText } from '../formats/ansible-secrets.ts'
+import { MACHINE } from '../import/properties.ts'
+import { secretNames } from '../import/secrets.ts'
+import type { RestoredNamespace } from './plan-namespaces.ts'
+import type { Reversal } from './reversal.ts'
 
 const GAP_NOTE = 'The history lacks some edits of this change, so they stay.'
 const HIDDEN_NOTE =
   'If this change also has edits in namespaces that you may not read, they stay. An operator can check that, and finish the undo.'
+export const MOVES_NOTE =
+  'The history lacks some later changes, so the undo may miss that a resource has been moved since.'
 
 export function undoNotes(change: ResourceChange, caller: Identity): string[] {
   return [
@@ -24,4 +37,45 @@ export function undoNotes(change: ResourceChange, caller: Identity): string[] {
 function mayHideEdits(change: ResourceChange, { principal, subject, rules }: Identity): boolean {
   if (change.principal === principal && change.subject === subject) return false
   return !rightsOf(rules).allows({ area: 'namespaces', may: 'read', name: '', below: 'all' })
+}
+
+/** Warns if the change has stored secrets. `undo` is the id of its undo, once that is written. */
+export function purgeNote({ id, edits }: ResourceChange, undo?: string): string | undefined {
+  const names = secretNames(edits.map(({ after }) => after))
+  if (names.length === 0) return undefined
+  const second = undo === undefined ? 'the same for the undo' : `"rollcall resource purge ${undo}"`
+  return `The history keeps the values of ${namesText(names)}, which look like passwords. To remove them after the undo, an operator runs "rollcall resource purge ${id}" and ${second}.`
+}
+
+export function namespaceNotes(
+  { deletedNamespaces = [] }: ResourceChange,
+  restored: readonly RestoredNamespace[],
+): string[] {
+  return deletedNamespaces
+    .filter(({ path, settings }) => !settings && restored.some((one) => one.path === path))
+    .map(({ path }) => `The history lacks the pattern and the comment of ${path}; set them again.`)
+}
+
+export function twinNotes(reversals: readonly Reversal[]): string[] {
+  const doubled = reversals.filter(({ wanted, twins }) => wanted && twins)
+  const [first] = doubled
+  if (!first) return []
+  const others =
+    doubled.length > 1
+      ? ` The same holds for ${countText(doubled.length - 1, 'other machine')}.`
+      : ''
+  return [
+    `The machine ${first.name} is in ${first.twins?.[0]?.ns} too, and stays there.${others} Delete a row that you do not want.`,
+  ]
+}
+
+/** `edits` are those of the undo. */
+export function deadNotes(edits: readonly ResourceEdit[]): string[] {
+  const { length } = edits.filter(
+    ({ action, type, after }) => action === 'add' && type === MACHINE && after['status'] === 'dead',
+  )
+  if (length === 0) return []
+  return [
+    `The undo restores ${countText(length, 'dead machine')}. If machines.removeAfterMs is set, the node removes a dead machine again; to keep it, set its status to offline.`,
+  ]
 }

@@ -135,3 +135,25 @@ describe('a deleted machine that its agent has registered again in the pool', ()
     expect(conflicts).toMatchObject([{ name: 'web', ns: 'pool' }])
   })
 })
+
+test.for([
+  ['node', { ...WEB, status: 'dead' }],
+  ['client', { ...WEB, status: 'dead', deadSince: '9' }],
+] as const)('a dead machine that the %s has deleted returns as %j', async ([origin, after]) => {
+  const before = { ...WEB, status: 'dead', deadSince: '9' }
+  const { edits, notes } = await plan([edit('delete', { before })], { fields: { origin } })
+  expect(edits).toEqual([edit('add', { after })])
+  expect(notes).toEqual([expect.stringContaining('removeAfterMs')])
+})
+
+test.for([
+  [5, 0],
+  [6, 1],
+] as const)(
+  'if the history lacks changes before %i, the undo of one at 5 has %i warnings',
+  async ([since, count]) => {
+    const reach = { since: 1, shortened: [{ origin: 'client' as const, since }] }
+    const script = { fields: { at: 5 }, reach, rows: [row({}, { ns: 'b' })] }
+    expect((await plan([edit('update')], script)).notes).toHaveLength(count)
+  },
+)

@@ -6,6 +6,7 @@
 
 import type { RollcallClient } from '@rollcall/client/browser'
 import {
+  hasCode,
   LIMITS,
   present,
   unlessCode,
@@ -13,8 +14,12 @@ import {
   type ResourceChange,
   type ResourceEdit,
 } from '@rollcall/protocol'
+import { chunksOf } from '@rollcall/runtime'
 import type { ImportClient, ImportOptions } from '../import/plan.ts'
-import { placeOf, uniqueNameOf, type PresentRows } from './reverse.ts'
+import { MACHINE } from '../import/properties.ts'
+import type { PresentRows } from './reversal.ts'
+import { placeOf, uniqueNameOf } from './reverse.ts'
+import { contentOf, hostOf } from './stand-ins.ts'
 
 export type UndoClient = ImportClient & Pick<RollcallClient, 'search'>
 
@@ -24,10 +29,15 @@ interface Reading extends ImportOptions {
   readonly change: string
   readonly type: string
   readonly template: boolean
+  /** The paths of the namespaces that the change has deleted. */
+  readonly deletedPaths?: readonly string[]
 }
 
 /** With more edits, it is faster to read all resources of the type. */
 const LOOK_UPS_MAX = 50
+/** Keeps a request below the body size limit, even with the longest hostnames. */
+const HOSTNAMES_AT_ONCE = 1_000
+const NO_ROWS = ['namespace_not_found', 'invalid_parent', 'forbidden'] as const
 
 /** Reads a change with all its edits. Throws `resource_not_found`. */
 export async function readChange(
@@ -56,7 +66,67 @@ export async function readPresentRows(
   const ids = new Set(edits.map(({ id }) => id))
   const places = new Set(edits.map(placeOf))
   const mayHaveMoved = rows.some((row) => ids.has(row.id) && !places.has(placeOf(row)))
-  return { rows, movedTo: mayHaveMoved ? await laterMoves(reading) : new Set() }
+  const moves = mayHaveMoved ? await laterMoves(reading) : { movedTo: new Set<string>() }
+  const placements = await placementsOf(edits, rows, reading)
+  const copies = await copiesOf(reading)
+  return {
+    rows,
+    ...moves,
+    ...(placements.size > 0 && { placements }),
+    ...(copies.length > 0 && { copies }),
+  }
+}
+
+/** Asks only for the deleted machines that are in the tree again. */
+async function placementsOf(
+  edits: readonly ResourceEdit[],
+  rows: readonly Resource[],
+  { client, type, signal }: Reading,
+): Promise<Map<string, readonly string[]>> {
+  const placements = new Map<string, readonly string[]>()
+  if (type !== MACHINE) return placements
+  const deleted = new Set(
+    edits.flatMap(({ alsoIn, key = '' }) => (alsoIn ? key.toLowerCase() : [])),
+  )
+  const again = rows.filter((row) => deleted.has(hostOf(row) ?? ''))
+  const hostnames = [...new Set(again.map(({ properties }) => properties['hostname'] ?? ''))]
+  for (const some of chunksOf(hostnames, HOSTNAMES_AT_ONCE)) {
+    const leaves = await client.resources.placements(some, present({ signal }))
+    for (const [at, hostname] of some.entries()) {
+      const host = hostname.toLowerCase()
+      placements.set(host, [...(placements.get(host) ?? []), ...(leaves[at] ?? [])])
+    }
+  }
+  return placements
+}
+
+/** Returns the rows in the deleted namespaces that equal a template of their parent. */
+async function copiesOf(reading: Reading): Promise<Resource[]> {
+  const copies: Resource[] = []
+  for (const ns of reading.deletedPaths ?? []) {
+    const rows = await readableRows({ ...reading, ns })
+    if (rows.length === 0) continue
+    const templates = await readableRows({ ...reading, ns: parentOf(ns), template: true })
+    const contents = new Set(templates.map(({ properties }) => contentOf(properties)))
+    copies.push(...rows.filter(({ properties }) => contents.has(contentOf(properties))))
+  }
+  return copies
+}
+
+export function parentOf(path: string): string {
+  return path.split('/').slice(0, -1).join('/')
+}
+
+async function readableRows(reading: Reading & { readonly ns: string }): Promise<Resource[]> {
+  const { client, type, ns, template, signal } = reading
+  const rows: Resource[] = []
+  try {
+    for await (const row of client.resources.every({ type, ns, template, ...present({ signal }) }))
+      if (row.ns === ns) rows.push(row)
+  } catch (error) {
+    if (!NO_ROWS.some((code) => hasCode(error, code))) throw error
+  }
+  return rows
 }
 
 /** May yield a row twice. */
@@ -89,18 +159,26 @@ async function* candidatesOf(
 }
 
 /** Returns the places to which later changes have moved resources of the type. */
-async function laterMoves({ client, change, type, signal }: Reading): Promise<Set<string>> {
+async function laterMoves({
+  client,
+  change,
+  type,
+  signal,
+}: Reading): Promise<Pick<PresentRows, 'movedTo' | 'mayLackMoves'>> {
   const places = new Set<string>()
   let cursor: string | null | undefined
   while (cursor !== null) {
     const page = await client.resources.history({ type, ...present({ cursor, signal }) })
-    for (const { id, counts } of page.changes) {
-      if (id === change) return places
+    for (const { id, at, counts } of page.changes) {
+      if (id === change) {
+        const mayLackMoves = page.reach?.shortened.some(({ since }) => since > at)
+        return { movedTo: places, ...(mayLackMoves && { mayLackMoves }) }
+      }
       if (!counts.some(({ action }) => action === 'move')) continue
       for (const edit of (await readChange(client, id, { signal })).edits)
         if (edit.action === 'move' && edit.type === type) places.add(placeOf(edit))
     }
     cursor = page.next
   }
-  return places
+  return { movedTo: places }
 }

@@ -38,7 +38,9 @@ function undo(edits: readonly ResourceEdit[], rows: readonly Resource[]) {
     if (!wanted) return []
     const { hostname: _, ...properties } = wanted.properties
     const pairs = Object.entries(properties).map((pair) => pair.join('='))
-    return [wanted.ns, ...pairs.sort(), ...(replaced ? [`replaces ${replaced.ns}`] : [])].join(' ')
+    return [wanted.ns, ...pairs.sort(), ...(replaced ? [`replaces ${replaced[0]?.ns}`] : [])].join(
+      ' ',
+    )
   })
   return [...texts, ...conflicts.map(({ reason }) => reason)]
 }

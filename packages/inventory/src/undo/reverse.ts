@@ -8,27 +8,9 @@
 import type { Resource, ResourceEdit } from '@rollcall/protocol'
 import { appendTo } from '@rollcall/runtime'
 import type { Properties } from '../import/plan.ts'
-import {
-  MACHINE,
-  MAINTAINED,
-  OBSERVED,
-  POOL,
-  propertyOf,
-  valueIn,
-  withPatch,
-} from '../import/properties.ts'
-
-type Row = Pick<Resource, 'id' | 'ns' | 'properties'>
-
-/** One resource, as it is stored and as it will be after the undo. */
-export interface Reversal {
-  readonly name: string
-  readonly stored: Resource | undefined
-  wanted: Row | undefined
-  /** The row with which an agent has registered this deleted machine again. */
-  replaced?: Resource | undefined
-  ipFromAgent?: boolean
-}
+import { MACHINE, OBSERVED, propertyOf, valueIn, withPatch } from '../import/properties.ts'
+import type { PresentRows, Reversal, Row } from './reversal.ts'
+import { replaceCopies, replaceRegistered } from './stand-ins.ts'
 
 /** An edit, or a part of it, that stays as it is. */
 export interface UndoConflict {
@@ -42,17 +24,6 @@ export interface UndoConflict {
 export interface ReversedEdits {
   readonly reversals: readonly Reversal[]
   readonly conflicts: readonly UndoConflict[]
-}
-
-/** The properties with which an agent registers its machine. */
-const REGISTERED: ReadonlySet<string> = new Set(['hostname', 'ip', 'sn', ...MAINTAINED])
-
-/** The stored resources that an undo concerns. */
-export interface PresentRows {
-  /** Must include those with the id of an edit, and those with the `uniqueNameOf` a deleted one. */
-  readonly rows: readonly Resource[]
-  /** The `placeOf` each row that a later change has moved there. */
-  readonly movedTo: ReadonlySet<string>
 }
 
 export function placeOf({ id, ns }: Pick<ResourceEdit, 'id' | 'ns'>): string {
@@ -79,7 +50,8 @@ export function reverseEdits(edits: readonly ResourceEdit[], present: PresentRow
   }
   const { reversals } = copy
   const type = edits[0]?.type ?? ''
-  if (type === MACHINE) replaceRegistered(reversals, present.rows)
+  if (type === MACHINE) replaceRegistered(reversals, edits, present)
+  replaceCopies(reversals, present)
   return {
     reversals,
     conflicts: [...conflicts.reverse(), ...dropNamesakes(type, reversals, present.rows)],
@@ -114,7 +86,10 @@ class WorkingCopy {
     const moved = rows.find(({ stored }) => stored && this.#movedTo.has(placeOf(stored)))
     if (action === 'delete') {
       const again = here ?? moved
-      return again ? existsText(again, edit) : this.#restore(edit, ns)
+      if (!again) return this.#restore(edit, ns)
+      const reason = existsText(again, edit)
+      if (reason === undefined && edit.alsoIn) again.deletion = edit
+      return reason
     }
     if (action === 'add') return here ? remove(here, edit) : moved && movedText(moved)
     const found = here ?? at(from) ?? moved
@@ -127,15 +102,13 @@ class WorkingCopy {
     return kept
   }
 
-  #restore(
-    { id, key: name = id, before, ipFromAgent = false }: ResourceEdit,
-    ns: string,
-  ): undefined {
+  #restore(deletion: ResourceEdit, ns: string): undefined {
+    const { id, key: name = id, before } = deletion
     const wanted = { id, ns, properties: withPatch({}, before) }
     // The change may have added it again later, and this undo has just removed that row.
     const removed = this.#byId.get(id)?.find((one) => !one.wanted && one.stored?.ns === ns)
     if (removed) removed.wanted = wanted
-    else appendTo(this.#byId, id, { name, stored: undefined, wanted, ipFromAgent })
+    else appendTo(this.#byId, id, { name, stored: undefined, wanted, deletion })
     return undefined
   }
 }
@@ -182,32 +155,6 @@ function isAsWritten(properties: Properties, { type, after }: ResourceEdit, name
   )
 }
 
-/**
- * A running agent registers a deleted machine again, in the pool or by a hostname pattern. The
- * restored row replaces that one, unless somebody has edited it.
- */
-function replaceRegistered(reversals: readonly Reversal[], rows: readonly Resource[]): void {
-  const edited = new Set(reversals.map(({ stored }) => stored))
-  const registered = new Map(
-    rows
-      .filter((row) => !edited.has(row) && isAsRegistered(row))
-      .map((row) => [slotOf(MACHINE, row), row]),
-  )
-  for (const reversal of reversals) {
-    const { stored, wanted, ipFromAgent } = reversal
-    if (stored || !wanted) continue
-    const row =
-      registered.get(slotOf(MACHINE, wanted)) ??
-      registered.get(slotOf(MACHINE, { ...wanted, ns: POOL }))
-    if (!row) continue
-    registered.delete(slotOf(MACHINE, row))
-    reversal.replaced = row
-    const { ip } = row.properties
-    if (ipFromAgent === true && ip !== undefined)
-      reversal.wanted = { ...wanted, properties: { ...wanted.properties, ip } }
-  }
-}
-
 /** Restores no row beside a newer one with the same name in any letter case. */
 function dropNamesakes(
   type: string,
@@ -216,8 +163,11 @@ function dropNamesakes(
 ): UndoConflict[] {
   const property = uniqueNameOf(type)
   if (property === undefined) return []
-  const known = new Set(reversals.flatMap(({ stored, replaced }) => [stored, replaced]))
-  const taken = new Set(rows.filter((row) => !known.has(row)).map((row) => slotOf(type, row)))
+  const known = reversals.flatMap(({ stored, replaced = [] }) => [stored, ...replaced])
+  const places = new Set(known.map((row) => row && placeOf(row)))
+  const taken = new Set(
+    rows.filter((row) => !places.has(placeOf(row))).map((row) => slotOf(type, row)),
+  )
   const reason = `Another ${type} with this ${property} already exists; delete it first.`
   return reversals.flatMap((reversal) => {
     const { name, stored, wanted } = reversal
@@ -230,12 +180,6 @@ function dropNamesakes(
 
 function slotOf(type: string, { ns, properties }: Row): string {
   return `${ns} ${propertyOf(properties, uniqueNameOf(type))?.toLowerCase()}`
-}
-
-function isAsRegistered({ properties }: Resource): boolean {
-  const status = propertyOf(properties, 'status')
-  const isObserved = status !== undefined && OBSERVED.has(status)
-  return isObserved && Object.keys(properties).every((name) => REGISTERED.has(name))
 }
 
 function changedText(names: readonly string[]): string {

@@ -4,11 +4,13 @@
  * @module
  */
 
-import type { UndoConflict } from '@rollcall/inventory'
+import type { RestoredNamespace, UndoConflict } from '@rollcall/inventory'
 import {
   authorText,
   changeText,
   editText,
+  KIND_WORDS,
+  present,
   type ResourceChange,
   type ResourceEdit,
 } from '@rollcall/protocol'
@@ -28,6 +30,14 @@ export function editLine(edit: ResourceEdit, tense?: 'done' | 'planned'): string
   const place = from === undefined ? `in ${nsText(ns)}` : `from ${nsText(from)} to ${nsText(ns)}`
   const values = valuesText(edit)
   return plainCell(`${editText(edit, tense)} ${place}${values === '' ? '' : `: ${values}`}`)
+}
+
+export function namespaceLine(namespace: RestoredNamespace, tense: 'done' | 'planned'): string {
+  const { path, kind, match, comment } = namespace
+  const settings = present({ match, comment: comment || undefined })
+  const values = Object.keys(settings).length > 0 ? `: ${propertiesText(settings)}` : ''
+  const verb = tense === 'done' ? 'restored' : 'restore'
+  return plainCell(`${verb} ${KIND_WORDS[kind]} ${path}${values}`)
 }
 
 export function conflictLine({ type, name, ns, reason }: UndoConflict): string {

@@ -44,6 +44,7 @@ test('shows the values of a deleted machine, previews the undo, and restores it'
     '  changed machine web-4 in web: rack "r1" -> "r2", owner none -> "ann"',
     'HEAD  a client  added 1 machine',
     '  added machine web-4 in web: hostname=web-4 rack=r1',
+    expect.stringMatching(/^The history reaches back to \S+Z\.$/),
   ])
   expect([preview.out.at(-1), await r.state()]).toEqual([
     'Would make 1 edit; repeat with --yes.',
@@ -121,27 +122,75 @@ test('a machine that its agent has registered in the pool returns to its leaf', 
   expect(await r.state()).toEqual(before)
 })
 
-test('the resources and templates of a deleted namespace return once it exists again', async () => {
+test('a machine that its agent has registered in a matching leaf returns to its own', async () => {
+  await using r = await withShop()
+  await r.line('ns create auto --match ^web-')
+  await r.put('machine', 'hostname,ns,status|web-4,web,online|web-5,web,online|web-5,auto,online')
+  const before = await r.state()
+  await r.put('machine --ns web --replace', 'hostname|other')
+  const change = await r.last()
+  await r.line('resource add machine hostname=web-4 ip=10.0.0.4 status=online --ns auto')
+
+  expect(await r.line(`resource undo ${change} --yes`)).toMatchObject({ code: 0, err: [] })
+
+  expect(await r.state()).toEqual(before)
+  expect((await r.line('resource history')).out[0]).toContain(`undid the change ${change}: `)
+})
+
+test.for(['by the undo', 'by hand'])(
+  'a namespace that is created again %s is as before',
+  async (how) => {
+    await using r = await withShop()
+    await r.line('ns create shop --kind inner')
+    for (const type of ['note', 'collect'])
+      await r.line(`resource add ${type} name=cpu --ns shop --template`)
+    await r.line('ns create shop/api --match ^api- --comment ours')
+    await r.put('collect --ns shop/api --update', 'name,interval|cpu,5|disk,9')
+    const state = async () => [await r.state('note'), await r.state('collect')]
+    const before = await state()
+    await r.line('ns delete shop/api')
+    const change = await r.last()
+    if (how === 'by hand') await r.line('ns create shop/api')
+
+    const { code, out } = await r.line(`resource undo ${change} --yes`)
+
+    expect([code, out[0]]).toEqual([0, 'restored leaf shop/api: comment=ours match=^api-'])
+    expect(await state()).toEqual(before)
+    expect((await r.line(`resource undo ${change} --yes`)).out).toEqual([
+      'There is nothing to undo.',
+    ])
+  },
+)
+
+test('a deleted branch returns with its templates, and then its empty leaf', async () => {
   await using r = await withShop()
   await r.line('ns create shop --kind inner')
-  await r.line('resource add note text=first --ns shop --template --id t')
-  await r.line('resource add note text=second --ns db --id n')
-  const deletes: string[] = []
-  for (const path of ['shop', 'db']) {
-    await r.line(`ns delete ${path}`)
-    deletes.push(await r.last())
-  }
+  await r.line('ns create shop/api')
+  await r.line('resource add note text=first --ns shop --template')
+  await r.line('ns delete shop/api')
+  const leaf = await r.last()
+  await r.line('ns delete shop')
 
-  for (const change of deletes)
-    expect((await r.line(`resource undo ${change} --yes`)).out[0]).toMatch(
-      /^conflict: note . in .*namespace/,
-    )
-  await r.line('ns create shop --kind inner')
-  await r.line('ns create db')
-  for (const change of deletes) expect((await r.line(`resource undo ${change} --yes`)).code).toBe(0)
-
-  expect(await r.state('note')).toEqual([{ id: 'n', ns: 'db', properties: { text: 'second' } }])
+  expect((await r.line(`resource undo ${leaf} --yes`)).out[0]).toContain('parent "shop"')
+  expect((await r.undoLast()).code).toBe(0)
+  expect((await r.line(`resource undo ${leaf} --yes`)).out).toEqual([
+    'restored leaf shop/api',
+    'Made 1 edit.',
+  ])
+  expect(await r.state('note')).toEqual([])
   expect((await r.line('resource list note --ns shop --template')).text).toContain('text=first')
+})
+
+test('an import warns of passwords, and its undo names the purges that remove them', async () => {
+  await using r = await withShop()
+  const csv = 'hostname,密码|web-1,made-up'
+  expect((await r.put('machine --ns db --map 密码= --dry-run', csv)).err).toEqual([])
+  expect((await r.put('machine --ns db', csv)).err.join()).toContain('--map 密码=')
+
+  const { err } = await r.undoLast()
+  for (const [purge] of err.join().matchAll(/resource purge \w+/g)) await r.line(purge)
+
+  expect((await r.line('resource history --json')).text).not.toContain('made-up')
 })
 
 test('a purge removes a secret, and the undo says that it cannot help', async () => {

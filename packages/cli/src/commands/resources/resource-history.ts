@@ -10,14 +10,17 @@ import {
   countText,
   invalidArgument,
   present,
+  reachText,
   RegistryError,
+  type HistoryReach,
   type ResourceChange,
 } from '@rollcall/protocol'
 import { setAction, setRead, type Call, type Read } from '../../action.ts'
 import type { CommandContext } from '../../context.ts'
+import { plainCell, timeText } from '../../io/output.ts'
 import { pathOf } from '../../options/namespace-path.ts'
 import { numberOption } from '../../options/numbers.ts'
-import { changeLines, conflictLine, editLine } from './history-text.ts'
+import { changeLines, conflictLine, editLine, namespaceLine } from './history-text.ts'
 
 interface HistoryFlags {
   readonly ns?: string
@@ -32,8 +35,8 @@ const PREVIEWED_EDITS = 20
 
 const UNDO_HELP = `
 Without --yes, the command only shows what it would do. Resources return with their ids, into their
-namespaces. A value that somebody has changed since stays, and is listed as a conflict; the exit code
-is then 1. The undo is a change too, which you can undo.`
+namespaces, and a deleted namespace returns too. A value that somebody has changed since stays, and is
+listed as a conflict; the exit code is then 1. The undo is a change too, which you can undo.`
 
 export function addResourceHistory(resource: Command, context: CommandContext): void {
   const history = resource
@@ -76,6 +79,7 @@ async function showHistory(read: Read<HistoryFlags>, type?: string, name?: strin
   }
   const query = { ...present({ type, name, ns: ns && pathOf(ns) }), ...freshness }
   const changes: ResourceChange[] = []
+  let reach: HistoryReach | undefined
   let cursor: string | null | undefined
   while (cursor !== null && changes.length < limit) {
     const size = Math.min(PAGE_SIZE, limit - changes.length)
@@ -84,41 +88,48 @@ async function showHistory(read: Read<HistoryFlags>, type?: string, name?: strin
       warn('The history is turned off, since limits.resourceHistoryMaxBytes is 0.')
     changes.push(...page.changes)
     cursor = page.next
+    reach = page.reach
   }
   const hint = type !== undefined && name === undefined ? ` of the type "${type}"` : ''
-  print({ changes }, () =>
-    changes.length > 0 ? changes.flatMap(changeLines) : [`No changes${hint}.`],
-  )
+  print({ changes, ...present({ reach }) }, () => [
+    ...(changes.length > 0 ? changes.flatMap(changeLines) : [`No recorded changes${hint}.`]),
+    plainCell(reachText(reach, timeText)),
+  ])
 }
 
 async function runUndo(call: Call<{ readonly yes?: true }>, id: string): Promise<void> {
-  const { planUndo, applyUndo } = await import('@rollcall/inventory')
+  const { planUndo, applyUndo, purgeNote } = await import('@rollcall/inventory')
   const plan = await planUndo(call.client, id)
-  const { edits, conflicts } = plan
+  const { namespaces, edits, conflicts } = plan
   for (const note of plan.notes) call.warn(note)
-  const isDue = call.flags.yes === true && edits.length > 0
-  const change = isDue ? await applyUndo(call.client, plan) : undefined
-  call.print({ ...present({ change }), edits, conflicts }, () => undoLines(plan, change))
-  if (call.flags.yes === true && conflicts.length > 0) {
+  const isDone = call.flags.yes === true
+  const written = isDone ? await applyUndo(call.client, plan) : undefined
+  const change = edits.length > 0 ? written : undefined
+  const result = { ...present({ change }), ...(namespaces.length > 0 && { namespaces }) }
+  call.print({ ...result, edits, conflicts }, () => undoLines(plan, { isDone, change }))
+  const purge = purgeNote(plan.change, change)
+  if (purge !== undefined) call.warn(purge)
+  if (isDone && conflicts.length > 0) {
     const message = `${countText(conflicts.length, 'edit')} could not be undone; see the conflicts.`
     throw new RegistryError('revision_conflict', message)
   }
 }
 
-function undoLines({ edits, conflicts }: UndoPlan, change: string | undefined): string[] {
+function undoLines(
+  { namespaces, edits, conflicts }: UndoPlan,
+  { isDone, change }: { readonly isDone: boolean; readonly change: string | undefined },
+): string[] {
+  const tense = isDone ? 'done' : 'planned'
   const nothing = conflicts.length > 0 ? 'Nothing can be undone.' : 'There is nothing to undo.'
   const more = edits.length - PREVIEWED_EDITS
-  const count = countText(edits.length, 'edit')
-  const result =
-    change === undefined
-      ? `Would make ${count}; repeat with --yes.`
-      : `Made ${count}, as the change ${change}.`
+  const count = countText(namespaces.length + edits.length, 'edit')
+  const made = change === undefined ? `Made ${count}.` : `Made ${count}, as the change ${change}.`
+  const result = isDone ? made : `Would make ${count}; repeat with --yes.`
   return [
-    ...edits
-      .slice(0, PREVIEWED_EDITS)
-      .map((edit) => editLine(edit, change === undefined ? 'planned' : 'done')),
+    ...namespaces.map((namespace) => namespaceLine(namespace, tense)),
+    ...edits.slice(0, PREVIEWED_EDITS).map((edit) => editLine(edit, tense)),
     ...(more > 0 ? [`${more} more; --json lists all`] : []),
     ...conflicts.map(conflictLine),
-    edits.length > 0 ? result : nothing,
+    namespaces.length + edits.length > 0 ? result : nothing,
   ]
 }

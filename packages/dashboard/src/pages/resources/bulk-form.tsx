@@ -10,11 +10,12 @@ import { writePlan, type BulkResult } from '../../live/bulk-write.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { planChange, planMachineMove, type BulkChange } from '../../model/inventory/bulk-plan.ts'
 import { addedFaultsText, type TypeDescription } from '../../model/resource-fields.ts'
-import { Form } from '../../parts/action.tsx'
+import { Form, type Report } from '../../parts/action.tsx'
 import { Progress } from '../../parts/page.tsx'
 import type { Selection } from '../../parts/selection.tsx'
 import { count, number, some } from '../../parts/text.tsx'
 import { BulkPreview } from './bulk-preview.tsx'
+import { withUndo } from './with-undo.ts'
 
 export interface BulkTask {
   readonly described: TypeDescription
@@ -51,7 +52,7 @@ export function BulkForm(props: BulkFormProps): ReactNode {
       ? planMachineMove(selection.rows, change.to, objectionTo)
       : planChange(selection.rows, change, objectionTo)
   }, [JSON.stringify(change)])
-  const run = async (): Promise<string> => {
+  const run = async (): Promise<Report> => {
     if (typeof plan === 'string') throw new Error(plan)
     const options = { signal: closed.signal, onProgress: setDone }
     const result = await writePlan(described.type, plan, options)
@@ -61,8 +62,10 @@ export function BulkForm(props: BulkFormProps): ReactNode {
     selection.set(remaining.length > 0 ? remaining : finished, true)
     onDone(result)
     const summary = summaryOf(plan.change, count(result.written.length, 'resource'))
-    if (remaining.length === 0) return summary
-    return `${summary} Remaining: ${some([...new Set(remaining.map(selection.nameOf))])}.`
+    const names = [...new Set(remaining.map(selection.nameOf))]
+    const text = names.length === 0 ? summary : `${summary} Remaining: ${some(names)}.`
+    const offer = { label: 'Undo', run: withUndo(({ askToUndo }) => askToUndo(result.changeId)) }
+    return result.written.length > 0 ? { text, offer } : text
   }
   const progress = (
     <Progress max={selection.rows.length} value={done}>

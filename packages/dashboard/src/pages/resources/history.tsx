@@ -5,18 +5,22 @@
  */
 
 import type { ResourceHistoryQuery } from '@rollcall/client/browser'
-import { authorText, changeText, type ResourceChange, type ResourceEdit } from '@rollcall/protocol'
+import {
+  authorText,
+  changeText,
+  reachText,
+  type ResourceChange,
+  type ResourceEdit,
+} from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { useVersion } from '../../live/roll.ts'
 import { useRead } from '../../live/use-read.ts'
-import { outcome } from '../../parts/action.tsx'
-import { openDialog } from '../../parts/dialog.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { Ago, number } from '../../parts/text.tsx'
-import type * as Inventory from '../transfer/with-inventory.ts'
 import { EditLines } from './edit-lines.tsx'
+import { withUndo } from './with-undo.ts'
 
 const PAGE = 20
 /** The largest page of the node. */
@@ -42,19 +46,24 @@ export function History(query: Pick<ResourceHistoryQuery, 'type' | 'name' | 'ns'
       {value?.next && limit < SHOWN_MAX && (
         <button onClick={() => setLimit(Math.min(limit * 5, SHOWN_MAX))}>Show older changes</button>
       )}
+      {value?.isRecording && (
+        <p className="soft">{reachText(value.reach, (at) => new Date(at).toLocaleString())}</p>
+      )}
     </section>
   )
 }
 
 function Change({ change }: { readonly change: ResourceChange }): ReactNode {
-  const { id, at, counts, edits } = change
+  const { id, at, counts, edits, deletedNamespaces = [] } = change
   const may = useMay()
   const [all, setAll] = useState<readonly ResourceEdit[]>()
   const total = counts.reduce((sum, { count }) => sum + count, 0)
-  const mayUndo = edits.some(({ ns }) => ns !== null && may(writing('namespaces', ns)))
-  const undo = withUndo(({ UndoForm }) => {
-    openDialog('Undo', <UndoForm id={id} />, { savesNothing: true })
-  })
+  const paths = [
+    ...edits.flatMap(({ ns }) => ns ?? []),
+    ...deletedNamespaces.map(({ path }) => path),
+  ]
+  const mayUndo = paths.some((path) => may(writing('namespaces', path)))
+  const undo = withUndo(({ askToUndo }) => askToUndo(id))
   const showAll = withUndo(async ({ readEdits }) => setAll(await readEdits(id)))
   return (
     <article className="card">
@@ -70,7 +79,7 @@ function Change({ change }: { readonly change: ResourceChange }): ReactNode {
         </p>
         {mayUndo && <button onClick={undo}>Undo</button>}
       </div>
-      <EditLines label="Edits" tense="done" edits={all ?? edits} />
+      {edits.length > 0 && <EditLines label="Edits" tense="done" edits={all ?? edits} />}
       {!all && total > edits.length && (
         <button className="inline" onClick={showAll}>
           Show all {number(total)} edits
@@ -78,14 +87,4 @@ function Change({ change }: { readonly change: ResourceChange }): ReactNode {
       )}
     </article>
   )
-}
-
-/** Returns a handler that first loads the script of the undo. */
-function withUndo(use: (inventory: typeof Inventory) => void | Promise<void>): () => void {
-  return () => {
-    outcome.set('')
-    import('../transfer/with-inventory.ts')
-      .then(use)
-      .catch(({ message }: Error) => outcome.set(`Reading the change failed: ${message}`))
-  }
 }

@@ -5,7 +5,7 @@
  */
 
 import { useMemo, type ReactNode } from 'react'
-import { FORMATS, type Rows, type Workbook } from '@rollcall/inventory'
+import { FORMATS, secretColumns, type Rows, type Workbook } from '@rollcall/inventory'
 import { likelyEncodings } from '@rollcall/protocol'
 import type { Choices } from '../../model/import-choices.ts'
 import {
@@ -16,6 +16,7 @@ import {
   TextInput,
   type ControlledProps,
 } from '../../parts/fields.tsx'
+import { quoted, some } from '../../parts/text.tsx'
 
 /** The number of rows that are searched for an example value of a column. */
 const EXAMPLE_ROWS = 50
@@ -123,8 +124,18 @@ export function Columns(props: ColumnsProps): ReactNode {
     const others = new Map([...mapping].filter(([, name]) => name !== key))
     onChange(column === '' ? others : others.set(column, key))
   }
+  const suspects = useMemo(() => secretColumns(rows, primaryKey), [rows, primaryKey])
+  const secrets = suspects.filter((column) => nameOf(column).trim() !== '')
+  const omitSecrets = (): void =>
+    onChange(new Map([...mapping, ...secrets.map((column) => [column, ''] as const)]))
   return (
     <>
+      {secrets.length > 0 && (
+        <p className="caution">
+          These columns look like passwords: <bdi>{some(secrets.map(quoted))}</bdi>.{' '}
+          <button onClick={omitSecrets}>Omit them</button>
+        </p>
+      )}
       {primaryKey && columns.length > 0 && !columns.includes(primaryKey) && (
         <div className="pairs">
           <SelectField

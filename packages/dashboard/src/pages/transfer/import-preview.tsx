@@ -23,10 +23,12 @@ import {
   type ChangeKind,
   type PlanLine,
 } from '../../model/import-choices.ts'
+import type { Report } from '../../parts/action.tsx'
 import { saveFile } from '../../parts/dom.ts'
 import type { Column } from '../../parts/table.tsx'
 import { count, number, some } from '../../parts/text.tsx'
 import { KindTable, Preview, RESUME, type PlanProps, type Work } from './preview.tsx'
+import { askToUndo } from './undo.tsx'
 
 export interface FilePlan extends PartialPlan {
   /** All rows of the file, including the rejected rows. */
@@ -84,10 +86,12 @@ export function ImportPreview({
   readonly makePlan: (work: ImportOptions) => Promise<FilePlan>
   readonly doneHref: string
 }): ReactNode {
-  const apply = async (plan: FilePlan, work: Work): Promise<string> => {
-    await applyImport(api(), plan, optionsOf(work)).catch(({ message }: Error) => {
-      throw new Error(`${message} ${RESUME}`)
-    })
+  const apply = async (plan: FilePlan, work: Work): Promise<Report> => {
+    const { change, revision } = await applyImport(api(), plan, optionsOf(work)).catch(
+      ({ message }: Error) => {
+        throw new Error(`${message} ${RESUME}`)
+      },
+    )
     const skipped = rejectedCount(plan.rejected)
     // The preview closes now, and nothing else has the reasons.
     if (skipped > 0) saveRejected(plan)
@@ -95,7 +99,9 @@ export function ImportPreview({
       skipped > 0
         ? ` Skipped ${count(skipped, 'row')}. See ${REJECTED_FILE} in your downloads.`
         : ''
-    return `Imported: ${sumsOf(plan, ['added', 'changed', 'moved', 'removed'])}.${rest}`
+    const text = `Imported: ${sumsOf(plan, ['added', 'changed', 'moved', 'removed'])}.${rest}`
+    const offer = { label: 'Undo', run: () => askToUndo(change) }
+    return revision === undefined ? text : { text, offer }
   }
   return (
     <Preview

@@ -7,7 +7,7 @@
 
 import { useEffect, useRef, useState, type ReactNode } from 'react'
 import type { Read } from '../../live/use-read.ts'
-import { outcome } from '../../parts/action.tsx'
+import { outcome, report, type Report } from '../../parts/action.tsx'
 import { useDraft } from '../../parts/drafts.ts'
 import { Failure, Progress } from '../../parts/page.tsx'
 import { Table, type TableProps } from '../../parts/table.tsx'
@@ -45,7 +45,7 @@ interface PreviewProps<Plan> {
   readonly isReady?: boolean
   readonly makePlan: (work: Work) => Promise<Plan>
   /** Runs the plan, and resolves with a message that reports the result. */
-  readonly apply: (plan: Plan, work: Work) => Promise<string>
+  readonly apply: (plan: Plan, work: Work) => Promise<Report>
   readonly doneHref: (plan: Plan) => string
   readonly inWords: (message: string) => string
   readonly View: (planned: PlanProps<Plan>) => ReactNode
@@ -125,7 +125,7 @@ export function Preview<Plan>(props: PreviewProps<Plan>): ReactNode {
       const done = await props.apply(checked, work)
       isDone.current = true
       location.assign(props.doneHref(checked))
-      outcome.set(done)
+      report(done)
     })
   return (
     <>

@@ -4,15 +4,16 @@
  * @module
  */
 
-import { applyUndo, planUndo, readChange, type UndoPlan } from '@rollcall/inventory'
-import { hasCode, type ResourceEdit } from '@rollcall/protocol'
+import { applyUndo, planUndo, purgeNote, readChange, type UndoPlan } from '@rollcall/inventory'
+import { hasCode, KIND_WORDS, type ResourceEdit } from '@rollcall/protocol'
 import { useEffect, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import { undoText } from '../../model/inventory/undo-text.ts'
-import { Form } from '../../parts/action.tsx'
+import { Form, outcome } from '../../parts/action.tsx'
+import { openDialog } from '../../parts/dialog.tsx'
 import { Failure, Progress } from '../../parts/page.tsx'
-import { count, number } from '../../parts/text.tsx'
+import { count, number, quoted } from '../../parts/text.tsx'
 import { EditLines } from '../resources/edit-lines.tsx'
 
 const RACE =
@@ -22,7 +23,13 @@ export async function readEdits(id: string): Promise<readonly ResourceEdit[]> {
   return (await readChange(api(), id)).edits
 }
 
-export function UndoForm({ id }: { readonly id: string }): ReactNode {
+/** Opens the dialog that undoes a change. */
+export function askToUndo(id: string): void {
+  outcome.set('')
+  openDialog('Undo', <UndoForm id={id} />, { savesNothing: true })
+}
+
+function UndoForm({ id }: { readonly id: string }): ReactNode {
   const [closed] = useState(() => new AbortController())
   useEffect(() => () => closed.abort(), [])
   const [failures, setFailures] = useState(0)
@@ -31,23 +38,27 @@ export function UndoForm({ id }: { readonly id: string }): ReactNode {
   const { value: plan, error } = useRead(() => planUndo(api(), id, { signal }), [failures])
   const run = async (): Promise<string> => {
     if (!plan) throw new Error('Wait for the preview.')
-    if (plan.edits.length === 0) return 'There was nothing to undo.'
+    const total = plan.namespaces.length + plan.edits.length
+    if (total === 0) return 'There was nothing to undo.'
+    let change: string
     try {
-      await applyUndo(api(), plan, { signal, onProgress: (state) => setDone(state.done) })
+      change = await applyUndo(api(), plan, { signal, onProgress: (state) => setDone(state.done) })
     } catch (cause) {
       setFailures(failures + 1)
       throw hasCode(cause, 'revision_conflict') ? new Error(RACE, { cause }) : cause
     }
     const kept =
       plan.conflicts.length > 0 ? `, and left ${count(plan.conflicts.length, 'conflict')}` : ''
-    return `The undo has made ${count(plan.edits.length, 'edit')}${kept}.`
+    const summary = `The undo has made ${count(total, 'edit')}${kept}.`
+    const purge = purgeNote(plan.change, change)
+    return purge === undefined ? summary : `${summary} ${purge}`
   }
   return (
     <Form
       label="Undo"
       effect="This reverses the whole change, also for resources that this page does not show. Later edits stay."
       isDestructive={plan?.edits.some(({ action }) => action === 'delete')}
-      warning={plan?.notes.join(' ')}
+      warning={plan && [plan.notes, purgeNote(plan.change) ?? []].flat().join(' ')}
       run={run}
       isStoppable
       progress={<Progress>{number(done)} written. Closing this dialog stops the undo.</Progress>}
@@ -58,11 +69,12 @@ export function UndoForm({ id }: { readonly id: string }): ReactNode {
   )
 }
 
-function UndoPreview({ plan: { edits, conflicts } }: { readonly plan: UndoPlan }): ReactNode {
+function UndoPreview({ plan }: { readonly plan: UndoPlan }): ReactNode {
+  const { namespaces, edits, conflicts } = plan
   return (
     <>
       <p role="status">
-        <b>{undoText(edits)}</b>{' '}
+        <b>{undoText(edits, namespaces.length)}</b>{' '}
         {conflicts.length > 0 && <b className="reason">{count(conflicts.length, 'conflict')}.</b>}
       </p>
       <EditLines label="Preview" tense="planned" edits={edits}>
@@ -73,6 +85,16 @@ function UndoPreview({ plan: { edits, conflicts } }: { readonly plan: UndoPlan }
             </b>{' '}
             {ns && <span className="soft">in {ns} </span>}
             <span className="reason">{reason}</span>
+          </li>
+        ))}
+        {namespaces.map(({ path, kind, match, comment }) => (
+          <li key={path}>
+            <b>
+              restore {KIND_WORDS[kind]} <bdi>{path}</bdi>
+            </b>{' '}
+            {[match && `pattern ${quoted(match)}`, comment && `comment ${quoted(comment)}`]
+              .filter(Boolean)
+              .join(', ')}
           </li>
         ))}
       </EditLines>

@@ -12,7 +12,7 @@ import { api } from '../../live/connection.ts'
 import { MACHINE } from '../../model/tree.ts'
 
 export { ImportPage } from './import.tsx'
-export { readEdits, UndoForm } from './undo.tsx'
+export { askToUndo, readEdits } from './undo.tsx'
 
 export async function exportResources(
   type: string,

@@ -5,12 +5,21 @@
  * @module
  */
 
-import { RegistryError, type Resource, type ResourceEdit } from '@rollcall/protocol'
+import {
+  RegistryError,
+  type HistoryReach,
+  type Resource,
+  type ResourceChange,
+  type ResourceEdit,
+} from '@rollcall/protocol'
 import type { UndoClient } from '../reads.ts'
 
 export interface Script {
   /** The edits of each change by its id, newest change first. */
   readonly changes?: Readonly<Record<string, readonly ResourceEdit[]>>
+  /** Further fields of each change. */
+  readonly fields?: Partial<ResourceChange>
+  readonly reach?: HistoryReach
   readonly rows?: readonly Resource[]
   /** The namespaces that do not exist. */
   readonly missing?: readonly string[]
@@ -38,7 +47,8 @@ export function row(
 }
 
 /** Each page has two items. `calls` lists the reads of resources and of the history. */
-export function scriptedClient({ changes = {}, rows = [], missing = [], refuse }: Script) {
+export function scriptedClient(script: Script) {
+  const { changes = {}, fields, reach, rows = [], missing = [], refuse } = script
   const calls: string[] = []
   const answer = <T>(call: string, value: T): Promise<T> => {
     calls.push(call)
@@ -53,11 +63,15 @@ export function scriptedClient({ changes = {}, rows = [], missing = [], refuse }
       const all = changes[id]
       if (!all) return Promise.reject(new RegistryError('resource_not_found', 'No such change.'))
       const { items: edits, next } = pageOf(all, query)
-      return answer(`change ${id}`, { change: { id, hasGap: false, edits }, next })
+      return answer(`change ${id}`, { change: { id, hasGap: false, edits, ...fields }, next })
     },
     history(query: Query) {
       const { items, next } = pageOf(Object.entries(changes), query)
-      return answer('history', { changes: items.map(([id, counts]) => ({ id, counts })), next })
+      return answer('history', {
+        changes: items.map(([id, counts]) => ({ id, counts, ...fields })),
+        next,
+        reach,
+      })
     },
     rows: (query: Query) => answer(`rows ${query.id}`, rowsWith(query)),
     async *every(query: Query) {
