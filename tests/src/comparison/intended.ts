@@ -33,6 +33,13 @@ export const INTENDED: readonly IntendedDifference[] = [
     old: 404,
     new: /^(?:200|400|403)$/,
   },
+  ...['body.detail', 'body.details.reason'].map((place) => ({
+    reason: 'The refusal lists the new field of a namespace.',
+    call: /POST \/registry\/v1\/namespaces/,
+    place,
+    old: /name, kind, match, comment/,
+    new: /name, kind, match, comment, copyTemplates/,
+  })),
   {
     reason: 'The checks are new.',
     call: /GET \/registry\/v1\/doctor/,

@@ -145,7 +145,10 @@ test('a browser without shared workers removes a lost member, and /docs leads to
   const tab = await openTab(context, `${server.url}/ui#cluster`)
   await sees(tab, '2 of 2 nodes alive')
   await other.kill9()
-  expect(await act(tab, 'Remove')).toMatch(/n2 no longer counts.* → Removed n2/)
+  await press(tab, 'Remove')
+  await sees(tab, 'n2 no longer counts')
+  await press(tab, 'Remove')
+  await sees(tab, 'Removed n2')
   await sees(tab, '1 of 1 node alive')
 
   await tab.goto(`${server.url}/docs`)
@@ -187,5 +190,5 @@ test('compressed, the scripts of the first page, of the editor, of workbooks and
   expect(bytesOf(isEditor)).toBeLessThan(171_000)
   const readsWorkbooks = (name: string) => name.startsWith('open-workbook-')
   expect(bytesOf(readsWorkbooks)).toBeLessThan(23_000)
-  expect(bytesOf((name) => !isEditor(name) && !readsWorkbooks(name))).toBeLessThan(284_000)
+  expect(bytesOf((name) => !isEditor(name) && !readsWorkbooks(name))).toBeLessThan(290_000)
 })

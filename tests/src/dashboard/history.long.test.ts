@@ -78,6 +78,8 @@ test('a bulk delete is one change, which the page of a deleted machine shows and
   await tab.locator('.outcome').getByRole('button', { name: 'Undo' }).click()
   await sees(tab, 'The undo restores 1 machine.')
   await press(tab, 'Undo')
+  await sees(tab, 'The undo has made 1 edit.')
+  await tab.getByLabel('Select all').waitFor()
   await tab.getByRole('link', { name: 'History' }).click()
   await sees(tab, /undid the change \w+: added 1 machine/)
 })
