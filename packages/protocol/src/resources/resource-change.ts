@@ -60,7 +60,10 @@ const DeletedNamespace = Type.Object(
     settings: Type.Optional(
       Type.Object(
         { kind: Type.Enum(['leaf', 'inner']), match: Optional.String(), comment: Type.String() },
-        { description: 'Absent after a purge, or if a node of 0.8.0 has deleted the namespace.' },
+        {
+          description:
+            'Absent after a purge, or if a node of an earlier release has deleted the namespace.',
+        },
       ),
     ),
   },
@@ -109,7 +112,10 @@ const HistoryReach = Type.Object(
       },
     ),
   },
-  { title: 'reach', description: 'How far back the history reaches. Nodes of 0.8.0 omit it.' },
+  {
+    title: 'reach',
+    description: 'How far back the history reaches. Nodes of earlier releases omit it.',
+  },
 )
 export type HistoryReach = Static<typeof HistoryReach>
 
