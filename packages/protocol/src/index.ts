@@ -93,6 +93,22 @@ export {
   type WatchPart,
 } from './watch.ts'
 export {
+  ChangeRow,
+  type ChangeEffect,
+  type ChangeFilter,
+  type ChangeList,
+  type ChangeQuery,
+  type ChangeSource,
+} from './changes/change.ts'
+export {
+  CHANGE_KINDS,
+  changeSentence,
+  changeSubject,
+  isFailure,
+  type ChangeAction,
+  type ChangeKind,
+} from './changes/change-words.ts'
+export {
   AUDIT_AREAS,
   AUDIT_LINES_MAX,
   AuditLine,

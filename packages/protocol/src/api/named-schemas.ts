@@ -13,6 +13,7 @@ export const SentinelRuleKind = SentinelRules.properties.kind
 
 export { Health, NotReady, Problem } from '../problem.ts'
 export { AuditAnswer, AuditLine, AuditPage } from '../access/audit.ts'
+export { ChangeEffect, ChangeList, ChangeRow, ChangeSource } from '../changes/change.ts'
 export { LimitUse } from '../access/principal-limits.ts'
 export { PrincipalPage, PrincipalView, TokenView } from '../access/principals.ts'
 export { Identity, SignInIssuers } from '../access/whoami.ts'

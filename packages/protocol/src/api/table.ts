@@ -7,6 +7,7 @@
 import type { Static, TObject, TProperties, TSchema } from 'typebox'
 import { API_BASE } from '../headers.ts'
 import { BACKUP_ROUTES } from './backup.ts'
+import { CHANGE_ROUTES } from './changes.ts'
 import { CLUSTER_ROUTES, NODE_ROUTES } from './cluster.ts'
 import { ELECTION_ROUTES } from './elections.ts'
 import { GROUP_ROUTES } from './groups.ts'
@@ -26,7 +27,7 @@ import { OVERVIEW_ROUTES, WATCH_ROUTES } from './watch.ts'
 /** The sections of the reference, in the order in which their examples run. */
 const SECTIONS = {
   instances: INSTANCE_ROUTES,
-  services: SERVICE_ROUTES,
+  services: { ...SERVICE_ROUTES, ...CHANGE_ROUTES },
   kv: KV_ROUTES,
   leases: LEASE_ROUTES,
   holders: HOLDER_ROUTES,

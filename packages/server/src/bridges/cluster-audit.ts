@@ -74,7 +74,7 @@ export class ClusterAudit {
    * Returns one page of the merged log. Rejects with `precondition_failed` if no node writes its
    * log to a file.
    */
-  async read(query: ClusterAuditQuery): Promise<AuditPage> {
+  async read(query: ClusterAuditQuery & Pick<AuditSearch, 'endsAtSince'>): Promise<AuditPage> {
     const { cursor, limit = AUDIT_DEFAULT_LIMIT, ...filter } = query
     const from = cursor === undefined ? undefined : placesIn(cursor)
     const search = { ...filter, escapedName: filter.name && storedName(filter.name), limit }

@@ -6,6 +6,9 @@
  */
 
 export { aliasesOf, hasAlias, omittedAliasesOf, withoutAliases } from './aliases.ts'
+export { Changes } from './changes/changes.ts'
+export { ChangeRecorder } from './changes/recorder.ts'
+export type { ChangeViewer } from './changes/selection.ts'
 export { ClusterAudit } from './cluster-audit.ts'
 export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
 export { Absences } from './machines/presence/absences.ts'

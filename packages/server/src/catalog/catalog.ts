@@ -40,6 +40,7 @@ import { Sweeper } from './sessions/sweeper.ts'
 import { Subtrees } from './subtree/subtrees.ts'
 import { runTxn, type Txn, type TxnAnswer, type TxnOptions } from './kv/txn.ts'
 import { Usage } from './usage/usage.ts'
+import type { AppliedWrite } from './view/applied-writes.ts'
 import { ViewFollower } from './view/follower.ts'
 import { WriteQueue } from './concurrency/write-queue.ts'
 
@@ -213,6 +214,11 @@ export class Catalog implements Actor {
     const follow = ([family, part]: (typeof PARTS)[number]) =>
       keyFeed.subscribe(`${family}/`, () => listener(part))
     return allOf(...PARTS.map(follow))
+  }
+
+  /** Calls `listener` after each change of a key, of Sentinel rules, or of the drain of a machine. */
+  onWrite(listener: (write: AppliedWrite) => void): () => void {
+    return this.#core.view.writes.add(listener)
   }
 
   /** Returns the state of the view; undefined before the first view exists. */

@@ -44,6 +44,7 @@ import { LeadingClock } from './leading-clock.ts'
 import { AgentIndex } from './machines/agent-index.ts'
 import type { MachineRule } from './machines/machine-rule.ts'
 import { isCountable, isProtectable } from './protection/protectable.ts'
+import { transitionOf, type Transition } from './changes/transition.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom, Table } from './table/table.ts'
 import { merge } from './record/merge.ts'
@@ -81,6 +82,8 @@ export class PlaneCore {
   readonly persistentChanges = new Listeners<[Entry]>()
   /** Notified when the status that clients see changes, or protection begins or ceases to keep an entry. */
   readonly statusChanges = new Listeners<StatusEvent>()
+  /** Notified of each change that clients can see. */
+  readonly transitions = new Listeners<[Transition]>()
   readonly zoneWrites = new Listeners<[ZoneWrite]>()
   /**
    * The last report of each instance that has checks. It is not a field of `Entry`, because a field
@@ -391,6 +394,8 @@ export class PlaneCore {
     if (isVisible) {
       this.feed.append(entry, shown ? undefined : note?.reason)
       this.options.metrics.changes.inc()
+      const earlier = { record: before.record, status: statusBefore, isHeld: before.heldMs > 0 }
+      this.transitions.notify(transitionOf(entry, earlier, note))
     }
     // Other sites also need the stamp of an override, to confirm their writes and for their digests.
     if (isVisible || (shown && entry.record.override !== before.record.override))

@@ -25,6 +25,7 @@ import {
   type DuplicatesQuery,
 } from './duplicates/explain-duplicates.ts'
 import { auxiliaryPorts, type AuxiliaryPort } from './duplicates/port-records.ts'
+import type { Transition } from './changes/transition.ts'
 import { Sweeper } from './sweeper.ts'
 import type { ShownInstance } from './table/entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
@@ -373,6 +374,11 @@ export class InstancePlane implements Actor {
   /** See `ChangeFeed.subscribeAll`. */
   subscribeAll(listener: AnyChangeListener): () => void {
     return this.core.feed.subscribeAll(listener)
+  }
+
+  /** Calls `listener` during each write that clients can see. It must be cheap. */
+  onTransition(listener: (transition: Transition) => void): () => void {
+    return this.core.transitions.add(listener)
   }
 
   /** Delivers the pending changes of a service now. */

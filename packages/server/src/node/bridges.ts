@@ -6,12 +6,13 @@
 
 import { hostname } from 'node:os'
 import { Prober, systemLookup } from '@rollcall/checks'
-import { together, within, type Actor } from '@rollcall/runtime'
+import { holderOf, together, within, type Actor } from '@rollcall/runtime'
 import type { NodeParts } from './parts.ts'
 import { silentPortTest } from './silent-port.ts'
 import { checksOfNode, ConsulModel, secondFamilyOf } from '../consul/index.ts'
 import {
   CallingNodes,
+  ChangeRecorder,
   ConnectedInstances,
   Consumers,
   GroupCoordinator,
@@ -74,6 +75,7 @@ export interface Bridges extends CatalogNodes {
   readonly overdue: OverdueHeartbeats
   readonly shortfalls: Shortfalls
   readonly shares: NodeShares
+  readonly recorder: ChangeRecorder
   readonly all: Actor
 }
 
@@ -84,6 +86,10 @@ const CHECK_FILES = 0.25
  * address again at each health check anyway.
  */
 const LOOKUP_MS = 1_000
+/** The list of changes covers a week, as far as its size allows. */
+const CHANGES_KEEP_MS = 7 * 86_400_000
+const CHANGES_MAX_BYTES = 16 * 1_048_576
+const CHANGES_MEMORY_RATIO = 0.01
 
 export function createBridges(options: BridgesOptions): Bridges {
   const { config, ...parts } = options
@@ -125,6 +131,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     machineLimitBytes: machineLimitOf(ownMemoryFacts(config)),
     instanceCounts: limits.instances,
   })
+  const recorder = createRecorder(options)
   const actors = [machines, calls.all, coordinator, persistent, consul, resolver, consumers]
   return {
     presence: machines,
@@ -145,10 +152,22 @@ export function createBridges(options: BridgesOptions): Bridges {
     memory,
     consul,
     shares,
+    recorder,
     hasEarlierRelease: () => hasEarlierRelease(parts.instances),
     needsEtcdExpiry: () => needsEtcdExpiry(parts.instances),
-    all: together(...actors, connected, memory, machineInstances.keeper, holdFile),
+    all: together(recorder, ...actors, connected, memory, machineInstances.keeper, holdFile),
   }
+}
+
+function createRecorder({ workingMemory, ...parts }: BridgesOptions): ChangeRecorder {
+  const maxBytes = Math.min(CHANGES_MAX_BYTES, CHANGES_MEMORY_RATIO * workingMemory.limitBytes)
+  const limits = { keepMs: CHANGES_KEEP_MS, maxBytes }
+  const recorder = new ChangeRecorder({ ...parts, limits })
+  workingMemory.add(
+    'histories',
+    holderOf(() => recorder.heldBytes),
+  )
+  return recorder
 }
 
 function createChecks(

@@ -7,7 +7,13 @@
 import { resolve } from 'node:path'
 import type { NodeObservations } from '@rollcall/protocol'
 import { together, untilAborted, type Actor } from '@rollcall/runtime'
-import { ClusterAudit, type Shortfalls } from '../bridges/index.ts'
+import {
+  Changes,
+  ClusterAudit,
+  type ChangeRecorder,
+  type Consumers,
+  type Shortfalls,
+} from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { backupEveryMs, type Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
@@ -26,6 +32,8 @@ export interface SafekeepingParts extends AuditParts, Pick<TokenParts, 'shares' 
   readonly catalog: Catalog
   readonly instances: InstancePlane
   readonly shortfalls: Shortfalls
+  readonly recorder: ChangeRecorder
+  readonly consumers: Consumers
   readonly access: AccessFile | undefined
 }
 
@@ -38,6 +46,7 @@ export interface Safekeeping extends Actor {
   readonly forApp: Omit<Tokens, 'actors'> & {
     readonly audit: Audit
     readonly clusterAudit: ClusterAudit
+    readonly changes: Changes
   }
   /** Starts the scheduled backups. Call it when the node is ready. */
   beginBackups(): void
@@ -69,10 +78,11 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
   })
   if (parts.access) auditAccessFile(parts.access, audit)
   const clusterAudit = new ClusterAudit({ ...parts, node: config.id, audit })
+  const changes = new Changes({ ...parts, audit, clusterAudit })
   const { actors, ...tokens } = await openTokens(parts)
   return {
     ...together({ run: untilAborted }, ...actors, ...[log, backups].flatMap((part) => part ?? [])),
-    forApp: { audit, clusterAudit, ...tokens },
+    forApp: { audit, clusterAudit, changes, ...tokens },
     beginBackups: () => backups?.begin(),
     observeBackups: async () => backups?.observe(),
     // Two separate probes, because the backup folder may be on a network disk that hangs.

@@ -7,6 +7,7 @@
 import type { ClusterDiagnosis, Diagnosis } from '@rollcall/protocol'
 import type {
   AppMachines,
+  Changes,
   ClusterAudit,
   ConnectedInstances,
   Consumers,
@@ -45,6 +46,7 @@ export interface Planes {
   readonly locations: Locations
   readonly machineInstances: MachineInstances
   readonly consumers: Omit<Consumers, 'run'>
+  readonly changes: Pick<Changes, 'list'>
   readonly overdue: Pick<OverdueHeartbeats, 'of' | 'all'>
   readonly shortfalls: Pick<Shortfalls, 'note'>
   readonly sentinel: SentinelDirectory

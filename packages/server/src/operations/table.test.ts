@@ -47,6 +47,14 @@ async function scene(t: TestNode): Promise<Cases> {
     'catalogMembers.recover': { ...WRITE, args: [], audit: [{ name: '' }] },
     'audit.recent': { ...READ, args: [{}] },
     'clusterAudit.read': { ...READ, args: [{}] },
+    'changes.list': [
+      { args: [{ limit: 9 }], lacks: 'read services any', as: 'read operator' },
+      {
+        args: [{ limit: 9 }],
+        as: 'read keys a',
+        cost: { writes: 0, isUnrated: true, searches: 1 },
+      },
+    ],
     'principals.list': { ...READ, args: [{ limit: 9 }] },
     'limits.useOf': { ...READ, args: ['team'] },
     'limits.sharesOf': { ...READ, args: ['team'] },

@@ -18,6 +18,7 @@ import {
   OPEN_PROPERTY,
   type Rows,
 } from './rows.ts'
+import { changes } from './table/changes.ts'
 import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { machineInstances, machineReports } from './table/machines.ts'
@@ -100,6 +101,7 @@ export const TABLE = {
   locations,
   consumers,
   overdue,
+  changes,
   // Needs no right, since it returns nothing. Only `diagnose` shows what was noted.
   shortfalls: { note: OPEN_METHOD },
   // These need no right, because they only compute from a group that the caller has already read.

@@ -40,6 +40,11 @@ export interface AuditSearch extends AuditFilter {
    * time.
    */
   readonly from?: AuditPlace | undefined
+  /**
+   * Ends the search at the first line before `since`. It then reads far less, but may miss lines if
+   * the clock was set back.
+   */
+  readonly endsAtSince?: boolean | undefined
   readonly limit: number
 }
 

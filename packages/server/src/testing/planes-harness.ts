@@ -9,6 +9,8 @@ import { present } from '@rollcall/protocol'
 import { silentLog, type Logger } from '@rollcall/runtime'
 import { secondFamilyOf } from '../consul/index.ts'
 import {
+  ChangeRecorder,
+  Changes,
   ClusterAudit,
   ConnectedInstances,
   Consumers,
@@ -83,6 +85,8 @@ export interface PlanesHarness extends PlaneHarness, AsyncDisposable {
   readonly coordinator: GroupCoordinator
   /** Checks and renews persistent instances when a test starts it. They need `cluster.hidesOthers`. */
   readonly persistent: PersistentInstances
+  /** Fills the list of changes when a test starts it. */
+  readonly recorder: ChangeRecorder
   readonly shortfalls: Shortfalls
   readonly ofPrincipals: Limits
   /** Stores the machines of Sentinel's clients when a test starts it. */
@@ -90,6 +94,8 @@ export interface PlanesHarness extends PlaneHarness, AsyncDisposable {
 }
 
 const ENOUGH_MEMORY: Planes['memory'] = { refuses: () => false, check: () => undefined }
+
+const CHANGE_LIMITS = { keepMs: 86_400_000, maxBytes: 16_777_216 }
 
 const REPORTS = { reportTtlMs: 1_800_000, registers: true }
 
@@ -157,6 +163,18 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
   const shares = new LinkedShares().add(plane.place.node)
   const ofTokens = { node: plane.place.node, file: accessFile, clock }
   const uses = new TokenUses(ofTokens)
+  const consumers = new Consumers({
+    catalog: catalog.catalog,
+    secondFamilyOf,
+    instances: plane,
+    shares,
+    cluster,
+    clock,
+    usesMax: 100_000,
+  })
+  const clusterAudit = new ClusterAudit({ node: plane.place.node, audit, shares, cluster, clock })
+  const ofChanges = { instances: plane, catalog: served, clock, log }
+  const recorder = new ChangeRecorder({ ...ofChanges, limits: CHANGE_LIMITS })
   const planes: Planes = {
     principals: new Principals({ ...ofTokens, uses, shares, cluster, isStored: () => true }),
     audit,
@@ -188,17 +206,10 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
       log,
       resolve: setUp.resolve,
     }),
-    consumers: new Consumers({
-      catalog: catalog.catalog,
-      secondFamilyOf,
-      instances: plane,
-      shares,
-      cluster,
-      clock,
-      usesMax: 100_000,
-    }),
+    consumers,
+    changes: new Changes({ ...ofChanges, recorder, consumers, audit, clusterAudit }),
     overdue: new OverdueHeartbeats({ instances: plane, shares, clock }),
-    clusterAudit: new ClusterAudit({ node: plane.place.node, audit, shares, cluster, clock }),
+    clusterAudit,
     shortfalls,
     limits: ofPrincipals,
     memory: memory ?? ENOUGH_MEMORY,
@@ -231,6 +242,7 @@ export async function setUpPlanes(setUp: PlanesSetUp = {}): Promise<PlanesHarnes
     coordinator,
     persistent,
     sentinel,
+    recorder,
     shortfalls,
     ofPrincipals,
     async [Symbol.asyncDispose]() {

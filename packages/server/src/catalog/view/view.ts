@@ -6,6 +6,7 @@ import { PrefixListeners } from '../kv/prefix-listeners.ts'
 import { nodesBefore } from '../namespaces/kept-changes.ts'
 import { NamespaceFeed } from '../namespaces/namespace-feed.ts'
 import { unavailable } from '../refusals.ts'
+import { observeWrites, type AppliedWrite } from './applied-writes.ts'
 import { RevisionTimes } from './revision-times.ts'
 import type { RevisionWaiters } from './revision-waiters.ts'
 import type { ViewTables } from './tables.ts'
@@ -52,6 +53,8 @@ export class View {
   readonly times = new RevisionTimes()
   /** Notified after each step. These listeners must be cheap. */
   readonly steps = new Listeners()
+  /** Notified of the writes in each batch. These listeners must be cheap. */
+  readonly writes = new Listeners<[AppliedWrite]>()
   /** Notified of each new view, including the first. */
   readonly replacements = new Listeners()
   /** Whether replacement tables are being built, which take memory in addition to this view. */
@@ -88,6 +91,7 @@ export class View {
     if (batch.revision <= this.#revision) return
     const { tables } = this
     const nodes = nodesBefore(batch, tables.namespaces)
+    const writesOf = observeWrites(batch, tables)
     const rows = tables.apply(batch.changes)
     this.#revision = batch.revision
     tables.sessions.stamp(batch.revision)
@@ -95,6 +99,7 @@ export class View {
     this.feed.append(batch, tables.kv)
     this.namespaceFeed.append(batch.revision, { nodes, rows }, tables.namespaces)
     this.keyFeed.append(batch)
+    for (const write of writesOf()) this.writes.notify(write)
     this.#waiters.reach(batch.revision)
     this.steps.notify()
   }

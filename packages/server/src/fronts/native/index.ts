@@ -13,6 +13,7 @@ import { mustAccept } from './accepts.ts'
 import { clusterRoutes } from './cluster/cluster-routes.ts'
 import { consumerRoutes, serviceRoutes } from './instances/service-routes.ts'
 import { principalRoutes, signInRoutes } from './cluster/access-routes.ts'
+import { changeRoutes } from './change-routes.ts'
 import { explainRoutes } from './instances/explain-routes.ts'
 import { heartbeatRoutes } from './instances/heartbeat-routes.ts'
 import { instanceRoutes } from './instances/instance-routes.ts'
@@ -58,6 +59,7 @@ export const nativeRoutes = below(API_BASE, async (api, options) => {
     await ready.register(registrationRoutes, options)
     await ready.register(explainRoutes, options)
     await ready.register(consumerRoutes)
+    await ready.register(changeRoutes, options)
     await ready.register(principalRoutes, options)
     await ready.register(prometheusRoutes, options)
     await ready.register(catalogRoutes, options)

@@ -118,6 +118,7 @@ describe('openapi.json', () => {
     'POST /registry/v1/services/{service}/protection': ['200', true],
     'GET /registry/v1/explain': ['200', false],
     'GET /registry/v1/services/{service}/timeline': ['200', false],
+    'GET /registry/v1/changes': ['200', false],
     'GET /registry/v1/prometheus/targets': ['200', false],
     'GET /registry/v1/overview': ['200', false],
     'GET /registry/v1/instances': ['200', false],

@@ -136,6 +136,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       }),
       principals: { list: () => expect.unreachable() },
       diagnoseCluster: () => expect.unreachable(),
+      changes: { list: () => expect.unreachable() },
       clusterAudit: { read: () => expect.unreachable() },
       overdue: { of: () => expect.unreachable(), all: () => expect.unreachable() },
       persistent: {

@@ -6,6 +6,7 @@
  * @module
  */
 
+import { transitionOf } from '../changes/transition.ts'
 import { shownStatus, type RemoteEntry, type HomeZone, type EntryPlace } from '../table/entry.ts'
 import { cancelText, overrideNote } from '../reads/history.ts'
 import type { ChangeNote } from '../change-note.ts'
@@ -61,6 +62,8 @@ function present(core: PlaneCore, remote: RemoteEntry, as: 'shown' | 'replaced' 
   if (shownStatus(remote) !== statusBefore) core.statusChanges.notify(remote, statusBefore, note)
   if (as === 'replaced') return
   core.feed.append(remote, note.reason)
+  const before = { record, status: statusBefore, isHeld: heldSinceMs > 0 }
+  core.transitions.notify(transitionOf(remote, before, note))
   core.options.metrics.changes.inc()
 }
 

@@ -45,21 +45,29 @@ export async function newestLines(
   handles: readonly FileHandle[],
   search: AuditSearch,
 ): Promise<FoundLine[]> {
-  const { from, until, limit } = search
+  const { from, since, until, limit, endsAtSince } = search
   const files = await Promise.all(handles.map(describe))
   const rest = from && (await filesFrom(files, from))
   const filter = new LineFilter(
     from && !rest ? { ...search, until: Math.min(from[0], until ?? from[0]) } : search,
   )
+  const first = endsAtSince === true && since !== undefined ? timeFieldOf(since) : undefined
   const found: FoundLine[] = []
   for (const file of rest ?? files) {
     for await (const piece of backwards(file)) {
       for (const one of matchesIn(piece, file.inode, filter)) {
         if (found.push(one) === limit) return found
       }
+      if (first !== undefined && startsBefore(piece, first)) return found
     }
   }
   return found
+}
+
+/** Whether the first line of a piece is older than a `timeFieldOf`. */
+function startsBefore({ bytes }: Piece, timeField: string): boolean {
+  const start = bytes.toString('latin1', 0, timeField.length + 1).trimStart()
+  return start.startsWith('{') && start < timeField
 }
 
 async function describe(file: FileHandle): Promise<OpenFile> {

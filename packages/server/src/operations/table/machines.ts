@@ -159,7 +159,7 @@ function limitsOf({ caller }: Scope): DrainAuthor {
   return { limited: { principals: principalsOf(caller), rights: caller.rights } }
 }
 
-function machineViewerOf(scope: Scope): MachineViewer {
+export function machineViewerOf(scope: Scope): MachineViewer {
   const { may } = scope
   const seesMachines =
     may({ area: 'namespaces', name: '', below: 'all' }) || may(rightToReport(scope))

@@ -353,6 +353,11 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`POST ${BASE}/services/{service}/protection`]: PROTECTION_ROWS,
   [`GET ${BASE}/explain`]: EXPLAIN_ROWS,
   [`GET ${BASE}/services/{service}/timeline`]: TIMELINE_ROWS,
+  [`GET ${BASE}/changes`]: [
+    bad('a wrong cursor', `GET ${BASE}/changes?cursor=x`),
+    bad('two subjects', `GET ${BASE}/changes?service=web&key=a`),
+    bad('an end before the start', `GET ${BASE}/changes?since=2&until=1`),
+  ],
   [`GET ${BASE}/watch`]: WATCH_ROWS,
   [`GET ${BASE}/prometheus/targets`]: [bad('port 0', `GET ${BASE}/prometheus/targets?port=0`)],
   [`GET ${BASE}/cluster/audit`]: [bad('a wrong cursor', `GET ${BASE}/cluster/audit?cursor=x`)],

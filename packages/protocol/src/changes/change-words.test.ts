@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest'
+import { changeSentence, changeSubject } from './change-words.ts'
+import type { ChangeRow } from './change.ts'
+
+const ROW: ChangeRow = {
+  id: '1',
+  at: 0,
+  firstAt: 0,
+  kind: 'machine',
+  action: 'silent',
+  name: 'x',
+  count: 1,
+}
+const effects = [3, 2, 0, 1].map((up) => ({ env: 'e', service: `s${up}`, count: 2, up }))
+
+test.for<readonly [string, Partial<ChangeRow>]>([
+  [
+    'x drained by bob for 4 h: kernel update',
+    { action: 'drained', principal: 'bob', holdMs: 14_400_000, detail: 'kernel update' },
+  ],
+  ['x drained for 90 min', { action: 'drained', holdMs: 5_400_000 }],
+  ['x drained for 20 s', { action: 'drained', holdMs: 20_000 }],
+  [
+    'x no longer drained; ended by bob; s3 got 2 instances back',
+    { action: 'undrained', principal: 'bob', effects: effects.slice(0, 1) },
+  ],
+  [
+    '12 machines stopped their heartbeats; s0 lost its last instance; s1 lost 2 instances; s2 lost 2 instances; 1 more service affected',
+    { names: 12, effects },
+  ],
+  ["x out of this node's reach: why", { action: 'unreachable', detail: 'why' }],
+  ['x resumed its heartbeats', { action: 'returned' }],
+  ['x written 7 times, and now deleted', { kind: 'key', action: 'deleted', count: 7 }],
+  [
+    'x 2 instances resumed their heartbeats',
+    { kind: 'instance', action: 'returned', count: 2, up: 0 },
+  ],
+  [
+    'x deployed 2 in place of 1; 9 instances',
+    {
+      kind: 'deployment',
+      action: 'deployed',
+      version: '2',
+      earlierVersion: '1',
+      count: 9,
+      total: 3,
+    },
+  ],
+])('%s', ([text, fields]) => {
+  const row = { ...ROW, ...fields }
+  expect(`${changeSubject(row)} ${changeSentence(row)}`).toBe(text)
+})

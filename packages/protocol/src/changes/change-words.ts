@@ -1,0 +1,131 @@
+/**
+ * The kinds of changes, and the sentence of a row, which the command and the dashboard share. This
+ * module has no schemas.
+ *
+ * @module
+ */
+
+import { signerText } from '../access/signer.ts'
+import { originalName } from '../escaped-names.ts'
+import { authorText, changeText } from '../resources/change-text.ts'
+import { countText } from '../text/words.ts'
+import type { ChangeEffect, ChangeRow } from './change.ts'
+
+export const CHANGE_KINDS = [
+  'deployment',
+  'instance',
+  'machine',
+  'key',
+  'resource',
+  'sentinel',
+  'lease',
+] as const
+export type ChangeKind = (typeof CHANGE_KINDS)[number]
+
+export const CHANGE_ACTIONS = [
+  'deployed',
+  'registered',
+  'restarted',
+  'deregistered',
+  'silent',
+  'unreachable',
+  'returned',
+  'failed',
+  'recovered',
+  'drained',
+  'undrained',
+  'weighted',
+  'edited',
+  'created',
+  'changed',
+  'deleted',
+] as const
+export type ChangeAction = (typeof CHANGE_ACTIONS)[number]
+
+export const CHANGE_SOURCES = ['instances', 'keys', 'leases', 'resources'] as const
+
+const LOSSES: readonly ChangeAction[] = ['silent', 'unreachable', 'failed']
+const EFFECTS_MAX = 3
+
+/** Whether a row reports a failure, as opposed to something that a person or a program has done. */
+export function isFailure({ action }: Pick<ChangeRow, 'action'>): boolean {
+  return LOSSES.includes(action)
+}
+
+/** Returns what a row is about, such as `orders`, `config/*` or `12 machines`. */
+export function changeSubject({ kind, name, names }: ChangeRow): string {
+  if (names !== undefined) return kind === 'machine' ? countText(names, 'machine') : `${name}*`
+  return kind === 'key' || kind === 'lease' || kind === 'resource' ? name : originalName(name)
+}
+
+/** Returns the words after the subject, such as `drained by bob for 4 h: kernel update`. */
+export function changeSentence(row: ChangeRow): string {
+  const { kind, resources } = row
+  if (resources) return `${authorText(resources)} ${changeText(resources)}`
+  const signer = signerText(row)
+  const by = signer === undefined ? '' : ` by ${signer}`
+  if (kind === 'machine') return [machineText(row, by), ...effectTexts(row)].join('; ')
+  if (kind !== 'deployment' && kind !== 'instance') return writeText(row, by)
+  const isLoss = isFailure(row) || row.action === 'drained' || row.action === 'deregistered'
+  return serviceText(row, by) + (isLoss && row.up === 0 ? '; no instance is up' : '')
+}
+
+function writeText({ kind, action, count, names, detail }: ChangeRow, by: string): string {
+  if (names !== undefined) return `${countText(names, 'key')} ${action}${by}`
+  const what = kind === 'sentinel' ? `${detail} rules ` : ''
+  if (count === 1) return `${what}${action}${by}`
+  return `${what}written ${count} times${by}${action === 'deleted' ? ', and now deleted' : ''}`
+}
+
+function machineText({ action, holdMs, detail, names }: ChangeRow, by: string): string {
+  const its = names === undefined ? 'its' : 'their'
+  if (action === 'drained')
+    return `drained${by}${holdMs === undefined ? '' : ` for ${durationText(holdMs)}`}${after(detail)}`
+  if (action === 'undrained') return `no longer drained${by && `; ended${by}`}`
+  if (action === 'silent') return `stopped ${its} heartbeats`
+  if (action === 'returned') return `resumed ${its} heartbeats`
+  if (action === 'unreachable') return `out of this node's reach${after(detail)}`
+  return `agent ${action}`
+}
+
+function effectTexts(row: ChangeRow): string[] {
+  const effects = (row.effects ?? []).toSorted((left, right) => left.up - right.up)
+  const textOf = ({ service, count, up }: ChangeEffect): string => {
+    const name = originalName(service)
+    if (row.action === 'undrained') return `${name} got ${countText(count, 'instance')} back`
+    return `${name} lost ${up === 0 ? 'its last instance' : countText(count, 'instance')}`
+  }
+  const more = effects.length - EFFECTS_MAX
+  const rest = more > 0 ? [`${countText(more, 'more service')} affected`] : []
+  return [...effects.slice(0, EFFECTS_MAX).map(textOf), ...rest]
+}
+
+function serviceText(row: ChangeRow, by: string): string {
+  const { action, count, total = 0, version, earlierVersion, detail, ids = [] } = row
+  const which = count === 1 && ids[0] ? originalName(ids[0]) : countText(count, 'instance')
+  const its = count === 1 ? 'its' : 'their'
+  const share = count <= total ? `${count} of ${countText(total, 'instance')}` : which
+  const texts: Partial<Record<ChangeAction, string>> = {
+    deployed: `deployed ${version} in place of ${earlierVersion}; ${share}`,
+    registered: `${which} registered${version ? ` with version ${version}` : ''}`,
+    silent: `${which} stopped ${its} heartbeats`,
+    unreachable: `${which} out of this node's reach${after(detail)}`,
+    returned: `${which} resumed ${its} heartbeats`,
+    failed: `${which} became ${detail}`,
+    recovered: `${which} up again`,
+    undrained: `drain of ${which} ended${by}`,
+    weighted: `weight of ${which} set to ${detail}${by}`,
+    edited: `metadata of ${which} changed${by}`,
+  }
+  return texts[action] ?? `${which} ${action}${by}`
+}
+
+function after(detail: string | undefined): string {
+  return detail ? `: ${detail}` : ''
+}
+
+function durationText(ms: number): string {
+  const minutes = Math.round(ms / 60_000)
+  if (minutes === 0) return `${Math.round(ms / 1_000)} s`
+  return minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`
+}

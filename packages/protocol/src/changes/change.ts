@@ -1,0 +1,87 @@
+/**
+ * The rows of `GET /changes`, which answers "what has changed?".
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { SUBJECT_FIELDS } from '../access/subject.ts'
+import { ResourceChange } from '../resources/resource-change.ts'
+import { Field, Optional, pageOf } from '../schemas.ts'
+import { CHANGE_ACTIONS, CHANGE_KINDS, CHANGE_SOURCES, type ChangeKind } from './change-words.ts'
+
+const UP = 'How many instances of the service were `up` afterwards.'
+
+export const ChangeEffect = Type.Object({
+  env: Type.String(),
+  service: Type.String(),
+  count: Field.Integer('The number of affected instances.'),
+  up: Field.Integer(UP),
+})
+export type ChangeEffect = Static<typeof ChangeEffect>
+
+export const ChangeRow = Type.Object({
+  id: Field.String('Identifies the row among the rows of this node.'),
+  at: Field.Integer('The time of its last event, in epoch milliseconds.'),
+  firstAt: Field.Integer('The time of its first event.'),
+  kind: Type.Enum([...CHANGE_KINDS]),
+  action: Type.Enum([...CHANGE_ACTIONS]),
+  name: Field.String('The service, machine, key, resource, namespace or Sentinel application.'),
+  env: Optional.String('The env of a service.'),
+  count: Field.Integer('The number of instances, or else how often it happened.'),
+  names: Optional.Integer(
+    'Only in a row for many keys or machines: their number. `name` is then the start that the keys share, or empty.',
+  ),
+  ids: Type.Optional(Field.Array(Type.String(), 'The first three instances or machines.')),
+  total: Optional.Integer('How many instances the service had afterwards.'),
+  up: Optional.Integer(UP),
+  version: Optional.String('The version of the instances.'),
+  earlierVersion: Optional.String('The version that a deployment has replaced.'),
+  detail: Optional.String('A reason, a status, a weight, or the kind of Sentinel rules.'),
+  holdMs: Optional.Integer('The duration of the hold of a machine.'),
+  principal: Optional.String('Who has made the change, if that is known.'),
+  ...SUBJECT_FIELDS,
+  revision: Optional.Integer('The resulting version of a key, if its history has that version.'),
+  earlierRevision: Optional.Integer('The version before the change, if the history has it.'),
+  effects: Type.Optional(Field.Array(ChangeEffect, 'The services that a machine has affected.')),
+  resources: Type.Optional(ResourceChange),
+})
+export type ChangeRow = Static<typeof ChangeRow>
+
+export const ChangeSource = Type.Object({
+  source: Type.Enum([...CHANGE_SOURCES]),
+  completeSince: Field.Integer('Earlier changes of this source may be missing.'),
+})
+export type ChangeSource = Static<typeof ChangeSource>
+
+export const ChangeList = pageOf({
+  changes: Field.Array(ChangeRow, 'Newest first. A page may be empty although `next` is set.'),
+  since: Field.Integer('The start of the period, in epoch milliseconds.'),
+  sources: Field.Array(ChangeSource, 'How far back each source of the answer reaches.'),
+  gaps: Field.Array(Type.String(), 'Sentences about changes that the answer may lack.'),
+  node: Field.String('The node that answers.'),
+})
+export type ChangeList = Static<typeof ChangeList>
+
+/** A row must match every field that is set. */
+export interface ChangeFilter {
+  /** Epoch milliseconds. Default: an hour before `until`. */
+  readonly since?: number | undefined
+  readonly until?: number | undefined
+  readonly kind?: ChangeKind | undefined
+  /** A part of the principal, user or subject, in any letter case. */
+  readonly person?: string | undefined
+  /** Includes the machines of the service, the services that it uses, and keys with their names. */
+  readonly service?: string | undefined
+  readonly env?: string | undefined
+  /** A hostname or an IP address. Includes the instances on the machine. */
+  readonly machine?: string | undefined
+  readonly key?: string | undefined
+  /** The start of keys. */
+  readonly prefix?: string | undefined
+}
+
+export interface ChangeQuery extends ChangeFilter {
+  readonly limit?: number | undefined
+  readonly cursor?: string | undefined
+}

@@ -1,0 +1,283 @@
+/**
+ * Answers "what has changed?" from the journal, the history of resources and the audit log.
+ *
+ * @module
+ */
+
+import {
+  CHANGE_KINDS,
+  invalidArgument,
+  type ChangeFilter,
+  type ChangeKind,
+  type ChangeList,
+  type ChangeRow,
+  type ChangeSource,
+} from '@rollcall/protocol'
+import { stepwise, tryJson, type Steps } from '@rollcall/runtime'
+import { Type, type Static } from 'typebox'
+import { Check } from 'typebox/value'
+import type { Audit } from '../../security/index.ts'
+import type { ClusterAudit } from '../cluster-audit.ts'
+import { MachineDirectory } from '../machines/identity/machine-directory.ts'
+import { withBursts, withEffects, type Row } from './combine.ts'
+import { gapsOf } from './gaps.ts'
+import { KeyAuthors, type Author } from './key-authors.ts'
+import { newestFirst, sourceOf, type ChangeRecord } from './record.ts'
+import type { ChangeRecorder } from './recorder.ts'
+import { readResources, type ResourceRows } from './resource-rows.ts'
+import {
+  selectionOf,
+  type ChangeViewer,
+  type Selection,
+  type SelectionSources,
+} from './selection.ts'
+
+export interface ChangesOptions extends SelectionSources {
+  readonly recorder: ChangeRecorder
+  readonly audit: Pick<Audit, 'hasLog'>
+  readonly clusterAudit: Pick<ClusterAudit, 'read'>
+}
+
+export interface ChangesRequest extends ChangeFilter {
+  readonly limit: number
+  /** The `next` of the previous page. */
+  readonly after?: string | undefined
+  /** Present if the caller's rights are limited. */
+  readonly viewer?: ChangeViewer | undefined
+}
+
+export type ChangesPage = Omit<ChangeList, 'next'> & { readonly next: string | undefined }
+
+/** The start of the period, the last row of a page, and the cursor in the history of resources. */
+const Position = Type.Object({
+  since: Type.Integer(),
+  at: Type.Integer(),
+  id: Type.String(),
+  resources: Type.Optional(Type.String()),
+})
+type Position = Static<typeof Position>
+
+const HOUR_MS = 3_600_000
+const STALE =
+  'This node does not follow the catalog at present, so recent changes of keys, rules and drains may be missing.'
+const CUT_OFF =
+  'This node may lack instances of other nodes at present, and therefore their changes.'
+const NO_AUTHORS = 'The audit log was not searched completely, so some keys lack their author.'
+const NO_AUDIT =
+  'Only a history or the audit log names the author of a key, so other changes of keys are omitted.'
+
+export class Changes {
+  readonly #options: ChangesOptions
+  readonly #authors: KeyAuthors
+
+  constructor(options: ChangesOptions) {
+    this.#options = options
+    this.#authors = new KeyAuthors(options.clock)
+  }
+
+  /** Returns a page of rows, newest first. Rejects with `invalid_argument`. */
+  async list(request: ChangesRequest): Promise<ChangesPage> {
+    const { recorder, instances, clock } = this.#options
+    const { viewer, limit, until = Infinity, person } = request
+    const position = request.after === undefined ? undefined : positionOf(request.after)
+    const since =
+      position?.since ??
+      request.since ??
+      Math.max(0, Math.floor(Math.min(until, clock.wallMs())) - HOUR_MS)
+    if (since > until) throw invalidArgument('"since" must not be later than "until".')
+    const isInPeriod = ({ at, firstAt }: ChangeRecord): boolean => at >= since && firstAt <= until
+    await recorder.catchUp()
+    const records = await stepwise(clock, this.#readable(isInPeriod, viewer))
+    const selection = await selectionOf(this.#options, { filter: request, viewer, records })
+    const kinds = kindsOf(request, selection)
+    const isAhead = (row: Row): boolean => !position || newestFirst(position, row) < 0
+    const isWanted = (row: Row): boolean => isInPeriod(row) && isAhead(row) && isBy([row], person)
+    const hasResources = kinds.has('resource') && (!viewer || viewer.mayReadPath !== undefined)
+    const ofResources = {
+      selection,
+      viewer,
+      sinceMs: since,
+      isWanted,
+      limit,
+      after: position?.resources,
+    }
+    const [own, resources] = await Promise.all([
+      this.#rowsOf(records, { request, kinds, selection, isAhead }),
+      hasResources ? readResources(this.#options, ofResources) : NO_RESOURCES,
+    ])
+    const { rows, next: end } = pageOf(own.rows, resources, limit)
+    // The read of the resources may not have reached the previous page yet.
+    const isBehind = end && position && newestFirst(end, position) < 0
+    const next = isBehind ? { ...end, at: position.at, id: position.id } : end
+    const sources = this.#sourcesOf(kinds, resources)
+    const { node } = instances.place
+    const { interruptions } = recorder
+    const gaps = [
+      ...gapsOf({ node, sinceMs: since, untilMs: until, sources, interruptions }),
+      ...this.#presentGaps(),
+      ...(selection.gaps ?? []),
+      ...[resources.gap, own.gap].filter((gap) => gap !== undefined),
+    ]
+    const changes = await stepwise(clock, this.#present(rows))
+    return { changes, next: next && JSON.stringify({ since, ...next }), since, sources, gaps, node }
+  }
+
+  /** Returns the records of a period that a caller may read, newest first. */
+  *#readable(
+    isInPeriod: (record: ChangeRecord) => boolean,
+    viewer: ChangeViewer | undefined,
+  ): Steps<ChangeRecord[]> {
+    const directory = new MachineDirectory(this.#options, viewer)
+    const mayRead = ({ kind, name, env = '' }: ChangeRecord): boolean => {
+      if (!viewer) return true
+      if (kind === 'key' || kind === 'lease') return viewer.mayReadKey(name)
+      if (kind === 'sentinel') return viewer.mayReadRules(name)
+      if (kind === 'machine') return viewer.seesMachines || directory.find(name).isListed
+      return viewer.mayRead({ env, service: name })
+    }
+    const records: ChangeRecord[] = []
+    for (const record of this.#options.recorder.journal.records.values()) {
+      if (isInPeriod(record) && mayRead(record)) records.push(record)
+      yield viewer ? 4 : 1
+    }
+    // The records are nearly in order, so the sort takes few steps.
+    return records.reverse().sort(newestFirst)
+  }
+
+  async #rowsOf(
+    records: readonly ChangeRecord[],
+    { request, kinds, selection, isAhead }: Reading,
+  ): Promise<{ readonly rows: readonly Row[]; readonly gap: string | undefined }> {
+    const { clock, audit, clusterAudit } = this.#options
+    const { person, viewer, limit, kind, machine, key, prefix } = request
+    // The row of a machine has its effects on services, also if those get no rows.
+    const isSelected = (record: ChangeRecord): boolean =>
+      (kinds.has(record.kind) || (kind === 'machine' && record.kind === 'instance')) &&
+      selection.has(record)
+    const selected = await stepwise(clock, filtered(records, isSelected))
+    const unsigned = selected.filter(
+      (one) => sourceOf(one) !== 'instances' && one.kind !== 'sentinel' && !one.principal,
+    )
+    const readsAudit = audit.hasLog && viewer?.mayReadAudit !== false
+    const isFound = !readsAudit || (await this.#authors.find(unsigned, clusterAudit))
+    const authorsOf = (record: ChangeRecord): readonly Author[] =>
+      readsAudit && !record.principal ? this.#authors.of(record) : []
+    const hasBursts = [kind, machine, key, prefix].every((one) => one === undefined)
+    function* combined(): Steps<Row[]> {
+      const signed: Row[] = []
+      for (const record of selected) {
+        const authors = authorsOf(record)
+        if (isBy([record, ...authors], person))
+          signed.push(authors.length === 1 ? { ...record, ...authors[0] } : record)
+        yield 2
+      }
+      const rows = yield* withEffects(signed)
+      const all = hasBursts ? yield* withBursts(rows) : rows
+      return yield* filtered(all, (row) => kinds.has(row.kind) && isAhead(row))
+    }
+    const rows = (await stepwise(clock, combined())).slice(0, limit + 1)
+    const lacksAudit = person !== undefined && !readsAudit && unsigned.length > 0
+    return { rows, gap: lacksAudit ? NO_AUDIT : isFound ? undefined : NO_AUTHORS }
+  }
+
+  #sourcesOf(kinds: ReadonlySet<ChangeKind>, { completeSince }: ResourceRows): ChangeSource[] {
+    const { journal } = this.#options.recorder
+    const own = new Set(
+      [...kinds].flatMap((kind) => (kind === 'resource' ? [] : sourceOf({ kind }))),
+    )
+    return [
+      ...Array.from(own, (source) => ({ source, completeSince: journal.completeSince[source] })),
+      ...(completeSince === undefined ? [] : [{ source: 'resources', completeSince } as const]),
+    ]
+  }
+
+  #presentGaps(): string[] {
+    const { catalog, instances } = this.#options
+    const point = catalog.readNow()
+    return [
+      ...(point && point.staleMs === undefined ? [] : [STALE]),
+      ...(instances.gapToPeers === undefined ? [] : [CUT_OFF]),
+    ]
+  }
+
+  /** Omits the internal fields, and names the versions of a key only if its history still has them. */
+  *#present(rows: readonly Row[]): Steps<ChangeRow[]> {
+    const { catalog } = this.#options
+    const changes: ChangeRow[] = []
+    for (const { hosts, revision = 0, firstRevision = revision, ...row } of rows) {
+      const hasVersions = row.kind === 'key' && revision > 0 && catalog.readNow() !== undefined
+      const versions = hasVersions ? catalog.kvHistory.of(row.name).versions : []
+      const isKept = versions.some((one) => one.revision === revision)
+      const earlier =
+        isKept && row.action !== 'created' && versions.find((one) => one.revision < firstRevision)
+      changes.push({
+        ...row,
+        ...(isKept && { revision }),
+        ...(earlier && { earlierRevision: earlier.revision }),
+      })
+      yield 16
+    }
+    return changes
+  }
+}
+
+interface Reading {
+  readonly request: ChangesRequest
+  readonly kinds: ReadonlySet<ChangeKind>
+  readonly selection: Selection
+  /** Whether a row comes after the previous page. */
+  readonly isAhead: (row: Row) => boolean
+}
+
+const NO_RESOURCES: ResourceRows = { rows: new Map() }
+
+/** Merges the rows. A page ends where the read of the resources has stopped, so that none is skipped. */
+function pageOf(
+  own: readonly Row[],
+  { rows: resources, end }: ResourceRows,
+  limit: number,
+): { readonly rows: readonly Row[]; readonly next: Omit<Position, 'since'> | undefined } {
+  const all = [...own, ...resources.keys()].sort(newestFirst)
+  const known = end ? all.filter((row) => resources.has(row) || row.at > end.atMs) : all
+  const rows = known.slice(0, limit)
+  const last = rows.at(-1)
+  if (known.length > limit && last) {
+    const unread = known.slice(limit).find((row) => resources.has(row))
+    const after = unread ? resources.get(unread) : (end?.after ?? [...resources.values()].at(-1))
+    return { rows, next: { at: last.at, id: last.id, ...(after && { resources: after }) } }
+  }
+  // No id is empty, so the next page has all rows of that millisecond that this page lacks.
+  return { rows, next: end && { at: end.atMs + 1, id: '', resources: end.after } }
+}
+
+function kindsOf({ kind, key }: ChangeFilter, selection: Selection): Set<ChangeKind> {
+  const isWanted = (one: ChangeKind): boolean =>
+    kind === undefined ? one !== 'lease' || key !== undefined : one === kind
+  return new Set((selection.kinds ?? CHANGE_KINDS).filter(isWanted))
+}
+
+function isBy(authors: readonly Author[], person: string | undefined): boolean {
+  const text = person?.toLowerCase()
+  if (text === undefined) return true
+  return authors.some(({ principal, subject, user }) =>
+    [principal, subject, user].some((name) => name?.toLowerCase().includes(text)),
+  )
+}
+
+function* filtered<T>(items: readonly T[], isKept: (item: T) => boolean): Steps<T[]> {
+  const kept: T[] = []
+  for (const item of items) {
+    if (isKept(item)) kept.push(item)
+    yield 8
+  }
+  return kept
+}
+
+function positionOf(text: string): Position {
+  const position = tryJson(text)
+  if (Check(Position, position)) return position
+  throw invalidArgument(
+    'The cursor does not belong to this list; omit it to start from the first page.',
+    { field: 'cursor' },
+  )
+}

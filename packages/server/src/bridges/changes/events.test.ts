@@ -1,0 +1,109 @@
+import { MACHINE_SERVICE, signatureOf } from '@rollcall/protocol'
+import { expect, test } from 'vitest'
+import { bytesOf } from '../../operations/testing/set-up.ts'
+import { setUpRecording } from './testing/set-up.ts'
+
+const IDS = ['a', 'b', 'c']
+
+test.for(['in place', 'new ones first', 'old ones first', 'all stop first'] as const)(
+  'a deployment is one row: %s',
+  async (way) => {
+    await using t = await setUpRecording()
+    for (const id of IDS) t.register({ id }, { version: '1' })
+    if (way === 'all stop first') for (const id of IDS) t.plane.cancel(t.ref({ id }))
+    for (const id of IDS) {
+      if (way === 'old ones first') t.plane.cancel(t.ref({ id }))
+      t.register({ id: way === 'in place' ? id : `${id}2` }, { version: '2' })
+      if (way === 'new ones first') t.plane.cancel(t.ref({ id }))
+    }
+
+    expect(await t.told()).toEqual([
+      'web 3 instances registered with version 1',
+      'web deployed 2 in place of 1; 3 of 3 instances',
+    ])
+  },
+)
+
+test('the return to the earlier version is another deployment, and a canary is none', async () => {
+  await using t = await setUpRecording()
+  for (const version of ['1', '2', '1']) t.register({}, { version })
+  t.register({ id: 'canary' }, { version: '3' })
+  t.plane.cancel(t.ref({ id: 'canary' }))
+
+  expect(await t.told()).toEqual([
+    'web a registered with version 1',
+    'web deployed 2 in place of 1; 1 of 1 instance',
+    'web deployed 1 in place of 2; 1 of 1 instance',
+    'web canary registered with version 3',
+    'web canary deregistered',
+  ])
+})
+
+test('the last row of an instance that flaps has its present state', async () => {
+  await using t = await setUpRecording()
+  t.register({}, { status: 'starting' })
+  for (const status of ['up', 'down', 'up', 'down'] as const) {
+    t.run(1_000)
+    t.register({}, { status, ...(status === 'down' && { statusReason: '503' }) })
+    t.renew()
+  }
+
+  expect(await t.told()).toEqual([
+    'web a registered',
+    'web a up again',
+    'web a became down: 503; no instance is up',
+  ])
+})
+
+test('what an operator sets has its author', async () => {
+  await using t = await setUpRecording()
+  const ann = { principal: signatureOf({ principal: 'ops', subject: '7@idp', user: 'ann' }) }
+  t.register()
+  t.plane.set(t.ref(), { weight: 3 }, ann)
+  t.plane.set(t.ref(), { metadata: { lane: 'b' } }, { principal: 'bob' })
+  t.plane.set(t.ref(), { statusOverride: 'out_of_service' }, ann)
+  t.plane.set(t.ref(), { statusOverride: null }, { principal: 'bob' })
+
+  expect(await t.told({ kind: 'instance' })).toEqual([
+    'web weight of a set to 3 by ann (ops)',
+    'web metadata of a changed by bob',
+    'web a drained by ann (ops); no instance is up',
+    'web drain of a ended by bob',
+  ])
+})
+
+test('a machine that stops is one row with its services, unless they fail elsewhere too', async () => {
+  await using t = await setUpRecording()
+  const healthy = t.registerMany(40)
+  const onMachine = { hostname: 'DB-9', ttlMs: 30_000 }
+  t.register({ service: MACHINE_SERVICE, id: 'db-9' }, { ...onMachine, addresses: [] })
+  t.register({ service: 'ledger' }, onMachine)
+  t.register({ id: 'x' }, onMachine)
+  t.register({ id: 'y' }, { hostname: 'db-8', ttlMs: 30_000 })
+  t.run(1_000)
+  const since = t.clock.wallMs()
+  t.keepAlive(healthy, 60_000)
+
+  expect((await t.told({ since })).sort()).toEqual([
+    'db-9 stopped its heartbeats; ledger lost its last instance',
+    'web 2 instances stopped their heartbeats',
+  ])
+  expect(await t.told({ since, machine: 'db-8' })).toEqual([
+    'web 2 instances stopped their heartbeats',
+  ])
+  expect(await t.told({ since, service: 'ledger' })).toHaveLength(1)
+  expect(await t.told({ since, machine: 'db-7' })).toEqual([])
+})
+
+test('keys with a lease are listed only on request, and a write of the same value never', async () => {
+  await using t = await setUpRecording()
+  const { kv, leases } = t.planes.catalog
+  const { id: lease } = await leases.grant({ ttlMs: 60_000 })
+  await kv.put('owner', bytesOf('me'), { lease })
+  for (const value of ['1', '1', '2']) await kv.put('limit', bytesOf(value))
+  await kv.delete('limit')
+  await leases.revoke(lease)
+
+  expect(await t.told()).toEqual(['limit created', 'limit changed', 'limit deleted'])
+  expect(await t.told({ kind: 'lease' })).toEqual(['owner created', 'owner deleted'])
+})

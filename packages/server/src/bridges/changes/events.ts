@@ -1,0 +1,185 @@
+/**
+ * Says what a change in one of the planes means to an operator. Pure.
+ *
+ * @module
+ */
+
+import {
+  DISCOVERY_SERVICE,
+  isReserved,
+  MACHINE_SERVICE,
+  signerOf,
+  type ChangeRow,
+} from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
+import type { AppliedDrain, AppliedWrite } from '../../catalog/index.ts'
+import {
+  exactWeightOf,
+  hostKey,
+  isPatched,
+  reasonsOf,
+  reportedAddresses,
+  statusOverride,
+  type Transition,
+} from '../../instances/index.ts'
+import { cluesOf } from '../machines/identity/runs-on.ts'
+import type { ChangeRecord } from './record.ts'
+
+/** One step of an action, such as the registration of one instance in a deployment. */
+export interface ChangeEvent extends Omit<
+  ChangeRecord,
+  'id' | 'at' | 'firstAt' | 'count' | 'hosts'
+> {
+  readonly instance?: string
+  /** Tells the drains of different machines apart. */
+  readonly drain?: string | undefined
+  /** The `hostKey`s of the machine or the instance. */
+  readonly place?: readonly string[]
+}
+
+type Signer = Pick<ChangeRow, 'principal' | 'subject' | 'user'>
+type Meaning = Pick<ChangeEvent, 'action' | 'detail' | 'version' | 'earlierVersion' | 'drain'> &
+  Signer
+
+const DETAIL_MAX = 200
+const OF_DEPLOYMENTS = new Set(['deployed', 'registered', 'restarted', 'deregistered'])
+const OF_AGENTS = new Set(['registered', 'deregistered', 'silent', 'unreachable', 'returned'])
+const PATCHED_BY = /^by principal "([^"]+)"(?: \((?:subject (".*?"))?(?:, )?(?:user (".*"))?\))?/
+
+export function eventsOfInstance(transition: Transition): ChangeEvent[] {
+  const { env, service, id, before, after, total, up } = transition
+  const isAgent = service === MACHINE_SERVICE
+  if (isReserved(env) || (isReserved(service) && !isAgent && service !== DISCOVERY_SERVICE))
+    return []
+  const meanings = meaningsOf(transition)
+  if (meanings.length === 0) return []
+  const { record } = after.record.content ? after : before
+  if (isAgent) {
+    const place = [hostKey(id), ...reportedAddresses(record.content?.metadata ?? {}).all]
+    return meanings
+      .filter(({ action }) => OF_AGENTS.has(action))
+      .map(({ action, detail }) => ({
+        kind: 'machine',
+        name: id,
+        place,
+        action,
+        ...(detail && { detail }),
+      }))
+  }
+  const place = cluesOf({ id, record }).hosts.map(hostKey)
+  return meanings.map((meaning) => {
+    const kind = OF_DEPLOYMENTS.has(meaning.action) ? 'deployment' : 'instance'
+    return { kind, env, name: service, instance: id, place, total, up, ...meaning }
+  })
+}
+
+export function eventsOfWrite(write: AppliedWrite, atMs: number): ChangeEvent[] {
+  if (write.kind === 'drain') return eventsOfDrain(write, atMs)
+  const { principal, bearer, ...rest } = write
+  return [{ ...rest, ...(principal !== undefined && { principal, ...bearer }) }]
+}
+
+function eventsOfDrain({ before, after }: AppliedDrain, atMs: number): ChangeEvent[] {
+  const drain = after ?? before
+  if (!drain) return []
+  const machine = {
+    kind: 'machine',
+    name: drain.name,
+    place: [drain.machine, ...drain.addresses],
+  } as const
+  if (!after) return [{ ...machine, action: 'undrained' }]
+  const { reason, holdUntilMs, signature } = after
+  // The node also rewrites a drain by itself, for example when its hold expires.
+  const isRenewed = holdUntilMs !== undefined && holdUntilMs !== before?.holdUntilMs
+  if (before && !isRenewed && reason === before.reason) return []
+  const startMs = before ? atMs : after.sinceMs
+  const hold = holdUntilMs !== undefined && {
+    holdMs: Math.max(0, Math.round(holdUntilMs - startMs)),
+  }
+  return [{ ...machine, action: 'drained', ...hold, ...detailOf(reason), ...signedBy(signature) }]
+}
+
+function meaningsOf(transition: Transition): Meaning[] {
+  const { before, after, note } = transition
+  const version = after.record.content?.version ?? ''
+  const earlierVersion = before.record.content?.version ?? ''
+  if (after.status === undefined) return before.status === undefined ? [] : departureOf(transition)
+  if (before.status === undefined) {
+    const isBack = note?.event === 'shown' || note?.event === 'refuted'
+    const arrival: Meaning = isBack ? { action: 'returned' } : { action: 'registered', version }
+    return after.status === 'down' ? [arrival, ...statusOf(transition)] : [arrival]
+  }
+  const meanings = statusOf(transition)
+  if (after.isHeld !== before.isHeld)
+    meanings.push(after.isHeld ? silenceOf(note?.detail) : { action: 'returned' })
+  if (version !== earlierVersion && version !== '' && earlierVersion !== '')
+    return [{ action: 'deployed', version, earlierVersion }, ...meanings]
+  if (note?.event === 'replaced') return [{ action: 'restarted' }, ...meanings]
+  return [...meanings, ...editOf(transition)]
+}
+
+function departureOf({ before, after, note }: Transition): Meaning[] {
+  const { life } = after.record
+  if (life?.cancelled === true) {
+    const version = before.record.content?.version ?? ''
+    return [{ action: 'deregistered', version, ...signedBy(life.principal) }]
+  }
+  return [silenceOf(life?.evicted === true ? undefined : (note?.detail ?? ''))]
+}
+
+/** A node gives a reason if it cannot tell whether an instance still sends heartbeats. */
+function silenceOf(reason: string | undefined): Meaning {
+  return reason === undefined
+    ? { action: 'silent' }
+    : { action: 'unreachable', ...detailOf(reason) }
+}
+
+function statusOf({ before, after }: Transition): Meaning[] {
+  const { record, status } = after
+  if (status === before.status) return []
+  const override = statusOverride(record)
+  const earlierOverride = statusOverride(before.record)
+  const signer = override === earlierOverride ? {} : signedBy(record.override?.principal)
+  if (override === 'out_of_service')
+    return [{ action: 'drained', drain: reasonsOf(record).drain?.machine, ...signer }]
+  if (earlierOverride === 'out_of_service' && before.status !== undefined)
+    return [{ action: 'undrained', drain: reasonsOf(before.record).drain?.machine, ...signer }]
+  if (status === 'up')
+    return before.status === 'starting' ? [] : [{ action: 'recovered', ...signer }]
+  // A new process passes through this status.
+  if (status === 'starting' && record.life?.lifetime.at !== before.record.life?.lifetime.at)
+    return []
+  const reason = override === undefined ? record.content?.statusReason : 'set by an operator'
+  const text = `${status?.replaceAll('_', ' ')}${reason ? `: ${reason}` : ''}`
+  return [{ action: 'failed', ...detailOf(text), ...signer }]
+}
+
+function editOf({ before, after, note }: Transition): Meaning[] {
+  const [was, now] = [before.record.content, after.record.content]
+  if (!was || !now || was === now) return []
+  const weight = exactWeightOf(now)
+  if (weight !== exactWeightOf(was))
+    return [{ action: 'weighted', detail: String(weight), ...patchedBy(note?.detail) }]
+  const isEdited = isPatched(now) && JSON.stringify(was.metadata) !== JSON.stringify(now.metadata)
+  return isEdited ? [{ action: 'edited', ...patchedBy(note?.detail) }] : []
+}
+
+/** The record of an instance does not store who has patched it, so only the note has the name. */
+function patchedBy(detail: string = ''): Signer {
+  const [, principal, ...quoted] = PATCHED_BY.exec(detail) ?? []
+  const [subject, user] = quoted.map((text) => text && tryJson(text))
+  return {
+    ...(principal !== undefined && { principal }),
+    ...(typeof subject === 'string' && { subject }),
+    ...(typeof user === 'string' && { user }),
+  }
+}
+
+function signedBy(signature: string | undefined): Signer {
+  return signature === undefined ? {} : signerOf(signature)
+}
+
+function detailOf(text: string | undefined): Pick<ChangeEvent, 'detail'> {
+  if (!text) return {}
+  return { detail: text.length > DETAIL_MAX ? `${text.slice(0, DETAIL_MAX)}…` : text }
+}

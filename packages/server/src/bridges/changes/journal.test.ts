@@ -1,0 +1,80 @@
+import { expect, test } from 'vitest'
+import type { ChangeEvent } from './events.ts'
+import { Journal } from './journal.ts'
+
+const LIMITS = { keepMs: 86_400_000, maxBytes: 20_000 }
+
+const write = (name: string, revision = 1): ChangeEvent => ({
+  kind: 'key',
+  action: 'changed',
+  name,
+  revision,
+})
+const failure = (instance: string): ChangeEvent => ({
+  kind: 'instance',
+  action: 'silent',
+  env: 'e',
+  name: 'web',
+  instance,
+  place: [instance],
+})
+const countsOf = ({ records }: Journal): number[] =>
+  Array.from(records.values(), ({ count }) => count)
+const trim = (journal: Journal, nowMs: number): unknown => [...journal.trim(nowMs)]
+
+test('a busy key gets five records, and the last one counts its further writes', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (let at = 1; at <= 1_000; at += 1) journal.add(write('busy', at), at)
+  journal.add({ ...write('busy'), principal: 'ann' }, 1_001)
+
+  expect(countsOf(journal)).toEqual([1, 1, 1, 1, 996, 1])
+  expect(journal.records.get('5')).toMatchObject({
+    firstAt: 5,
+    at: 1_000,
+    firstRevision: 5,
+    revision: 1_000,
+  })
+})
+
+test('a record counts each instance once, and ends after a pause of two minutes', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (const id of ['a', 'a', 'b', 'c']) journal.add(failure(id), 0)
+  journal.add(failure('d'), 120_000)
+  journal.add(failure('e'), 240_001)
+
+  expect(countsOf(journal)).toEqual([4, 1])
+  expect(journal.records.get('1')).toMatchObject({
+    ids: ['a', 'b', 'c'],
+    hosts: ' ,a, ,b, ,c, ,d,',
+  })
+})
+
+test('an action without a pause gets a new record after an hour', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (let minute = 0; minute <= 61; minute += 1)
+    journal.add(failure(`i${minute}`), minute * 60_000)
+
+  expect(countsOf(journal)).toEqual([61, 1])
+})
+
+test('a flood of keys displaces only its own folder, and the journal says so', () => {
+  const journal = new Journal(LIMITS, 0)
+  journal.add(write('config/limit'), 1)
+  journal.add(failure('a'), 1)
+  for (let at = 2; at < 200; at += 1) journal.add(write(`jobs/${at}`), at)
+  trim(journal, 200)
+
+  const [first, second, third] = journal.records.values()
+  expect([first?.name, second?.name]).toEqual(['config/limit', 'web'])
+  expect(journal.heldBytes).toBeGreaterThan(17_000)
+  expect(journal.heldBytes).toBeLessThanOrEqual(18_000)
+  expect(journal.completeSince).toEqual({ instances: 0, keys: third?.at, leases: 0 })
+})
+
+test('a journal with room drops only the records that are too old', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (let at = 1; at <= 48; at += 1) journal.add(write(`k${at}`), at)
+  trim(journal, LIMITS.keepMs + 2)
+
+  expect([journal.records.size, journal.completeSince.keys]).toEqual([47, 2])
+})

@@ -1,0 +1,246 @@
+/**
+ * Combines events into one record for each action, and keeps the records within their limits. Pure.
+ *
+ * @module
+ */
+
+import { getOrAdd, type Steps } from '@rollcall/runtime'
+import type { ChangeEvent } from './events.ts'
+import {
+  folderOf,
+  IDS_MAX,
+  placeText,
+  sizeOf,
+  sourceOf,
+  type ChangeRecord,
+  type JournalSource,
+} from './record.ts'
+
+export interface JournalLimits {
+  readonly keepMs: number
+  readonly maxBytes: number
+}
+
+/** A record to which later events may be added. */
+interface Open {
+  readonly record: ChangeRecord
+  instances?: Set<string>
+  /** The number of records that the subject has got without a pause. */
+  readonly run: number
+}
+
+/** An action ends after a pause of this length. A deployment waits for each instance to start. */
+const PAUSE_MS = { deployment: 600_000, other: 120_000 }
+/** An action that never pauses gets a new record after this time. */
+const SPAN_MAX_MS = 3_600_000
+/** After this many records without a pause, further writes of a key are only counted. */
+const RUN_MAX = 5
+/** The journal drops records until it is this full, so that it does not trim after each event. */
+const TRIMMED_RATIO = 0.9
+
+export class Journal {
+  readonly records = new Map<string, ChangeRecord>()
+  /** The records that have changed. Whoever stores them empties this set. */
+  readonly unsaved = new Set<ChangeRecord>()
+  /** For each source, the time before which events may be missing. */
+  readonly completeSince: Record<JournalSource, number>
+  readonly #limits: JournalLimits
+  /** By subject, and then by what the events of one record have in common. */
+  readonly #open = new Map<string, Map<string, Open>>()
+  #bytes = 0
+  #lastId = 0
+
+  constructor(limits: JournalLimits, nowMs: number) {
+    this.#limits = limits
+    this.completeSince = { instances: nowMs, keys: nowMs, leases: nowMs }
+  }
+
+  get heldBytes(): number {
+    return this.#bytes
+  }
+
+  get isFull(): boolean {
+    return this.#bytes > this.#limits.maxBytes
+  }
+
+  /** Adds a record of an earlier process, in place of its earlier state. */
+  load(record: ChangeRecord): void {
+    const earlier = this.records.get(record.id)
+    this.#bytes += sizeOf(record) - (earlier ? sizeOf(earlier) : 0)
+    this.records.set(record.id, record)
+    this.#lastId = Math.max(this.#lastId, Number(record.id) || 0)
+  }
+
+  add(event: ChangeEvent, atMs: number): void {
+    const subject = `${event.kind} ${event.env} ${event.name}`
+    const slots = getOrAdd(this.#open, subject, () => new Map<string, Open>())
+    this.#closeEnded(slots, atMs)
+    if (event.kind === 'deployment' && this.#addToDeployment(slots, event, atMs)) return
+    const slot = slotOf(event)
+    const open = slots.get(slot)
+    const isWrite = event.revision !== undefined
+    if (open && (!isWrite || open.run >= RUN_MAX)) {
+      this.#extend(open, event, atMs)
+      return
+    }
+    const { instance, place, drain, ...fields } = event
+    this.#lastId += 1
+    const record = { id: String(this.#lastId), at: atMs, firstAt: atMs, count: 0, ...fields }
+    const opened = { record, run: (open?.run ?? 0) + 1 }
+    slots.set(slot, opened)
+    this.load(record)
+    this.#extend(opened, event, atMs)
+  }
+
+  /** Drops old records. If the journal is full, the subject with the most bytes loses records first. */
+  *trim(nowMs: number): Steps {
+    const owners = new Map<string, { records: ChangeRecord[]; bytes: number }>()
+    for (const record of this.records.values()) {
+      yield 1
+      if (record.at < nowMs - this.#limits.keepMs) this.#drop(record)
+      else if (this.isFull) {
+        const owner = getOrAdd(owners, ownerOf(record), () => ({ records: [], bytes: 0 }))
+        owner.records.push(record)
+        owner.bytes += sizeOf(record)
+      }
+    }
+    const sizes = Array.from(owners.values(), ({ bytes }) => bytes)
+    const shareBytes = fairShare(sizes, TRIMMED_RATIO * this.#limits.maxBytes)
+    for (const owner of this.isFull ? owners.values() : []) {
+      for (const record of owner.records) {
+        if (owner.bytes <= shareBytes || this.#bytes <= TRIMMED_RATIO * this.#limits.maxBytes) break
+        owner.bytes -= sizeOf(record)
+        this.#drop(record)
+        yield 1
+      }
+    }
+    for (const [subject, slots] of this.#open) {
+      this.#closeEnded(slots, nowMs)
+      if (slots.size === 0) this.#open.delete(subject)
+      yield 1
+    }
+  }
+
+  /**
+   * Registrations of one version and departures of another version are one deployment, in either
+   * order. Returns true if the event needs no record of its own.
+   */
+  #addToDeployment(slots: Map<string, Open>, event: ChangeEvent, atMs: number): boolean {
+    const { action, version } = event
+    if (!version) return false
+    if (action === 'registered' && slots.has(`arrival ${version}`)) return false
+    const others = [...slots].filter(
+      ([, { record }]) => record.version && record.version !== version,
+    )
+    if (action === 'deregistered') {
+      // Only a version that has arrived after this one can replace it.
+      const arrivalId = Number(slots.get(`arrival ${version}`)?.record.id ?? 0)
+      const [, open] =
+        others.findLast(
+          ([, { record }]) => record.action !== 'deregistered' && Number(record.id) > arrivalId,
+        ) ?? []
+      if (!open) return false
+      slots.delete(`arrival ${version}`)
+      open.record.action = 'deployed'
+      open.record.earlierVersion ??= version
+      this.#addPlace(open.record, event)
+      this.#touch(open.record, event, atMs)
+      return true
+    }
+    // A return to the earlier version is another deployment.
+    if (event.earlierVersion) slots.delete(`arrival ${event.earlierVersion}`)
+    const [slot, stopped] =
+      others.findLast(([, { record }]) => record.action === 'deregistered') ?? []
+    if (slot === undefined || !stopped || slots.has(`arrival ${version}`)) return false
+    const { record } = stopped
+    slots.delete(slot)
+    slots.delete(`arrival ${record.version}`)
+    // Whoever has deregistered the old instances may not be the one who deploys.
+    for (const field of ['principal', 'subject', 'user', 'ids'] as const) delete record[field]
+    Object.assign(record, { action: 'deployed', earlierVersion: record.version, version, count: 0 })
+    slots.set(`arrival ${version}`, { record, run: 1 })
+    return false
+  }
+
+  #extend(open: Open, event: ChangeEvent, atMs: number): void {
+    const { record } = open
+    const { instance, revision, earlierVersion, action } = event
+    if (revision !== undefined) {
+      if (record.count === 1) record.firstRevision = record.revision ?? revision
+      Object.assign(record, { revision, action })
+    } else if (earlierVersion !== undefined) {
+      record.action = action
+      record.earlierVersion ??= earlierVersion
+    }
+    const isNew = instance === undefined || open.instances?.has(instance) !== true
+    if (isNew) record.count += 1
+    if (isNew && instance !== undefined) {
+      open.instances = (open.instances ?? new Set<string>()).add(instance)
+      if (open.instances.size <= IDS_MAX) record.ids = [...open.instances]
+    }
+    if (instance === undefined ? record.count === 1 : isNew) this.#addPlace(record, event)
+    this.#touch(record, event, atMs)
+  }
+
+  #touch(record: ChangeRecord, { total, up }: ChangeEvent, atMs: number): void {
+    record.at = Math.max(record.at, atMs)
+    if (total !== undefined && up !== undefined) {
+      record.total = total
+      record.up = up
+    }
+    this.unsaved.add(record)
+  }
+
+  #addPlace(record: ChangeRecord, { place }: ChangeEvent): void {
+    if (!place) return
+    const text = placeText(place)
+    record.hosts = (record.hosts ?? '') + text
+    this.#bytes += text.length
+  }
+
+  #closeEnded(slots: Map<string, Open>, nowMs: number): void {
+    for (const [slot, { record }] of slots) {
+      const pauseMs = record.kind === 'deployment' ? PAUSE_MS.deployment : PAUSE_MS.other
+      const hasEnded = nowMs - record.at > pauseMs || nowMs - record.firstAt > SPAN_MAX_MS
+      if (hasEnded || !this.records.has(record.id)) slots.delete(slot)
+    }
+  }
+
+  #drop(record: ChangeRecord): void {
+    const source = sourceOf(record)
+    this.completeSince[source] = Math.max(this.completeSince[source], record.at + 1)
+    this.records.delete(record.id)
+    this.unsaved.delete(record)
+    this.#bytes -= sizeOf(record)
+  }
+}
+
+/** Returns what the events of one record have in common, besides their subject. */
+function slotOf(event: ChangeEvent): string {
+  const { kind, action, version, principal, subject, detail, holdMs, drain } = event
+  if (action === 'registered' || action === 'deployed') return `arrival ${version}`
+  const signer = `${principal} ${subject}`
+  if (event.revision !== undefined) return `${signer} ${detail}`
+  if (kind === 'machine') return `${action} ${signer} ${holdMs} ${detail}`
+  if (action === 'weighted') return `${action} ${signer} ${detail}`
+  // The reason of a failure often has the address of the instance, so only the status counts.
+  if (action === 'failed') return `${action} ${signer} ${detail?.split(':', 1)[0]}`
+  return `${action} ${signer} ${version} ${drain}`
+}
+
+/** Returns who competes for the room: a service, a first folder of keys, or all machines. */
+function ownerOf({ kind, env, name }: ChangeRecord): string {
+  if (kind === 'machine' || kind === 'lease') return kind
+  return kind === 'key' ? `key ${folderOf(name)}` : `${env} ${name}`
+}
+
+/** Returns the largest size to which all sizes must be cut, so that their sum fits. */
+function fairShare(sizes: readonly number[], maxBytes: number): number {
+  let leftBytes = maxBytes
+  for (const [at, size] of Float64Array.from(sizes).sort().entries()) {
+    const share = leftBytes / (sizes.length - at)
+    if (size > share) return share
+    leftBytes -= size
+  }
+  return Infinity
+}

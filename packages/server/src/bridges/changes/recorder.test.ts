@@ -1,0 +1,87 @@
+import { appendFile, mkdir, readFile, rmdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { silentLog, start } from '@rollcall/runtime'
+import { temporaryFolder } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { setUpNode, type TestNode } from '../../operations/testing/set-up.ts'
+import { gapsOf } from './gaps.ts'
+import { JournalFile } from './journal-file.ts'
+import { Journal } from './journal.ts'
+import { ChangeRecorder } from './recorder.ts'
+
+const limits = { keepMs: 86_400_000, maxBytes: 1_000_000 }
+
+/** Runs one process of a node, in which a service registers. */
+async function record(t: TestNode, folder: string, service: string): Promise<ChangeRecorder> {
+  const { plane: instances, clock, planes } = t
+  const recorder = new ChangeRecorder({
+    instances,
+    catalog: planes.catalog,
+    folder,
+    limits,
+    clock,
+    log: silentLog,
+  })
+  await using _ = start(recorder)
+  await recorder.catchUp()
+  t.register({ service })
+  return recorder
+}
+
+const namesOf = ({ records }: Journal): string[] => Array.from(records.values(), ({ name }) => name)
+
+test('the records survive a restart, even after half a line, and the stop is a gap', async () => {
+  await using t = await setUpNode()
+  await using folder = await temporaryFolder()
+  const startMs = t.clock.wallMs()
+  await record(t, folder.path, 'one')
+  await appendFile(join(folder.path, 'changes.ndjson'), '{"id":"9"')
+  t.run(5_000)
+  await record(t, folder.path, 'two')
+  const { journal, interruptions } = await record(t, folder.path, 'three')
+
+  expect(namesOf(journal)).toEqual(['one', 'two', 'three'])
+  expect(journal.completeSince.instances).toBe(startMs)
+  expect(interruptions[0]).toEqual({ cause: 'stopped', fromMs: startMs, toMs: startMs + 5_000 })
+  const coverage = { node: 'n1', untilMs: Infinity, sources: [], interruptions }
+  expect(gapsOf({ ...coverage, sinceMs: startMs })).toEqual([
+    expect.stringMatching(/^Node "n1" restarted 2 times between/),
+  ])
+  expect(gapsOf({ ...coverage, sinceMs: startMs + 5_001 })).toEqual([])
+})
+
+test('after a damaged line, the journal is complete only since the write of that line', async () => {
+  await using t = await setUpNode()
+  await using folder = await temporaryFolder()
+  const path = join(folder.path, 'changes.ndjson')
+  await record(t, folder.path, 'one')
+  t.run(5_000)
+  await record(t, folder.path, 'two')
+  await writeFile(path, (await readFile(path, 'utf8')).replace('"two"', '2'))
+
+  const { journal } = await record(t, folder.path, 'three')
+
+  expect(namesOf(journal)).toEqual(['one', 'three'])
+  expect(journal.completeSince.keys).toBe(t.clock.wallMs())
+})
+
+test('the write after a failed one stores all records', async () => {
+  await using t = await setUpNode()
+  await using folder = await temporaryFolder()
+  const path = join(folder.path, 'changes.ndjson')
+  const [file, journal, loaded] = [
+    new JournalFile(folder.path, t.clock),
+    new Journal(limits, 0),
+    new Journal(limits, 0),
+  ]
+  const state = { savedAtMs: 1, completeSince: journal.completeSince, interruptions: [] }
+  journal.add({ kind: 'key', action: 'created', name: 'a', revision: 1 }, 1)
+  await mkdir(path)
+  await expect(file.write(journal, state)).rejects.toThrow('EISDIR')
+  await rmdir(path)
+
+  await file.write(journal, state)
+
+  expect(await file.read(loaded)).toEqual(state)
+  expect(namesOf(loaded)).toEqual(['a'])
+})

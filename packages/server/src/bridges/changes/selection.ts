@@ -1,0 +1,135 @@
+/**
+ * Decides which changes belong to a service, a machine or some keys.
+ *
+ * @module
+ */
+
+import {
+  invalidArgument,
+  type ChangeFilter,
+  type ChangeKind,
+  type ResourceChange,
+} from '@rollcall/protocol'
+import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import type { Catalog } from '../../catalog/index.ts'
+import { hostKey, type InstancePlane, type ServiceKey } from '../../instances/index.ts'
+import type { Consumers } from '../consumers/consumers.ts'
+import { MachineDirectory, type MachineViewer } from '../machines/identity/machine-directory.ts'
+import { cluesOf } from '../machines/identity/runs-on.ts'
+import { isOnHost, placesOf, type ChangeRecord } from './record.ts'
+
+export interface SelectionSources {
+  readonly instances: InstancePlane
+  readonly catalog: Catalog
+  readonly consumers: Pick<Consumers, 'dependenciesOf'>
+  readonly clock: Clock
+}
+
+/** What a caller with limited rights may read. */
+export interface ChangeViewer extends MachineViewer {
+  readonly mayReadKey: (key: string) => boolean
+  readonly mayReadRules: (app: string) => boolean
+  /** Undefined if the caller may read no namespace. */
+  readonly mayReadPath: ((path: string) => boolean) | undefined
+  readonly mayReadDependencies: (key: ServiceKey) => boolean
+  readonly mayReadAudit: boolean
+}
+
+export interface Selection {
+  /** The kinds that can match. Undefined stands for all kinds. */
+  readonly kinds?: readonly ChangeKind[]
+  readonly has: (record: ChangeRecord) => boolean
+  /** Narrows the read of the history of resources. */
+  readonly resources?: { readonly type: string; readonly name?: string }
+  readonly hasResources?: (change: ResourceChange) => boolean
+  readonly gaps?: readonly string[]
+}
+
+interface Request {
+  readonly filter: ChangeFilter
+  readonly viewer: ChangeViewer | undefined
+  /** The records of the period that the caller may read. */
+  readonly records: readonly ChangeRecord[]
+}
+
+/** Throws `invalid_argument` for a filter with several subjects. */
+export async function selectionOf(sources: SelectionSources, request: Request): Promise<Selection> {
+  const { service, env = sources.instances.place.env, machine, key, prefix } = request.filter
+  if ([service, machine, key, prefix].filter((one) => one !== undefined).length > 1)
+    throw invalidArgument('Use only one of "service", "machine", "key" and "prefix".')
+  if (service !== undefined) return ofService(sources, { env, service }, request)
+  if (key !== undefined) return { kinds: ['key', 'lease'], has: ({ name }) => name === key }
+  if (prefix !== undefined)
+    return { kinds: ['key', 'lease'], has: ({ name }) => name.startsWith(prefix) }
+  if (machine === undefined) return { has: () => true }
+  const found = new MachineDirectory(sources, request.viewer).find(machine)
+  const keys = [hostKey(machine), found.key, ...found.formerKeys, ...found.addresses]
+  return {
+    kinds: ['deployment', 'instance', 'machine', 'resource'],
+    has: (record) => isOnHost(record, keys),
+    resources: { type: 'machine', name: found.name },
+  }
+}
+
+async function ofService(
+  sources: SelectionSources,
+  key: ServiceKey,
+  { viewer, records }: Request,
+): Promise<Selection> {
+  const used =
+    viewer?.mayReadDependencies(key) === false
+      ? undefined
+      : await sources.consumers.dependenciesOf(key, { among: viewer?.mayRead })
+  const services = new Set(
+    [key, ...(used?.dependencies ?? [])].map(({ env, service }) => `${env} ${service}`),
+  )
+  const isOfService = ({ env, name }: ChangeRecord): boolean => services.has(`${env} ${name}`)
+  const isNamedAfterService = (segment: string): boolean =>
+    [segment, segment.replace(/\.\w+$/, '')].some((name) => services.has(`${key.env} ${name}`))
+  const mayRead = viewer?.mayRead(key) !== false
+  const hosts = await stepwise(sources.clock, hostsOf(sources, { key, records, mayRead }))
+  const gap = used
+    ? 'A node did not say which services this service uses, so their changes may be missing.'
+    : 'The services that this service uses are omitted, since that needs the right to write it.'
+  return {
+    kinds: ['deployment', 'instance', 'machine', 'key', 'resource', 'sentinel'],
+    has(record) {
+      // Nothing says which keys a service reads, but a key is usually named after its service.
+      if (record.kind === 'key') return record.name.split('/').some(isNamedAfterService)
+      if (record.kind === 'sentinel') return services.has(`${key.env} ${record.name}`)
+      if (record.kind !== 'machine') return isOfService(record)
+      return placesOf(record)
+        .flat()
+        .some((host) => hosts.has(host))
+    },
+    resources: { type: 'machine' },
+    // A change lists only its first edits, so a larger one may concern the service too.
+    hasResources: ({ edits, counts }) =>
+      counts.some(({ type, count }) => type === 'machine' && count > edits.length) ||
+      edits.some((edit) => hosts.has(hostKey(edit.key ?? ''))),
+    gaps: used?.complete === true ? [] : [gap],
+  }
+}
+
+interface HostsRequest extends Pick<Request, 'records'> {
+  readonly key: ServiceKey
+  readonly mayRead: boolean
+}
+
+/** Returns the hosts on which a service runs, or has run in the period. */
+function* hostsOf(
+  { instances }: SelectionSources,
+  { key, records, mayRead }: HostsRequest,
+): Steps<Set<string>> {
+  const hosts = new Set<string>()
+  for (const instance of mayRead ? [...instances.snapshot(key).instances] : []) {
+    for (const host of cluesOf(instance).hosts) hosts.add(hostKey(host))
+    yield 8
+  }
+  for (const record of records) {
+    const isOwn = record.name === key.service && record.env === key.env
+    for (const keys of isOwn ? placesOf(record) : []) for (const host of keys) hosts.add(host)
+    yield isOwn ? record.count : 1
+  }
+  return hosts
+}
