@@ -35,6 +35,7 @@ import { addStart } from './commands/run/start.ts'
 import { addSentinel } from './commands/sentinel/sentinel.ts'
 import { addConsumers, addDependencies } from './commands/services/consumers.ts'
 import { addCancel, addDrain } from './commands/services/drain.ts'
+import { addChanges } from './commands/services/changes.ts'
 import { addExplain } from './commands/services/explain.ts'
 import { addInstances } from './commands/services/instances.ts'
 import { addMirror } from './commands/mirror/mirror.ts'
@@ -62,6 +63,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
     addInstances,
     addWatch,
     addExplain,
+    addChanges,
     addConsumers,
     addDependencies,
     addDrain,

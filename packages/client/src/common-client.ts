@@ -8,6 +8,8 @@ import {
   HEADERS,
   type AuditPage,
   type Cluster,
+  type ChangeList,
+  type ChangeQuery,
   type ClusterAuditQuery,
   type ClusterDiagnosis,
   type Diagnosis,
@@ -242,6 +244,15 @@ export class CommonClient implements AsyncDisposable {
     const { env = this.#env, at, since } = query
     const request = { params: { service }, query: { env, at, since } }
     return (await this.#calls.send('GET /services/{service}/timeline', request)).body
+  }
+
+  /**
+   * Reads one page of what has changed, newest first: deployments, failures, drains, keys, Sentinel
+   * rules and resources. By default, it covers the last hour. `gaps` says what the page may lack.
+   */
+  async changes(query: ChangeQuery = {}): Promise<ChangeList> {
+    const env = query.service === undefined ? undefined : (query.env ?? this.#env)
+    return (await this.#calls.send('GET /changes', { query: { ...query, env } })).body
   }
 
   /**

@@ -7,6 +7,9 @@
 export {
   RegistryError,
   hasCode,
+  type ChangeList,
+  type ChangeQuery,
+  type ChangeRow,
   type Consumer,
   type ErrorCode,
   type Explanation,

@@ -51,6 +51,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall explain orders o-1',
     'rollcall explain orders --at 14:03',
   ],
+  changes: [
+    'rollcall changes',
+    'rollcall changes --service orders --since 15m',
+    'rollcall changes --person ann --since 24h',
+  ],
   consumers: ['rollcall consumers orders'],
   dependencies: ['rollcall dependencies orders'],
   drain: ['rollcall drain orders o-1', 'rollcall drain --machine pay-7 --hold 4h --reason reboot'],

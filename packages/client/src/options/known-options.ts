@@ -36,6 +36,9 @@ export const COMMON_CALLS: Table<CommonClient> = {
   // Programs pass an instance, with all its fields.
   explain: [_],
   timeline: [_, only('env', 'at', 'since')],
+  changes: [
+    only('since', 'until', 'kind', 'person', 'service', 'env', 'machine', 'key', 'prefix', ...PAGE),
+  ],
   consumers: [_, only('env', 'limit')],
   dependencies: [_, only('env')],
   clusterAudit: [

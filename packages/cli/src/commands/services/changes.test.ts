@@ -1,0 +1,46 @@
+import type { ChangeList, ChangeQuery, ChangeRow } from '@rollcall/protocol'
+import { expect, test } from 'vitest'
+import { cellsOf, readRows } from './changes.ts'
+
+const rowOf = (id: string): ChangeRow => ({
+  id,
+  at: 90_000,
+  firstAt: 0,
+  kind: 'key',
+  action: 'changed',
+  name: 'a',
+  count: 9,
+})
+
+test.for([
+  [2, ['2', '3'], '3'],
+  [9, ['1', '2', '3'], null],
+] as const)(
+  'reads up to %i rows past an empty page, with the gaps of all pages',
+  async ([limit, ids, next]) => {
+    const pages = [['3'], [], ['2'], ['1']]
+    const read = ({ cursor = '0' }: ChangeQuery): Promise<ChangeList> => {
+      const at = Number(cursor)
+      const changes = pages[at]?.map(rowOf) ?? []
+      const gaps = at < 2 ? ['gap'] : []
+      return Promise.resolve({
+        changes,
+        next: at < 3 ? String(at + 1) : null,
+        since: 0,
+        sources: [],
+        gaps,
+        node: 'n1',
+      })
+    }
+
+    expect(await readRows(read, limit)).toMatchObject({
+      changes: ids.map(rowOf),
+      next,
+      gaps: ['gap'],
+    })
+  },
+)
+
+test('a long action says when it began', () => {
+  expect(cellsOf(rowOf('1'))[2]).toMatch(/^written 9 times \(since \d\d:\d\d:00\)$/)
+})
