@@ -84,13 +84,19 @@ policies:
   const buttons = () => tab.locator('.head button').allInnerTexts()
   await sees(tab, 'office by network')
   expect(await tab.locator('h1').innerText()).toBe('Keys')
-  expect([await links(), await buttons()]).toEqual(['Keys 0,Leases and sessions,Manual', []])
+  expect([await links(), await buttons()]).toEqual([
+    'Changes,Keys 0,Leases and sessions,Manual',
+    [],
+  ])
 
   await press(tab, 'Sign in')
   await tab.getByLabel('Token').fill('pay')
   await press(tab, 'Sign in')
   await sees(tab, 'pay-api')
-  expect([await links(), await tab.getByText('hidden').count()]).toEqual(['Services,Manual', 0])
+  expect([await links(), await tab.getByText('hidden').count()]).toEqual([
+    'Services,Changes,Manual',
+    0,
+  ])
   await tab.goto(`${server.url}/ui/#backup`)
   await sees(tab, 'No access')
   await tab.goto(`${server.url}/ui/#machine?name=host-1`)

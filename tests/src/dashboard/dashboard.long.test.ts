@@ -108,11 +108,7 @@ test('an edit of a key keeps its lease and its line ends, and never overwrites a
   await editorOf(tab).getByText('own').waitFor()
   await act(tab, 'Delete')
   await sees(tab, 'This key does not exist')
-  expect(await tab.locator('.events :is(code, small)').allInnerTexts()).toEqual([
-    'deleted',
-    'my own',
-    'of others',
-  ])
+  await tab.locator('.recent-changes li').first().getByText('deleted').waitFor()
 })
 
 test('an operator moves a subtree, and finds, edits and deletes a resource in it', async () => {

@@ -4,14 +4,13 @@
  * @module
  */
 
-import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/protocol'
+import type { CatalogPart, NodeStatus, ServiceRoll } from '@rollcall/protocol'
 import { credentials, currentToken, NODE } from './connection.ts'
 import { serviceKey, merge, serve, type Access, type HubEvent } from './hub.ts'
 import { readIdentity, useMay } from './identity.ts'
 import { readSignIn } from './sign-in.ts'
 import { Store } from './store.ts'
 
-const KEY_CHANGES_MAX = 1_000
 const CHECK_LOGIN_EVERY_MS = 1_000
 
 /** The services by `serviceKey`. Undefined before the first list. */
@@ -27,11 +26,6 @@ export const loginFailure = new Store<Error | undefined>(undefined)
  * anything may have changed while the stream was disconnected.
  */
 export const connections = new Store(0)
-/** Recent key changes, newest first. */
-export const keyChanges = new Store<{
-  readonly changes: readonly KeyChange[]
-  readonly omitted: number
-}>({ changes: [], omitted: 0 })
 const versions = new Store<Readonly<Partial<Record<CatalogPart, number>>>>({})
 
 /** Returns a number that grows when a part of the catalog changes. */
@@ -128,10 +122,7 @@ function take(event: HubEvent): void {
     trouble.set(undefined)
     if (event.isAll) connections.set(connections.value + 1)
   } else if (event.kind === 'catalog') {
-    const { parts, keys, omitted } = event.data
-    for (const part of parts)
+    for (const part of event.data.parts)
       versions.set({ ...versions.value, [part]: (versions.value[part] ?? 0) + 1 })
-    const changes = [...keys.toReversed(), ...keyChanges.value.changes].slice(0, KEY_CHANGES_MAX)
-    keyChanges.set({ changes, omitted: keyChanges.value.omitted + omitted })
   } else trouble.set(event)
 }

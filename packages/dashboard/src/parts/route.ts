@@ -11,6 +11,7 @@ export type PageName =
   | 'services'
   | 'service'
   | 'instance'
+  | 'changes'
   | 'machines'
   | 'machine'
   | 'namespaces'
@@ -62,6 +63,10 @@ export type Params = Readonly<
       | 'until'
       | 'refused'
       | 'cursor'
+      | 'kind'
+      | 'machine'
+      | 'key'
+      | 'prefix'
       | 'only'
       | 'target',
       string

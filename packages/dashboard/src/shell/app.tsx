@@ -34,6 +34,7 @@ const PrincipalPage = onDemand(async () => (await import('../pages/access/index.
 const PrincipalsPage = onDemand(
   async () => (await import('../pages/access/index.ts')).PrincipalsPage,
 )
+const ChangesPage = onDemand(async () => (await import('../pages/changes/index.ts')).ChangesPage)
 const ClusterPage = onDemand(async () => (await import('../pages/cluster/cluster.tsx')).ClusterPage)
 const MachinePage = onDemand(async () => (await import('../pages/resources/index.ts')).MachinePage)
 const MachinesPage = onDemand(
@@ -63,6 +64,7 @@ const PAGES: Readonly<Record<PageName, readonly [PageView, PageName]>> = {
   services: [ServicesPage, 'services'],
   service: [ServicePage, 'services'],
   instance: [InstancePage, 'services'],
+  changes: [ChangesPage, 'changes'],
   machines: [MachinesPage, 'machines'],
   machine: [MachinePage, 'machines'],
   namespaces: [NamespacesPage, 'namespaces'],
@@ -93,6 +95,7 @@ const ENTRIES: readonly Entry[] = [
   ['services', 'Services', '', ['services']],
   ['machines', 'Machines', '', ['namespaces']],
   ['sentinel', 'Sentinel', '', ['sentinel']],
+  ['changes', 'Changes', '', ['services', 'keys', 'namespaces', 'sentinel']],
   ['namespaces', 'Namespaces', 'Catalog', ['namespaces']],
   ['keys', 'Keys', 'Catalog', ['keys']],
   ['leases', 'Leases and sessions', 'Catalog', ['keys', 'coordination', 'operator']],
@@ -107,6 +110,11 @@ const ENTRIES: readonly Entry[] = [
 function useEntries(): readonly Entry[] {
   const may = useMay()
   return ENTRIES.filter(([, , , areas]) => areas.map(readingSome).some(may))
+}
+
+/** The first page is that of an area, and not the list of changes that every area offers. */
+function homeOf(offered: readonly PageName[]): PageName | undefined {
+  return offered.find((page) => page !== 'changes')
 }
 
 export function App(): ReactNode {
@@ -125,7 +133,7 @@ export function App(): ReactNode {
 function Shell({ isHidden }: { readonly isHidden: boolean }): ReactNode {
   const { page: asked, params, visit } = route.use()
   const offered = useEntries().map(([name]) => name)
-  const page = location.hash === '' ? (offered[0] ?? asked) : asked
+  const page = location.hash === '' ? (homeOf(offered) ?? asked) : asked
   const problem = trouble.use()
   const env = status.useOnly((node) => node?.env ?? 'default')
   const hasAnswered = roll.useOnly((all) => all !== undefined) || problem !== undefined
@@ -165,7 +173,7 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
   }
   return (
     <header className={isOpen ? 'open' : undefined}>
-      <a className="brand" href={to(entries[0]?.[0] ?? 'services')}>
+      <a className="brand" href={to(homeOf(entries.map(([page]) => page)) ?? 'services')}>
         <img src="icon.svg" alt="" width={20} height={20} />
         Rollcall
       </a>

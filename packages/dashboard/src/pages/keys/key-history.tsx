@@ -6,7 +6,7 @@
 
 import type { ReactNode } from 'react'
 import { flagsToRestore, nacosTypeOf, signerText, type KvVersion } from '@rollcall/protocol'
-import type { KeyRead } from './read-key.ts'
+import { readKey, type KeyRead } from './read-key.ts'
 import { api } from '../../live/connection.ts'
 import { writing } from '../../live/identity.ts'
 import { now, useRead } from '../../live/use-read.ts'
@@ -137,13 +137,20 @@ function Change({ name, from, to }: ChangeProps): ReactNode {
   )
 }
 
+/** Returns the review of a rollback to a version. `shown` is the state that the user has seen. */
+export async function reviewOfRollback(
+  name: string,
+  revision: number,
+  shown?: KeyRead,
+): Promise<ReactNode> {
+  const read = shown ?? (await readKey(name))
+  const { value, ...version } = await api().kv.version(name, revision)
+  if (!value) throw new Error('The value of this version is no longer kept.')
+  const newFlags = flagsToRestore(read.history, version)
+  return <Review draft={{ key: name, value, read, newFlags }} />
+}
+
 function columnsOf(name: string, read: KeyRead): readonly Column<Row>[] {
-  const reviewOf = async ({ revision }: Row): Promise<ReactNode> => {
-    const { value, ...version } = await api().kv.version(name, revision)
-    if (!value) throw new Error('The value of this version is no longer kept.')
-    const newFlags = flagsToRestore(read.history, version)
-    return <Review draft={{ key: name, value, read, newFlags }} />
-  }
   const show = ({ revision }: Row): void => {
     refine({ since: '', until: String(revision) })
     scrollTo(0, 0)
@@ -185,7 +192,7 @@ function columnsOf(name: string, read: KeyRead): readonly Column<Row>[] {
               <LoadedAction
                 needs={writing('keys', name)}
                 label="Roll back"
-                load={() => reviewOf(row)}
+                load={() => reviewOfRollback(name, row.revision, read)}
               />
             ),
     },

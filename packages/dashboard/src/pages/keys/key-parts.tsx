@@ -6,13 +6,9 @@
 
 import { Fragment, type ReactNode } from 'react'
 import { signerText, type KvChange } from '@rollcall/protocol'
-import { keyChanges } from '../../live/roll.ts'
 import { foldersAbove } from '../../model/key-text.ts'
-import { Card } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'
-import { Ago, count } from '../../parts/text.tsx'
-
-const CHANGES_MAX = 50
+import { Ago } from '../../parts/text.tsx'
 
 export function Above({ name }: { readonly name: string }): ReactNode {
   return (
@@ -38,35 +34,5 @@ export function Changed(change: KvChange): ReactNode {
       <Ago at={change.at} />
       {change.principal && <bdi>, by {signerText(change)}</bdi>}
     </>
-  )
-}
-
-export function Changes({ matches }: { readonly matches: (key: string) => boolean }): ReactNode {
-  const { changes, omitted } = keyChanges.use()
-  const shown = changes.filter(({ key }) => matches(key)).slice(0, CHANGES_MAX)
-  return (
-    <Card title="Changes while this page is open">
-      {shown.length === 0 && <p className="soft">None so far.</p>}
-      <ol className="events">
-        {shown.map(({ key, revision, at, preview }) => (
-          <li key={`${revision} ${key}`}>
-            <Ago at={at} />
-            <div>
-              <a href={to('key', { name: key })}>{key}</a>
-              {preview === null ? (
-                <small>deleted</small>
-              ) : (
-                <code className="clipped">{preview}</code>
-              )}
-            </div>
-          </li>
-        ))}
-      </ol>
-      {omitted > 0 && (
-        <p className="soft">
-          {count(omitted, 'change')} (to any key) arrived too fast to be listed.
-        </p>
-      )}
-    </Card>
   )
 }

@@ -15,6 +15,7 @@ import { editableText } from '../../model/key-text.ts'
 import { Action } from '../../parts/action.tsx'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { CommandCard, Failure, Page } from '../../parts/page.tsx'
+import { RecentChanges } from '../../parts/recent-changes.tsx'
 import { refine, to, type Params } from '../../parts/route.ts'
 import { Command, quoted, size } from '../../parts/text.tsx'
 import { arrivalOf, useWatchers, Watchers } from '../consumers/watchers.tsx'
@@ -23,7 +24,7 @@ import { heldSentence, SessionLink, useHolder } from '../coordination/sessions.t
 import { rulesSet, UndoWarning } from './history-offer.tsx'
 import { KeyEditor } from './key-editor.tsx'
 import { KeyHistory } from './key-history.tsx'
-import { Above, Changed, Changes } from './key-parts.tsx'
+import { Above, Changed } from './key-parts.tsx'
 import { KeyTasks } from './key-tasks.tsx'
 import { NewKeyPage } from './new-key.tsx'
 
@@ -108,7 +109,7 @@ function hexOf(bytes: Uint8Array): string {
 function Aside({ name }: { readonly name: string }): ReactNode {
   return (
     <>
-      <Changes matches={(key) => key === name} />
+      <RecentChanges of={{ key: name }} />
       <CommandCard>
         <Command verb="kv get" args={[name]} />
       </CommandCard>

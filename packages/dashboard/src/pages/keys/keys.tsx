@@ -11,7 +11,6 @@ import { api } from '../../live/connection.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { useTotal, useVersion } from '../../live/roll.ts'
 import { useList } from '../../live/use-read.ts'
-import { matcher } from '../../model/filter.ts'
 import { SEPARATOR } from '../../model/key-text.ts'
 import { Select } from '../../parts/fields.tsx'
 import { Filter, Page } from '../../parts/page.tsx'
@@ -19,9 +18,10 @@ import { refine, to, type Params } from '../../parts/route.ts'
 import { useSelection } from '../../parts/selection.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, size } from '../../parts/text.tsx'
+import { RecentChanges } from '../../parts/recent-changes.tsx'
 import { LeaseLink } from '../coordination/leases.tsx'
 import { SessionLink } from '../coordination/sessions.tsx'
-import { Above, Changed, Changes } from './key-parts.tsx'
+import { Above, Changed } from './key-parts.tsx'
 import { ListedTasks } from './key-selection.tsx'
 import { KeyTasks } from './key-tasks.tsx'
 import { ValueSearch } from './value-search.tsx'
@@ -99,7 +99,6 @@ export function KeysPage({ name: prefix = '', q = '', mode }: Params): ReactNode
   const isInValues = mode === 'values'
   const [contains, text] = isInValues ? ['', q.trim()] : [q.trim(), '']
   const mayAdd = useMay()(writing('keys', prefix, { below: 'some' }))
-  const matches = matcher<string>(contains, (key) => [key])
   const lead =
     total === undefined ? 'The keys that you may read.' : `The catalog has ${count(total, 'key')}.`
   const add = (): void => {
@@ -122,7 +121,7 @@ export function KeysPage({ name: prefix = '', q = '', mode }: Params): ReactNode
           {mayAdd && <button onClick={add}>Add key</button>}
         </>
       }
-      aside={<Changes matches={(key) => key.startsWith(prefix) && matches(key)} />}
+      aside={<RecentChanges of={{ kind: 'key', prefix }} />}
     >
       <div className="tabs tasks">
         <KeyTasks name={prefix} />

@@ -32,6 +32,7 @@ import { machinesOf, type InventoryMachine } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
+import { RecentChanges } from '../../parts/recent-changes.tsx'
 import { refine, to, toInstance, toResource, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number } from '../../parts/text.tsx'
@@ -114,6 +115,7 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
       }
     >
       {found && <Notices machine={found} />}
+      <RecentChanges of={{ machine: name }} />
       {seesServices ? (
         <Table
           label="Services"

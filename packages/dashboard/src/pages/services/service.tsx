@@ -30,6 +30,7 @@ import { byRank } from '../../model/order.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, CommandCard, Filter, Page } from '../../parts/page.tsx'
+import { RecentChanges } from '../../parts/recent-changes.tsx'
 import { to, toInstance, type Params } from '../../parts/route.ts'
 import { useSelection } from '../../parts/selection.tsx'
 import { Squares } from '../../parts/squares.tsx'
@@ -127,6 +128,7 @@ export function ServicePage(params: Params): ReactNode {
       }
     >
       {roll && <Protection roll={roll} />}
+      <RecentChanges of={{ env, service }} />
       <div className="tabs">
         <a href={to('service', { env, service })} aria-current={!showsConsumers}>
           Instances <b>{number(listed(roll?.groups ?? []))}</b>

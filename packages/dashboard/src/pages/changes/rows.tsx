@@ -1,0 +1,136 @@
+/**
+ * The rows of the list of changes, with their links to details, rollback and undo.
+ *
+ * @module
+ */
+
+import {
+  changeSentence,
+  changeSubject,
+  isFailure,
+  originalName,
+  type ChangeRow,
+} from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { useMay, writing } from '../../live/identity.ts'
+import { status } from '../../live/roll.ts'
+import { LoadedAction, outcome } from '../../parts/action.tsx'
+import { openDialog } from '../../parts/dialog.tsx'
+import { to } from '../../parts/route.ts'
+import { Sentence } from '../../parts/text.tsx'
+import { EditLines } from '../resources/edit-lines.tsx'
+
+interface RowProps {
+  readonly row: ChangeRow
+}
+
+interface RowsProps {
+  readonly rows: readonly ChangeRow[]
+  /** Omits the buttons and the edits of resources. */
+  readonly isBrief?: boolean
+}
+
+export function ChangeRows({ rows, isBrief = false }: RowsProps): ReactNode {
+  const ownEnv = status.useOnly((node) => node?.env)
+  if (rows.length === 0) return null
+  return (
+    <ol className="changes" aria-label="Changes">
+      {rows.map((row) => (
+        <li key={row.id} className={isFailure(row) ? 'failure' : undefined}>
+          <Time at={row.at} />
+          <span className="subject">
+            <a href={linkOf(row)}>
+              <bdi>{changeSubject(row)}</bdi>
+            </a>
+            {row.env !== undefined && row.env !== ownEnv && (
+              <small> in {originalName(row.env)}</small>
+            )}
+          </span>
+          <span className="sentence" title={isBrief ? changeSentence(row) : undefined}>
+            <bdi>{changeSentence(row)}</bdi>
+            {row.at - row.firstAt >= 60_000 && (
+              <small>
+                {' '}
+                since <Time at={row.firstAt} />
+              </small>
+            )}
+          </span>
+          <span className="links">
+            <Difference row={row} />
+            {!isBrief && <Reversal row={row} />}
+          </span>
+          {!isBrief && row.resources && row.resources.edits.length > 0 && (
+            <details>
+              <summary>
+                Difference
+                {row.count > row.resources.edits.length &&
+                  ` (first ${row.resources.edits.length} edits)`}
+              </summary>
+              <EditLines label="Edits" tense="done" edits={row.resources.edits} />
+            </details>
+          )}
+        </li>
+      ))}
+    </ol>
+  )
+}
+
+export function Gaps({ gaps }: { readonly gaps: readonly string[] }): ReactNode {
+  return gaps.map((gap) => (
+    <p key={gap} className="soft change-gap">
+      <Sentence text={gap} />
+    </p>
+  ))
+}
+
+function Time({ at }: { readonly at: number }): ReactNode {
+  const date = new Date(at)
+  const isToday = date.toDateString() === new Date().toDateString()
+  return (
+    <time dateTime={date.toISOString()} title={date.toString()}>
+      {isToday
+        ? date.toTimeString().slice(0, 8)
+        : `${date.toDateString().slice(4, 10)} ${date.toTimeString().slice(0, 5)}`}
+    </time>
+  )
+}
+
+function linkOf({ kind, name, names, env = '', at, firstAt, resources }: ChangeRow): string {
+  if (names !== undefined)
+    return to('changes', { kind, prefix: name, since: String(firstAt), until: String(at) })
+  if (kind === 'key' || kind === 'lease') return to('key', { name })
+  if (kind === 'machine') return to('machine', { name })
+  if (kind === 'sentinel') return to('application', { name, tab: 'rules' })
+  if (kind !== 'resource') return to('service', { env, service: name })
+  const [edit] = resources?.edits ?? []
+  return edit?.type === 'machine' && edit.key === name
+    ? to('machine', { name })
+    : to('namespaces', { ns: edit?.ns ?? '' })
+}
+
+function Difference({ row }: RowProps): ReactNode {
+  const { kind, name, names, action, revision, earlierRevision = '' } = row
+  if (kind !== 'key' || names !== undefined) return null
+  if (revision === undefined) return action !== 'created' && <small>old value not kept</small>
+  const versions = { since: String(earlierRevision), until: String(revision) }
+  return <a href={to('key', { name, tab: 'history', ...versions })}>Difference</a>
+}
+
+function Reversal({ row: { name, earlierRevision, resources } }: RowProps): ReactNode {
+  const may = useMay()
+  if (earlierRevision !== undefined) {
+    const load = async (): Promise<ReactNode> =>
+      (await import('../keys/index.ts')).reviewOfRollback(name, earlierRevision)
+    return <LoadedAction needs={writing('keys', name)} label="Roll back" load={load} />
+  }
+  if (!resources?.edits.some(({ ns }) => ns !== null && may(writing('namespaces', ns)))) return null
+  const undo = (): void => {
+    outcome.set('')
+    import('../transfer/with-inventory.ts')
+      .then(({ UndoForm }) =>
+        openDialog('Undo', <UndoForm id={resources.id} />, { savesNothing: true }),
+      )
+      .catch(({ message }: Error) => outcome.set(`Reading the change failed: ${message}`))
+  }
+  return <button onClick={undo}>Undo</button>
+}

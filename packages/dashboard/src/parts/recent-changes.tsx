@@ -1,0 +1,28 @@
+/**
+ * The latest changes of a service, a machine or some keys.
+ *
+ * @module
+ */
+
+import { lazy, Suspense, type ReactNode } from 'react'
+import type { Params } from './route.ts'
+
+export type ChangeSubject = Pick<Params, 'service' | 'env' | 'machine' | 'key' | 'prefix' | 'kind'>
+
+/** Loading fails if the node has been upgraded meanwhile, because the upgrade renames the script. */
+const Loaded = lazy(async () => ({
+  default: await import('../pages/changes/index.ts').then(
+    ({ LatestChanges }) => LatestChanges,
+    () => (): ReactNode => <p className="soft">Reload the tab to see the changes.</p>,
+  ),
+}))
+
+export function RecentChanges({ of }: { readonly of: ChangeSubject }): ReactNode {
+  return (
+    <section className="recent-changes" aria-label="Recent changes">
+      <Suspense>
+        <Loaded of={of} />
+      </Suspense>
+    </section>
+  )
+}
