@@ -10,6 +10,7 @@ import { temporaryFolder } from '@rollcall/runtime/testing'
 import { stopRequests } from '../../../scripts/processes/child.mjs'
 import { startServer } from '../support/spawn-server.ts'
 import { consumeSample } from './consumers.ts'
+import { prepareIncident } from './incident.ts'
 import { fillSample, workOnSample } from './sample.ts'
 import { keepSentinelSample, runSentinelSample } from './sentinel.ts'
 
@@ -26,6 +27,7 @@ await using west = await startServer({
 await using client = new RollcallClient({ servers: [east.url] })
 await using ofWest = new RollcallClient({ servers: [west.url] })
 await fillSample(client)
+const causeIncident = await prepareIncident(client, east.url)
 await using _sentinel = await runSentinelSample(client, east.url)
 for (const at of [1, 2, 3, 4]) {
   await ofWest.register(
@@ -34,8 +36,11 @@ for (const at of [1, 2, 3, 4]) {
   )
 }
 await consumeSample(east.url, done.signal)
+await causeIncident()
 const working = workOnSample(client, done.signal)
-process.stdout.write(`dashboard: ${east.url}/ui/\nCtrl-C stops the demo and deletes its data.\n`)
+process.stdout.write(
+  `dashboard: ${east.url}/ui/\nThe service ledger is down; the page Changes shows why.\nCtrl-C stops the demo and deletes its data.\n`,
+)
 if (process.argv.includes('--screenshots')) {
   const { takeScreenshots } = await import('./screenshots.ts')
   await takeScreenshots(east.url).finally(() => done.abort())

@@ -8,6 +8,7 @@ const PICTURES = [
   { name: 'consumers', page: 'service?service=orders&tab=consumers', shows: 'li.broken' },
   { name: 'machine', page: 'machine?name=web-3', shows: 'text=shop/web' },
   { name: 'inventory', page: 'namespaces?ns=shop&type=machine', shows: 'td >> text=/\\d up/' },
+  { name: 'changes', page: 'changes', shows: '.changes' },
   { name: 'group', page: 'group?name=metric-fetchers', shows: 'td .leaving' },
   { name: 'namespaces', page: 'namespaces', shows: 'text=^web- >> visible=true' },
   { name: 'sentinel', page: 'application?name=checkout&since=7d', shows: '.chart' },
@@ -28,7 +29,7 @@ export async function takeScreenshots(url: string): Promise<void> {
       colorScheme: isDark ? 'dark' : 'light',
     })
     await tab.goto(`${url}/ui/#${page}`)
-    for (const selector of ['td, .card', shows])
+    for (const selector of ['td, .card, .changes', shows])
       await tab.waitForSelector(selector, { timeout: 100_000 })
     await tab.screenshot({ path: join(ROOT, 'docs/images', `${name}.png`) })
   }
