@@ -95,6 +95,9 @@ function ofNative(size: Size): Entry[] {
     ['search', get('instances?q=nowhere')],
     ['machine', get('instances?hostname=nowhere')],
     ['explain', get('explain?service=ordres-7&id=i-7'), each('"verdict":', 1)],
+    ['changes', get('changes'), each('"firstAt":', 1)],
+    ['changes-service', get('changes?service=orders-7'), each('"firstAt":', 1)],
+    ['changes-machine', get('changes?machine=10.0.0.7'), each('"firstAt":', 1)],
     ['prometheus', byGo('GET', `${API_BASE}/prometheus/targets`), each('"targets":', instances)],
     ['overview', get('overview'), { ...lastPart, ...each('"service":"orders-', services) }],
     [
