@@ -34,6 +34,13 @@ export const INTENDED: readonly IntendedDifference[] = [
     new: /^(?:200|400|403)$/,
   },
   {
+    reason: 'The route is new.',
+    call: /GET \/registry\/v1\/changes/,
+    place: 'status',
+    old: 404,
+    new: /^(?:200|400|403)$/,
+  },
+  {
     reason: 'The checks are new.',
     call: /GET \/registry\/v1\/doctor/,
     place: 'body.checks',

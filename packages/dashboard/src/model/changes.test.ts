@@ -18,8 +18,12 @@ test.for([
     { since: 0, until: 9 },
   ],
   [
-    { since: '5', service: 'web', env: 'prod', key: 'a' },
+    { since: '5', service: 'web', env: 'prod', name: 'a' },
     { since: 5, service: 'web', env: 'prod' },
+  ],
+  [
+    { since: '5', name: 'a' },
+    { since: 5, key: 'a' },
   ],
 ] as const)('the address %j gives the filter %j', ([asked, filter]) => {
   expect(filterOf(asked, NOW_MS)).toEqual(filter)

@@ -6,10 +6,13 @@
 
 import { CHANGE_KINDS, storedName, type ChangeFilter, type ChangeKind } from '@rollcall/protocol'
 
-export const SUBJECTS = ['service', 'machine', 'key', 'prefix'] as const
+/** A key is in the parameter `name`, as on its own page. */
+export const SUBJECTS = ['service', 'machine', 'name', 'prefix'] as const
 export type Subject = (typeof SUBJECTS)[number]
 
-type Asked = Readonly<Partial<Record<keyof ChangeFilter, string>>>
+type Asked = Readonly<Partial<Record<Exclude<keyof ChangeFilter, 'key'> | 'name', string>>>
+
+export type ChangeSubject = Pick<Asked, Subject | 'env' | 'kind'>
 
 export const DEFAULT_PERIOD = '1h'
 export const PERIODS: ReadonlyMap<string, readonly [text: string, ms: number]> = new Map([
@@ -43,7 +46,7 @@ export function filterOf(asked: Asked, nowMs: number): ChangeFilter {
     ...(person && { person }),
     ...(subject === 'service'
       ? { service: storedName(name), env }
-      : subject && { [subject]: name }),
+      : subject && { [subject === 'name' ? 'key' : subject]: name }),
   }
 }
 

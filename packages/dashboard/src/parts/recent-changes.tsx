@@ -5,19 +5,22 @@
  */
 
 import { lazy, Suspense, type ReactNode } from 'react'
-import type { Params } from './route.ts'
+import type { ChangeSubject } from '../model/changes.ts'
 
-export type ChangeSubject = Pick<Params, 'service' | 'env' | 'machine' | 'key' | 'prefix' | 'kind'>
+interface Props {
+  readonly of: ChangeSubject
+}
 
 /** Loading fails if the node has been upgraded meanwhile, because the upgrade renames the script. */
 const Loaded = lazy(async () => ({
   default: await import('../pages/changes/index.ts').then(
     ({ LatestChanges }) => LatestChanges,
-    () => (): ReactNode => <p className="soft">Reload the tab to see the changes.</p>,
+    () =>
+      (_: Props): ReactNode => <p className="soft">Reload the tab to see the changes.</p>,
   ),
 }))
 
-export function RecentChanges({ of }: { readonly of: ChangeSubject }): ReactNode {
+export function RecentChanges({ of }: Props): ReactNode {
   return (
     <section className="recent-changes" aria-label="Recent changes">
       <Suspense>

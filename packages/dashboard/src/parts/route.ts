@@ -65,7 +65,6 @@ export type Params = Readonly<
       | 'cursor'
       | 'kind'
       | 'machine'
-      | 'key'
       | 'prefix'
       | 'only'
       | 'target',

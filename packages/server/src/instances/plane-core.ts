@@ -9,7 +9,7 @@
 
 import { invariant, Listeners, withoutRepeats, type Logger } from '@rollcall/runtime'
 import type { InstanceKey } from './record/instance-key.ts'
-import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
+import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { ChangeNote } from './change-note.ts'
 import type { PlaneOptions, PlaneReactions } from './plane-options.ts'
 import { ChangeFeed } from './changes/change-feed.ts'
@@ -44,7 +44,7 @@ import { LeadingClock } from './leading-clock.ts'
 import { AgentIndex } from './machines/agent-index.ts'
 import type { MachineRule } from './machines/machine-rule.ts'
 import { isCountable, isProtectable } from './protection/protectable.ts'
-import { transitionOf, type Transition } from './changes/transition.ts'
+import { transitionOf, type StatusEvent, type Transition } from './changes/transition.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom, Table } from './table/table.ts'
 import { merge } from './record/merge.ts'
@@ -55,9 +55,6 @@ import { Protection } from './protection/protection.ts'
 import type { Origin } from './record/stamp.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
 import { isNearHorizon } from './retention/horizon.ts'
-
-/** The arguments of a status change. `before` is undefined if the instance has just appeared. */
-type StatusEvent = [entry: Entry, before: InstanceStatus | undefined, note: ChangeNote | undefined]
 
 export class PlaneCore {
   readonly options: PlaneOptions
@@ -366,8 +363,8 @@ export class PlaneCore {
 
   /** Runs `change`, then updates all that depends on the entry, and notifies listeners. */
   #alter(entry: Entry, note: ChangeNote | undefined, change: () => void): void {
-    const before = { record: entry.record, shown: entry.isShown(), heldMs: entry.heldSinceMs }
-    const statusBefore = shownStatus(entry)
+    const { record, heldSinceMs: heldMs } = entry
+    const before = { record, shown: entry.isShown(), heldMs, status: shownStatus(entry) }
     const wasLive = isLive(entry.record)
     this.recount(entry, change)
     const live = isLive(entry.record)
@@ -386,16 +383,15 @@ export class PlaneCore {
         this.persistentChanges.notify(entry)
     }
     const isEquallyHeld = entry.heldSinceMs > 0 === before.heldMs > 0
-    if (!isEquallyHeld || shownStatus(entry) !== statusBefore)
-      this.statusChanges.notify(entry, statusBefore, note)
+    if (!isEquallyHeld || shownStatus(entry) !== before.status)
+      this.statusChanges.notify(entry, before.status, note)
     const looksSame =
       entry.heldSinceMs === before.heldMs && isSameToClients(before.record, entry.record)
     const isVisible = shown !== before.shown || (shown && !looksSame)
     if (isVisible) {
       this.feed.append(entry, shown ? undefined : note?.reason)
       this.options.metrics.changes.inc()
-      const earlier = { record: before.record, status: statusBefore, isHeld: before.heldMs > 0 }
-      this.transitions.notify(transitionOf(entry, earlier, note))
+      this.transitions.notify(transitionOf(entry, before, note))
     }
     // Other sites also need the stamp of an override, to confirm their writes and for their digests.
     if (isVisible || (shown && entry.record.override !== before.record.override))

@@ -29,12 +29,11 @@ const EVERY_MS = 3_000
 const SUBJECT_TEXTS: Readonly<Record<Subject, string>> = {
   service: 'Service',
   machine: 'Machine',
-  key: 'Key',
+  name: 'Key',
   prefix: 'Keys that start with',
 }
 
 export function ChangesPage({ env }: Params): ReactNode {
-  // The parameter `key` is reserved in JSX, so it does not arrive as a property.
   const { params } = route.use()
   const [pages, setPages] = useState(1)
   const { value, error } = useRead(
@@ -110,7 +109,7 @@ function Filters({ params }: { readonly params: Params }): ReactNode {
   )
   const [person, setPerson] = useState(params.person ?? '')
   const apply = (more: Params = {}): void => {
-    const none = { service: '', machine: '', key: '', prefix: '' }
+    const none = { service: '', machine: '', name: '', prefix: '' }
     refine({ ...none, [subject]: name.trim(), person: person.trim(), ...more })
   }
   return (

@@ -8,9 +8,8 @@ import type { ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useRollOf, useVersion } from '../../live/roll.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
-import type { ChangeSubject } from '../../parts/recent-changes.tsx'
 import { to } from '../../parts/route.ts'
-import { filterOf } from '../../model/changes.ts'
+import { filterOf, type ChangeSubject } from '../../model/changes.ts'
 import { ChangeRows, Gaps } from './rows.tsx'
 
 const ROWS = 3

@@ -120,7 +120,7 @@ function Reversal({ row: { name, earlierRevision, resources } }: RowProps): Reac
   const may = useMay()
   if (earlierRevision !== undefined) {
     const load = async (): Promise<ReactNode> =>
-      (await import('../keys/index.ts')).reviewOfRollback(name, earlierRevision)
+      (await import('../keys/key-history.tsx')).reviewOfRollback(name, earlierRevision)
     return <LoadedAction needs={writing('keys', name)} label="Roll back" load={load} />
   }
   if (!resources?.edits.some(({ ns }) => ns !== null && may(writing('namespaces', ns)))) return null

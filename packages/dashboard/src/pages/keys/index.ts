@@ -6,4 +6,3 @@
 
 export { TransferPage } from './key-transfer.tsx'
 export { KeyPage, KeysPage } from './keys.tsx'
-export { reviewOfRollback } from './key-history.tsx'

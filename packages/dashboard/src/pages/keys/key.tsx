@@ -109,7 +109,7 @@ function hexOf(bytes: Uint8Array): string {
 function Aside({ name }: { readonly name: string }): ReactNode {
   return (
     <>
-      <RecentChanges of={{ key: name }} />
+      <RecentChanges of={{ name }} />
       <CommandCard>
         <Command verb="kv get" args={[name]} />
       </CommandCard>

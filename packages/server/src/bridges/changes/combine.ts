@@ -107,7 +107,7 @@ export function* withBursts(rows: readonly Row[]): Steps<Row[]> {
 }
 
 function* burstRow(newest: Row, burst: readonly Row[]): Steps<Row> {
-  const { revision, firstRevision, effects: _, ...row } = newest
+  const { revision: _revision, firstRevision: _first, effects: _effects, ...row } = newest
   const names = new Set<string>()
   const effects = new Map<string, NonNullable<Row['effects']>[number]>()
   for (const one of burst) {

@@ -110,8 +110,9 @@ function meaningsOf(transition: Transition): Meaning[] {
     return after.status === 'down' ? [arrival, ...statusOf(transition)] : [arrival]
   }
   const meanings = statusOf(transition)
-  if (after.isHeld !== before.isHeld)
-    meanings.push(after.isHeld ? silenceOf(note?.detail) : { action: 'returned' })
+  const isHeld = after.heldMs > 0
+  if (isHeld !== before.heldMs > 0)
+    meanings.push(isHeld ? silenceOf(note?.detail) : { action: 'returned' })
   if (version !== earlierVersion && version !== '' && earlierVersion !== '')
     return [{ action: 'deployed', version, earlierVersion }, ...meanings]
   if (note?.event === 'replaced') return [{ action: 'restarted' }, ...meanings]

@@ -83,7 +83,7 @@ export class Journal {
       this.#extend(open, event, atMs)
       return
     }
-    const { instance, place, drain, ...fields } = event
+    const { instance: _instance, place: _place, drain: _drain, ...fields } = event
     this.#lastId += 1
     const record = { id: String(this.#lastId), at: atMs, firstAt: atMs, count: 0, ...fields }
     const opened = { record, run: (open?.run ?? 0) + 1 }

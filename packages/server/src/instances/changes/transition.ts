@@ -3,12 +3,19 @@ import type { ChangeNote } from '../change-note.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { shownStatus, type Entry } from '../table/entry.ts'
 
+/** The arguments of a status change. `before` is undefined if the instance has just appeared. */
+export type StatusEvent = [
+  entry: Entry,
+  before: InstanceStatus | undefined,
+  note: ChangeNote | undefined,
+]
+
 export interface InstanceState {
   readonly record: InstanceRecord
   /** Undefined while clients do not see the instance. */
   readonly status: InstanceStatus | undefined
-  /** Whether the instance is listed although its heartbeats are missing. */
-  readonly isHeld: boolean
+  /** Since when the instance is listed although its heartbeats are missing; otherwise 0. */
+  readonly heldMs: number
 }
 
 /** A change of an instance that clients can see. It stays valid when the instance changes again. */
@@ -35,7 +42,7 @@ export function transitionOf(
     service: service.name,
     id,
     before,
-    after: { record, status: shownStatus(entry), isHeld: entry.heldSinceMs > 0 },
+    after: { record, status: shownStatus(entry), heldMs: entry.heldSinceMs },
     note,
     total: service.shownCount,
     up: service.statusUpCount,

@@ -62,7 +62,7 @@ function present(core: PlaneCore, remote: RemoteEntry, as: 'shown' | 'replaced' 
   if (shownStatus(remote) !== statusBefore) core.statusChanges.notify(remote, statusBefore, note)
   if (as === 'replaced') return
   core.feed.append(remote, note.reason)
-  const before = { record, status: statusBefore, isHeld: heldSinceMs > 0 }
+  const before = { record, status: statusBefore, heldMs: heldSinceMs }
   core.transitions.notify(transitionOf(remote, before, note))
   core.options.metrics.changes.inc()
 }
