@@ -94,7 +94,6 @@ export {
 } from './watch.ts'
 export {
   ChangeRow,
-  type ChangeEffect,
   type ChangeFilter,
   type ChangeList,
   type ChangeQuery,

@@ -12,7 +12,7 @@ export type Subject = (typeof SUBJECTS)[number]
 
 type Asked = Readonly<Partial<Record<Exclude<keyof ChangeFilter, 'key'> | 'name', string>>>
 
-export type ChangeSubject = Pick<Asked, Subject | 'env' | 'kind'>
+export type ChangeSubject = Pick<Asked, Subject | 'env'>
 
 export const DEFAULT_PERIOD = '1h'
 export const PERIODS: ReadonlyMap<string, readonly [text: string, ms: number]> = new Map([

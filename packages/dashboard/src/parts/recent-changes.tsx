@@ -1,5 +1,5 @@
 /**
- * The latest changes of a service, a machine or some keys.
+ * The latest changes of a service, a machine or a key.
  *
  * @module
  */

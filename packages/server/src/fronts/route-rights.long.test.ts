@@ -49,6 +49,7 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     '/nacos/v3/admin/core/cluster/node/list',
     '/nacos/v3/admin/ns/ops/metrics',
     '/registry/machine',
+    '/registry/v1/changes',
     // The search, and requests in bulk without an item.
     '/registry/v1/heartbeats',
     '/registry/v1/instances',

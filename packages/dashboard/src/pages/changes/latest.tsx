@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ChangeRow } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useRollOf, useVersion } from '../../live/roll.ts'
@@ -24,6 +25,7 @@ export function LatestChanges({ of }: { readonly of: ChangeSubject }): ReactNode
     () => api().changes({ ...filterOf({ ...of, since: PERIOD }, Date.now()), limit: ROWS }),
     [JSON.stringify(of), service || machine ? revision : keys, useEvery(EVERY_MS)],
   )
+  const isOnPage = ({ name }: ChangeRow): boolean => service === '' || name === service
   return (
     <>
       <div className="titled">
@@ -31,7 +33,7 @@ export function LatestChanges({ of }: { readonly of: ChangeSubject }): ReactNode
         <a href={to('changes', { ...of, since: PERIOD })}>All changes</a>
       </div>
       {error && <p className="soft">The changes cannot be read: {error.message}</p>}
-      {value && <ChangeRows rows={value.changes} isBrief />}
+      {value && <ChangeRows rows={value.changes} isOnPage={isOnPage} isBrief />}
       {value?.changes.length === 0 && (
         <p className="soft">
           {value.next ? 'None among the newest records.' : 'None is recorded for the last day.'}

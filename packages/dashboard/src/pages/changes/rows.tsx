@@ -28,9 +28,11 @@ interface RowsProps {
   readonly rows: readonly ChangeRow[]
   /** Omits the buttons and the edits of resources. */
   readonly isBrief?: boolean
+  /** Whether the page already shows the subject of a row, which then needs no link. */
+  readonly isOnPage?: (row: ChangeRow) => boolean
 }
 
-export function ChangeRows({ rows, isBrief = false }: RowsProps): ReactNode {
+export function ChangeRows({ rows, isBrief = false, isOnPage }: RowsProps): ReactNode {
   const ownEnv = status.useOnly((node) => node?.env)
   if (rows.length === 0) return null
   return (
@@ -39,7 +41,7 @@ export function ChangeRows({ rows, isBrief = false }: RowsProps): ReactNode {
         <li key={row.id} className={isFailure(row) ? 'failure' : undefined}>
           <Time at={row.at} />
           <span className="subject">
-            <a href={linkOf(row)}>
+            <a href={isOnPage?.(row) === true ? undefined : linkOf(row)}>
               <bdi>{changeSubject(row)}</bdi>
             </a>
             {row.env !== undefined && row.env !== ownEnv && (

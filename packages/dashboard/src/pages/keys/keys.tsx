@@ -18,7 +18,6 @@ import { refine, to, type Params } from '../../parts/route.ts'
 import { useSelection } from '../../parts/selection.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, size } from '../../parts/text.tsx'
-import { RecentChanges } from '../../parts/recent-changes.tsx'
 import { LeaseLink } from '../coordination/leases.tsx'
 import { SessionLink } from '../coordination/sessions.tsx'
 import { Above, Changed } from './key-parts.tsx'
@@ -121,10 +120,10 @@ export function KeysPage({ name: prefix = '', q = '', mode }: Params): ReactNode
           {mayAdd && <button onClick={add}>Add key</button>}
         </>
       }
-      aside={<RecentChanges of={{ kind: 'key', prefix }} />}
     >
       <div className="tabs tasks">
         <KeyTasks name={prefix} />
+        <a href={to('changes', { kind: 'key', prefix, since: '24h' })}>Recent changes</a>
       </div>
       {text ? <ValueSearch key={text} {...{ prefix, text }} /> : <Keys {...{ prefix, contains }} />}
     </Page>

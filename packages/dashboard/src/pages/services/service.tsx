@@ -128,7 +128,6 @@ export function ServicePage(params: Params): ReactNode {
       }
     >
       {roll && <Protection roll={roll} />}
-      <RecentChanges of={{ env, service }} />
       <div className="tabs">
         <a href={to('service', { env, service })} aria-current={!showsConsumers}>
           Instances <b>{number(listed(roll?.groups ?? []))}</b>
@@ -142,6 +141,7 @@ export function ServicePage(params: Params): ReactNode {
       ) : (
         <>
           <BrokenDependencies usage={usage} />
+          <RecentChanges of={{ env, service }} />
           {view.value && <IgnoredWeights view={view.value} />}
           {roll && <Squares roll={roll} />}
           <Instances {...{ env, service, roll, view }} typed={typedOf(params)} />

@@ -13,7 +13,7 @@ import type { StoredDrain } from '../machines/drain-table.ts'
 import { isSameValue } from './packed-value.ts'
 import type { ViewTables } from './tables.ts'
 
-export interface AppliedValue extends VersionAuthor {
+interface AppliedValue extends VersionAuthor {
   /** `lease` is a key that has a lease, or that a session holds. */
   readonly kind: 'key' | 'lease' | 'sentinel'
   readonly action: 'created' | 'changed' | 'deleted'
