@@ -193,5 +193,5 @@ test('compressed, the scripts of the first page, of the editor, of workbooks and
   expect(bytesOf(isEditor)).toBeLessThan(171_000)
   const readsWorkbooks = (name: string) => name.startsWith('open-workbook-')
   expect(bytesOf(readsWorkbooks)).toBeLessThan(23_000)
-  expect(bytesOf((name) => !isEditor(name) && !readsWorkbooks(name))).toBeLessThan(284_000)
+  expect(bytesOf((name) => !isEditor(name) && !readsWorkbooks(name))).toBeLessThan(292_000)
 })

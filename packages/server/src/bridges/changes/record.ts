@@ -5,6 +5,7 @@
  */
 
 import { ChangeRow, type ChangeSource } from '@rollcall/protocol'
+import { compareText } from '@rollcall/runtime'
 import { Type, type Static } from 'typebox'
 
 export const ChangeRecord = Type.Object({
@@ -66,6 +67,5 @@ export function newestFirst(
   left: Pick<ChangeRow, 'at' | 'id'>,
   right: Pick<ChangeRow, 'at' | 'id'>,
 ): number {
-  const byId = Number(right.id > left.id) - Number(right.id < left.id)
-  return right.at - left.at || right.id.length - left.id.length || byId
+  return right.at - left.at || right.id.length - left.id.length || compareText(right.id, left.id)
 }
