@@ -20,11 +20,12 @@ export async function prepareIncident(
 ): Promise<() => Promise<void>> {
   await client.kv.retention.set('config/', 10)
   await client.kv.put(KEY, settingOf(40))
+  await deployNewsletter(client, '1.4.0')
   await reportHealth(client)
   await using payments = new RollcallClient({ servers: [url], consumer: 'payments' })
   await payments.service('ledger')
   return async () => {
-    await deployMailer(client)
+    await deployNewsletter(client, '1.4.1')
     await client.machines.drain('db-6', { holdMs: 14_400_000, reason: 'kernel update' })
     await client.kv.put(KEY, settingOf(0))
     await reportHealth(client)
@@ -46,12 +47,9 @@ async function reportHealth(client: RollcallClient): Promise<void> {
 }
 
 /** A harmless deployment at the same time, which the reader has to rule out. */
-async function deployMailer(client: RollcallClient): Promise<void> {
-  for (const { id, addresses, hostname, metadata } of (await client.service('mailer'))?.instances ??
-    []) {
-    await client.register(
-      { service: 'mailer', id },
-      { addresses, hostname, metadata, version: '0.8.2', ttlMs: TTL_MS },
-    )
+async function deployNewsletter(client: RollcallClient, version: string): Promise<void> {
+  for (const at of INSTANCES) {
+    const body = { addresses: [`http://10.5.2.${at}:8080`], version, ttlMs: TTL_MS }
+    await client.register({ service: 'newsletter', id: `n-${at}` }, body)
   }
 }

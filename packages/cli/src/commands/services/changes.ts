@@ -63,6 +63,7 @@ export function addChanges(program: Command, context: CommandContext): void {
         ? [`No change is recorded for the period since ${localTime(list.since)}.`]
         : tableLines(['TIME', 'SUBJECT', 'CHANGE'], list.changes.map(cellsOf), context.io),
     )
+    if (connection.json) return
     if (next !== null) context.warn('Older changes are omitted; raise --limit, or add a filter.')
     for (const gap of list.gaps) context.warn(withLocalTimes(gap))
   })

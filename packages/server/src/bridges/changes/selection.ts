@@ -122,7 +122,7 @@ function* hostsOf(
   { key, records, mayRead }: HostsRequest,
 ): Steps<Set<string>> {
   const hosts = new Set<string>()
-  for (const instance of mayRead ? [...instances.snapshot(key).instances] : []) {
+  for (const instance of mayRead ? instances.snapshot(key).instances : []) {
     for (const host of cluesOf(instance).hosts) hosts.add(hostKey(host))
     yield 8
   }
