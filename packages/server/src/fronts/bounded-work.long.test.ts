@@ -83,6 +83,7 @@ const PASSES: readonly (readonly [RegExp, number])[] = [
   [/ \/v1\/(catalog|health)\//, 2.25 * LARGE.instances],
   [/\/overview$/, 6 * LARGE.instances],
   [/\/timeline$/, LARGE.instances],
+  [/\/changes\?service=/, LARGE.instances],
   // The ids of the leases; each lease of raftd has two.
   [/\/backup$/, 4 * LARGE.leases],
   // The ring of changes.
