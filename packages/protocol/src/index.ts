@@ -99,14 +99,8 @@ export {
   type ChangeQuery,
   type ChangeSource,
 } from './changes/change.ts'
-export {
-  CHANGE_KINDS,
-  changeSentence,
-  changeSubject,
-  isFailure,
-  type ChangeAction,
-  type ChangeKind,
-} from './changes/change-words.ts'
+export { CHANGE_KINDS, type ChangeAction, type ChangeKind } from './changes/change-kinds.ts'
+export { changeSentence, changeSubject, isFailure } from './changes/change-words.ts'
 export {
   AUDIT_AREAS,
   AUDIT_LINES_MAX,

@@ -16,7 +16,7 @@ const Loaded = lazy(async () => ({
   default: await import('../pages/changes/index.ts').then(
     ({ LatestChanges }) => LatestChanges,
     () =>
-      (_: Props): ReactNode => <p className="soft">Reload the tab to see the changes.</p>,
+      (_props: Props): ReactNode => <p className="soft">Reload the tab to see the changes.</p>,
   ),
 }))
 

@@ -1,4 +1,4 @@
-import { CHANGE_KINDS } from '../changes/change-words.ts'
+import { CHANGE_KINDS } from '../changes/change-kinds.ts'
 import { ChangeList } from '../changes/change.ts'
 import { LIMITS } from '../limits.ts'
 import { Optional } from '../schemas.ts'

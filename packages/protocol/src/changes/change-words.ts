@@ -1,6 +1,5 @@
 /**
- * The kinds of changes, and the sentence of a row, which the command and the dashboard share. This
- * module has no schemas.
+ * The sentence of a row, which the command and the dashboard share. This module has no schemas.
  *
  * @module
  */
@@ -9,40 +8,8 @@ import { signerText } from '../access/signer.ts'
 import { originalName } from '../escaped-names.ts'
 import { authorText, changeText } from '../resources/change-text.ts'
 import { countText } from '../text/words.ts'
+import type { ChangeAction } from './change-kinds.ts'
 import type { ChangeEffect, ChangeRow } from './change.ts'
-
-export const CHANGE_KINDS = [
-  'deployment',
-  'instance',
-  'machine',
-  'key',
-  'resource',
-  'sentinel',
-  'lease',
-] as const
-export type ChangeKind = (typeof CHANGE_KINDS)[number]
-
-export const CHANGE_ACTIONS = [
-  'deployed',
-  'registered',
-  'restarted',
-  'deregistered',
-  'silent',
-  'unreachable',
-  'returned',
-  'failed',
-  'recovered',
-  'drained',
-  'undrained',
-  'weighted',
-  'edited',
-  'created',
-  'changed',
-  'deleted',
-] as const
-export type ChangeAction = (typeof CHANGE_ACTIONS)[number]
-
-export const CHANGE_SOURCES = ['instances', 'keys', 'leases', 'resources'] as const
 
 const LOSSES: readonly ChangeAction[] = ['silent', 'unreachable', 'failed']
 const EFFECTS_MAX = 3

@@ -8,7 +8,7 @@ import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
 import { ResourceChange } from '../resources/resource-change.ts'
 import { Field, Optional, pageOf } from '../schemas.ts'
-import { CHANGE_ACTIONS, CHANGE_KINDS, CHANGE_SOURCES, type ChangeKind } from './change-words.ts'
+import { CHANGE_ACTIONS, CHANGE_KINDS, CHANGE_SOURCES, type ChangeKind } from './change-kinds.ts'
 
 const UP = 'How many instances of the service were `up` afterwards.'
 
