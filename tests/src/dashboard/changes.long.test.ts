@@ -47,7 +47,7 @@ test('two clicks lead to the cause of an incident, and its row rolls it back', a
 
   await tab.goBack()
   await row('config/ledger').getByRole('button', { name: 'Roll back' }).click()
-  await press(tab, 'Save')
+  await tab.getByRole('dialog').getByRole('button', { name: 'Roll back' }).click()
   await sees(tab, 'Saved')
   expect(new TextDecoder().decode((await client.kv.get('config/ledger'))?.value)).toContain(
     '"poolSize": 40',
