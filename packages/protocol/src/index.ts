@@ -93,6 +93,15 @@ export {
   type WatchPart,
 } from './watch.ts'
 export {
+  ChangeRow,
+  type ChangeFilter,
+  type ChangeList,
+  type ChangeQuery,
+  type ChangeSource,
+} from './changes/change.ts'
+export { CHANGE_KINDS, type ChangeAction, type ChangeKind } from './changes/change-kinds.ts'
+export { changeSentence, changeSubject, isFailure } from './changes/change-words.ts'
+export {
   AUDIT_AREAS,
   AUDIT_LINES_MAX,
   AuditLine,

@@ -30,6 +30,7 @@ import { byRank } from '../../model/order.ts'
 import { AuditLink } from '../../parts/audit-link.tsx'
 import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, CommandCard, Filter, Page } from '../../parts/page.tsx'
+import { RecentChanges } from '../../parts/recent-changes.tsx'
 import { to, toInstance, type Params } from '../../parts/route.ts'
 import { useSelection } from '../../parts/selection.tsx'
 import { Squares } from '../../parts/squares.tsx'
@@ -140,6 +141,7 @@ export function ServicePage(params: Params): ReactNode {
       ) : (
         <>
           <BrokenDependencies usage={usage} />
+          <RecentChanges of={{ env, service }} />
           {view.value && <IgnoredWeights view={view.value} />}
           {roll && <Squares roll={roll} />}
           <Instances {...{ env, service, roll, view }} typed={typedOf(params)} />
