@@ -42,8 +42,8 @@ export const MACHINE_MISTAKES: readonly Mistake[] = [
       await cluster.stop('node1')
       return {
         truth: without('node1'),
-        cause: /node1 is stopped.*start node1 again|node1:7070.*Start the node/,
-        symptom: /node1 is stopped/,
+        cause: /node1 has announced its stop.*start node1 again|node1:7070.*Start the node/,
+        symptom: /node1 has announced its stop/,
         remedy: () => cluster.start('node1'),
       }
     },

@@ -84,7 +84,10 @@ function saysIsDown({ check, text }: Finding, host: Host): boolean {
   if (check === 'catalog')
     return LOADING.some((reason) => text === `${host}: The catalog is unavailable: ${reason}`)
   if (text.startsWith(`${host} has no working member`)) return true
-  return text.startsWith(`${host} is stopped`) || text.includes(`Check that ${host} is running`)
+  return (
+    text.startsWith(`${host} has announced its stop`) ||
+    text.includes(`Check that ${host} is running`)
+  )
 }
 
 vi.setConfig({ maxConcurrency: CLUSTERS })

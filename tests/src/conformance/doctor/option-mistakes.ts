@@ -140,7 +140,7 @@ export const OPTION_MISTAKES: readonly Mistake[] = [
       return {
         truth: without('node2'),
         cause: /--zone/,
-        symptom: /node2 is stopped/,
+        symptom: /node2 has announced its stop/,
         remedy: () => restartWithout(cluster, 'node2', 'ROLLCALL_ZONE'),
       }
     },

@@ -14,11 +14,11 @@ import {
 import type { ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import { status } from '../../live/roll.ts'
-import { LoadedAction, outcome } from '../../parts/action.tsx'
-import { openDialog } from '../../parts/dialog.tsx'
+import { LoadedAction } from '../../parts/action.tsx'
 import { to } from '../../parts/route.ts'
 import { Sentence } from '../../parts/text.tsx'
 import { EditLines } from '../resources/edit-lines.tsx'
+import { mayUndo, withUndo } from '../resources/with-undo.ts'
 
 interface RowProps {
   readonly row: ChangeRow
@@ -125,14 +125,6 @@ function Reversal({ row: { name, earlierRevision, resources } }: RowProps): Reac
       (await import('../keys/key-history.tsx')).reviewOfRollback(name, earlierRevision)
     return <LoadedAction needs={writing('keys', name)} label="Roll back" load={load} />
   }
-  if (!resources?.edits.some(({ ns }) => ns !== null && may(writing('namespaces', ns)))) return null
-  const undo = (): void => {
-    outcome.set('')
-    import('../transfer/with-inventory.ts')
-      .then(({ UndoForm }) =>
-        openDialog('Undo', <UndoForm id={resources.id} />, { savesNothing: true }),
-      )
-      .catch(({ message }: Error) => outcome.set(`Reading the change failed: ${message}`))
-  }
-  return <button onClick={undo}>Undo</button>
+  if (!resources || !mayUndo(resources, may)) return null
+  return <button onClick={withUndo(({ askToUndo }) => askToUndo(resources.id))}>Undo</button>
 }

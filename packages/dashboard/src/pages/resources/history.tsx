@@ -14,13 +14,13 @@ import {
 } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
-import { useMay, writing } from '../../live/identity.ts'
+import { useMay } from '../../live/identity.ts'
 import { useVersion } from '../../live/roll.ts'
 import { useRead } from '../../live/use-read.ts'
 import { Failure } from '../../parts/page.tsx'
 import { Ago, number } from '../../parts/text.tsx'
 import { EditLines } from './edit-lines.tsx'
-import { withUndo } from './with-undo.ts'
+import { mayUndo, withUndo } from './with-undo.ts'
 
 const PAGE = 20
 /** The largest page of the node. */
@@ -54,15 +54,10 @@ export function History(query: Pick<ResourceHistoryQuery, 'type' | 'name' | 'ns'
 }
 
 function Change({ change }: { readonly change: ResourceChange }): ReactNode {
-  const { id, at, counts, edits, deletedNamespaces = [] } = change
+  const { id, at, counts, edits } = change
   const may = useMay()
   const [all, setAll] = useState<readonly ResourceEdit[]>()
   const total = counts.reduce((sum, { count }) => sum + count, 0)
-  const paths = [
-    ...edits.flatMap(({ ns }) => ns ?? []),
-    ...deletedNamespaces.map(({ path }) => path),
-  ]
-  const mayUndo = paths.some((path) => may(writing('namespaces', path)))
   const undo = withUndo(({ askToUndo }) => askToUndo(id))
   const showAll = withUndo(async ({ readEdits }) => setAll(await readEdits(id)))
   return (
@@ -77,7 +72,7 @@ function Change({ change }: { readonly change: ResourceChange }): ReactNode {
             <Ago at={at} /> · <code>{id}</code>
           </small>
         </p>
-        {mayUndo && <button onClick={undo}>Undo</button>}
+        {mayUndo(change, may) && <button onClick={undo}>Undo</button>}
       </div>
       {edits.length > 0 && <EditLines label="Edits" tense="done" edits={all ?? edits} />}
       {!all && total > edits.length && (
