@@ -7,6 +7,7 @@
 export {
   RegistryError,
   hasCode,
+  type ChangeKind,
   type ChangeList,
   type ChangeQuery,
   type ChangeRow,

@@ -44,10 +44,12 @@ function writeText({ kind, action, count, names, detail }: ChangeRow, by: string
   return `${what}written ${count} times${by}${action === 'deleted' ? ', and now deleted' : ''}`
 }
 
-function machineText({ action, holdMs, detail, names }: ChangeRow, by: string): string {
+function machineText({ action, holdMs, detail, names, total = 0 }: ChangeRow, by: string): string {
   const its = names === undefined ? 'its' : 'their'
   if (action === 'drained')
     return `drained${by}${holdMs === undefined ? '' : ` for ${durationText(holdMs)}`}${after(detail)}`
+  if (action === 'undrained' && total > 0)
+    return `still drained, but one of ${total + 1} drains ended${by}${after(detail)}`
   if (action === 'undrained') return `no longer drained${by && `; ended${by}`}`
   if (action === 'silent') return `stopped ${its} heartbeats`
   if (action === 'returned') return `resumed ${its} heartbeats`
@@ -81,7 +83,7 @@ function serviceText(row: ChangeRow, by: string): string {
     failed: `${which} became ${detail}`,
     recovered: `${which} up again`,
     undrained: `drain of ${which} ended${by}`,
-    weighted: `weight of ${which} set to ${detail}${by}`,
+    weighted: `weight of ${which} ${detail === undefined ? 'changed' : `set to ${detail}`}${by}`,
     edited: `metadata of ${which} changed${by}`,
   }
   return texts[action] ?? `${which} ${action}${by}`

@@ -33,7 +33,9 @@ export const ChangeRow = Type.Object({
     'Only in a row for many keys or machines: their number. `name` is then the start that the keys share, or empty.',
   ),
   ids: Type.Optional(Field.Array(Type.String(), 'The first three instances or machines.')),
-  total: Optional.Integer('How many instances the service had afterwards.'),
+  total: Optional.Integer(
+    'How many instances the service had afterwards. For the end of a drain: how many drains the machine still had.',
+  ),
   up: Optional.Integer(UP),
   version: Optional.String('The version of the instances.'),
   earlierVersion: Optional.String('The version that a deployment has replaced.'),

@@ -72,7 +72,7 @@ export function* withBursts(rows: readonly Row[]): Steps<Row[]> {
   const bursts = new Map<string, Row[]>()
   const burstOf = new Map<Row, Row[]>()
   for (const row of rows) {
-    const { kind, action, name, principal, subject, detail } = row
+    const { kind, action, name, principal, subject, detail, total } = row
     yield 4
     if (kind !== 'key' && kind !== 'lease' && kind !== 'machine') continue
     if (kind !== 'machine' && row.count > 1) continue
@@ -81,6 +81,7 @@ export function* withBursts(rows: readonly Row[]): Steps<Row[]> {
       action,
       principal,
       subject,
+      total,
       kind === 'machine' ? detail : folderOf(name),
     ].join('\n')
     let burst = bursts.get(key) ?? []

@@ -1,6 +1,7 @@
 import { MACHINE_SERVICE, signatureOf } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { bytesOf } from '../../operations/testing/set-up.ts'
+import { drainMachine, undrainMachine } from '../machines/drains/drain-machine.ts'
 import { setUpRecording } from './testing/set-up.ts'
 
 const IDS = ['a', 'b', 'c']
@@ -106,4 +107,21 @@ test('keys with a lease are listed only on request, and a write of the same valu
 
   expect(await t.told()).toEqual(['limit created', 'limit changed', 'limit deleted'])
   expect(await t.told({ kind: 'lease' })).toEqual(['owner created', 'owner deleted'])
+})
+
+test('a machine with two holds is no longer drained only after the end of both', async () => {
+  await using t = await setUpRecording()
+  t.register({}, { hostname: 'pay-7' })
+  const [machines, name] = [t.planes.machineInstances, 'pay-7']
+  for (const reason of ['bad disk', 'reboot'])
+    await t.settled(drainMachine(machines, { name, holdMs: 3_600_000, reason }, t.clock))
+  for (const reason of ['reboot', 'bad disk'])
+    await t.settled(undrainMachine(machines, { name, reason }, t.clock))
+
+  expect(await t.told({ kind: 'machine' })).toEqual([
+    expect.stringMatching(/^pay-7 drained for 1 h: bad disk/),
+    expect.stringMatching(/^pay-7 drained for 1 h: reboot/),
+    'pay-7 still drained, but one of 2 drains ended: reboot',
+    'pay-7 no longer drained; web got 1 instance back',
+  ])
 })

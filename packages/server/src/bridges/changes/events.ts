@@ -79,7 +79,7 @@ export function eventsOfWrite(write: AppliedWrite, atMs: number): ChangeEvent[] 
   return [{ ...rest, ...(principal !== undefined && { principal, ...bearer }) }]
 }
 
-function eventsOfDrain({ before, after }: AppliedDrain, atMs: number): ChangeEvent[] {
+function eventsOfDrain({ before, after, total }: AppliedDrain, atMs: number): ChangeEvent[] {
   const drain = after ?? before
   if (!drain) return []
   const machine = {
@@ -87,7 +87,8 @@ function eventsOfDrain({ before, after }: AppliedDrain, atMs: number): ChangeEve
     name: drain.name,
     place: [drain.machine, ...drain.addresses],
   } as const
-  if (!after) return [{ ...machine, action: 'undrained' }]
+  if (total === 0) return [{ ...machine, action: 'undrained' }]
+  if (!after) return [{ ...machine, action: 'undrained', total, ...detailOf(drain.reason) }]
   const { reason, holdUntilMs, signature } = after
   // The node also rewrites a drain by itself, for example when its hold expires.
   const isRenewed = holdUntilMs !== undefined && holdUntilMs !== before?.holdUntilMs

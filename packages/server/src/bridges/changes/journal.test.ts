@@ -78,3 +78,30 @@ test('a journal with room drops only the records that are too old', () => {
 
   expect([journal.records.size, journal.completeSince.keys]).toEqual([47, 2])
 })
+
+test('ever new weights get five records with their weight, and one for the rest', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (let at = 1; at <= 100; at += 1)
+    journal.add({ ...failure(`i${at}`), action: 'weighted', detail: String(at) }, at)
+
+  expect(countsOf(journal)).toEqual([1, 1, 1, 1, 1, 95])
+  expect(Array.from(journal.records.values(), ({ detail }) => detail).slice(4)).toEqual([
+    '5',
+    undefined,
+  ])
+})
+
+test.for([
+  [32, 32],
+  [33, 34],
+] as const)(
+  'after %i versions at once, another instance of the first one makes %i records',
+  ([versions, records]) => {
+    const journal = new Journal(LIMITS, 0)
+    const arrival = { ...failure('a'), kind: 'deployment', action: 'registered' } as const
+    for (let at = 0; at <= versions; at += 1)
+      journal.add({ ...arrival, version: `v${at % versions}` }, at)
+
+    expect(journal.records.size).toBe(records)
+  },
+)

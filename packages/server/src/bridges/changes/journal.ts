@@ -33,8 +33,10 @@ interface Open {
 const PAUSE_MS = { deployment: 600_000, other: 120_000 }
 /** An action that never pauses gets a new record after this time. */
 const SPAN_MAX_MS = 3_600_000
-/** After this many records without a pause, further writes of a key are only counted. */
+/** After this many records without a pause, further writes of a key, or weights, are only counted. */
 const RUN_MAX = 5
+/** Each event visits the open records of its subject, and each instance may have its own version. */
+const OPEN_MAX = 32
 /** The journal drops records until it is this full, so that it does not trim after each event. */
 const TRIMMED_RATIO = 0.9
 
@@ -71,10 +73,11 @@ export class Journal {
     this.#lastId = Math.max(this.#lastId, Number(record.id) || 0)
   }
 
-  add(event: ChangeEvent, atMs: number): void {
-    const subject = `${event.kind} ${event.env} ${event.name}`
+  add(given: ChangeEvent, atMs: number): void {
+    const subject = `${given.kind} ${given.env} ${given.name}`
     const slots = getOrAdd(this.#open, subject, () => new Map<string, Open>())
     this.#closeEnded(slots, atMs)
+    const event = given.action === 'weighted' ? withFewWeights(given, slots) : given
     if (event.kind === 'deployment' && this.#addToDeployment(slots, event, atMs)) return
     const slot = slotOf(event)
     const open = slots.get(slot)
@@ -202,7 +205,7 @@ export class Journal {
     for (const [slot, { record }] of slots) {
       const pauseMs = record.kind === 'deployment' ? PAUSE_MS.deployment : PAUSE_MS.other
       const hasEnded = nowMs - record.at > pauseMs || nowMs - record.firstAt > SPAN_MAX_MS
-      if (hasEnded || !this.records.has(record.id)) slots.delete(slot)
+      if (hasEnded || slots.size > OPEN_MAX || !this.records.has(record.id)) slots.delete(slot)
     }
   }
 
@@ -215,13 +218,20 @@ export class Journal {
   }
 }
 
+/** Omits the weight if the service already has many open records of weights, as during a warm-up. */
+function withFewWeights(event: ChangeEvent, slots: ReadonlyMap<string, Open>): ChangeEvent {
+  const weights = [...slots.values()].filter(({ record }) => record.action === 'weighted')
+  const { detail: _weight, ...counted } = event
+  return weights.length < RUN_MAX ? event : counted
+}
+
 /** Returns what the events of one record have in common, besides their subject. */
 function slotOf(event: ChangeEvent): string {
-  const { kind, action, version, principal, subject, detail, holdMs, drain } = event
+  const { kind, action, version, principal, subject, detail, holdMs, drain, total } = event
   if (action === 'registered' || action === 'deployed') return `arrival ${version}`
   const signer = `${principal} ${subject}`
   if (event.revision !== undefined) return `${signer} ${detail}`
-  if (kind === 'machine') return `${action} ${signer} ${holdMs} ${detail}`
+  if (kind === 'machine') return `${action} ${signer} ${holdMs} ${total} ${detail}`
   if (action === 'weighted') return `${action} ${signer} ${detail}`
   // The reason of a failure often has the address of the instance, so only the status counts.
   if (action === 'failed') return `${action} ${signer} ${detail?.split(':', 1)[0]}`

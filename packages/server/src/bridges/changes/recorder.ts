@@ -1,6 +1,6 @@
 /**
- * Follows both planes, and fills the journal. No request waits for it: a change is only queued, and
- * the queue is processed in slices.
+ * Follows both planes, and fills the journal. No request waits for the journal: a change only queues
+ * its events, and the queue is processed in slices.
  *
  * @module
  */
@@ -14,9 +14,9 @@ import {
   type Logger,
   type Steps,
 } from '@rollcall/runtime'
-import type { AppliedWrite, Catalog } from '../../catalog/index.ts'
-import type { InstancePlane, Transition } from '../../instances/index.ts'
-import { eventsOfInstance, eventsOfWrite } from './events.ts'
+import type { Catalog } from '../../catalog/index.ts'
+import type { InstancePlane } from '../../instances/index.ts'
+import { eventsOfInstance, eventsOfWrite, type ChangeEvent } from './events.ts'
 import { JournalFile, type Interruption } from './journal-file.ts'
 import { Journal, type JournalLimits } from './journal.ts'
 
@@ -30,15 +30,16 @@ export interface RecorderOptions {
   readonly log: Logger
 }
 
-type Pending = readonly [atMs: number, change: Transition | AppliedWrite]
+/** A queued transition would keep the replaced record of its instance in memory, so events are queued. */
+type Pending = readonly [atMs: number, event: ChangeEvent]
 
 const EVERY_MS = 250
 const SAVE_EVERY_MS = 2_000
 const TRIM_EVERY_MS = 60_000
-/** Beyond this many waiting changes, further ones are lost, and the journal says so. */
+/** Beyond this many waiting events, further ones are lost, and the journal says so. */
 const PENDING_MAX = 200_000
 const PENDING_BYTES = 250
-const STEPS_PER_CHANGE = 16
+const STEPS_PER_EVENT = 16
 const INTERRUPTIONS_MAX = 20
 
 export class ChangeRecorder implements Actor {
@@ -74,10 +75,10 @@ export class ChangeRecorder implements Actor {
     this.#heardAtMs = startMs
     this.#missUntil(startMs)
     const stops = [
-      instances.onTransition((transition) => this.#queue(transition)),
+      instances.onTransition((transition) => this.#queue(eventsOfInstance(transition))),
       catalog.onWrite((write) => {
         this.#heardAtMs = this.#nowMs()
-        this.#queue(write)
+        this.#queue(eventsOfWrite(write, this.#heardAtMs))
       }),
       catalog.kv.onRestart((cause) => {
         this.#interrupt({ cause, fromMs: this.#heardAtMs, toMs: this.#nowMs() })
@@ -111,10 +112,9 @@ export class ChangeRecorder implements Actor {
     const { journal } = this
     const pending = this.#pending
     this.#pending = []
-    for (const [atMs, change] of pending) {
-      const events = 'kind' in change ? eventsOfWrite(change, atMs) : eventsOfInstance(change)
-      for (const event of events) journal.add(event, atMs)
-      yield STEPS_PER_CHANGE
+    for (const [atMs, event] of pending) {
+      journal.add(event, atMs)
+      yield STEPS_PER_EVENT
       if (journal.isFull) yield* journal.trim(atMs)
     }
     const nowMs = this.#options.clock.monotonicMs()
@@ -123,9 +123,10 @@ export class ChangeRecorder implements Actor {
     yield* journal.trim(this.#nowMs())
   }
 
-  #queue(change: Transition | AppliedWrite): void {
-    if (this.#pending.length < PENDING_MAX) this.#pending.push([this.#nowMs(), change])
-    else this.#missUntil(this.#nowMs())
+  #queue(events: readonly ChangeEvent[]): void {
+    const nowMs = this.#nowMs()
+    if (this.#pending.length >= PENDING_MAX) this.#missUntil(nowMs)
+    else for (const event of events) this.#pending.push([nowMs, event])
   }
 
   #missUntil(atMs: number): void {

@@ -28,6 +28,8 @@ export interface AppliedDrain {
   readonly kind: 'drain'
   readonly before: StoredDrain | undefined
   readonly after: StoredDrain | undefined
+  /** How many drains the machine has afterwards. */
+  readonly total: number
 }
 
 export type AppliedWrite = AppliedValue | AppliedDrain
@@ -47,10 +49,7 @@ export function observeWrites(
     const key = change.kind === 'put' ? change.entry.key : change.key
     if (key.startsWith(KV_PREFIX)) begun.push(observeKey(key, revision, tables))
     else if (key.startsWith(SENTINEL_RULES_PREFIX)) begun.push(observeRules(key, revision, tables))
-    else if (key.startsWith(MACHINE_DRAINS_PREFIX)) {
-      const before = tables.machineDrains.get(key)
-      begun.push(() => ({ kind: 'drain', before, after: tables.machineDrains.get(key) }))
-    }
+    else if (key.startsWith(MACHINE_DRAINS_PREFIX)) begun.push(observeDrain(key, tables))
   }
   return () => begun.map((finish) => finish()).filter((write) => write !== undefined)
 }
@@ -78,6 +77,17 @@ function observeRules(stored: string, revision: number, tables: ViewTables): Fin
     const action = tables.sentinelRules.held.get(stored) ? 'changed' : 'deleted'
     const author = authorOf(stored, revision, tables)
     return { kind: 'sentinel', action, name: place.app, detail: place.kind, revision, ...author }
+  }
+}
+
+function observeDrain(stored: string, { machineDrains }: ViewTables): Finish {
+  const before = machineDrains.get(stored)
+  return () => {
+    const after = machineDrains.get(stored)
+    const drain = after ?? before
+    return (
+      drain && { kind: 'drain', before, after, total: [...machineDrains.of(drain.machine)].length }
+    )
   }
 }
 
