@@ -92,14 +92,9 @@ export {
   type ResyncReason,
   type WatchPart,
 } from './watch.ts'
-export {
-  ChangeRow,
-  type ChangeFilter,
-  type ChangeList,
-  type ChangeQuery,
-  type ChangeSource,
-} from './changes/change.ts'
+export { ChangeRow, type ChangeList, type ChangeSource } from './changes/change.ts'
 export { CHANGE_KINDS, type ChangeAction, type ChangeKind } from './changes/change-kinds.ts'
+export type { ChangeFilter, ChangeQuery } from './changes/change-query.ts'
 export { changeSentence, changeSubject, isFailure } from './changes/change-words.ts'
 export {
   AUDIT_AREAS,

@@ -27,8 +27,9 @@ export function changeSubject({ kind, name, names }: ChangeRow): string {
 
 /** Returns the words after the subject, such as `drained by bob for 4 h: kernel update`. */
 export function changeSentence(row: ChangeRow): string {
-  const { kind, resources } = row
-  if (resources) return `${authorText(resources)} ${changeText(resources)}`
+  const { kind, resources, repeats } = row
+  const times = repeats === undefined ? '' : `; ${repeats} times`
+  if (resources) return `${authorText(resources)} ${changeText(resources)}${times}`
   const signer = signerText(row)
   const by = signer === undefined ? '' : ` by ${signer}`
   if (kind === 'machine') return [machineText(row, by), ...effectTexts(row)].join('; ')

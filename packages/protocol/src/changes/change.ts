@@ -8,7 +8,7 @@ import { Type, type Static } from 'typebox'
 import { SUBJECT_FIELDS } from '../access/subject.ts'
 import { ResourceChange } from '../resources/resource-change.ts'
 import { Field, Optional, pageOf } from '../schemas.ts'
-import { CHANGE_ACTIONS, CHANGE_KINDS, CHANGE_SOURCES, type ChangeKind } from './change-kinds.ts'
+import { CHANGE_ACTIONS, CHANGE_KINDS, CHANGE_SOURCES } from './change-kinds.ts'
 
 const UP = 'How many instances of the service were `up` afterwards.'
 
@@ -31,6 +31,9 @@ export const ChangeRow = Type.Object({
   count: Field.Integer('The number of instances, or else how often it happened.'),
   names: Optional.Integer(
     'Only in a row for many keys or machines: their number. `name` is then the start that the keys share, or empty.',
+  ),
+  repeats: Optional.Integer(
+    'Only in a row for many similar changes of resources: their number. `resources` is then the newest one, without its edits.',
   ),
   ids: Type.Optional(Field.Array(Type.String(), 'The first three instances or machines.')),
   total: Optional.Integer(
@@ -57,33 +60,10 @@ export const ChangeSource = Type.Object({
 export type ChangeSource = Static<typeof ChangeSource>
 
 export const ChangeList = pageOf({
-  changes: Field.Array(ChangeRow, 'Newest first. A page may be empty although `next` is set.'),
+  changes: Field.Array(ChangeRow, 'Newest first.'),
   since: Field.Integer('The start of the period, in epoch milliseconds.'),
   sources: Field.Array(ChangeSource, 'How far back each source of the answer reaches.'),
   gaps: Field.Array(Type.String(), 'Sentences about changes that the answer may lack.'),
   node: Field.String('The node that answers.'),
 })
 export type ChangeList = Static<typeof ChangeList>
-
-/** A row must match every field that is set. */
-export interface ChangeFilter {
-  /** Epoch milliseconds. Default: an hour before `until`. */
-  readonly since?: number | undefined
-  readonly until?: number | undefined
-  readonly kind?: ChangeKind | undefined
-  /** A part of the principal, user or subject, in any letter case. */
-  readonly person?: string | undefined
-  /** Includes the machines of the service, the services that it uses, and keys with their names. */
-  readonly service?: string | undefined
-  readonly env?: string | undefined
-  /** A hostname or an IP address. Includes the instances on the machine. */
-  readonly machine?: string | undefined
-  readonly key?: string | undefined
-  /** The start of keys. */
-  readonly prefix?: string | undefined
-}
-
-export interface ChangeQuery extends ChangeFilter {
-  readonly limit?: number | undefined
-  readonly cursor?: string | undefined
-}

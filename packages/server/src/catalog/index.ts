@@ -85,7 +85,12 @@ export type { NamespaceTree } from './namespaces/namespace-reads.ts'
 export type { Namespace } from './namespaces/namespace-table.ts'
 export type { NamespaceKind } from './namespaces/namespace-record.ts'
 export type { Namespaces } from './namespaces/namespaces.ts'
-export type { ResourceHistory } from './resource-history/resource-history.ts'
+export type {
+  HistoryOutline,
+  OutlinedChange,
+  OutlineQuery,
+  ResourceHistory,
+} from './resource-history/resource-history.ts'
 export { HOSTNAME, MACHINE, OWN_TYPES } from './resource-types/known-types.ts'
 export type { ResourceType } from './resource-types/type-table.ts'
 export type { Resource, Properties } from './resources/resource-record.ts'

@@ -87,9 +87,9 @@ export async function readRows(
 }
 
 export function cellsOf(row: ChangeRow): string[] {
-  const { at, firstAt, resources } = row
+  const { at, firstAt, resources, repeats } = row
   const start = at - firstAt >= 60_000 ? ` (since ${localTime(firstAt).slice(11)})` : ''
-  const id = resources ? ` (change ${resources.id})` : ''
+  const id = resources && repeats === undefined ? ` (change ${resources.id})` : ''
   return [localTime(at), changeSubject(row), changeSentence(row) + start + id]
 }
 

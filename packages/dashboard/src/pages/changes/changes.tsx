@@ -56,7 +56,7 @@ export function ChangesPage({ env }: Params): ReactNode {
       </div>
       <Filters params={params} />
       {value && <ChangeRows rows={value.changes} />}
-      {value?.changes.length === 0 && !value.next && (
+      {value?.changes.length === 0 && (
         <p className="empty">No matching change is recorded for this period.</p>
       )}
       {value?.next && (

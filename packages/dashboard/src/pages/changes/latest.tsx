@@ -34,11 +34,7 @@ export function LatestChanges({ of }: { readonly of: ChangeSubject }): ReactNode
       </div>
       {error && <p className="soft">The changes cannot be read: {error.message}</p>}
       {value && <ChangeRows rows={value.changes} isOnPage={isOnPage} isBrief />}
-      {value?.changes.length === 0 && (
-        <p className="soft">
-          {value.next ? 'None among the newest records.' : 'None is recorded for the last day.'}
-        </p>
-      )}
+      {value?.changes.length === 0 && <p className="soft">None is recorded for the last day.</p>}
       {value && value.gaps.length > 0 && (
         <details>
           <summary>The list may be incomplete</summary>

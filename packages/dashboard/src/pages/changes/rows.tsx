@@ -97,9 +97,11 @@ function Time({ at }: { readonly at: number }): ReactNode {
   )
 }
 
-function linkOf({ kind, name, names, env = '', at, firstAt, resources }: ChangeRow): string {
-  if (names !== undefined)
-    return to('changes', { kind, prefix: name, since: String(firstAt), until: String(at) })
+function linkOf(row: ChangeRow): string {
+  const { kind, name, names, repeats, env = '', at, firstAt, principal = '', resources } = row
+  const period = { since: String(firstAt), until: String(at) }
+  if (names !== undefined) return to('changes', { kind, prefix: name, ...period })
+  if (repeats !== undefined) return to('changes', { kind, person: principal, ...period })
   if (kind === 'key' || kind === 'lease') return to('key', { name })
   if (kind === 'machine') return to('machine', { name })
   if (kind === 'sentinel') return to('application', { name, tab: 'rules' })
@@ -118,13 +120,13 @@ function Difference({ row }: RowProps): ReactNode {
   return <a href={to('key', { name, tab: 'history', ...versions })}>Difference</a>
 }
 
-function Reversal({ row: { name, earlierRevision, resources } }: RowProps): ReactNode {
+function Reversal({ row: { name, earlierRevision, resources, repeats } }: RowProps): ReactNode {
   const may = useMay()
   if (earlierRevision !== undefined) {
     const load = async (): Promise<ReactNode> =>
       (await import('../keys/key-history.tsx')).reviewOfRollback(name, earlierRevision)
     return <LoadedAction needs={writing('keys', name)} label="Roll back" load={load} />
   }
-  if (!resources || !mayUndo(resources, may)) return null
+  if (!resources || repeats !== undefined || !mayUndo(resources, may)) return null
   return <button onClick={withUndo(({ askToUndo }) => askToUndo(resources.id))}>Undo</button>
 }

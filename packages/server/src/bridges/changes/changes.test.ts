@@ -2,7 +2,6 @@ import { MACHINE_SERVICE, type AuditLine } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { bytesOf, type Right } from '../../operations/testing/set-up.ts'
 import type { AuditSearch, FoundLine } from '../../security/index.ts'
-import { reachOf } from './resource-rows.ts'
 import { linesOf, setUpRecording, type RecordingNode } from './testing/set-up.ts'
 
 const PAGE = { limit: 100, since: 0 }
@@ -40,6 +39,7 @@ test.for([1, 3, 25])('pages of %i rows have each row once', async (limit) => {
     await t.planes.catalog.resources.add(
       { type: 'rack', ns: 'pay' },
       { properties: { name: `r${at}` } },
+      { principal: `p${at}` },
     )
     t.register({ service: `s${at}` })
     if (at % 2 === 0) await Promise.all([t.clock.advance(1), t.catalog.clock.advance(1)])
@@ -150,10 +150,4 @@ test('an empty list says since when it is complete', async () => {
   expect(
     (await t.settled(t.planes.changes.list({ limit: 1, since: startMs }))).gaps.join(),
   ).not.toContain('complete only')
-})
-
-test('resources are complete since the latest loss of records', () => {
-  const reach = { since: 5, shortened: [{ since: 9 }] }
-  expect(reachOf({ isRecording: true, reach })).toEqual({ completeSince: 9 })
-  expect(reachOf({ isRecording: true, reach: { since: null, shortened: [] } })).toEqual({})
 })

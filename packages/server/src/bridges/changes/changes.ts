@@ -24,7 +24,7 @@ import { gapsOf } from './gaps.ts'
 import { KeyAuthors, type Author } from './key-authors.ts'
 import { newestFirst, sourceOf, type ChangeRecord } from './record.ts'
 import type { ChangeRecorder } from './recorder.ts'
-import { readResources, type ResourceRows } from './resource-rows.ts'
+import { NO_RESOURCES, readResources, type ResourceRows } from './resource-rows.ts'
 import {
   selectionOf,
   type ChangeViewer,
@@ -48,20 +48,20 @@ export interface ChangesRequest extends ChangeFilter {
 
 export type ChangesPage = Omit<ChangeList, 'next'> & { readonly next: string | undefined }
 
-/** The start of the period, the last row of a page, and the cursor in the history of resources. */
+/** The start of the period, and the last row of a page. */
 const Position = Type.Object({
   since: Type.Integer(),
   at: Type.Integer(),
   id: Type.String(),
-  resources: Type.Optional(Type.String()),
 })
 type Position = Static<typeof Position>
 
 const HOUR_MS = 3_600_000
 const STALE =
-  'This node does not follow the catalog at present, so recent changes of keys, rules and drains may be missing.'
+  'This node does not follow the catalog at present, so recent changes of keys, rules, drains and resources may be missing.'
 const CUT_OFF =
   'This node may lack instances of other nodes at present, and therefore their changes.'
+const NO_EDITS = 'The rows of resources lack their edits, since the catalog does not answer.'
 const NO_AUTHORS = 'The audit log was not searched completely, so some keys lack their author.'
 const NO_AUDIT =
   'Only a history or the audit log names the author of a key, so other changes of keys are omitted.'
@@ -91,24 +91,24 @@ export class Changes {
     const selection = await selectionOf(this.#options, { filter: request, viewer, records })
     const kinds = kindsOf(request, selection)
     const isAhead = (row: Row): boolean => !position || newestFirst(position, row) < 0
-    const isWanted = (row: Row): boolean => isInPeriod(row) && isAhead(row) && isBy([row], person)
     const hasResources = kinds.has('resource') && (!viewer || viewer.mayReadPath !== undefined)
     const ofResources = {
-      selection,
-      viewer,
       sinceMs: since,
-      isWanted,
-      limit,
-      after: position?.resources,
+      untilMs: until,
+      machines: selection.machines,
+      among: viewer?.mayReadPath,
+      hasRuns: request.kind === undefined,
     }
     const [own, resources] = await Promise.all([
       this.#rowsOf(records, { request, kinds, selection, isAhead }),
       hasResources ? readResources(this.#options, ofResources) : NO_RESOURCES,
     ])
-    const { rows, next: end } = pageOf(own.rows, resources, limit)
-    // The read of the resources may not have reached the previous page yet.
-    const isBehind = end && position && newestFirst(end, position) < 0
-    const next = isBehind ? { ...end, at: position.at, id: position.id } : end
+    const isWanted = (row: Row): boolean => isAhead(row) && isBy([row], person)
+    const others = await stepwise(clock, filtered(resources.rows, isWanted))
+    const all = [...own.rows, ...others].sort(newestFirst)
+    const page = all.slice(0, limit)
+    const last = all.length > limit ? page.at(-1) : undefined
+    const rows = await resources.withEdits(page)
     const sources = this.#sourcesOf(kinds, resources)
     const { node } = instances.place
     const { interruptions } = recorder
@@ -117,9 +117,11 @@ export class Changes {
       ...this.#presentGaps(),
       ...(selection.gaps ?? []),
       ...[resources.gap, own.gap].filter((gap) => gap !== undefined),
+      ...(rows ? [] : [NO_EDITS]),
     ]
-    const changes = await stepwise(clock, this.#present(rows))
-    return { changes, next: next && JSON.stringify({ since, ...next }), since, sources, gaps, node }
+    const changes = await stepwise(clock, this.#present(rows ?? page))
+    const next = last && JSON.stringify({ since, at: last.at, id: last.id })
+    return { changes, next, since, sources, gaps, node }
   }
 
   /** Returns the records of a period that a caller may read, newest first. */
@@ -227,27 +229,6 @@ interface Reading {
   readonly selection: Selection
   /** Whether a row comes after the previous page. */
   readonly isAhead: (row: Row) => boolean
-}
-
-const NO_RESOURCES: ResourceRows = { rows: new Map() }
-
-/** Merges the rows. A page ends where the read of the resources has stopped, so that none is skipped. */
-function pageOf(
-  own: readonly Row[],
-  { rows: resources, end }: ResourceRows,
-  limit: number,
-): { readonly rows: readonly Row[]; readonly next: Omit<Position, 'since'> | undefined } {
-  const all = [...own, ...resources.keys()].sort(newestFirst)
-  const known = end ? all.filter((row) => resources.has(row) || row.at > end.atMs) : all
-  const rows = known.slice(0, limit)
-  const last = rows.at(-1)
-  if (known.length > limit && last) {
-    const unread = known.slice(limit).find((row) => resources.has(row))
-    const after = unread ? resources.get(unread) : (end?.after ?? [...resources.values()].at(-1))
-    return { rows, next: { at: last.at, id: last.id, ...(after && { resources: after }) } }
-  }
-  // No id is empty, so the next page has all rows of that millisecond that this page lacks.
-  return { rows, next: end && { at: end.atMs + 1, id: '', resources: end.after } }
 }
 
 function kindsOf({ kind, key }: ChangeFilter, selection: Selection): Set<ChangeKind> {

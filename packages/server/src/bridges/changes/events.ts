@@ -22,7 +22,7 @@ import {
   statusOverride,
   type Transition,
 } from '../../instances/index.ts'
-import { cluesOf } from '../machines/identity/runs-on.ts'
+import { namedHosts } from '../machines/identity/runs-on.ts'
 import type { ChangeRecord } from './record.ts'
 
 /** One step of an action, such as the registration of one instance in a deployment. */
@@ -31,6 +31,8 @@ export interface ChangeEvent extends Omit<
   'id' | 'at' | 'firstAt' | 'count' | 'hosts'
 > {
   readonly instance?: string
+  /** Whether the node has just learned of the instance, so that no record has counted it. */
+  readonly isFirst?: boolean
   /** Tells the drains of different machines apart. */
   readonly drain?: string | undefined
   /** The `hostKey`s of the machine or the instance. */
@@ -53,9 +55,9 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
     return []
   const meanings = meaningsOf(transition)
   if (meanings.length === 0) return []
-  const { record } = after.record.content ? after : before
+  const content = after.record.content ?? before.record.content
   if (isAgent) {
-    const place = [hostKey(id), ...reportedAddresses(record.content?.metadata ?? {}).all]
+    const place = [hostKey(id), ...reportedAddresses(content?.metadata ?? {}).all]
     return meanings
       .filter(({ action }) => OF_AGENTS.has(action))
       .map(({ action, detail }) => ({
@@ -66,10 +68,11 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
         ...(detail && { detail }),
       }))
   }
-  const place = cluesOf({ id, record }).hosts.map(hostKey)
+  const place = content ? namedHosts(content).map(hostKey) : []
+  const isFirst = !before.record.life
   return meanings.map((meaning) => {
     const kind = OF_DEPLOYMENTS.has(meaning.action) ? 'deployment' : 'instance'
-    return { kind, env, name: service, instance: id, place, total, up, ...meaning }
+    return { kind, env, name: service, instance: id, isFirst, place, total, up, ...meaning }
   })
 }
 

@@ -105,3 +105,23 @@ test.for([
     expect(journal.records.size).toBe(records)
   },
 )
+
+test('arrivals continue a record only with its env and version, and until it ends or is dropped', () => {
+  const journal = new Journal(LIMITS, 0)
+  const arrive = (instance: string, atMs: number, more: Partial<ChangeEvent> = {}): void => {
+    const arrival = { kind: 'deployment', action: 'registered', version: '1' } as const
+    journal.add({ ...failure(instance), ...arrival, isFirst: true, ...more }, atMs)
+  }
+  for (const id of ['a', 'b']) arrive(id, 0)
+  arrive('a', 0, { isFirst: false })
+  arrive('c', 0, { env: 'other' })
+  arrive('d', 0)
+  arrive('e', 0, { version: '2' })
+  arrive('f', 600_000, { version: '2' })
+  arrive('g', 1_200_001, { version: '2' })
+  expect(countsOf(journal)).toEqual([3, 1, 2, 1])
+
+  trim(journal, 2 * LIMITS.keepMs)
+  arrive('h', 1_200_002, { version: '2' })
+  expect(countsOf(journal)).toEqual([1])
+})

@@ -24,9 +24,17 @@ export interface JournalLimits {
 /** A record to which later events may be added. */
 interface Open {
   readonly record: ChangeRecord
+  /** The counted instances. The list is moved into the set when the set is needed. */
   instances?: Set<string>
+  listed?: IdList | undefined
   /** The number of records that the subject has got without a pause. */
   readonly run: number
+}
+
+/** Unlike a set, it grows without reading its older entries, which the CPU no longer caches. */
+interface IdList {
+  readonly id: string
+  readonly rest: IdList | undefined
 }
 
 /** An action ends after a pause of this length. A deployment waits for each instance to start. */
@@ -49,6 +57,8 @@ export class Journal {
   readonly #limits: JournalLimits
   /** By subject, and then by what the events of one record have in common. */
   readonly #open = new Map<string, Map<string, Open>>()
+  /** A shortcut for mass registrations: by service, the record that its last event has arrived in. */
+  readonly #arrivals = new Map<string, Open>()
   #bytes = 0
   #lastId = 0
 
@@ -73,26 +83,47 @@ export class Journal {
     this.#lastId = Math.max(this.#lastId, Number(record.id) || 0)
   }
 
-  add(given: ChangeEvent, atMs: number): void {
+  add(event: ChangeEvent, atMs: number): void {
+    const { name, env, version, action } = event
+    const last = action === 'registered' ? this.#arrivals.get(name) : undefined
+    const isSame = last && last.record.env === env && last.record.version === version
+    if (isSame && !hasEnded(last.record, atMs)) {
+      this.#extend(last, event, atMs)
+      return
+    }
+    const open = this.#addToSubject(event, atMs)
+    if (open && action === 'registered' && env !== undefined) this.#arrivals.set(name, open)
+    else this.#arrivals.delete(name)
+  }
+
+  /** Returns the record that has counted the event. */
+  #addToSubject(given: ChangeEvent, atMs: number): Open | undefined {
     const subject = `${given.kind} ${given.env} ${given.name}`
     const slots = getOrAdd(this.#open, subject, () => new Map<string, Open>())
     this.#closeEnded(slots, atMs)
     const event = given.action === 'weighted' ? withFewWeights(given, slots) : given
-    if (event.kind === 'deployment' && this.#addToDeployment(slots, event, atMs)) return
+    if (event.kind === 'deployment' && this.#addToDeployment(slots, event, atMs)) return undefined
     const slot = slotOf(event)
     const open = slots.get(slot)
     const isWrite = event.revision !== undefined
     if (open && (!isWrite || open.run >= RUN_MAX)) {
       this.#extend(open, event, atMs)
-      return
+      return open
     }
-    const { instance: _instance, place: _place, drain: _drain, ...fields } = event
+    const {
+      instance: _instance,
+      isFirst: _isFirst,
+      place: _place,
+      drain: _drain,
+      ...fields
+    } = event
     this.#lastId += 1
     const record = { id: String(this.#lastId), at: atMs, firstAt: atMs, count: 0, ...fields }
     const opened = { record, run: (open?.run ?? 0) + 1 }
     slots.set(slot, opened)
     this.load(record)
     this.#extend(opened, event, atMs)
+    return opened
   }
 
   /** Drops old records. If the journal is full, the subject with the most bytes loses records first. */
@@ -117,6 +148,7 @@ export class Journal {
         yield 1
       }
     }
+    this.#arrivals.clear()
     for (const [subject, slots] of this.#open) {
       this.#closeEnded(slots, nowMs)
       if (slots.size === 0) this.#open.delete(subject)
@@ -175,11 +207,11 @@ export class Journal {
       record.action = action
       record.earlierVersion ??= earlierVersion
     }
-    const isNew = instance === undefined || open.instances?.has(instance) !== true
+    const isNew = instance === undefined || event.isFirst === true || !hasCounted(open, instance)
     if (isNew) record.count += 1
     if (isNew && instance !== undefined) {
-      open.instances = (open.instances ?? new Set<string>()).add(instance)
-      if (open.instances.size <= IDS_MAX) record.ids = [...open.instances]
+      open.listed = { id: instance, rest: open.listed }
+      if (record.count <= IDS_MAX) record.ids = [...(record.ids ?? []), instance]
     }
     if (instance === undefined ? record.count === 1 : isNew) this.#addPlace(record, event)
     this.#touch(record, event, atMs)
@@ -203,9 +235,8 @@ export class Journal {
 
   #closeEnded(slots: Map<string, Open>, nowMs: number): void {
     for (const [slot, { record }] of slots) {
-      const pauseMs = record.kind === 'deployment' ? PAUSE_MS.deployment : PAUSE_MS.other
-      const hasEnded = nowMs - record.at > pauseMs || nowMs - record.firstAt > SPAN_MAX_MS
-      if (hasEnded || slots.size > OPEN_MAX || !this.records.has(record.id)) slots.delete(slot)
+      if (hasEnded(record, nowMs) || slots.size > OPEN_MAX || !this.records.has(record.id))
+        slots.delete(slot)
     }
   }
 
@@ -214,8 +245,20 @@ export class Journal {
     this.completeSince[source] = Math.max(this.completeSince[source], record.at + 1)
     this.records.delete(record.id)
     this.unsaved.delete(record)
+    this.#arrivals.delete(record.name)
     this.#bytes -= sizeOf(record)
   }
+}
+
+function hasEnded({ kind, at, firstAt }: ChangeRecord, nowMs: number): boolean {
+  const pauseMs = kind === 'deployment' ? PAUSE_MS.deployment : PAUSE_MS.other
+  return nowMs - at > pauseMs || nowMs - firstAt > SPAN_MAX_MS
+}
+
+function hasCounted(open: Open, instance: string): boolean {
+  for (; open.listed; open.listed = open.listed.rest)
+    (open.instances ??= new Set()).add(open.listed.id)
+  return open.instances?.has(instance) === true
 }
 
 /** Omits the weight if the service already has many open records of weights, as during a warm-up. */

@@ -1,6 +1,5 @@
 /**
- * Follows both planes, and fills the journal. No request waits for the journal: a change only queues
- * its events, and the queue is processed in slices.
+ * Follows both planes, and fills the journal. No request waits for the file.
  *
  * @module
  */
@@ -14,9 +13,9 @@ import {
   type Logger,
   type Steps,
 } from '@rollcall/runtime'
-import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane } from '../../instances/index.ts'
-import { eventsOfInstance, eventsOfWrite, type ChangeEvent } from './events.ts'
+import type { AppliedWrite, Catalog } from '../../catalog/index.ts'
+import type { InstancePlane, Transition } from '../../instances/index.ts'
+import { eventsOfInstance, eventsOfWrite } from './events.ts'
 import { JournalFile, type Interruption } from './journal-file.ts'
 import { Journal, type JournalLimits } from './journal.ts'
 
@@ -30,16 +29,15 @@ export interface RecorderOptions {
   readonly log: Logger
 }
 
-/** A queued transition would keep the replaced record of its instance in memory, so events are queued. */
-type Pending = readonly [atMs: number, event: ChangeEvent]
+type Pending = readonly [atMs: number, change: Transition | AppliedWrite]
 
 const EVERY_MS = 250
 const SAVE_EVERY_MS = 2_000
 const TRIM_EVERY_MS = 60_000
-/** Beyond this many waiting events, further ones are lost, and the journal says so. */
-const PENDING_MAX = 200_000
-const PENDING_BYTES = 250
-const STEPS_PER_EVENT = 16
+/** Batches cost less CPU time. They are small, since a transition holds the replaced record. */
+const BATCH = 64
+/** If more changes arrive while the file is being read, they are lost, and the journal says so. */
+const PENDING_MAX = 20_000
 const INTERRUPTIONS_MAX = 20
 
 export class ChangeRecorder implements Actor {
@@ -49,7 +47,8 @@ export class ChangeRecorder implements Actor {
   readonly #options: RecorderOptions
   readonly #file: JournalFile | undefined
   readonly #log: Logger
-  #pending: Pending[] = []
+  readonly #pending: Pending[] = []
+  #isLoaded = false
   #work: Promise<void> = Promise.resolve()
   #trimmedAtMs = -Infinity
   /** The time of the last write that the catalog has reported. */
@@ -65,7 +64,7 @@ export class ChangeRecorder implements Actor {
   }
 
   get heldBytes(): number {
-    return this.journal.heldBytes + this.#pending.length * PENDING_BYTES
+    return this.journal.heldBytes
   }
 
   /** Start it when the node has loaded its instances, which are no changes. */
@@ -75,10 +74,10 @@ export class ChangeRecorder implements Actor {
     this.#heardAtMs = startMs
     this.#missUntil(startMs)
     const stops = [
-      instances.onTransition((transition) => this.#queue(eventsOfInstance(transition))),
+      instances.onTransition((transition) => this.#queue(transition)),
       catalog.onWrite((write) => {
         this.#heardAtMs = this.#nowMs()
-        this.#queue(eventsOfWrite(write, this.#heardAtMs))
+        this.#queue(write)
       }),
       catalog.kv.onRestart((cause) => {
         this.#interrupt({ cause, fromMs: this.#heardAtMs, toMs: this.#nowMs() })
@@ -104,29 +103,30 @@ export class ChangeRecorder implements Actor {
 
   /** Resolves when the journal has all changes up to now. */
   catchUp(): Promise<void> {
-    this.#work = this.#work.then(() => stepwise(this.#options.clock, this.#process()))
+    this.#work = this.#work.then(() => stepwise(this.#options.clock, this.#settle()))
     return this.#work
   }
 
-  *#process(): Steps {
-    const { journal } = this
-    const pending = this.#pending
-    this.#pending = []
-    for (const [atMs, event] of pending) {
-      journal.add(event, atMs)
-      yield STEPS_PER_EVENT
-      if (journal.isFull) yield* journal.trim(atMs)
-    }
+  *#settle(): Steps {
+    this.#record()
     const nowMs = this.#options.clock.monotonicMs()
-    if (nowMs - this.#trimmedAtMs < TRIM_EVERY_MS) return
+    if (!this.journal.isFull && nowMs - this.#trimmedAtMs < TRIM_EVERY_MS) return
     this.#trimmedAtMs = nowMs
-    yield* journal.trim(this.#nowMs())
+    yield* this.journal.trim(this.#nowMs())
   }
 
-  #queue(events: readonly ChangeEvent[]): void {
+  #queue(change: Transition | AppliedWrite): void {
     const nowMs = this.#nowMs()
-    if (this.#pending.length >= PENDING_MAX) this.#missUntil(nowMs)
-    else for (const event of events) this.#pending.push([nowMs, event])
+    if (this.#pending.length < PENDING_MAX) this.#pending.push([nowMs, change])
+    else this.#missUntil(nowMs)
+    if (this.#isLoaded && this.#pending.length >= BATCH) this.#record()
+  }
+
+  #record(): void {
+    for (const [atMs, change] of this.#pending.splice(0)) {
+      const events = 'kind' in change ? eventsOfWrite(change, atMs) : eventsOfInstance(change)
+      for (const event of events) this.journal.add(event, atMs)
+    }
   }
 
   #missUntil(atMs: number): void {
@@ -145,11 +145,12 @@ export class ChangeRecorder implements Actor {
 
   async #load(startMs: number): Promise<void> {
     const state = await this.#file?.read(this.journal).catch((error) => this.#warn(error))
-    if (state) {
+    this.#isLoaded = true
+    if (!state) return
+    if (this.#pending.length < PENDING_MAX)
       Object.assign(this.journal.completeSince, state.completeSince)
-      this.interruptions.unshift(...state.interruptions)
-      this.#interrupt({ cause: 'stopped', fromMs: state.savedAtMs, toMs: startMs })
-    }
+    this.interruptions.unshift(...state.interruptions)
+    this.#interrupt({ cause: 'stopped', fromMs: state.savedAtMs, toMs: startMs })
   }
 
   async #save(): Promise<void> {

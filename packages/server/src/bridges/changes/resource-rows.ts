@@ -1,110 +1,136 @@
 /**
- * Reads the rows of resources from their history.
+ * Makes the rows of resources from their history. The summaries in memory decide which rows a page
+ * has, and only the edits of those rows are read from the engine.
  *
  * @module
  */
 
-import { RegistryError, unlessBug, type ResourceChange } from '@rollcall/protocol'
-import { within } from '@rollcall/runtime'
+import { RegistryError, unlessBug } from '@rollcall/protocol'
+import { stepwise, within, type Clock, type Steps } from '@rollcall/runtime'
+import type { Catalog, HistoryOutline, OutlinedChange, OutlineQuery } from '../../catalog/index.ts'
 import type { Row } from './combine.ts'
-import type { ChangeViewer, Selection, SelectionSources } from './selection.ts'
 
-export interface ResourceRequest {
-  readonly selection: Selection
-  readonly viewer: ChangeViewer | undefined
-  readonly sinceMs: number
-  readonly isWanted: (row: Row) => boolean
-  readonly limit: number
-  /** The cursor of the history at which the read begins. */
-  readonly after: string | undefined
+interface Sources {
+  readonly catalog: Pick<Catalog, 'resourceHistory' | 'readNow'>
+  readonly clock: Clock
+}
+
+export interface ResourceRequest extends OutlineQuery {
+  /** Whether many similar changes become one row. */
+  readonly hasRuns: boolean
 }
 
 export interface ResourceRows {
-  /** Each row has the cursor of the history's page on which it is. */
-  readonly rows: ReadonlyMap<Row, string | undefined>
-  /** Set if the read has stopped before the start of the period. Older rows are then unknown. */
-  readonly end?: { readonly atMs: number; readonly after: string }
+  /** Newest first, without their edits. */
+  readonly rows: readonly Row[]
   readonly completeSince?: number
   readonly gap?: string
+  /** Adds the edits to the rows of resources in a page. Undefined if the catalog does not answer. */
+  readonly withEdits: (page: readonly Row[]) => Promise<readonly Row[] | undefined>
 }
 
-/** The history reads each change from the engine, so the pages are small, and the first one smallest. */
-const PAGE_SIZES = [10, 40, 50, 100, 100]
+export const NO_RESOURCES: ResourceRows = { rows: [], withEdits: async (page) => page }
+
+/** This many similar changes without a pause become one row. A job may run every few minutes. */
+const RUN_MIN = 10
+const RUN_PAUSE_MS = 600_000
 const WITHIN_MS = 2_000
 const UNAVAILABLE = 'Changes of resources are missing, since the catalog does not answer.'
 const OFF = 'Changes of resources are missing, since their history is turned off.'
 
 export async function readResources(
-  sources: Pick<SelectionSources, 'catalog' | 'clock'>,
+  sources: Sources,
   request: ResourceRequest,
 ): Promise<ResourceRows> {
   const { catalog, clock } = sources
-  const point = catalog.readNow()
-  const isCurrent = point !== undefined && point.staleMs === undefined
-  const read =
-    isCurrent &&
-    (await within(readPages(catalog, request).catch(unlessBug), { clock, ms: WITHIN_MS }))
-  return !read || read instanceof RegistryError ? { rows: new Map(), gap: UNAVAILABLE } : read
-}
-
-async function readPages(
-  { resourceHistory }: SelectionSources['catalog'],
-  request: ResourceRequest,
-): Promise<ResourceRows> {
-  const { selection, viewer, sinceMs, isWanted } = request
-  const rows = new Map<Row, string | undefined>()
-  let end: ResourceRows['end']
-  let reach: Pick<ResourceRows, 'completeSince'> = {}
-  for (const limit of PAGE_SIZES) {
-    const after = end?.after ?? request.after
-    const query = { ...selection.resources, among: viewer?.mayReadPath, limit, after }
-    const page = await resourceHistory.list(query)
-    const { changes, next, isRecording } = page
-    reach = reachOf(page)
-    if (!isRecording) return { rows, gap: OFF }
-    for (const change of changes) {
-      const row = rowOf(change)
-      if (isWanted(row) && selection.hasResources?.(change) !== false) rows.set(row, after)
-    }
-    const atMs = changes.at(-1)?.at ?? -Infinity
-    if (next === undefined || atMs < sinceMs) return { rows, ...reach }
-    end = { atMs, after: next }
-    if (rows.size > request.limit) break
-  }
-  return { rows, ...reach, ...(end && { end }) }
-}
-
-interface WithReach {
-  readonly isRecording: boolean
-  readonly reach?: {
-    readonly since: number | null
-    readonly shortened: readonly { readonly since: number }[]
+  const outline = await catalog.resourceHistory.outline(request).catch(unlessBug)
+  if (outline instanceof RegistryError) return { ...NO_RESOURCES, gap: UNAVAILABLE }
+  if (!outline.isRecording) return { ...NO_RESOURCES, gap: OFF }
+  return {
+    rows: await stepwise(clock, rowsOf(outline.changes, request.hasRuns)),
+    ...reachOf(outline),
+    async withEdits(page) {
+      if (!page.some(needsEdits)) return page
+      if (catalog.readNow()?.staleMs !== undefined) return undefined
+      const read = await within(readEdits(page, outline).catch(unlessBug), { clock, ms: WITHIN_MS })
+      return read instanceof RegistryError ? undefined : read
+    },
   }
 }
 
 /** The history is complete since its oldest record, unless a principal has lost newer records. */
-export function reachOf({ reach }: WithReach): Pick<ResourceRows, 'completeSince'> {
-  const times = [reach?.since ?? [], reach?.shortened.map(({ since }) => since) ?? []].flat()
+export function reachOf({
+  reach,
+}: Pick<HistoryOutline, 'reach'>): Pick<ResourceRows, 'completeSince'> {
+  const times = [reach.since ?? [], reach.shortened.map(({ since }) => since)].flat()
   return times.length > 0 ? { completeSince: Math.max(...times) } : {}
 }
 
-function rowOf(change: ResourceChange): Row {
-  const { id, at, counts, edits, principal, subject, user } = change
-  const count = counts.reduce((sum, one) => sum + one.count, 0)
-  const [first] = edits
-  const isOneNamespace = edits.every(({ ns }) => ns === first?.ns)
-  const name = count === 1 ? (first?.key ?? first?.ns) : isOneNamespace ? first?.ns : undefined
+/** Changes are similar if one author has made the same kinds of edits in the same namespaces. */
+function* rowsOf(changes: readonly OutlinedChange[], hasRuns: boolean): Steps<Row[]> {
+  const open = new Map<string, Row[]>()
+  const runOf = new Map<Row, Row[]>()
+  for (const { summary, paths } of changes) {
+    const { origin, principal, subject, counts, undoes, deletedNamespaces } = summary
+    const row = rowOf({ summary, paths })
+    const key = JSON.stringify([
+      origin,
+      principal,
+      subject,
+      counts,
+      undoes,
+      deletedNamespaces,
+      paths,
+    ])
+    let run = (hasRuns && open.get(key)) || []
+    if ((run.at(-1)?.at ?? 0) - row.at > RUN_PAUSE_MS) run = []
+    run.push(row)
+    open.set(key, run)
+    runOf.set(row, run)
+    yield 16
+  }
+  const rows: Row[] = []
+  for (const [row, run] of runOf) {
+    if (run.length < RUN_MIN) rows.push(row)
+    else if (row === run[0])
+      rows.push({
+        ...row,
+        firstAt: Math.min(row.at, run.at(-1)?.at ?? row.at),
+        repeats: run.length,
+      })
+    yield 1
+  }
+  return rows
+}
+
+function rowOf({ summary, paths }: OutlinedChange): Row {
+  const { id, at, counts, principal, subject, user } = summary
   return {
     id: `r${id}`,
     at,
     firstAt: at,
     kind: 'resource',
     action: 'changed',
-    name: name || 'inventory',
-    count,
+    name: (paths.length === 1 && paths[0]) || 'inventory',
+    count: counts.reduce((sum, one) => sum + one.count, 0),
     ...(principal && { principal }),
     ...(subject && { subject }),
     ...(user && { user }),
-    resources: change,
+    resources: { ...summary, edits: [] },
   }
+}
+
+function needsEdits({ resources, repeats }: Row): boolean {
+  return resources !== undefined && repeats === undefined
+}
+
+/** The row of a single edit is named after its resource. */
+async function readEdits(page: readonly Row[], outline: HistoryOutline): Promise<Row[]> {
+  const rows: Row[] = []
+  for (const row of page) {
+    const resources = row.resources && needsEdits(row) && (await outline.read(row.resources.id))
+    const name = (row.count === 1 && resources && resources.edits[0]?.key) || row.name
+    rows.push(resources ? { ...row, name, resources } : row)
+  }
+  return rows
 }

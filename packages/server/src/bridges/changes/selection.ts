@@ -4,12 +4,7 @@
  * @module
  */
 
-import {
-  invalidArgument,
-  type ChangeFilter,
-  type ChangeKind,
-  type ResourceChange,
-} from '@rollcall/protocol'
+import { invalidArgument, type ChangeFilter, type ChangeKind } from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import { hostKey, type InstancePlane, type ServiceKey } from '../../instances/index.ts'
@@ -39,9 +34,8 @@ export interface Selection {
   /** The kinds that can match. Undefined stands for all kinds. */
   readonly kinds?: readonly ChangeKind[]
   readonly has: (record: ChangeRecord) => boolean
-  /** Narrows the read of the history of resources. */
-  readonly resources?: { readonly type: string; readonly name?: string }
-  readonly hasResources?: (change: ResourceChange) => boolean
+  /** The machines whose edits in the inventory match. Undefined stands for all resources. */
+  readonly machines?: Iterable<string>
   readonly gaps?: readonly string[]
 }
 
@@ -67,7 +61,7 @@ export async function selectionOf(sources: SelectionSources, request: Request): 
   return {
     kinds: ['deployment', 'instance', 'machine', 'resource'],
     has: (record) => isOnHost(record, keys),
-    resources: { type: 'machine', name: found.name },
+    machines: [found.name],
   }
 }
 
@@ -102,11 +96,7 @@ async function ofService(
         .flat()
         .some((host) => hosts.has(host))
     },
-    resources: { type: 'machine' },
-    // A change lists only its first edits, so a larger one may concern the service too.
-    hasResources: ({ edits, counts }) =>
-      counts.some(({ type, count }) => type === 'machine' && count > edits.length) ||
-      edits.some((edit) => hosts.has(hostKey(edit.key ?? ''))),
+    machines: hosts,
     gaps: used?.complete === true ? [] : [gap],
   }
 }

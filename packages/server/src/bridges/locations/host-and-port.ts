@@ -27,7 +27,7 @@ export function placesOf(
   { addresses, hostname }: Pick<Whereabouts, 'addresses' | 'hostname'>,
   offered: readonly string[] = addresses,
 ): ListenPlace[] {
-  if (addresses.length > 0) return offered.flatMap((address) => splitAddress(address) ?? [])
+  if (addresses.length > 0) return offered.map(splitAddress).filter((place) => place !== undefined)
   const isHost = HOST_NAME.test(hostname) || isIP(hostname) !== 0
   return isHost && !isLoopback(hostname) ? [{ scheme: '', host: hostname }] : []
 }

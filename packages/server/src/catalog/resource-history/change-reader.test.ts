@@ -4,6 +4,7 @@ import type { CatalogCore } from '../catalog-core.ts'
 import { encodeJson } from '../engine/json-value.ts'
 import { ViewTables } from '../view/tables.ts'
 import { ChangeReader, type EditFilter } from './change-reader.ts'
+import { NameFilter } from './name-filter.ts'
 import {
   encodePart,
   HEAD,
@@ -115,9 +116,9 @@ test.each<[EditFilter, string[]]>([
   [{ ns: 'pay' }, ['a', 'c']],
   [{ ns: 'pay/d' }, []],
   [{ ns: 'shop' }, ['c']],
-  [{ names: ['b', 'new'] }, ['a', 'B']],
-  [{ names: ['old'] }, ['a']],
-  [{ names: ['other'] }, []],
+  [{ names: new NameFilter(['b', 'new']) }, ['a', 'B']],
+  [{ names: new NameFilter(['old']) }, ['a']],
+  [{ names: new NameFilter(['other']) }, []],
 ])('the filter %j selects the edits %j, and does not change the counts', async (filter, ids) => {
   const s = await setUp()
   const renamed = { ns: s.db, id: 'a', action: 'update', key: 'New', oldKey: 'Old' } as const
@@ -149,8 +150,8 @@ describe('the rights of two teams', () => {
     expect(await edits(only('shop'))).toEqual([
       { ...move, from: null, ns: 'shop', key: 'new', before: {}, after },
     ])
-    expect(await ids({ ...only('pay'), names: ['new'] })).toEqual([])
-    expect(await ids({ ...only('shop'), names: ['old'] })).toEqual([])
+    expect(await ids({ ...only('pay'), names: new NameFilter(['new']) })).toEqual([])
+    expect(await ids({ ...only('shop'), names: new NameFilter(['old']) })).toEqual([])
   })
 
   test('a moved namespace takes its edits to the other team', async () => {

@@ -10,10 +10,10 @@ import type { CatalogCore } from '../catalog-core.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { ViewTables } from '../view/tables.ts'
 import type { DeletedNamespace, EditCount, ResourceChange, ResourceEdit } from './changes.ts'
+import type { NameFilter } from './name-filter.ts'
 import {
   editsIn,
   groupsOf,
-  nameToken,
   recordKey,
   timeOf,
   type EditGroup,
@@ -25,8 +25,8 @@ import type { ConfirmedRecord } from './record-table.ts'
 
 export interface EditFilter {
   readonly type?: string | undefined
-  /** Ids and primary keys in lower case, of which an edit must have one. */
-  readonly names?: readonly string[] | undefined
+  /** An edit must have one of these as its id or primary key. */
+  readonly names?: NameFilter | undefined
   /** A path. Selects the edits in that namespace and below it. */
   readonly ns?: string | undefined
   /** The namespaces that the caller may read. Undefined if it may read all. */
@@ -66,7 +66,6 @@ export class ChangeReader {
 
   /** Reads the summaries, and yields after each. Call it before any other method. */
   *survey(): Generator<number, void, unknown> {
-    const tokens = this.#filter.names?.map(nameToken)
     for (const { id, head, parts } of this.#records) {
       if (parts.length < head.parts) this.#hasGap = true
       if (head.deleted) this.#seeDeleted(head.deleted)
@@ -74,7 +73,7 @@ export class ChangeReader {
         const groups = part && groupsOf(part.summary)
         if (!groups) this.#hasGap = true
         const seen = (groups ?? []).map((group) => this.#see(group))
-        const mayMatch = tokens?.some((token) => part?.summary.includes(token)) ?? true
+        const mayMatch = this.#filter.names?.mayBeIn(part?.summary ?? '') ?? true
         if (mayMatch && seen.some(Boolean))
           this.#parts.push({ key: recordKey(id, index), groups: seen })
         yield 1 + seen.length
@@ -85,6 +84,12 @@ export class ChangeReader {
   /** Whether the summaries show edits that the filter may select. */
   get mayHaveEdits(): boolean {
     return this.#parts.length > 0
+  }
+
+  /** The namespaces of those edits. */
+  get paths(): string[] {
+    const groups = this.#parts.flatMap((part) => part.groups)
+    return [...new Set(groups.flatMap((group) => group?.ns ?? group?.from ?? []))]
   }
 
   /** Whether the change has deleted a namespace that the filter selects. */
@@ -131,8 +136,8 @@ export class ChangeReader {
   }
 
   #hasName({ id, key, from }: ResourceEdit, { oldKey }: StoredEdit): boolean {
-    const own = [id, key, from === null ? undefined : oldKey].map((name) => name?.toLowerCase())
-    return this.#filter.names?.some((name) => own.includes(name)) ?? true
+    const { names } = this.#filter
+    return !names || [id, key, from === null ? undefined : oldKey].some((name) => names.has(name))
   }
 
   /** Counts a group that the caller may read, and returns it if the filter selects it. */

@@ -157,6 +157,11 @@ export function nameToken(name: string): string {
   return (crc32(name.toLowerCase()) >>> 2).toString(32).padStart(6, '0')
 }
 
+/** Returns the `nameToken`s of a summary, which ends with them. */
+export function tokensIn(summary: string): string[] {
+  return summary.slice(summary.lastIndexOf(':"') + 2).match(/\w{6}/g) ?? []
+}
+
 export function encodePart({ groups, names, edits }: Part): Uint8Array {
   const packed = deflateRawSync(`[${edits.join()}]`, { level: constants.Z_BEST_SPEED })
   return Buffer.concat([Buffer.from(`${JSON.stringify({ groups, names })}\n`), packed])

@@ -3,10 +3,12 @@ import { awaited, stepwise, type Steps } from '@rollcall/runtime'
 import type { CatalogCore, WriteOutcome } from '../catalog-core.ts'
 import { putRecord } from '../json-record.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
+import { MACHINE } from '../resource-types/known-types.ts'
 import { ChangeReader, type EditFilter, type PlacedEdit } from './change-reader.ts'
 import type { HistoryReach, ResourceChange, ResourceEdit } from './changes.ts'
+import { NameFilter } from './name-filter.ts'
 import { reachOf } from './reach.ts'
-import { HEAD, nameToken, recordKey } from './record-format.ts'
+import { HEAD, recordKey, timeOf } from './record-format.ts'
 import type { ConfirmedRecord, RecordPlace } from './record-table.ts'
 import { deleteKeys, partKeysOf, type Retention } from './retention.ts'
 
@@ -27,6 +29,26 @@ export interface ChangePage {
   readonly next: string | undefined
   readonly isRecording: boolean
   readonly reach: HistoryReach
+}
+
+export interface OutlineQuery {
+  readonly sinceMs: number
+  readonly untilMs: number
+  /** Selects the edits of the machines with these hostnames, in any spelling. */
+  readonly machines?: Iterable<string> | undefined
+  readonly among?: AmongPaths | undefined
+}
+
+export interface OutlinedChange {
+  readonly summary: Omit<ResourceChange, 'edits'>
+  /** The namespaces of the edits that the query may select. */
+  readonly paths: readonly string[]
+}
+
+export interface HistoryOutline extends Pick<ChangePage, 'isRecording' | 'reach'> {
+  readonly changes: readonly OutlinedChange[]
+  /** Reads a change with its first selected edits from the engine, unless it has been deleted. */
+  readonly read: (id: string) => Promise<ResourceChange | undefined>
 }
 
 export interface EditPage {
@@ -69,6 +91,11 @@ export class ResourceHistory {
     return { ...page, isRecording: !this.#retention.isOff, reach }
   }
 
+  /** Returns all changes of a period, newest first. It reads only memory, so it needs no majority. */
+  async outline(query: OutlineQuery): Promise<HistoryOutline> {
+    return stepwise(this.#core.options.clock, this.#outline(query))
+  }
+
   /** Returns a change with a page of its edits, oldest first. Rejects with `resource_not_found`. */
   async get(id: string, { limit, after, among }: HistoryPageQuery): Promise<EditPage> {
     const records = this.#recordsOf(id)
@@ -94,36 +121,68 @@ export class ResourceHistory {
 
   *#list(query: HistoryQuery): Steps<Pick<ChangePage, 'changes' | 'next'>> {
     const { type, ns, name, among, limit } = query
-    const names = name === undefined ? undefined : this.#namesFor(name, among)
-    const tokens = names?.map(nameToken)
-    // Nothing says which resources a gap concerns.
-    const showsGaps = !type && !ns && !names && !among
+    const names = name === undefined ? undefined : yield* this.#namesFor([name], among, 'rows')
+    const filter = { type, ns: ns?.normalize(), names, among }
     const changes: ResourceChange[] = []
     let characters = 0
     let next: string | undefined
     for (const last of this.#newestFirst(query.after)) {
-      const stored = this.#core.tables.resourceHistory.of(last.head.change)
-      const records = stored.at(-1) === last ? [...stored] : undefined
+      const records = this.#recordsEndingWith(last, names)
       yield STEPS_PER_RECORD
-      if (!records || (tokens && !mentions(records, tokens))) continue
+      if (!records) continue
       if (changes.length === limit || characters > PAGE_CHARACTERS) return { changes, next }
-      const reader = new ChangeReader(this.#core, records, {
-        type,
-        ns: ns?.normalize(),
-        names,
-        among,
-      })
+      const reader = new ChangeReader(this.#core, records, filter)
       yield* reader.survey()
-      if (!reader.mayHaveEdits && !reader.hasNamespaces && !showsGaps) continue
+      if (!reader.mayHaveEdits && !reader.hasNamespaces && !showsGaps(filter)) continue
       const page = yield* awaited(pageOf(reader.edits(), LISTED_EDITS))
       const summary = reader.summary()
-      if (page.edits.length === 0 && !reader.hasNamespaces && !(showsGaps && summary.hasGap))
-        continue
+      const isGap = showsGaps(filter) && summary.hasGap
+      if (page.edits.length === 0 && !reader.hasNamespaces && !isGap) continue
       changes.push({ ...summary, edits: page.edits })
       characters += page.characters
       next = `${last.head.after} ${last.id}`
     }
     return { changes, next: undefined }
+  }
+
+  *#outline({ sinceMs, untilMs, machines, among }: OutlineQuery): Steps<HistoryOutline> {
+    const { tables, options } = this.#core
+    const names = machines && (yield* this.#namesFor(machines, among, 'spelled'))
+    const filter = { type: names && MACHINE, names, among }
+    const changes: OutlinedChange[] = []
+    for (const last of tables.resourceHistory.ordered.toReversed()) {
+      const atMs = timeOf(last.id)
+      const records = atMs >= sinceMs && atMs <= untilMs && this.#recordsEndingWith(last, names)
+      yield 2
+      if (!records) continue
+      const reader = new ChangeReader(this.#core, records, filter)
+      yield* reader.survey()
+      const summary = reader.summary()
+      if (reader.mayHaveEdits || reader.hasNamespaces || (showsGaps(filter) && summary.hasGap))
+        changes.push({ summary, paths: reader.paths })
+      yield STEPS_PER_RECORD
+    }
+    const read = async (id: string): Promise<ResourceChange | undefined> => {
+      const records = [...this.#core.tables.resourceHistory.of(id)]
+      if (records.length === 0) return undefined
+      const reader = new ChangeReader(this.#core, records, filter)
+      await stepwise(options.clock, reader.survey())
+      const { edits } = await pageOf(reader.edits(), LISTED_EDITS)
+      return { ...reader.summary(), edits }
+    }
+    const reach = yield* reachOf(tables, { among })
+    return { changes, read, isRecording: !this.#retention.isOff, reach }
+  }
+
+  /** Returns the records of a change, if `last` is the last one, and one of them may have a name. */
+  #recordsEndingWith(
+    last: ConfirmedRecord,
+    names: NameFilter | undefined,
+  ): ConfirmedRecord[] | undefined {
+    const records = this.#core.tables.resourceHistory.of(last.head.change)
+    const mentions = ({ parts }: ConfirmedRecord): boolean =>
+      !names || parts.some((part) => part && names.mayBeIn(part.summary))
+    return records.at(-1) === last && records.some(mentions) ? [...records] : undefined
   }
 
   /** Yields the records after a cursor. The history may change between two of them. */
@@ -139,13 +198,22 @@ export class ResourceHistory {
   }
 
   /** The ids of a machine also find the edits from before it got this hostname. */
-  #namesFor(name: string, among: AmongPaths | undefined): string[] {
-    const { hosts, namespaces } = this.#core.tables
-    const ids = hosts.rows(name).flatMap(({ id, nsId }) => {
-      const node = namespaces.get(nsId)
-      return node && among?.(namespaces.place(node).path) !== false ? [id] : []
-    })
-    return [name, ...ids].map((one) => one.toLowerCase())
+  *#namesFor(
+    names: Iterable<string>,
+    among: AmongPaths | undefined,
+    lookUp: 'rows' | 'spelled',
+  ): Steps<NameFilter> {
+    const filter = new NameFilter()
+    for (const name of names) {
+      const { hosts, namespaces } = this.#core.tables
+      filter.add(name)
+      for (const { id, nsId } of hosts[lookUp](name)) {
+        const node = namespaces.get(nsId)
+        if (node && among?.(namespaces.place(node).path) !== false) filter.add(id)
+      }
+      yield 8
+    }
+    return filter
   }
 
   #recordsOf(id: string): ConfirmedRecord[] {
@@ -155,10 +223,9 @@ export class ResourceHistory {
   }
 }
 
-function mentions(records: readonly ConfirmedRecord[], tokens: readonly string[]): boolean {
-  return records.some(({ parts }) =>
-    parts.some((part) => tokens.some((token) => part?.summary.includes(token))),
-  )
+/** Nothing says which resources a gap concerns, so only a list of all changes has it. */
+function showsGaps({ type, ns, names, among }: EditFilter): boolean {
+  return !type && !ns && !names && !among
 }
 
 interface Edits {

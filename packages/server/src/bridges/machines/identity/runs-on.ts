@@ -44,22 +44,31 @@ export function cluesOf(
   secondFamilyOf?: SecondFamilyOf,
 ): Clues {
   if (!content) return NO_CLUES
-  const name = statedMachine(content) ?? content.hostname
-  const hosts = [
-    name,
-    content.hostname,
-    ...placesOf(content).map(({ host }) => host),
-    secondFamilyOf?.(content) ?? '',
-    foreignIpOf(content.foreign) ?? '',
-  ]
   const source = normalIp(registrantOf(content).address ?? '') ?? ''
   return {
-    name,
-    hosts: hosts.filter((host, at) => host !== '' && hosts.indexOf(host) === at),
+    name: statedMachine(content) ?? content.hostname,
+    hosts: namedHosts(content, secondFamilyOf),
     source: isOnEveryMachine(source) || COPY_ID.test(id) ? '' : source,
     node: content.clientVersion.by.node,
     isPersistent: content.persistence !== null,
   }
+}
+
+/** Returns the hostnames and addresses that an instance names, each once. */
+export function namedHosts(
+  content: NonNullable<InstanceRecord['content']>,
+  secondFamilyOf?: SecondFamilyOf,
+): string[] {
+  const hosts: string[] = []
+  const add = (host: string | undefined): void => {
+    if (host && !hosts.includes(host)) hosts.push(host)
+  }
+  add(statedMachine(content))
+  add(content.hostname)
+  for (const { host } of placesOf(content)) add(host)
+  add(secondFamilyOf?.(content))
+  add(foreignIpOf(content.foreign))
+  return hosts
 }
 
 /** Returns the machine on which an instance of this site runs. Prefers a listed machine. */
