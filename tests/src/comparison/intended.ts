@@ -63,13 +63,13 @@ export const INTENDED: readonly IntendedDifference[] = [
     old: /"audit"\]$/,
     new: /"audit","instances","updates"\]$/,
   },
-  {
+  ...['body.sentence', 'body.weightWarning'].map((place) => ({
     reason: 'Nacos clients may ignore weights too.',
     call: /^weights: .*explain/,
-    place: 'body.sentence',
+    place,
     old: /DNS clients get weights only in SRV records/,
     new: /Nacos clients such as Dubbo.* ignore weights.* DNS clients get weights only in SRV records/,
-  },
+  })),
   {
     reason: 'The admin API of Nacos 3 is new.',
     call: /\/nacos\/v3\/admin\//,
