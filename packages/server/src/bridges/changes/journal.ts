@@ -24,17 +24,10 @@ export interface JournalLimits {
 /** A record to which later events may be added. */
 interface Open {
   readonly record: ChangeRecord
-  /** The counted instances. The list is moved into the set when the set is needed. */
-  instances?: Set<string>
-  listed?: IdList | undefined
+  /** The counted instances. They are listed until one is looked up, since a list grows faster. */
+  instances: string[] | Set<string>
   /** The number of records that the subject has got without a pause. */
   readonly run: number
-}
-
-/** Unlike a set, it grows without reading its older entries, which the CPU no longer caches. */
-interface IdList {
-  readonly id: string
-  readonly rest: IdList | undefined
 }
 
 /** An action ends after a pause of this length. A deployment waits for each instance to start. */
@@ -119,7 +112,7 @@ export class Journal {
     } = event
     this.#lastId += 1
     const record = { id: String(this.#lastId), at: atMs, firstAt: atMs, count: 0, ...fields }
-    const opened = { record, run: (open?.run ?? 0) + 1 }
+    const opened: Open = { record, instances: [], run: (open?.run ?? 0) + 1 }
     slots.set(slot, opened)
     this.load(record)
     this.#extend(opened, event, atMs)
@@ -193,7 +186,7 @@ export class Journal {
     // Whoever has deregistered the old instances may not be the one who deploys.
     for (const field of ['principal', 'subject', 'user', 'ids'] as const) delete record[field]
     Object.assign(record, { action: 'deployed', earlierVersion: record.version, version, count: 0 })
-    slots.set(`arrival ${version}`, { record, run: 1 })
+    slots.set(`arrival ${version}`, { record, instances: [], run: 1 })
     return false
   }
 
@@ -210,7 +203,8 @@ export class Journal {
     const isNew = instance === undefined || event.isFirst === true || !hasCounted(open, instance)
     if (isNew) record.count += 1
     if (isNew && instance !== undefined) {
-      open.listed = { id: instance, rest: open.listed }
+      if (Array.isArray(open.instances)) open.instances.push(instance)
+      else open.instances.add(instance)
       if (record.count <= IDS_MAX) record.ids = [...(record.ids ?? []), instance]
     }
     if (instance === undefined ? record.count === 1 : isNew) this.#addPlace(record, event)
@@ -256,9 +250,8 @@ function hasEnded({ kind, at, firstAt }: ChangeRecord, nowMs: number): boolean {
 }
 
 function hasCounted(open: Open, instance: string): boolean {
-  for (; open.listed; open.listed = open.listed.rest)
-    (open.instances ??= new Set()).add(open.listed.id)
-  return open.instances?.has(instance) === true
+  if (Array.isArray(open.instances)) open.instances = new Set(open.instances)
+  return open.instances.has(instance)
 }
 
 /** Omits the weight if the service already has many open records of weights, as during a warm-up. */
