@@ -33,7 +33,7 @@ test('two clicks lead to the cause of an incident, and its row rolls it back', a
   )
   const row = (text: string) => tab.locator('.changes > li', { hasText: text }).first()
 
-  await row('ledger').getByText('3 instances became down').waitFor()
+  await row('ledger').getByText('3 instances went down').waitFor()
   await row('db-6')
     .getByText(/drained.* for 4 h: kernel update; payments lost its last instance/)
     .waitFor()
@@ -53,7 +53,7 @@ test('two clicks lead to the cause of an incident, and its row rolls it back', a
     '"poolSize": 40',
   )
 
-  await tab.getByLabel('About').selectOption('machine')
+  await tab.getByLabel('Find by').selectOption('machine')
   await tab.getByLabel('Name').fill('db-1')
   await press(tab, 'Filter')
   await row('config/ledger').waitFor({ state: 'detached' })

@@ -40,7 +40,7 @@ export function changeSentence(row: ChangeRow): string {
 
 function writeText({ kind, action, count, names, detail }: ChangeRow, by: string): string {
   if (names !== undefined) return `${countText(names, 'key')} ${action}${by}`
-  const what = kind === 'sentinel' ? `${detail} rules ` : ''
+  const what = kind === 'sentinel' ? `Sentinel's ${detail} rules ` : ''
   if (count === 1) return `${what}${action}${by}`
   return `${what}written ${count} times${by}${action === 'deleted' ? ', and now deleted' : ''}`
 }
@@ -81,7 +81,7 @@ function serviceText(row: ChangeRow, by: string): string {
     silent: `${which} stopped ${its} heartbeats`,
     unreachable: `${which} out of this node's reach${after(detail)}`,
     returned: `${which} resumed ${its} heartbeats`,
-    failed: `${which} became ${detail}`,
+    failed: `${which} ${detail?.startsWith('down') ? 'went' : 'changed to'} ${detail}`,
     recovered: `${which} up again`,
     undrained: `drain of ${which} ended${by}`,
     weighted: `weight of ${which} ${detail === undefined ? 'changed' : `set to ${detail}`}${by}`,

@@ -4,7 +4,12 @@
  * @module
  */
 
-import { originalName, type ChangeFilter, type ChangeList } from '@rollcall/protocol'
+import {
+  originalName,
+  type ChangeFilter,
+  type ChangeList,
+  type ChangeRow,
+} from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useVersion } from '../../live/roll.ts'
@@ -21,7 +26,7 @@ import { SelectField, submitting, TextField } from '../../parts/fields.tsx'
 import { Page } from '../../parts/page.tsx'
 import { refine, route, to, type Params } from '../../parts/route.ts'
 import { count } from '../../parts/text.tsx'
-import { ChangeRows, Gaps } from './rows.tsx'
+import { ChangeRows, Gaps, Time } from './rows.tsx'
 
 const PAGE = 100
 const PAGES_MAX = 10
@@ -30,7 +35,7 @@ const SUBJECT_TEXTS: Readonly<Record<Subject, string>> = {
   service: 'Service',
   machine: 'Machine',
   name: 'Key',
-  prefix: 'Keys that start with',
+  prefix: 'Key prefix',
 }
 
 export function ChangesPage({ env }: Params): ReactNode {
@@ -55,6 +60,13 @@ export function ChangesPage({ env }: Params): ReactNode {
         ))}
       </div>
       <Filters params={params} />
+      {value && <Gaps gaps={value.gaps} />}
+      {value?.changes.some(lacksAuthor) && (
+        <p className="soft change-gap">
+          Some keys have no known author.{' '}
+          <a href="manual/docs/reference/changes.html#authors">What names an author</a>
+        </p>
+      )}
       {value && <ChangeRows rows={value.changes} />}
       {value?.changes.length === 0 && (
         <p className="empty">No matching change is recorded for this period.</p>
@@ -64,9 +76,12 @@ export function ChangesPage({ env }: Params): ReactNode {
           Show older changes
         </button>
       )}
-      {value && <Gaps gaps={value.gaps} />}
     </Page>
   )
+}
+
+function lacksAuthor({ kind, principal }: ChangeRow): boolean {
+  return kind === 'key' && principal === undefined
 }
 
 async function readPages(filter: ChangeFilter, pages: number): Promise<ChangeList> {
@@ -86,17 +101,22 @@ function showBefore({ changes, since }: ChangeList): void {
 }
 
 function Lead({ list, params }: { readonly list: ChangeList; readonly params: Params }): ReactNode {
-  const { changes, next, since, gaps } = list
-  const { service, until } = params
-  const timeText = (ms: number): string => new Date(ms).toLocaleString()
+  const { changes, next, since } = list
+  const { service } = params
+  const { until } = filterOf(params, Date.now())
   return (
     <>
       {next && 'The newest '}
-      <b>{count(changes.length, 'change')}</b> since {timeText(since)}
-      {until && ` and until ${timeText(Number(until))}`}
+      <b>{count(changes.length, 'change')}</b> since <Time at={since} />
+      {until !== undefined && (
+        <>
+          {' '}
+          and until <Time at={until} />
+        </>
+      )}
       {service &&
         `, of ${originalName(service)}, its machines, the services that it uses, and keys with their names`}
-      .{gaps.length > 0 && ' The notes below the list say what it may lack.'}
+      .
     </>
   )
 }
@@ -122,7 +142,7 @@ function Filters({ params }: { readonly params: Params }): ReactNode {
       />
       <TextField label="Person" value={person} onChange={setPerson} />
       <SelectField
-        label="About"
+        label="Find by"
         options={Object.entries(SUBJECT_TEXTS)}
         value={subject}
         onChange={setSubject}

@@ -85,7 +85,7 @@ export function Gaps({ gaps }: { readonly gaps: readonly string[] }): ReactNode 
   ))
 }
 
-function Time({ at }: { readonly at: number }): ReactNode {
+export function Time({ at }: { readonly at: number }): ReactNode {
   const date = new Date(at)
   const isToday = date.toDateString() === new Date().toDateString()
   return (
@@ -117,7 +117,8 @@ function Difference({ row }: RowProps): ReactNode {
   if (kind !== 'key' || names !== undefined) return null
   if (revision === undefined) return action !== 'created' && <small>old value not kept</small>
   const versions = { since: String(earlierRevision), until: String(revision) }
-  return <a href={to('key', { name, tab: 'history', ...versions })}>Difference</a>
+  const text = action === 'created' ? 'Value' : 'Difference'
+  return <a href={to('key', { name, tab: 'history', ...versions })}>{text}</a>
 }
 
 function Reversal({ row: { name, earlierRevision, resources, repeats } }: RowProps): ReactNode {

@@ -21,7 +21,7 @@ async function fill(t: RecordingNode): Promise<void> {
 test.for<readonly [Right, readonly string[]]>([
   ['read services pay', ['pay a registered']],
   ['read keys pay/', ['pay/limit created']],
-  ['read sentinel pay', ['pay flow rules changed']],
+  ['read sentinel pay', ["pay Sentinel's flow rules changed"]],
   ['read namespaces pay', ['pay-1 a client added 1 machine', 'pay-1 agent registered']],
 ])('a caller with the right "%s" sees only its own rows', async ([right, lines]) => {
   await using t = await setUpRecording()

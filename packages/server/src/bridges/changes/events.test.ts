@@ -52,7 +52,7 @@ test('the last row of an instance that flaps has its present state', async () =>
   expect(await t.told()).toEqual([
     'web a registered',
     'web a up again',
-    'web a became down: 503; no instance is up',
+    'web a went down: 503; no instance is up',
   ])
 })
 
