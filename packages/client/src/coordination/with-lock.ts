@@ -54,7 +54,10 @@ export async function withLock<T>(
       mayRetry ||= hasReachedNode(error) || isEndOfLease(error) || awaitsToken(error)
       const isOutage = isEndOfLease(error) || mayPass(error)
       if (signal.aborted || !mayRetry || !isOutage || leftMs() === 0) throw error
-      log.warn({ name, reason: (error as Error).message }, 'not in the queue, waiting again')
+      log.warn(
+        { name, reason: (error as Error).message },
+        'cannot wait for a lock at present; retrying',
+      )
       await clock.sleep(Math.min(backoff.nextMs(), leftMs()), signal)
     })
     if (!outcome) continue

@@ -59,7 +59,7 @@ export interface RegistrationChange extends Pick<ServiceRegistration, 'from'> {
   /** The id of a check to remove. */
   readonly removed?: string
   readonly tags?: ServiceFacts['tags']
-  /** Returns the new registration for the current one. */
+  /** Receives the stored registration, and returns the one to store in its place. */
   readonly edit?: (registration: Registration) => Registration
   /** Changes nothing, but rejects as the change would. */
   readonly isDryRun?: boolean
