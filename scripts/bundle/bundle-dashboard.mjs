@@ -111,6 +111,5 @@ export async function bundleDashboard(outDir) {
       rolldownOptions: { output: { sourcemapExcludeSources: true } },
     },
   })
-  writeManual(outDir)
-  return files
+  return [...files, ...(await writeManual(outDir))]
 }

@@ -27,10 +27,21 @@ function anchorOf(heading) {
     .replaceAll(' ', '-')
 }
 
+/** Returns a function that makes the anchors of a page unique, by numbering them as GitHub does. */
+function numbering() {
+  /** @type {Map<string, number>} */
+  const counts = new Map()
+  return (/** @type {string} */ anchor) => {
+    const count = counts.get(anchor) ?? 0
+    counts.set(anchor, count + 1)
+    return count === 0 ? anchor : `${anchor}-${count}`
+  }
+}
+
 /** @param {string} markdown */
 export function anchorsIn(markdown) {
   const headings = markdown.replaceAll(/^```.*?^```/gms, '').match(/(?<=^#+ ).*/gm) ?? []
-  return headings.map(anchorOf)
+  return headings.map(anchorOf).map(numbering())
 }
 
 /**
@@ -52,16 +63,23 @@ export function partsIn(index) {
 }
 
 /**
- * Renders a page. Links to files outside the manual, such as sources, become text.
+ * Renders a page. Links to files outside the manual, such as sources, become text. Each table row
+ * gets an anchor, so that the search can lead to it.
  *
  * @param {string} markdown
  * @param {(path: string) => boolean} isInManual
  */
 export function render(markdown, isInManual) {
+  const unique = numbering()
   return new Marked({
     renderer: {
       heading({ tokens, depth, text }) {
-        return `<h${depth} id="${anchorOf(text)}">${this.parser.parseInline(tokens)}</h${depth}>`
+        return `<h${depth} id="${unique(anchorOf(text))}">${this.parser.parseInline(tokens)}</h${depth}>`
+      },
+      tablerow({ text }) {
+        const name = /^<td[^>]*>(?:<[^>]*>)*([^<&]{0,40})/.exec(text)?.[1]
+        if (name === undefined) return false
+        return `<tr id="${unique(`row-${anchorOf(name.trim())}`)}">\n${text}</tr>\n`
       },
       link({ href, tokens }) {
         if (/^(https?:|#)/.test(href)) return false
@@ -71,5 +89,14 @@ export function render(markdown, isInManual) {
           : text
       },
     },
+    hooks: {
+      // These elements scroll, which must also be possible with a keyboard.
+      postprocess: (html) => html.replaceAll(/<(pre|table)>/g, '<$1 tabindex="0">'),
+    },
   }).parse(markdown, { async: false })
+}
+
+/** @param {string} path */
+export function asHtml(path) {
+  return path.replace(/\.md(?=#|$)/, '.html')
 }

@@ -1,17 +1,16 @@
 // @ts-check
 /**
- * Writes the manual as HTML, which a node serves at `/ui/manual/`.
+ * Writes the manual as HTML, for a node to serve at `/ui/manual/` or as a static site.
  *
  * @module
  */
 import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
 import { ROOT } from '../processes/run-step.mjs'
-import { INDEX, partsIn, render } from './markdown.mjs'
+import { asHtml, INDEX, partsIn, render } from './markdown.mjs'
 import { FOLLOW_SCRIPT, oldPages } from './old-places.mjs'
-
-/** The content security policy allows no inline script. */
-const FOLLOW = 'moved.js'
+import { bodyOf, documentOf, forwarding, SCRIPTS } from './page.mjs'
+import { searchEntries } from './search-entries.mjs'
 
 /** Returns the sources of the manual, relative to the root. */
 export function manualFiles() {
@@ -21,80 +20,89 @@ export function manualFiles() {
   return ['README.md', 'CHANGELOG.md', ...files]
 }
 
-/** @param {string} uiDir Has the built dashboard, whose style sheet the manual uses. */
-export function writeManual(uiDir) {
+export function renderedPages() {
   const files = manualFiles()
-  const parts = partsIn(read(INDEX))
-  const style = readdirSync(join(uiDir, 'assets')).find((name) => name.endsWith('.css'))
-  /** @param {string} file */
-  const target = (file) => {
-    const path = join(uiDir, 'manual', asHtml(file))
+  return files
+    .filter((file) => file.endsWith('.md'))
+    .map((file) => {
+      const text = read(file)
+      const title = /^# (.*)/m.exec(text)?.[1]?.replaceAll('`', '') ?? 'Manual'
+      const content = render(text, (path) => files.includes(posix.join(file, '..', path)))
+      return { file, title, content }
+    })
+}
+
+/**
+ * Writes the manual into the built dashboard, whose style sheet it uses. Returns the sources of its
+ * script, relative to the root.
+ *
+ * @param {string} uiDir
+ */
+export function writeManual(uiDir) {
+  const style = `../assets/${styleIn(uiDir)}`
+  return writePages(join(uiDir, 'manual'), { icon: '../icon.svg', style, dashboard: '..' })
+}
+
+/**
+ * Writes the manual as a site that needs no other files.
+ *
+ * @param {string} uiDir Has the built dashboard.
+ * @param {string} siteDir
+ */
+export async function writeSite(uiDir, siteDir) {
+  const surroundings = { icon: 'icon.svg', style: `assets/${styleIn(uiDir)}` }
+  const fonts = readdirSync(join(uiDir, 'assets')).filter((name) => name.endsWith('.woff2'))
+  for (const path of [...Object.values(surroundings), ...fonts.map((name) => `assets/${name}`)])
+    cpSync(join(uiDir, path), join(siteDir, path))
+  // The font and the libraries of the search require their licences.
+  cpSync(join(uiDir, '../third-party-licenses.txt'), join(siteDir, 'third-party-licenses.txt'))
+  await writePages(siteDir, surroundings)
+  cpSync(join(siteDir, 'README.html'), join(siteDir, 'index.html'))
+}
+
+/**
+ * @param {string} folder
+ * @param {import('./page.mjs').Surroundings} surroundings
+ */
+async function writePages(folder, surroundings) {
+  /** @type {(file: string, content: string) => void} */
+  const write = (file, content) => {
+    const path = join(folder, asHtml(file))
     mkdirSync(dirname(path), { recursive: true })
-    return path
+    writeFileSync(path, content)
   }
-  /** @type {(file: string, title: string, body: string) => void} */
-  const writePage = (file, title, body) =>
-    writeFileSync(
-      target(file),
-      `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<title>${title} · Rollcall</title>
-<link rel="icon" href="${href(file, '../icon.svg')}"><link rel="stylesheet" href="${href(file, `../assets/${style}`)}">
-<body class="manual">${body}</body></html>`,
-    )
-
-  for (const file of files.filter((path) => !path.endsWith('.md')))
-    cpSync(join(ROOT, file), target(file))
-  for (const file of files.filter((path) => path.endsWith('.md'))) {
-    const text = read(file)
-    const content = render(text, (path) => files.includes(posix.join(file, '..', path)))
-    const above = `<p><a href="${href(file, '..')}/">Dashboard</a> / <a href="${href(file, INDEX)}">Manual</a></p>`
-    const title = /^# (.*)/m.exec(text)?.[1]?.replaceAll('`', '') ?? 'Manual'
-    writePage(file, title, `<main>${above}${content}</main>${navigation(file, parts)}`)
-  }
-  writeFileSync(target(FOLLOW), FOLLOW_SCRIPT)
-  for (const page of oldPages()) writePage(page.file, 'Moved', forwarding(page))
+  for (const file of manualFiles().filter((path) => !path.endsWith('.md')))
+    cpSync(join(ROOT, file), join(folder, file))
+  const parts = partsIn(read(INDEX))
+  const pages = renderedPages()
+  for (const page of pages)
+    write(page.file, documentOf({ ...page, body: bodyOf(page, parts, surroundings) }, surroundings))
+  for (const page of oldPages())
+    write(page.file, documentOf({ ...page, title: 'Moved', body: forwarding(page) }, surroundings))
+  write(SCRIPTS.follow, FOLLOW_SCRIPT)
+  write('search-entries.json', JSON.stringify(searchEntries(pages)))
+  return await bundleSearch(join(folder, SCRIPTS.search))
 }
 
-/**
- * Lists the parts of the index, and opens that of this page.
- *
- * @param {string} from
- * @param {readonly import('./markdown.mjs').Part[]} parts
- */
-function navigation(from, parts) {
-  const lists = parts.map(({ title, pages }) => {
-    const links = pages.map(
-      (page) =>
-        `<a href="${href(from, page.file)}"${page.file === from ? ' aria-current="page"' : ''}>${page.title.replaceAll('`', '')}</a>`,
-    )
-    const isOpen = pages.some(({ file }) => file === from)
-    return `<details${isOpen ? ' open' : ''}><summary>${title}</summary>${links.join('')}</details>`
+/** @param {string} outfile */
+async function bundleSearch(outfile) {
+  const { build } = await import('esbuild')
+  const { metafile } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: ['packages/dashboard/src/manual/search-box.ts'],
+    outfile,
+    bundle: true,
+    format: 'esm',
+    target: 'es2022',
+    minify: true,
+    metafile: true,
   })
-  return `<nav aria-label="Manual">${lists.join('')}</nav>`
+  return Object.keys(metafile.inputs)
 }
 
-/** @param {import('./old-places.mjs').OldPage} page */
-function forwarding({ file, successor, anchors }) {
-  const links = anchors.map(
-    ([old, place]) => `<li><a id="${old}" href="${href(file, place)}">${old}</a></li>`,
-  )
-  return `<main><h1>This page <a href="${href(file, successor)}">has moved</a></h1><ul>${links.join('')}</ul></main>
-<script type="module" src="${href(file, FOLLOW)}"></script>`
-}
-
-/**
- * Links are relative, so that they also work behind a proxy with a path prefix.
- *
- * @param {string} from
- * @param {string} to
- */
-function href(from, to) {
-  return asHtml(posix.relative(posix.join('/ui/manual', from, '..'), posix.join('/ui/manual', to)))
-}
-
-/** @param {string} path */
-function asHtml(path) {
-  return path.replace(/\.md(?=#|$)/, '.html')
+/** @param {string} uiDir */
+function styleIn(uiDir) {
+  return readdirSync(join(uiDir, 'assets')).find((name) => name.endsWith('.css'))
 }
 
 /** @param {string} file */
