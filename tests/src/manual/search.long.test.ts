@@ -36,7 +36,7 @@ async function serveBelow(path: string, folder: string) {
     )
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => void server.close().closeAllConnections())
+  onTestFinished(() => server.close().closeAllConnections())
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`, missing }
 }
 
