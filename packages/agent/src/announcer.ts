@@ -86,7 +86,10 @@ export class Announcer {
     for (const one of listed) if (failure(one) !== '') print(`~ ${briefly(one)}${failure(one)}`)
   }
 
-  /** Prints nothing more. After the loss of the machine, all other losses are only its effects. */
+  /**
+   * Stops all output. Once the agent has lost its machine's instance, the loss of its other
+   * instances is only a consequence, and is not worth printing.
+   */
   close(): void {
     this.#options = { ...this.#options, print: () => {} }
   }

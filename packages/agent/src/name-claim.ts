@@ -22,7 +22,7 @@ export const SILENCE_MS = 45_000
 export class NameClaim {
   /** The time of the first of the consecutive readings in which the name was free. */
   #freeSinceMs: number | undefined
-  /** Whether a running agent may be about to register: after an outage, or from the queue. */
+  /** Whether another running agent may be about to register: after an outage, or from the queue. */
   #isInDoubt = false
 
   /**

@@ -23,7 +23,7 @@ import { oneLine } from './plain-text.ts'
 export interface NameWaitOptions extends Surroundings {
   readonly client: Pick<RollcallClient, 'instance' | 'renew' | 'service'>
   readonly registrar: Pick<Registrar, 'put'>
-  /** The instance that this agent has lost. */
+  /** The machine's instance, which this agent has lost to a newer agent. */
   readonly machine: InstanceAt
   /** Returns the present addresses of this machine, separated by commas. */
   readonly addresses: () => Promise<string>
@@ -33,11 +33,17 @@ export interface NameWaitOptions extends Surroundings {
 }
 
 export const READ_EVERY_MS = 2_500
-/** A node of an earlier release refuses the waiting instance, and logs each refusal. */
+/**
+ * The delay before a refused waiting instance is registered again. It is long because a node of an
+ * earlier release always refuses that instance, and logs each refusal.
+ */
 export const RETRY_REFUSED_MS = 300_000
 const JITTER_RATIO = 0.2
 const WAITING_TTL_MS = 30_000
-/** Five digits of base 36 fit into the room that a machine's id leaves for a port. */
+/**
+ * The number of random suffixes for the id of the waiting instance. A machine's id leaves room for
+ * `:port`, so five base-36 digits fit.
+ */
 const SUFFIXES = 36 ** 5
 
 export class NameWait implements Actor {
@@ -103,7 +109,10 @@ export class NameWait implements Actor {
     return found?.homeZone === undefined && found?.protocol !== 'lodastack' ? found : undefined
   }
 
-  /** Sends a renewal of the oldest possible session, which any record of the name supersedes. */
+  /**
+   * Whether the node still has a record of the machine's instance. To find out, it sends a renewal
+   * with the oldest possible session, which fails with `superseded` if any record exists.
+   */
   async #isRemembered(): Promise<boolean> {
     const { client, machine } = this.#options
     try {
@@ -143,7 +152,7 @@ export class NameWait implements Actor {
   }
 }
 
-/** Returns a text by which all waiting agents sort each other in the same way. */
+/** Returns the sort key of a waiting agent in the queue: its start time, then its id. */
 function turnOf(id: string, metadata: Registration['body']['metadata']): string {
   return `${metadata?.[WAITING_KEYS.startedAt]} ${id}`
 }

@@ -12,11 +12,14 @@ import { separateNetworks } from './survey/network-facts.ts'
 /** IP addresses, in the order of the machine or of the sockets. */
 export interface OfferedHosts {
   readonly offered: readonly string[]
-  /** Omits host-only bridges, which the nodes know from the machine. */
+  /**
+   * The addresses that callers do not get. Omits host-only bridges, since the nodes know them from
+   * the machine's instance.
+   */
   readonly unoffered: readonly string[]
 }
 
-/** What the agent offers of its machine. */
+/** The addresses of the machine itself, and which of them the agent offers to callers. */
 export interface MachineOffer extends OfferedHosts {
   /** The addresses that identify the machine, whether they are offered or not. */
   readonly all: readonly string[]
@@ -66,7 +69,7 @@ function omitting(
   return kept.every((host) => isLoopback(host)) ? hosts : kept
 }
 
-/** The machine offers what a listener on all of its addresses offers. */
+/** Returns the machine's offered addresses: those of a listener that is bound to all addresses. */
 export function machineOffer(machine: MachineFacts): MachineOffer {
   const { addresses, assigned, chosen } = machine
   const { offered, unoffered } = hostsOf([ANY_IPV6], machine)

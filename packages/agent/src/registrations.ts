@@ -114,7 +114,10 @@ export function take(
   return { socket, rule, service: isRaftPort(socket) && !isRequested ? undefined : service }
 }
 
-/** Whether a node's member of etcd owns the socket. Callers of the service `etcd` cannot use it. */
+/**
+ * Whether the socket belongs to the etcd process of a Rollcall node. That port serves only raft, so
+ * it is useless to callers of the service `etcd`.
+ */
 function isRaftPort({ process }: ListeningSocket): boolean {
   return process.commandLine?.split(' ').includes(`--${MEMBER_ARGUMENT}`) === true
 }
@@ -243,7 +246,7 @@ function addressOf(scheme: string, host: string, port: number): string {
   return `${scheme}://${inBrackets(host)}:${port}`
 }
 
-/** Joins items for a value of the metadata. */
+/** Joins up to `LIST_MAX` distinct items with commas, for use as a metadata value. */
 export function listed(items: readonly string[]): string {
   return [...new Set(items)].slice(0, LIST_MAX).join(',')
 }

@@ -89,7 +89,10 @@ interface Connection {
   readonly client: RollcallClient
   readonly session: number
   readonly predecessor?: Predecessor | undefined
-  /** The listeners that were left to their own registrations before this session. */
+  /**
+   * The listeners that were displaced before this session, because their programs register
+   * themselves.
+   */
   readonly displaced: string | undefined
 }
 
@@ -97,7 +100,10 @@ interface Connection {
 interface Registering {
   readonly registrar: Registrar
   readonly self: SelfRegistration
-  /** Runs until the agent stops or loses its machine, and then cancels what is still its own. */
+  /**
+   * Runs until the agent stops or loses its machine's instance. Then cancels the registrations that
+   * still belong to this agent.
+   */
   readonly untilLoss: () => Promise<MachineLoss | undefined>
 }
 

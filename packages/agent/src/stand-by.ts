@@ -21,7 +21,10 @@ export interface StandByOptions extends Surroundings {
   readonly signal: AbortSignal
 }
 
-/** Resolves when the agent may register again, or when `signal` aborts. A cancel is final. */
+/**
+ * Resolves when the agent may register again, or when `signal` aborts. If somebody has cancelled
+ * the machine's instance, the agent never registers again, so this waits for `signal`.
+ */
 export async function standBy(options: StandByOptions): Promise<void> {
   const { loss, signal, log, print } = options
   const { id } = loss.machine

@@ -52,8 +52,8 @@ export async function orUnwritable<Result>(
 }
 
 /**
- * Returns a sentence of advice if an error may come from a read-only file system, as which the
- * sandbox of a systemd unit presents most folders. Returns undefined for other errors.
+ * Returns a sentence of advice if an error may come from a read-only file system, and otherwise
+ * undefined. In the sandbox of a systemd unit, most folders are read-only.
  */
 export function readOnlyAdvice(error: unknown): string | undefined {
   if (!isSystemError(error)) return undefined

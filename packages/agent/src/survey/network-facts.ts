@@ -22,7 +22,10 @@ export interface NetworkFacts {
   readonly assigned: readonly AssignedAddress[]
   /** Those that `--networks` chooses. Undefined without that option. */
   readonly chosen: readonly string[] | undefined
-  /** The IPv6 addresses that the system replaces about once a day, or has found on another machine. */
+  /**
+   * The IPv6 addresses that are temporary (replaced about once a day), or that have failed
+   * duplicate address detection.
+   */
   readonly temporary: readonly string[]
 }
 
@@ -38,7 +41,10 @@ const IFA_F_DADFAILED = 0x08
 /** The address, the index of the interface, the prefix length, the scope and the flags. */
 const IPV6_ROW = /^([\da-f]{32}) +\S+ +\S+ +\S+ +([\da-f]+) /gm
 
-/** A network such as 172.16.0.0/12 never chooses `docker0`, whose address no caller can use. */
+/**
+ * Lists the machine's addresses, and applies `--networks`. Host-only bridges are removed first, so
+ * 172.16.0.0/12 never chooses `docker0`, whose address no caller can use.
+ */
 export function networkFacts(interfaces: Interfaces, sources: NetworkSources): NetworkFacts {
   const { bridgeNames, choice, ipv6Table = '' } = sources
   const assigned = Object.entries(interfaces)

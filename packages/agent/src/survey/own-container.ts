@@ -9,7 +9,7 @@ import type { ProcReader } from './proc-reader.ts'
 
 export interface SystemFiles {
   readonly proc: Pick<ProcReader, 'link' | 'names'>
-  /** Reads below `/`. */
+  /** Reads paths relative to the root directory, `/`. */
   readonly root: Pick<ProcReader, 'kind'>
 }
 
@@ -17,8 +17,9 @@ export interface SystemFiles {
 const INITIAL_PID_NAMESPACE = 'pid:[4026531836]'
 
 /**
- * Settings that Linux shows only in its initial network namespace, whose number is fixed only in
- * recent kernels. All must exist, in case that a later kernel shows one of them everywhere.
+ * Settings that Linux shows only in its initial network namespace. The number of that namespace
+ * cannot identify it, since only recent kernels fix the number. All settings must exist, in case a
+ * later kernel shows one of them in every namespace.
  */
 const GLOBAL_SETTINGS = ['netdev_max_backlog', 'netdev_budget', 'dev_weight']
 
@@ -26,9 +27,10 @@ const GLOBAL_SETTINGS = ['netdev_max_backlog', 'netdev_budget', 'dev_weight']
 const MARKERS = ['.dockerenv', 'run/.containerenv', 'run/systemd/container']
 
 /**
- * Returns undefined if the evidence is missing or mixed. A container with the network of its host
- * is such a case, because a container in a virtual machine of its own, as with Kata, looks the same.
- * Needs no privileges, and reads nothing about other processes, which `hidepid` would hide.
+ * Whether the agent runs in a container with its own network. Returns undefined if the evidence is
+ * missing or mixed. That includes a container on the host's network, which looks the same as a
+ * container in its own virtual machine, as with Kata. Needs no privileges, and reads nothing about
+ * other processes, which `hidepid` would hide.
  */
 export function isInContainer({ proc, root }: SystemFiles): boolean | undefined {
   const settings = proc.names('sys/net/core')

@@ -26,7 +26,10 @@ export function propertiesText(properties: Properties): string {
   return names.map((name) => `${name}=${valueText(properties[name] ?? '')}`).join(' ') || '-'
 }
 
-/** Formats the properties of a resource, the dates of its times, and what an incomplete one lacks. */
+/**
+ * Formats the properties of a resource. Appends its timestamps as dates and, if the resource is
+ * incomplete, what it lacks.
+ */
 export function contentText({ type, properties, incomplete }: Resource): string {
   const times = Object.entries(properties).flatMap(([name, value]) => {
     const atMs = machineTimeMsOf(type, name, value)

@@ -167,7 +167,8 @@ export class RegistrarState {
     const wasDisplaced = details['displaced'] === true && session === entry.session
     if (!(isFirst || wasDisplaced) || typeof session !== 'number') return false
     entry.sessionRaised = true
-    // A cancel in the raised session would end the instance of the other process.
+    // Send no cancel for this attempt: with the raised session, it would end the instance of the
+    // other process.
     if (isFirst) entry.attempted = false
     entry.session = session + 1 + Math.floor(spread * SESSION_SPREAD_MS)
     return true

@@ -325,7 +325,7 @@ export class Registrar implements Actor {
     return true
   }
 
-  /** Renews first, so that a process which has been replaced learns so before it takes an id. */
+  /** After a session was raised, renews first: a replaced process must not take another id. */
   #afterRaise(entry: TrackedRegistration): true | 'again' {
     if (entry.confirmed || this.#renewAtMs === Infinity) return 'again'
     this.#renewAtMs = 0

@@ -39,7 +39,7 @@ if (box && input && status && list) {
     if (event.key === 'Enter' && !event.isComposing)
       void search().then(() => list.querySelector('a')?.click())
   })
-  // A link within this page loads nothing, so the list would stay.
+  // A link within this page loads no new page, so the list of results would stay open.
   list.addEventListener('click', ({ ctrlKey, metaKey }) => {
     if (!ctrlKey && !metaKey) setTimeout(() => show(''))
   })

@@ -37,7 +37,10 @@ const EXCERPT_LENGTH = 200
 const FIELD_BOOSTS = { heading: 3, label: 2.5, page: 1.5, links: 1.5, text: 1 }
 /** Most entries are short rows, so the usual `b` of 0.7 would penalise each section for its length. */
 const BM25 = { k: 1.2, b: 0.4, d: 0.5 }
-/** The first match counts. The remaining pages are ADRs and others for contributors. */
+/**
+ * Boosts by the path of a page; the first match applies. The remaining pages, such as ADRs, are for
+ * contributors, and get `OTHER_BOOST`.
+ */
 const PART_BOOSTS: readonly (readonly [RegExp, number])[] = [
   [/^docs\/(?:start|use|operate)\//, 1.5],
   [/^docs\/reference\/(?!earlier-releases)/, 1],
@@ -128,7 +131,7 @@ function wordsOf(text: string): string[] {
 function termOf(word: string): string | null {
   const lowercase = word.toLowerCase()
   if (STOP_WORDS.has(lowercase)) return null
-  // Its stem would be "http".
+  // The stemmer would reduce "https" to "http".
   if (lowercase === 'https') return termOf('tls')
   const stem = stemmer(lowercase)
   return SYNONYMS.get(stem) ?? stem

@@ -11,11 +11,14 @@ import { withOverdue } from './health.ts'
 export interface AgentState {
   /** `stopped`: it was cancelled. `unknown`: the machine may have an agent that the page cannot see. */
   readonly kind: 'registered' | 'silent' | 'stopped' | 'none' | 'unknown'
-  /** The last heartbeat of a listed agent, or the end of another, in epoch milliseconds. */
+  /** The agent's last heartbeat or, if it has disappeared, the time of that. Epoch milliseconds. */
   readonly at?: number | undefined
 }
 
-/** Only a reader of the agents in all envs can know that one is missing. */
+/**
+ * The right to read the agents in all envs. Without it, the page cannot tell that a machine has no
+ * agent.
+ */
 export const READING_AGENTS: Need = {
   area: 'services',
   may: 'read',
@@ -23,7 +26,7 @@ export const READING_AGENTS: Need = {
   below: 'all',
 }
 
-/** `roll` is the service of the machine's listed agent. */
+/** Returns the state of a machine's agent. `roll` has the instances of the agent's service. */
 export function agentStateOf(
   { agent, endedAgent, gaps }: Pick<MachineView, 'agent' | 'endedAgent' | 'gaps'>,
   roll: ServiceRoll | undefined,

@@ -1,12 +1,12 @@
 /**
- * Converts the address of the page Changes to a query.
+ * Converts the URL parameters of the Changes page to a query.
  *
  * @module
  */
 
 import { CHANGE_KINDS, storedName, type ChangeFilter, type ChangeKind } from '@rollcall/protocol'
 
-/** A key is in the parameter `name`, as on its own page. */
+/** The URL parameters that select a subject. `name` selects a key, as on the page of a key. */
 export const SUBJECTS = ['service', 'machine', 'name', 'prefix'] as const
 export type Subject = (typeof SUBJECTS)[number]
 
@@ -32,7 +32,10 @@ export const KIND_TEXTS: Readonly<Record<ChangeKind, string>> = {
   lease: 'Keys with a lease or lock',
 }
 
-/** `since` is one of `PERIODS`, or epoch milliseconds. Values that mean nothing are ignored. */
+/**
+ * Converts URL parameters to a filter, and ignores invalid values. `since` is one of `PERIODS`, or
+ * epoch milliseconds.
+ */
 export function filterOf(asked: Asked, nowMs: number): ChangeFilter {
   const { since = '', until = '', person, env } = asked
   const subject = SUBJECTS.find((one) => asked[one])

@@ -30,7 +30,10 @@ export function connectionRows(reports: readonly Report[]): ConnectionRow[] {
   })
 }
 
-/** A node that the serving node calls lost may be running behind a closed port. */
+/**
+ * Returns the warning to show before a node is removed. A node that looks lost to the node that
+ * serves the dashboard may still be running behind a closed port.
+ */
 export function removalWarning(
   id: string,
   diagnosis: Pick<ClusterDiagnosis, 'running'> | undefined,

@@ -1,5 +1,5 @@
 /**
- * The choices for the undo of a machine that has holds.
+ * The choices of which holds to end when a user undoes the drain of a machine.
  *
  * @module
  */
@@ -15,8 +15,8 @@ export interface HoldChoice {
 }
 
 /**
- * The first choice is the default, and ends the least. It names the reason even of an only hold,
- * so that a hold that was added since the dialog opened stays.
+ * Returns the choices. The first is the default, and ends the fewest holds. It selects a hold by
+ * its reason even if there is only one, so that a hold added since the dialog opened is not ended.
  */
 export function holdChoices(own: readonly Hold[], hasOthers: boolean): HoldChoice[] {
   const single = own

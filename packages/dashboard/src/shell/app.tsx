@@ -112,7 +112,10 @@ function useEntries(): readonly Entry[] {
   return ENTRIES.filter(([, , , areas]) => areas.map(readingSome).some(may))
 }
 
-/** The first page is that of an area, and not the list of changes that every area offers. */
+/**
+ * Returns the home page: the first offered page other than Changes, which any area of rights
+ * offers.
+ */
 function homeOf(offered: readonly PageName[]): PageName | undefined {
   return offered.find((page) => page !== 'changes')
 }

@@ -42,7 +42,10 @@ export function replaceLimitNotes(replacement: Replacement): string[] {
   ]
 }
 
-/** A row takes the place of the resource with its primary key, or in a type without one, its id. */
+/**
+ * Counts the adds, updates and deletes of a replacement. A row is matched to a stored resource by
+ * its primary key, or by its id if the type has no primary key.
+ */
 function writesOf({ rows, existing, primaryKey }: Replacement): number {
   const placeOf = ({ id, properties }: Item): string | undefined =>
     primaryKey === undefined ? id : propertyOf(properties, primaryKey)

@@ -31,7 +31,7 @@ export interface FileKey {
 const PROBLEMS_SHOWN = 20
 const FIELDS: readonly string[] = ['key', 'flags', 'value', 'namespace', 'partition']
 const SQL_GUIDE = '/ui/manual/docs/reference/keys.html#an-sql-dump-of-nacos'
-/** No line of a JSON text can start like this. */
+/** Matches a line that starts an SQL statement. No line of valid JSON can match. */
 const SQL_STATEMENT =
   /(?:^|[\r\n])[ \t\uFFFD]*(?:(?:create|drop)\s+(?:table|database|schema)|(?:insert|replace)\s+(?:ignore\s+)?into)\b/i
 const SQL_SEARCHED_BYTES = 65_536

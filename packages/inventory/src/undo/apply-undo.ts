@@ -45,7 +45,10 @@ async function restore(
     : namespaces.change(path, { ...settings, ifRevision }, options))
 }
 
-/** The node could not check the rows of a namespace that did not exist, but a new plan can. */
+/**
+ * Adds advice to repeat the undo to the error of a write. Rows in a namespace that did not exist
+ * could not be checked beforehand, but a second undo can check them.
+ */
 function explained(error: unknown, namespaces: readonly RestoredNamespace[]): unknown {
   if (!(error instanceof RegistryError)) return error
   const isRace = error.code === 'revision_conflict'

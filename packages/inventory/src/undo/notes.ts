@@ -69,7 +69,7 @@ export function twinNotes(reversals: readonly Reversal[]): string[] {
   ]
 }
 
-/** `edits` are those of the undo. */
+/** Warns that the node may again remove the dead machines that the undo's `edits` restore. */
 export function deadNotes(edits: readonly ResourceEdit[]): string[] {
   const { length } = edits.filter(
     ({ action, type, after }) => action === 'add' && type === MACHINE && after['status'] === 'dead',

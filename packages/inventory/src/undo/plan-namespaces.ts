@@ -1,5 +1,5 @@
 /**
- * Plans the return of the namespaces that a change has deleted.
+ * Plans how an undo restores the namespaces that a change has deleted.
  *
  * @module
  */
@@ -58,13 +58,19 @@ export async function planNamespaces(
   return { namespaces, conflicts }
 }
 
-/** If the history lacks the kind, only templates show that the namespace was a branch. */
+/**
+ * Plans to create a deleted namespace again. If the history lacks its kind, it is a branch if it
+ * had templates, and otherwise a leaf.
+ */
 function anew({ path, settings }: DeletedNamespace, { edits }: ResourceChange): RestoredNamespace {
   const isBranch = edits.some(({ ns, template }) => ns === path && template === true)
   return { path, kind: isBranch ? 'inner' : 'leaf', ...settings }
 }
 
-/** Fills only empty settings, so that those of the new namespace stay. */
+/**
+ * Plans the update of a deleted namespace that somebody has created again. Restores only the
+ * settings that are empty now.
+ */
 function completed(
   stored: Namespace,
   { path, settings }: DeletedNamespace,

@@ -86,7 +86,10 @@ export async function planUndo(
   }
 }
 
-/** The node has removed this machine for the age of its `deadSince`, and would do so again at once. */
+/**
+ * Omits `deadSince` from a machine that the node has removed for being dead too long. With the old
+ * value, the node would remove the restored machine again at once.
+ */
 function withoutTimeOfDeath(edit: ResourceEdit): ResourceEdit {
   if (edit.action !== 'delete' || edit.type !== MACHINE) return edit
   const { deadSince: _, ...before } = edit.before

@@ -23,9 +23,12 @@ export interface Reversal {
 
 /** The stored resources that an undo concerns. */
 export interface PresentRows {
-  /** Must include those with the id of an edit, and those with the `uniqueNameOf` a deleted one. */
+  /**
+   * Must include each resource that has the id of an edit, and each that has the same unique name
+   * (see `uniqueNameOf`) as a deleted resource.
+   */
   readonly rows: readonly Resource[]
-  /** The `placeOf` each row that a later change has moved there. */
+  /** The places (see `placeOf`) to which later changes have moved rows. */
   readonly movedTo: ReadonlySet<string>
   /** Whether the history lacks changes that may have moved a row. */
   readonly mayLackMoves?: boolean

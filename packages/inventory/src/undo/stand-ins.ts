@@ -22,8 +22,9 @@ export function hostOf({ properties }: Pick<Resource, 'properties'>): string | u
 }
 
 /**
- * A running agent registers a deleted machine again, in the pool or by the hostname patterns. Sets
- * `replaced` to those rows, and `twins` to the other rows that may be newer than the delete.
+ * Finds the rows that a running agent has registered for a deleted machine, in the pool or in the
+ * leaves whose hostname pattern matches. Sets `replaced` of the machine's reversal to those rows,
+ * and `twins` to the machine's other rows that may be newer than the delete.
  */
 export function replaceRegistered(
   reversals: readonly Reversal[],

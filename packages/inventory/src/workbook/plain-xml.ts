@@ -1,13 +1,13 @@
 /**
- * Spells the XML of a workbook as spreadsheet programs do, since `read-excel-file` and our patterns
- * know no other spelling. Pure.
+ * Normalizes the XML of a workbook to the form that spreadsheet programs write, since
+ * `read-excel-file` and our patterns understand no other form. Pure.
  *
  * @module
  */
 
 import { indexesOf, valueOf } from './sheet-markup.ts'
 
-/** A section or comment without an end takes the rest, so the search stays linear. */
+/** An unterminated CDATA section or comment matches to the end, so the search stays linear. */
 const CDATA_OR_COMMENT = /<!\[CDATA\[([^]*?)(?:\]\]>|$)|<!--[^]*?(?:-->|$)/g
 const ROW_OR_CELL = /<((?:\w+:)?(row|c))(?=[\s/>])([^<>]*)/g
 const LETTERS = 26

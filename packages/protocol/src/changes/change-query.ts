@@ -6,15 +6,17 @@ export interface ChangeFilter {
   readonly since?: number | undefined
   readonly until?: number | undefined
   readonly kind?: ChangeKind | undefined
-  /** A part of the principal, user or subject, in any letter case. */
+  /** A case-insensitive substring of the principal, user or subject. */
   readonly person?: string | undefined
-  /** Includes the machines of the service, the services that it uses, and keys with their names. */
+  /**
+   * Also selects the service's machines, its dependencies, and the keys named after these services.
+   */
   readonly service?: string | undefined
   readonly env?: string | undefined
   /** A hostname or an IP address. Includes the instances on the machine. */
   readonly machine?: string | undefined
   readonly key?: string | undefined
-  /** The start of keys. */
+  /** A key prefix. */
   readonly prefix?: string | undefined
 }
 

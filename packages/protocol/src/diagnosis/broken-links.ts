@@ -12,9 +12,12 @@ import { addressOf, type ClusterFacts, type Link } from './cluster-facts.ts'
 import { failuresText } from './link-text.ts'
 import { groupsBy, listed, sortedSet, spanText, withVerb } from './phrases.ts'
 
-/** Longer than a node needs to open its ports, and than a pause of a busy node. */
+/**
+ * How long a link must fail to be a risk. This is longer than a node needs to open its ports, and
+ * longer than a busy node stalls.
+ */
 const LINK_GRACE_MS = 10_000
-/** Normal lags are far shorter. */
+/** A replication lag above this is reported. Normal lags are far shorter. */
 const LAG_MAX_MS = 5_000
 
 type Fault = 'closed' | 'unresolved' | 'mute' | 'rejected'
@@ -45,7 +48,8 @@ export function brokenLinkCauses(broken: readonly Link[], facts: ClusterFacts): 
     const has = (port: Link['port']): boolean => links.some((link) => link.port === port)
     const check: CheckName = has('http') ? 'peers' : 'etcd'
     const targets = sortedSet(links.map(({ to }) => to))
-    // Nodes that hear each other have another address, such as one in --peers.
+    // Nodes that still get each other's heartbeats replicate over another address, such as one in
+    // --peers.
     const isCutting = (link: Link): boolean => link.port === 'http' && lacksHeartbeats(link, facts)
     const message = [
       `${failuresText(links)}, although ${withVerb(targets, 'is', 'are')} running.`,
@@ -68,7 +72,7 @@ function lacksHeartbeats({ from, to }: Link, facts: ClusterFacts): boolean {
 function lastingMsOf(links: readonly Link[], facts: ClusterFacts): number {
   const times = links.map((link) => {
     const { from, to, forMs } = link
-    // Missing heartbeats show that the failure is no accident of one attempt.
+    // Missing heartbeats show that more than a single connection attempt has failed.
     const isCertain = lacksHeartbeats(link, facts)
     return Math.min(isCertain ? Number.POSITIVE_INFINITY : forMs, facts.bothUpMs(from, to))
   })
@@ -114,7 +118,10 @@ export function stalledReplicationCauses(broken: readonly Link[], facts: Cluster
   return [...unheard, ...late]
 }
 
-/** Whether a member should answer at the address of a link. Its node explains one that does not run. */
+/**
+ * Whether an etcd member should answer at the address of a link. If a member is not running, its
+ * own node reports why.
+ */
 function expectsMember({ to, outcome }: Link, facts: ClusterFacts): boolean {
   const report = facts.reportOf(to)
   if (!report) return facts.voters.includes(to)

@@ -13,7 +13,9 @@ import { groupsBy, listed, withVerb } from './phrases.ts'
 /** Longer than a healthy node needs to start and to join. */
 export const START_GRACE_MS = 30_000
 
-/** Adds the effects on the catalog to the cause that keeps some nodes from the members. */
+/**
+ * Extends the cause that cuts some nodes off from the etcd members with its effects on the catalog.
+ */
 export function withCatalogEffects(
   cause: Cause,
   cutOff: readonly NodeObservations[],
@@ -34,7 +36,7 @@ export function withCatalogEffects(
   return { ...cause, affects: [...affects], message: [cause.message, ...effects].join(' ') }
 }
 
-/** Passes on the reasons of the nodes for which no other cause is known. */
+/** Reports the catalog problems that nodes state themselves, where no other cause explains them. */
 export function catalogCauses(reports: readonly NodeObservations[], facts: ClusterFacts): Cause[] {
   const failing = reports.flatMap(({ node, catalog: { problem } }): Cause[] =>
     problem === undefined ? [] : [{ check: 'catalog', nodes: [node], message: problem }],
@@ -73,7 +75,10 @@ export function emptyVoters(facts: ClusterFacts): string[] {
   return facts.voters.filter((id) => facts.reportOf(id)?.catalog.member === 'empty')
 }
 
-/** A single such voter joins again by itself, but that needs a majority of the others. */
+/**
+ * Reports that half or more of the voters run without their data. Fewer such voters rejoin by
+ * themselves, since the others still have a majority.
+ */
 export function emptyVoterCauses(facts: ClusterFacts): Cause[] {
   const empty = emptyVoters(facts)
   if (empty.length === 0 || 2 * empty.length < facts.voters.length) return []

@@ -1,5 +1,5 @@
 /**
- * The result of each rule.
+ * A cause is what a rule of the diagnosis returns: one problem, and the checks that it makes fail.
  *
  * @module
  */

@@ -19,7 +19,7 @@ export interface Sighting extends ObservedPeer {
   readonly by: string
 }
 
-/** What the asker knows of the nodes without a report. */
+/** What the collector of the reports, such as the command, knows of the nodes without a report. */
 export interface FurtherNodes {
   readonly answering: readonly string[]
   readonly listening: readonly string[]
@@ -36,10 +36,10 @@ export class ClusterFacts {
   readonly nodes: readonly string[]
   readonly sightings: readonly Sighting[]
   readonly links: readonly Link[]
-  /** The nodes that have answered anybody. */
+  /** The nodes that have answered the collector of the reports or any node. */
   readonly running: readonly string[]
   readonly voters: readonly string[]
-  /** The nodes whose port accepts the connections of the asker, or of a node, without an answer. */
+  /** The nodes whose port accepts connections from the collector or a node, but sends no answer. */
   readonly listening: readonly string[]
 
   constructor(reports: readonly NodeObservations[], { answering, listening }: FurtherNodes) {

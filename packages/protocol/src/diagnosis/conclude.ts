@@ -37,9 +37,11 @@ import { silentNodeCauses } from './silent-nodes.ts'
 export interface Evidence {
   /** Only the first report of each process counts. */
   readonly observations: readonly NodeObservations[]
-  /** The answers of nodes of earlier releases, which have only sentences. */
+  /** The diagnoses of nodes of earlier releases, which contain messages but no observations. */
   readonly sentences?: readonly Diagnosis[]
-  /** The nodes without a report whose port accepts the connections of the asker. */
+  /**
+   * The nodes without a report whose port accepts connections from the collector of the reports.
+   */
   readonly listening?: readonly string[]
   readonly unexamined?: readonly UnexaminedNode[]
 }
@@ -49,7 +51,7 @@ export interface Conclusions {
   readonly checks: CheckName[]
   readonly risks: Finding[]
   readonly notes: string[]
-  /** The nodes that have answered anybody. */
+  /** The nodes that have answered the collector of the reports or any node. */
   readonly running: string[]
 }
 

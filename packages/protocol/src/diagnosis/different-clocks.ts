@@ -11,7 +11,10 @@ import { listed, spanText } from './phrases.ts'
 import { clustersOf } from './separate-clusters.ts'
 
 const CLOCKS_APART_MS = 60_000
-/** The stamps of a process never go back, and other nodes refuse those that are a day ahead. */
+/**
+ * A node whose clock is this far ahead also needs a restart: its timestamps never go back while it
+ * runs, and other nodes refuse timestamps that are a day ahead.
+ */
 const RESTART_AHEAD_MS = 86_400_000
 
 interface NodeClock {
@@ -41,14 +44,14 @@ export function clockCauses({ reports }: ClusterFacts): Cause[] {
   })
 }
 
-/** Returns the nodes about whose clock there is a finding. */
+/** Returns the nodes whose clocks are reported as skewed. */
 export function skewedNodes(reports: readonly NodeObservations[]): string[] {
   return clustersOf(reports).flatMap((cluster) => compareClocks(cluster).skewed.map(({ id }) => id))
 }
 
 function compareClocks(reports: readonly NodeObservations[]): Clocks {
   const clocks = clocksOf(reports)
-  // Each clock with those that are at most a minute ahead of it, so that all of a group agree.
+  // Group each clock with those at most a minute ahead of it, so that all clocks in a group agree.
   const groups = clocks.map(({ offsetMs: fromMs }) =>
     clocks.filter(({ offsetMs }) => offsetMs >= fromMs && offsetMs <= fromMs + CLOCKS_APART_MS),
   )
@@ -56,7 +59,7 @@ function compareClocks(reports: readonly NodeObservations[]): Clocks {
   return { usual, skewed: clocks.filter((clock) => !usual.includes(clock)) }
 }
 
-/** Returns the clocks as the node sees them that knows most of them. */
+/** Returns the clock offsets as measured by the node that has measured the most clocks. */
 function clocksOf(reports: readonly NodeObservations[]): NodeClock[] {
   const views = reports.map(({ node, peers }) => [
     { id: node, offsetMs: 0 },

@@ -55,12 +55,12 @@ export function differentInstanceCauses(
   return [{ check: 'instances', message }]
 }
 
-/** Finds nodes whose external etcd clusters have no member in common. */
+/** Finds nodes that use different external etcd clusters, by comparing their `revisionBase`. */
 export function differentEtcdCauses({ reports }: ClusterFacts): Cause[] {
   const [first, ...others] = reports.filter(
     ({ catalog }) => catalog.revisionBase !== undefined && catalog.problem === undefined,
   )
-  // etcd's own ids do not tell, since all etcds with the default settings have the same ones.
+  // etcd's own ids cannot tell clusters apart, since they are equal under the default settings.
   const apart = others.filter(({ catalog }) => catalog.revisionBase !== first?.catalog.revisionBase)
   if (!first || apart.length === 0) return []
   const nodes = withVerb(

@@ -9,7 +9,10 @@ import type { Diagnosis } from '../cluster/diagnosis.ts'
 import type { Cause } from './cause.ts'
 import { withVerb } from './phrases.ts'
 
-/** The sentences of those releases no longer change. The group has the names of the nodes. */
+/**
+ * These patterns match the advice of earlier releases, whose wording is fixed. The capture group
+ * has the names of the nodes.
+ */
 const REMOVAL = /; start \S+ again, or remove it with "rollcall members remove (\S+)"\.$/
 const REPLACEMENT = /(?<=\(([^()]*)\)); start each again, or replace it\.$/
 const RECOVERY =

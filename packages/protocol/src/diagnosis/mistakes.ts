@@ -1,5 +1,5 @@
 /**
- * Selects among the reports of nodes with another secret, site or catalog.
+ * Chooses whose report to show when nodes disagree about the secret, the site or the catalog.
  *
  * @module
  */
@@ -8,8 +8,9 @@ import type { Cause } from './cause.ts'
 import type { ClusterFacts } from './cluster-facts.ts'
 
 /**
- * The node with the mistake blames all others, and they blame only that node. So only the reports
- * that blame the fewest nodes are shown. Ids cannot decide that, since another secret hides them.
+ * The misconfigured node blames all others, and they blame only that node. So only the reports that
+ * blame the fewest nodes are shown. Node ids cannot be compared instead, since a node with another
+ * secret does not reveal its id.
  */
 export function mistakeCauses({ reports }: ClusterFacts): Cause[] {
   const blaming = reports.filter(({ mistakes }) => mistakes.length > 0)

@@ -12,7 +12,7 @@ export interface SentinelTotals extends Pick<SentinelPoint, 'passed' | 'blocked'
 export function sentinelTotals(points: readonly SentinelPoint[]): SentinelTotals {
   const sum = (valueOf: (point: SentinelPoint) => number): number =>
     points.reduce((total, point) => total + valueOf(point), 0)
-  // A single mean needs no weight.
+  // Earlier releases omit `completed`. The mean of a single point is valid without that weight.
   const weightOf = ({ completed, responseMs }: SentinelPoint): number =>
     completed ?? (points.length === 1 && responseMs > 0 ? 1 : NaN)
   const weight = sum(weightOf)

@@ -246,7 +246,10 @@ export interface EngineCluster {
    */
   readonly leader: string | null | undefined
   readonly term: number
-  /** The offset of the revisions. It starts at the wall clock, so it identifies the content. */
+  /**
+   * The offset of the revisions. Its initial value comes from the wall clock, so different catalogs
+   * have different offsets.
+   */
   readonly revisionBase?: number | undefined
   /** The longest time for which a lease has been waiting for this node to check its expiry. */
   readonly expiryLagMs?: number

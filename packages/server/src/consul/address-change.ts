@@ -20,8 +20,8 @@ export interface ChangeEvidence {
   readonly target: Pick<Registration, 'node' | 'checks'>
   readonly targetSinceMs: number
   /**
-   * The instances of the machine that the target's node follows, which are none while the machine
-   * is absent. Undefined if the node follows no machine.
+   * The instances of the machine to which the target's Consul node is tied; empty while that
+   * machine is absent. Undefined if the Consul node is tied to no machine.
    */
   readonly machine: readonly ShownInstance[] | undefined
 }
@@ -36,8 +36,8 @@ export function mayBeAddressChange(evidence: ChangeEvidence): boolean {
     const has = (name: string): boolean => machine.some((shown) => namesOf(shown).has(name))
     return has(caller.name) && !has(target.node)
   }
-  // A check removes a lost address from traffic by itself. Stork may be killed in the middle of its
-  // stop, and then keeps its own instance.
+  // If the target has a check, that check stops the traffic to a lost address. An application, such
+  // as one that uses Stork, may be killed while it stops, before it deregisters its own instance.
   if ((target.checks ?? []).length > 0 || caller.isApplication === true) return false
   return evidence.isOnlyNode && evidence.callerSinceMs >= evidence.targetSinceMs
 }

@@ -60,9 +60,12 @@ interface Batch {
   cancelReview?: () => void
 }
 
-/** A replica that stops has deregistered itself within this time, and all nodes know that. */
+/**
+ * The time between reviews of an ignored deregistration. A replica that is stopping deregisters
+ * itself within this time, and all nodes learn of that.
+ */
 export const REVIEW_EVERY_MS = 5_000
-/** Reviews last longer than the ttl of a machine, since its agent may need time to reconnect. */
+/** Together, the reviews outlast the ttl of a machine, whose agent may need time to reconnect. */
 export const REVIEWS_MAX = 24
 
 export class IgnoredDeregistrations {
@@ -166,7 +169,8 @@ export class IgnoredDeregistrations {
     const hasChanged = isSuspected && (await this.#isGone(target))
     try {
       if (hasChanged) await sender.remove(target)
-      // A client that names all its siblings would cause a write to the catalog for each of them.
+      // Store the call only if the batch names a single Consul node. Otherwise a client that
+      // deregisters all its siblings would cause a write to the catalog for each of them.
       else if (isOnlyNode && registration.ignored?.from !== call.from)
         await sender.store(target, call)
     } catch (error) {

@@ -13,7 +13,10 @@ import type { ConsulParts } from './parts.ts'
 import type { IndexedRegistration } from './registration-index.ts'
 import { hostIn } from './registration.ts'
 
-/** `no_agent`: its node follows no machine. `lost_address`: that machine lacks its address. */
+/**
+ * - `no_agent`: the service's Consul node is not tied to a machine with an agent.
+ * - `lost_address`: it is tied to a machine, but that machine no longer has the service's address.
+ */
 type UnwatchedKind = 'no_agent' | 'lost_address'
 
 /** For each kind, the number of instances without a check by service name. */

@@ -179,7 +179,7 @@ function diagnosisOf(observations: NodeObservations, nowMs: number): Diagnosis {
   return { node, nowMs, checks, risks, ...(notes.length > 0 && { notes }), observations }
 }
 
-/** Counts a cause under each check that it makes fail. */
+/** Returns the risks that follow from this node's observations, under each check that they fail. */
 function concludedFrom(observed: ClusterObservations): Findings {
   const { risks } = conclude({ observations: [{ ...observed, checks: [], risks: [], notes: [] }] })
   const findings: Partial<Record<CheckName, string[]>> = {}
@@ -228,7 +228,10 @@ async function findInSessions({ consul }: ClusterParts): Promise<Findings> {
   return endless.length > 0 ? { sessions: sessionRisks(endless) } : {}
 }
 
-/** A check without a sentence here still counts as completed, since the conclusions cover it. */
+/**
+ * Runs the checks that concern the cluster. A check with an empty list still counts as completed,
+ * since `conclude` derives its risks from the observations.
+ */
 function findInCluster(
   { peers }: Config,
   { instances, cluster, catalog, memory, members }: ClusterParts,

@@ -4,7 +4,7 @@ import type { StatusExpiry } from '../instances/index.ts'
 /** The default of Nacos' `nacos.naming.clean.expired-metadata.expired-time`. */
 const EXPIRY_MS = 60_000
 
-/** Returns the rule for the `enabled` of a Nacos update after its instance has ended. */
+/** Returns when the `enabled` value that a Nacos update has set expires after its instance ends. */
 export function nacosExpiryOf(config: Pick<Config, 'nacosUpdatesExpire'>): StatusExpiry {
   return {
     protocol: 'nacos',

@@ -72,7 +72,9 @@ interface WithFiles {
   readonly access: AccessFile | undefined
   readonly tls: NodeFiles['tls']
   readonly signal: AbortSignal
-  /** The ends of the parts that run so far. The node stops when one of them ends. */
+  /**
+   * A promise for each part started so far, which settles when the part ends. The node then stops.
+   */
   readonly ends: readonly Promise<void>[]
 }
 
@@ -175,14 +177,15 @@ export class RegistryNode implements Actor {
     await using members = await openMemberCatalog({ ...base, certify: certificate })
     this.#members = members
     await using joining = members && start(members)
-    // Ignore the error here, because disposing `joining` throws it. If the race of all ends threw
-    // it too, it would count as a bug.
+    // Ignore the error here, because disposing `joining` throws it. If it were also thrown by
+    // waiting for `ends`, it would count as a bug.
     const joiningEnds = endsOf(joining).map((end) => end.catch(() => {}))
 
     gaugeDisk(metrics, folder.path)
     const nodes = (): Bridges | undefined => this.#bridges
     await using catalog = await NodeCatalog.open({ ...base, members, readiness, nodes })
-    // A view from a damaged member had other values with the same revisions.
+    // Clear the cached answers: a view from a damaged member had other values at the same
+    // revisions.
     catalog.catalog.kv.onRestart(() => answers.clear())
     if (members) gaugeMember(metrics, members)
 

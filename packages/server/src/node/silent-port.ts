@@ -10,7 +10,10 @@ import type { CallRule } from '../security/index.ts'
 
 const TIMEOUT_MS = 2_000
 
-/** The call rule applies as for a check. A port that the node may not call is never silent. */
+/**
+ * Returns a test of whether a port has stopped accepting connections. The call rule applies as for
+ * a health check. If the rule forbids calling the port, the test returns false.
+ */
 export function silentPortTest(
   prober: Pick<Prober, 'probe'>,
   rule: () => CallRule,

@@ -57,7 +57,8 @@ export async function openTlsFiles(
   if (!source) return undefined
   const files = await FollowedFiles.open<ServedTls>({ ...source, admit, clock, log, reloads })
   const uncovered = uncoveredOwnHost(paths, files.current.certificate)
-  // A mistake is a risk, and the node logs all risks at its start.
+  // Warn only if it is not a mistake. A mistake is a risk, and the node logs all risks at its
+  // start.
   if (uncovered?.isMistake === false)
     log.warn({ reason: uncovered.message }, 'the certificate lacks the advertised address')
   return files

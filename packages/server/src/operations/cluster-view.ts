@@ -12,7 +12,10 @@ export interface ClusterNode extends MemberStatus {
   readonly hasVote?: boolean
   /** Whether the node still has a vote, although the instance plane no longer counts it. */
   readonly isStopped?: boolean
-  /** Whether such a node has announced its stop. Otherwise it may be running behind a closed port. */
+  /**
+   * With `isStopped`: whether the node has announced its stop. If not, it may be running behind a
+   * closed port.
+   */
   readonly hasLeft?: boolean
 }
 

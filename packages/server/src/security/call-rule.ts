@@ -23,7 +23,10 @@ export interface CallOrigin {
 /** The request that makes the node call an address. */
 export interface CallCause {
   readonly request: 'registration' | 'heartbeat'
-  /** Undefined if no node has recorded it. The rule then allows as little as behind a proxy. */
+  /**
+   * Where the request came from. Undefined if no node has recorded that. The rule is then as strict
+   * as for a request through a proxy.
+   */
   readonly origin: CallOrigin | undefined
 }
 

@@ -122,7 +122,10 @@ async function examineWithoutNode(
   return [{ checks, risks: risks.map((risk) => ({ node: null, ...risk })) }]
 }
 
-/** A cause stays as long as any of the checks that it makes fail is wanted. */
+/**
+ * Returns the risks of the wanted checks. A cause that makes several checks fail is listed under
+ * the first of them that is wanted.
+ */
 function risksOf(
   cluster: ClusterExamination,
   further: readonly ClientChecks[],
@@ -140,7 +143,7 @@ function risksOf(
   ]
 }
 
-/** Scripts select the risks of a node by the field `node`. */
+/** Returns one entry for each node of a risk, since scripts filter risks by the field `node`. */
 function perNode({ nodes, check, message }: ShownRisk): ClientChecks['risks'] {
   return (nodes.length === 0 ? [null] : nodes).map((node) => ({ node, check, message }))
 }

@@ -98,7 +98,7 @@ export async function examineCluster(examiner: Examiner): Promise<ClusterExamina
   return { ...known, ownRisks: servers.flatMap((server) => ownRisksOf(server, known)) }
 }
 
-/** Asks the servers for the reports of the nodes that they reach, and that are no servers. */
+/** Asks the given servers to relay the reports of the other nodes that they can reach. */
 async function relayedBy(
   servers: readonly NodeExamination[],
   examiner: Examiner,
@@ -118,7 +118,7 @@ async function relayedBy(
       return await connection.client.diagnoseCluster().then(
         ({ observations }) => observations,
         (error: unknown) => {
-          // The missing nodes are then visited, or named as not examined.
+          // The command then asks the missing nodes directly, or lists them as not examined.
           if (!isRegistryError(error)) throw error
           return []
         },

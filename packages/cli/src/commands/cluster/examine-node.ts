@@ -42,7 +42,7 @@ export interface ClientChecks {
 
 export interface NodeExamination extends ClientChecks {
   readonly url: string
-  /** Undefined if the node has not sent one. */
+  /** Undefined if the node has sent no diagnosis. */
   readonly diagnosis?: Diagnosis
   /** Why the node has sent no diagnosis. */
   readonly failure?: RegistryError

@@ -18,7 +18,10 @@ import type { Call } from '../../action.ts'
 
 const NAMES_MAX = 5
 
-/** Reads nothing more for `--json`, or for a caller who may not read the agents of all envs. */
+/**
+ * Warns of the `online` machines in `rows` whose agent sends no heartbeats. Does nothing with
+ * `--json` or `--template`, or if the caller may not read the agents of all envs.
+ */
 export async function warnOfSilentMachines(
   rows: readonly Resource[],
   { client, flags, warn }: Call<{ readonly template?: true }>,

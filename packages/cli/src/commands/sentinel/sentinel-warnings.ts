@@ -38,7 +38,10 @@ function warnOfFirst(warnings: readonly string[], warn: CommandContext['warn']):
   }
 }
 
-/** Prints what else decides how the stored rules act: of one kind, or of all. */
+/**
+ * Prints the notices about why an application's stored rules may not work as written. With `kind`,
+ * prints only those about that kind of rule.
+ */
 export function printNotices(
   { notices = [] }: SentinelApp,
   { warn }: CommandContext,

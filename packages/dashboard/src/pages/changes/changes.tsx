@@ -94,7 +94,7 @@ async function readPages(filter: ChangeFilter, pages: number): Promise<ChangeLis
   return list
 }
 
-/** Continues with the rows before the shown ones, so that the page does not grow without a limit. */
+/** Replaces the shown rows with the older ones, so that the page does not grow without a limit. */
 function showBefore({ changes, since }: ChangeList): void {
   const until = String(changes.at(-1)?.at ?? '')
   location.hash = to('changes', { ...route.value.params, since: String(since), until })

@@ -32,7 +32,7 @@ export interface ColumnContent {
   readonly title: string
   /** The text by which the column is sorted. */
   readonly valueOf: (row: TableRow) => string
-  /** The text that the cell shows, if it differs. */
+  /** The text that the cell shows, if it differs from `valueOf`. */
   readonly textOf?: (row: TableRow) => string
   readonly cell: (row: TableRow) => ReactNode
 }

@@ -81,7 +81,7 @@ export function Rules({
 interface KindProps {
   readonly base: SentinelRules
   readonly q: string
-  /** Whether the nodes call a machine of the application. */
+  /** Whether a node can call one of the application's machines, to ask for its rules. */
   readonly mayAsk: boolean
 }
 

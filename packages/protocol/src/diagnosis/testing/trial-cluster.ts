@@ -101,7 +101,7 @@ export class TrialCluster {
     return this
   }
 
-  /** Leaves out the reports of nodes that the asker cannot get. */
+  /** Leaves out the reports of these nodes, as if they could not be collected. */
   omit(...ids: string[]): this {
     for (const id of ids) this.reports.splice(this.reports.indexOf(this.at(id)), 1)
     return this

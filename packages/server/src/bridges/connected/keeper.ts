@@ -113,7 +113,10 @@ export class BindingKeeper {
     if (!this.#rest && !this.#isStopped) this.#wake()
   }
 
-  /** Ends a binding. Another connection with the same instance takes it over without a gap, if it answers. */
+  /**
+   * Ends a binding. If another connection has registered the same instance and still answers, that
+   * connection takes the instance over without a gap.
+   */
   release(binding: Binding, principal?: string): void {
     const { records, clock } = this.#options
     this.#drop(binding)

@@ -1,5 +1,5 @@
 /**
- * Describes why the stored rules of an application may not act as they read, although its machines
+ * Describes why the stored rules of an application may not work as written, although its machines
  * have them. Pure.
  *
  * @module
@@ -45,7 +45,7 @@ interface ClusterRules {
   readonly rules: RuleList
 }
 
-/** Limits the answer if each machine names another token server. */
+/** Limits the size of the answer, in case each machine names a different token server. */
 const SERVERS_MAX = 5
 const SHOWN_MAX = 60
 const NOT_SENT =

@@ -18,9 +18,9 @@ import { CLUSTER_KINDS, readTokenRole, type TokenRole } from './token-role.ts'
 
 export type DeliveryState = Pick<SentinelMachine, 'delivery' | 'reason'>
 
-/** What else decides how the stored rules act on a machine. */
+/** What this node has seen at a machine that affects how the stored rules work there. */
 export interface Observations {
-  /** Read only if a stored rule asks a token server. */
+  /** The machine's role in cluster flow control. Read only if a stored rule asks a token server. */
   readonly tokens?: TokenRole | undefined
   /** For each kind, when rules from another source were last replaced, in epoch milliseconds. */
   readonly overwrittenAtMs?: Readonly<Partial<Record<SentinelRuleKind, number>>>
@@ -211,7 +211,10 @@ export class Recipient {
     })
   }
 
-  /** Returns a state only if another process may have the address now. */
+  /**
+   * Delivers all kinds of rules. Returns a state only if there is a sign that another process has
+   * the machine's address now.
+   */
   async #deliverAll(mayRepair: boolean): Promise<DeliveryState | undefined> {
     const { rules, port } = this.#parts
     // New versions come first. A kind that has failed comes last, because it may abort the visit

@@ -1,5 +1,5 @@
 /**
- * Asks a machine for its part in Sentinel's cluster flow control.
+ * Asks a machine for its role in Sentinel's cluster flow control.
  *
  * @module
  */
@@ -12,10 +12,10 @@ import { rulesIn } from './rule-formats.ts'
 export const CLUSTER_KINDS = ['flow', 'param'] as const
 export type ClusterKind = (typeof CLUSTER_KINDS)[number]
 
-/** The `limitTextOf` each rule that a token server has, by `flowId`. */
+/** The limit of each rule on a token server, as `limitTextOf` formats it, by `flowId`. */
 type ServerLimits = Readonly<Record<string, string>>
 
-/** `alone`: it neither is a token server, nor has a connection to one. */
+/** `alone`: the machine is not a token server, and has no connection to one. */
 export type TokenRole =
   | { readonly role: 'unknown' | 'alone' }
   | { readonly role: 'client'; readonly host: string; readonly port: number }
@@ -25,7 +25,7 @@ type Ask = (command: string) => Promise<string>
 
 const MODES = { notStarted: -1, client: 0, server: 1 }
 const CONNECTED = 2
-/** The host is repeated in a warning. */
+/** Validates the host that a machine reports, since a warning quotes it. */
 const HOST = /^[\w.:-]{1,253}$/
 const UNKNOWN: TokenRole = { role: 'unknown' }
 const ALONE: TokenRole = { role: 'alone' }
@@ -39,7 +39,7 @@ export function flowIdOf({ clusterConfig }: SentinelRule): string {
   return String(isObject(clusterConfig) ? clusterConfig['flowId'] : undefined)
 }
 
-/** By default, a token server multiplies the limit by the number of its clients. */
+/** Describes a rule's limit. By default, a token server multiplies it by the number of clients. */
 export function limitTextOf({ count, clusterConfig }: SentinelRule): string {
   const isTotal = isObject(clusterConfig) && clusterConfig['thresholdType'] === 1
   return `${Number(count)} for ${isTotal ? 'all machines together' : 'each machine'}`

@@ -10,8 +10,8 @@ export interface MachineDrainPlace {
   /** The name of the principal; empty in a registry without principals. */
   readonly owner: string
   /**
-   * Tells the further holds of a principal from its first drain of the machine. Nodes of 0.8.0
-   * take it for a part of the owner, and so apply these holds too.
+   * A hash of the reason, which distinguishes a principal's additional holds from its first drain
+   * of the machine. Nodes of 0.8.0 read it as part of the owner, and so apply these holds too.
    */
   readonly slot?: string
 }

@@ -91,7 +91,7 @@ function observeDrain(stored: string, { machineDrains }: ViewTables): Finish {
   }
 }
 
-/** Only a history stores the author of a write. */
+/** Returns the author of a write, which is known only if the key has a history. */
 function authorOf(stored: string, revision: number, { history }: ViewTables): VersionAuthor {
   const version = history.of(stored).find((one) => one.revision === revision)
   return { principal: version?.principal, bearer: version?.bearer }

@@ -91,7 +91,7 @@ async function checkData(file: string, fd: number, io: Clock): Promise<void> {
 }
 
 export function foreign(file: string): RegistryError {
-  // The file may be intact, and newer than every backup.
+  // The advice is cautious, since the file may be intact, and newer than every backup.
   const what =
     'is not a catalog that this version can read. If another version of Rollcall wrote it, start that version. Otherwise it is damaged or belongs to another program'
   return refusal(file, 'foreign_file', what)

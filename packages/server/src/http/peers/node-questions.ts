@@ -24,7 +24,7 @@ interface Question {
   readonly id: string
   /** `host:port` */
   readonly address: string
-  /** Without a text, the channel ends after the handshake. */
+  /** The question to send. Without it, the connection is closed after the handshake. */
   readonly text?: string
   /** The limit for the complete answer. */
   readonly withinMs: number

@@ -10,9 +10,9 @@ export interface AddressUse {
   readonly isOutsideContainer: boolean
   /** The addresses that the agent reports. */
   readonly addresses: readonly string[]
-  /** From where the agent calls. */
+  /** The source address of the agent's requests. */
   readonly agentSource: string
-  /** From where the address was registered; empty if that is unknown. */
+  /** The source address of the request that registered the address; empty if unknown. */
   readonly source: string
 }
 
@@ -21,7 +21,10 @@ export const LOOPBACK_SOURCE = 'localhost'
 /** Matches the network part. Docker takes networks from 172.16.0.0/12, but so do many data centres. */
 const CONTAINER_POOL = /^(?:172\.(?:1[6-9]|2\d|3[01])|10\.88)\.(?=0\.)/
 
-/** Whether Docker or Podman assigns an address first, on every machine. */
+/**
+ * Whether an address is in the default network of Docker or Podman, which is the same on every
+ * machine.
+ */
 export function isDefaultContainerIp(ip: string): boolean {
   return /^(?:172\.17|10\.88)\.0\.\d+$/.test(ip)
 }
@@ -32,7 +35,7 @@ export function isUsualContainerIp(ip: string): boolean {
 }
 
 /**
- * Whether an address of an agent is that of a container behind its host. The requests of such a
+ * Whether an agent's address is that of a container behind its host's NAT. The requests of such a
  * container arrive with the address of the host, unless the node runs on that host.
  */
 export function isPrivate(ip: string, use: AddressUse): boolean {

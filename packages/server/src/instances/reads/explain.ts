@@ -141,7 +141,10 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   }
 }
 
-/** A client that moves to a node with another default env leaves its old registration to lapse. */
+/**
+ * Returns a sentence if the missing instance is listed in another env. That happens when a client
+ * moves to a node with another default env, and its old registration lapses.
+ */
 function movedText(entry: Entry | undefined, elsewhere: readonly OtherPlace[]): string {
   if (!entry || entry.isShown() || entry.record.life?.cancelled === true) return ''
   const same = elsewhere.find(({ env, id }) => id === entry.id && env !== entry.service.env)

@@ -36,8 +36,8 @@ export function reviewOldStatus(core: PlaneCore, entry: Entry, { local }: WriteC
     return
   }
   const { over, ...rest } = overrideWithout(core, record, { protocol })
-  // The expiry is no request, so it must lose against a drain that this node has not received yet.
-  // It therefore takes the earliest stamp that wins over the update.
+  // Nobody has requested the expiry, so it must not override a drain that this node has not
+  // received yet. It therefore takes the earliest stamp that wins over the expired update.
   const override = { ...rest, over: { at: record.override.over.at + 1, by: over.by } }
   const note = changedOverrideNote(record, override)
   core.write(

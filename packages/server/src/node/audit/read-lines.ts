@@ -64,7 +64,7 @@ export async function newestLines(
   return found
 }
 
-/** Whether the first line of a piece is older than a `timeFieldOf`. */
+/** Whether the first line of a piece is older than `timeField`, a result of `timeFieldOf`. */
 function startsBefore({ bytes }: Piece, timeField: string): boolean {
   const start = bytes.toString('latin1', 0, timeField.length + 1).trimStart()
   return start.startsWith('{') && start < timeField

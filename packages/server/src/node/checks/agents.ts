@@ -18,7 +18,7 @@ export interface AgentParts {
 export const OVERLAP_MS = 60_000
 /** How many waiting agents a sentence names. It only counts the rest. */
 const NAMED_MAX = 3
-/** No env has this name, so all envs are "elsewhere". */
+/** No env has this name, so `instances.elsewhere` returns all envs for it. */
 const NO_ENV = ''
 
 /** Returns a sentence for each name for which agents of this site wait, in all envs. */
@@ -67,7 +67,10 @@ function describe(waiting: ShownInstance): string {
   return addressesOf(waiting) + (Number.isInteger(pid) ? ` (pid ${pid})` : '')
 }
 
-/** Both kinds of instance have the same key. Any client may write it, so other text is omitted. */
+/**
+ * Returns the addresses of a waiting agent or of the name's holder, which use the same metadata
+ * key. Any client may write that key, so a value that is not a list of IP addresses is not shown.
+ */
 function addressesOf({ record }: ShownInstance): string {
   const listed = record.content.metadata[WAITING_KEYS.addresses] ?? ''
   return /^[\da-f.:,]{1,1000}$/i.test(listed) ? listed : 'an unknown address'

@@ -16,7 +16,7 @@ export interface MachineNetworkParts {
 
 /** How many machines a note names. It only counts the rest. */
 const NAMED_MAX = 3
-/** No env has this name, so all envs are "elsewhere". */
+/** No env has this name, so `instances.elsewhere` returns all envs for it. */
 const NO_ENV = ''
 /** Any client may write the metadata, so a note repeats only a short list of networks. */
 const NETWORK_LIST = /^[\da-f.:/,]{1,200}$/

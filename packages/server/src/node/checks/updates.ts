@@ -49,7 +49,7 @@ export interface UpdateFacts {
 
 /** How many files or machines a sentence names. It only counts the rest. */
 const NAMED_MAX = 5
-/** No env has this name, so all envs are "elsewhere". */
+/** No env has this name, so `instances.elsewhere` returns all envs for it. */
 const NO_ENV = ''
 
 /** Checks this node, its member of etcd, and the agents of this site. */

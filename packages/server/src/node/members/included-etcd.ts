@@ -64,7 +64,9 @@ export class IncludedEtcd {
     return {
       ...usual,
       folders: [...usual.folders, included],
-      // Otherwise, replacing the machines one by one would upgrade the cluster's etcd for good.
+      // Prefer the included etcd only if the node has used it before, or the cluster is not known
+      // to run another release. Otherwise, replacing the machines one by one would upgrade the
+      // cluster's etcd irreversibly.
       prefersIncluded: ({ version }) =>
         hasUsed || joins === undefined || joins === releaseOf(version),
     }

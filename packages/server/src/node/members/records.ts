@@ -78,7 +78,7 @@ export function memberFile(folder: string): RecordFile<MemberRecord> {
 
 export function damageFile(folder: string): RecordFile<DamageRecord> {
   const member = join(folder, MEMBER_FOLDER)
-  // Without the file, the member would serve its damaged database again.
+  // Do not advise deleting only this file: the member would serve its damaged database again.
   const remedy = `it marks the database of the member as damaged too, so ${toRejoin(member)}`
   return new RecordFile(join(member, 'damaged.json'), DamageRecord, remedy)
 }

@@ -26,7 +26,7 @@ export interface TargetSources extends PeerSources {
   readonly versions: () => ReadonlyMap<string, string>
 }
 
-/** These releases accept no questions. */
+/** Matches the releases that do not accept questions from other nodes (`node-questions.ts`). */
 const WITHOUT_QUESTIONS = /^0\.[12]\./
 const OWN_MEMBER = 'the address leads each node to its own member'
 
@@ -75,7 +75,10 @@ function raftTargetOf(id: string, { members, config }: TargetSources): LinkTarge
   return [{ node: id, port: 'raft', address, greet }]
 }
 
-/** A member does not say who it is, but only one program can listen at the own `raft` address. */
+/**
+ * Whether a connection to `address` has reached this node's own etcd member. etcd does not identify
+ * itself, but only one program can listen at this node's `raft` address.
+ */
 export function leadsToOwnMember(
   address: string,
   { local, remote }: ConnectionEnds,

@@ -32,10 +32,15 @@ export interface LinkWatchOptions {
 type Attempt = Omit<LinkState, 'forMs'>
 
 const LINK_WITHIN_MS = 2_000
-/** A bare connection leaves a line in the log of the other side, so it is made only in case of doubt. */
+/**
+ * If a greeting has no answer after this time, a plain TCP connection tests the port. That is not
+ * done every time, since it leaves a line in the log of the other side.
+ */
 const DOUBT_AFTER_MS = 500
 export const HEALTHY_EVERY_MS = 15_000
-/** Many readers of a report cause no more connections than one. */
+/**
+ * Results are reused for this long, so that many requests for a report cause no extra connections.
+ */
 const FRESH_FOR_MS = 1_000
 
 export class LinkWatch {

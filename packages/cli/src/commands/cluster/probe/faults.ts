@@ -73,12 +73,15 @@ const OMITTED_STEPS: ReadonlySet<FaultKind> = new Set([
   'unfinished',
 ])
 
-/** Unlike a missing name, these faults of a certificate affect clients at every address of a node. */
+/**
+ * The certificate errors that affect clients at every address of a node. A hostname mismatch is not
+ * among them, since it affects only one address.
+ */
 const UNTRUSTED = /^(?:UNABLE_TO_VERIFY_LEAF_SIGNATURE|CERT_HAS_EXPIRED|\w*SELF_SIGNED_CERT\w*)$/
 const CONTENT_TOO_LARGE = 413
 export const TIMED_OUT = 'timed out'
 
-/** Whether no write or read was omitted at a place. Only then does it count as a completed check. */
+/** Whether the probe skipped no write or read at a place, so that the check counts as completed. */
 export function isProbed({ label }: Place, faults: readonly Fault[]): boolean {
   return !faults.some(({ kind, at }) => at.label === label && OMITTED_STEPS.has(kind))
 }

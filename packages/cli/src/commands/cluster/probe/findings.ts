@@ -17,9 +17,9 @@ export interface ProbeFindings {
 interface Failure {
   /** `where` lists the addresses with their reasons. */
   readonly text: (where: string) => string
-  /** The checks whose findings about the same nodes name the cause. */
+  /** The checks that can explain this failure, if they have a finding about the same nodes. */
   readonly explainedBy: readonly CheckName[]
-  /** Words that such a finding must have. */
+  /** Text that the finding must contain to count as an explanation. */
   readonly words?: string
 }
 
@@ -114,7 +114,10 @@ const OMISSIONS: Readonly<Record<OmissionKind, (where: string) => string>> = {
     `The nodes have a port that does not answer at an address in --server: ${where}. If clients use the port at that address, forward it to the nodes.`,
 }
 
-/** `known` has the risks that the nodes' observations have shown. They are not repeated. */
+/**
+ * Turns faults into risks and notes. `known` has the risks that the nodes have already reported.
+ * The faults that those risks explain are only summarized in one note.
+ */
 export function findingsOf(faults: readonly Fault[], known: readonly Finding[]): ProbeFindings {
   const byKind = new Map<FaultKind, Fault[]>()
   const explained: string[] = []

@@ -23,9 +23,12 @@ interface Registered {
   readonly defaultEnv: string
 }
 
-/** These releases refuse the reserved service. */
+/** Matches the releases that refuse to register `PROBE_SERVICE`, whose name is reserved. */
 const EARLIER_RELEASE = /^0\.[0-8]\./
-/** A reserved env also keeps the instance from the clients of other protocols, and from mirrors. */
+/**
+ * The name to register at a node of those releases. Its reserved env hides the instance from
+ * mirrors and from the clients of other protocols, as the reserved service does otherwise.
+ */
 const AT_EARLIER_RELEASE: InstanceName = { service: 'rollcall-probe', env: PROBE_SERVICE }
 
 export async function probeInstances(run: ProbeRun, site: readonly Target[]): Promise<void> {
@@ -50,8 +53,8 @@ async function register(run: ProbeRun, at: Target): Promise<Registered | undefin
     run.faults.push({ kind: 'rights', at, reason })
     return undefined
   }
-  // With a session, the cancel also ends a registration that arrives after it. The start of the
-  // node is a valid session whatever the clock of this machine says.
+  // With a session, the cancel also ends a registration that arrives after the cancel. The node's
+  // start time is a valid session even if the clock of this machine is wrong.
   const session = cluster.startedAt
   const answer = await run.attempt(at, 'register', () => {
     run.atEnd(() => client.cancel({ ...name, env }, { session }))

@@ -15,7 +15,10 @@ interface WrittenKey {
   readonly value: string
 }
 
-/** A key has no extension, so no syntax rule applies, and a lease, so it has no history. */
+/**
+ * The prefix of the probe's keys. They have no file extension, so no syntax rule applies. They have
+ * a lease, so they get no history.
+ */
 const PREFIX = `${PROBE_SERVICE}/`
 /** 12 KiB in base64, which exceeds a jumbo frame even if a proxy compresses it. */
 const RANDOM_BYTES = 9 * 1_024
@@ -23,7 +26,8 @@ const RANDOM_BYTES = 9 * 1_024
 export async function probeKeys(run: ProbeRun, site: readonly Target[]): Promise<void> {
   const results = await Promise.all(site.map((target) => writeKey(run, target)))
   const written = results.filter((one) => one !== undefined)
-  // An address that fails with its own key would fail with the others for the same cause.
+  // Only addresses that have passed with their own key read the keys of the others. The rest would
+  // fail again for the same reason.
   await Promise.all(
     written.map(async ({ from: reader }) => {
       for (const one of written.filter(({ from }) => from !== reader)) {
@@ -40,12 +44,14 @@ async function writeKey(run: ProbeRun, at: Target): Promise<WrittenKey | undefin
     run.faults.push({ kind: 'rights', at, reason: `write the keys below ${PREFIX}` })
     return undefined
   }
-  // This small write tells a catalog that accepts no writes from a path that drops large ones.
+  // The grant is a small write. It distinguishes a catalog that accepts no writes from a network
+  // path that drops only large requests.
   const lease = await run.attempt(at, 'write', () =>
     client.leases.grant({ ttlMs: run.ttlMs, name: PROBE_SERVICE }),
   )
   if (!lease) return undefined
-  // A load balancer may lead to another catalog, in which the id belongs to the lease of a user.
+  // Through a load balancer, delete the key instead of revoking the lease. The request may reach
+  // another catalog, in which this lease id belongs to a user.
   run.atEnd(() => (at.node === undefined ? client.kv.delete(key) : client.leases.revoke(lease.id)))
 
   const writeAndRead = async (): Promise<WrittenKey | undefined> => {
@@ -58,7 +64,8 @@ async function writeKey(run: ProbeRun, at: Target): Promise<WrittenKey | undefin
       ? written
       : undefined
   }
-  // A cache answers the second read with the first value.
+  // Write and read twice to detect a cache, which would answer the second read with the first
+  // value.
   return (await writeAndRead()) && (await writeAndRead())
 }
 

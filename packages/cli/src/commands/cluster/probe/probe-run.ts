@@ -26,7 +26,7 @@ export class ProbeRun implements AsyncDisposable {
   readonly faults: Fault[] = []
   readonly clock: Clock
   readonly stepMs: number
-  /** Outlasts the probe, so that nothing needs a renewal. */
+  /** The ttl of the probe's data. It outlasts the probe, so that nothing needs a renewal. */
   readonly ttlMs: number
   readonly #stop: LinkedSignal
   readonly #cleanUps: (() => Promise<unknown>)[] = []

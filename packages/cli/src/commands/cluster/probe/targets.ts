@@ -43,7 +43,8 @@ export async function targetsOf(
 ): Promise<Target[]> {
   const { servers } = examination
   const given = [...new Set(servers.map(({ url }) => url))]
-  // The check `answer` reports the others. A node that is too old for `doctor` can still be probed.
+  // Skip the servers that have failed, which the check `answer` reports. A node that is too old for
+  // `doctor` can still be probed.
   const answering = given.filter((url) =>
     servers.some(
       (one) => one.url === url && (!one.failure || one.failure.code === 'route_not_found'),
@@ -59,7 +60,8 @@ export async function targetsOf(
   const ofNodes = others.map(async ({ id, url, isHeard, hasPeers }) => {
     const at = { label: `${id} at ${url}`, node: id }
     if (isHeard && keepsTls(url, given)) return await visit(run, { ...at, url }, clientOf)
-    // The conclusions report a silent node, and a single node has answered at a given address.
+    // A node that nobody hears gets a note only if it has answered and has peers. A silent node is
+    // reported by another check, and a node without peers is probed at a given address.
     const reason = isHeard ? 'it has no TLS' : 'no examined node hears it'
     if (isHeard || hasPeers) run.faults.push({ kind: 'untrusted', at, reason })
     return undefined
@@ -107,7 +109,10 @@ function isSameAddress(one: string, other: string): boolean {
   return new URL(one).href === new URL(other).href
 }
 
-/** An advertised address may be meant only for the network of the nodes, so most failures are notes. */
+/**
+ * Connects to a node at its advertised address. That address may be meant only for the network of
+ * the nodes, so most failures are notes.
+ */
 async function visit(
   run: ProbeRun,
   at: Place & { readonly url: string },
@@ -133,8 +138,9 @@ async function visit(
 }
 
 /**
- * Reads the rights first, since the nodes report a principal whose writes they keep refusing. If a
- * node does not list the rights, the writes show them.
+ * Reads which node answers at `url`, and the caller's rights. Knowing the rights avoids forbidden
+ * writes, for which the nodes would report the principal. If the node does not list the rights, the
+ * probe tries all writes.
  */
 async function meet(place: Place, url: string, client: RollcallClient): Promise<Target> {
   const [cluster, identity] = await Promise.all([client.cluster(), ifAnswered(client.whoami())])

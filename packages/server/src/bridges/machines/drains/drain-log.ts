@@ -54,7 +54,7 @@ export interface UndoNote extends DrainAuthor {
 
 export interface EndedDrains {
   readonly count: number
-  /** Those that had a hold in force. */
+  /** The ended drains that had a hold in force. */
   readonly holds: readonly StoredDrain[]
   /** Those that other principals had set. */
   readonly ofOthers: readonly StoredDrain[]
@@ -74,9 +74,9 @@ export class DrainLog {
 
   /**
    * Records a drain. A principal has one hold for each reason, and no request changes a hold with
-   * another reason. Returns what was not stored or what the hold cannot cover, if anything. Rejects with
-   * `precondition_failed` after it has omitted a hold that some nodes would ignore, or as a write to the
-   * catalog does.
+   * another reason. Returns a warning if the reason was not stored, or if only this node has the
+   * hold. If some nodes would ignore the hold, records the drain without it and rejects with
+   * `precondition_failed`. Also rejects if the write to the catalog fails.
    */
   async begin(name: string, note: DrainNote = {}): Promise<string | undefined> {
     const { catalog, instances, holds, nodes } = this.#options
@@ -129,8 +129,9 @@ export class DrainLog {
   }
 
   /**
-   * Returns false if the place has a hold with another reason. A repetition keeps the start, and also
-   * the hold and the reason unless it gives new ones.
+   * Writes the record of a drain. Returns false, and changes nothing, if `place` has a hold with
+   * another reason. A repeated drain keeps its start time, and keeps its hold and reason unless
+   * `note` has new ones.
    */
   async #write(place: MachineDrainPlace, machine: Machine, note: DrainNote): Promise<boolean> {
     const { catalog, holds, clock } = this.#options

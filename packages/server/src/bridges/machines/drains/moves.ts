@@ -1,5 +1,5 @@
 /**
- * Decides whether a drained instance is on another machine now. In case of doubt it is not,
+ * Decides whether a drained instance is on another machine now. If in doubt, the answer is no,
  * since a machine may return from a reboot with a new address before its agent reports that.
  *
  * @module
@@ -23,7 +23,10 @@ export interface Move {
 export interface AddressMove {
   /** The drain that the instance has. */
   readonly origin: Pick<StoredDrain, 'machine' | 'addresses'>
-  /** Whether the instance has registered since the drain, so that its machine was only assumed. */
+  /**
+   * Whether the instance has registered after the drain began, or was drained by a hold. Its
+   * machine was then only assumed.
+   */
   readonly isNewcomer: boolean
   readonly now: Clues
 }
@@ -45,9 +48,10 @@ export function hasLeft({ drained, before, now }: Move, directory: MachineDirect
 }
 
 /**
- * Whether the running agent of another machine reports an address of an instance, and the instance
- * belongs to that address. An old instance at the first address of that machine does not: its own
- * machine is down, and the address was given away.
+ * Whether an instance has moved to another machine together with its address, such as a floating
+ * IP. The running agent of that machine must report the address. An instance from before the drain
+ * at that machine's primary address has not moved: its own machine is down, and the address was
+ * reassigned.
  */
 export function hasFollowedAddress(
   { origin, isNewcomer, now }: AddressMove,

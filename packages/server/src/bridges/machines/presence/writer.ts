@@ -86,8 +86,8 @@ export class PresenceWriter {
       const unlessNewer = { ns: task.ns, ifRevision: task.revision }
       if (task.verdict === 'remove') await machines.remove(hostname, unlessNewer)
       else await machines.merge(hostname, writtenBy(task.verdict, clock.wallMs()), unlessNewer)
-      // After its sleep, or if it is restored, the machine gets a grace period, however long it was
-      // absent.
+      // Forget the absence, so that the machine gets a new grace period when its `sleep` has ended,
+      // or when somebody restores it after the removal.
       if (verdict === 'wake' || verdict === 'remove') absences.forget(subjectOf(task))
     }
     log.debug({ machine: hostname, verdict }, 'updated a machine')

@@ -22,7 +22,10 @@ export interface FindEtcdOptions {
   readonly path: string
   /** Further folders that may contain the program, in order. */
   readonly folders: readonly string[]
-  /** The etcd of Rollcall's package. Unless it is preferred or in `folders`, it is only advice. */
+  /**
+   * The etcd of Rollcall's package. It is run only if it is preferred or in `folders`. Otherwise,
+   * error messages only suggest it.
+   */
   readonly included?: string | undefined
   /** Whether to try the included etcd before all other places. */
   readonly prefersIncluded?: (included: EtcdProgram) => boolean
@@ -35,7 +38,7 @@ export interface EtcdProgram {
   readonly path: string
   /** For example `3.5.16`. */
   readonly version: string
-  /** The etcd of Rollcall's package, if that is another program. A refusal may advise it. */
+  /** The etcd of Rollcall's package, if that is a different program. An error may suggest it. */
   readonly included?: EtcdProgram
 }
 

@@ -24,7 +24,8 @@ export const machineInstanceRoutes: Routes = async (app, { clock }) => {
   route(app, 'GET /machine', async ({ operations, query }) => {
     const { machine, gaps, instances, uncertain, drained, drains, ended, endedAgent } =
       await operations.machineInstances.survey(query.host)
-    // On a machine that works, cancels are routine, and would crowd out the losses.
+    // While the machine still has instances, omit the cancelled ones. They are routine, and would
+    // crowd out the instances that were lost.
     const listed = ended
       .filter(({ reason }) => reason !== 'cancelled' || instances.length === 0)
       .sort((left, right) => right.at - left.at)

@@ -40,7 +40,10 @@ interface ChangeOptions {
   readonly undoes: string | undefined
 }
 
-/** As `commit`, for a route whose schema has checked the ids of the changes. */
+/**
+ * Like `commit`, but also passes on the change ids in the request's headers. The route's schema
+ * must have validated those headers.
+ */
 export function commitChange<Result extends WriteOutcome>(
   reply: FastifyReply,
   write: (how: ChangeOptions) => Promise<Result>,

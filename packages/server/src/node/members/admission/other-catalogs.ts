@@ -110,7 +110,10 @@ function separate({ node, address }: NodeReport): string {
   return `This node and "${node}" have founded separate clusters, and the cluster of this node accepts no writes because it is the younger one. To join the other cluster, ${toJoin(address)} To keep both, start the nodes without --peers, and remove "${node}" with "rollcall members remove".`
 }
 
-/** Deletes nothing, since the folder may have the only copy of a catalog that refuses a backup. */
+/**
+ * Returns the advice on how to join the cluster at `address`. It never says to delete the data
+ * folder, which may have the only copy of a catalog that cannot be backed up.
+ */
 function toJoin(address: string): string {
   return `save what you need with "rollcall backup", stop this node, move its data folder to another place, and start the node with --join ${address}. Keep the old folder, which may have the only copy of its catalog.`
 }

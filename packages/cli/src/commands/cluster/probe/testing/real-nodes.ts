@@ -1,5 +1,5 @@
 /**
- * Real nodes in this process, and an HTTP proxy before one of them.
+ * Real nodes in this process, and an HTTP proxy in front of one of them.
  *
  * @module
  */
