@@ -152,7 +152,7 @@ export class Changes {
   ): Promise<{ readonly rows: readonly Row[]; readonly gap: string | undefined }> {
     const { clock, audit, clusterAudit } = this.#options
     const { person, viewer, limit, kind, machine, key, prefix } = request
-    // The row of a machine has its effects on services, also if those get no rows.
+    // A machine's row lists its effects on services, so it needs the records of instances too.
     const isSelected = (record: ChangeRecord): boolean =>
       (kinds.has(record.kind) || (kind === 'machine' && record.kind === 'instance')) &&
       selection.has(record)

@@ -151,7 +151,7 @@ function statusOf({ before, after }: Transition): Meaning[] {
     return [{ action: 'undrained', drain: reasonsOf(before.record).drain?.machine, ...signer }]
   if (status === 'up')
     return before.status === 'starting' ? [] : [{ action: 'recovered', ...signer }]
-  // A new process passes through this status.
+  // A new process normally begins as `starting`, so that is no event.
   if (status === 'starting' && record.life?.lifetime.at !== before.record.life?.lifetime.at)
     return []
   const reason = override === undefined ? record.content?.statusReason : 'set by an operator'

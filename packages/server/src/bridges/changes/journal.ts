@@ -24,9 +24,9 @@ export interface JournalLimits {
 /** A record to which later events may be added. */
 interface Open {
   readonly record: ChangeRecord
-  /** The counted instances. They are listed until one is looked up, since a list grows faster. */
+  /** The counted instances. An array, which grows faster, until the first look-up needs a set. */
   instances: string[] | Set<string>
-  /** The number of records that the subject has got without a pause. */
+  /** How many records in a row the subject has had without a pause. */
   readonly run: number
 }
 
@@ -36,7 +36,7 @@ const PAUSE_MS = { deployment: 600_000, other: 120_000 }
 const SPAN_MAX_MS = 3_600_000
 /** After this many records without a pause, further writes of a key, or weights, are only counted. */
 const RUN_MAX = 5
-/** Each event visits the open records of its subject, and each instance may have its own version. */
+/** The most open records of a subject. Each event scans them, and each version opens one. */
 const OPEN_MAX = 32
 /** The journal drops records until it is this full, so that it does not trim after each event. */
 const TRIMMED_RATIO = 0.9
@@ -50,7 +50,7 @@ export class Journal {
   readonly #limits: JournalLimits
   /** By subject, and then by what the events of one record have in common. */
   readonly #open = new Map<string, Map<string, Open>>()
-  /** A shortcut for mass registrations: by service, the record that its last event has arrived in. */
+  /** By service, the record that counted its last registration. A fast path for many of them. */
   readonly #arrivals = new Map<string, Open>()
   #bytes = 0
   #lastId = 0

@@ -26,7 +26,7 @@ export type JournalSource = Exclude<ChangeSource['source'], 'resources'>
 /** Rows name this many instances or machines. */
 export const IDS_MAX = 3
 
-/** A record with its texts, its entries in maps, and its state while it is open. */
+/** The estimated memory of a record, with its texts, its map entries and its open state. */
 const RECORD_BYTES = 400
 
 /** No hostname or address has these characters. */

@@ -67,7 +67,7 @@ export class ChangeRecorder implements Actor {
     return this.journal.heldBytes
   }
 
-  /** Start it when the node has loaded its instances, which are no changes. */
+  /** Start it after the node has loaded its instances, so that they do not count as changes. */
   async run(signal: AbortSignal): Promise<void> {
     const { instances, catalog, clock } = this.#options
     const startMs = this.#nowMs()

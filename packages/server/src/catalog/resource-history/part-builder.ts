@@ -37,7 +37,7 @@ export interface PartOptions {
 const NAMED_TYPES: ReadonlySet<string> = new Set([OWN_TYPES.user, OWN_TYPES.group])
 /** A part ends after this much JSON, which takes about two milliseconds to deflate or to parse. */
 const PART_CHARACTERS = 128 * 1_024
-/** The delete of a machine with more rows does not name their namespaces. */
+/** If a deleted machine has more rows, its edit omits `alsoIn`. */
 const MACHINE_ROWS_MAX = 32
 /** Long enough to make the work look at the clock. */
 const STEPS_PER_PART = 1_024

@@ -59,7 +59,7 @@ export const RecordHead = Type.Object({
 })
 export type RecordHead = Static<typeof RecordHead>
 
-/** What a principal has lost because it held the most of a full history. */
+/** Notes that a principal's records were deleted early, since it held the most of a full history. */
 export const Cut = Type.Object({
   origin: Type.Enum(['client', 'node']),
   principal: Type.Optional(Type.String()),

@@ -28,7 +28,7 @@ export interface RecordPlace {
 
 /** What a record counts besides its parts. It is more than the memory of its head and its indexes. */
 const RECORD_BYTES = 1_024
-/** The memory of a namespace's id in a cut. */
+/** The estimated memory of one namespace id in a `Cut`. */
 const ID_BYTES = 64
 
 /**

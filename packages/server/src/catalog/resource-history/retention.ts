@@ -109,7 +109,7 @@ export class Retention implements Actor {
       outdated = await this.#storeCuts(table.cuts, fresh, surplus)
     } catch (error) {
       if (!hasCode(error, 'engine_full')) throw error
-      // Deleting the oldest records needs no cut.
+      // Deleting the oldest records leaves no gap, so no `Cut` is stored.
       surplus = oldestOf(fresh, excess)
     }
     const keys = [...expired, ...surplus].flatMap((record) => [

@@ -15,7 +15,7 @@ interface Share {
   bytes: number
 }
 
-/** A cut that concerns more namespaces concerns all of them. */
+/** A cut with more namespaces omits their list, and then applies to all namespaces. */
 const CUT_NAMESPACES_MAX = 200
 /** Parsing a summary takes several microseconds. */
 const STEPS_PER_RECORD = 16
