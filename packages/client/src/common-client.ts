@@ -251,7 +251,7 @@ export class CommonClient implements AsyncDisposable {
    * rules and resources. By default, it covers the last hour. `gaps` says what the page may lack.
    */
   async changes(query: ChangeQuery = {}): Promise<ChangeList> {
-    const env = query.service === undefined ? undefined : (query.env ?? this.#env)
+    const env = query.env ?? this.#env
     return (await this.#calls.send('GET /changes', { query: { ...query, env } })).body
   }
 

@@ -28,6 +28,7 @@ const PLACE_OPTIONS: Readonly<Record<string, PlaceOption>> = {
       ...OF_INSTANCES,
       ...OF_SOURCES,
       'services',
+      'changes',
       'protection',
       'consumers',
       'dependencies',

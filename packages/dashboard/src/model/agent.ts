@@ -26,6 +26,10 @@ export const READING_AGENTS: Need = {
   below: 'all',
 }
 
+/** For a reader without that right. */
+export const STATUS_LAG =
+  'A crashed machine stays "online" for some minutes, and you may not read all agents.'
+
 /** Returns the state of a machine's agent. `roll` has the instances of the agent's service. */
 export function agentStateOf(
   { agent, endedAgent, gaps }: Pick<MachineView, 'agent' | 'endedAgent' | 'gaps'>,

@@ -35,7 +35,10 @@ export const CHANGE_ROUTES = {
         Name,
         'Only this service, its machines, the services that it uses, and keys with their names.',
       ),
-      env: Optional.Like(Name, "The env of `service`. Default: the node's env."),
+      env: Optional.Like(
+        Name,
+        "Only services of this env. Default: all envs, or with `service` the node's env.",
+      ),
       machine: text(512, 'Only the machine with this hostname or address, and its instances.'),
       key: text(LIMITS.kvKeyMaxBytes, 'Only this key.'),
       prefix: text(LIMITS.kvKeyMaxBytes, 'Only keys that start with this text.'),

@@ -29,6 +29,7 @@ export const CHANGE_ACTIONS = [
   'undrained',
   'weighted',
   'edited',
+  'moved',
   'created',
   'changed',
   'deleted',

@@ -12,6 +12,7 @@ export interface ChangeFilter {
    * Also selects the service's machines, its dependencies, and the keys named after these services.
    */
   readonly service?: string | undefined
+  /** Only services of this env. By default, the client's env, or else all envs. */
   readonly env?: string | undefined
   /** A hostname or an IP address. Includes the instances on the machine. */
   readonly machine?: string | undefined

@@ -12,6 +12,8 @@ import type { ChangeAction } from './change-kinds.ts'
 import type { ChangeEffect, ChangeRow } from './change.ts'
 
 const LOSSES: readonly ChangeAction[] = ['silent', 'unreachable', 'failed']
+/** The other actions after which a reader wants to know whether any instance is up. */
+const OF_TRAFFIC: readonly ChangeAction[] = ['deployed', 'registered', 'deregistered', 'drained']
 const EFFECTS_MAX = 3
 
 /** Whether a row reports a failure, as opposed to something that a person or a program has done. */
@@ -25,17 +27,29 @@ export function changeSubject({ kind, name, names }: ChangeRow): string {
   return kind === 'key' || kind === 'lease' || kind === 'resource' ? name : originalName(name)
 }
 
+/** Returns ` in ENV` for a service outside the default env. */
+export function envSuffix(env: string | undefined, defaultEnv: string | undefined): string {
+  return env === undefined || env === (defaultEnv ?? env) ? '' : ` in ${originalName(env)}`
+}
+
 /** Returns the words after the subject, such as `drained by bob for 4 h: kernel update`. */
-export function changeSentence(row: ChangeRow): string {
+export function changeSentence(row: ChangeRow, defaultEnv?: string): string {
   const { kind, resources, repeats } = row
   const times = repeats === undefined ? '' : `; ${repeats} times`
-  if (resources) return `${authorText(resources)} ${changeText(resources)}${times}`
+  if (resources) {
+    const text = changeText(resources)
+    return `${authorText(resources)} ${text.startsWith('edits') ? 'made ' : ''}${text}${times}`
+  }
   const signer = signerText(row)
   const by = signer === undefined ? '' : ` by ${signer}`
-  if (kind === 'machine') return [machineText(row, by), ...effectTexts(row)].join('; ')
+  if (kind === 'machine') {
+    const isRepeated = row.count > 1 && row.names === undefined
+    const often = isRepeated ? [`${row.count} times`] : []
+    return [machineText(row, by), ...often, ...effectTexts(row, defaultEnv)].join('; ')
+  }
   if (kind !== 'deployment' && kind !== 'instance') return writeText(row, by)
-  const isLoss = isFailure(row) || row.action === 'drained' || row.action === 'deregistered'
-  return serviceText(row, by) + (isLoss && row.up === 0 ? '; no instance is up' : '')
+  const isOutage = row.up === 0 && (isFailure(row) || OF_TRAFFIC.includes(row.action))
+  return serviceText(row, by) + times + (isOutage ? '; no instance is up' : '')
 }
 
 function writeText({ kind, action, count, names, detail }: ChangeRow, by: string): string {
@@ -58,10 +72,10 @@ function machineText({ action, holdMs, detail, names, total = 0 }: ChangeRow, by
   return `agent ${action}`
 }
 
-function effectTexts(row: ChangeRow): string[] {
+function effectTexts(row: ChangeRow, defaultEnv: string | undefined): string[] {
   const effects = (row.effects ?? []).toSorted((left, right) => left.up - right.up)
-  const textOf = ({ service, count, up }: ChangeEffect): string => {
-    const name = originalName(service)
+  const textOf = ({ env, service, count, up }: ChangeEffect): string => {
+    const name = originalName(service) + envSuffix(env, defaultEnv)
     if (row.action === 'undrained') return `${name} got ${countText(count, 'instance')} back`
     return `${name} lost ${up === 0 ? 'its last instance' : countText(count, 'instance')}`
   }
@@ -71,12 +85,24 @@ function effectTexts(row: ChangeRow): string[] {
 }
 
 function serviceText(row: ChangeRow, by: string): string {
-  const { action, count, total = 0, version, earlierVersion, detail, ids = [] } = row
+  const {
+    action,
+    count,
+    total = 0,
+    up = 0,
+    removed = 0,
+    version,
+    earlierVersion,
+    detail,
+    ids = [],
+  } = row
   const which = count === 1 && ids[0] ? originalName(ids[0]) : countText(count, 'instance')
   const its = count === 1 ? 'its' : 'their'
   const share = count <= total ? `${count} of ${countText(total, 'instance')}` : which
+  const ready = up > 0 && up < total ? `; ${up} up` : ''
+  const shrunk = removed > count ? `; ${removed} old instances removed` : ''
   const texts: Partial<Record<ChangeAction, string>> = {
-    deployed: `deployed ${version} in place of ${earlierVersion}; ${share}`,
+    deployed: `deployed ${version} in place of ${earlierVersion}; ${share}${shrunk}${ready}`,
     registered: `${which} registered${version ? ` with version ${version}` : ''}`,
     silent: `${which} stopped ${its} heartbeats`,
     unreachable: `${which} out of this node's reach${after(detail)}`,
@@ -85,7 +111,8 @@ function serviceText(row: ChangeRow, by: string): string {
     recovered: `${which} up again`,
     undrained: `drain of ${which} ended${by}`,
     weighted: `weight of ${which} ${detail === undefined ? 'changed' : `set to ${detail}`}${by}`,
-    edited: `metadata of ${which} changed${by}`,
+    edited: `metadata or tags of ${which} changed${by}`,
+    moved: `address or hostname of ${which} changed`,
   }
   return texts[action] ?? `${which} ${action}${by}`
 }

@@ -33,7 +33,7 @@ export const ChangeRow = Type.Object({
     'Only in a row for many keys or machines: their number. `name` is then the start that the keys share, or empty.',
   ),
   repeats: Optional.Integer(
-    'Only in a row for many similar changes of resources: their number. `resources` is then the newest one, without its edits.',
+    'The number of events, if it happened to an instance more than once. Also the number of similar changes of resources in one row; `resources` is then the newest one, without its edits.',
   ),
   ids: Type.Optional(Field.Array(Type.String(), 'The first three instances or machines.')),
   total: Optional.Integer(
@@ -42,6 +42,9 @@ export const ChangeRow = Type.Object({
   up: Optional.Integer(UP),
   version: Optional.String('The version of the instances.'),
   earlierVersion: Optional.String('The version that a deployment has replaced.'),
+  removed: Optional.Integer(
+    'How many instances of earlier versions have deregistered in a deployment.',
+  ),
   detail: Optional.String('A reason, a status, a weight, or the kind of Sentinel rules.'),
   holdMs: Optional.Integer('The duration of the hold of a machine.'),
   principal: Optional.String('Who has made the change, if that is known.'),
@@ -65,5 +68,6 @@ export const ChangeList = pageOf({
   sources: Field.Array(ChangeSource, 'How far back each source of the answer reaches.'),
   gaps: Field.Array(Type.String(), 'Sentences about changes that the answer may lack.'),
   node: Field.String('The node that answers.'),
+  env: Field.String('The default env of that node.'),
 })
 export type ChangeList = Static<typeof ChangeList>

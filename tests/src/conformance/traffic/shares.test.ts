@@ -147,7 +147,10 @@ describe('with the weights 0 and 3', () => {
     const output = await operate('weight', 'old', '0')
     expect(output).toMatch(/Consul clients still call .*?, which affects consul-shop\./)
     expect(output).toMatch(/Eureka clients still call .*?, which may affect eureka-shop\./)
-    expect(output).not.toMatch(/Nacos|DNS|SDK/)
+    expect(output).toMatch(
+      /Nacos clients such as Dubbo still call .*?, which may affect nacos-shop/,
+    )
+    expect(output).not.toMatch(/DNS|SDK/)
   })
 
   test.each(['nacos', 'sdk', 'haproxy'] as const)('%s skips the instance', (client) =>

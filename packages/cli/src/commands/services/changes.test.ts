@@ -30,6 +30,7 @@ test.for([
         sources: [],
         gaps,
         node: 'n1',
+        env: 'prod',
       })
     }
 
@@ -42,5 +43,16 @@ test.for([
 )
 
 test('a long action says when it began', () => {
-  expect(cellsOf(rowOf('1'))[2]).toMatch(/^written 9 times \(since \d\d:\d\d:00\)$/)
+  expect(cellsOf(rowOf('1'), 'prod')[2]).toMatch(/^written 9 times \(since \d\d:\d\d:00\)$/)
+})
+
+test('names the env of a service outside the default env, also as the effect of a machine', () => {
+  const row = { ...rowOf('1'), firstAt: 90_000, count: 1, action: 'silent' } as const
+  const subjectIn = (env: string) => cellsOf({ ...row, kind: 'instance', env }, 'prod')[1]
+  const effects = ['prod', 'test'].map((env) => ({ env, service: 'web', count: 1, up: 0 }))
+
+  expect(['prod', 'test'].map(subjectIn)).toEqual(['a', 'a in test'])
+  expect(cellsOf({ ...row, kind: 'machine', effects }, 'prod')[2]).toBe(
+    'stopped its heartbeats; web lost its last instance; web in test lost its last instance',
+  )
 })

@@ -9,6 +9,7 @@ import {
   CHANGE_KINDS,
   changeSentence,
   changeSubject,
+  envSuffix,
   hasCode,
   invalidArgument,
   RegistryError,
@@ -61,7 +62,11 @@ export function addChanges(program: Command, context: CommandContext): void {
     connection.print({ ...list, hasMore: next !== null }, () =>
       list.changes.length === 0
         ? [`No change is recorded for the period since ${localTime(list.since)}.`]
-        : tableLines(['TIME', 'SUBJECT', 'CHANGE'], list.changes.map(cellsOf), context.io),
+        : tableLines(
+            ['TIME', 'SUBJECT', 'CHANGE'],
+            list.changes.map((row) => cellsOf(row, list.env)),
+            context.io,
+          ),
     )
     if (connection.json) return
     if (next !== null) context.warn('Older changes are omitted; raise --limit, or add a filter.')
@@ -86,11 +91,15 @@ export async function readRows(
   }
 }
 
-export function cellsOf(row: ChangeRow): string[] {
+export function cellsOf(row: ChangeRow, defaultEnv: string): string[] {
   const { at, firstAt, resources, repeats } = row
-  const start = at - firstAt >= 60_000 ? ` (since ${localTime(firstAt).slice(11)})` : ''
+  const start = at - firstAt >= 1_000 ? ` (since ${localTime(firstAt).slice(11)})` : ''
   const id = resources && repeats === undefined ? ` (change ${resources.id})` : ''
-  return [localTime(at), changeSubject(row), changeSentence(row) + start + id]
+  return [
+    localTime(at),
+    changeSubject(row) + envSuffix(row.env, defaultEnv),
+    changeSentence(row, defaultEnv) + start + id,
+  ]
 }
 
 function explainEarlierRelease(error: unknown): never {

@@ -37,8 +37,8 @@ type Flags = ClientFlags & { readonly reset?: true; readonly factor?: number; re
 
 const HELP = `
 Clients divide their requests among instances by weight. A weight may be fractional, such as 0.1,
-and applies as long as the instance's process runs. An instance with the weight 0 gets traffic only
-if no other instance is up. Some clients ignore weights, such as Dubbo, and Spring by default. The
+and applies as long as the instance's process runs. An instance with the weight 0 gets traffic at
+most if no other instance is up. Some clients ignore weights, such as Dubbo, and Spring by default. The
 share that the command prints does not apply to them, and it warns if such clients may use the
 service. "rollcall drain" stops the traffic from all clients.
 

@@ -8,7 +8,7 @@ import {
   changeSentence,
   changeSubject,
   isFailure,
-  originalName,
+  envSuffix,
   type ChangeRow,
 } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
@@ -44,13 +44,11 @@ export function ChangeRows({ rows, isBrief = false, isOnPage }: RowsProps): Reac
             <a href={isOnPage?.(row) === true ? undefined : linkOf(row)}>
               <bdi>{changeSubject(row)}</bdi>
             </a>
-            {row.env !== undefined && row.env !== ownEnv && (
-              <small> in {originalName(row.env)}</small>
-            )}
+            <small>{envSuffix(row.env, ownEnv)}</small>
           </span>
-          <span className="sentence" title={isBrief ? changeSentence(row) : undefined}>
-            <bdi>{changeSentence(row)}</bdi>
-            {row.at - row.firstAt >= 60_000 && (
+          <span className="sentence" title={isBrief ? changeSentence(row, ownEnv) : undefined}>
+            <bdi>{changeSentence(row, ownEnv)}</bdi>
+            {row.at - row.firstAt >= 1_000 && (
               <small>
                 {' '}
                 since <Time at={row.firstAt} />
@@ -101,7 +99,8 @@ function linkOf(row: ChangeRow): string {
   const { kind, name, names, repeats, env = '', at, firstAt, principal = '', resources } = row
   const period = { since: String(firstAt), until: String(at) }
   if (names !== undefined) return to('changes', { kind, prefix: name, ...period })
-  if (repeats !== undefined) return to('changes', { kind, person: principal, ...period })
+  if (resources && repeats !== undefined)
+    return to('changes', { kind, person: principal, ...period })
   if (kind === 'key' || kind === 'lease') return to('key', { name })
   if (kind === 'machine') return to('machine', { name })
   if (kind === 'sentinel') return to('application', { name, tab: 'rules' })

@@ -19,6 +19,7 @@ import { serviceKey } from '../../live/hub.ts'
 import { readingSome, useMay } from '../../live/identity.ts'
 import { roll, useVersion } from '../../live/roll.ts'
 import { useEvery, useList, useRead, type Read } from '../../live/use-read.ts'
+import { READING_AGENTS, STATUS_LAG } from '../../model/agent.ts'
 import { isDrained, keyOfInstance } from '../../model/drain.ts'
 import { matcher, type Texts } from '../../model/filter.ts'
 import {
@@ -244,6 +245,7 @@ function About({
 }): ReactNode {
   const agent = found?.agent
   const { kind } = useAgentState(found)
+  const seesAgents = useMay()(READING_AGENTS)
   const isSilent = kind !== 'registered' && kind !== 'unknown'
   return (
     <>
@@ -257,6 +259,9 @@ function About({
             Namespaces: machine ? undefined : 'none',
           }}
         />
+        {!seesAgents && kind === 'unknown' && machine?.status === 'online' && (
+          <p className="soft">{STATUS_LAG}</p>
+        )}
       </Card>
       {machine?.resources.map((resource) => (
         <Properties key={resource.ns} resource={resource} />

@@ -5,6 +5,8 @@
  */
 
 import { useMemo, type ReactNode } from 'react'
+import { useMay } from '../../live/identity.ts'
+import { READING_AGENTS, STATUS_LAG } from '../../model/agent.ts'
 import { STATUS } from '../../model/inventory/columns.ts'
 import { pastedList } from '../../model/inventory/row-filter.ts'
 import { MACHINE } from '../../model/tree.ts'
@@ -47,6 +49,7 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
 }
 
 function Lead({ all, notes, list }: Rows): ReactNode {
+  const seesAgents = useMay()(READING_AGENTS)
   const { online, silent, dead, failing } = useMemo(() => {
     const withStatus = (status: string): typeof all =>
       all.filter(({ properties }) => properties[STATUS] === status)
@@ -69,7 +72,7 @@ function Lead({ all, notes, list }: Rows): ReactNode {
           </b>
         </>
       )}
-      .{' '}
+      . {!seesAgents && online > 0 && `${STATUS_LAG} `}
       {dead > 0 && (
         <a href={to('machines', { q: `${STATUS}=dead` })}>
           {count(dead, 'machine')} {dead === 1 ? 'is' : 'are'} dead.

@@ -151,3 +151,34 @@ test('an empty list says since when it is complete', async () => {
     (await t.settled(t.planes.changes.list({ limit: 1, since: startMs }))).gaps.join(),
   ).not.toContain('complete only')
 })
+
+test('an env selects the rows of its services, and keeps those of keys', async () => {
+  await using t = await setUpRecording()
+  for (const env of ['prod', 'test']) t.register({ env, service: env })
+  await t.planes.catalog.kv.put('limit', bytesOf('1'))
+
+  expect((await t.told({ env: 'test' })).sort()).toEqual(['limit created', 'test a registered'])
+  expect(await t.told()).toHaveLength(3)
+})
+
+test.for([
+  [{ service: 'pay' }, /^A node knows which services this service uses only since its start/],
+  [{ service: 'pya' }, /^No instance or change of the service "pya" in the env "\w+" is known/],
+  [{ machine: 'pya-1' }, /^No machine "pya-1" is in the inventory, and no change names it/],
+  [{ machine: 'pay-1' }, /complete only since/],
+] as const)('the list for %j ends with the gap %s', async ([filter, gap]) => {
+  await using t = await setUpRecording()
+  await fill(t)
+
+  const { gaps } = await t.settled(t.planes.changes.list({ ...PAGE, ...filter }))
+
+  expect(gaps.at(-1)).toMatch(gap)
+})
+
+test('an empty history of resources is complete only since the start of the node', async () => {
+  await using t = await setUpRecording()
+
+  const { sources } = await t.settled(t.planes.changes.list({ ...PAGE, kind: 'resource' }))
+
+  expect(sources).toEqual([{ source: 'resources', completeSince: t.clock.wallMs() }])
+})

@@ -87,7 +87,10 @@ export class Changes {
     if (since > until) throw invalidArgument('"since" must not be later than "until".')
     const isInPeriod = ({ at, firstAt }: ChangeRecord): boolean => at >= since && firstAt <= until
     await recorder.catchUp()
-    const records = await stepwise(clock, this.#readable(isInPeriod, viewer))
+    const isInEnv = ({ env }: ChangeRecord): boolean =>
+      env === undefined || request.service !== undefined || env === (request.env ?? env)
+    const isAsked = (record: ChangeRecord): boolean => isInPeriod(record) && isInEnv(record)
+    const records = await stepwise(clock, this.#readable(isAsked, viewer))
     const selection = await selectionOf(this.#options, { filter: request, viewer, records })
     const kinds = kindsOf(request, selection)
     const isAhead = (row: Row): boolean => !position || newestFirst(position, row) < 0
@@ -98,6 +101,7 @@ export class Changes {
       machines: selection.machines,
       among: viewer?.mayReadPath,
       hasRuns: request.kind === undefined,
+      startedAtMs: recorder.startedAtMs,
     }
     const [own, resources] = await Promise.all([
       this.#rowsOf(records, { request, kinds, selection, isAhead }),
@@ -110,7 +114,7 @@ export class Changes {
     const last = all.length > limit ? page.at(-1) : undefined
     const rows = await resources.withEdits(page)
     const sources = this.#sourcesOf(kinds, resources)
-    const { node } = instances.place
+    const { node, env } = instances.place
     const { interruptions } = recorder
     const gaps = [
       ...gapsOf({ node, sinceMs: since, untilMs: until, sources, interruptions }),
@@ -121,12 +125,12 @@ export class Changes {
     ]
     const changes = await stepwise(clock, this.#present(rows ?? page))
     const next = last && JSON.stringify({ since, at: last.at, id: last.id })
-    return { changes, next, since, sources, gaps, node }
+    return { changes, next, since, sources, gaps, node, env }
   }
 
-  /** Returns the records of a period that a caller may read, newest first. */
+  /** Returns the records that a caller asks for and may read, newest first. */
   *#readable(
-    isInPeriod: (record: ChangeRecord) => boolean,
+    isAsked: (record: ChangeRecord) => boolean,
     viewer: ChangeViewer | undefined,
   ): Steps<ChangeRecord[]> {
     const directory = new MachineDirectory(this.#options, viewer)
@@ -139,7 +143,7 @@ export class Changes {
     }
     const records: ChangeRecord[] = []
     for (const record of this.#options.recorder.journal.records.values()) {
-      if (isInPeriod(record) && mayRead(record)) records.push(record)
+      if (isAsked(record) && mayRead(record)) records.push(record)
       yield viewer ? 4 : 1
     }
     // The records are nearly in order, so the sort takes few steps.

@@ -4,42 +4,6 @@ import { bytesOf } from '../../operations/testing/set-up.ts'
 import { drainMachine, undrainMachine } from '../machines/drains/drain-machine.ts'
 import { setUpRecording } from './testing/set-up.ts'
 
-const IDS = ['a', 'b', 'c']
-
-test.for(['in place', 'new ones first', 'old ones first', 'all stop first'] as const)(
-  'a deployment is one row: %s',
-  async (way) => {
-    await using t = await setUpRecording()
-    for (const id of IDS) t.register({ id }, { version: '1' })
-    if (way === 'all stop first') for (const id of IDS) t.plane.cancel(t.ref({ id }))
-    for (const id of IDS) {
-      if (way === 'old ones first') t.plane.cancel(t.ref({ id }))
-      t.register({ id: way === 'in place' ? id : `${id}2` }, { version: '2' })
-      if (way === 'new ones first') t.plane.cancel(t.ref({ id }))
-    }
-
-    expect(await t.told()).toEqual([
-      'web 3 instances registered with version 1',
-      'web deployed 2 in place of 1; 3 of 3 instances',
-    ])
-  },
-)
-
-test('the return to the earlier version is another deployment, and a canary is none', async () => {
-  await using t = await setUpRecording()
-  for (const version of ['1', '2', '1']) t.register({}, { version })
-  t.register({ id: 'canary' }, { version: '3' })
-  t.plane.cancel(t.ref({ id: 'canary' }))
-
-  expect(await t.told()).toEqual([
-    'web a registered with version 1',
-    'web deployed 2 in place of 1; 1 of 1 instance',
-    'web deployed 1 in place of 2; 1 of 1 instance',
-    'web canary registered with version 3',
-    'web canary deregistered',
-  ])
-})
-
 test('the last row of an instance that flaps has its present state', async () => {
   await using t = await setUpRecording()
   t.register({}, { status: 'starting' })
@@ -52,7 +16,7 @@ test('the last row of an instance that flaps has its present state', async () =>
   expect(await t.told()).toEqual([
     'web a registered',
     'web a up again',
-    'web a went down: 503; no instance is up',
+    'web a went down: 503; 2 times; no instance is up',
   ])
 })
 
@@ -67,7 +31,7 @@ test('what an operator sets has its author', async () => {
 
   expect(await t.told({ kind: 'instance' })).toEqual([
     'web weight of a set to 3 by ann (ops)',
-    'web metadata of a changed by bob',
+    'web metadata or tags of a changed by bob',
     'web a drained by ann (ops); no instance is up',
     'web drain of a ended by bob',
   ])
@@ -124,4 +88,19 @@ test('a machine with two holds is no longer drained only after the end of both',
     'pay-7 still drained, but one of 2 drains ended: reboot',
     'pay-7 no longer drained; web got 1 instance back',
   ])
+})
+
+test('a registration with another address, or with other tags, has a row', async () => {
+  await using t = await setUpRecording()
+  t.register({}, { hostname: 'web-1' })
+  t.register({}, { hostname: 'web-2' })
+  t.register({}, { hostname: 'web-2', tags: ['blue'] })
+  t.register({}, { hostname: 'web-2', tags: ['blue'], addresses: ['tcp://10.9.9.9:1'] })
+  const moved = 'web address or hostname of a changed; 2 times'
+
+  expect((await t.told({ kind: 'instance' })).sort()).toEqual([
+    moved,
+    'web metadata or tags of a changed',
+  ])
+  expect(await t.told({ kind: 'instance', machine: 'web-1' })).toEqual([moved])
 })

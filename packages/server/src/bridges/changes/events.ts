@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import {
   DISCOVERY_SERVICE,
   isReserved,
@@ -16,7 +17,6 @@ import type { AppliedDrain, AppliedWrite } from '../../catalog/index.ts'
 import {
   exactWeightOf,
   hostKey,
-  isPatched,
   reasonsOf,
   reportedAddresses,
   statusOverride,
@@ -33,6 +33,8 @@ export interface ChangeEvent extends Omit<
   readonly instance?: string
   /** Whether the node has just learned of the instance, so that no record has counted it. */
   readonly isFirst?: boolean
+  /** Whether the instance has gone from `starting` to `up`. */
+  readonly isStart?: boolean
   /** Tells the drains of different machines apart. */
   readonly drain?: string | undefined
   /** The `hostKey`s of the machine or the instance. */
@@ -40,7 +42,10 @@ export interface ChangeEvent extends Omit<
 }
 
 type Signer = Pick<ChangeRow, 'principal' | 'subject' | 'user'>
-type Meaning = Pick<ChangeEvent, 'action' | 'detail' | 'version' | 'earlierVersion' | 'drain'> &
+type Meaning = Pick<
+  ChangeEvent,
+  'action' | 'detail' | 'version' | 'earlierVersion' | 'drain' | 'isStart'
+> &
   Signer
 
 const DETAIL_MAX = 200
@@ -72,7 +77,19 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
   const isFirst = !before.record.life
   return meanings.map((meaning) => {
     const kind = OF_DEPLOYMENTS.has(meaning.action) ? 'deployment' : 'instance'
-    return { kind, env, name: service, instance: id, isFirst, place, total, up, ...meaning }
+    const event = {
+      kind,
+      env,
+      name: service,
+      instance: id,
+      isFirst,
+      place,
+      total,
+      up,
+      ...meaning,
+    } as const
+    const left = meaning.action === 'moved' ? before.record.content : undefined
+    return left ? { ...event, place: [...place, ...namedHosts(left).map(hostKey)] } : event
   })
 }
 
@@ -119,8 +136,9 @@ function meaningsOf(transition: Transition): Meaning[] {
     meanings.push(isHeld ? silenceOf(note?.detail) : { action: 'returned' })
   if (version !== earlierVersion && version !== '' && earlierVersion !== '')
     return [{ action: 'deployed', version, earlierVersion }, ...meanings]
-  if (note?.event === 'replaced') return [{ action: 'restarted' }, ...meanings]
-  return [...meanings, ...editOf(transition)]
+  if (note?.event === 'replaced')
+    return [{ action: 'restarted' }, ...meanings, ...moveOf(transition)]
+  return [...meanings, ...moveOf(transition), ...editOf(transition)]
 }
 
 function departureOf({ before, after, note }: Transition): Meaning[] {
@@ -149,8 +167,9 @@ function statusOf({ before, after }: Transition): Meaning[] {
     return [{ action: 'drained', drain: reasonsOf(record).drain?.machine, ...signer }]
   if (earlierOverride === 'out_of_service' && before.status !== undefined)
     return [{ action: 'undrained', drain: reasonsOf(before.record).drain?.machine, ...signer }]
-  if (status === 'up')
-    return before.status === 'starting' ? [] : [{ action: 'recovered', ...signer }]
+  if (status === 'up' && before.status === 'starting')
+    return [{ action: 'recovered', isStart: true, version: record.content?.version ?? '' }]
+  if (status === 'up') return [{ action: 'recovered', ...signer }]
   // A new process normally begins as `starting`, so that is no event.
   if (status === 'starting' && record.life?.lifetime.at !== before.record.life?.lifetime.at)
     return []
@@ -159,13 +178,20 @@ function statusOf({ before, after }: Transition): Meaning[] {
   return [{ action: 'failed', ...detailOf(text), ...signer }]
 }
 
+function moveOf({ before, after }: Transition): Meaning[] {
+  const [was, now] = [before.record.content, after.record.content]
+  const isSame =
+    was?.hostname === now?.hostname && isDeepStrictEqual(was?.addresses, now?.addresses)
+  return isSame ? [] : [{ action: 'moved' }]
+}
+
 function editOf({ before, after, note }: Transition): Meaning[] {
   const [was, now] = [before.record.content, after.record.content]
   if (!was || !now || was === now) return []
   const weight = exactWeightOf(now)
   if (weight !== exactWeightOf(was))
     return [{ action: 'weighted', detail: String(weight), ...patchedBy(note?.detail) }]
-  const isEdited = isPatched(now) && JSON.stringify(was.metadata) !== JSON.stringify(now.metadata)
+  const isEdited = !isDeepStrictEqual([was.metadata, was.tags], [now.metadata, now.tags])
   return isEdited ? [{ action: 'edited', ...patchedBy(note?.detail) }] : []
 }
 

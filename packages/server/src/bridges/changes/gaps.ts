@@ -1,5 +1,5 @@
 /**
- * The sentences about the times of which a list knows nothing. Pure.
+ * Describes the periods for which the list of changes may be incomplete. Pure.
  *
  * @module
  */
@@ -32,7 +32,7 @@ export function gapsOf({ node, sinceMs, untilMs, sources, interruptions }: Cover
     return `For ${what}, the list is complete only since ${timeText(atMs)}.`
   })
   const within = interruptions.filter(({ fromMs, toMs }) => toMs >= sinceMs && fromMs <= untilMs)
-  for (const cause of ['stopped', 'restored', 'compacted'] as const) {
+  for (const cause of ['stopped', 'restored', 'compacted', 'absent'] as const) {
     const all = within.filter((one) => one.cause === cause)
     const [first, last] = [all[0], all.at(-1)]
     if (!first || !last) continue
@@ -42,6 +42,7 @@ export function gapsOf({ node, sinceMs, untilMs, sources, interruptions }: Cover
       stopped: `Node "${node}" restarted${times} ${period}, and recorded nothing while it was stopped.`,
       restored: `The catalog was restored from a backup at ${timeText(last.toMs)}. The list lacks what the restore has changed.`,
       compacted: `Node "${node}" fell behind the catalog${times} ${period}, so changes of keys, rules and drains may be missing.`,
+      absent: `Node "${node}" was stalled or cut off${times} ${period}. It may lack changes of that time, or list them with a later time; ask another node.`,
     }
     gaps.push(texts[cause])
   }

@@ -18,7 +18,7 @@ const Time = Type.Integer({ minimum: 0, maximum: 8.64e15 })
 
 /** A time in which the node has not recorded the changes of some sources. */
 const Interruption = Type.Object({
-  cause: Type.Enum(['stopped', 'restored', 'compacted']),
+  cause: Type.Enum(['stopped', 'restored', 'compacted', 'absent']),
   fromMs: Time,
   toMs: Time,
 })

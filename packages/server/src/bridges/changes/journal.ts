@@ -5,7 +5,9 @@
  */
 
 import { getOrAdd, type Steps } from '@rollcall/runtime'
+import { pair, type Pairing } from './deployments.ts'
 import type { ChangeEvent } from './events.ts'
+import { arrivalSlot, hasCounted, openOf, type Open, type Slots } from './open-record.ts'
 import {
   folderOf,
   IDS_MAX,
@@ -21,13 +23,8 @@ export interface JournalLimits {
   readonly maxBytes: number
 }
 
-/** A record to which later events may be added. */
-interface Open {
-  readonly record: ChangeRecord
-  /** The counted instances. An array, which grows faster, until the first look-up needs a set. */
-  instances: string[] | Set<string>
-  /** How many records in a row the subject has had without a pause. */
-  readonly run: number
+interface Subject extends Pick<ChangeEvent, 'kind' | 'name'> {
+  readonly env?: string | undefined
 }
 
 /** An action ends after a pause of this length. A deployment waits for each instance to start. */
@@ -48,8 +45,8 @@ export class Journal {
   /** For each source, the time before which events may be missing. */
   readonly completeSince: Record<JournalSource, number>
   readonly #limits: JournalLimits
-  /** By subject, and then by what the events of one record have in common. */
-  readonly #open = new Map<string, Map<string, Open>>()
+  /** By subject. */
+  readonly #open = new Map<string, Slots>()
   /** By service, the record that counted its last registration. A fast path for many of them. */
   readonly #arrivals = new Map<string, Open>()
   #bytes = 0
@@ -81,41 +78,65 @@ export class Journal {
     const last = action === 'registered' ? this.#arrivals.get(name) : undefined
     const isSame = last && last.record.env === env && last.record.version === version
     if (isSame && !hasEnded(last.record, atMs)) {
+      if (version) last.net += 1
       this.#extend(last, event, atMs)
-      return
-    }
-    const open = this.#addToSubject(event, atMs)
-    if (open && action === 'registered' && env !== undefined) this.#arrivals.set(name, open)
-    else this.#arrivals.delete(name)
+    } else if (event.isStart === true) this.#addStart(event, atMs)
+    else this.#addToSubject(event, atMs)
   }
 
-  /** Returns the record that has counted the event. */
-  #addToSubject(given: ChangeEvent, atMs: number): Open | undefined {
-    const subject = `${given.kind} ${given.env} ${given.name}`
-    const slots = getOrAdd(this.#open, subject, () => new Map<string, Open>())
+  /** The end of a start updates the record of the arrival. Only the end of an outage needs a row. */
+  #addStart(event: ChangeEvent, atMs: number): void {
+    const { env, name, version, instance = '', up } = event
+    const arrival = this.#slotsOf({ kind: 'deployment', env, name }, atMs).get(arrivalSlot(version))
+    if (arrival && hasCounted(arrival, instance)) this.#touch(arrival.record, event, atMs)
+    else if (up === 1) this.#addToSubject(event, atMs)
+  }
+
+  #addToSubject(given: ChangeEvent, atMs: number): void {
+    this.#arrivals.delete(given.name)
+    const slots = this.#slotsOf(given, atMs)
+    const { event, isNet, deployment }: Pairing =
+      given.kind === 'deployment'
+        ? pair(slots, given)
+        : { event: withFewWeights(given, slots), isNet: false }
+    if (deployment) {
+      this.#addPlace(deployment.record, given)
+      this.#touch(deployment.record, given, atMs)
+    }
+    if (!event) return
+    const open = this.#recordFor(slots, event, atMs)
+    this.#extend(open, event, atMs)
+    if (isNet) open.net += 1
+    // After a restart, the next arrival may be one too, which the fast path would not see.
+    if (event.action === 'registered' && event.env !== undefined && (isNet || !event.version))
+      this.#arrivals.set(event.name, open)
+  }
+
+  #slotsOf({ kind, env, name }: Subject, atMs: number): Slots {
+    const slots = getOrAdd(this.#open, `${kind} ${env} ${name}`, (): Slots => new Map())
     this.#closeEnded(slots, atMs)
-    const event = given.action === 'weighted' ? withFewWeights(given, slots) : given
-    if (event.kind === 'deployment' && this.#addToDeployment(slots, event, atMs)) return undefined
+    return slots
+  }
+
+  /** Returns the open record that counts an event, which may be a new one. */
+  #recordFor(slots: Slots, event: ChangeEvent, atMs: number): Open {
     const slot = slotOf(event)
     const open = slots.get(slot)
     const isWrite = event.revision !== undefined
-    if (open && (!isWrite || open.run >= RUN_MAX)) {
-      this.#extend(open, event, atMs)
-      return open
-    }
+    if (open && (!isWrite || open.run >= RUN_MAX)) return open
     const {
       instance: _instance,
       isFirst: _isFirst,
+      isStart: _isStart,
       place: _place,
       drain: _drain,
       ...fields
     } = event
     this.#lastId += 1
     const record = { id: String(this.#lastId), at: atMs, firstAt: atMs, count: 0, ...fields }
-    const opened: Open = { record, instances: [], run: (open?.run ?? 0) + 1 }
+    const opened = openOf(record, (open?.run ?? 0) + 1)
     slots.set(slot, opened)
     this.load(record)
-    this.#extend(opened, event, atMs)
     return opened
   }
 
@@ -149,47 +170,6 @@ export class Journal {
     }
   }
 
-  /**
-   * Registrations of one version and departures of another version are one deployment, in either
-   * order. Returns true if the event needs no record of its own.
-   */
-  #addToDeployment(slots: Map<string, Open>, event: ChangeEvent, atMs: number): boolean {
-    const { action, version } = event
-    if (!version) return false
-    if (action === 'registered' && slots.has(`arrival ${version}`)) return false
-    const others = [...slots].filter(
-      ([, { record }]) => record.version && record.version !== version,
-    )
-    if (action === 'deregistered') {
-      // Only a version that has arrived after this one can replace it.
-      const arrivalId = Number(slots.get(`arrival ${version}`)?.record.id ?? 0)
-      const [, open] =
-        others.findLast(
-          ([, { record }]) => record.action !== 'deregistered' && Number(record.id) > arrivalId,
-        ) ?? []
-      if (!open) return false
-      slots.delete(`arrival ${version}`)
-      open.record.action = 'deployed'
-      open.record.earlierVersion ??= version
-      this.#addPlace(open.record, event)
-      this.#touch(open.record, event, atMs)
-      return true
-    }
-    // A return to the earlier version is another deployment.
-    if (event.earlierVersion) slots.delete(`arrival ${event.earlierVersion}`)
-    const [slot, stopped] =
-      others.findLast(([, { record }]) => record.action === 'deregistered') ?? []
-    if (slot === undefined || !stopped || slots.has(`arrival ${version}`)) return false
-    const { record } = stopped
-    slots.delete(slot)
-    slots.delete(`arrival ${record.version}`)
-    // Whoever has deregistered the old instances may not be the one who deploys.
-    for (const field of ['principal', 'subject', 'user', 'ids'] as const) delete record[field]
-    Object.assign(record, { action: 'deployed', earlierVersion: record.version, version, count: 0 })
-    slots.set(`arrival ${version}`, { record, instances: [], run: 1 })
-    return false
-  }
-
   #extend(open: Open, event: ChangeEvent, atMs: number): void {
     const { record } = open
     const { instance, revision, earlierVersion, action } = event
@@ -201,6 +181,8 @@ export class Journal {
       record.earlierVersion ??= earlierVersion
     }
     const isNew = instance === undefined || event.isFirst === true || !hasCounted(open, instance)
+    if (!isNew || record.repeats !== undefined)
+      record.repeats = (record.repeats ?? record.count) + 1
     if (isNew) record.count += 1
     if (isNew && instance !== undefined) {
       if (Array.isArray(open.instances)) open.instances.push(instance)
@@ -227,7 +209,7 @@ export class Journal {
     this.#bytes += text.length
   }
 
-  #closeEnded(slots: Map<string, Open>, nowMs: number): void {
+  #closeEnded(slots: Slots, nowMs: number): void {
     for (const [slot, { record }] of slots) {
       if (hasEnded(record, nowMs) || slots.size > OPEN_MAX || !this.records.has(record.id))
         slots.delete(slot)
@@ -249,13 +231,9 @@ function hasEnded({ kind, at, firstAt }: ChangeRecord, nowMs: number): boolean {
   return nowMs - at > pauseMs || nowMs - firstAt > SPAN_MAX_MS
 }
 
-function hasCounted(open: Open, instance: string): boolean {
-  if (Array.isArray(open.instances)) open.instances = new Set(open.instances)
-  return open.instances.has(instance)
-}
-
 /** Omits the weight if the service already has many open records of weights, as during a warm-up. */
-function withFewWeights(event: ChangeEvent, slots: ReadonlyMap<string, Open>): ChangeEvent {
+function withFewWeights(event: ChangeEvent, slots: Slots): ChangeEvent {
+  if (event.action !== 'weighted') return event
   const weights = [...slots.values()].filter(({ record }) => record.action === 'weighted')
   const { detail: _weight, ...counted } = event
   return weights.length < RUN_MAX ? event : counted
@@ -264,7 +242,7 @@ function withFewWeights(event: ChangeEvent, slots: ReadonlyMap<string, Open>): C
 /** Returns what the events of one record have in common, besides their subject. */
 function slotOf(event: ChangeEvent): string {
   const { kind, action, version, principal, subject, detail, holdMs, drain, total } = event
-  if (action === 'registered' || action === 'deployed') return `arrival ${version}`
+  if (action === 'registered' || action === 'deployed') return arrivalSlot(version)
   const signer = `${principal} ${subject}`
   if (event.revision !== undefined) return `${signer} ${detail}`
   if (kind === 'machine') return `${action} ${signer} ${holdMs} ${total} ${detail}`

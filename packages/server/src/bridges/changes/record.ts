@@ -9,8 +9,7 @@ import { compareText } from '@rollcall/runtime'
 import { Type, type Static } from 'typebox'
 
 export const ChangeRecord = Type.Object({
-  ...Type.Omit(ChangeRow, ['names', 'repeats', 'effects', 'resources', 'earlierRevision'])
-    .properties,
+  ...Type.Omit(ChangeRow, ['names', 'effects', 'resources', 'earlierRevision']).properties,
   /**
    * Where it happened. Each instance or machine adds a space, followed by the `hostKey`s of its names
    * and addresses, each between commas. One text needs far less memory than a set.

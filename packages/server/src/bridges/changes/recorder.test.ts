@@ -1,7 +1,7 @@
 import { appendFile, mkdir, readFile, rmdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { silentLog, start } from '@rollcall/runtime'
-import { temporaryFolder } from '@rollcall/runtime/testing'
+import { silentLog, start, systemClock, type Clock } from '@rollcall/runtime'
+import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { setUpNode, type TestNode } from '../../operations/testing/set-up.ts'
 import { gapsOf } from './gaps.ts'
@@ -85,3 +85,48 @@ test('the write after a failed one stores all records', async () => {
   expect(await file.read(loaded)).toEqual(state)
   expect(namesOf(loaded)).toEqual(['a'])
 })
+
+test.for([
+  ['stalled', 9_999, 0],
+  ['stalled', 10_000, 1],
+  ['cut off', 10_000, 1],
+] as const)(
+  'a node that is %s for %i ms notes %i absences, and stores them',
+  async ([how, ms, count]) => {
+    await using t = await setUpNode()
+    await using folder = await temporaryFolder()
+    let stalledMs = 0
+    const { catalog } = t.planes
+    const clock = Object.assign(Object.create(systemClock) as Clock, {
+      monotonicMs: () => stalledMs,
+      wallMs: () => 1_000 + stalledMs,
+    })
+    const instances = {
+      onTransition: () => () => {},
+      gapToPeers: undefined as 'isolated' | undefined,
+    }
+    const options = { instances, catalog, folder: folder.path, limits, clock, log: silentLog }
+    const recorder = new ChangeRecorder(options)
+    await using _ = start(recorder)
+    await recorder.catchUp()
+
+    if (how === 'cut off') instances.gapToPeers = 'isolated'
+    stalledMs = ms - 1
+    if (how === 'cut off') await recorder.catchUp()
+    instances.gapToPeers = undefined
+    stalledMs = ms
+    await recorder.catchUp()
+
+    const absences = Array.from({ length: count }, () => ({
+      cause: 'absent',
+      fromMs: 1_000,
+      toMs: 11_000,
+    }))
+    expect(recorder.interruptions).toEqual(absences)
+    const isStored = async () => {
+      const state = await new JournalFile(folder.path, clock).read(new Journal(limits, 0))
+      return (state?.interruptions ?? []).length === count || undefined
+    }
+    await until('the file has the absence, although no record has changed', isStored)
+  },
+)

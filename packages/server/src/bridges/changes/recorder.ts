@@ -20,8 +20,8 @@ import { JournalFile, type Interruption } from './journal-file.ts'
 import { Journal, type JournalLimits } from './journal.ts'
 
 export interface RecorderOptions {
-  readonly instances: Pick<InstancePlane, 'onTransition'>
-  readonly catalog: Pick<Catalog, 'onWrite' | 'kv'>
+  readonly instances: Pick<InstancePlane, 'onTransition' | 'gapToPeers'>
+  readonly catalog: Pick<Catalog, 'onWrite' | 'kv' | 'readNow'>
   /** The data folder. Without it, the journal is only in memory. */
   readonly folder?: string
   readonly limits: JournalLimits
@@ -39,11 +39,14 @@ const BATCH = 64
 /** If more changes arrive while the file is being read, they are lost, and the journal says so. */
 const PENDING_MAX = 20_000
 const INTERRUPTIONS_MAX = 20
+/** A node that is stalled or cut off for this long may miss changes that are undone meanwhile. */
+const ABSENCE_MIN_MS = 10_000
 
 export class ChangeRecorder implements Actor {
   readonly journal: Journal
+  readonly startedAtMs: number
   /** The oldest first. */
-  interruptions: Interruption[] = []
+  interruptions: readonly Interruption[] = []
   readonly #options: RecorderOptions
   readonly #file: JournalFile | undefined
   readonly #log: Logger
@@ -53,11 +56,16 @@ export class ChangeRecorder implements Actor {
   #trimmedAtMs = -Infinity
   /** The time of the last write that the catalog has reported. */
   #heardAtMs: number
+  /** The last time, by the monotonic clock, at which the node was running and connected. */
+  #presentAtMs: number
+  #savedInterruptions: readonly Interruption[] = this.interruptions
 
   constructor(options: RecorderOptions) {
     const { folder, clock, limits, log } = options
     this.#options = options
     this.#heardAtMs = this.#nowMs()
+    this.startedAtMs = this.#heardAtMs
+    this.#presentAtMs = clock.monotonicMs()
     this.journal = new Journal(limits, this.#heardAtMs)
     this.#file = folder === undefined ? undefined : new JournalFile(folder, clock)
     this.#log = withoutRepeats(log, clock)
@@ -72,6 +80,7 @@ export class ChangeRecorder implements Actor {
     const { instances, catalog, clock } = this.#options
     const startMs = this.#nowMs()
     this.#heardAtMs = startMs
+    this.#presentAtMs = clock.monotonicMs()
     this.#missUntil(startMs)
     const stops = [
       instances.onTransition((transition) => this.#queue(transition)),
@@ -89,8 +98,9 @@ export class ChangeRecorder implements Actor {
       let savedAtMs = clock.monotonicMs()
       while (await clock.sleep(EVERY_MS, signal)) {
         await this.catchUp()
-        if (this.journal.unsaved.size === 0 || clock.monotonicMs() - savedAtMs < SAVE_EVERY_MS)
-          continue
+        const isSaved =
+          this.journal.unsaved.size === 0 && this.#savedInterruptions === this.interruptions
+        if (isSaved || clock.monotonicMs() - savedAtMs < SAVE_EVERY_MS) continue
         await this.#save()
         savedAtMs = clock.monotonicMs()
       }
@@ -110,9 +120,21 @@ export class ChangeRecorder implements Actor {
   *#settle(): Steps {
     this.#record()
     const nowMs = this.#options.clock.monotonicMs()
+    this.#noteAbsence(nowMs)
     if (!this.journal.isFull && nowMs - this.#trimmedAtMs < TRIM_EVERY_MS) return
     this.#trimmedAtMs = nowMs
     yield* this.journal.trim(this.#nowMs())
+  }
+
+  /** Records an absence when it ends. Until then, each answer says that the node is cut off. */
+  #noteAbsence(nowMs: number): void {
+    const { instances, catalog } = this.#options
+    if (instances.gapToPeers === 'isolated' || catalog.readNow()?.staleMs !== undefined) return
+    const absentMs = Math.ceil(nowMs - this.#presentAtMs)
+    this.#presentAtMs = nowMs
+    const toMs = this.#nowMs()
+    if (absentMs >= ABSENCE_MIN_MS)
+      this.#interrupt({ cause: 'absent', fromMs: toMs - absentMs, toMs })
   }
 
   #queue(change: Transition | AppliedWrite): void {
@@ -149,14 +171,19 @@ export class ChangeRecorder implements Actor {
     if (!state) return
     if (this.#pending.length < PENDING_MAX)
       Object.assign(this.journal.completeSince, state.completeSince)
-    this.interruptions.unshift(...state.interruptions)
+    this.interruptions = [...state.interruptions, ...this.interruptions]
     this.#interrupt({ cause: 'stopped', fromMs: state.savedAtMs, toMs: startMs })
   }
 
   async #save(): Promise<void> {
     const { journal, interruptions } = this
     const savedAtMs = this.#pending[0]?.[0] ?? this.#nowMs()
-    const state = { savedAtMs, completeSince: journal.completeSince, interruptions }
+    const state = {
+      savedAtMs,
+      completeSince: journal.completeSince,
+      interruptions: [...interruptions],
+    }
+    this.#savedInterruptions = interruptions
     if (this.#file) await this.#file.write(journal, state).catch((error) => this.#warn(error))
     else journal.unsaved.clear()
   }

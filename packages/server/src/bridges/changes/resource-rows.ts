@@ -18,6 +18,8 @@ interface Sources {
 export interface ResourceRequest extends OutlineQuery {
   /** Whether many similar changes become one row. */
   readonly hasRuns: boolean
+  /** When this node started. The history may have been turned off before. */
+  readonly startedAtMs: number
 }
 
 export interface ResourceRows {
@@ -48,6 +50,7 @@ export async function readResources(
   if (!outline.isRecording) return { ...NO_RESOURCES, gap: OFF }
   return {
     rows: await stepwise(clock, rowsOf(outline.changes, request.hasRuns)),
+    completeSince: Math.floor(Math.max(request.startedAtMs, clock.wallMs() - outline.maxAgeMs)),
     ...reachOf(outline),
     async withEdits(page) {
       if (!page.some(needsEdits)) return page
@@ -58,7 +61,7 @@ export async function readResources(
   }
 }
 
-/** The history is complete since its oldest record, unless a principal has lost newer records. */
+/** A history with records is complete since the oldest one, unless a principal has lost newer records. */
 export function reachOf({
   reach,
 }: Pick<HistoryOutline, 'reach'>): Pick<ResourceRows, 'completeSince'> {

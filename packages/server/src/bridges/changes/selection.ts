@@ -4,7 +4,13 @@
  * @module
  */
 
-import { invalidArgument, type ChangeFilter, type ChangeKind } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  originalName,
+  type ChangeFilter,
+  type ChangeKind,
+  type ServiceDependencies,
+} from '@rollcall/protocol'
 import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import { hostKey, type InstancePlane, type ServiceKey } from '../../instances/index.ts'
@@ -56,12 +62,19 @@ export async function selectionOf(sources: SelectionSources, request: Request): 
   if (prefix !== undefined)
     return { kinds: ['key', 'lease'], has: ({ name }) => name.startsWith(prefix) }
   if (machine === undefined) return { has: () => true }
-  const found = new MachineDirectory(sources, request.viewer).find(machine)
+  const { viewer, records } = request
+  const found = new MachineDirectory(sources, viewer).find(machine)
   const keys = [hostKey(machine), found.key, ...found.formerKeys, ...found.addresses]
+  const isKnown = found.isListed || records.some((record) => isOnHost(record, keys))
   return {
     kinds: ['deployment', 'instance', 'machine', 'resource'],
     has: (record) => isOnHost(record, keys),
     machines: [found.name],
+    gaps: isKnown
+      ? []
+      : [
+          `No machine "${machine}" is in the inventory${viewer ? ' that you may read' : ''}, and no change names it; check the name.`,
+        ],
   }
 }
 
@@ -82,9 +95,10 @@ async function ofService(
     [segment, segment.replace(/\.\w+$/, '')].some((name) => services.has(`${key.env} ${name}`))
   const mayRead = viewer?.mayRead(key) !== false
   const hosts = await stepwise(sources.clock, hostsOf(sources, { key, records, mayRead }))
-  const gap = used
-    ? 'A node did not say which services this service uses, so their changes may be missing.'
-    : 'The services that this service uses are omitted, since that needs the right to write it.'
+  const isKnown =
+    (mayRead && sources.instances.snapshot(key).instances.length > 0) ||
+    records.some(({ env, name }) => name === key.service && env === key.env)
+  const unknown = `No instance or change of the service "${originalName(key.service)}" in the env "${originalName(key.env)}" is ${viewer ? 'visible to you' : 'known'}; check the name and the env.`
   return {
     kinds: ['deployment', 'instance', 'machine', 'key', 'resource', 'sentinel'],
     has(record) {
@@ -97,8 +111,20 @@ async function ofService(
         .some((host) => hosts.has(host))
     },
     machines: hosts,
-    gaps: used?.complete === true ? [] : [gap],
+    gaps: isKnown ? gapsOfUse(used) : [unknown],
   }
+}
+
+function gapsOfUse(used: ServiceDependencies | undefined): string[] {
+  if (!used)
+    return [
+      'The services that this service uses are omitted, since that needs the right to write it.',
+    ]
+  if (used.complete) return []
+  const cause = used.nodes.some((node) => 'failure' in node)
+    ? 'A node did not say which services this service uses'
+    : 'A node knows which services this service uses only since its start, or its table was full'
+  return [`${cause}, so their changes may be missing.`]
 }
 
 interface HostsRequest extends Pick<Request, 'records'> {

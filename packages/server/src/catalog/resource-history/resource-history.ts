@@ -47,6 +47,8 @@ export interface OutlinedChange {
 
 export interface HistoryOutline extends Pick<ChangePage, 'isRecording' | 'reach'> {
   readonly changes: readonly OutlinedChange[]
+  /** How long the history keeps a change. */
+  readonly maxAgeMs: number
   /** Reads a change with its first selected edits from the engine, unless it has been deleted. */
   readonly read: (id: string) => Promise<ResourceChange | undefined>
 }
@@ -171,7 +173,8 @@ export class ResourceHistory {
       return { ...reader.summary(), edits }
     }
     const reach = yield* reachOf(tables, { among })
-    return { changes, read, isRecording: !this.#retention.isOff, reach }
+    const { maxAgeMs } = this.#retention.limits
+    return { changes, read, maxAgeMs, isRecording: !this.#retention.isOff, reach }
   }
 
   /** Returns the records of a change, if `last` is the last one, and one of them may have a name. */

@@ -1,0 +1,140 @@
+import { expect, test } from 'vitest'
+import { setUpRecording } from './testing/set-up.ts'
+
+const IDS = ['a', 'b', 'c']
+
+test.for(['in place', 'new ones first', 'old ones first', 'all stop first'] as const)(
+  'a deployment is one row, and its outage another: %s',
+  async (way) => {
+    await using t = await setUpRecording()
+    for (const id of IDS) t.register({ id }, { version: '1' })
+    if (way === 'all stop first') for (const id of IDS) t.plane.cancel(t.ref({ id }))
+    for (const id of IDS) {
+      if (way === 'old ones first') t.plane.cancel(t.ref({ id }))
+      t.register({ id: way === 'in place' ? id : `${id}2` }, { version: '2' })
+      if (way === 'new ones first') t.plane.cancel(t.ref({ id }))
+    }
+
+    expect(await t.told()).toEqual([
+      'web 3 instances registered with version 1',
+      ...(way === 'all stop first' ? ['web 3 instances deregistered; no instance is up'] : []),
+      'web deployed 2 in place of 1; 3 of 3 instances',
+    ])
+  },
+)
+
+test('the return to the earlier version is another deployment, and a canary is none', async () => {
+  await using t = await setUpRecording()
+  for (const version of ['1', '2', '1']) t.register({}, { version })
+  t.register({ id: 'canary' }, { version: '3' })
+  t.plane.cancel(t.ref({ id: 'canary' }))
+
+  expect(await t.told()).toEqual([
+    'web a registered with version 1',
+    'web deployed 2 in place of 1; 1 of 1 instance',
+    'web deployed 1 in place of 2; 1 of 1 instance',
+    'web canary registered with version 3',
+    'web canary deregistered',
+  ])
+})
+
+/** `+a1` registers `a` with version 1, `~a1` does so as `starting`, and `-a` deregisters it. */
+async function rowsAfter(before: string, steps: string): Promise<string[]> {
+  await using t = await setUpRecording()
+  const run = (text: string) => {
+    for (const [sign, id = '', version = ''] of text.split(' ')) {
+      t.run(1)
+      if (sign === '-') t.plane.cancel(t.ref({ id }))
+      else
+        t.register({ id }, { version, status: sign === '~' ? 'starting' : 'up', ttlMs: 3_600_000 })
+    }
+  }
+  run(before)
+  t.run(700_000)
+  const since = t.clock.wallMs()
+  run(steps)
+  return (await t.told({ since })).map((line) => line.slice('web '.length))
+}
+
+test.for<[string, string, string, string[]]>([
+  [
+    'a canary that has left',
+    '+a1 +b1',
+    '+c2 -c -a -b',
+    [
+      'c registered with version 2',
+      'c deregistered',
+      '2 instances deregistered; no instance is up',
+    ],
+  ],
+  [
+    'fewer new instances',
+    '+a1 +b1 +c1',
+    '+x2 -a -b -c',
+    ['deployed 2 in place of 1; 1 of 1 instance; 3 old instances removed'],
+  ],
+  [
+    'the same, old ones first',
+    '+a1 +b1 +c1',
+    '-a -b +x2',
+    ['deployed 2 in place of 1; 1 of 2 instances; 2 old instances removed'],
+  ],
+  [
+    'new ones that do not start',
+    '+a1',
+    '~x2 -a',
+    [
+      'deployed 2 in place of 1; 1 of 1 instance; no instance is up',
+      'a deregistered; no instance is up',
+    ],
+  ],
+  [
+    'new ones that start late',
+    '+a1',
+    '~x2 ~y2 -a +x2',
+    ['a deregistered; no instance is up', 'deployed 2 in place of 1; 2 of 2 instances; 1 up'],
+  ],
+  ['a start after the pause', '~a1 ~b1', '+a1 +b1', ['a up again']],
+  [
+    'restarts of two versions',
+    '+a1 +b2',
+    '-a +a1 -b +b2',
+    [
+      'a deregistered',
+      'a registered with version 1',
+      'b deregistered',
+      'b registered with version 2',
+    ],
+  ],
+  [
+    'the same, several at once',
+    '+a1 +b1 +c2 +d2',
+    '-a -b +a1 +b1 -c',
+    ['2 instances deregistered', '2 instances registered with version 1', 'c deregistered'],
+  ],
+  [
+    'the same, new ones first',
+    '+a1 +b2',
+    '+x1 -a +y2 -b',
+    [
+      'x registered with version 1',
+      'a deregistered',
+      'y registered with version 2',
+      'b deregistered',
+    ],
+  ],
+  [
+    'a canary of which one stays',
+    '+a1',
+    '+x2 +y2 -x -a',
+    ['x deregistered', 'deployed 2 in place of 1; 2 instances'],
+  ],
+  [
+    'a crash loop',
+    '+a1 +b1',
+    '-a +a1 -a +a1',
+    ['a deregistered; 2 times', 'a registered with version 1; 2 times'],
+  ],
+])('tells the truth about %s', async ([, before, steps, rows]) => {
+  expect(await rowsAfter(before, steps)).toEqual(rows)
+})
