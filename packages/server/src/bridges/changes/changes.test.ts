@@ -165,14 +165,14 @@ test.for([
   [{ service: 'pay' }, /^A node knows which services this service uses only since its start/],
   [{ service: 'pya' }, /^No instance or change of the service "pya" in the env "\w+" is known/],
   [{ machine: 'pya-1' }, /^No machine "pya-1" is in the inventory, and no change names it/],
-  [{ machine: 'pay-1' }, /complete only since/],
-] as const)('the list for %j ends with the gap %s', async ([filter, gap]) => {
+  [{ machine: 'pay-1' }, /^nothing$/],
+] as const)('the list for %j says about its subject: %s', async ([filter, gap]) => {
   await using t = await setUpRecording()
   await fill(t)
 
   const { gaps } = await t.settled(t.planes.changes.list({ ...PAGE, ...filter }))
 
-  expect(gaps.at(-1)).toMatch(gap)
+  expect(gaps.find((one) => /check the name|service uses/.test(one)) ?? 'nothing').toMatch(gap)
 })
 
 test('an empty history of resources is complete only since the start of the node', async () => {

@@ -95,8 +95,9 @@ async function ofService(
     [segment, segment.replace(/\.\w+$/, '')].some((name) => services.has(`${key.env} ${name}`))
   const mayRead = viewer?.mayRead(key) !== false
   const hosts = await stepwise(sources.clock, hostsOf(sources, { key, records, mayRead }))
+  const [instance] = mayRead ? sources.instances.snapshot(key).instances : []
   const isKnown =
-    (mayRead && sources.instances.snapshot(key).instances.length > 0) ||
+    instance !== undefined ||
     records.some(({ env, name }) => name === key.service && env === key.env)
   const unknown = `No instance or change of the service "${originalName(key.service)}" in the env "${originalName(key.env)}" is ${viewer ? 'visible to you' : 'known'}; check the name and the env.`
   return {
@@ -111,7 +112,7 @@ async function ofService(
         .some((host) => hosts.has(host))
     },
     machines: hosts,
-    gaps: isKnown ? gapsOfUse(used) : [unknown],
+    gaps: [...(isKnown ? [] : [unknown]), ...gapsOfUse(used)],
   }
 }
 
