@@ -14,6 +14,7 @@ import { filled, SERVICES } from '../clients/requests.ts'
 import { leaveMeasuredCore, ourNode } from '../suite/measures.ts'
 import {
   atMost,
+  beside,
   isSelected,
   MEASURED_CORE,
   type Bench,
@@ -22,6 +23,7 @@ import {
 } from '../suite/scenario.ts'
 import { settledMemory } from '../suite/settled-memory.ts'
 import { CONSUL_ADVICE, consulVersion, startConsul, type Consul } from '../tools/consul.ts'
+import { residentMiB } from '../tools/resident-memory.ts'
 import {
   agentRegistration,
   catalogRegistration,
@@ -103,6 +105,11 @@ export const consulScenarios: readonly Scenario[] = [
     parts: ['memory', 'change', 'deployment', 'empty-waits'],
     run: inUse,
   },
+  {
+    name: 'one-by-one',
+    about: 'memory just after registrations that were sent one at a time, beside Consul',
+    run: oneByOne,
+  },
   ...REGISTRATIONS.map((duel) => ({
     name: duel.name,
     about: `${duel.measure}, beside Consul`,
@@ -179,6 +186,22 @@ async function memory(bench: Bench, consul: Party): Promise<Row[]> {
     )
   }
   return rows
+}
+
+/** Each server is measured just after its own last registration. */
+async function oneByOne(bench: Bench): Promise<Row[]> {
+  await using consul = await realConsul(bench)
+  await using node = await ourNode(bench, { collects: false })
+  const count = instancesIn(bench)
+  const filledMiB = async (server: Server): Promise<number> => {
+    for (let n = 0; n < count; n += 1) await ask(server, IN_CATALOG, n)
+    return residentMiB(server.pid)
+  }
+  const [their, our] = [await filledMiB(consul), await filledMiB(node)]
+  const measure = `resident memory just after ${count} registrations, one at a time`
+  return [
+    { measure, ...beside({ value: our, unit: ' MiB' }, 'Consul', their), targets: [], details: {} },
+  ]
 }
 
 /** Both servers start empty. */
