@@ -53,6 +53,10 @@ test('a name leads to the row that defines it', async () => {
   })
 })
 
+test('a misspelt word is found if nothing else is', () => {
+  expect(placesOf(manual, 'bakup')[0]).toContain('backup')
+})
+
 test('headings with the same text have different anchors', () => {
   const entries = entriesOf({ 'a.md': '# A\n## Keys\none\n## Keys\ntwo' })
   expect(entries.map(({ section, text }) => `${section} ${text}`)).toEqual([

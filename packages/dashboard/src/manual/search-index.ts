@@ -4,7 +4,7 @@
  * @module
  */
 
-import MiniSearch from 'minisearch'
+import MiniSearch, { type SearchOptions } from 'minisearch'
 import { stemmer } from 'stemmer'
 
 /** The text below a heading, or a row of a table. */
@@ -33,6 +33,8 @@ export interface Hit extends SearchEntry {
 
 const HITS_MAX = 10
 const QUERY_MAX = 500
+/** If nothing matches, a word may differ in this share of its letters. */
+const TYPOS = 0.2
 const EXCERPT_LENGTH = 200
 const FIELD_BOOSTS = { heading: 3, label: 2.5, page: 1.5, links: 1.5, text: 1 }
 /** Most entries are short rows, so the usual `b` of 0.7 would penalise each section for its length. */
@@ -93,12 +95,15 @@ export class SearchIndex {
   search(typed: string): Hit[] {
     const query = messageOf(typed).slice(0, QUERY_MAX)
     const asked = nameOf(query)
-    const results = this.#index.search(query, {
+    const options: SearchOptions = {
       boost: FIELD_BOOSTS,
       bm25: BM25,
       prefix: (term, at, terms) => at === terms.length - 1 && term.length > 2,
       boostDocument: (at: number) => boostOf(this.#entries[at], asked),
-    })
+    }
+    const exact = this.#index.search(query, options)
+    const results =
+      exact.length > 0 ? exact : this.#index.search(query, { ...options, fuzzy: TYPOS })
     const hits = new Map<string, Hit>()
     for (const { id, terms } of results) {
       const entry = this.#entries[Number(id)]

@@ -12,8 +12,6 @@ import type { ChangeAction } from './change-kinds.ts'
 import type { ChangeEffect, ChangeRow } from './change.ts'
 
 const LOSSES: readonly ChangeAction[] = ['silent', 'unreachable', 'failed']
-/** The other actions after which a reader wants to know whether any instance is up. */
-const OF_TRAFFIC: readonly ChangeAction[] = ['deployed', 'registered', 'deregistered', 'drained']
 const EFFECTS_MAX = 3
 
 /** Whether a row reports a failure, as opposed to something that a person or a program has done. */
@@ -48,8 +46,13 @@ export function changeSentence(row: ChangeRow, defaultEnv?: string): string {
     return [machineText(row, by), ...often, ...effectTexts(row, defaultEnv)].join('; ')
   }
   if (kind !== 'deployment' && kind !== 'instance') return writeText(row, by)
-  const isOutage = row.up === 0 && (isFailure(row) || OF_TRAFFIC.includes(row.action))
-  return serviceText(row, by) + times + (isOutage ? '; no instance is up' : '')
+  return serviceText(row, by) + times + outageText(row)
+}
+
+function outageText({ action, up, hadOutage = false }: ChangeRow): string {
+  const isArrival = action === 'registered' || action === 'deployed'
+  if (up === 0 && (hadOutage || isArrival)) return '; no instance is up'
+  return hadOutage ? '; no instance was up for a time' : ''
 }
 
 function writeText({ kind, action, count, names, detail }: ChangeRow, by: string): string {

@@ -40,6 +40,7 @@ export const ChangeRow = Type.Object({
     'How many instances the service had afterwards. For the end of a drain: how many drains the machine still had.',
   ),
   up: Optional.Integer(UP),
+  hadOutage: Optional.Boolean('True if no instance was `up` after one of its events.'),
   version: Optional.String('The version of the instances.'),
   earlierVersion: Optional.String('The version that a deployment has replaced.'),
   removed: Optional.Integer(

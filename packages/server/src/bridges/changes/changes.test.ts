@@ -162,7 +162,9 @@ test('an env selects the rows of its services, and keeps those of keys', async (
 })
 
 test.for([
-  [{ service: 'pay' }, /^A node knows which services this service uses only since its start/],
+  [{ service: 'pay' }, /^nothing$/],
+  [{ env: 'tset' }, /^No change of the period names the env "tset"/],
+  [{}, /^nothing$/],
   [{ service: 'pya' }, /^No instance or change of the service "pya" in the env "\w+" is known/],
   [{ machine: 'pya-1' }, /^No machine "pya-1" is in the inventory, and no change names it/],
   [{ machine: 'pay-1' }, /^nothing$/],
@@ -172,7 +174,7 @@ test.for([
 
   const { gaps } = await t.settled(t.planes.changes.list({ ...PAGE, ...filter }))
 
-  expect(gaps.find((one) => /check the name|service uses/.test(one)) ?? 'nothing').toMatch(gap)
+  expect(gaps.find((one) => one.includes('check the name')) ?? 'nothing').toMatch(gap)
 })
 
 test('an empty history of resources is complete only since the start of the node', async () => {

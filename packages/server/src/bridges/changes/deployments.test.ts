@@ -83,17 +83,21 @@ test.for<[string, string, string, string[]]>([
     'new ones that do not start',
     '+a1',
     '~x2 -a',
-    [
-      'deployed 2 in place of 1; 1 of 1 instance; no instance is up',
-      'a deregistered; no instance is up',
-    ],
+    ['deployed 2 in place of 1; 1 of 1 instance; no instance is up'],
   ],
   [
     'new ones that start late',
     '+a1',
     '~x2 ~y2 -a +x2',
-    ['a deregistered; no instance is up', 'deployed 2 in place of 1; 2 of 2 instances; 1 up'],
+    ['deployed 2 in place of 1; 2 of 2 instances; 1 up; no instance was up for a time'],
   ],
+  [
+    'the same, in place',
+    '+a1',
+    '~a2 +a2',
+    ['deployed 2 in place of 1; 1 of 1 instance; no instance was up for a time'],
+  ],
+  ['a first start', '+a1 -a', '~x1 +x1', ['x registered with version 1']],
   ['a start after the pause', '~a1 ~b1', '+a1 +b1', ['a up again']],
   [
     'restarts of two versions',
@@ -124,16 +128,50 @@ test.for<[string, string, string, string[]]>([
     ],
   ],
   [
-    'a canary of which one stays',
+    'a restart before a canary',
+    '+a1 +b1',
+    '-a +a1 +c2',
+    ['a deregistered', 'a registered with version 1', 'c registered with version 2'],
+  ],
+  [
+    'a restart beside a canary',
+    '+a1 +b1',
+    '+c2 -a +a1 -c',
+    ['c registered with version 2', 'a registered with version 1', 'c deregistered'],
+  ],
+  [
+    'a scale-up beside a canary',
     '+a1',
-    '+x2 +y2 -x -a',
-    ['x deregistered', 'deployed 2 in place of 1; 2 instances'],
+    '+c2 +b1 -c',
+    ['c registered with version 2', 'b registered with version 1', 'c deregistered'],
+  ],
+  [
+    'a whole rollback',
+    '+a1',
+    '+x2 -a +a1 -x',
+    ['deployed 2 in place of 1; 1 of 1 instance', 'deployed 1 in place of 2; 1 of 1 instance'],
+  ],
+  [
+    'a restart after a deployment',
+    '+a1 +b1',
+    '+a2 +b2 -a ~a2 +a2',
+    ['deployed 2 in place of 1; 2 of 2 instances', 'a deregistered', 'a registered with version 2'],
   ],
   [
     'a crash loop',
     '+a1 +b1',
     '-a +a1 -a +a1',
     ['a deregistered; 2 times', 'a registered with version 1; 2 times'],
+  ],
+  [
+    'a deployment after an outage',
+    '+a1 +b1',
+    '-a -b +a1 +b1 -a +x2 -b +y2',
+    [
+      '2 instances registered with version 1',
+      '2 instances deregistered; 3 times; no instance was up for a time',
+      'deployed 2 in place of 1; 2 of 2 instances',
+    ],
   ],
 ])('tells the truth about %s', async ([, before, steps, rows]) => {
   expect(await rowsAfter(before, steps)).toEqual(rows)

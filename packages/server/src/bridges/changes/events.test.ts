@@ -104,3 +104,21 @@ test('a registration with another address, or with other tags, has a row', async
   ])
   expect(await t.told({ kind: 'instance', machine: 'web-1' })).toEqual([moved])
 })
+
+test('a new session is a restart, unless only the agent of the same process has restarted', async () => {
+  await using t = await setUpRecording()
+  const session = t.clock.wallMs()
+  for (const [at, pid] of ['7', '7', '8'].entries()) {
+    const listener = { tags: ['agent'], metadata: { bind: '::', pid }, session: session + at }
+    t.register({ service: 'found' }, listener)
+    t.register({}, { session: session + at, ...(at === 2 && { tags: ['blue'] }) })
+  }
+
+  expect((await t.told()).sort()).toEqual([
+    'found a registered',
+    'found a restarted',
+    'web a registered',
+    'web a restarted; 2 times',
+    'web metadata or tags of a changed',
+  ])
+})

@@ -7,8 +7,11 @@
 import { isDeepStrictEqual } from 'node:util'
 import {
   DISCOVERY_SERVICE,
+  isAgentListener,
   isReserved,
   MACHINE_SERVICE,
+  MAINTENANCE_KEY,
+  NODE_MAINTENANCE_KEY,
   signerOf,
   type ChangeRow,
 } from '@rollcall/protocol'
@@ -17,9 +20,11 @@ import type { AppliedDrain, AppliedWrite } from '../../catalog/index.ts'
 import {
   exactWeightOf,
   hostKey,
+  isPatched,
   reasonsOf,
   reportedAddresses,
   statusOverride,
+  type InstanceRecord,
   type Transition,
 } from '../../instances/index.ts'
 import { namedHosts } from '../machines/identity/runs-on.ts'
@@ -35,6 +40,8 @@ export interface ChangeEvent extends Omit<
   readonly isFirst?: boolean
   /** Whether the instance has gone from `starting` to `up`. */
   readonly isStart?: boolean
+  /** Whether an arrival makes up for a departure of the same version. */
+  readonly isReturn?: boolean
   /** Tells the drains of different machines apart. */
   readonly drain?: string | undefined
   /** The `hostKey`s of the machine or the instance. */
@@ -136,8 +143,8 @@ function meaningsOf(transition: Transition): Meaning[] {
     meanings.push(isHeld ? silenceOf(note?.detail) : { action: 'returned' })
   if (version !== earlierVersion && version !== '' && earlierVersion !== '')
     return [{ action: 'deployed', version, earlierVersion }, ...meanings]
-  if (note?.event === 'replaced')
-    return [{ action: 'restarted' }, ...meanings, ...moveOf(transition)]
+  if (note?.event === 'replaced' && !isSameListener(transition))
+    meanings.unshift({ action: 'restarted' })
   return [...meanings, ...moveOf(transition), ...editOf(transition)]
 }
 
@@ -178,6 +185,12 @@ function statusOf({ before, after }: Transition): Meaning[] {
   return [{ action: 'failed', ...detailOf(text), ...signer }]
 }
 
+/** A restarted agent registers the same processes again. */
+function isSameListener({ before, after }: Transition): boolean {
+  const [was, now] = [before.record.content, after.record.content]
+  return !!now && isAgentListener(now) && was?.metadata['pid'] === now.metadata['pid']
+}
+
 function moveOf({ before, after }: Transition): Meaning[] {
   const [was, now] = [before.record.content, after.record.content]
   const isSame =
@@ -185,14 +198,24 @@ function moveOf({ before, after }: Transition): Meaning[] {
   return isSame ? [] : [{ action: 'moved' }]
 }
 
-function editOf({ before, after, note }: Transition): Meaning[] {
+function editOf({ service, before, after, note }: Transition): Meaning[] {
   const [was, now] = [before.record.content, after.record.content]
   if (!was || !now || was === now) return []
   const weight = exactWeightOf(now)
-  if (weight !== exactWeightOf(was))
-    return [{ action: 'weighted', detail: String(weight), ...patchedBy(note?.detail) }]
-  const isEdited = !isDeepStrictEqual([was.metadata, was.tags], [now.metadata, now.tags])
-  return isEdited ? [{ action: 'edited', ...patchedBy(note?.detail) }] : []
+  const signer = patchedBy(note?.detail)
+  const isWeighted = weight !== exactWeightOf(was)
+  // Nodes and agents keep facts about processes in the metadata.
+  const isObserved = service === DISCOVERY_SERVICE || (isAgentListener(now) && !isPatched(now))
+  const isEdited = !isObserved && !isDeepStrictEqual(labelsOf(was), labelsOf(now))
+  return [
+    ...(isWeighted ? [{ action: 'weighted', detail: String(weight), ...signer } as const] : []),
+    ...(isEdited ? [{ action: 'edited', ...signer } as const] : []),
+  ]
+}
+
+/** Returns the tags and the metadata, without the reasons of a maintenance, which has its own row. */
+function labelsOf({ tags, metadata }: NonNullable<InstanceRecord['content']>): unknown {
+  return [tags, { ...metadata, [MAINTENANCE_KEY]: '', [NODE_MAINTENANCE_KEY]: '' }]
 }
 
 /** The record of an instance does not store who has patched it, so only the note has the name. */

@@ -125,3 +125,36 @@ test('arrivals continue a record only with its env and version, and until it end
   arrive('h', 1_200_002, { version: '2' })
   expect(countsOf(journal)).toEqual([1])
 })
+
+test('two floods are cut to the same size, and a service, the machines and the leases keep theirs', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (let at = 0; at < 100; at += 1) {
+    journal.add({ kind: 'machine', action: 'silent', name: `m${at}` }, at)
+    journal.add({ ...write(`l/${at}`), kind: 'lease' }, at)
+    if (at < 5) journal.add({ ...failure('a'), name: `s${at}` }, at)
+    if (at < 3) journal.add(write(`config/${at}`), at)
+  }
+  trim(journal, 100)
+  const kinds = Array.from(journal.records.values(), ({ kind }) => kind)
+  const countOf = (kind: string) => kinds.filter((one) => one === kind).length
+
+  expect(['machine', 'lease', 'instance', 'key'].map(countOf)).toEqual([18, 18, 5, 3])
+})
+
+test('failures are combined by their status, whatever their reasons', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (const [at, detail] of ['down: 10.0.0.1', 'down: 10.0.0.2', 'starting'].entries())
+    journal.add({ ...failure(`i${at}`), action: 'failed', detail }, at)
+
+  expect(countsOf(journal)).toEqual([2, 1])
+})
+
+test('a record that has had a repetition counts each later event, and its hosts count as memory', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (const id of ['a', 'a']) journal.add(failure(id), 0)
+  const bytes = journal.heldBytes
+  journal.add(failure('b'), 0)
+
+  expect(journal.records.get('1')).toMatchObject({ count: 2, repeats: 3 })
+  expect(journal.heldBytes - bytes).toBe(' ,b,'.length)
+})

@@ -7,7 +7,14 @@
 import { getOrAdd, type Steps } from '@rollcall/runtime'
 import { pair, type Pairing } from './deployments.ts'
 import type { ChangeEvent } from './events.ts'
-import { arrivalSlot, hasCounted, openOf, type Open, type Slots } from './open-record.ts'
+import {
+  arrivalSlot,
+  hasCounted,
+  openOf,
+  returnSlot,
+  type Open,
+  type Slots,
+} from './open-record.ts'
 import {
   folderOf,
   IDS_MAX,
@@ -35,6 +42,16 @@ const SPAN_MAX_MS = 3_600_000
 const RUN_MAX = 5
 /** The most open records of a subject. Each event scans them, and each version opens one. */
 const OPEN_MAX = 32
+/** The actions that can take a service's last instance that is up. */
+const OF_OUTAGES: ReadonlySet<string> = new Set([
+  'deployed',
+  'restarted',
+  'deregistered',
+  'silent',
+  'unreachable',
+  'failed',
+  'drained',
+])
 /** The journal drops records until it is this full, so that it does not trim after each event. */
 const TRIMMED_RATIO = 0.9
 
@@ -87,18 +104,26 @@ export class Journal {
   /** The end of a start updates the record of the arrival. Only the end of an outage needs a row. */
   #addStart(event: ChangeEvent, atMs: number): void {
     const { env, name, version, instance = '', up } = event
-    const arrival = this.#slotsOf({ kind: 'deployment', env, name }, atMs).get(arrivalSlot(version))
-    if (arrival && hasCounted(arrival, instance)) this.#touch(arrival.record, event, atMs)
+    const slots = this.#slotsOf({ kind: 'deployment', env, name }, atMs)
+    const arrival = [returnSlot(version), arrivalSlot(version)]
+      .map((slot) => slots.get(slot))
+      .find((open) => open && hasCounted(open, instance))
+    if (arrival) this.#touch(arrival.record, event, atMs)
     else if (up === 1) this.#addToSubject(event, atMs)
   }
 
   #addToSubject(given: ChangeEvent, atMs: number): void {
     this.#arrivals.delete(given.name)
     const slots = this.#slotsOf(given, atMs)
-    const { event, isNet, deployment }: Pairing =
-      given.kind === 'deployment'
-        ? pair(slots, given)
-        : { event: withFewWeights(given, slots), isNet: false }
+    const {
+      event,
+      isNet = false,
+      deployment,
+      offset,
+    }: Pairing = given.kind === 'deployment'
+      ? pair(slots, given)
+      : { event: withFewWeights(given, slots) }
+    if (offset) this.unsaved.add(offset.record)
     if (deployment) {
       this.#addPlace(deployment.record, given)
       this.#touch(deployment.record, given, atMs)
@@ -128,6 +153,7 @@ export class Journal {
       instance: _instance,
       isFirst: _isFirst,
       isStart: _isStart,
+      isReturn: _isReturn,
       place: _place,
       drain: _drain,
       ...fields
@@ -193,7 +219,8 @@ export class Journal {
     this.#touch(record, event, atMs)
   }
 
-  #touch(record: ChangeRecord, { total, up }: ChangeEvent, atMs: number): void {
+  #touch(record: ChangeRecord, { action, total, up }: ChangeEvent, atMs: number): void {
+    if (up === 0 && OF_OUTAGES.has(action)) record.hadOutage = true
     record.at = Math.max(record.at, atMs)
     if (total !== undefined && up !== undefined) {
       record.total = total
@@ -242,6 +269,7 @@ function withFewWeights(event: ChangeEvent, slots: Slots): ChangeEvent {
 /** Returns what the events of one record have in common, besides their subject. */
 function slotOf(event: ChangeEvent): string {
   const { kind, action, version, principal, subject, detail, holdMs, drain, total } = event
+  if (event.isReturn === true) return returnSlot(version)
   if (action === 'registered' || action === 'deployed') return arrivalSlot(version)
   const signer = `${principal} ${subject}`
   if (event.revision !== undefined) return `${signer} ${detail}`

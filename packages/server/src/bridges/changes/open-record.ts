@@ -28,6 +28,11 @@ export function arrivalSlot(version: string | undefined): string {
   return `arrival ${version}`
 }
 
+/** Returns the slot of the instances that have come back with the version that had left. */
+export function returnSlot(version: string | undefined): string {
+  return `return ${version}`
+}
+
 export function hasCounted(open: Open, instance: string): boolean {
   if (Array.isArray(open.instances)) open.instances = new Set(open.instances)
   return open.instances.has(instance)

@@ -130,3 +130,44 @@ test.for([
     await until('the file has the absence, although no record has changed', isStored)
   },
 )
+
+test('of more than 20 interruptions, the oldest become one that covers them all', async () => {
+  await using t = await setUpNode()
+  await using folder = await temporaryFolder()
+  const startMs = t.clock.wallMs()
+  for (let starts = 0; starts < 22; starts += 1) {
+    await record(t, folder.path, 'one')
+    t.run(1_000)
+  }
+
+  const { interruptions } = await record(t, folder.path, 'one')
+
+  expect(interruptions).toHaveLength(20)
+  expect(interruptions[0]).toEqual({ cause: 'stopped', fromMs: startMs, toMs: startMs + 3_000 })
+})
+
+test('a recorder keeps its size limit, and warns and goes on if it cannot use its file', async () => {
+  await using t = await setUpNode()
+  await using folder = await temporaryFolder()
+  await mkdir(join(folder.path, 'changes.ndjson'))
+  const warnings: unknown[] = []
+  const recorder = new ChangeRecorder({
+    instances: t.plane,
+    catalog: t.planes.catalog,
+    folder: folder.path,
+    limits: { ...limits, maxBytes: 5_000 },
+    clock: t.clock,
+    log: { ...silentLog, warn: (_facts, message) => void warnings.push(message) },
+  })
+  await using _ = start(recorder)
+  await recorder.catchUp()
+
+  for (let at = 0; at < 20; at += 1) t.register({ service: `s${at}` })
+  await recorder.catchUp()
+
+  expect(recorder.heldBytes).toBeLessThanOrEqual(5_000)
+  expect(warnings).toEqual(['cannot use the file of the list of changes'])
+  t.register({ service: 'last' })
+  await recorder.catchUp()
+  expect(namesOf(recorder.journal)).toContain('last')
+})

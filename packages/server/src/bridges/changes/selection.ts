@@ -61,7 +61,12 @@ export async function selectionOf(sources: SelectionSources, request: Request): 
   if (key !== undefined) return { kinds: ['key', 'lease'], has: ({ name }) => name === key }
   if (prefix !== undefined)
     return { kinds: ['key', 'lease'], has: ({ name }) => name.startsWith(prefix) }
-  if (machine === undefined) return { has: () => true }
+  if (machine === undefined) {
+    const isUsed =
+      env === sources.instances.place.env || request.records.some((one) => one.env === env)
+    const unused = `No change of the period names the env "${originalName(env)}"; check the name.`
+    return { has: () => true, gaps: isUsed ? [] : [unused] }
+  }
   const { viewer, records } = request
   const found = new MachineDirectory(sources, viewer).find(machine)
   const keys = [hostKey(machine), found.key, ...found.formerKeys, ...found.addresses]
@@ -116,7 +121,9 @@ async function ofService(
   }
 }
 
-function gapsOfUse(used: ServiceDependencies | undefined): string[] {
+export function gapsOfUse(
+  used: Pick<ServiceDependencies, 'complete' | 'nodes'> | undefined,
+): string[] {
   if (!used)
     return [
       'The services that this service uses are omitted, since that needs the right to write it.',
