@@ -95,7 +95,10 @@ test.for<[string, string, string, string[]]>([
     'the same, in place',
     '+a1',
     '~a2 +a2',
-    ['deployed 2 in place of 1; 1 of 1 instance; no instance was up for a time'],
+    [
+      'a changed to starting; no instance is up',
+      'deployed 2 in place of 1; 1 of 1 instance; no instance was up for a time',
+    ],
   ],
   ['a first start', '+a1 -a', '~x1 +x1', ['x registered with version 1']],
   ['a start after the pause', '~a1 ~b1', '+a1 +b1', ['a up again']],

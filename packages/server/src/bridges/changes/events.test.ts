@@ -109,9 +109,9 @@ test('a new session is a restart, unless only the agent of the same process has 
   await using t = await setUpRecording()
   const session = t.clock.wallMs()
   for (const [at, pid] of ['7', '7', '8'].entries()) {
-    const listener = { tags: ['agent'], metadata: { bind: '::', pid }, session: session + at }
-    t.register({ service: 'found' }, listener)
-    t.register({}, { session: session + at, ...(at === 2 && { tags: ['blue'] }) })
+    const listener = { tags: ['agent'], metadata: { bind: '::', pid } }
+    t.register({ service: 'found' }, listener, session + at)
+    t.register({}, at === 2 ? { tags: ['blue'] } : {}, session + at)
   }
 
   expect((await t.told()).sort()).toEqual([
