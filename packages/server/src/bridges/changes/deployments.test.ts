@@ -176,6 +176,18 @@ test.for<[string, string, string, string[]]>([
       'deployed 2 in place of 1; 2 of 2 instances',
     ],
   ],
+  [
+    'a deployment after a restart of that instance',
+    '+a1',
+    '-a +a1 -a +x2 -x ~a1 +a1',
+    [
+      'a registered with version 1',
+      'a deregistered; 2 times; no instance is up',
+      'deployed 2 in place of 1; 1 of 1 instance',
+      'x deregistered; no instance is up',
+      'deployed 1 in place of 2; 1 of 1 instance',
+    ],
+  ],
 ])('tells the truth about %s', async ([, before, steps, rows]) => {
   expect(await rowsAfter(before, steps)).toEqual(rows)
 })

@@ -18,6 +18,7 @@ import {
 import {
   folderOf,
   IDS_MAX,
+  newestFirst,
   placeText,
   sizeOf,
   sourceOf,
@@ -105,9 +106,10 @@ export class Journal {
   #addStart(event: ChangeEvent, atMs: number): void {
     const { env, name, version, instance = '', up } = event
     const slots = this.#slotsOf({ kind: 'deployment', env, name }, atMs)
-    const arrival = [returnSlot(version), arrivalSlot(version)]
-      .map((slot) => slots.get(slot))
-      .find((open) => open && hasCounted(open, instance))
+    const [arrival] = [returnSlot(version), arrivalSlot(version)]
+      .flatMap((slot) => slots.get(slot) ?? [])
+      .filter((open) => hasCounted(open, instance))
+      .sort((left, right) => newestFirst(left.record, right.record))
     if (arrival) this.#touch(arrival.record, event, atMs)
     else if (up === 1) this.#addToSubject(event, atMs)
   }
