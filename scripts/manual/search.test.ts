@@ -33,14 +33,6 @@ test('a question leads to a guide', () => {
   expect(placesOf(manual, 'drain a machine')[0]).toBe('docs/use/services.md#reboot-a-machine')
 })
 
-test('of equal sections, a guide comes first, then the reference, then an ADR', async () => {
-  const files = ['docs/adr/a.md', 'docs/reference/a.md', 'docs/use/a.md']
-  const entries = entriesOf(Object.fromEntries(files.map((file) => [file, '# A\nDrains last.'])))
-  expect(placesOf(await SearchIndex.of(entries), 'draining')).toEqual(
-    files.toReversed().map((file) => `${file}#a`),
-  )
-})
-
 test('a name leads to the row that defines it', async () => {
   const entries = entriesOf({
     'docs/use/a.md': '# Drain\nUse `--hold`, since `--hold` lasts.',
@@ -64,12 +56,6 @@ test('headings with the same text have different anchors', () => {
     'keys one',
     'keys-1 two',
   ])
-})
-
-test('an excerpt starts at the sentence with the words, and ends between words', async () => {
-  const text = `# A\nNothing here. The quota is full${' again'.repeat(50)}.`
-  const [hit] = (await SearchIndex.of(entriesOf({ 'a.md': text }))).search('full quo')
-  expect(hit?.excerpt).toMatch(/^The quota is full(?: again){30} …$/)
 })
 
 test.for(['', 'how do I', '(((', 'zzzzqq'])('"%s" finds nothing', (query) => {

@@ -185,7 +185,7 @@ test.for<[string, string, string, string[]]>([
       'a deregistered; 2 times; no instance is up',
       'deployed 2 in place of 1; 1 of 1 instance',
       'x deregistered; no instance is up',
-      'deployed 1 in place of 2; 1 of 1 instance',
+      'deployed 1 in place of 2; 1 of 1 instance; no instance was up for a time',
     ],
   ],
 ])('tells the truth about %s', async ([, before, steps, rows]) => {

@@ -1,0 +1,92 @@
+import type { Steps } from '@rollcall/runtime'
+import { expect, test } from 'vitest'
+import { withBursts, withEffects, type Row } from './combine.ts'
+import { placeText } from './record.ts'
+
+function finished(steps: Steps<Row[]>): Row[] {
+  for (;;) {
+    const { done, value } = steps.next()
+    if (done) return value
+  }
+}
+
+const rowOf = (name: string, more: Partial<Row> = {}): Row => ({
+  id: name,
+  at: 200_000,
+  firstAt: 200_000,
+  kind: 'machine',
+  action: 'drained',
+  name,
+  count: 1,
+  hosts: placeText([name]),
+  ...more,
+})
+const at = (ms: number) => ({ at: 200_000 + ms, firstAt: 200_000 + ms })
+const ofWeb = (more: Partial<Row>): Row =>
+  rowOf('web', { kind: 'instance', env: 'e', up: 2, hosts: placeText(['m']), ...more })
+
+test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
+  ['10 s later', {}, at(10_000), true],
+  ['later', {}, at(10_001), false],
+  ['10 s earlier', {}, at(-10_000), true],
+  ['earlier', {}, at(-10_001), false],
+  ['of the same author', { principal: 'ann' }, { principal: 'ann' }, true],
+  ['of another author', { principal: 'ann' }, { principal: 'bob' }, false],
+  ['with another action', {}, { action: 'silent' }, false],
+  ['on two machines', {}, { count: 2, hosts: placeText(['m']) + placeText(['n']) }, false],
+  ['with an instance on no machine', {}, { count: 2 }, false],
+  ['with 64 instances', {}, { count: 64, hosts: placeText(['m']).repeat(64) }, true],
+  ['with more', {}, { count: 65, hosts: placeText(['m']).repeat(65) }, false],
+])(
+  "the drain of a service %s is the effect of a machine's drain or not",
+  ([, machine, web, isEffect]) => {
+    const rows = finished(withEffects([rowOf('m', machine), ofWeb(web)]))
+
+    const effects = [{ env: 'e', service: 'web', count: web.count ?? 1, up: 2 }]
+    expect(rows.map((row) => row.effects)).toEqual(isEffect ? [effects] : [undefined, undefined])
+  },
+)
+
+test('the end of a drain takes its author from its effect, and the stored record stays', () => {
+  const machine = rowOf('m', { action: 'undrained' })
+  const author = { principal: 'ops', subject: '7', user: 'ann' }
+
+  expect(finished(withEffects([machine, ofWeb({ action: 'undrained', ...author })]))).toMatchObject(
+    [author],
+  )
+  expect(machine).toEqual(rowOf('m', { action: 'undrained' }))
+})
+
+const machines = (more: (index: number) => Partial<Row>, length = 10): Row[] =>
+  Array.from({ length }, (_, index) => rowOf(`m${index}`, more(index)))
+
+test('ten machines with the same change are one row with the sum of their effects', () => {
+  const rows = machines((index) => ({
+    ...at(-index * 30_000),
+    effects: [{ env: 'e', service: 'web', count: 1, up: 3 + index }],
+  }))
+
+  expect(finished(withBursts(rows))).toMatchObject([
+    {
+      name: '',
+      names: 10,
+      ids: ['m0', 'm1', 'm2'],
+      at: 200_000,
+      firstAt: -70_000,
+      effects: [{ count: 10, up: 3 }],
+    },
+  ])
+})
+
+test.for<[string, Row[]]>([
+  ['nine machines', machines(() => ({}), 9)],
+  ['longer pauses', machines((index) => at(-index * 30_001))],
+  ['two authors', machines((index) => ({ principal: `p${index % 2}` }))],
+  ['two reasons', machines((index) => ({ detail: `r${index % 2}` }))],
+  ['one machine ten times', machines(() => ({ name: 'm' }))],
+  ['services', machines(() => ({ kind: 'instance' }))],
+  ['busy keys', machines(() => ({ kind: 'key', count: 2 }))],
+  ['keys of two folders', machines((index) => ({ kind: 'key', name: `f${index % 2}/${index}` }))],
+])('%s stay apart', ([, rows]) => {
+  expect(finished(withBursts(rows))).toEqual(rows)
+})
