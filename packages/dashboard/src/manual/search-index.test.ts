@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { SearchIndex, type SearchEntry } from './search-index.ts'
 
 const entry = (text: string, more: Partial<SearchEntry> = {}): SearchEntry => ({
-  file: 'docs/use/a.html',
+  file: 'docs/use/dns.html',
   page: 'Page',
   section: text,
   heading: 'Heading',
@@ -13,7 +13,12 @@ const search = async (entries: SearchEntry[], query: string) =>
   (await SearchIndex.of(entries)).search(query)
 
 test('of equal sections, a guide comes first, then the reference, the README and an ADR', async () => {
-  const files = ['docs/adr/a.html', 'README.html', 'docs/reference/a.html', 'docs/use/a.html']
+  const files = [
+    'docs/adr/0074-one-list-of-changes.html',
+    'README.html',
+    'docs/reference/dns.html',
+    'docs/use/dns.html',
+  ]
   const hits = await search(
     files.map((file) => entry('Drains last.', { file })),
     'draining',

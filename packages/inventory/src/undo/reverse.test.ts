@@ -152,7 +152,6 @@ test.each<[string, ResourceEdit[], Resource[], string[]]>([
 test.each([
   ['pool', {}, {}, 'a ip=1 replaces pool'],
   ['pool', {}, { ipFromAgent: true }, 'a ip=2 replaces pool'],
-  ['pool', {}, { before: { hostname: 'web' } }, 'a ip=2 replaces pool'],
   ['a', { hostname: 'WEB' }, {}, 'a ip=1 replaces a'],
   ['b', {}, {}, 'a ip=1'],
   ['pool', { owner: 'ann' }, {}, 'a ip=1'],

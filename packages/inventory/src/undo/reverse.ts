@@ -10,7 +10,7 @@ import { appendTo } from '@rollcall/runtime'
 import type { Properties } from '../import/plan.ts'
 import { MACHINE, OBSERVED, propertyOf, valueIn, withPatch } from '../import/properties.ts'
 import type { PresentRows, Reversal, Row } from './reversal.ts'
-import { replaceCopies, replaceRegistered, takesIp } from './stand-ins.ts'
+import { replaceCopies, replaceRegistered } from './stand-ins.ts'
 
 /** An edit, or a part of it, that stays as it is. */
 export interface UndoConflict {
@@ -129,7 +129,7 @@ function existsText({ wanted }: Reversal, edit: ResourceEdit): string | undefine
   const { properties = {}, ns } = wanted ?? {}
   const restored = { ...edit, after: edit.before }
   const isSame = Object.keys({ ...properties, ...edit.before }).every(
-    (name) => isAsWritten(properties, restored, name) || (name === 'ip' && takesIp(edit)),
+    (name) => isAsWritten(properties, restored, name) || (name === 'ip' && edit.ipFromAgent),
   )
   if (ns !== edit.ns) return `It exists again, in ${ns}.`
   return isSame ? undefined : 'It exists again, with other values.'

@@ -62,13 +62,8 @@ function replace(reversal: Restored, row: Resource): void {
   const { stored, wanted, deletion, replaced = [] } = reversal
   reversal.replaced = [...replaced, row]
   const { ip } = row.properties
-  if (!stored && deletion && takesIp(deletion) && ip !== undefined)
+  if (!stored && deletion?.ipFromAgent === true && ip !== undefined)
     reversal.wanted = { ...wanted, properties: { ...wanted.properties, ip } }
-}
-
-/** Whether a restored machine gets the `ip` of the row that it replaces: nobody had set its own. */
-export function takesIp({ ipFromAgent, before }: ResourceEdit): boolean {
-  return ipFromAgent === true || before['ip'] === undefined
 }
 
 function isAsRegistered({ properties }: Resource): boolean {

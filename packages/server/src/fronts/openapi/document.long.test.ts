@@ -94,8 +94,14 @@ test('has a schema for each type of the protocol that the SDK exports', () => {
       ([, areTypes, names = '']) => names.match(areTypes ? /\w+/g : /(?<=type )\w+/g) ?? [],
     )
   })
-  // A query, the sum of all pages, a text in a query, and a plain map.
-  const withoutSchema = ['ChangeQuery', 'PrincipalList', 'SearchCondition', 'SentinelRule']
+  // A word, a query, the sum of all pages, a text in a query, and a plain map.
+  const withoutSchema = [
+    'ChangeKind',
+    'ChangeQuery',
+    'PrincipalList',
+    'SearchCondition',
+    'SentinelRule',
+  ]
   expect(exported.filter((name) => !components.schemas[name]).sort()).toEqual(withoutSchema)
 })
 
