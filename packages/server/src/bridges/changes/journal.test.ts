@@ -61,7 +61,7 @@ test('a flood of keys displaces only its own folder, and the journal says so', (
   const journal = new Journal(LIMITS, 0)
   journal.add(write('config/limit'), 1)
   journal.add(failure('a'), 1)
-  for (let at = 2; at < 200; at += 1) journal.add(write(`jobs/${at}`), at)
+  for (let at = 2; at < 60; at += 1) journal.add(write(`jobs/${at}`), at)
   trim(journal, 200)
 
   const [first, second, third] = journal.records.values()
@@ -157,4 +157,15 @@ test('a record that has had a repetition counts each later event, and its hosts 
 
   expect(journal.records.get('1')).toMatchObject({ count: 2, repeats: 3 })
   expect(journal.heldBytes - bytes).toBe(' ,b,'.length)
+})
+
+test('between two trims, a flood stops a quarter above the limit, and other folders are recorded', () => {
+  const journal = new Journal(LIMITS, 0)
+  for (let at = 1; at <= 1_000; at += 1) journal.add(write(`jobs/${at}`), at)
+  journal.add(write('config/limit'), 1_001)
+  journal.add(failure('a'), 1_001)
+
+  const names = Array.from(journal.records.values(), ({ name }) => name)
+  expect(names.slice(-3)).toEqual(['jobs/62', 'config/limit', 'web'])
+  expect(journal.completeSince.keys).toBe(1_001)
 })

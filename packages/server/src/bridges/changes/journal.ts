@@ -43,6 +43,8 @@ const SPAN_MAX_MS = 3_600_000
 const RUN_MAX = 5
 /** The most open records of a subject. Each event scans them, and each version opens one. */
 const OPEN_MAX = 32
+/** The estimated memory of a subject with an open record. */
+const OPEN_SUBJECT_BYTES = 450
 /** The actions that can take a service's last instance that is up. */
 const OF_OUTAGES: ReadonlySet<string> = new Set([
   'deployed',
@@ -55,6 +57,8 @@ const OF_OUTAGES: ReadonlySet<string> = new Set([
 ])
 /** The journal drops records until it is this full, so that it does not trim after each event. */
 const TRIMMED_RATIO = 0.9
+/** Between two trims, a flood of keys may fill the journal to this multiple of its limit. */
+const FLOOD_RATIO = 1.25
 
 export class Journal {
   readonly records = new Map<string, ChangeRecord>()
@@ -69,6 +73,7 @@ export class Journal {
   readonly #arrivals = new Map<string, Open>()
   #bytes = 0
   #lastId = 0
+  #lastFolder: string | undefined
 
   constructor(limits: JournalLimits, nowMs: number) {
     this.#limits = limits
@@ -77,6 +82,11 @@ export class Journal {
 
   get heldBytes(): number {
     return this.#bytes
+  }
+
+  /** The memory of the open records besides `heldBytes`. It is freed when they end or are dropped. */
+  get openBytes(): number {
+    return this.#open.size * OPEN_SUBJECT_BYTES
   }
 
   get isFull(): boolean {
@@ -99,7 +109,21 @@ export class Journal {
       if (version) last.net += 1
       this.#extend(last, event, atMs)
     } else if (event.isStart === true) this.#addStart(event, atMs)
+    else if (this.#isFlood(event)) this.#miss(event, atMs)
     else this.#addToSubject(event, atMs)
+  }
+
+  /** Whether one folder of keys goes on filling the journal far beyond its limit, before a trim. */
+  #isFlood({ revision, name }: ChangeEvent): boolean {
+    if (revision === undefined) return false
+    const earlier = this.#lastFolder
+    this.#lastFolder = folderOf(name)
+    return this.#lastFolder === earlier && this.#bytes > FLOOD_RATIO * this.#limits.maxBytes
+  }
+
+  #miss(lost: Pick<ChangeRecord, 'kind'>, atMs: number): void {
+    const source = sourceOf(lost)
+    this.completeSince[source] = Math.max(this.completeSince[source], atMs + 1)
   }
 
   /** The end of a start updates the record of the arrival. Only the end of an outage needs a row. */
@@ -246,8 +270,7 @@ export class Journal {
   }
 
   #drop(record: ChangeRecord): void {
-    const source = sourceOf(record)
-    this.completeSince[source] = Math.max(this.completeSince[source], record.at + 1)
+    this.#miss(record, record.at)
     this.records.delete(record.id)
     this.unsaved.delete(record)
     this.#arrivals.delete(record.name)

@@ -25,7 +25,7 @@ export type JournalSource = Exclude<ChangeSource['source'], 'resources'>
 /** Rows name this many instances or machines. */
 export const IDS_MAX = 3
 
-/** The estimated memory of a record, with its texts, its map entries and its open state. */
+/** The estimated memory of a record, with its texts and its map entries. */
 const RECORD_BYTES = 400
 
 /** No hostname or address has these characters. */

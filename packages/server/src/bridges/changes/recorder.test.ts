@@ -165,7 +165,9 @@ test('a recorder keeps its size limit, and warns and goes on if it cannot use it
   for (let at = 0; at < 20; at += 1) t.register({ service: `s${at}` })
   await recorder.catchUp()
 
-  expect(recorder.heldBytes).toBeLessThanOrEqual(5_000)
+  const { heldBytes, records } = recorder.journal
+  expect(heldBytes).toBeLessThanOrEqual(5_000)
+  expect(recorder.heldBytes).toBe(heldBytes + 450 * records.size)
   expect(warnings).toEqual(['cannot use the file of the list of changes'])
   t.register({ service: 'last' })
   await recorder.catchUp()

@@ -72,7 +72,7 @@ export class ChangeRecorder implements Actor {
   }
 
   get heldBytes(): number {
-    return this.journal.heldBytes
+    return this.journal.heldBytes + this.journal.openBytes
   }
 
   /** Start it after the node has loaded its instances, so that they do not count as changes. */
