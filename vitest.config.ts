@@ -91,6 +91,8 @@ export default defineConfig({
         name: 'process',
         include: ['tests/src/**/*.test.ts'],
         exclude: [ALONE_TESTS, CHECKER_TESTS, CONFORMANCE_TESTS],
+        // The longest take over a minute on an idle machine. Each of their waits has its own limit.
+        testTimeout: 1_200_000,
         // These workers mostly wait, so helper threads and a second compiler only cost CPU time.
         execArgv: ['--min-semi-space-size=16', '--no-maglev', '--single-threaded'],
       }),

@@ -239,4 +239,4 @@ test(`a program is offered exactly if it is healthy and no reason to drain it re
   for (const program of fleet.programs) await fleet.start(program, { machine: held, port: 82 })
   await fleet.changeMachine(held, 'undrain')
   await fleet.checkAll()
-}, 300_000)
+})

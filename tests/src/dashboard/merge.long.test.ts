@@ -75,7 +75,6 @@ function mergedByGit(folder: string, texts: Record<'base' | 'mine' | 'theirs', s
 
 test.each(Object.entries(LAYOUTS))(
   `in %s, a merge without a conflict is that of Git, and what both meant (SEED=${SEED})`,
-  { timeout: 120_000 },
   async (_, textOf) => {
     await using folder = await temporaryFolder()
     const base = textOf(ROUTES)

@@ -68,7 +68,7 @@ test.concurrent('the README, the tutorial and the design pages work one after th
     /could not start:\nAnother server .*exit 1$/s,
   )
   await reader.stop(CLUSTER)
-}, 600_000)
+})
 
 function read(page: string): string {
   return readFileSync(join(ROOT, page), 'utf8')

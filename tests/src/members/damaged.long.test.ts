@@ -74,4 +74,4 @@ test('a damaged member stops as soon as a majority differs from it, and no node 
   await nodes.untilVoters('n1', 3)
   await nodes.untilRead('n1', 'key', VALUE)
   for (const id of IDS) await untilAnswer(id, '/metrics', '\nrollcall_member_damaged 0')
-}, 600_000)
+})

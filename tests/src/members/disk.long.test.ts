@@ -84,4 +84,4 @@ test('a node with a full disk writes through the others, names the disk, and rej
   await nodes.server('n2').kill9()
   await nodes.putSoon('n1', 'last')
   for (const key of keys) expect(await nodes.statusOf('n1', key)).toBe(200)
-}, 600_000)
+})

@@ -141,4 +141,4 @@ test('no routine step takes an instance out of traffic, or a lock from its holde
   await running.agent.stop('SIGTERM')
   const { stdout } = await runCli(['instances', 'shop'], site.variables('admin.env'))
   expect(stdout).not.toMatch(/\bup\b/)
-}, 600_000)
+})
