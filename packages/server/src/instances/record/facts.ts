@@ -98,7 +98,11 @@ export type FactsRequest = {
 } & Pick<Facts, 'addresses'>
 
 /** Completes and checks facts. Throws `limit_exceeded`, or `invalid_argument` for a ttl out of bounds. */
-export function completeFacts(request: FactsRequest, defaultTtlMs: number): Facts {
+export function completeFacts(
+  request: FactsRequest,
+  defaultTtlMs: number,
+  registrant: string | undefined = request.registrant,
+): Facts {
   // A loop over the names is several times slower.
   return {
     hostname: complete(FACTS.hostname, request.hostname),
@@ -112,7 +116,7 @@ export function completeFacts(request: FactsRequest, defaultTtlMs: number): Fact
     statusReason: complete(FACTS.statusReason, request.statusReason),
     persistence: complete(FACTS.persistence, request.persistence),
     foreign: complete(FACTS.foreign, request.foreign),
-    registrant: complete(FACTS.registrant, request.registrant),
+    registrant: complete(FACTS.registrant, registrant),
     connection: complete(FACTS.connection, request.connection),
     overlay: complete(FACTS.overlay, request.overlay),
     clientValues: complete(FACTS.clientValues, request.clientValues),

@@ -35,6 +35,7 @@ export interface RecordSource {
 const FIRST_FACT_AT = 6
 const FIRST_RELEASE_FACTS = FACT_NAMES.slice(0, 8)
 const LATER_FACTS = FACT_NAMES.slice(FIRST_RELEASE_FACTS.length)
+const ABSENT_LATER_FACTS: readonly unknown[] = LATER_FACTS.map((name) => FACTS[name].absent)
 const CONTENT_FIELDS = FIRST_FACT_AT + FIRST_RELEASE_FACTS.length
 const PATCHED_FIELDS = CONTENT_FIELDS + 2
 const KNOWN_FIELDS = PATCHED_FIELDS + LATER_FACTS.length
@@ -87,9 +88,11 @@ export function wholeContentParts(content: Content, origins: OriginWriter): unkn
  * end are omitted.
  */
 export function laterFactsOf(content: Content): readonly unknown[] {
-  const facts = LATER_FACTS.map((name) => content[name])
+  const { statusReason, persistence, foreign, registrant, connection, overlay, clientValues } =
+    content
+  const facts = [statusReason, persistence, foreign, registrant, connection, overlay, clientValues]
   if (content.unknownFacts.length > 0) return [...facts, ...content.unknownFacts]
-  const last = LATER_FACTS.findLastIndex((name) => content[name] !== FACTS[name].absent)
+  const last = facts.findLastIndex((value, at) => value !== ABSENT_LATER_FACTS[at])
   return facts.slice(0, last + 1)
 }
 
@@ -126,18 +129,25 @@ export function readRecord(parts: readonly unknown[], source: RecordSource): Ins
   }
 }
 
+/** It names each fact instead of looping, since a node calls it for every registration. */
 function firstParts(content: Content, origins: OriginWriter): unknown[] {
-  const { lifetime, contentVersion, registeredAtMs, upSinceMs } = content
-  const parts: unknown[] = [
+  const { lifetime, contentVersion } = content
+  return [
     lifetime.at,
     origins.origin(lifetime.by),
     contentVersion.at,
     origins.origin(contentVersion.by),
-    registeredAtMs,
-    upSinceMs,
+    content.registeredAtMs,
+    content.upSinceMs,
+    content.hostname,
+    content.addresses,
+    content.version,
+    content.weight,
+    content.tags,
+    content.metadata,
+    content.status,
+    content.ttlMs,
   ]
-  for (const name of FIRST_RELEASE_FACTS) parts.push(content[name])
-  return parts
 }
 
 function addClientVersion(

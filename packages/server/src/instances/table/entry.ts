@@ -261,12 +261,9 @@ export class ServiceTable {
     return this.#suffixed?.get(address) ?? []
   }
 
-  /**
-   * Returns the entry of an id if the service has a single zone. This is a fast path for nearly all
-   * services.
-   */
-  onlyZone(id: string): Entry | undefined {
-    return this.#zones.only()?.entries.get(id)
+  /** Returns the zone of a service that has only one. This is a fast path for nearly all services. */
+  onlyZone(): Zone | undefined {
+    return this.#zones.only()
   }
 
   /** The entries of an id, at most one per zone. */

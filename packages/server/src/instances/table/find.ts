@@ -35,8 +35,11 @@ export function find(core: PlaneCore, ref: InstanceRef): Entry | undefined {
   const { id, zone } = ref
   const service = core.table.service(ref)
   if (zone !== undefined || !service) return service?.get(zone ?? core.options.zone, id)
-  const only = service.onlyZone(id)
-  if (only && isLive(only.record)) return only
+  const only = service.onlyZone()
+  if (only) {
+    const entry = only.entries.get(id)
+    return entry && (isLive(entry.record) || only.zone === core.options.zone) ? entry : undefined
+  }
   const live = service.withId(id).filter(({ record }) => isLive(record))
   if (live.length > 1) throw ambiguousZone(ref, live.map((entry) => entry.zone).sort())
   return live[0] ?? service.get(core.options.zone, id)

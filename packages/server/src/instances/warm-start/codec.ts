@@ -155,10 +155,8 @@ class LineOrigins implements OriginWriter {
   readonly pairs: (readonly [node: string, inc: number])[] = []
 
   origin({ node, inc }: Origin): number {
-    for (const [at, known] of this.pairs.entries()) {
-      if (known[1] === inc && known[0] === node) return at
-    }
-    return this.pairs.push([node, inc]) - 1
+    const at = this.pairs.findIndex((known) => known[1] === inc && known[0] === node)
+    return at === -1 ? this.pairs.push([node, inc]) - 1 : at
   }
 
   /**

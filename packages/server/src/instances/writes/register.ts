@@ -83,8 +83,7 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   checkNewName(ref, request.protocol)
   const nowMs = core.time.nowMs()
   checkProcessStart(processStartMs)
-  const given = completeFacts(request.facts, limits.defaultTtlMs)
-  const facts = { ...given, registrant: registrantText(request) }
+  const facts = completeFacts(request.facts, limits.defaultTtlMs, registrantText(request))
   const found = find(core, ref)
   checkPorts(facts.addresses, found && isLive(found.record) ? found.record.content.addresses : [])
   if (isAgentListener(facts)) refuseDuplicate(core, { ref, facts, ages: request.discovery })

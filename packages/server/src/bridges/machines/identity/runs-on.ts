@@ -5,7 +5,7 @@
  */
 
 import { isIP } from 'node:net'
-import { statedMachine, type MachineDoubt } from '@rollcall/protocol'
+import { splitAddress, statedMachine, type MachineDoubt } from '@rollcall/protocol'
 import { normalIp } from '@rollcall/runtime/normal-ip'
 import {
   hostKey,
@@ -18,7 +18,6 @@ import {
 } from '../../../instances/index.ts'
 import type { SecondFamilyOf } from '../../locations/address-index.ts'
 import { foreignIpOf } from '../../locations/foreign-ip.ts'
-import { placesOf } from '../../locations/host-and-port.ts'
 import { isOnEveryMachine, type Machine, type MachineDirectory } from './machine-directory.ts'
 
 /** What a registration says about the machine of its instance. */
@@ -60,15 +59,16 @@ export function namedHosts(
   secondFamilyOf?: SecondFamilyOf,
 ): string[] {
   const hosts: string[] = []
-  const add = (host: string | undefined): void => {
-    if (host && !hosts.includes(host)) hosts.push(host)
-  }
-  add(statedMachine(content))
-  add(content.hostname)
-  for (const { host } of placesOf(content)) add(host)
-  add(secondFamilyOf?.(content))
-  add(foreignIpOf(content.foreign))
+  addHost(hosts, statedMachine(content))
+  addHost(hosts, content.hostname)
+  for (const address of content.addresses) addHost(hosts, splitAddress(address)?.host)
+  addHost(hosts, secondFamilyOf?.(content))
+  addHost(hosts, foreignIpOf(content.foreign))
   return hosts
+}
+
+function addHost(hosts: string[], host: string | undefined): void {
+  if (host && !hosts.includes(host)) hosts.push(host)
 }
 
 /** Returns the machine on which an instance of this site runs. Prefers a listed machine. */
