@@ -80,24 +80,22 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
         ...(detail && { detail }),
       }))
   }
-  const place = content ? namedHosts(content).map(hostKey) : []
-  const isFirst = !before.record.life
-  return meanings.map((meaning) => {
-    const kind = OF_DEPLOYMENTS.has(meaning.action) ? 'deployment' : 'instance'
-    const event = {
-      kind,
-      env,
-      name: service,
-      instance: id,
-      isFirst,
-      place,
-      total,
-      up,
-      ...meaning,
-    } as const
-    const left = meaning.action === 'moved' ? before.record.content : undefined
-    return left ? { ...event, place: [...place, ...namedHosts(left).map(hostKey)] } : event
-  })
+  const place = placeOf(content)
+  return meanings.map((meaning) => ({
+    kind: OF_DEPLOYMENTS.has(meaning.action) ? 'deployment' : 'instance',
+    env,
+    name: service,
+    instance: id,
+    isFirst: !before.record.life,
+    place: meaning.action === 'moved' ? [...place, ...placeOf(before.record.content)] : place,
+    total,
+    up,
+    ...meaning,
+  }))
+}
+
+function placeOf(content: InstanceRecord['content']): string[] {
+  return content ? namedHosts(content).map(hostKey) : []
 }
 
 export function eventsOfWrite(write: AppliedWrite, atMs: number): ChangeEvent[] {

@@ -1,6 +1,6 @@
 /**
  * Keeps the journal in the data folder. Each write appends the changed records, and the last line of
- * a record counts.
+ * a record counts. Only `hosts` continues the earlier lines, since it can grow for an hour.
  *
  * @module
  */
@@ -42,8 +42,10 @@ const STEPS_PER_RECORD = 16
 export class JournalFile {
   readonly #path: string
   readonly #clock: Clock
-  /** Infinite after a failed write, so that the next write replaces the file. */
+  /** Infinite after a failed read or write, so that the next write replaces the file. */
   #bytes = 0
+  /** For each record, the length of `hosts` in the file. */
+  #storedHosts = new WeakMap<ChangeRecord, number>()
 
   constructor(folder: string, clock: Clock) {
     this.#path = join(folder, NAME)
@@ -55,6 +57,7 @@ export class JournalFile {
    * `completeSince` to the next state.
    */
   async read(journal: Journal): Promise<JournalState | undefined> {
+    this.#bytes = Infinity
     const bytes = (await unlessMissing(readFile(this.#path))) ?? Buffer.alloc(0)
     const slices = new Slices(this.#clock)
     let state: JournalState | undefined
@@ -63,7 +66,7 @@ export class JournalFile {
     for (let at = 0, end = bytes.indexOf(NEWLINE); end !== -1; end = bytes.indexOf(NEWLINE, at)) {
       const line = tryJson(bytes.toString('utf8', at, end))
       at = end + 1
-      if (Check(ChangeRecord, line)) journal.load(line)
+      if (Check(ChangeRecord, line)) journal.load(continued(journal.records.get(line.id), line))
       else if (Check(State, line)) {
         state = line
         if (isDamaged) damagedMs = line.savedAtMs
@@ -86,16 +89,33 @@ export class JournalFile {
     const isWhole = bytes > 2 * journal.heldBytes + SLACK_BYTES
     const records = [...(isWhole ? journal.records.values() : journal.unsaved)]
     journal.unsaved.clear()
+    if (isWhole) this.#storedHosts = new WeakMap()
     const slices = new Slices(this.#clock)
     const chunks: Buffer[] = []
-    for (const line of [...records, state]) {
-      chunks.push(Buffer.from(`${JSON.stringify(line)}\n`))
+    for (const record of records) {
+      chunks.push(lineOf(this.#withNewHosts(record)))
       if (slices.isOver(STEPS_PER_RECORD)) await slices.pause()
     }
-    const content = Buffer.concat(chunks)
+    const content = Buffer.concat([...chunks, lineOf(state)])
     this.#bytes = Infinity
     if (isWhole) await replaceFile(this.#path, content)
     else await appendFile(this.#path, content, { mode: 0o600 })
     this.#bytes = content.length + (isWhole ? 0 : bytes)
   }
+
+  #withNewHosts(record: ChangeRecord): ChangeRecord {
+    const { hosts } = record
+    if (hosts === undefined) return record
+    const stored = this.#storedHosts.get(record)
+    this.#storedHosts.set(record, hosts.length)
+    return stored === undefined ? record : { ...record, hosts: hosts.slice(stored) }
+  }
+}
+
+function continued(earlier: ChangeRecord | undefined, line: ChangeRecord): ChangeRecord {
+  return earlier?.hosts ? { ...line, hosts: earlier.hosts + (line.hosts ?? '') } : line
+}
+
+function lineOf(value: ChangeRecord | JournalState): Buffer {
+  return Buffer.from(`${JSON.stringify(value)}\n`)
 }

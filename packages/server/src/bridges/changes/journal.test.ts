@@ -159,13 +159,18 @@ test('a record that has had a repetition counts each later event, and its hosts 
   expect(journal.heldBytes - bytes).toBe(' ,b,'.length)
 })
 
-test('between two trims, a flood stops a quarter above the limit, and other folders are recorded', () => {
+test('between two trims, floods stop a quarter above the limit, and other folders are recorded', () => {
   const journal = new Journal(LIMITS, 0)
-  for (let at = 1; at <= 1_000; at += 1) journal.add(write(`jobs/${at}`), at)
+  for (let at = 1; at <= 1_000; at += 1) journal.add(write(`job${at % 2}/${at}`), at)
   journal.add(write('config/limit'), 1_001)
   journal.add(failure('a'), 1_001)
 
   const names = Array.from(journal.records.values(), ({ name }) => name)
-  expect(names.slice(-3)).toEqual(['jobs/62', 'config/limit', 'web'])
+  expect(names.slice(-3)).toEqual(['job0/82', 'config/limit', 'web'])
   expect(journal.completeSince.keys).toBe(1_001)
+
+  trim(journal, 1_002)
+  for (let at = 1; at <= 20; at += 1) journal.add(write(`other/${at}`), 1_003)
+  journal.add(write('job0/last'), 1_003)
+  expect([...journal.records.values()].at(-1)?.name).toBe('job0/last')
 })

@@ -59,6 +59,8 @@ const OF_OUTAGES: ReadonlySet<string> = new Set([
 const TRIMMED_RATIO = 0.9
 /** Between two trims, a flood of keys may fill the journal to this multiple of its limit. */
 const FLOOD_RATIO = 1.25
+/** Beyond that size, each folder may add this many writes until the next trim. */
+const FLOOD_WRITES_MAX = 10
 
 export class Journal {
   readonly records = new Map<string, ChangeRecord>()
@@ -71,9 +73,10 @@ export class Journal {
   readonly #open = new Map<string, Slots>()
   /** By service, the record that counted its last registration. A fast path for many of them. */
   readonly #arrivals = new Map<string, Open>()
+  /** By folder, the writes since a flood has filled the journal. */
+  readonly #floodWrites = new Map<string, number>()
   #bytes = 0
   #lastId = 0
-  #lastFolder: string | undefined
 
   constructor(limits: JournalLimits, nowMs: number) {
     this.#limits = limits
@@ -113,12 +116,13 @@ export class Journal {
     else this.#addToSubject(event, atMs)
   }
 
-  /** Whether one folder of keys goes on filling the journal far beyond its limit, before a trim. */
+  /** Whether the folder of a key goes on filling the journal far beyond its limit, before a trim. */
   #isFlood({ revision, name }: ChangeEvent): boolean {
-    if (revision === undefined) return false
-    const earlier = this.#lastFolder
-    this.#lastFolder = folderOf(name)
-    return this.#lastFolder === earlier && this.#bytes > FLOOD_RATIO * this.#limits.maxBytes
+    if (revision === undefined || this.#bytes <= FLOOD_RATIO * this.#limits.maxBytes) return false
+    const folder = folderOf(name)
+    const writes = (this.#floodWrites.get(folder) ?? 0) + 1
+    this.#floodWrites.set(folder, writes)
+    return writes > FLOOD_WRITES_MAX
   }
 
   #miss(lost: Pick<ChangeRecord, 'kind'>, atMs: number): void {
@@ -215,6 +219,7 @@ export class Journal {
       }
     }
     this.#arrivals.clear()
+    this.#floodWrites.clear()
     for (const [subject, slots] of this.#open) {
       this.#closeEnded(slots, nowMs)
       if (slots.size === 0) this.#open.delete(subject)

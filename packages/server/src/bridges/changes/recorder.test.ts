@@ -1,4 +1,4 @@
-import { appendFile, mkdir, readFile, rmdir, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { silentLog, start, systemClock, type Clock } from '@rollcall/runtime'
 import { temporaryFolder, until } from '@rollcall/runtime/testing'
@@ -84,6 +84,53 @@ test('the write after a failed one stores all records', async () => {
 
   expect(await file.read(loaded)).toEqual(state)
   expect(namesOf(loaded)).toEqual(['a'])
+})
+
+test('each write appends only the new hosts of a record, and a whole file has them all', async () => {
+  await using t = await setUpNode()
+  await using folder = await temporaryFolder()
+  const path = join(folder.path, 'changes.ndjson')
+  const [file, journal] = [new JournalFile(folder.path, t.clock), new Journal(limits, 0)]
+  const state = { savedAtMs: 1, completeSince: journal.completeSince, interruptions: [] }
+  const fail = (instance: string, place = [instance]) => {
+    journal.add({ kind: 'instance', action: 'silent', env: 'e', name: 'web', instance, place }, 1)
+    return file.write(journal, state)
+  }
+  const stored = async () => {
+    const loaded = new Journal(limits, 0)
+    await new JournalFile(folder.path, t.clock).read(loaded)
+    return [loaded.records, loaded.heldBytes]
+  }
+
+  for (const instance of ['a', 'b', 'b', 'c']) await fail(instance)
+  expect((await readFile(path, 'utf8')).match(/,[abc],/g)).toEqual([',a,', ',b,', ',c,'])
+  expect(await stored()).toEqual([journal.records, journal.heldBytes])
+
+  await rm(path)
+  await mkdir(path)
+  await expect(fail('d')).rejects.toThrow('EISDIR')
+  await rmdir(path)
+  for (const instance of ['e', 'f']) await fail(instance)
+  expect(await stored()).toEqual([journal.records, journal.heldBytes])
+})
+
+test.for([
+  [1, 2_000],
+  [500, 5_000],
+  [1_500, 10_000],
+] as const)('%i changed records are saved after %i ms', async ([count, afterMs]) => {
+  await using t = await setUpNode()
+  const { plane: instances, clock, planes } = t
+  const options = { instances, catalog: planes.catalog, limits, clock, log: silentLog }
+  const recorder = new ChangeRecorder(options)
+  await using _ = start(recorder)
+  await recorder.catchUp()
+  for (let at = 0; at < count; at += 1) t.register({ service: `s${at}` })
+
+  await clock.advance(afterMs - 250)
+  expect(recorder.journal.unsaved.size).toBe(count)
+  await clock.advance(250)
+  expect(recorder.journal.unsaved.size).toBe(0)
 })
 
 test.for([

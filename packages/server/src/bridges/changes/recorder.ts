@@ -32,7 +32,8 @@ export interface RecorderOptions {
 type Pending = readonly [atMs: number, change: Transition | AppliedWrite]
 
 const EVERY_MS = 250
-const SAVE_EVERY_MS = 2_000
+/** The time between two saves grows with the changed records, most of which would change again. */
+const SAVE_AFTER_MS = { min: 2_000, max: 10_000, eachRecord: 10 }
 const TRIM_EVERY_MS = 60_000
 /** Batches cost less CPU time. They are small, since a transition holds the replaced record. */
 const BATCH = 64
@@ -100,7 +101,7 @@ export class ChangeRecorder implements Actor {
         await this.catchUp()
         const isSaved =
           this.journal.unsaved.size === 0 && this.#savedInterruptions === this.interruptions
-        if (isSaved || clock.monotonicMs() - savedAtMs < SAVE_EVERY_MS) continue
+        if (isSaved || clock.monotonicMs() - savedAtMs < saveAfterMs(this.journal)) continue
         await this.#save()
         savedAtMs = clock.monotonicMs()
       }
@@ -197,4 +198,9 @@ export class ChangeRecorder implements Actor {
   #nowMs(): number {
     return Math.floor(this.#options.clock.wallMs())
   }
+}
+
+function saveAfterMs({ unsaved }: Journal): number {
+  const { min, max, eachRecord } = SAVE_AFTER_MS
+  return Math.max(min, Math.min(max, eachRecord * unsaved.size))
 }
