@@ -95,7 +95,13 @@ export {
 export { ChangeRow, type ChangeList, type ChangeSource } from './changes/change.ts'
 export { CHANGE_KINDS, type ChangeAction, type ChangeKind } from './changes/change-kinds.ts'
 export type { ChangeFilter, ChangeQuery } from './changes/change-query.ts'
-export { changeSentence, changeSubject, envSuffix, isFailure } from './changes/change-words.ts'
+export {
+  changeSentence,
+  changeSubject,
+  envSuffix,
+  hasDuration,
+  isFailure,
+} from './changes/change-words.ts'
 export {
   AUDIT_AREAS,
   AUDIT_LINES_MAX,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { changeSentence, changeSubject } from './change-words.ts'
+import { changeSentence, changeSubject, hasDuration } from './change-words.ts'
 import type { ChangeRow } from './change.ts'
 
 const ROW: ChangeRow = {
@@ -49,4 +49,8 @@ test.for<readonly [string, Partial<ChangeRow>]>([
 ])('%s', ([text, fields]) => {
   const row = { ...ROW, ...fields }
   expect(`${changeSubject(row)} ${changeSentence(row)}`).toBe(text)
+})
+
+test('the start of a row is shown if it took a second or more', () => {
+  expect([1_999, 2_000].map((at) => hasDuration({ at, firstAt: 1_000 }))).toEqual([false, true])
 })

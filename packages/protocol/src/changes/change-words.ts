@@ -19,6 +19,11 @@ export function isFailure({ action }: Pick<ChangeRow, 'action'>): boolean {
   return LOSSES.includes(action)
 }
 
+/** Whether a row took so long that its start is worth showing. */
+export function hasDuration({ at, firstAt }: Pick<ChangeRow, 'at' | 'firstAt'>): boolean {
+  return at - firstAt >= 1_000
+}
+
 /** Returns what a row is about, such as `orders`, `config/*` or `12 machines`. */
 export function changeSubject({ kind, name, names }: ChangeRow): string {
   if (names !== undefined) return kind === 'machine' ? countText(names, 'machine') : `${name}*`
@@ -34,10 +39,7 @@ export function envSuffix(env: string | undefined, defaultEnv: string | undefine
 export function changeSentence(row: ChangeRow, defaultEnv?: string): string {
   const { kind, resources, repeats } = row
   const times = repeats === undefined ? '' : `; ${repeats} times`
-  if (resources) {
-    const text = changeText(resources)
-    return `${authorText(resources)} ${text.startsWith('edits') ? 'made ' : ''}${text}${times}`
-  }
+  if (resources) return `${authorText(resources)} ${changeText(resources)}${times}`
   const signer = signerText(row)
   const by = signer === undefined ? '' : ` by ${signer}`
   if (kind === 'machine') {

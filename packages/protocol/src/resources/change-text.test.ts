@@ -11,7 +11,7 @@ test('a change names its counts, and its gap', () => {
   expect(changeText({ counts: [...counts], hasGap: false })).toBe(
     'deleted 40 machines, added 1 resource of type alarm, changed 2 templates of type machine',
   )
-  expect(changeText({ counts: [], hasGap: true })).toBe('edits that the history lacks')
+  expect(changeText({ counts: [], hasGap: true })).toBe('made edits that the history lacks')
 })
 
 test('an edit is named by its primary key, or else by its id', () => {

@@ -32,7 +32,7 @@ export function changeText(
         : `${countText(count, template ? 'template' : 'resource')} of type ${type}`
     return `${ACTION_WORDS[action]} ${what}`
   })
-  const gap = hasGap ? ['edits that the history lacks'] : []
+  const gap = hasGap ? ['made edits that the history lacks'] : []
   const text = [...deletionPhrases(deletedNamespaces), ...phrases, ...gap].join(', ')
   return undoes === undefined ? text : `undid the change ${undoes}: ${text}`
 }

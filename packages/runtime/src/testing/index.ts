@@ -9,6 +9,7 @@ export { Child, FROM_SOURCE, ROOT, type ChildEnd, type ChildOptions, type Core }
 export { collectGarbage } from './collect-garbage.ts'
 export { eventsIn, eventsOf, type EventSourceMessage } from './events.ts'
 export { FakeClock } from './fake-clock.ts'
+export { finished } from './finished.ts'
 export { freeNacosPorts, freePort } from './free-port.ts'
 export { SentinelStandIn, type SentinelSecond } from './sentinel-stand-in.ts'
 export { instanceOf, StandIn, type Script, type Seen } from './stand-in.ts'

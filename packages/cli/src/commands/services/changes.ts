@@ -10,6 +10,7 @@ import {
   changeSentence,
   changeSubject,
   envSuffix,
+  hasDuration,
   hasCode,
   invalidArgument,
   RegistryError,
@@ -93,7 +94,7 @@ export async function readRows(
 
 export function cellsOf(row: ChangeRow, defaultEnv: string): string[] {
   const { at, firstAt, resources, repeats } = row
-  const start = at - firstAt >= 1_000 ? ` (since ${localTime(firstAt).slice(11)})` : ''
+  const start = hasDuration(row) ? ` (since ${localTime(firstAt).slice(11)})` : ''
   const id = resources && repeats === undefined ? ` (change ${resources.id})` : ''
   return [
     localTime(at),

@@ -7,8 +7,9 @@
 import {
   changeSentence,
   changeSubject,
-  isFailure,
   envSuffix,
+  hasDuration,
+  isFailure,
   type ChangeRow,
 } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
@@ -48,7 +49,7 @@ export function ChangeRows({ rows, isBrief = false, isOnPage }: RowsProps): Reac
           </span>
           <span className="sentence" title={isBrief ? changeSentence(row, ownEnv) : undefined}>
             <bdi>{changeSentence(row, ownEnv)}</bdi>
-            {row.at - row.firstAt >= 1_000 && (
+            {hasDuration(row) && (
               <small>
                 {' '}
                 since <Time at={row.firstAt} />

@@ -184,3 +184,20 @@ test('an empty history of resources is complete only since the start of the node
 
   expect(sources).toEqual([{ source: 'resources', completeSince: t.clock.wallMs() }])
 })
+
+test('the list warns while the node is cut off from the catalog, or is starting', async () => {
+  await using t = await setUpRecording()
+  const warnings = async () => {
+    const { gaps } = await t.settled(t.planes.changes.list({ ...PAGE, kind: 'key' }))
+    return gaps.filter((gap) => gap.includes('at present'))
+  }
+  expect(await warnings()).toEqual([])
+
+  t.catalog.engine.cutOff()
+  await t.catalog.clock.advance(0)
+  await t.catalog.clock.advance(1_500)
+  expect(await warnings()).toEqual([expect.stringContaining('does not follow the catalog')])
+
+  t.plane.core.completeness.startOver(t.plane.core.time.nowMs())
+  expect((await warnings())[1]).toContain('may lack instances of other nodes')
+})

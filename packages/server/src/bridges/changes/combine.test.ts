@@ -1,14 +1,7 @@
-import type { Steps } from '@rollcall/runtime'
+import { finished } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { withBursts, withEffects, type Row } from './combine.ts'
 import { placeText } from './record.ts'
-
-function finished(steps: Steps<Row[]>): Row[] {
-  for (;;) {
-    const { done, value } = steps.next()
-    if (done) return value
-  }
-}
 
 const rowOf = (name: string, more: Partial<Row> = {}): Row => ({
   id: name,

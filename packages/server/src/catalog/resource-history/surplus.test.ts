@@ -1,17 +1,10 @@
-import type { Steps } from '@rollcall/runtime'
+import { finished } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { drawRecordId, type Cut } from './record-format.ts'
 import type { ConfirmedRecord } from './record-table.ts'
 import { cutsOf, oldestOf, surplusOf } from './surplus.ts'
 
 const KIB = 1_024
-
-function finished<T>(steps: Steps<T>): T {
-  for (;;) {
-    const step = steps.next()
-    if (step.done) return step.value
-  }
-}
 
 /** Each text is `PRINCIPAL NS`, or `PRINCIPAL -NS` for a delete. A record has 1 KiB, and its index as time. */
 function recordsOf(...texts: readonly string[]): ConfirmedRecord[] {
