@@ -56,3 +56,37 @@ test('an excerpt starts at the sentence with the words, and ends between words',
 
   expect(hit?.excerpt).toMatch(/^The quota is full(?: again){30} …$/)
 })
+
+test.for<readonly [string, Partial<SearchEntry>]>([
+  ['heading', { heading: 'Quota limits' }],
+  ['first cell', { row: 'r', label: 'Quota limits' }],
+  ['page', { page: 'Quota limits' }],
+  ['links', { links: 'Quota limits' }],
+])('a word in the %s counts more than in the text', async ([, more]) => {
+  const hits = await search([entry('Quota limits'), entry('Other words', more)], 'quota')
+
+  expect(hits.map(({ text }) => text)).toEqual(['Other words', 'Quota limits'])
+})
+
+test('a row is not found by the heading above it', async () => {
+  expect(await search([entry('Other words', { heading: 'Quota', row: 'r' })], 'quota')).toEqual([])
+})
+
+test.for<readonly [string, Partial<SearchEntry>]>([
+  [' rollcall drain ', { heading: 'drain' }],
+  ['--hold 4h', { row: 'r', label: '--hold TIME', names: ['-h', '--hold TIME'] }],
+  ['Drain_Hold', { row: 'r', names: ['drainHold'] }],
+])('"%s" leads to its definition before a guide that mentions it', async ([query, more]) => {
+  const guide = entry('Use drain --hold 4h', { heading: 'Drain and hold' })
+  const definition = entry('drain hold', { file: 'docs/reference/dns.html', ...more })
+
+  expect((await search([guide, definition], query))[0]?.file).toBe(definition.file)
+})
+
+test('only the last word of a query may be incomplete, and needs three letters', async () => {
+  const entries = [entry('A quota'), entry('A lease')]
+  const textsOf = async (query: string) => (await search(entries, query)).map(({ text }) => text)
+
+  expect(await textsOf('quo lea')).toEqual(['A lease'])
+  expect(await textsOf('quota le')).toEqual(['A quota'])
+})

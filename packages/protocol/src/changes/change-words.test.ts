@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { ResourceChange } from '../resources/resource-change.ts'
 import { changeSentence, changeSubject, hasDuration } from './change-words.ts'
 import type { ChangeRow } from './change.ts'
 
@@ -10,6 +11,15 @@ const ROW: ChangeRow = {
   action: 'silent',
   name: 'x',
   count: 1,
+}
+const PURGED: ResourceChange = {
+  id: 'c',
+  at: 0,
+  origin: 'client',
+  principal: 'ann',
+  counts: [],
+  hasGap: true,
+  edits: [],
 }
 const effects = [3, 2, 0, 1].map((up) => ({ env: 'e', service: `s${up}`, count: 2, up }))
 
@@ -30,6 +40,10 @@ test.for<readonly [string, Partial<ChangeRow>]>([
   ],
   ["x out of this node's reach: why", { action: 'unreachable', detail: 'why' }],
   ['x resumed its heartbeats', { action: 'returned' }],
+  [
+    'x ann made edits that the history lacks; 2 times',
+    { kind: 'resource', resources: PURGED, repeats: 2 },
+  ],
   ['x written 7 times, and now deleted', { kind: 'key', action: 'deleted', count: 7 }],
   [
     'x 2 instances resumed their heartbeats',

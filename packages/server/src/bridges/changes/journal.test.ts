@@ -163,11 +163,11 @@ test('between two trims, floods stop a quarter above the limit, and other folder
   const journal = new Journal(LIMITS, 0)
   for (let at = 1; at <= 1_000; at += 1) journal.add(write(`job${at % 2}/${at}`), at)
   journal.add(write('config/limit'), 1_001)
-  journal.add(failure('a'), 1_001)
+  for (let at = 1; at <= 20; at += 1) journal.add(failure(`i${at}`), 1_001)
 
   const names = Array.from(journal.records.values(), ({ name }) => name)
   expect(names.slice(-3)).toEqual(['job0/82', 'config/limit', 'web'])
-  expect(journal.completeSince.keys).toBe(1_001)
+  expect(journal.completeSince).toEqual({ instances: 0, keys: 1_001, leases: 0 })
 
   trim(journal, 1_002)
   for (let at = 1; at <= 20; at += 1) journal.add(write(`other/${at}`), 1_003)
