@@ -90,25 +90,15 @@ function effectTexts(row: ChangeRow, defaultEnv: string | undefined): string[] {
 }
 
 function serviceText(row: ChangeRow, by: string): string {
-  const {
-    action,
-    count,
-    total = 0,
-    up = 0,
-    removed = 0,
-    version,
-    earlierVersion,
-    detail,
-    ids = [],
-  } = row
+  const { action, count, removed, version, detail, ids = [] } = row
+  if (action === 'deployed') return deploymentText(row)
   const which = count === 1 && ids[0] ? originalName(ids[0]) : countText(count, 'instance')
   const its = count === 1 ? 'its' : 'their'
-  const share = count <= total ? `${count} of ${countText(total, 'instance')}` : which
-  const ready = up > 0 && up < total ? `; ${up} up` : ''
-  const shrunk = removed > count ? `; ${removed} old instances removed` : ''
+  const others = removed
+    ? `; ${countText(removed, 'instance')} of another version deregistered meanwhile`
+    : ''
   const texts: Partial<Record<ChangeAction, string>> = {
-    deployed: `deployed ${version} in place of ${earlierVersion}; ${share}${shrunk}${ready}`,
-    registered: `${which} registered${version ? ` with version ${version}` : ''}`,
+    registered: `${which} registered${version ? ` with version ${version}` : ''}${others}`,
     silent: `${which} stopped ${its} heartbeats`,
     unreachable: `${which} out of this node's reach${after(detail)}`,
     returned: `${which} resumed ${its} heartbeats`,
@@ -120,6 +110,20 @@ function serviceText(row: ChangeRow, by: string): string {
     moved: `address or hostname of ${which} changed`,
   }
   return texts[action] ?? `${which} ${action}${by}`
+}
+
+function deploymentText(row: ChangeRow): string {
+  const { count, left = 0, total = 0, up = 0, removed = 0, version, earlierVersion } = row
+  const running = count - left
+  return [
+    `deployed ${version} in place of ${earlierVersion}`,
+    running <= total
+      ? `${running} of ${countText(total, 'instance')}`
+      : countText(running, 'instance'),
+    ...(left > 0 ? [`${countText(left, 'new instance')} left again`] : []),
+    ...(removed > running ? [`${countText(removed, 'old instance')} removed`] : []),
+    ...(up > 0 && up < total ? [`${up} up`] : []),
+  ].join('; ')
 }
 
 function after(detail: string | undefined): string {

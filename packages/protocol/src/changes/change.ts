@@ -44,7 +44,10 @@ export const ChangeRow = Type.Object({
   version: Optional.String('The version of the instances.'),
   earlierVersion: Optional.String('The version that a deployment has replaced.'),
   removed: Optional.Integer(
-    'How many instances of earlier versions have deregistered in a deployment.',
+    'How many instances of other versions have deregistered while this version arrived.',
+  ),
+  left: Optional.Integer(
+    'In a deployment: how many of the counted instances had since deregistered, stopped their heartbeats, or got another version.',
   ),
   detail: Optional.String('A reason, a status, a weight, or the kind of Sentinel rules.'),
   holdMs: Optional.Integer('The duration of the hold of a machine.'),

@@ -28,6 +28,8 @@ test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
   ['with another action', {}, { action: 'silent' }, false],
   ['on two machines', {}, { count: 2, hosts: placeText(['m']) + placeText(['n']) }, false],
   ['with an instance on no machine', {}, { count: 2 }, false],
+  ['with an outage', {}, { hadOutage: true, up: 0 }, true],
+  ['with an outage that has ended', {}, { hadOutage: true }, false],
   ['with 64 instances', {}, { count: 64, hosts: placeText(['m']).repeat(64) }, true],
   ['with more', {}, { count: 65, hosts: placeText(['m']).repeat(65) }, false],
 ])(
@@ -35,7 +37,7 @@ test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
   ([, machine, web, isEffect]) => {
     const rows = finished(withEffects([rowOf('m', machine), ofWeb(web)]))
 
-    const effects = [{ env: 'e', service: 'web', count: web.count ?? 1, up: 2 }]
+    const effects = [{ env: 'e', service: 'web', count: web.count ?? 1, up: web.up ?? 2 }]
     expect(rows.map((row) => row.effects)).toEqual(isEffect ? [effects] : [undefined, undefined])
   },
 )

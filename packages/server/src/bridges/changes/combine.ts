@@ -56,6 +56,8 @@ function causeOf(row: Row, machines: ReadonlyMap<string, readonly Row[]>): Row |
   const nearMs = NEAR_MS[row.action]
   if (row.kind !== 'instance' || nearMs === undefined || row.count > EFFECT_INSTANCES_MAX)
     return undefined
+  // An effect could not say that an outage has ended.
+  if (row.hadOutage === true && row.up !== 0) return undefined
   const isNear = ({ firstAt, at, principal }: Row): boolean =>
     row.firstAt >= firstAt - nearMs &&
     row.at <= at + nearMs &&

@@ -140,7 +140,35 @@ test.for<[string, string, string, string[]]>([
     'a restart beside a canary',
     '+a1 +b1',
     '+c2 -a +a1 -c',
-    ['c registered with version 2', 'a registered with version 1', 'c deregistered'],
+    [
+      'c registered with version 2; 1 instance of another version deregistered meanwhile',
+      'a registered with version 1',
+      'c deregistered',
+    ],
+  ],
+  [
+    'a deployment that goes on after a restart',
+    '+a1 +b1',
+    '+x2 -a +a1 +y2 -a -b',
+    [
+      'a registered with version 1',
+      'deployed 2 in place of 1; 2 of 2 instances; 3 old instances removed',
+    ],
+  ],
+  [
+    'a new instance that crashes, and returns with new ids',
+    '+a1 +b1 +c1',
+    '-a +x2 -x +y2 -y +z2',
+    [
+      '2 instances deregistered',
+      'deployed 2 in place of 1; 1 of 3 instances; 2 new instances left again',
+    ],
+  ],
+  [
+    'the same, with its id',
+    '+a1 +b1 +c1',
+    '-a +x2 -x +x2',
+    ['x deregistered', 'deployed 2 in place of 1; 1 of 3 instances; 2 times'],
   ],
   [
     'a scale-up beside a canary',
@@ -190,4 +218,34 @@ test.for<[string, string, string, string[]]>([
   ],
 ])('tells the truth about %s', async ([, before, steps, rows]) => {
   expect(await rowsAfter(before, steps)).toEqual(rows)
+})
+
+test('a new instance that falls silent does not count as deployed, until it returns', async () => {
+  await using t = await setUpRecording()
+  for (const id of IDS) t.register({ id }, { version: '1', ttlMs: 3_600_000 })
+  t.plane.cancel(t.ref({ id: 'a' }))
+  t.register({ id: 'x' }, { version: '2', ttlMs: 10_000 })
+  t.run(60_000)
+  t.register({ id: 'y' }, { version: '2' })
+  expect((await t.told()).at(-1)).toMatch(/1 of 3 instances; 1 new instance left again$/)
+
+  t.register({ id: 'x' }, { version: '2' })
+  t.plane.cancel(t.ref({ id: 'b' }))
+  expect((await t.told()).at(-1)).toMatch(/^web deployed 2 in place of 1; 2 of 3 instances/)
+})
+
+test('the end of a restart updates its row', async () => {
+  await using t = await setUpRecording()
+  const start = (status: 'starting' | 'up', session: number) => {
+    for (const id of IDS)
+      t.plane.register({ ref: t.ref({ id }), facts: { addresses: [], status }, session })
+  }
+  const session = t.clock.wallMs()
+  start('up', session - 1)
+  start('starting', session)
+  start('up', session)
+
+  expect((await t.told()).slice(1)).toEqual([
+    'web 3 instances restarted; no instance was up for a time',
+  ])
 })

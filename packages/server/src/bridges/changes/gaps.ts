@@ -29,7 +29,7 @@ export function gapsOf({ node, sinceMs, untilMs, sources, interruptions }: Cover
     if (completeSince > sinceMs) appendTo(late, completeSince, WORDS[source])
   const gaps = Array.from(late, ([atMs, words]) => {
     const what = words.join(', ').replace(/, ([^,]+)$/, ' and $1')
-    return `For ${what}, the list is complete only since ${timeText(atMs)}.`
+    return `For ${what}, the list is complete only since ${timeText(atMs + 999)}.`
   })
   const within = interruptions.filter(({ fromMs, toMs }) => toMs >= sinceMs && fromMs <= untilMs)
   for (const cause of ['stopped', 'restored', 'compacted', 'absent'] as const) {
@@ -37,7 +37,7 @@ export function gapsOf({ node, sinceMs, untilMs, sources, interruptions }: Cover
     const [first, last] = [all[0], all.at(-1)]
     if (!first || !last) continue
     const times = all.length > 1 ? ` ${all.length} times` : ''
-    const period = `between ${timeText(first.fromMs)} and ${timeText(last.toMs)}`
+    const period = `between ${timeText(first.fromMs)} and ${timeText(last.toMs + 999)}`
     const texts = {
       stopped: `Node "${node}" restarted${times} ${period}, and recorded nothing while it was stopped.`,
       restored: `The catalog was restored from a backup at ${timeText(last.toMs)}. The list lacks what the restore has changed.`,
@@ -49,6 +49,7 @@ export function gapsOf({ node, sinceMs, untilMs, sources, interruptions }: Cover
   return gaps
 }
 
+/** Omits the milliseconds. Add 999 to the end of a gap, so that the text covers all of it. */
 function timeText(atMs: number): string {
   return new Date(atMs).toISOString().replace(/\.\d+Z$/, 'Z')
 }

@@ -126,7 +126,7 @@ test('arrivals continue a record only with its env and version, and until it end
   expect(countsOf(journal)).toEqual([1])
 })
 
-test('two floods are cut to the same size, and a service, the machines and the leases keep theirs', () => {
+test('two sources with a flood are cut to the same size, and services and keys keep their records', () => {
   const journal = new Journal(LIMITS, 0)
   for (let at = 0; at < 100; at += 1) {
     journal.add({ kind: 'machine', action: 'silent', name: `m${at}` }, at)
@@ -138,7 +138,7 @@ test('two floods are cut to the same size, and a service, the machines and the l
   const kinds = Array.from(journal.records.values(), ({ kind }) => kind)
   const countOf = (kind: string) => kinds.filter((one) => one === kind).length
 
-  expect(['machine', 'lease', 'instance', 'key'].map(countOf)).toEqual([18, 18, 5, 3])
+  expect(['machine', 'lease', 'instance', 'key'].map(countOf)).toEqual([15, 21, 5, 3])
 })
 
 test('failures are combined by their status, whatever their reasons', () => {
@@ -173,4 +173,15 @@ test('between two trims, floods stop a quarter above the limit, and other folder
   for (let at = 1; at <= 20; at += 1) journal.add(write(`other/${at}`), 1_003)
   journal.add(write('job0/last'), 1_003)
   expect([...journal.records.values()].at(-1)?.name).toBe('job0/last')
+})
+
+test('a flood of ever new folders displaces no service', () => {
+  const journal = new Journal(LIMITS, 0)
+  journal.add(failure('a'), 1)
+  for (let at = 2; at < 100; at += 1) journal.add(write(`job-${at}/state`), at)
+  trim(journal, 100)
+
+  const [first, second] = journal.records.values()
+  expect([first?.name, second?.name]).toEqual(['web', 'job-58/state'])
+  expect(journal.completeSince).toEqual({ instances: 0, keys: 58, leases: 0 })
 })

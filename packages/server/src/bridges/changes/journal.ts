@@ -5,7 +5,7 @@
  */
 
 import { getOrAdd, type Steps } from '@rollcall/runtime'
-import { pair, type Pairing } from './deployments.ts'
+import { notePresence, pair, type Pairing } from './deployments.ts'
 import type { ChangeEvent } from './events.ts'
 import {
   arrivalSlot,
@@ -25,6 +25,7 @@ import {
   type ChangeRecord,
   type JournalSource,
 } from './record.ts'
+import { surplusOf } from './surplus.ts'
 
 export interface JournalLimits {
   readonly keepMs: number
@@ -106,6 +107,10 @@ export class Journal {
 
   add(event: ChangeEvent, atMs: number): void {
     const { name, env, version, action } = event
+    if (event.isFirst === false) {
+      const slots = this.#open.get(subjectKey({ kind: 'deployment', env, name }))
+      if (slots) notePresence(slots, event)
+    }
     const last = action === 'registered' ? this.#arrivals.get(name) : undefined
     const isSame = last && last.record.env === env && last.record.version === version
     if (isSame && !hasEnded(last.record, atMs)) {
@@ -130,15 +135,14 @@ export class Journal {
     this.completeSince[source] = Math.max(this.completeSince[source], atMs + 1)
   }
 
-  /** The end of a start updates the record of the arrival. Only the end of an outage needs a row. */
+  /** The end of a start updates the record of the arrival or restart. Otherwise, only the end of an outage needs a row. */
   #addStart(event: ChangeEvent, atMs: number): void {
-    const { env, name, version, instance = '', up } = event
+    const { env, name, instance = '', up } = event
     const slots = this.#slotsOf({ kind: 'deployment', env, name }, atMs)
-    const [arrival] = [returnSlot(version), arrivalSlot(version)]
-      .flatMap((slot) => slots.get(slot) ?? [])
-      .filter((open) => hasCounted(open, instance))
+    const [arrival] = [...slots.values()]
+      .filter((open) => open.record.action !== 'deregistered' && hasCounted(open, instance))
       .sort((left, right) => newestFirst(left.record, right.record))
-    if (arrival) this.#touch(arrival.record, event, atMs)
+    if (arrival) this.#touch(arrival, event, atMs)
     else if (up === 1) this.#addToSubject(event, atMs)
   }
 
@@ -156,7 +160,7 @@ export class Journal {
     if (offset) this.unsaved.add(offset.record)
     if (deployment) {
       this.#addPlace(deployment.record, given)
-      this.#touch(deployment.record, given, atMs)
+      this.#touch(deployment, given, atMs)
     }
     if (!event) return
     const open = this.#recordFor(slots, event, atMs)
@@ -167,8 +171,8 @@ export class Journal {
       this.#arrivals.set(event.name, open)
   }
 
-  #slotsOf({ kind, env, name }: Subject, atMs: number): Slots {
-    const slots = getOrAdd(this.#open, `${kind} ${env} ${name}`, (): Slots => new Map())
+  #slotsOf(subject: Subject, atMs: number): Slots {
+    const slots = getOrAdd(this.#open, subjectKey(subject), (): Slots => new Map())
     this.#closeEnded(slots, atMs)
     return slots
   }
@@ -196,27 +200,17 @@ export class Journal {
     return opened
   }
 
-  /** Drops old records. If the journal is full, the subject with the most bytes loses records first. */
+  /** Drops old records. If the journal is full, the owner with the most bytes loses records first. */
   *trim(nowMs: number): Steps {
-    const owners = new Map<string, { records: ChangeRecord[]; bytes: number }>()
     for (const record of this.records.values()) {
-      yield 1
       if (record.at < nowMs - this.#limits.keepMs) this.#drop(record)
-      else if (this.isFull) {
-        const owner = getOrAdd(owners, ownerOf(record), () => ({ records: [], bytes: 0 }))
-        owner.records.push(record)
-        owner.bytes += sizeOf(record)
-      }
+      yield 1
     }
-    const sizes = Array.from(owners.values(), ({ bytes }) => bytes)
-    const shareBytes = fairShare(sizes, TRIMMED_RATIO * this.#limits.maxBytes)
-    for (const owner of this.isFull ? owners.values() : []) {
-      for (const record of owner.records) {
-        if (owner.bytes <= shareBytes || this.#bytes <= TRIMMED_RATIO * this.#limits.maxBytes) break
-        owner.bytes -= sizeOf(record)
-        this.#drop(record)
-        yield 1
-      }
+    const keptBytes = TRIMMED_RATIO * this.#limits.maxBytes
+    for (const record of this.isFull ? yield* surplusOf(this.records.values(), keptBytes) : []) {
+      if (this.#bytes <= keptBytes) break
+      this.#drop(record)
+      yield 1
     }
     this.#arrivals.clear()
     this.#floodWrites.clear()
@@ -247,11 +241,12 @@ export class Journal {
       if (record.count <= IDS_MAX) record.ids = [...(record.ids ?? []), instance]
     }
     if (instance === undefined ? record.count === 1 : isNew) this.#addPlace(record, event)
-    this.#touch(record, event, atMs)
+    this.#touch(open, event, atMs)
   }
 
-  #touch(record: ChangeRecord, { action, total, up }: ChangeEvent, atMs: number): void {
+  #touch({ record, left }: Open, { action, total, up }: ChangeEvent, atMs: number): void {
     if (up === 0 && OF_OUTAGES.has(action)) record.hadOutage = true
+    if (left && record.action === 'deployed') record.left = left.size
     record.at = Math.max(record.at, atMs)
     if (total !== undefined && up !== undefined) {
       record.total = total
@@ -283,6 +278,10 @@ export class Journal {
   }
 }
 
+function subjectKey({ kind, env, name }: Subject): string {
+  return `${kind} ${env} ${name}`
+}
+
 function hasEnded({ kind, at, firstAt }: ChangeRecord, nowMs: number): boolean {
   const pauseMs = kind === 'deployment' ? PAUSE_MS.deployment : PAUSE_MS.other
   return nowMs - at > pauseMs || nowMs - firstAt > SPAN_MAX_MS
@@ -308,21 +307,4 @@ function slotOf(event: ChangeEvent): string {
   // The reason of a failure often has the address of the instance, so only the status counts.
   if (action === 'failed') return `${action} ${signer} ${detail?.split(':', 1)[0]}`
   return `${action} ${signer} ${version} ${drain}`
-}
-
-/** Returns who competes for the room: a service, a first folder of keys, or all machines. */
-function ownerOf({ kind, env, name }: ChangeRecord): string {
-  if (kind === 'machine' || kind === 'lease') return kind
-  return kind === 'key' ? `key ${folderOf(name)}` : `${env} ${name}`
-}
-
-/** Returns the largest size to which all sizes must be cut, so that their sum fits. */
-function fairShare(sizes: readonly number[], maxBytes: number): number {
-  let leftBytes = maxBytes
-  for (const [at, size] of Float64Array.from(sizes).sort().entries()) {
-    const share = leftBytes / (sizes.length - at)
-    if (size > share) return share
-    leftBytes -= size
-  }
-  return Infinity
 }
