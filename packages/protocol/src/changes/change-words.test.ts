@@ -21,6 +21,12 @@ const PURGED: ResourceChange = {
   hasGap: true,
   edits: [],
 }
+const DEPLOYED = {
+  kind: 'deployment',
+  action: 'deployed',
+  version: '2',
+  earlierVersion: '1',
+} as const
 const effects = [3, 2, 0, 1].map((up) => ({ env: 'e', service: `s${up}`, count: 2, up }))
 
 test.for<readonly [string, Partial<ChangeRow>]>([
@@ -49,17 +55,20 @@ test.for<readonly [string, Partial<ChangeRow>]>([
     'x 2 instances resumed their heartbeats',
     { kind: 'instance', action: 'returned', count: 2, up: 0 },
   ],
+  ['x deployed 2 in place of 1; 9 instances', { ...DEPLOYED, count: 9, total: 3 }],
   [
-    'x deployed 2 in place of 1; 9 instances',
-    {
-      kind: 'deployment',
-      action: 'deployed',
-      version: '2',
-      earlierVersion: '1',
-      count: 9,
-      total: 3,
-    },
+    'x deployed 2 in place of 1; 2 of 2 instances; 1 new instance left again; 3 old instances removed; 1 up',
+    { ...DEPLOYED, count: 3, left: 1, removed: 3, total: 2, up: 1 },
   ],
+  [
+    'x deployed 2 in place of 1; 1 of 2 instances',
+    { ...DEPLOYED, left: 0, removed: 1, total: 2, up: 2 },
+  ],
+  [
+    'x 1 instance registered with version 2; 2 instances of another version deregistered meanwhile',
+    { ...DEPLOYED, action: 'registered', removed: 2 },
+  ],
+  ['x 1 instance registered', { kind: 'deployment', action: 'registered' }],
 ])('%s', ([text, fields]) => {
   const row = { ...ROW, ...fields }
   expect(`${changeSubject(row)} ${changeSentence(row)}`).toBe(text)

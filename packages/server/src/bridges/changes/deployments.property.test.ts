@@ -5,7 +5,7 @@ import { Journal } from './journal.ts'
 
 const step = fc.record({
   instance: fc.constantFrom('a', 'b', 'c', 'd', 'e'),
-  to: fc.constantFrom('1', '2', '3', 'deregistered', 'silent'),
+  to: fc.constantFrom('1', '2', '3', 'deregistered', 'silent', 'returned'),
 })
 
 test('a deployment never claims more instances than run its version', () => {
@@ -14,8 +14,11 @@ test('a deployment never claims more instances than run its version', () => {
       const journal = new Journal({ keepMs: 1_000, maxBytes: 1_000_000 }, 0)
       const versions = new Map<string, string>()
       const known = new Set<string>()
-      for (const [atMs, { instance, to }] of steps.entries()) {
+      const silent = new Map<string, string | undefined>()
+      for (const [atMs, { instance, to: given }] of steps.entries()) {
         const earlier = versions.get(instance)
+        const to = given === 'returned' ? (silent.get(instance) ?? '1') : given
+        const isReturn = given === 'returned' && silent.get(instance) !== undefined
         const isEnd = to === 'deregistered' || to === 'silent'
         if (isEnd ? earlier === undefined : earlier === to) continue
         if (isEnd) versions.delete(instance)
@@ -31,8 +34,10 @@ test('a deployment never claims more instances than run its version', () => {
           ...counts,
         } as const
         known.add(instance)
+        silent.set(instance, to === 'silent' ? earlier : undefined)
 
         if (to === 'silent') journal.add({ ...base, kind: 'instance', action: to }, atMs)
+        else if (isReturn) journal.add({ ...base, kind: 'instance', action: 'returned' }, atMs)
         else if (isEnd) journal.add({ ...base, action: to, version: earlier ?? '' }, atMs)
         else if (earlier === undefined)
           journal.add({ ...base, action: 'registered', version: to }, atMs)

@@ -147,6 +147,18 @@ test.for<[string, string, string, string[]]>([
     ],
   ],
   [
+    'a rollback that has begun',
+    '+a1 +b1 +c1',
+    '+x2 -a +y2 -b +a1',
+    ['deployed 2 in place of 1; 2 of 3 instances', 'a registered with version 1'],
+  ],
+  [
+    'a start beside an arrival',
+    '~a1',
+    '~b1 +a1',
+    ['b registered with version 1; no instance is up', 'a up again'],
+  ],
+  [
     'a deployment that goes on after a restart',
     '+a1 +b1',
     '+x2 -a +a1 +y2 -a -b',

@@ -185,3 +185,32 @@ test('a flood of ever new folders displaces no service', () => {
   expect([first?.name, second?.name]).toEqual(['web', 'job-58/state'])
   expect(journal.completeSince).toEqual({ instances: 0, keys: 58, leases: 0 })
 })
+
+test('a busy service displaces no other service', () => {
+  const journal = new Journal(LIMITS, 0)
+  journal.add({ ...failure('a'), name: 'quiet' }, 1)
+  for (let at = 2; at < 100; at += 1) journal.add({ ...failure('a'), principal: `p${at}` }, at)
+  trim(journal, 100)
+
+  expect(journal.records.get('1')?.name).toBe('quiet')
+  expect(journal.records.has('2')).toBe(false)
+})
+
+test('an instance that resumes its heartbeats counts as deployed again', () => {
+  const journal = new Journal(LIMITS, 0)
+  const known = (instance: string): ChangeEvent => ({ ...failure(instance), isFirst: false })
+  const change = {
+    kind: 'deployment',
+    action: 'deployed',
+    version: '2',
+    earlierVersion: '1',
+  } as const
+  journal.add({ ...known('a'), ...change }, 1)
+  journal.add(known('a'), 2)
+  journal.add({ ...known('b'), ...change }, 3)
+  expect(journal.records.get('1')).toMatchObject({ count: 2, left: 1 })
+
+  journal.add({ ...known('a'), action: 'returned' }, 4)
+  journal.add({ ...known('c'), ...change }, 5)
+  expect(journal.records.get('1')).toMatchObject({ count: 3, left: 0 })
+})
