@@ -57,16 +57,20 @@ test.for<readonly [string, Partial<ChangeRow>]>([
   ],
   ['x deployed 2 in place of 1; 9 instances', { ...DEPLOYED, count: 9, total: 3 }],
   [
-    'x deployed 2 in place of 1; 2 of 2 instances; 1 new instance left again; 3 old instances removed; 1 up',
-    { ...DEPLOYED, count: 3, left: 1, removed: 3, total: 2, up: 1 },
+    'x deployed 2 in place of 1; 2 of 2 instances; 3 old instances removed; 1 up',
+    { ...DEPLOYED, count: 2, running: 2, removed: 3, total: 2, up: 1 },
   ],
   [
     'x deployed 2 in place of 1; 1 of 2 instances',
-    { ...DEPLOYED, left: 0, removed: 1, total: 2, up: 2 },
+    { ...DEPLOYED, running: 1, removed: 1, total: 2, up: 2 },
   ],
   [
-    'x 1 instance registered with version 2; 2 instances of another version deregistered meanwhile',
-    { ...DEPLOYED, action: 'registered', removed: 2 },
+    'x 1 instance registered with version 2; 2 deregistrations of another version meanwhile',
+    { ...DEPLOYED, action: 'registered', replaced: 2 },
+  ],
+  [
+    'x 2 instances restarted; 1 up',
+    { kind: 'deployment', action: 'restarted', count: 2, total: 3, up: 1 },
   ],
   ['x 1 instance registered', { kind: 'deployment', action: 'registered' }],
 ])('%s', ([text, fields]) => {

@@ -90,15 +90,16 @@ function effectTexts(row: ChangeRow, defaultEnv: string | undefined): string[] {
 }
 
 function serviceText(row: ChangeRow, by: string): string {
-  const { action, count, removed, version, detail, ids = [] } = row
+  const { action, count, replaced, version, detail, ids = [] } = row
   if (action === 'deployed') return deploymentText(row)
   const which = count === 1 && ids[0] ? originalName(ids[0]) : countText(count, 'instance')
   const its = count === 1 ? 'its' : 'their'
-  const others = removed
-    ? `; ${countText(removed, 'instance')} of another version deregistered meanwhile`
+  const others = replaced
+    ? `; ${countText(replaced, 'deregistration')} of another version meanwhile`
     : ''
   const texts: Partial<Record<ChangeAction, string>> = {
     registered: `${which} registered${version ? ` with version ${version}` : ''}${others}`,
+    restarted: `${which} restarted${by}${readyText(row)}`,
     silent: `${which} stopped ${its} heartbeats`,
     unreachable: `${which} out of this node's reach${after(detail)}`,
     returned: `${which} resumed ${its} heartbeats`,
@@ -113,17 +114,17 @@ function serviceText(row: ChangeRow, by: string): string {
 }
 
 function deploymentText(row: ChangeRow): string {
-  const { count, left = 0, total = 0, up = 0, removed = 0, version, earlierVersion } = row
-  const running = count - left
-  return [
-    `deployed ${version} in place of ${earlierVersion}`,
-    running <= total
-      ? `${running} of ${countText(total, 'instance')}`
-      : countText(running, 'instance'),
-    ...(left > 0 ? [`${countText(left, 'new instance')} left again`] : []),
-    ...(removed > running ? [`${countText(removed, 'old instance')} removed`] : []),
-    ...(up > 0 && up < total ? [`${up} up`] : []),
-  ].join('; ')
+  const { count, running, total = 0, removed = 0, version, earlierVersion } = row
+  const share =
+    running === undefined
+      ? countText(count, 'instance')
+      : `${running} of ${countText(total, 'instance')}`
+  const shrunk = removed > count ? `; ${removed} old instances removed` : ''
+  return `deployed ${version} in place of ${earlierVersion}; ${share}${shrunk}${readyText(row)}`
+}
+
+function readyText({ total = 0, up = 0 }: ChangeRow): string {
+  return up > 0 && up < total ? `; ${up} up` : ''
 }
 
 function after(detail: string | undefined): string {

@@ -43,11 +43,14 @@ export const ChangeRow = Type.Object({
   hadOutage: Optional.Boolean('True if no instance was `up` after one of its events.'),
   version: Optional.String('The version of the instances.'),
   earlierVersion: Optional.String('The version that a deployment has replaced.'),
-  removed: Optional.Integer(
-    'How many instances of other versions have deregistered while this version arrived.',
+  running: Optional.Integer(
+    'How many instances had the deployed version afterwards. Absent if the service had more than 32 versions.',
   ),
-  left: Optional.Integer(
-    'In a deployment: how many of the counted instances had since deregistered, stopped their heartbeats, or got another version.',
+  removed: Optional.Integer(
+    'How many instances of earlier versions have deregistered in a deployment.',
+  ),
+  replaced: Optional.Integer(
+    'How many further deregistrations of an earlier version were followed by a registration of that version.',
   ),
   detail: Optional.String('A reason, a status, a weight, or the kind of Sentinel rules.'),
   holdMs: Optional.Integer('The duration of the hold of a machine.'),

@@ -141,10 +141,32 @@ test.for<[string, string, string, string[]]>([
     '+a1 +b1',
     '+c2 -a +a1 -c',
     [
-      'c registered with version 2; 1 instance of another version deregistered meanwhile',
+      'c registered with version 2; 1 deregistration of another version meanwhile',
       'a registered with version 1',
       'c deregistered',
     ],
+  ],
+  [
+    'a new instance that is replaced during a deployment',
+    '+a1 +b1',
+    '-a +x2 -b -x +y2 +z2',
+    [
+      'x deregistered; no instance is up',
+      'y registered with version 2',
+      'deployed 2 in place of 1; 2 of 2 instances',
+    ],
+  ],
+  [
+    'the rest of a deployment',
+    '+a2 +b2 +c1',
+    '+c2',
+    ['deployed 2 in place of 1; 3 of 3 instances'],
+  ],
+  [
+    'an outage during a start',
+    '+a1',
+    '~b1 -a +b1',
+    ['a deregistered; no instance is up', 'b registered with version 1', 'b up again'],
   ],
   [
     'a rollback that has begun',
@@ -162,19 +184,13 @@ test.for<[string, string, string, string[]]>([
     'a deployment that goes on after a restart',
     '+a1 +b1',
     '+x2 -a +a1 +y2 -a -b',
-    [
-      'a registered with version 1',
-      'deployed 2 in place of 1; 2 of 2 instances; 3 old instances removed',
-    ],
+    ['a registered with version 1', 'deployed 2 in place of 1; 2 of 2 instances'],
   ],
   [
     'a new instance that crashes, and returns with new ids',
     '+a1 +b1 +c1',
     '-a +x2 -x +y2 -y +z2',
-    [
-      '2 instances deregistered',
-      'deployed 2 in place of 1; 1 of 3 instances; 2 new instances left again',
-    ],
+    ['2 instances deregistered', 'deployed 2 in place of 1; 1 of 3 instances'],
   ],
   [
     'the same, with its id',
@@ -239,7 +255,7 @@ test('a new instance that falls silent does not count as deployed, until it retu
   t.register({ id: 'x' }, { version: '2', ttlMs: 10_000 })
   t.run(60_000)
   t.register({ id: 'y' }, { version: '2' })
-  expect((await t.told()).at(-1)).toMatch(/1 of 3 instances; 1 new instance left again$/)
+  expect((await t.told()).at(-1)).toMatch(/1 of 3 instances$/)
 
   t.register({ id: 'x' }, { version: '2' })
   t.plane.cancel(t.ref({ id: 'b' }))

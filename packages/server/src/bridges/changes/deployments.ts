@@ -25,21 +25,6 @@ export function pair(slots: Slots, event: ChangeEvent): Pairing {
   return event.action === 'deregistered' ? pairDeparture(slots, event) : pairArrival(slots, event)
 }
 
-/** Notes in each record that has counted an instance whether it still runs that record's version. */
-export function notePresence(slots: Slots, { action, version, instance = '' }: ChangeEvent): void {
-  const isArrival = action === 'registered' || action === 'deployed'
-  const isDeparture = action === 'deregistered' || action === 'silent'
-  for (const open of slots.values()) {
-    const cause = open.left?.get(instance)
-    const isBack = isArrival
-      ? version === open.record.version
-      : action === 'returned' && cause === 'silent'
-    if (isBack) open.left?.delete(instance)
-    else if ((isArrival || (isDeparture && !cause)) && hasCounted(open, instance))
-      (open.left ??= new Map()).set(instance, action)
-  }
-}
-
 function pairDeparture(slots: Slots, event: ChangeEvent): Pairing {
   const { version = '', instance = '', total = 0 } = event
   const own = slots.get(arrivalSlot(version))
@@ -99,13 +84,14 @@ function offsetDeparture(slots: Slots, { version }: ChangeEvent): Open | undefin
     return loss
   }
   const partial = all.find(
-    ({ record: { earlierVersion, removed = 0, total = 0, count }, restarts = 0 }) =>
-      earlierVersion === version && removed > restarts && total > count,
+    ({ record: { earlierVersion, removed = 0, total = 0, count } }) =>
+      earlierVersion === version && removed > 0 && total > count,
   )
   if (!partial) return undefined
   const { record } = partial
-  partial.restarts = (partial.restarts ?? 0) + 1
-  if (partial.restarts === record.removed) {
+  record.removed = (record.removed ?? 0) - 1
+  record.replaced = (record.replaced ?? 0) + 1
+  if (record.removed === 0) {
     record.action = 'registered'
     delete record.earlierVersion
   }

@@ -26,6 +26,7 @@ import {
   statusOverride,
   type InstanceRecord,
   type Transition,
+  type Versions,
 } from '../../instances/index.ts'
 import { namedHosts } from '../machines/identity/runs-on.ts'
 import type { ChangeRecord } from './record.ts'
@@ -46,6 +47,8 @@ export interface ChangeEvent extends Omit<
   readonly drain?: string | undefined
   /** The `hostKey`s of the machine or the instance. */
   readonly place?: readonly string[]
+  /** The versions of the service afterwards. */
+  readonly versions?: Versions | undefined
 }
 
 type Signer = Pick<ChangeRow, 'principal' | 'subject' | 'user'>
@@ -61,7 +64,7 @@ const OF_AGENTS = new Set(['registered', 'deregistered', 'silent', 'unreachable'
 const PATCHED_BY = /^by principal "([^"]+)"(?: \((?:subject (".*?"))?(?:, )?(?:user (".*"))?\))?/
 
 export function eventsOfInstance(transition: Transition): ChangeEvent[] {
-  const { env, service, id, before, after, total, up } = transition
+  const { env, service, id, before, after, total, up, versions } = transition
   const isAgent = service === MACHINE_SERVICE
   if (isReserved(env) || (isReserved(service) && !isAgent && service !== DISCOVERY_SERVICE))
     return []
@@ -90,6 +93,7 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
     place: meaning.action === 'moved' ? [...place, ...placeOf(before.record.content)] : place,
     total,
     up,
+    versions,
     ...meaning,
   }))
 }

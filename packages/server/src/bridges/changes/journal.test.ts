@@ -195,22 +195,3 @@ test('a busy service displaces no other service', () => {
   expect(journal.records.get('1')?.name).toBe('quiet')
   expect(journal.records.has('2')).toBe(false)
 })
-
-test('an instance that resumes its heartbeats counts as deployed again', () => {
-  const journal = new Journal(LIMITS, 0)
-  const known = (instance: string): ChangeEvent => ({ ...failure(instance), isFirst: false })
-  const change = {
-    kind: 'deployment',
-    action: 'deployed',
-    version: '2',
-    earlierVersion: '1',
-  } as const
-  journal.add({ ...known('a'), ...change }, 1)
-  journal.add(known('a'), 2)
-  journal.add({ ...known('b'), ...change }, 3)
-  expect(journal.records.get('1')).toMatchObject({ count: 2, left: 1 })
-
-  journal.add({ ...known('a'), action: 'returned' }, 4)
-  journal.add({ ...known('c'), ...change }, 5)
-  expect(journal.records.get('1')).toMatchObject({ count: 3, left: 0 })
-})

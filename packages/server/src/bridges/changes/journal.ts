@@ -5,7 +5,8 @@
  */
 
 import { getOrAdd, type Steps } from '@rollcall/runtime'
-import { notePresence, pair, type Pairing } from './deployments.ts'
+import { countOfVersion } from '../../instances/index.ts'
+import { pair, type Pairing } from './deployments.ts'
 import type { ChangeEvent } from './events.ts'
 import {
   arrivalSlot,
@@ -107,10 +108,6 @@ export class Journal {
 
   add(event: ChangeEvent, atMs: number): void {
     const { name, env, version, action } = event
-    if (event.isFirst === false) {
-      const slots = this.#open.get(subjectKey({ kind: 'deployment', env, name }))
-      if (slots) notePresence(slots, event)
-    }
     const last = action === 'registered' ? this.#arrivals.get(name) : undefined
     const isSame = last && last.record.env === env && last.record.version === version
     if (isSame && !hasEnded(last.record, atMs)) {
@@ -135,15 +132,16 @@ export class Journal {
     this.completeSince[source] = Math.max(this.completeSince[source], atMs + 1)
   }
 
-  /** The end of a start updates the record of the arrival or restart. Otherwise, only the end of an outage needs a row. */
+  /** The end of a start updates the record of the arrival or restart. It gets a row if it ends an outage of another record. */
   #addStart(event: ChangeEvent, atMs: number): void {
     const { env, name, instance = '', up } = event
     const slots = this.#slotsOf({ kind: 'deployment', env, name }, atMs)
     const [arrival] = [...slots.values()]
       .filter((open) => open.record.action !== 'deregistered' && hasCounted(open, instance))
       .sort((left, right) => newestFirst(left.record, right.record))
-    if (arrival) this.#touch(arrival, event, atMs)
-    else if (up === 1) this.#addToSubject(event, atMs)
+    const needsRow = up === 1 && arrival?.record.up !== 0
+    if (arrival) this.#touch(arrival.record, event, atMs)
+    if (needsRow) this.#addToSubject(event, atMs)
   }
 
   #addToSubject(given: ChangeEvent, atMs: number): void {
@@ -160,7 +158,7 @@ export class Journal {
     if (offset) this.unsaved.add(offset.record)
     if (deployment) {
       this.#addPlace(deployment.record, given)
-      this.#touch(deployment, given, atMs)
+      this.#touch(deployment.record, given, atMs)
     }
     if (!event) return
     const open = this.#recordFor(slots, event, atMs)
@@ -171,8 +169,8 @@ export class Journal {
       this.#arrivals.set(event.name, open)
   }
 
-  #slotsOf(subject: Subject, atMs: number): Slots {
-    const slots = getOrAdd(this.#open, subjectKey(subject), (): Slots => new Map())
+  #slotsOf({ kind, env, name }: Subject, atMs: number): Slots {
+    const slots = getOrAdd(this.#open, `${kind} ${env} ${name}`, (): Slots => new Map())
     this.#closeEnded(slots, atMs)
     return slots
   }
@@ -190,6 +188,7 @@ export class Journal {
       isReturn: _isReturn,
       place: _place,
       drain: _drain,
+      versions: _versions,
       ...fields
     } = event
     this.#lastId += 1
@@ -241,12 +240,15 @@ export class Journal {
       if (record.count <= IDS_MAX) record.ids = [...(record.ids ?? []), instance]
     }
     if (instance === undefined ? record.count === 1 : isNew) this.#addPlace(record, event)
-    this.#touch(open, event, atMs)
+    this.#touch(record, event, atMs)
   }
 
-  #touch({ record, left }: Open, { action, total, up }: ChangeEvent, atMs: number): void {
+  #touch(record: ChangeRecord, event: ChangeEvent, atMs: number): void {
+    const { action, total, up, versions } = event
     if (up === 0 && OF_OUTAGES.has(action)) record.hadOutage = true
-    if (left && record.action === 'deployed') record.left = left.size
+    if (record.action === 'deployed' && versions !== undefined)
+      record.running = countOfVersion(versions, record.version ?? '', total ?? 0)
+    else if (record.running !== undefined) delete record.running
     record.at = Math.max(record.at, atMs)
     if (total !== undefined && up !== undefined) {
       record.total = total
@@ -276,10 +278,6 @@ export class Journal {
     this.#arrivals.delete(record.name)
     this.#bytes -= sizeOf(record)
   }
-}
-
-function subjectKey({ kind, env, name }: Subject): string {
-  return `${kind} ${env} ${name}`
 }
 
 function hasEnded({ kind, at, firstAt }: ChangeRecord, nowMs: number): boolean {

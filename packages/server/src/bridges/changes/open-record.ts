@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { ChangeAction } from '@rollcall/protocol'
 import type { ChangeRecord } from './record.ts'
 
 export interface Open {
@@ -15,10 +14,6 @@ export interface Open {
   readonly run: number
   /** The arrivals or departures of a version that no opposite event of that version has offset. */
   net: number
-  /** How many of the `removed` instances of the record have been made up for by their version. */
-  restarts?: number
-  /** The counted instances that no longer run the version, each with the cause. */
-  left?: Map<string, ChangeAction>
 }
 
 /** The open records of one subject, by what the events of each record have in common. */

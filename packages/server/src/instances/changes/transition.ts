@@ -2,6 +2,7 @@ import type { InstanceStatus } from '@rollcall/protocol'
 import type { ChangeNote } from '../change-note.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { shownStatus, type Entry } from '../table/entry.ts'
+import { copyOfVersions, type Versions } from '../table/versions.ts'
 
 /** The arguments of a status change. `before` is undefined if the instance has just appeared. */
 export type StatusEvent = [
@@ -29,6 +30,8 @@ export interface Transition {
   /** The visible instances of the service after the change, and those of them that are up. */
   readonly total: number
   readonly up: number
+  /** The versions of those instances, unless there are too many. */
+  readonly versions: Versions | undefined
 }
 
 export function transitionOf(
@@ -46,5 +49,6 @@ export function transitionOf(
     note,
     total: service.shownCount,
     up: service.statusUpCount,
+    versions: copyOfVersions(service.versions),
   }
 }

@@ -27,6 +27,7 @@ import {
 } from '../record/record.ts'
 import type { SiteTally } from './site-tally.ts'
 import { NOT_DUE, type WheelItem } from '../liveness/timing-wheel.ts'
+import { counted, type Versions } from './versions.ts'
 
 /** The part of a visible entry that readers of the plane use. */
 export interface ShownInstance {
@@ -184,6 +185,7 @@ export class ServiceTable {
   changedSeq = 0
   records = 0
   shownCount = 0
+  versions: Versions = ''
   /** The visible instances in each state. */
   readonly states: Record<TrafficState, number> = {
     up: 0,
@@ -329,6 +331,8 @@ export class ServiceTable {
   /** Adds (1) or subtracts (-1) a visible entry. Subtract it before its record changes, and add it after. */
   count(entry: Entry, by: 1 | -1): void {
     if (!entry.isShown()) return
+    const { version } = entry.record.content
+    this.versions = counted(this.versions, { version, by, total: this.shownCount })
     this.shownCount += by
     if (!entry.homeZone) this.ownCount += by
     const facts = trafficFactsOf(entry)

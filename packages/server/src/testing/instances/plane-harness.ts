@@ -21,6 +21,7 @@ import {
   type ServiceKey,
 } from '../../instances/index.ts'
 import { isLive, type InstanceRecord } from '../../instances/record/record.ts'
+import { countOfVersion } from '../../instances/table/versions.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { createHandles } from '../../telemetry/metrics/all-metrics.ts'
 
@@ -182,9 +183,21 @@ export function recount(plane: InstancePlane) {
     const key = `${service.env} ${service.name}`
     const zones = [...service.shownByZone().values()].reduce((sum, count) => sum + count, 0)
     const held = up.filter(({ heldSinceMs }) => heldSinceMs > 0)
-    byService[key] = [entries.length, shown.length, up.length, held.length, shown.length]
+    byService[key] = [
+      entries.length,
+      shown.length,
+      up.length,
+      held.length,
+      shown.length,
+      shown.length,
+    ]
     const { records, shownCount, statusUpCount, states } = service
-    keptByService[key] = [records, shownCount, statusUpCount, states.held, zones]
+    const versions = [...new Set(shown.map(({ record }) => record.content.version))]
+    const ofVersions = versions.reduce(
+      (sum, version) => sum + countOfVersion(service.versions, version, shownCount),
+      0,
+    )
+    keptByService[key] = [records, shownCount, statusUpCount, states.held, zones, ofVersions]
   }
   const { services, live, shown } = plane.stats()
   const kept = { services, live, shown, tombstones: tombstones.size, held: protection.heldCount }
