@@ -195,3 +195,16 @@ test('a busy service displaces no other service', () => {
   expect(journal.records.get('1')?.name).toBe('quiet')
   expect(journal.records.has('2')).toBe(false)
 })
+
+test('only a deployment has the share of its version, and only while that is known', () => {
+  const journal = new Journal(LIMITS, 0)
+  const arrival = { ...failure('a'), kind: 'deployment', version: '2', total: 3, up: 3 } as const
+  const running = () => journal.records.get('1')?.running
+
+  journal.add({ ...arrival, action: 'registered', versions: '2' }, 1)
+  expect(running()).toBeUndefined()
+  journal.add({ ...arrival, action: 'deployed', earlierVersion: '1', versions: '2' }, 2)
+  expect(running()).toBe(3)
+  journal.add({ ...arrival, action: 'deployed', earlierVersion: '1' }, 3)
+  expect(running()).toBeUndefined()
+})
