@@ -51,9 +51,20 @@ test('a selector matches whole parts of a name', () => {
   expect(namesIn('conformance/consu')).toEqual([])
 })
 
-test('the benchmark, the upgrades and the test runs have the machine to themselves', () => {
-  const groups = STEPS.filter((step) => !step.sharesMachine).map(({ group }) => group)
+test('the benchmark, the upgrades, the test runs and the mistakes for doctor have the machine to themselves', () => {
+  const groups = STEPS.filter((step) => !step.sharesMachine).map(({ group, name }) =>
+    group === 'conformance' ? name : group,
+  )
   expect(new Set(groups)).toEqual(
-    new Set(['check', 'test', 'long', 'node', 'etcd', 'upgrade', 'guard']),
+    new Set([
+      'check',
+      'test',
+      'long',
+      'node',
+      'etcd',
+      'upgrade',
+      'conformance/doctor/mistakes',
+      'guard',
+    ]),
   )
 })

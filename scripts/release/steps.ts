@@ -56,6 +56,8 @@ const ETCD_UPGRADES: readonly Versions['etcd'][] = [
   ['3.4', '3.5', '3.6', '3.7'],
   ['3.5', '3.5.37', '3.6', '3.7'],
 ]
+/** These files run several clusters at once, whose nodes a further load would make late. */
+const USE_ALL_CORES: ReadonlySet<string> = new Set(['conformance/doctor/mistakes'])
 
 /** Returns all steps. `files` are the files of the checkout, among which it finds the conformance tests. */
 export function releaseSteps(files: readonly string[]): Step[] {
@@ -114,7 +116,8 @@ function upgradeStep(release: string): Step {
 
 function conformanceStep(file: string): Step {
   const name = `conformance/${file.slice(CONFORMANCE.length, -'.test.ts'.length)}`
-  return shared(name, 'conformance', { kind: 'test-file', project: 'conformance', file })
+  const step = USE_ALL_CORES.has(name) ? alone : shared
+  return step(name, 'conformance', { kind: 'test-file', project: 'conformance', file })
 }
 
 function longTests(project: string, folder: string): Job {
