@@ -93,6 +93,7 @@ export default defineConfig({
         exclude: [ALONE_TESTS, CHECKER_TESTS, CONFORMANCE_TESTS],
         // The longest take over a minute on an idle machine. Each of their waits has its own limit.
         testTimeout: 1_200_000,
+        hookTimeout: 1_200_000,
         // These workers mostly wait, so helper threads and a second compiler only cost CPU time.
         execArgv: ['--min-semi-space-size=16', '--no-maglev', '--single-threaded'],
       }),

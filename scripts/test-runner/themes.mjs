@@ -153,7 +153,8 @@ const WHOLE_LONG_RUN = [
   { ...project('unit', 0.5), stage: 'shared' },
   { ...project('simulator', 0.5), stage: 'shared' },
   { ...project('etcd', 0.5), stage: 'shared', needs: ETCDS },
-  { ...project('process', 3), stage: 'shared', needs: [...ETCDS, 'chromium'] },
+  // With more workers, a slow machine stalls the nodes for longer than their ttls and leases.
+  { ...project('process', 1.5), stage: 'shared', needs: [...ETCDS, 'chromium'] },
   ALONE,
 ]
 

@@ -23,6 +23,7 @@ const GROUP = 'sentinel-fetchers'
 const CALLS = [1, 10, 100, 1_000]
 /** The most seconds of a machine that are printed again after a fetcher was killed. */
 const REPEATED_MAX = 6
+const BEAT_EVERY_MS = 10_000
 
 interface Printed {
   readonly time: string
@@ -155,10 +156,15 @@ function countSeconds(lines: readonly string[], calls: number): ReadonlyMap<numb
 /** Starts a machine for each number of calls, and reports them to the node as Sentinel's clients do. */
 async function startMachines(url: string, ip: string, calls: readonly number[]) {
   const shards: string[] = []
+  const beats: string[] = []
+  const timer = setInterval(() => {
+    for (const beat of beats) fetch(beat).catch(() => {})
+  }, BEAT_EVERY_MS)
   const machines = {
     requests: 0,
     shards,
     async [Symbol.asyncDispose]() {
+      clearInterval(timer)
       for (const server of servers) {
         server.closeAllConnections()
         server.close()
@@ -178,8 +184,9 @@ async function startMachines(url: string, ip: string, calls: readonly number[]) 
       server.listen(0, ip, resolve)
     })
     const { port } = server.address() as AddressInfo
-    const beat = `app=shop&ip=${ip}&port=${port}&v=1.8.9&version=1&hostname=web&app_type=0&pid=1`
-    expect(await callJson(`${url}/registry/machine?${beat}`)).toMatchObject({ success: true })
+    const beat = `${url}/registry/machine?app=shop&ip=${ip}&port=${port}&v=1.8.9&version=1&hostname=web&app_type=0&pid=1`
+    expect(await callJson(beat)).toMatchObject({ success: true })
+    beats.push(beat)
     shards.push(`shop/${ip}:${port}`)
   }
   return machines
