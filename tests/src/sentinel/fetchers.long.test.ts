@@ -157,14 +157,18 @@ function countSeconds(lines: readonly string[], calls: number): ReadonlyMap<numb
 async function startMachines(url: string, ip: string, calls: readonly number[]) {
   const shards: string[] = []
   const beats: string[] = []
-  const timer = setInterval(() => {
-    for (const beat of beats) fetch(beat).catch(() => {})
-  }, BEAT_EVERY_MS)
+  const stopping = new AbortController()
+  const keepAlive = async () => {
+    while (await systemClock.sleep(BEAT_EVERY_MS, stopping.signal))
+      await Promise.allSettled(beats.map((beat) => callJson(beat)))
+  }
+  const beating = keepAlive()
   const machines = {
     requests: 0,
     shards,
     async [Symbol.asyncDispose]() {
-      clearInterval(timer)
+      stopping.abort()
+      await beating
       for (const server of servers) {
         server.closeAllConnections()
         server.close()
