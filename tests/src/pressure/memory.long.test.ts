@@ -133,7 +133,6 @@ test('a node refuses a backup that does not fit, and restores one that just fits
 
 test.for(['small', 'large'] as const)(
   'the smallest of three nodes stops a leak of %s values at another, and a new node catches up',
-  // Three nodes and their members fill their memory, which takes minutes on a busy machine.
   async (size) => {
     await using nodes = new MemberNodes(heapOf(1_024))
     const small = { env: heapOf(224) }
