@@ -1,6 +1,13 @@
 import type { Identity, ResourceChange } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { deadNotes, namespaceNotes, purgeNote, twinNotes, undoNotes } from './notes.ts'
+import {
+  addressNotes,
+  deadNotes,
+  namespaceNotes,
+  purgeNote,
+  twinNotes,
+  undoNotes,
+} from './notes.ts'
 import { edit, row } from './testing/scripted-client.ts'
 
 const HIDDEN = expect.stringContaining('namespaces that you may not read, they stay')
@@ -50,6 +57,28 @@ test('counts the restored machines that stay in another leaf too', () => {
   expect(twinNotes([{ ...doubled, wanted: undefined }])).toEqual([])
   expect(twinNotes([doubled])[0]).toMatch(/^The machine web is in b too, and stays there. Delete/)
   expect(twinNotes([doubled, doubled])[0]).toContain('holds for 1 other machine.')
+})
+
+test('names an ip that is lost with a replaced row', () => {
+  const replacing = (properties: object, more = {}) => ({
+    name: 'web',
+    stored: undefined,
+    wanted: row({ ip: '10.0.0.1' }),
+    replaced: [row(properties, more)],
+  })
+  const lost = replacing({ ip: '10.0.0.2' })
+  const harmless = [
+    replacing({ ip: '10.0.0.1' }),
+    replacing({}),
+    replacing({ ip: '10.0.0.2' }, { type: 'app' }),
+    { ...lost, wanted: undefined },
+  ]
+
+  expect(addressNotes(harmless)).toEqual([])
+  expect(addressNotes([...harmless, lost])).toEqual([
+    'The undo replaces a newer row of the machine web, and does not keep its ip 10.0.0.2. If the newer ip is right, set it again.',
+  ])
+  expect(addressNotes([lost, lost])[0]).toContain('holds for 1 other machine.')
 })
 
 test('counts the dead machines that an undo restores', () => {

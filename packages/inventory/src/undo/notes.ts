@@ -8,6 +8,7 @@ import {
   countText,
   rightsOf,
   type Identity,
+  type Resource,
   type ResourceChange,
   type ResourceEdit,
 } from '@rollcall/protocol'
@@ -60,13 +61,28 @@ export function twinNotes(reversals: readonly Reversal[]): string[] {
   const doubled = reversals.filter(({ wanted, twins }) => wanted && twins)
   const [first] = doubled
   if (!first) return []
-  const others =
-    doubled.length > 1
-      ? ` The same holds for ${countText(doubled.length - 1, 'other machine')}.`
-      : ''
   return [
-    `The machine ${first.name} is in ${first.twins?.[0]?.ns} too, and stays there.${others} Delete a row that you do not want.`,
+    `The machine ${first.name} is in ${first.twins?.[0]?.ns} too, and stays there.${othersText(doubled)} Delete a row that you do not want.`,
   ]
+}
+
+/** Warns that a replaced row takes its `ip` with it, which somebody may have corrected by hand. */
+export function addressNotes(reversals: readonly Reversal[]): string[] {
+  const losses = reversals.flatMap(({ name, wanted, replaced = [] }) => {
+    const isLost = ({ type, properties: { ip } }: Resource): boolean =>
+      type === MACHINE && ip !== undefined && ip !== wanted?.properties['ip']
+    const lost = wanted && replaced.find(isLost)
+    return lost ? [{ name, ip: lost.properties['ip'] }] : []
+  })
+  const [first] = losses
+  if (!first) return []
+  return [
+    `The undo replaces a newer row of the machine ${first.name}, and does not keep its ip ${first.ip}.${othersText(losses)} If the newer ip is right, set it again.`,
+  ]
+}
+
+function othersText({ length }: readonly unknown[]): string {
+  return length > 1 ? ` The same holds for ${countText(length - 1, 'other machine')}.` : ''
 }
 
 /** Warns that the node may again remove the dead machines that the undo's `edits` restore. */

@@ -11,7 +11,14 @@ import { checkBatches } from '../import/check.ts'
 import { groupBy } from '../import/match.ts'
 import type { ImportOptions, ImportProblem, ImportStep } from '../import/plan.ts'
 import { MACHINE, propertyOf, valueIn } from '../import/properties.ts'
-import { deadNotes, MOVES_NOTE, namespaceNotes, twinNotes, undoNotes } from './notes.ts'
+import {
+  addressNotes,
+  deadNotes,
+  MOVES_NOTE,
+  namespaceNotes,
+  twinNotes,
+  undoNotes,
+} from './notes.ts'
 import { planNamespaces, type RestoredNamespace } from './plan-namespaces.ts'
 import { readChange, readPresentRows, type UndoClient } from './reads.ts'
 import type { Reversal } from './reversal.ts'
@@ -120,6 +127,7 @@ async function planList(edits: readonly ResourceEdit[], planning: Planning): Pro
         batches: batchesOf(steps, primaryKey).map((batch) => ({ type, template, steps: batch })),
         notes: [
           ...twinNotes(reversals),
+          ...addressNotes(reversals),
           ...deadNotes(planned),
           ...(rows.mayLackMoves ? [MOVES_NOTE] : []),
         ],

@@ -27,6 +27,7 @@ const DEPLOYED = {
   version: '2',
   earlierVersion: '1',
 } as const
+const RECOVERED = { kind: 'instance', action: 'recovered' } as const
 const effects = [3, 2, 0, 1].map((up) => ({ env: 'e', service: `s${up}`, count: 2, up }))
 
 test.for<readonly [string, Partial<ChangeRow>]>([
@@ -55,7 +56,7 @@ test.for<readonly [string, Partial<ChangeRow>]>([
     'x 2 instances resumed their heartbeats',
     { kind: 'instance', action: 'returned', count: 2, up: 0 },
   ],
-  ['x deployed 2 in place of 1; 9 instances', { ...DEPLOYED, count: 9, total: 3 }],
+  ['x deployed 2 in place of 1 on 9 instances', { ...DEPLOYED, count: 9, total: 3 }],
   [
     'x deployed 2 in place of 1; 2 of 2 instances; 3 old instances removed; 1 up',
     { ...DEPLOYED, count: 2, running: 2, removed: 3, total: 2, up: 1 },
@@ -71,6 +72,12 @@ test.for<readonly [string, Partial<ChangeRow>]>([
   [
     'x 2 instances restarted; 1 up',
     { kind: 'deployment', action: 'restarted', count: 2, total: 3, up: 1 },
+  ],
+  ['x 1 instance up again; this ended an outage', { ...RECOVERED, up: 1, endedOutage: true }],
+  ['x 1 instance up again; 2 outages', { ...RECOVERED, up: 1, hadOutage: true, outages: 2 }],
+  [
+    'x 1 instance up again; 2 outages; no instance is up',
+    { ...RECOVERED, up: 0, hadOutage: true, outages: 2 },
   ],
   ['x 1 instance registered', { kind: 'deployment', action: 'registered' }],
 ])('%s', ([text, fields]) => {

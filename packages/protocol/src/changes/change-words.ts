@@ -51,10 +51,13 @@ export function changeSentence(row: ChangeRow, defaultEnv?: string): string {
   return serviceText(row, by) + times + outageText(row)
 }
 
-function outageText({ action, up, hadOutage = false }: ChangeRow): string {
+function outageText(row: ChangeRow): string {
+  const { action, up, outages, hadOutage = false, endedOutage = false } = row
   const isArrival = action === 'registered' || action === 'deployed'
-  if (up === 0 && (hadOutage || isArrival)) return '; no instance is up'
-  return hadOutage ? '; no instance was up for a time' : ''
+  const several = outages === undefined ? '' : `; ${outages} outages`
+  if (up === 0 && (hadOutage || isArrival)) return `${several}; no instance is up`
+  if (hadOutage) return several || '; no instance was up for a time'
+  return endedOutage ? '; this ended an outage' : ''
 }
 
 function writeText({ kind, action, count, names, detail }: ChangeRow, by: string): string {
@@ -117,10 +120,10 @@ function deploymentText(row: ChangeRow): string {
   const { count, running, total = 0, removed = 0, version, earlierVersion } = row
   const share =
     running === undefined
-      ? countText(count, 'instance')
-      : `${running} of ${countText(total, 'instance')}`
+      ? ` on ${countText(count, 'instance')}`
+      : `; ${running} of ${countText(total, 'instance')}`
   const shrunk = removed > count ? `; ${removed} old instances removed` : ''
-  return `deployed ${version} in place of ${earlierVersion}; ${share}${shrunk}${readyText(row)}`
+  return `deployed ${version} in place of ${earlierVersion}${share}${shrunk}${readyText(row)}`
 }
 
 function readyText({ total = 0, up = 0 }: ChangeRow): string {

@@ -41,6 +41,8 @@ export const ChangeRow = Type.Object({
   ),
   up: Optional.Integer(UP),
   hadOutage: Optional.Boolean('True if no instance was `up` after one of its events.'),
+  outages: Optional.Integer('In how many separate outages its events were, if in more than one.'),
+  endedOutage: Optional.Boolean('True if one of its events brought an instance `up` in an outage.'),
   version: Optional.String('The version of the instances.'),
   earlierVersion: Optional.String('The version that a deployment has replaced.'),
   running: Optional.Integer(

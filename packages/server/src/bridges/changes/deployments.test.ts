@@ -18,7 +18,7 @@ test.for(['in place', 'new ones first', 'old ones first', 'all stop first'] as c
     expect(await t.told()).toEqual([
       'web 3 instances registered with version 1',
       ...(way === 'all stop first' ? ['web 3 instances deregistered; no instance is up'] : []),
-      'web deployed 2 in place of 1; 3 of 3 instances',
+      `web deployed 2 in place of 1; 3 of 3 instances${way === 'all stop first' ? '; this ended an outage' : ''}`,
     ])
   },
 )
@@ -38,15 +38,16 @@ test('the return to the earlier version is another deployment, and a canary is n
   ])
 })
 
-/** `+a1` registers `a` with version 1, `~a1` does so as `starting`, and `-a` deregisters it. */
+const STATUSES: Record<string, 'starting' | 'down'> = { '~': 'starting', '!': 'down' }
+
+/** `+a1` registers `a` with version 1, `~a1` as `starting` and `!a1` as `down`. `-a` deregisters it. */
 async function rowsAfter(before: string, steps: string): Promise<string[]> {
   await using t = await setUpRecording()
   const run = (text: string) => {
-    for (const [sign, id = '', version = ''] of text.split(' ')) {
+    for (const [sign = '', id = '', version = ''] of text.split(' ')) {
       t.run(1)
       if (sign === '-') t.plane.cancel(t.ref({ id }))
-      else
-        t.register({ id }, { version, status: sign === '~' ? 'starting' : 'up', ttlMs: 3_600_000 })
+      else t.register({ id }, { version, status: STATUSES[sign] ?? 'up', ttlMs: 3_600_000 })
     }
   }
   run(before)
@@ -100,7 +101,28 @@ test.for<[string, string, string, string[]]>([
       'deployed 2 in place of 1; 1 of 1 instance; no instance was up for a time',
     ],
   ],
-  ['a first start', '+a1 -a', '~x1 +x1', ['x registered with version 1']],
+  [
+    'a start in an outage',
+    '+a1 -a',
+    '~x1 +x1',
+    ['x registered with version 1; this ended an outage'],
+  ],
+  [
+    'a new instance that ends an outage',
+    '+a1',
+    '!a1 ~b1 +b1',
+    ['a went down; no instance is up', 'b registered with version 1; this ended an outage'],
+  ],
+  [
+    'two outages in a row',
+    '+a1 +b1',
+    '~a1 !b1 +a1 !a1',
+    [
+      'a changed to starting',
+      'a up again; this ended an outage',
+      '2 instances went down; 2 outages; no instance is up',
+    ],
+  ],
   ['a start after the pause', '~a1 ~b1', '+a1 +b1', ['a up again']],
   [
     'restarts of two versions',
@@ -152,7 +174,7 @@ test.for<[string, string, string, string[]]>([
     '-a +x2 -b -x +y2 +z2',
     [
       'x deregistered; no instance is up',
-      'y registered with version 2',
+      'y registered with version 2; this ended an outage',
       'deployed 2 in place of 1; 2 of 2 instances',
     ],
   ],
@@ -166,7 +188,11 @@ test.for<[string, string, string, string[]]>([
     'an outage during a start',
     '+a1',
     '~b1 -a +b1',
-    ['a deregistered; no instance is up', 'b registered with version 1', 'b up again'],
+    [
+      'a deregistered; no instance is up',
+      'b registered with version 1',
+      'b up again; this ended an outage',
+    ],
   ],
   [
     'a rollback that has begun',
@@ -227,7 +253,7 @@ test.for<[string, string, string, string[]]>([
     '+a1 +b1',
     '-a -b +a1 +b1 -a +x2 -b +y2',
     [
-      '2 instances registered with version 1',
+      '2 instances registered with version 1; this ended an outage',
       '2 instances deregistered; 3 times; no instance was up for a time',
       'deployed 2 in place of 1; 2 of 2 instances',
     ],
@@ -237,9 +263,9 @@ test.for<[string, string, string, string[]]>([
     '+a1',
     '-a +a1 -a +x2 -x ~a1 +a1',
     [
-      'a registered with version 1',
-      'a deregistered; 2 times; no instance is up',
-      'deployed 2 in place of 1; 1 of 1 instance',
+      'a registered with version 1; this ended an outage',
+      'a deregistered; 2 times; 2 outages; no instance is up',
+      'deployed 2 in place of 1; 1 of 1 instance; this ended an outage',
       'x deregistered; no instance is up',
       'deployed 1 in place of 2; 1 of 1 instance; no instance was up for a time',
     ],

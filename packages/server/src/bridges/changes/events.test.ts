@@ -15,8 +15,8 @@ test('the last row of an instance that flaps has its present state', async () =>
 
   expect(await t.told()).toEqual([
     'web a registered',
-    'web a up again',
-    'web a went down: 503; 2 times; no instance is up',
+    'web a up again; this ended an outage',
+    'web a went down: 503; 2 times; 2 outages; no instance is up',
   ])
 })
 
@@ -33,7 +33,7 @@ test('what an operator sets has its author', async () => {
     'web weight of a set to 3 by ann (ops)',
     'web metadata or tags of a changed by bob',
     'web a drained by ann (ops); no instance is up',
-    'web drain of a ended by bob',
+    'web drain of a ended by bob; this ended an outage',
   ])
 })
 

@@ -47,6 +47,8 @@ export interface ChangeEvent extends Omit<
   readonly drain?: string | undefined
   /** The `hostKey`s of the machine or the instance. */
   readonly place?: readonly string[]
+  /** How many instances of the service were up before. */
+  readonly upBefore?: number
   /** The versions of the service afterwards. */
   readonly versions?: Versions | undefined
 }
@@ -93,6 +95,7 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
     place: meaning.action === 'moved' ? [...place, ...placeOf(before.record.content)] : place,
     total,
     up,
+    upBefore: up - Number(after.status === 'up') + Number(before.status === 'up'),
     versions,
     ...meaning,
   }))

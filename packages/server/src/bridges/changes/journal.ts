@@ -16,6 +16,7 @@ import {
   type Open,
   type Slots,
 } from './open-record.ts'
+import { Outages } from './outages.ts'
 import {
   folderOf,
   IDS_MAX,
@@ -47,16 +48,6 @@ const RUN_MAX = 5
 const OPEN_MAX = 32
 /** The estimated memory of a subject with an open record. */
 const OPEN_SUBJECT_BYTES = 450
-/** The actions that can take a service's last instance that is up. */
-const OF_OUTAGES: ReadonlySet<string> = new Set([
-  'deployed',
-  'restarted',
-  'deregistered',
-  'silent',
-  'unreachable',
-  'failed',
-  'drained',
-])
 /** The journal drops records until it is this full, so that it does not trim after each event. */
 const TRIMMED_RATIO = 0.9
 /** Between two trims, a flood of keys may fill the journal to this multiple of its limit. */
@@ -77,6 +68,7 @@ export class Journal {
   readonly #arrivals = new Map<string, Open>()
   /** By folder, the writes since a flood has filled the journal. */
   readonly #floodWrites = new Map<string, number>()
+  readonly #outages = new Outages()
   #bytes = 0
   #lastId = 0
 
@@ -103,6 +95,7 @@ export class Journal {
     const earlier = this.records.get(record.id)
     this.#bytes += sizeOf(record) - (earlier ? sizeOf(earlier) : 0)
     this.records.set(record.id, record)
+    this.#outages.load(record)
     this.#lastId = Math.max(this.#lastId, Number(record.id) || 0)
   }
 
@@ -139,9 +132,8 @@ export class Journal {
     const [arrival] = [...slots.values()]
       .filter((open) => open.record.action !== 'deregistered' && hasCounted(open, instance))
       .sort((left, right) => newestFirst(left.record, right.record))
-    const needsRow = up === 1 && arrival?.record.up !== 0
+    if (up === 1 && arrival?.record.up !== 0) this.#addToSubject(event, atMs)
     if (arrival) this.#touch(arrival.record, event, atMs)
-    if (needsRow) this.#addToSubject(event, atMs)
   }
 
   #addToSubject(given: ChangeEvent, atMs: number): void {
@@ -189,6 +181,7 @@ export class Journal {
       place: _place,
       drain: _drain,
       versions: _versions,
+      upBefore: _upBefore,
       ...fields
     } = event
     this.#lastId += 1
@@ -211,6 +204,7 @@ export class Journal {
       this.#drop(record)
       yield 1
     }
+    yield* this.#outages.trim(this.records)
     this.#arrivals.clear()
     this.#floodWrites.clear()
     for (const [subject, slots] of this.#open) {
@@ -244,8 +238,8 @@ export class Journal {
   }
 
   #touch(record: ChangeRecord, event: ChangeEvent, atMs: number): void {
-    const { action, total, up, versions } = event
-    if (up === 0 && OF_OUTAGES.has(action)) record.hadOutage = true
+    const { total, up, versions } = event
+    this.#outages.mark(record, event)
     if (record.action === 'deployed' && versions !== undefined)
       record.running = countOfVersion(versions, record.version ?? '', total ?? 0)
     else if (record.running !== undefined) delete record.running

@@ -270,6 +270,24 @@ test('the instances of an unreachable zone are marked, hidden after the limit, a
   ])
 })
 
+test('another site tells a restart from a change of the same process', () => {
+  const { e1, w1, run } = setUp()
+  const ref = { ...WEB, id: 'a' }
+  for (const [session, version] of [
+    [1, '1'],
+    [1, '2'],
+    [2, '2'],
+  ] as const) {
+    w1.plane.register({ ref, facts: { ...FACTS, version }, session })
+    run(2_000)
+  }
+
+  for (const { plane } of [w1, e1]) {
+    const events = plane.explain(ref).history.map(({ event }) => event)
+    expect(events).toEqual(['registered', 'content_set', 'replaced'])
+  }
+})
+
 test.for(['e1', 'e2', 'w1', 'w2'] as const)(
   'changes keep crossing after the loss of %s',
   (lost) => {
