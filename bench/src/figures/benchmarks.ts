@@ -8,7 +8,7 @@ const LISTS = 'consul-services-all,eureka-apps,native-prometheus,native-overview
 
 /** The arguments of `npm run bench` for one run of each benchmark. */
 export const BENCHMARKS = {
-  consul: 'consul --only read-health,read-key,pass,register-catalog,memory,deployment',
+  consul: 'consul --only read-health,read-key,pass,register-catalog,memory,one-by-one,deployment',
   dns: 'dns',
   eureka: 'eureka --only read-app,renew,register,memory,deployment',
   nacos: 'nacos --only grpc,http',

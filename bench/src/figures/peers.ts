@@ -47,6 +47,11 @@ export const CONSUL: Peer = {
       `${CONSUL_STORM}: longest wait of a heartbeat on a new connection`,
     ],
     ['resident memory', 'consul', 'resident memory with 10000 of `/v1/catalog/register`'],
+    [
+      'resident memory just after registrations one at a time',
+      'consul',
+      'resident memory just after 10000 registrations, one at a time',
+    ],
   ],
 }
 
