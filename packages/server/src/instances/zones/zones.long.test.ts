@@ -1,6 +1,7 @@
 import { appendFile, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { LIMITS } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import {
@@ -273,12 +274,13 @@ test('the instances of an unreachable zone are marked, hidden after the limit, a
 test('another site tells a restart from a change of the same process', () => {
   const { e1, w1, run } = setUp()
   const ref = { ...WEB, id: 'a' }
-  for (const [session, version] of [
+  const startMs = LIMITS.sessionMin
+  for (const [process, version] of [
     [1, '1'],
     [1, '2'],
     [2, '2'],
   ] as const) {
-    w1.plane.register({ ref, facts: { ...FACTS, version }, session })
+    w1.plane.register({ ref, facts: { ...FACTS, version }, session: startMs + process })
     run(2_000)
   }
 
