@@ -60,7 +60,7 @@ test('counts the restored machines that stay in another leaf too', () => {
 })
 
 test('names an ip that is lost with a replaced row', () => {
-  const replacing = (properties: object, more = {}) => ({
+  const replacing = (properties: Record<string, string>, more = {}) => ({
     name: 'web',
     stored: undefined,
     wanted: row({ ip: '10.0.0.1' }),

@@ -47,7 +47,7 @@ test.for<[number, boolean]>([
   [LIMITS.keepMs + 1, false],
 ])('an outage is known as long as its record: %i ms', ([atMs, isEnded]) => {
   const journal = afterFailure()
-  Array.from(journal.trim(atMs))
+  void [...journal.trim(atMs)]
 
   expect(endsOutage(journal, ARRIVAL, atMs)).toBe(isEnded)
 })
