@@ -74,6 +74,10 @@ test.for<readonly [string, Partial<ChangeRow>]>([
     { kind: 'deployment', action: 'restarted', count: 2, total: 3, up: 1 },
   ],
   ['x 1 instance up again; this ended an outage', { ...RECOVERED, up: 1, endedOutage: true }],
+  [
+    'x 1 instance up again; no instance was up for a time',
+    { ...RECOVERED, up: 1, hadOutage: true },
+  ],
   ['x 1 instance up again; 2 outages', { ...RECOVERED, up: 1, hadOutage: true, outages: 2 }],
   [
     'x 1 instance up again; 2 outages; no instance is up',

@@ -15,9 +15,9 @@ function endsOutage(journal: Journal, event: ChangeEvent = ARRIVAL, atMs = 3_600
   return [...journal.records.values()].at(-1)?.endedOutage === true
 }
 
-function afterFailure(): Journal {
+function afterFailure(action: ChangeEvent['action'] = 'failed'): Journal {
   const journal = new Journal(LIMITS, 0)
-  journal.add(FAILURE, 0)
+  journal.add({ ...FAILURE, action }, 0)
   return journal
 }
 
@@ -29,6 +29,10 @@ test('only the first instance that is up ends an outage, and only that of its ow
   expect(endsOutage(journal, { ...ARRIVAL, version: '1', up: 0 })).toBe(false)
   expect(endsOutage(journal, { ...ARRIVAL, version: '2', upBefore: 1, up: 2 })).toBe(false)
   expect(endsOutage(journal)).toBe(true)
+})
+
+test.for(['silent', 'unreachable', 'drained'] as const)('an outage may begin as %s', (action) => {
+  expect(endsOutage(afterFailure(action))).toBe(true)
 })
 
 test.for<[string, object, boolean]>([
