@@ -27,7 +27,7 @@ if (box && input && status && list) {
       const index = await (loading ??= load())
       const query = input.value.trim()
       const hits = index.search(query)
-      show(query !== '' && hits.length === 0 ? 'No section has these words.' : '', hits)
+      show(query !== '' && hits.length === 0 ? 'Nothing was found. Try other words.' : '', hits)
     } catch (error) {
       loading = undefined
       show(`The index cannot be loaded (${String(error)}). Type again to retry.`)
@@ -40,13 +40,14 @@ if (box && input && status && list) {
       void search().then(() => list.querySelector('a')?.click())
   })
   // A link within this page loads no new page, so the list of results would stay open.
-  list.addEventListener('click', ({ ctrlKey, metaKey }) => {
-    if (!ctrlKey && !metaKey) setTimeout(() => show(''))
+  list.addEventListener('click', ({ target, ctrlKey, metaKey }) => {
+    if (target instanceof HTMLAnchorElement && !ctrlKey && !metaKey) setTimeout(() => show(''))
   })
   document.addEventListener('keydown', (event) => {
-    if (event.key !== '/' || event.target === input) return
+    if (event.key !== '/' || event.ctrlKey || event.metaKey || event.target === input) return
     event.preventDefault()
     input.focus()
+    input.select()
   })
 }
 

@@ -35,10 +35,18 @@ test.for([
   ['{"level":"warn","msg":"lost a peer"}', 'A lost peer'],
   ['the quo', 'A quota'],
   ['qouta quoat quotta', 'A quota'],
+  ['configuratio', 'A configuration'],
+  ['deploymen', 'A deployment'],
+  ['--is', 'Add --is'],
+  ['注册中心', 'A 微服务注册中心与配置'],
 ] as const)('"%s" finds only "%s"', async ([query, text]) => {
   const hits = await search([entry('The HTTP level is warn'), entry(text)], query)
 
   expect(hits.map((hit) => hit.text)).toEqual([text])
+})
+
+test.for(['quotazzzzzz', 'quotzzzz'])('"%s" is too far from a word', async (query) => {
+  expect(await search([entry('A quota')], query)).toEqual([])
 })
 
 test('lists ten sections, each once', async () => {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import MiniSearch, { type SearchOptions } from 'minisearch'
+import MiniSearch, { type SearchOptions, type SearchResult } from 'minisearch'
 import { stemmer } from 'stemmer'
 
 /** The text below a heading, or a row of a table. */
@@ -35,6 +35,9 @@ const HITS_MAX = 10
 const QUERY_MAX = 500
 /** If nothing matches, a word may differ in this share of its letters. */
 const TYPOS = 0.2
+/** The most letters that an unfinished word has after its stem, as "atio" in "configuratio". */
+const ENDING_MAX = 5
+const ENDS_IN_STEM = /\p{L}{5}$/u
 const EXCERPT_LENGTH = 200
 const FIELD_BOOSTS = { heading: 3, label: 2.5, page: 1.5, links: 1.5, text: 1 }
 /** Most entries are short rows, so the usual `b` of 0.7 would penalise each section for its length. */
@@ -101,11 +104,8 @@ export class SearchIndex {
       prefix: (term, at, terms) => at === terms.length - 1 && term.length > 2,
       boostDocument: (at: number) => boostOf(this.#entries[at], asked),
     }
-    const exact = this.#index.search(query, options)
-    const results =
-      exact.length > 0 ? exact : this.#index.search(query, { ...options, fuzzy: TYPOS })
     const hits = new Map<string, Hit>()
-    for (const { id, terms } of results) {
+    for (const { id, terms } of this.#resultsOf(query, options)) {
       const entry = this.#entries[Number(id)]
       const place = `${entry?.file}#${entry?.section}`
       if (entry && !hits.has(place))
@@ -113,6 +113,17 @@ export class SearchIndex {
       if (hits.size === HITS_MAX) break
     }
     return [...hits.values()]
+  }
+
+  /** If nothing matches, the query may have a typo, or a word that stops between its stem and its end. */
+  #resultsOf(query: string, options: SearchOptions): SearchResult[] {
+    let results = this.#index.search(query, options)
+    if (results.length === 0) results = this.#index.search(query, { ...options, fuzzy: TYPOS })
+    for (let cut = 1; results.length === 0 && cut <= ENDING_MAX; cut += 1) {
+      const shorter = query.slice(0, -cut)
+      if (ENDS_IN_STEM.test(shorter)) results = this.#index.search(shorter, options)
+    }
+    return results
   }
 }
 
@@ -124,11 +135,16 @@ function fieldOf(entry: SearchEntry | undefined, field: string): string {
   return field === 'page' ? entry.page : entry.text
 }
 
-/** A name such as `limits.instancesMax` counts as a whole, and with each of its parts. */
+/**
+ * A name such as `limits.instancesMax` counts as a whole, and with each of its parts. Chinese has no
+ * spaces, so each of its characters is a part. An option such as `--at` is no stop word.
+ */
 function wordsOf(text: string): string[] {
-  const words = text.match(/[\p{L}\p{N}]+(?:[_.-][\p{L}\p{N}]+)*/gu) ?? []
+  const words = text.match(/(?:--)?[\p{L}\p{N}]+(?:[_.-][\p{L}\p{N}]+)*/gu) ?? []
   return words.flatMap((word) => {
-    const parts = word.split(/[_.-]|(?<=\p{Ll})(?=\p{Lu})/u)
+    const name = word.replace(/^--/, '')
+    if (STOP_WORDS.has(name)) return [word]
+    const parts = name.split(/[_.-]|(?<=\p{Ll})(?=\p{Lu})|(?<=\p{sc=Han})|(?=\p{sc=Han})/u)
     return parts.length > 1 ? [parts.join(''), ...parts] : parts
   })
 }

@@ -154,6 +154,10 @@ test('refuses an unknown machine and a shared address', async () => {
   const unknown = { code: 'instance_not_found', details: { machine: 'pay-8' } }
   expect([await s.drain('pay-8'), await s.undrain('pay-8')]).toMatchObject([unknown, unknown])
   expect(await s.drain('localhost')).toMatchObject({ code: 'invalid_argument' })
+  expect(await s.undrain('localhost')).toMatchObject({
+    code: 'instance_not_found',
+    detail: 'Several machines have the address "localhost"; give the hostname.',
+  })
   expect(await s.drain()).toMatchObject({ addresses: [IP], counts: { changed: 0, uncertain: 1 } })
   s.plane.set(ref('a'), { statusOverride: OUT })
   expect((await s.drain()).instances).toEqual([])

@@ -68,8 +68,7 @@ export async function drainMachine(
   clock: Clock,
 ): Promise<MachineDrain> {
   const survey = await machines.survey(name, { onlyWritable })
-  if (!identifies(survey.machine.key, survey.machine))
-    throw invalidArgument(`Several machines have the address "${name}"; give the hostname.`)
+  if (isShared(survey.machine)) throw invalidArgument(sharedText(name))
   checkKnown(survey)
   const hash = machineHash(name)
   const drain = (key: InstanceKey): Promise<DrainOutcome> => machines.drains.drain(key, hash)
@@ -170,8 +169,18 @@ function keysOf({ instances, missing }: MachineSurvey): InstanceKey[] {
 function checkKnown({ isKnown, machine, gaps }: MachineSurvey): void {
   if (isKnown || gaps.some((gap) => gap !== 'rights')) return
   const readable = gaps.length > 0 ? ' that you may read' : ''
-  const message = `No machine or instance${readable} has the hostname or address "${machine.name}" at this site; check the name, with and without its domain.`
+  const message = isShared(machine)
+    ? sharedText(machine.name)
+    : `No machine or instance${readable} has the hostname or address "${machine.name}" at this site; check the name, with and without its domain.`
   throw new RegistryError('instance_not_found', message, { details: { machine: machine.name } })
+}
+
+function isShared(machine: MachineSurvey['machine']): boolean {
+  return !identifies(machine.key, machine)
+}
+
+function sharedText(address: string): string {
+  return `Several machines have the address "${address}"; give the hostname.`
 }
 
 class DrainReport {
