@@ -38,7 +38,7 @@ test.for<readonly [string, Partial<ChangeRow>]>([
   ['x drained for 90 min', { action: 'drained', holdMs: 5_400_000 }],
   ['x drained for 20 s', { action: 'drained', holdMs: 20_000 }],
   [
-    'x no longer drained; ended by bob; s3 got 2 instances back',
+    'x no longer drained; ended by bob; s3 has 3 instances up',
     { action: 'undrained', principal: 'bob', effects: effects.slice(0, 1) },
   ],
   [
@@ -46,6 +46,10 @@ test.for<readonly [string, Partial<ChangeRow>]>([
     { names: 12, effects },
   ],
   ["x out of this node's reach: why", { action: 'unreachable', detail: 'why' }],
+  [
+    'x no longer drained; s0 has no instance up',
+    { action: 'undrained', effects: effects.slice(2, 3) },
+  ],
   ['x resumed its heartbeats', { action: 'returned' }],
   [
     'x ann made edits that the history lacks; 2 times',
@@ -56,7 +60,7 @@ test.for<readonly [string, Partial<ChangeRow>]>([
     'x 2 instances resumed their heartbeats',
     { kind: 'instance', action: 'returned', count: 2, up: 0 },
   ],
-  ['x deployed 2 in place of 1 on 9 instances', { ...DEPLOYED, count: 9, total: 3 }],
+  ['x deployed 2 in place of 1', { ...DEPLOYED, count: 9, total: 3 }],
   [
     'x deployed 2 in place of 1; 2 of 2 instances; 3 old instances removed; 1 up',
     { ...DEPLOYED, count: 2, running: 2, removed: 3, total: 2, up: 1 },

@@ -84,7 +84,8 @@ function effectTexts(row: ChangeRow, defaultEnv: string | undefined): string[] {
   const effects = (row.effects ?? []).toSorted((left, right) => left.up - right.up)
   const textOf = ({ env, service, count, up }: ChangeEffect): string => {
     const name = originalName(service) + envSuffix(env, defaultEnv)
-    if (row.action === 'undrained') return `${name} got ${countText(count, 'instance')} back`
+    if (row.action === 'undrained')
+      return `${name} has ${up === 0 ? 'no instance' : countText(up, 'instance')} up`
     return `${name} lost ${up === 0 ? 'its last instance' : countText(count, 'instance')}`
   }
   const more = effects.length - EFFECTS_MAX
@@ -118,10 +119,7 @@ function serviceText(row: ChangeRow, by: string): string {
 
 function deploymentText(row: ChangeRow): string {
   const { count, running, total = 0, removed = 0, version, earlierVersion } = row
-  const share =
-    running === undefined
-      ? ` on ${countText(count, 'instance')}`
-      : `; ${running} of ${countText(total, 'instance')}`
+  const share = running === undefined ? '' : `; ${running} of ${countText(total, 'instance')}`
   const shrunk = removed > count ? `; ${removed} old instances removed` : ''
   return `deployed ${version} in place of ${earlierVersion}${share}${shrunk}${readyText(row)}`
 }

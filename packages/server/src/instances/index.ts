@@ -113,7 +113,7 @@ export {
 export { Replicator } from './replication/replicator.ts'
 export type { ServiceSnapshot, ServiceSummary } from './reads/views.ts'
 export { contentBytes } from './retention/sizes.ts'
-export { wallMsOf } from './record/stamp.ts'
+export { isProcessStart, wallMsOf } from './record/stamp.ts'
 export { checkComplete, checkStarted, hasStarted } from './reads/completeness.ts'
 export { WarmStart } from './warm-start/warm-start.ts'
 export {

@@ -30,6 +30,7 @@ test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
   ['with an instance on no machine', {}, { count: 2 }, false],
   ['with an outage', {}, { hadOutage: true, up: 0 }, true],
   ['with an outage that has ended', {}, { hadOutage: true }, false],
+  ['with two outages', {}, { hadOutage: true, outages: 2, up: 0 }, false],
   ['with 64 instances', {}, { count: 64, hosts: placeText(['m']).repeat(64) }, true],
   ['with more', {}, { count: 65, hosts: placeText(['m']).repeat(65) }, false],
 ])(
@@ -71,6 +72,16 @@ test('ten machines with the same change are one row with the sum of their effect
       effects: [{ count: 10, up: 3 }],
     },
   ])
+})
+
+test.for([
+  ['drained', 1],
+  ['undrained', 10],
+] as const)('ten %s machines leave %i up', ([action, up]) => {
+  const effectOf = (index: number) => ({ env: 'e', service: 'web', count: 1, up: 10 - index })
+  const rows = machines((index) => ({ action, effects: [effectOf(index)] }))
+
+  expect(finished(withBursts(rows))).toMatchObject([{ effects: [{ up }] }])
 })
 
 test.for<[string, Row[]]>([

@@ -56,8 +56,8 @@ function causeOf(row: Row, machines: ReadonlyMap<string, readonly Row[]>): Row |
   const nearMs = NEAR_MS[row.action]
   if (row.kind !== 'instance' || nearMs === undefined || row.count > EFFECT_INSTANCES_MAX)
     return undefined
-  // An effect could not say that an outage has ended.
-  if (row.hadOutage === true && row.up !== 0) return undefined
+  // An effect could not say that an outage has ended, or that there were several.
+  if ((row.hadOutage === true && row.up !== 0) || row.outages !== undefined) return undefined
   const isNear = ({ firstAt, at, principal }: Row): boolean =>
     row.firstAt >= firstAt - nearMs &&
     row.at <= at + nearMs &&
@@ -119,8 +119,10 @@ function* burstRow(newest: Row, burst: readonly Row[]): Steps<Row> {
     while (!one.name.startsWith(row.name)) row.name = parentOf(row.name)
     for (const effect of one.effects ?? []) {
       const key = `${effect.env} ${effect.service}`
-      const { count = 0, up = Infinity } = effects.get(key) ?? {}
-      effects.set(key, { ...effect, count: count + effect.count, up: Math.min(up, effect.up) })
+      const { count = 0, up = effect.up } = effects.get(key) ?? {}
+      // A loss shows the lowest number, and the end of drains the latest one.
+      const shown = row.action === 'undrained' ? up : Math.min(up, effect.up)
+      effects.set(key, { ...effect, count: count + effect.count, up: shown })
     }
     yield 2
   }

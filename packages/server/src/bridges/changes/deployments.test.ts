@@ -9,6 +9,7 @@ test.for(['in place', 'new ones first', 'old ones first', 'all stop first'] as c
     await using t = await setUpRecording()
     for (const id of IDS) t.register({ id }, { version: '1' })
     if (way === 'all stop first') for (const id of IDS) t.plane.cancel(t.ref({ id }))
+    t.run(100)
     for (const id of IDS) {
       if (way === 'old ones first') t.plane.cancel(t.ref({ id }))
       t.register({ id: way === 'in place' ? id : `${id}2` }, { version: '2' })
@@ -45,7 +46,7 @@ async function rowsAfter(before: string, steps: string): Promise<string[]> {
   await using t = await setUpRecording()
   const run = (text: string) => {
     for (const [sign = '', id = '', version = ''] of text.split(' ')) {
-      t.run(1)
+      t.run(100)
       if (sign === '-') t.plane.cancel(t.ref({ id }))
       else t.register({ id }, { version, status: STATUSES[sign] ?? 'up', ttlMs: 3_600_000 })
     }
@@ -297,6 +298,7 @@ test('the end of a restart updates its row', async () => {
   const session = t.clock.wallMs()
   start('up', session - 1)
   start('starting', session)
+  t.run(100)
   start('up', session)
 
   expect((await t.told()).slice(1)).toEqual([

@@ -1,7 +1,9 @@
 import { MACHINE_SERVICE, signatureOf } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { bytesOf } from '../../operations/testing/set-up.ts'
+import { testNodes, WALL_MS } from '../../testing/instances/replication-harness.ts'
 import { drainMachine, undrainMachine } from '../machines/drains/drain-machine.ts'
+import { eventsOfInstance } from './events.ts'
 import { setUpRecording } from './testing/set-up.ts'
 
 test('the last row of an instance that flaps has its present state', async () => {
@@ -27,6 +29,7 @@ test('what an operator sets has its author', async () => {
   t.plane.set(t.ref(), { weight: 3 }, ann)
   t.plane.set(t.ref(), { metadata: { lane: 'b' } }, { principal: 'bob' })
   t.plane.set(t.ref(), { statusOverride: 'out_of_service' }, ann)
+  t.run(100)
   t.plane.set(t.ref(), { statusOverride: null }, { principal: 'bob' })
 
   expect(await t.told({ kind: 'instance' })).toEqual([
@@ -86,7 +89,7 @@ test('a machine with two holds is no longer drained only after the end of both',
     expect.stringMatching(/^pay-7 drained for 1 h: bad disk/),
     expect.stringMatching(/^pay-7 drained for 1 h: reboot/),
     'pay-7 still drained, but one of 2 drains ended: reboot',
-    'pay-7 no longer drained; web got 1 instance back',
+    'pay-7 no longer drained; web has 1 instance up',
   ])
 })
 
@@ -121,4 +124,27 @@ test('a new session is a restart, unless only the agent of the same process has 
     'web a restarted; 2 times',
     'web metadata or tags of a changed',
   ])
+})
+
+test('another site names a restart only if the client proves it', () => {
+  const { start, run } = testNodes()
+  const [east, west] = [start('e1', ['w1'], { zone: 'east' }), start('w1', [], { zone: 'west' })]
+  const restarts: string[] = []
+  east.plane.onTransition((transition) => {
+    for (const { action, instance = '' } of eventsOfInstance(transition))
+      if (action === 'restarted') restarts.push(instance)
+  })
+  const refOf = (id: string) => ({ env: 'default', service: 'web', id })
+  const registerBoth = (session: number) => {
+    const facts = { addresses: [], ttlMs: 3_600_000 }
+    west.plane.register({ ref: refOf('with-session'), facts, session })
+    west.plane.register({ ref: refOf('without'), facts })
+    run(5_000)
+  }
+  run(100_000)
+  registerBoth(WALL_MS)
+  west.plane.cancel(refOf('without'))
+  registerBoth(WALL_MS + 1)
+
+  expect(restarts).toEqual(['with-session'])
 })

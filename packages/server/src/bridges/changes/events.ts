@@ -21,6 +21,7 @@ import {
   exactWeightOf,
   hostKey,
   isPatched,
+  isProcessStart,
   reasonsOf,
   reportedAddresses,
   statusOverride,
@@ -148,7 +149,7 @@ function meaningsOf(transition: Transition): Meaning[] {
     meanings.push(isHeld ? silenceOf(note?.detail) : { action: 'returned' })
   if (version !== earlierVersion && version !== '' && earlierVersion !== '')
     return [{ action: 'deployed', version, earlierVersion }, ...meanings]
-  if (note?.event === 'replaced' && !isSameListener(transition))
+  if (isNewProcess(transition) && !isSameListener(transition))
     meanings.unshift({ action: 'restarted' })
   return [...meanings, ...moveOf(transition), ...editOf(transition)]
 }
@@ -169,7 +170,8 @@ function silenceOf(reason: string | undefined): Meaning {
     : { action: 'unreachable', ...detailOf(reason) }
 }
 
-function statusOf({ before, after }: Transition): Meaning[] {
+function statusOf(transition: Transition): Meaning[] {
+  const { before, after } = transition
   const { record, status } = after
   if (status === before.status) return []
   const override = statusOverride(record)
@@ -183,11 +185,20 @@ function statusOf({ before, after }: Transition): Meaning[] {
     return [{ action: 'recovered', isStart: true, version: record.content?.version ?? '' }]
   if (status === 'up') return [{ action: 'recovered', ...signer }]
   // A new process normally begins as `starting`, so that is no event.
-  if (status === 'starting' && record.life?.lifetime.at !== before.record.life?.lifetime.at)
-    return []
+  if (status === 'starting' && isNewProcess(transition)) return []
   const reason = override === undefined ? record.content?.statusReason : 'set by an operator'
   const text = `${status?.replaceAll('_', ' ')}${reason ? `: ${reason}` : ''}`
   return [{ action: 'failed', ...detailOf(text), ...signer }]
+}
+
+/**
+ * Only a client that sends the start of its process, or a node, proves a restart. Other instances also
+ * get a new lifetime from a restore, a new connection, or a node that has lost its data.
+ */
+function isNewProcess({ service, before, after }: Transition): boolean {
+  const [was, now] = [before.record.life?.lifetime, after.record.life?.lifetime]
+  if (!now || now.at === was?.at) return false
+  return isProcessStart(now) || service === DISCOVERY_SERVICE
 }
 
 /** A restarted agent registers the same processes again. */

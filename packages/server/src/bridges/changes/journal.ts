@@ -68,7 +68,7 @@ export class Journal {
   readonly #arrivals = new Map<string, Open>()
   /** By folder, the writes since a flood has filled the journal. */
   readonly #floodWrites = new Map<string, number>()
-  readonly #outages = new Outages()
+  readonly #outages = new Outages(this.unsaved)
   #bytes = 0
   #lastId = 0
 
@@ -81,9 +81,9 @@ export class Journal {
     return this.#bytes
   }
 
-  /** The memory of the open records besides `heldBytes`. It is freed when they end or are dropped. */
+  /** The memory of open records and outages besides `heldBytes`. It is freed when they end or are dropped. */
   get openBytes(): number {
-    return this.#open.size * OPEN_SUBJECT_BYTES
+    return this.#open.size * OPEN_SUBJECT_BYTES + this.#outages.heldBytes
   }
 
   get isFull(): boolean {
@@ -95,7 +95,6 @@ export class Journal {
     const earlier = this.records.get(record.id)
     this.#bytes += sizeOf(record) - (earlier ? sizeOf(earlier) : 0)
     this.records.set(record.id, record)
-    this.#outages.load(record)
     this.#lastId = Math.max(this.#lastId, Number(record.id) || 0)
   }
 
@@ -239,7 +238,7 @@ export class Journal {
 
   #touch(record: ChangeRecord, event: ChangeEvent, atMs: number): void {
     const { total, up, versions } = event
-    this.#outages.mark(record, event)
+    this.#outages.mark(record, event, atMs)
     if (record.action === 'deployed' && versions !== undefined)
       record.running = countOfVersion(versions, record.version ?? '', total ?? 0)
     else if (record.running !== undefined) delete record.running

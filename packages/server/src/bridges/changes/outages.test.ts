@@ -35,15 +35,38 @@ test.for(['silent', 'unreachable', 'drained'] as const)('an outage may begin as 
   expect(endsOutage(afterFailure(action))).toBe(true)
 })
 
-test.for<[string, object, boolean]>([
-  ['goes on', {}, true],
-  ['has ended in its own record', { up: 1 }, false],
-  ['was only a start', { hadOutage: undefined }, false],
-])('after a restart of the node, an outage that %s', ([, fields, isEnded]) => {
-  const journal = new Journal(LIMITS, 0)
-  for (const record of afterFailure().records.values()) journal.load({ ...record, ...fields })
+test.for<[number, object]>([
+  [99, { up: 1, total: 4 }],
+  [100, { up: 0, total: 1, hadOutage: true }],
+])('an outage of %i ms leaves its records as %o', ([atMs, fields]) => {
+  const journal = afterFailure()
+  journal.add({ ...FAILURE, action: 'silent' }, 0)
+  journal.unsaved.clear()
+  const isEnded = endsOutage(journal, { ...ARRIVAL, total: 4 }, atMs)
 
-  expect(endsOutage(journal)).toBe(isEnded)
+  for (const id of ['1', '2']) {
+    const { up, total, hadOutage } = journal.records.get(id) ?? {}
+    expect({ up, total, hadOutage }).toEqual(fields)
+  }
+  expect([isEnded, journal.unsaved.size]).toEqual(atMs < 100 ? [false, 3] : [true, 1])
+})
+
+test('a short outage leaves the earlier ones of its record', () => {
+  const journal = afterFailure()
+  journal.add(FAILURE, 1_000)
+  endsOutage(journal, ARRIVAL, 1_001)
+
+  expect(journal.records.get('1')).toMatchObject({ hadOutage: true })
+  expect(journal.records.get('1')).not.toHaveProperty('outages')
+})
+
+test('an outage costs memory until it ends', () => {
+  const journal = afterFailure()
+  journal.add({ ...ARRIVAL, up: 0 }, 1_000)
+  const before = journal.openBytes
+  endsOutage(journal, ARRIVAL, 1_000)
+
+  expect(before - journal.openBytes).toBe(300)
 })
 
 test.for<[number, boolean]>([
@@ -72,7 +95,7 @@ const step = fc.record({
   version: fc.constantFrom('1', '2'),
   status: fc.constantFrom('up', 'starting', 'down', undefined),
   isRestart: fc.boolean(),
-  afterMs: fc.constantFrom(1, 1, 1, 130_000),
+  afterMs: fc.constantFrom(100, 100, 100, 130_000),
 })
 
 test('the rows show the beginning and the end of each outage, and of no other', () => {

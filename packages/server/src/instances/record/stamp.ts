@@ -50,6 +50,11 @@ export function processStartOf(lifetime: Stamp): number {
   return Math.floor(lifetime.at / COUNTERS_PER_MS)
 }
 
+/** Whether a client has given this lifetime, as opposed to a node that has chosen it. */
+export function isProcessStart(lifetime: Stamp): boolean {
+  return lifetime.by.node === CLIENT.node
+}
+
 /** Orders two stamps. Returns 0 if they belong to the same write. */
 export function compareStamps(left: Stamp, right: Stamp): number {
   if (left === right) return 0

@@ -76,8 +76,7 @@ function changeNote(
   if (!before.wasShown) return { event: isSame ? 'shown' : 'registered', detail }
   if (statusOverride(record) !== statusOverride(before.record))
     return record.override ? overrideNote(record.override) : { event: 'override_lifted' }
-  const isRestarted = record.life?.lifetime.at !== before.record.life?.lifetime.at
-  if (!isSame) return { event: isRestarted ? 'replaced' : 'content_set', detail }
+  if (!isSame) return { event: 'content_set', detail }
   if (homeZone.state === 'unreachable')
     return { event: 'held', detail: `site "${homeZone.zone}" is unreachable` }
   return { event: heldSinceMs > 0 ? 'held' : 'released', detail }

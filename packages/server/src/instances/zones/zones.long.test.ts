@@ -1,7 +1,6 @@
 import { appendFile, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LIMITS } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import {
@@ -269,25 +268,6 @@ test('the instances of an unreachable zone are marked, hidden after the limit, a
     'held',
     'hidden',
   ])
-})
-
-test('another site tells a restart from a change of the same process', () => {
-  const { e1, w1, run } = setUp()
-  const ref = { ...WEB, id: 'a' }
-  const startMs = LIMITS.sessionMin
-  for (const [process, version] of [
-    [1, '1'],
-    [1, '2'],
-    [2, '2'],
-  ] as const) {
-    w1.plane.register({ ref, facts: { ...FACTS, version }, session: startMs + process })
-    run(2_000)
-  }
-
-  for (const { plane } of [w1, e1]) {
-    const events = plane.explain(ref).history.map(({ event }) => event)
-    expect(events).toEqual(['registered', 'content_set', 'replaced'])
-  }
 })
 
 test.for(['e1', 'e2', 'w1', 'w2'] as const)(
