@@ -1,5 +1,6 @@
-import { MACHINE_SERVICE, signatureOf } from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, MACHINE_SERVICE, signatureOf } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
+import type { Transition } from '../../instances/index.ts'
 import { bytesOf } from '../../operations/testing/set-up.ts'
 import { testNodes, WALL_MS } from '../../testing/instances/replication-harness.ts'
 import { drainMachine, undrainMachine } from '../machines/drains/drain-machine.ts'
@@ -126,14 +127,16 @@ test('a new session is a restart, unless only the agent of the same process has 
   ])
 })
 
-test('another site names a restart only if the client proves it', () => {
+test('another site names a restart only if the client proves it, or is a node', () => {
   const { start, run } = testNodes()
   const [east, west] = [start('e1', ['w1'], { zone: 'east' }), start('w1', [], { zone: 'west' })]
-  const restarts: string[] = []
-  east.plane.onTransition((transition) => {
-    for (const { action, instance = '' } of eventsOfInstance(transition))
-      if (action === 'restarted') restarts.push(instance)
-  })
+  const transitions: Transition[] = []
+  east.plane.onTransition((transition) => transitions.push(transition))
+  const restartsOf = (service: string) =>
+    transitions
+      .filter((transition) => transition.service === 'web')
+      .flatMap((transition) => eventsOfInstance({ ...transition, service }))
+      .flatMap(({ action, instance }) => (action === 'restarted' ? [instance] : []))
   const refOf = (id: string) => ({ env: 'default', service: 'web', id })
   const registerBoth = (session: number) => {
     const facts = { addresses: [], ttlMs: 3_600_000 }
@@ -146,5 +149,18 @@ test('another site names a restart only if the client proves it', () => {
   west.plane.cancel(refOf('without'))
   registerBoth(WALL_MS + 1)
 
-  expect(restarts).toEqual(['with-session'])
+  expect(restartsOf('web')).toEqual(['with-session'])
+  expect(restartsOf(DISCOVERY_SERVICE).sort()).toEqual(['with-session', 'without'])
+})
+
+test('a new process that is down has restarted and failed', async () => {
+  await using t = await setUpRecording()
+  const session = t.clock.wallMs()
+  t.plane.register({ ref: t.ref(), facts: { addresses: [] }, session: session - 1 })
+  t.plane.register({ ref: t.ref(), facts: { addresses: [], status: 'down' }, session })
+
+  expect((await t.told()).slice(1)).toEqual([
+    'web a restarted; no instance is up',
+    'web a went down; no instance is up',
+  ])
 })
