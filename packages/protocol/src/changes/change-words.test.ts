@@ -38,7 +38,7 @@ test.for<readonly [string, Partial<ChangeRow>]>([
   ['x drained for 90 min', { action: 'drained', holdMs: 5_400_000 }],
   ['x drained for 20 s', { action: 'drained', holdMs: 20_000 }],
   [
-    'x no longer drained; ended by bob; s3 has 3 instances up',
+    'x no longer drained; ended by bob; 2 instances of s3 undrained',
     { action: 'undrained', principal: 'bob', effects: effects.slice(0, 1) },
   ],
   [
@@ -47,7 +47,7 @@ test.for<readonly [string, Partial<ChangeRow>]>([
   ],
   ["x out of this node's reach: why", { action: 'unreachable', detail: 'why' }],
   [
-    'x no longer drained; s0 has no instance up',
+    'x no longer drained; 2 instances of s0 undrained, but none was up',
     { action: 'undrained', effects: effects.slice(2, 3) },
   ],
   ['x resumed its heartbeats', { action: 'returned' }],

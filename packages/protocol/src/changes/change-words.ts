@@ -85,7 +85,7 @@ function effectTexts(row: ChangeRow, defaultEnv: string | undefined): string[] {
   const textOf = ({ env, service, count, up }: ChangeEffect): string => {
     const name = originalName(service) + envSuffix(env, defaultEnv)
     if (row.action === 'undrained')
-      return `${name} has ${up === 0 ? 'no instance' : countText(up, 'instance')} up`
+      return `${countText(count, 'instance')} of ${name} undrained${up === 0 ? ', but none was up' : ''}`
     return `${name} lost ${up === 0 ? 'its last instance' : countText(count, 'instance')}`
   }
   const more = effects.length - EFFECTS_MAX

@@ -90,7 +90,7 @@ test('a machine with two holds is no longer drained only after the end of both',
     expect.stringMatching(/^pay-7 drained for 1 h: bad disk/),
     expect.stringMatching(/^pay-7 drained for 1 h: reboot/),
     'pay-7 still drained, but one of 2 drains ended: reboot',
-    'pay-7 no longer drained; web has 1 instance up',
+    'pay-7 no longer drained; 1 instance of web undrained',
   ])
 })
 
