@@ -131,7 +131,10 @@ test('a machine that its agent has registered in a matching leaf returns to its 
   const change = await r.last()
   await r.line('resource add machine hostname=web-4 ip=10.0.0.4 status=online --ns auto')
 
-  expect(await r.line(`resource undo ${change} --yes`)).toMatchObject({ code: 0, err: [] })
+  expect(await r.line(`resource undo ${change} --yes`)).toMatchObject({
+    code: 0,
+    err: [expect.stringContaining('machine web-4, and does not keep its ip 10.0.0.4')],
+  })
 
   expect(await r.state()).toEqual(before)
   expect((await r.line('resource history')).out[0]).toContain(`undid the change ${change}: `)
