@@ -210,7 +210,13 @@ export class Changes {
   *#present(rows: readonly Row[]): Steps<ChangeRow[]> {
     const { catalog } = this.#options
     const changes: ChangeRow[] = []
-    for (const { hosts: _, revision = 0, firstRevision = revision, ...row } of rows) {
+    for (const {
+      hosts: _hosts,
+      drain: _drain,
+      revision = 0,
+      firstRevision = revision,
+      ...row
+    } of rows) {
       const hasVersions = row.kind === 'key' && revision > 0 && catalog.readNow() !== undefined
       const versions = hasVersions ? catalog.kvHistory.of(row.name).versions : []
       const isKept = versions.some((one) => one.revision === revision)

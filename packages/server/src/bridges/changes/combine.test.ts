@@ -16,13 +16,20 @@ const rowOf = (name: string, more: Partial<Row> = {}): Row => ({
 })
 const at = (ms: number) => ({ at: 200_000 + ms, firstAt: 200_000 + ms })
 const ofWeb = (more: Partial<Row>): Row =>
-  rowOf('web', { kind: 'instance', env: 'e', up: 2, hosts: placeText(['m']), ...more })
+  rowOf('web', { kind: 'instance', env: 'e', up: 2, hosts: placeText(['m']), drain: 'h', ...more })
 
 test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
   ['10 s later', {}, at(10_000), true],
   ['later', {}, at(10_001), false],
   ['10 s earlier', {}, at(-10_000), true],
   ['earlier', {}, at(-10_001), false],
+  ['that began earlier', {}, { firstAt: 189_999 }, false],
+  ['that went on later', {}, { at: 210_001 }, false],
+  ['that is its own', {}, { drain: undefined }, false],
+  ['that ends with it', { action: 'undrained' }, { action: 'undrained' }, true],
+  ['that ends before it', { action: 'undrained' }, { action: 'undrained', ...at(-1) }, false],
+  ['that is a silence', { action: 'silent' }, { action: 'silent', drain: undefined }, true],
+  ['under two names', { hosts: placeText(['m', 'n']) }, { hosts: placeText(['m', 'n']) }, true],
   ['of the same author', { principal: 'ann' }, { principal: 'ann' }, true],
   ['of another author', { principal: 'ann' }, { principal: 'bob' }, false],
   ['with another action', {}, { action: 'silent' }, false],
@@ -42,6 +49,21 @@ test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
     expect(rows.map((row) => row.effects)).toEqual(isEffect ? [effects] : [undefined, undefined])
   },
 )
+
+test.for<[string, Partial<Row>, boolean]>([
+  ['10 s earlier', at(-10_000), false],
+  ['earlier', at(-10_001), true],
+  ['10 s after its end', at(15_000), false],
+  ['later', at(15_001), true],
+  ['of another author', { principal: 'bob' }, true],
+  ['of a machine with the same address', { name: 'n' }, false],
+])('beside a second drain %s, the cause of a row is certain or not', ([, second, isCertain]) => {
+  const rows = [rowOf('m'), rowOf('m', second), ofWeb({ at: 205_000, principal: 'ann' })]
+
+  expect(finished(withEffects(rows)).map((row) => row.effects?.length)).toEqual(
+    isCertain ? [1, undefined] : [undefined, undefined, undefined],
+  )
+})
 
 test('the end of a drain takes its author from its effect, and the stored record stays', () => {
   const machine = rowOf('m', { action: 'undrained' })

@@ -12,11 +12,18 @@ import { folderOf, IDS_MAX, placesOf, type ChangeRecord } from './record.ts'
 /** A record with the fields that only the rows of an answer have. */
 export type Row = ChangeRecord & ChangeRow
 
-/** How far apart an event of a machine and its effect on a service may be. Their ttls differ. */
-const NEAR_MS: Partial<Record<ChangeAction, number>> = {
-  silent: 120_000,
-  drained: 10_000,
-  undrained: 10_000,
+/** How long before and after an event of a machine its effect on a service may be recorded. */
+interface Window {
+  readonly beforeMs: number
+  readonly afterMs: number
+}
+
+const WINDOWS: Partial<Record<ChangeAction, Window>> = {
+  // An agent and the instances of its machine have different ttls.
+  silent: { beforeMs: 120_000, afterMs: 120_000 },
+  // A drain changes the instances first, and its end changes them last.
+  drained: { beforeMs: 10_000, afterMs: 10_000 },
+  undrained: { beforeMs: 0, afterMs: 10_000 },
 }
 /** A record with more instances stays a row of its own. */
 const EFFECT_INSTANCES_MAX = 64
@@ -29,7 +36,7 @@ export function* withEffects(rows: readonly Row[]): Steps<Row[]> {
   const machines = new Map<string, Row[]>()
   const copies: Row[] = []
   for (const row of rows) {
-    const isCause = row.kind === 'machine' && row.action in NEAR_MS
+    const isCause = row.kind === 'machine' && row.action in WINDOWS
     const copy = isCause ? { ...row } : row
     for (const key of isCause ? placesOf(row).flat() : [])
       appendTo(machines, `${row.action} ${key}`, copy)
@@ -52,21 +59,27 @@ export function* withEffects(rows: readonly Row[]): Steps<Row[]> {
   return kept
 }
 
+/** Returns the row of a machine that has caused all of a row, if no other one may have a part in it. */
 function causeOf(row: Row, machines: ReadonlyMap<string, readonly Row[]>): Row | undefined {
-  const nearMs = NEAR_MS[row.action]
-  if (row.kind !== 'instance' || nearMs === undefined || row.count > EFFECT_INSTANCES_MAX)
-    return undefined
+  const window = WINDOWS[row.action]
+  if (row.kind !== 'instance' || !window || row.count > EFFECT_INSTANCES_MAX) return undefined
+  const isOwnDrain = row.action !== 'silent' && row.drain === undefined
+  if (isOwnDrain) return undefined
   // An effect could not say that an outage has ended, or that there were several.
   if ((row.hadOutage === true && row.up !== 0) || row.outages !== undefined) return undefined
-  const isNear = ({ firstAt, at, principal }: Row): boolean =>
-    row.firstAt >= firstAt - nearMs &&
-    row.at <= at + nearMs &&
+  const { beforeMs, afterMs } = window
+  const mayBeCause = ({ firstAt, at, principal }: Row): boolean =>
+    row.at >= firstAt - beforeMs &&
+    row.firstAt <= at + afterMs &&
     (principal === undefined || principal === row.principal)
-  const causes = placesOf(row).map((keys) =>
-    keys.flatMap((key) => machines.get(`${row.action} ${key}`) ?? []).find(isNear),
+  const ofInstances = placesOf(row).map((keys) =>
+    keys.flatMap((key) => machines.get(`${row.action} ${key}`) ?? []).filter(mayBeCause),
   )
-  const isOneMachine = causes.length === row.count && causes.every((one) => one === causes[0])
-  return isOneMachine ? causes[0] : undefined
+  const [cause, other] = new Set(ofInstances.flat())
+  if (!cause || other) return undefined
+  const hasAllInstances = ofInstances.filter(({ length }) => length > 0).length === row.count
+  const isInWindow = row.firstAt >= cause.firstAt - beforeMs && row.at <= cause.at + afterMs
+  return hasAllInstances && isInWindow ? cause : undefined
 }
 
 /** Combines many keys or machines with the same change, such as an import. The rows are newest first. */

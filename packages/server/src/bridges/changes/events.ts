@@ -44,8 +44,6 @@ export interface ChangeEvent extends Omit<
   readonly isStart?: boolean
   /** Whether an arrival makes up for a departure of the same version. */
   readonly isReturn?: boolean
-  /** Tells the drains of different machines apart. */
-  readonly drain?: string | undefined
   /** The `hostKey`s of the machine or the instance. */
   readonly place?: readonly string[]
   /** How many instances of the service were up before. */
@@ -177,10 +175,9 @@ function statusOf(transition: Transition): Meaning[] {
   const override = statusOverride(record)
   const earlierOverride = statusOverride(before.record)
   const signer = override === earlierOverride ? {} : signedBy(record.override?.principal)
-  if (override === 'out_of_service')
-    return [{ action: 'drained', drain: reasonsOf(record).drain?.machine, ...signer }]
+  if (override === 'out_of_service') return [{ action: 'drained', ...drainOf(record), ...signer }]
   if (earlierOverride === 'out_of_service' && before.status !== undefined)
-    return [{ action: 'undrained', drain: reasonsOf(before.record).drain?.machine, ...signer }]
+    return [{ action: 'undrained', ...drainOf(before.record), ...signer }]
   if (status === 'up' && before.status === 'starting')
     return [{ action: 'recovered', isStart: true, version: record.content?.version ?? '' }]
   if (status === 'up') return [{ action: 'recovered', ...signer }]
@@ -189,6 +186,11 @@ function statusOf(transition: Transition): Meaning[] {
   const reason = override === undefined ? record.content?.statusReason : 'set by an operator'
   const text = `${status?.replaceAll('_', ' ')}${reason ? `: ${reason}` : ''}`
   return [{ action: 'failed', ...detailOf(text), ...signer }]
+}
+
+function drainOf(record: InstanceRecord): Pick<ChangeEvent, 'drain'> {
+  const { drain } = reasonsOf(record)
+  return drain ? { drain: drain.machine } : {}
 }
 
 /**

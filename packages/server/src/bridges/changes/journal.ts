@@ -178,7 +178,6 @@ export class Journal {
       isStart: _isStart,
       isReturn: _isReturn,
       place: _place,
-      drain: _drain,
       versions: _versions,
       upBefore: _upBefore,
       ...fields

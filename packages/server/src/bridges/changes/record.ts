@@ -15,6 +15,8 @@ export const ChangeRecord = Type.Object({
    * and addresses, each between commas. One text needs far less memory than a set.
    */
   hosts: Type.Optional(Type.String()),
+  /** The hash of the machine, if the drain that has begun or ended for the instances is a machine's. */
+  drain: Type.Optional(Type.String()),
   /** The revision of the first write of a key, if there were several. */
   firstRevision: Type.Optional(Type.Integer()),
 })
