@@ -10,7 +10,7 @@ import type { InstanceRef } from './instance-key.ts'
 import { displacementOf } from './displacement.ts'
 import type { Facts } from './facts.ts'
 import { isReleased, type Life, type LiveRecord } from './record.ts'
-import { CLIENT, compareStamps, lifetimeOf, processStartOf, type Stamp } from './stamp.ts'
+import { compareStamps, isProcessStart, lifetimeOf, processStartOf, type Stamp } from './stamp.ts'
 
 /**
  * A client without a process start counts as the same process if it registers again within this
@@ -51,7 +51,8 @@ export function isSameProcess(
 ): boolean {
   const hasClosed = isReleased(life) && life.principal === undefined
   if (life.cancelled && !hasClosed) return false
-  if (lifetime?.by.node !== CLIENT.node) return !life.evicted || wallMs - life.tombAtMs <= RETURN_MS
+  if (!lifetime || !isProcessStart(lifetime))
+    return !life.evicted || wallMs - life.tombAtMs <= RETURN_MS
   // An agent sends its own process start, not the program's, and a new agent takes over programs
   // that are still running. So compare the program's pid.
   const pid = agentPidOf(facts)
@@ -69,7 +70,7 @@ export function mayBeNewRelease({ lifetime, facts }: ProcessFacts, before: Facts
   // mislead, since a node of release 0.4.0 stores an operator's values as if the client had sent
   // them.
   if (facts.connection !== 0) return facts.connection !== before.connection
-  return lifetime?.by.node !== CLIENT.node || agentPidOf(facts) !== agentPidOf(before)
+  return !lifetime || !isProcessStart(lifetime) || agentPidOf(facts) !== agentPidOf(before)
 }
 
 function agentPidOf({ tags, metadata }: Facts): string | undefined {

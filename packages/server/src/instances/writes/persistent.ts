@@ -13,7 +13,7 @@ import type { InstanceKey } from '../record/instance-key.ts'
 import { reasonsOf, storedReasons, type StoredOverride } from '../record/reasons-codec.ts'
 import { contentOf, EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
 import { protocolOf } from '../record/registrant.ts'
-import { CLIENT } from '../record/stamp.ts'
+import { isProcessStart } from '../record/stamp.ts'
 import { checkRoom } from '../table/table.ts'
 import { overrideFor, writeOverride } from './overrides.ts'
 import { applyRegistration, checkName, checkNewName } from './register.ts'
@@ -32,7 +32,7 @@ export interface PersistentWrite {
  * only the life of that process, and never a definition.
  */
 export function cancelledRevision({ life, content }: InstanceRecord): number | undefined {
-  const isCancelled = life?.cancelled === true && life.lifetime.by.node !== CLIENT.node
+  const isCancelled = life?.cancelled === true && !isProcessStart(life.lifetime)
   return isCancelled ? content?.persistence?.revision : undefined
 }
 

@@ -51,7 +51,7 @@ import { protocolOf, registrantText, type RegistrantFields } from '../record/reg
 import { reviewOldStatus } from './status-expiry.ts'
 import { renewEntry } from './renew.ts'
 import { checkRoom } from '../table/table.ts'
-import { CLIENT, compareStamps, lifetimeOf, type Stamp } from '../record/stamp.ts'
+import { compareStamps, isProcessStart, lifetimeOf, type Stamp } from '../record/stamp.ts'
 
 export interface RegisterRequest extends WriteContext, RegistrantFields {
   readonly ref: InstanceRef
@@ -241,7 +241,7 @@ function replaceContent(core: PlaneCore, registration: Registration, record: Liv
   const given = newer ? registration.lifetime : undefined
   // A peer that this node has not met may have a cancel of this lifetime. Take a new lifetime, so
   // that the cancel does not end this later registration.
-  const mayBeCancelled = life.lifetime.by.node !== CLIENT.node && !isLatest(core, life.lifetime)
+  const mayBeCancelled = !isProcessStart(life.lifetime) && !isLatest(core, life.lifetime)
   const isNewLife = mayBeCancelled && registration.lifetime === undefined
   const lifetime = given ?? (isNewLife ? lifetimeAfter(core, stamp, life) : life.lifetime)
   const wasHidden = entry.hidden
