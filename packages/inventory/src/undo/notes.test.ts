@@ -78,7 +78,11 @@ test('names an ip that is lost with a replaced row', () => {
   expect(addressNotes([...harmless, lost])).toEqual([
     'The undo replaces a newer row of the machine web, and does not keep its ip 10.0.0.2. If the newer ip is right, set it again.',
   ])
-  expect(addressNotes([lost, lost])[0]).toContain('holds for 1 other machine.')
+  expect(addressNotes([lost, replacing({ ip: '10.0.0.3' })])[1]).toContain('its ip 10.0.0.3.')
+  expect(addressNotes(Array(10).fill(lost))).toHaveLength(10)
+  expect(addressNotes(Array(11).fill(lost)).slice(10)).toEqual([
+    'The same holds for 1 other machine.',
+  ])
 })
 
 test('counts the dead machines that an undo restores', () => {

@@ -18,6 +18,7 @@ import { secretNames } from '../import/secrets.ts'
 import type { RestoredNamespace } from './plan-namespaces.ts'
 import type { Reversal } from './reversal.ts'
 
+const ADDRESS_NOTES_MAX = 10
 const GAP_NOTE = 'The history lacks some edits of this change, so they stay.'
 const HIDDEN_NOTE =
   'If this change also has edits in namespaces that you may not read, they stay. An operator can check that, and finish the undo.'
@@ -61,8 +62,9 @@ export function twinNotes(reversals: readonly Reversal[]): string[] {
   const doubled = reversals.filter(({ wanted, twins }) => wanted && twins)
   const [first] = doubled
   if (!first) return []
+  const others = doubled.length > 1 ? ` ${sameText(doubled.length - 1)}` : ''
   return [
-    `The machine ${first.name} is in ${first.twins?.[0]?.ns} too, and stays there.${othersText(doubled)} Delete a row that you do not want.`,
+    `The machine ${first.name} is in ${first.twins?.[0]?.ns} too, and stays there.${others} Delete a row that you do not want.`,
   ]
 }
 
@@ -72,17 +74,18 @@ export function addressNotes(reversals: readonly Reversal[]): string[] {
     const isLost = ({ type, properties: { ip } }: Resource): boolean =>
       type === MACHINE && ip !== undefined && ip !== wanted?.properties['ip']
     const lost = wanted && replaced.find(isLost)
-    return lost ? [{ name, ip: lost.properties['ip'] }] : []
+    if (!lost) return []
+    return [
+      `The undo replaces a newer row of the machine ${name}, and does not keep its ip ${lost.properties['ip']}. If the newer ip is right, set it again.`,
+    ]
   })
-  const [first] = losses
-  if (!first) return []
-  return [
-    `The undo replaces a newer row of the machine ${first.name}, and does not keep its ip ${first.ip}.${othersText(losses)} If the newer ip is right, set it again.`,
-  ]
+  const more = losses.length - ADDRESS_NOTES_MAX
+  if (more <= 0) return losses
+  return [...losses.slice(0, ADDRESS_NOTES_MAX), sameText(more)]
 }
 
-function othersText({ length }: readonly unknown[]): string {
-  return length > 1 ? ` The same holds for ${countText(length - 1, 'other machine')}.` : ''
+function sameText(others: number): string {
+  return `The same holds for ${countText(others, 'other machine')}.`
 }
 
 /** Warns that the node may again remove the dead machines that the undo's `edits` restore. */
