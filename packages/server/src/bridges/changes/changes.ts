@@ -212,7 +212,7 @@ export class Changes {
     const changes: ChangeRow[] = []
     for (const {
       hosts: _hosts,
-      drain: _drain,
+      leadMs: _leadMs,
       revision = 0,
       firstRevision = revision,
       ...row

@@ -11,12 +11,13 @@ const rowOf = (name: string, more: Partial<Row> = {}): Row => ({
   action: 'drained',
   name,
   count: 1,
+  leadMs: 10_000,
   hosts: placeText([name]),
   ...more,
 })
 const at = (ms: number) => ({ at: 200_000 + ms, firstAt: 200_000 + ms })
 const ofWeb = (more: Partial<Row>): Row =>
-  rowOf('web', { kind: 'instance', env: 'e', up: 2, hosts: placeText(['m']), drain: 'h', ...more })
+  rowOf('web', { kind: 'instance', env: 'e', up: 2, hosts: placeText(['m']), ...more })
 
 test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
   ['10 s later', {}, at(10_000), true],
@@ -25,10 +26,10 @@ test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
   ['earlier', {}, at(-10_001), false],
   ['that began earlier', {}, { firstAt: 189_999 }, false],
   ['that went on later', {}, { at: 210_001 }, false],
-  ['that is its own', {}, { drain: undefined }, false],
-  ['that ends with it', { action: 'undrained' }, { action: 'undrained' }, true],
-  ['that ends before it', { action: 'undrained' }, { action: 'undrained', ...at(-1) }, false],
-  ['that is a silence', { action: 'silent' }, { action: 'silent', drain: undefined }, true],
+  ['with a longer lead', {}, { leadMs: 30_000, ...at(30_000) }, true],
+  ['before the lead of the machine', { leadMs: 0 }, at(-1), false],
+  ['beside two events in one row', { count: 2 }, {}, false],
+  ['that is repeated', {}, { repeats: 2 }, false],
   ['under two names', { hosts: placeText(['m', 'n']) }, { hosts: placeText(['m', 'n']) }, true],
   ['of the same author', { principal: 'ann' }, { principal: 'ann' }, true],
   ['of another author', { principal: 'ann' }, { principal: 'bob' }, false],
@@ -81,6 +82,7 @@ const machines = (more: (index: number) => Partial<Row>, length = 10): Row[] =>
 test('ten machines with the same change are one row with the sum of their effects', () => {
   const rows = machines((index) => ({
     ...at(-index * 30_000),
+    holdMs: 60_000 - index,
     effects: [{ env: 'e', service: 'web', count: 1, up: 3 + index }],
   }))
 
@@ -110,6 +112,8 @@ test.for<[string, Row[]]>([
   ['nine machines', machines(() => ({}), 9)],
   ['longer pauses', machines((index) => at(-index * 30_001))],
   ['two authors', machines((index) => ({ principal: `p${index % 2}` }))],
+  ['one hold among them', machines((index) => (index === 0 ? { holdMs: 60_000 } : {}))],
+  ['two lengths of holds', machines((index) => ({ holdMs: 60_000 + (index % 2) * 1_000 }))],
   ['two reasons', machines((index) => ({ detail: `r${index % 2}` }))],
   ['one machine ten times', machines(() => ({ name: 'm' }))],
   ['services', machines(() => ({ kind: 'instance' }))],

@@ -5,26 +5,13 @@
  * @module
  */
 
-import type { ChangeAction, ChangeRow } from '@rollcall/protocol'
+import type { ChangeRow } from '@rollcall/protocol'
 import { appendTo, type Steps } from '@rollcall/runtime'
 import { folderOf, IDS_MAX, placesOf, type ChangeRecord } from './record.ts'
 
 /** A record with the fields that only the rows of an answer have. */
 export type Row = ChangeRecord & ChangeRow
 
-/** How long before and after an event of a machine its effect on a service may be recorded. */
-interface Window {
-  readonly beforeMs: number
-  readonly afterMs: number
-}
-
-const WINDOWS: Partial<Record<ChangeAction, Window>> = {
-  // An agent and the instances of its machine have different ttls.
-  silent: { beforeMs: 120_000, afterMs: 120_000 },
-  // A drain changes the instances first, and its end changes them last.
-  drained: { beforeMs: 10_000, afterMs: 10_000 },
-  undrained: { beforeMs: 0, afterMs: 10_000 },
-}
 /** A record with more instances stays a row of its own. */
 const EFFECT_INSTANCES_MAX = 64
 /** This many similar rows without a pause become one. */
@@ -36,7 +23,7 @@ export function* withEffects(rows: readonly Row[]): Steps<Row[]> {
   const machines = new Map<string, Row[]>()
   const copies: Row[] = []
   for (const row of rows) {
-    const isCause = row.kind === 'machine' && row.action in WINDOWS
+    const isCause = row.kind === 'machine' && row.leadMs !== undefined
     const copy = isCause ? { ...row } : row
     for (const key of isCause ? placesOf(row).flat() : [])
       appendTo(machines, `${row.action} ${key}`, copy)
@@ -59,27 +46,29 @@ export function* withEffects(rows: readonly Row[]): Steps<Row[]> {
   return kept
 }
 
-/** Returns the row of a machine that has caused all of a row, if no other one may have a part in it. */
+/** Returns the row of a machine that has caused all of a row, if no other event may have a part in it. */
 function causeOf(row: Row, machines: ReadonlyMap<string, readonly Row[]>): Row | undefined {
-  const window = WINDOWS[row.action]
-  if (row.kind !== 'instance' || !window || row.count > EFFECT_INSTANCES_MAX) return undefined
-  const isOwnDrain = row.action !== 'silent' && row.drain === undefined
-  if (isOwnDrain) return undefined
+  const { kind, action, count, leadMs, repeats } = row
+  if (kind !== 'instance' || leadMs === undefined || repeats !== undefined) return undefined
+  if (count > EFFECT_INSTANCES_MAX) return undefined
   // An effect could not say that an outage has ended, or that there were several.
   if ((row.hadOutage === true && row.up !== 0) || row.outages !== undefined) return undefined
-  const { beforeMs, afterMs } = window
-  const mayBeCause = ({ firstAt, at, principal }: Row): boolean =>
-    row.at >= firstAt - beforeMs &&
-    row.firstAt <= at + afterMs &&
-    (principal === undefined || principal === row.principal)
+  const mayBeCause = (one: Row): boolean =>
+    row.at >= startOf(one) &&
+    startOf(row) <= one.at &&
+    (one.principal === undefined || one.principal === row.principal)
   const ofInstances = placesOf(row).map((keys) =>
-    keys.flatMap((key) => machines.get(`${row.action} ${key}`) ?? []).filter(mayBeCause),
+    keys.flatMap((key) => machines.get(`${action} ${key}`) ?? []).filter(mayBeCause),
   )
   const [cause, other] = new Set(ofInstances.flat())
-  if (!cause || other) return undefined
-  const hasAllInstances = ofInstances.filter(({ length }) => length > 0).length === row.count
-  const isInWindow = row.firstAt >= cause.firstAt - beforeMs && row.at <= cause.at + afterMs
-  return hasAllInstances && isInWindow ? cause : undefined
+  if (!cause || other || cause.count > 1) return undefined
+  const hasAllInstances = ofInstances.filter(({ length }) => length > 0).length === count
+  const hasAllEvents = row.firstAt >= startOf(cause) && row.at - leadMs <= cause.at
+  return hasAllInstances && hasAllEvents ? cause : undefined
+}
+
+function startOf({ firstAt, leadMs = 0 }: Row): number {
+  return firstAt - leadMs
 }
 
 /** Combines many keys or machines with the same change, such as an import. The rows are newest first. */
@@ -87,7 +76,7 @@ export function* withBursts(rows: readonly Row[]): Steps<Row[]> {
   const bursts = new Map<string, Row[]>()
   const burstOf = new Map<Row, Row[]>()
   for (const row of rows) {
-    const { kind, action, name, principal, subject, detail, total } = row
+    const { kind, action, name, principal, subject, detail, total, holdMs } = row
     yield 4
     if (kind !== 'key' && kind !== 'lease' && kind !== 'machine') continue
     if (kind !== 'machine' && row.count > 1) continue
@@ -97,6 +86,7 @@ export function* withBursts(rows: readonly Row[]): Steps<Row[]> {
       principal,
       subject,
       total,
+      holdMs === undefined ? '' : Math.round(holdMs / 1_000),
       kind === 'machine' ? detail : folderOf(name),
     ].join('\n')
     let burst = bursts.get(key) ?? []

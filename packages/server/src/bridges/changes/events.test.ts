@@ -79,34 +79,18 @@ test('keys with a lease are listed only on request, and a write of the same valu
 
 test('a machine with two holds is no longer drained only after the end of both', async () => {
   await using t = await setUpRecording()
-  t.register({}, { hostname: 'pay-7', ttlMs: 60_000 })
+  t.register({}, { hostname: 'pay-7' })
   const [machines, name] = [t.planes.machineInstances, 'pay-7']
   for (const reason of ['bad disk', 'reboot'])
     await t.settled(drainMachine(machines, { name, holdMs: 3_600_000, reason }, t.clock))
-  for (const reason of ['reboot', 'bad disk']) {
-    t.run(11_000)
+  for (const reason of ['reboot', 'bad disk'])
     await t.settled(undrainMachine(machines, { name, reason }, t.clock))
-  }
 
   expect(await t.told({ kind: 'machine' })).toEqual([
     'pay-7 drained for 1 h: bad disk',
     'pay-7 drained for 1 h: reboot',
     'pay-7 still drained, but one of 2 drains ended: reboot',
     'pay-7 no longer drained; 1 instance of web undrained',
-  ])
-})
-
-test("a machine's row does not claim the drain of an instance by itself", async () => {
-  await using t = await setUpRecording()
-  t.register({}, { hostname: 'pay-7' })
-  t.plane.set(t.ref(), { statusOverride: 'out_of_service' })
-  t.run(1_000)
-  await t.settled(drainMachine(t.planes.machineInstances, { name: 'pay-7' }, t.clock))
-
-  expect(await t.told()).toEqual([
-    'web a registered',
-    'web a drained; no instance is up',
-    'pay-7 drained',
   ])
 })
 

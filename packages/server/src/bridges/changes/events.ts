@@ -30,6 +30,7 @@ import {
   type Versions,
 } from '../../instances/index.ts'
 import { namedHosts } from '../machines/identity/runs-on.ts'
+import { LEAD_OF_DRAIN, LEAD_OF_UNDRAIN, leadOfEffect, leadOfSilence } from './leads.ts'
 import type { ChangeRecord } from './record.ts'
 
 /** One step of an action, such as the registration of one instance in a deployment. */
@@ -44,6 +45,8 @@ export interface ChangeEvent extends Omit<
   readonly isStart?: boolean
   /** Whether an arrival makes up for a departure of the same version. */
   readonly isReturn?: boolean
+  /** Tells the drains of different machines apart. */
+  readonly drain?: string | undefined
   /** The `hostKey`s of the machine or the instance. */
   readonly place?: readonly string[]
   /** How many instances of the service were up before. */
@@ -82,6 +85,7 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
         place,
         action,
         ...(detail && { detail }),
+        ...(action === 'silent' && leadOfSilence(transition)),
       }))
   }
   const place = placeOf(content)
@@ -97,6 +101,7 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
     upBefore: up - Number(after.status === 'up') + Number(before.status === 'up'),
     versions,
     ...meaning,
+    ...leadOfEffect(meaning.action, transition),
   }))
 }
 
@@ -118,7 +123,7 @@ function eventsOfDrain({ before, after, total }: AppliedDrain, atMs: number): Ch
     name: drain.name,
     place: [drain.machine, ...drain.addresses],
   } as const
-  if (total === 0) return [{ ...machine, action: 'undrained' }]
+  if (total === 0) return [{ ...machine, action: 'undrained', ...LEAD_OF_UNDRAIN }]
   if (!after) return [{ ...machine, action: 'undrained', total, ...detailOf(drain.reason) }]
   const { reason, holdUntilMs, signature } = after
   // The node also rewrites a drain by itself, for example when its hold expires.
@@ -128,7 +133,8 @@ function eventsOfDrain({ before, after, total }: AppliedDrain, atMs: number): Ch
   const hold = holdUntilMs !== undefined && {
     holdMs: Math.max(0, Math.round(holdUntilMs - startMs)),
   }
-  return [{ ...machine, action: 'drained', ...hold, ...detailOf(reason), ...signedBy(signature) }]
+  const details = { ...hold, ...detailOf(reason), ...signedBy(signature) }
+  return [{ ...machine, action: 'drained', ...details, ...LEAD_OF_DRAIN }]
 }
 
 function meaningsOf(transition: Transition): Meaning[] {
@@ -175,9 +181,10 @@ function statusOf(transition: Transition): Meaning[] {
   const override = statusOverride(record)
   const earlierOverride = statusOverride(before.record)
   const signer = override === earlierOverride ? {} : signedBy(record.override?.principal)
-  if (override === 'out_of_service') return [{ action: 'drained', ...drainOf(record), ...signer }]
+  if (override === 'out_of_service')
+    return [{ action: 'drained', drain: reasonsOf(record).drain?.machine, ...signer }]
   if (earlierOverride === 'out_of_service' && before.status !== undefined)
-    return [{ action: 'undrained', ...drainOf(before.record), ...signer }]
+    return [{ action: 'undrained', drain: reasonsOf(before.record).drain?.machine, ...signer }]
   if (status === 'up' && before.status === 'starting')
     return [{ action: 'recovered', isStart: true, version: record.content?.version ?? '' }]
   if (status === 'up') return [{ action: 'recovered', ...signer }]
@@ -186,11 +193,6 @@ function statusOf(transition: Transition): Meaning[] {
   const reason = override === undefined ? record.content?.statusReason : 'set by an operator'
   const text = `${status?.replaceAll('_', ' ')}${reason ? `: ${reason}` : ''}`
   return [{ action: 'failed', ...detailOf(text), ...signer }]
-}
-
-function drainOf(record: InstanceRecord): Pick<ChangeEvent, 'drain'> {
-  const { drain } = reasonsOf(record)
-  return drain ? { drain: drain.machine } : {}
 }
 
 /**

@@ -178,6 +178,7 @@ export class Journal {
       isStart: _isStart,
       isReturn: _isReturn,
       place: _place,
+      drain: _drain,
       versions: _versions,
       upBefore: _upBefore,
       ...fields
@@ -214,13 +215,17 @@ export class Journal {
 
   #extend(open: Open, event: ChangeEvent, atMs: number): void {
     const { record } = open
-    const { instance, revision, earlierVersion, action } = event
+    const { instance, revision, earlierVersion, action, leadMs } = event
     if (revision !== undefined) {
       if (record.count === 1) record.firstRevision = record.revision ?? revision
       Object.assign(record, { revision, action })
     } else if (earlierVersion !== undefined) {
       record.action = action
       record.earlierVersion ??= earlierVersion
+    }
+    if (record.leadMs !== undefined) {
+      if (leadMs === undefined) delete record.leadMs
+      else record.leadMs = Math.min(record.leadMs, leadMs)
     }
     const isNew = instance === undefined || event.isFirst === true || !hasCounted(open, instance)
     if (!isNew || record.repeats !== undefined)

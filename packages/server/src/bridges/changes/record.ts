@@ -15,8 +15,11 @@ export const ChangeRecord = Type.Object({
    * and addresses, each between commas. One text needs far less memory than a set.
    */
   hosts: Type.Optional(Type.String()),
-  /** The hash of the machine, if the drain that has begun or ended for the instances is a machine's. */
-  drain: Type.Optional(Type.String()),
+  /**
+   * Only if the record may be the cause of an effect, or an effect of a machine: how long before an
+   * event the action behind it may have begun. The times of a cause and its effect overlap.
+   */
+  leadMs: Type.Optional(Type.Number()),
   /** The revision of the first write of a key, if there were several. */
   firstRevision: Type.Optional(Type.Integer()),
 })
