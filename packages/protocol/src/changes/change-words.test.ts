@@ -28,12 +28,21 @@ const DEPLOYED = {
   earlierVersion: '1',
 } as const
 const RECOVERED = { kind: 'instance', action: 'recovered' } as const
-const effects = [3, 2, 0, 1].map((up) => ({ env: 'e', service: `s${up}`, count: 2, up }))
+const effects = [3, 2, 0, 1].map((up) => ({ env: 'e', service: `s${up}`, count: 2, up, at: 0 }))
 
 test.for<readonly [string, Partial<ChangeRow>]>([
   [
     'x drained by bob for 4 h: kernel update',
     { action: 'drained', principal: 'bob', holdMs: 14_400_000, detail: 'kernel update' },
+  ],
+  ['x stopped its heartbeats; s3 lost 2 instances', { at: 999, effects: effects.slice(0, 1) }],
+  [
+    'x stopped its heartbeats; s0 lost its last instance 60 s earlier',
+    { at: 60_900, effects: effects.slice(2, 3) },
+  ],
+  [
+    'x stopped its heartbeats; s3 lost 2 instances 1 s later',
+    { at: -1_000, effects: effects.slice(0, 1) },
   ],
   ['x drained for 90 min', { action: 'drained', holdMs: 5_400_000 }],
   ['x drained for 20 s', { action: 'drained', holdMs: 20_000 }],

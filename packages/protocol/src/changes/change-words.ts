@@ -82,15 +82,22 @@ function machineText({ action, holdMs, detail, names, total = 0 }: ChangeRow, by
 
 function effectTexts(row: ChangeRow, defaultEnv: string | undefined): string[] {
   const effects = (row.effects ?? []).toSorted((left, right) => left.up - right.up)
-  const textOf = ({ env, service, count, up }: ChangeEffect): string => {
+  const textOf = ({ env, service, count, up, at }: ChangeEffect): string => {
     const name = originalName(service) + envSuffix(env, defaultEnv)
+    const when = offsetText(row, at)
     if (row.action === 'undrained')
-      return `${countText(count, 'instance')} of ${name} undrained${up === 0 ? ', but none was up' : ''}`
-    return `${name} lost ${up === 0 ? 'its last instance' : countText(count, 'instance')}`
+      return `${countText(count, 'instance')} of ${name} undrained${when}${up === 0 ? ', but none was up' : ''}`
+    return `${name} lost ${up === 0 ? 'its last instance' : countText(count, 'instance')}${when}`
   }
   const more = effects.length - EFFECTS_MAX
   const rest = more > 0 ? [`${countText(more, 'more service')} affected`] : []
   return [...effects.slice(0, EFFECTS_MAX).map(textOf), ...rest]
+}
+
+/** An agent and the instances of its machine expire at different times, and others may act meanwhile. */
+function offsetText({ at }: ChangeRow, effectAt: number): string {
+  const seconds = Math.trunc((effectAt - at) / 1_000)
+  return seconds === 0 ? '' : ` ${Math.abs(seconds)} s ${seconds < 0 ? 'earlier' : 'later'}`
 }
 
 function serviceText(row: ChangeRow, by: string): string {

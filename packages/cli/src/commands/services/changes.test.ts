@@ -49,7 +49,13 @@ test('a long action says when it began', () => {
 test('names the env of a service outside the default env, also as the effect of a machine', () => {
   const row = { ...rowOf('1'), firstAt: 90_000, count: 1, action: 'silent' } as const
   const subjectIn = (env: string) => cellsOf({ ...row, kind: 'instance', env }, 'prod')[1]
-  const effects = ['prod', 'test'].map((env) => ({ env, service: 'web', count: 1, up: 0 }))
+  const effects = ['prod', 'test'].map((env) => ({
+    env,
+    service: 'web',
+    count: 1,
+    up: 0,
+    at: row.at,
+  }))
 
   expect(['prod', 'test'].map(subjectIn)).toEqual(['a', 'a in test'])
   expect(cellsOf({ ...row, kind: 'machine', effects }, 'prod')[2]).toBe(

@@ -46,7 +46,9 @@ test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
   ([, machine, web, isEffect]) => {
     const rows = finished(withEffects([rowOf('m', machine), ofWeb(web)]))
 
-    const effects = [{ env: 'e', service: 'web', count: web.count ?? 1, up: web.up ?? 2 }]
+    const effects = [
+      { env: 'e', service: 'web', count: web.count ?? 1, up: web.up ?? 2, at: web.at ?? 200_000 },
+    ]
     expect(rows.map((row) => row.effects)).toEqual(isEffect ? [effects] : [undefined, undefined])
   },
 )
@@ -83,7 +85,7 @@ test('ten machines with the same change are one row with the sum of their effect
   const rows = machines((index) => ({
     ...at(-index * 30_000),
     holdMs: 60_000 - index,
-    effects: [{ env: 'e', service: 'web', count: 1, up: 3 + index }],
+    effects: [{ env: 'e', service: 'web', count: 1, up: 3 + index, at: 100 - index }],
   }))
 
   expect(finished(withBursts(rows))).toMatchObject([
@@ -93,19 +95,19 @@ test('ten machines with the same change are one row with the sum of their effect
       ids: ['m0', 'm1', 'm2'],
       at: 200_000,
       firstAt: -70_000,
-      effects: [{ count: 10, up: 3 }],
+      effects: [{ count: 10, up: 3, at: 100 }],
     },
   ])
 })
 
 test.for([
-  ['drained', 1],
-  ['undrained', 10],
-] as const)('ten %s machines leave %i up', ([action, up]) => {
-  const effectOf = (index: number) => ({ env: 'e', service: 'web', count: 1, up: 10 - index })
-  const rows = machines((index) => ({ action, effects: [effectOf(index)] }))
+  ['drained', 1, 9],
+  ['undrained', 10, 0],
+] as const)('ten %s machines leave %i up', ([action, up, time]) => {
+  const web = { env: 'e', service: 'web', count: 1 }
+  const rows = machines((index) => ({ action, effects: [{ ...web, up: 10 - index, at: index }] }))
 
-  expect(finished(withBursts(rows))).toMatchObject([{ effects: [{ up }] }])
+  expect(finished(withBursts(rows))).toMatchObject([{ effects: [{ up, at: time }] }])
 })
 
 test.for<[string, Row[]]>([

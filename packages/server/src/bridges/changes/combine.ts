@@ -33,11 +33,11 @@ export function* withEffects(rows: readonly Row[]): Steps<Row[]> {
   const kept: Row[] = []
   for (const row of copies) {
     const cause = machines.size > 0 ? causeOf(row, machines) : undefined
-    const { env = '', name: service, count, up = 0, principal, subject, user } = row
+    const { env = '', name: service, count, up = 0, at, principal, subject, user } = row
     yield 8
     if (!cause) kept.push(row)
     else {
-      cause.effects = [...(cause.effects ?? []), { env, service, count, up }]
+      cause.effects = [...(cause.effects ?? []), { env, service, count, up, at }]
       // The end of a drain has no author, but its effects have one.
       if (cause.action === 'undrained' && principal !== undefined)
         Object.assign(cause, { principal }, subject && { subject }, user && { user })
@@ -122,10 +122,10 @@ function* burstRow(newest: Row, burst: readonly Row[]): Steps<Row> {
     while (!one.name.startsWith(row.name)) row.name = parentOf(row.name)
     for (const effect of one.effects ?? []) {
       const key = `${effect.env} ${effect.service}`
-      const { count = 0, up = effect.up } = effects.get(key) ?? {}
+      const other = effects.get(key)
       // A loss shows the lowest number, and the end of drains the latest one.
-      const shown = row.action === 'undrained' ? up : Math.min(up, effect.up)
-      effects.set(key, { ...effect, count: count + effect.count, up: shown })
+      const shown = other && (row.action === 'undrained' || other.up <= effect.up) ? other : effect
+      effects.set(key, { ...shown, count: (other?.count ?? 0) + effect.count })
     }
     yield 2
   }

@@ -76,7 +76,9 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
   if (meanings.length === 0) return []
   const content = after.record.content ?? before.record.content
   if (isAgent) {
-    const place = [hostKey(id), ...reportedAddresses(content?.metadata ?? {}).all]
+    const { all, bridges } = reportedAddresses(content?.metadata ?? {})
+    // Other machines have bridges with the same addresses.
+    const place = [hostKey(id), ...all.filter((ip) => !bridges.some((one) => one.ip === ip))]
     return meanings
       .filter(({ action }) => OF_AGENTS.has(action))
       .map(({ action, detail }) => ({

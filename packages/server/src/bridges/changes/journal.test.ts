@@ -36,6 +36,18 @@ test('a busy key gets five records, and the last one counts its further writes',
   })
 })
 
+test.for([
+  [[30_000, 9_000, 60_000], 9_000],
+  [[30_000, 0, 60_000], undefined],
+  [[0, 30_000], undefined],
+] as const)('events with the leads %j leave their record %s', ([leads, leadMs]) => {
+  const journal = new Journal(LIMITS, 0)
+  for (const [at, lead] of leads.entries())
+    journal.add({ ...failure(`i${at}`), ...(lead > 0 && { leadMs: lead }) }, at)
+
+  expect(journal.records.get('1')?.leadMs).toBe(leadMs)
+})
+
 test('a record counts each instance once, and ends after a pause of two minutes', () => {
   const journal = new Journal(LIMITS, 0)
   for (const id of ['a', 'a', 'b', 'c']) journal.add(failure(id), 0)

@@ -1,4 +1,4 @@
-import { MACHINE_SERVICE } from '@rollcall/protocol'
+import { BRIDGES_METADATA_KEY, MACHINE_SERVICE } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { drainMachine, undrainMachine } from '../machines/drains/drain-machine.ts'
 import { setUpRecording } from './testing/set-up.ts'
@@ -9,8 +9,11 @@ async function setUp() {
   const healthy = t.registerMany(40)
   const machines = t.planes.machineInstances
   return Object.assign(t, {
-    agent: (ttlMs: number) =>
-      t.register({ service: MACHINE_SERVICE, id: 'm' }, { hostname: 'm', ttlMs, addresses: [] }),
+    agent: (ttlMs: number, metadata = {}) =>
+      t.register(
+        { service: MACHINE_SERVICE, id: 'm' },
+        { hostname: 'm', ttlMs, addresses: [], metadata },
+      ),
     ledger: (more = {}, id = 'a') =>
       t.register({ service: 'ledger', id }, { hostname: 'm', ttlMs: 900_000, ...more }),
     override: (statusOverride: 'out_of_service' | null) =>
@@ -74,11 +77,23 @@ test('a row with one instance that was not up is no effect', async () => {
   expect(await t.rows()).toContain('m drained')
 })
 
+test('a machine takes no instance that self-preservation keeps in traffic', async () => {
+  await using t = await setUp()
+  t.agent(100_000)
+  t.ledger({ ttlMs: 100_000 })
+  t.run(150_000)
+
+  expect((await t.rows()).filter((row) => /^(?:m|ledger) /.test(row)).sort()).toEqual([
+    'ledger a stopped its heartbeats',
+    'm stopped its heartbeats',
+  ])
+})
+
 const APART = ['ledger a stopped its heartbeats; no instance is up', 'm stopped its heartbeats']
 
 test.for([
-  [30_000, 90_000, ['m stopped its heartbeats; ledger lost its last instance']],
-  [90_000, 30_000, ['m stopped its heartbeats; ledger lost its last instance']],
+  [30_000, 90_000, ['m stopped its heartbeats; ledger lost its last instance 60 s later']],
+  [90_000, 30_000, ['m stopped its heartbeats; ledger lost its last instance 60 s earlier']],
   [30_000, 200_000, APART],
 ] as const)('a crash with the ttls %i of the agent and %i', async ([agentMs, ttlMs, rows]) => {
   await using t = await setUp()
@@ -137,6 +152,34 @@ test("the end of a machine's drain does not claim an earlier return", async () =
   await t.undrain()
 
   expect(await t.rows()).toContain('m no longer drained')
+})
+
+test("the end of a machine's drain does not claim the end of an instance's own drain", async () => {
+  await using t = await setUp()
+  t.ledger()
+  t.override('out_of_service')
+  await t.drain()
+  await t.undrain()
+  t.run(1_000)
+  t.override(null)
+
+  expect((await t.rows()).slice(-2)).toEqual([
+    'm no longer drained',
+    'ledger drain of a ended; this ended an outage',
+  ])
+})
+
+test.for([
+  ['10.0.0.5', 'm stopped its heartbeats; ledger lost its last instance'],
+  ['172.17.0.1', 'm stopped its heartbeats'],
+])('a machine with a bridge stops together with an instance at %s', async ([ip, row]) => {
+  await using t = await setUp()
+  const metadata = { addresses: '10.0.0.5,172.17.0.1', [BRIDGES_METADATA_KEY]: '172.17.0.1/16' }
+  t.agent(30_000, metadata)
+  t.ledger({ ttlMs: 30_000, hostname: 'n', addresses: [`http://${ip}:80`] })
+  t.wait(60_000)
+
+  expect(await t.rows()).toContain(row)
 })
 
 test("the end of a machine's drain does not claim an instance that moves there", async () => {

@@ -11,14 +11,12 @@ import type { ChangeRecord } from './record.ts'
 
 type Lead = Pick<ChangeRecord, 'leadMs'>
 
-/** The time that a drain or its end may need for the instances and the catalog together. */
-const COMMAND_MS = 10_000
-/** An effect appears at the time of its cause, so they must not be far apart. */
+/** An effect appears in the row of its cause, so they must not be far apart. */
 const SILENCE_MAX_MS = 120_000
 
-/** A drain changes the instances before the catalog. */
-export const LEAD_OF_DRAIN: Lead = { leadMs: COMMAND_MS }
-/** The end of a drain changes the catalog first. */
+/** The time that a drain or its end may need for the instances and the catalog together. */
+export const LEAD_OF_DRAIN: Lead = { leadMs: 10_000 }
+/** The end of a drain changes the catalog first, so no effect precedes its row. */
 export const LEAD_OF_UNDRAIN: Lead = { leadMs: 0 }
 
 /** The heartbeats have stopped one ttl before a node reports it. */
@@ -32,7 +30,11 @@ export function leadOfEffect(action: ChangeAction, transition: Transition): Lead
   const isLoss = before.status === 'up' && after.status !== 'up'
   if (action === 'silent') return isLoss ? leadOfSilence(transition) : {}
   const isDrained = action === 'drained' && isLoss && reasonsOf(after.record).drain !== undefined
-  // The drain of an instance also ends when it leaves its machine, but without this mark.
-  const isReturned = action === 'undrained' && reasonsOf(after.record).returnedFrom !== undefined
-  return isDrained || isReturned ? { leadMs: COMMAND_MS } : {}
+  return isDrained || (action === 'undrained' && isReturned(transition)) ? LEAD_OF_DRAIN : {}
+}
+
+/** Whether an operator has ended a machine's drain of an instance. It also ends if the instance moves. */
+function isReturned({ before, after }: Transition): boolean {
+  const { drain } = reasonsOf(before.record)
+  return drain !== undefined && reasonsOf(after.record).returnedFrom === drain.machine
 }
