@@ -35,14 +35,17 @@ test.for<readonly [string, Partial<ChangeRow>]>([
     'x drained by bob for 4 h: kernel update',
     { action: 'drained', principal: 'bob', holdMs: 14_400_000, detail: 'kernel update' },
   ],
-  ['x stopped its heartbeats; s3 lost 2 instances', { at: 999, effects: effects.slice(0, 1) }],
+  [
+    'x stopped its heartbeats; s0 lost its last instance',
+    { at: 999, effects: effects.slice(2, 3) },
+  ],
   [
     'x stopped its heartbeats; s0 lost its last instance 60 s earlier',
     { at: 60_900, effects: effects.slice(2, 3) },
   ],
   [
-    'x stopped its heartbeats; s3 lost 2 instances 1 s later',
-    { at: -1_000, effects: effects.slice(0, 1) },
+    'x stopped its heartbeats; s0 lost its last instance 1 s later; s3 lost 2 instances',
+    { at: -1_000, effects: effects.filter(({ up }) => up % 3 === 0) },
   ],
   ['x drained for 90 min', { action: 'drained', holdMs: 5_400_000 }],
   ['x drained for 20 s', { action: 'drained', holdMs: 20_000 }],

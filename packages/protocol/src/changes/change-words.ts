@@ -84,17 +84,17 @@ function effectTexts(row: ChangeRow, defaultEnv: string | undefined): string[] {
   const effects = (row.effects ?? []).toSorted((left, right) => left.up - right.up)
   const textOf = ({ env, service, count, up, at }: ChangeEffect): string => {
     const name = originalName(service) + envSuffix(env, defaultEnv)
-    const when = offsetText(row, at)
     if (row.action === 'undrained')
-      return `${countText(count, 'instance')} of ${name} undrained${when}${up === 0 ? ', but none was up' : ''}`
-    return `${name} lost ${up === 0 ? 'its last instance' : countText(count, 'instance')}${when}`
+      return `${countText(count, 'instance')} of ${name} undrained${up === 0 ? ', but none was up' : ''}`
+    if (up > 0) return `${name} lost ${countText(count, 'instance')}`
+    return `${name} lost its last instance${offsetText(row, at)}`
   }
   const more = effects.length - EFFECTS_MAX
   const rest = more > 0 ? [`${countText(more, 'more service')} affected`] : []
   return [...effects.slice(0, EFFECTS_MAX).map(textOf), ...rest]
 }
 
-/** An agent and the instances of its machine expire at different times, and others may act meanwhile. */
+/** An agent and its machine's instances expire at different times, so an outage has its own time. */
 function offsetText({ at }: ChangeRow, effectAt: number): string {
   const seconds = Math.trunc((effectAt - at) / 1_000)
   return seconds === 0 ? '' : ` ${Math.abs(seconds)} s ${seconds < 0 ? 'earlier' : 'later'}`

@@ -182,6 +182,17 @@ test.for([
   expect(await t.rows()).toContain(row)
 })
 
+test('a machine does not take an instance that has its address, but names another machine', async () => {
+  await using t = await setUp()
+  t.agent(30_000, { addresses: '10.0.2.15' })
+  t.register({ service: MACHINE_SERVICE, id: 'n' }, { ttlMs: 900_000, addresses: [] })
+  t.ledger({ ttlMs: 30_000, hostname: 'n', addresses: ['http://10.0.2.15:80'] })
+  t.ledger({ ttlMs: 30_000 }, 'b')
+  t.wait(60_000)
+
+  expect(await t.rows()).toContain('m stopped its heartbeats')
+})
+
 test("the end of a machine's drain does not claim an instance that moves there", async () => {
   await using t = await setUp()
   t.agent(900_000)
