@@ -28,6 +28,7 @@ async function setUp() {
 
 test.for([{}, { holdMs: 3_600_000 }])('a drain with %o and its end have effects', async (hold) => {
   await using t = await setUp()
+  t.agent(900_000)
   t.ledger()
   await t.drain('m', hold)
   t.run(1_000)
