@@ -47,6 +47,10 @@ test.for<readonly [string, Partial<ChangeRow>]>([
     'x stopped its heartbeats; s0 lost its last instance 1 s later; s3 lost 2 instances',
     { at: -1_000, effects: effects.filter(({ up }) => up % 3 === 0) },
   ],
+  [
+    'x stopped its heartbeats; s lost 1 instance 31 s later',
+    { effects: [{ env: 'e', service: 's', count: 1, up: 1, at: 31_000 }] },
+  ],
   ['x drained for 90 min', { action: 'drained', holdMs: 5_400_000 }],
   ['x drained for 20 s', { action: 'drained', holdMs: 20_000 }],
   [

@@ -86,15 +86,15 @@ function effectTexts(row: ChangeRow, defaultEnv: string | undefined): string[] {
     const name = originalName(service) + envSuffix(env, defaultEnv)
     if (row.action === 'undrained')
       return `${countText(count, 'instance')} of ${name} undrained${up === 0 ? ', but none was up' : ''}`
-    if (up > 0) return `${name} lost ${countText(count, 'instance')}`
-    return `${name} lost its last instance${offsetText(row, at)}`
+    if (up > 0 && count > 1) return `${name} lost ${count} instances`
+    return `${name} lost ${up === 0 ? 'its last' : 1} instance${offsetText(row, at)}`
   }
   const more = effects.length - EFFECTS_MAX
   const rest = more > 0 ? [`${countText(more, 'more service')} affected`] : []
   return [...effects.slice(0, EFFECTS_MAX).map(textOf), ...rest]
 }
 
-/** An agent and its machine's instances expire at different times, so an outage has its own time. */
+/** An agent and its machine's instances expire at different times, so a single loss has its own time. */
 function offsetText({ at }: ChangeRow, effectAt: number): string {
   const seconds = Math.trunc((effectAt - at) / 1_000)
   return seconds === 0 ? '' : ` ${Math.abs(seconds)} s ${seconds < 0 ? 'earlier' : 'later'}`

@@ -169,7 +169,6 @@ export class Changes {
     const authorsOf = (record: ChangeRecord): readonly Author[] =>
       readsAudit && !record.principal ? this.#authors.of(record) : []
     const hasBursts = [kind, machine, key, prefix].every((one) => one === undefined)
-    const directory = new MachineDirectory(this.#options, viewer)
     function* combined(): Steps<Row[]> {
       const signed: Row[] = []
       for (const record of selected) {
@@ -178,7 +177,7 @@ export class Changes {
           signed.push(authors.length === 1 ? { ...record, ...authors[0] } : record)
         yield 2
       }
-      const rows = yield* withEffects(signed, directory)
+      const rows = yield* withEffects(signed)
       const all = hasBursts ? yield* withBursts(rows) : rows
       return yield* filtered(all, (row) => kinds.has(row.kind) && isAhead(row))
     }

@@ -15,7 +15,6 @@ const rowOf = (name: string, more: Partial<Row> = {}): Row => ({
   hosts: placeText([name]),
   ...more,
 })
-const UNLISTED = { find: (key: string) => ({ key, isListed: false }) }
 const at = (ms: number) => ({ at: 200_000 + ms, firstAt: 200_000 + ms })
 const ofWeb = (more: Partial<Row>): Row =>
   rowOf('web', { kind: 'instance', env: 'e', up: 2, hosts: placeText(['m']), ...more })
@@ -32,6 +31,7 @@ test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
   ['beside two events in one row', { count: 2 }, {}, false],
   ['that is repeated', {}, { repeats: 2 }, false],
   ['under two names', { hosts: placeText(['m', 'n']) }, { hosts: placeText(['m', 'n']) }, true],
+  ['under another hostname', {}, { hosts: placeText(['n', 'm']) }, true],
   ['of the same author', { principal: 'ann' }, { principal: 'ann' }, true],
   ['of another author', { principal: 'ann' }, { principal: 'bob' }, false],
   ['with another action', {}, { action: 'silent' }, false],
@@ -45,7 +45,7 @@ test.for<[string, Partial<Row>, Partial<Row>, boolean]>([
 ])(
   "the drain of a service %s is the effect of a machine's drain or not",
   ([, machine, web, isEffect]) => {
-    const rows = finished(withEffects([rowOf('m', machine), ofWeb(web)], UNLISTED))
+    const rows = finished(withEffects([rowOf('m', machine), ofWeb(web)]))
 
     const effects = [
       { env: 'e', service: 'web', count: web.count ?? 1, up: web.up ?? 2, at: web.at ?? 200_000 },
@@ -64,7 +64,7 @@ test.for<[string, Partial<Row>, boolean]>([
 ])('beside a second drain %s, the cause of a row is certain or not', ([, second, isCertain]) => {
   const rows = [rowOf('m'), rowOf('m', second), ofWeb({ at: 205_000, principal: 'ann' })]
 
-  expect(finished(withEffects(rows, UNLISTED)).map((row) => row.effects?.length)).toEqual(
+  expect(finished(withEffects(rows)).map((row) => row.effects?.length)).toEqual(
     isCertain ? [1, undefined] : [undefined, undefined, undefined],
   )
 })
@@ -73,9 +73,9 @@ test('the end of a drain takes its author from its effect, and the stored record
   const machine = rowOf('m', { action: 'undrained' })
   const author = { principal: 'ops', subject: '7', user: 'ann' }
 
-  expect(
-    finished(withEffects([machine, ofWeb({ action: 'undrained', ...author })], UNLISTED)),
-  ).toMatchObject([author])
+  expect(finished(withEffects([machine, ofWeb({ action: 'undrained', ...author })]))).toMatchObject(
+    [author],
+  )
   expect(machine).toEqual(rowOf('m', { action: 'undrained' }))
 })
 

@@ -7,15 +7,10 @@
 
 import type { ChangeRow } from '@rollcall/protocol'
 import { appendTo, type Steps } from '@rollcall/runtime'
-import type { Machine } from '../machines/identity/machine-directory.ts'
-import { folderOf, IDS_MAX, isOnHost, placesOf, type ChangeRecord } from './record.ts'
+import { folderOf, IDS_MAX, placesOf, type ChangeRecord } from './record.ts'
 
 /** A record with the fields that only the rows of an answer have. */
 export type Row = ChangeRecord & ChangeRow
-
-interface Directory {
-  readonly find: (host: string) => Pick<Machine, 'key' | 'isListed'>
-}
 
 /** A record with more instances stays a row of its own. */
 const EFFECT_INSTANCES_MAX = 64
@@ -24,7 +19,7 @@ const BURST_MIN = 10
 const BURST_PAUSE_MS = { key: 2_000, lease: 2_000, machine: 30_000 }
 
 /** Moves the row of a service into the row of a machine, if all its instances are on that machine. */
-export function* withEffects(rows: readonly Row[], directory: Directory): Steps<Row[]> {
+export function* withEffects(rows: readonly Row[]): Steps<Row[]> {
   const machines = new Map<string, Row[]>()
   const copies: Row[] = []
   for (const row of rows) {
@@ -40,7 +35,7 @@ export function* withEffects(rows: readonly Row[], directory: Directory): Steps<
     const cause = machines.size > 0 ? causeOf(row, machines) : undefined
     const { env = '', name: service, count, up = 0, at, principal, subject, user } = row
     yield 8
-    if (!cause || namesOtherMachine(row, cause, directory)) kept.push(row)
+    if (!cause) kept.push(row)
     else {
       cause.effects = [...(cause.effects ?? []), { env, service, count, up, at }]
       // The end of a drain has no author, but its effects have one.
@@ -62,7 +57,9 @@ function causeOf(row: Row, machines: ReadonlyMap<string, readonly Row[]>): Row |
     row.at >= startOf(one) &&
     startOf(row) <= one.at &&
     (one.principal === undefined || one.principal === row.principal)
-  const ofInstances = placesOf(row).map((keys) =>
+  // Only a drain proves that an address belongs to its machine. Machines behind a NAT share one.
+  const places = placesOf(row).map((keys) => (action === 'silent' ? keys.slice(0, 1) : keys))
+  const ofInstances = places.map((keys) =>
     keys.flatMap((key) => machines.get(`${action} ${key}`) ?? []).filter(mayBeCause),
   )
   const [cause, other] = new Set(ofInstances.flat())
@@ -70,14 +67,6 @@ function causeOf(row: Row, machines: ReadonlyMap<string, readonly Row[]>): Row |
   const hasAllInstances = ofInstances.filter(({ length }) => length > 0).length === count
   const hasAllEvents = row.firstAt >= startOf(cause) && row.at - leadMs <= cause.at
   return hasAllInstances && hasAllEvents ? cause : undefined
-}
-
-/** Machines may share an address, as behind a NAT. The first key of an instance is its machine's name. */
-function namesOtherMachine(row: Row, cause: Row, directory: Directory): boolean {
-  return placesOf(row).some(([name = '']) => {
-    const { isListed, key } = directory.find(name)
-    return isListed && !isOnHost(cause, [key])
-  })
 }
 
 function startOf({ firstAt, leadMs = 0 }: Row): number {

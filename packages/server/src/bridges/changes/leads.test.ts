@@ -177,16 +177,15 @@ test.for([
   await using t = await setUp()
   const metadata = { addresses: '10.0.0.5,172.17.0.1', [BRIDGES_METADATA_KEY]: '172.17.0.1/16' }
   t.agent(30_000, metadata)
-  t.ledger({ ttlMs: 30_000, hostname: 'n', addresses: [`http://${ip}:80`] })
+  t.ledger({ ttlMs: 30_000, hostname: ip })
   t.wait(60_000)
 
   expect(await t.rows()).toContain(row)
 })
 
-test('a machine does not take an instance that has its address, but names another machine', async () => {
+test('a machine does not take an instance that has its address, but another hostname', async () => {
   await using t = await setUp()
   t.agent(30_000, { addresses: '10.0.2.15' })
-  t.register({ service: MACHINE_SERVICE, id: 'n' }, { ttlMs: 900_000, addresses: [] })
   t.ledger({ ttlMs: 30_000, hostname: 'n', addresses: ['http://10.0.2.15:80'] })
   t.ledger({ ttlMs: 30_000 }, 'b')
   t.wait(60_000)

@@ -57,7 +57,7 @@ export function placeText(keys: readonly string[]): string {
   return text
 }
 
-/** Returns the host keys of each instance or machine of a record. */
+/** Returns the host keys of each instance or machine of a record. The first key is its machine's name. */
 export function placesOf({ hosts = '' }: ChangeRecord): string[][] {
   const places = hosts.split(' ').slice(1)
   return places.map((place) => place.split(',').filter((key) => key !== ''))
