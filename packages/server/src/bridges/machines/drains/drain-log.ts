@@ -53,7 +53,7 @@ export interface UndoNote extends DrainAuthor {
 }
 
 export interface EndedDrains {
-  readonly count: number
+  readonly all: readonly StoredDrain[]
   /** The ended drains that had a hold in force. */
   readonly holds: readonly StoredDrain[]
   /** Those that other principals had set. */
@@ -125,7 +125,7 @@ export class DrainLog {
       if (holds.isInForce(drain)) await removal
       else await within(removal.catch(unlessBug), { clock, ms: RECORD_WAIT_MS })
     }
-    return { count: drains.length, holds: ended, ofOthers: drains.filter((one) => !isOwn(one)) }
+    return { all: drains, holds: ended, ofOthers: drains.filter((one) => !isOwn(one)) }
   }
 
   /**

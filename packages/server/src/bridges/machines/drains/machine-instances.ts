@@ -53,6 +53,8 @@ export interface MachineInstancesOptions extends Omit<DrainLogOptions, 'holds'> 
 export interface SurveyScope {
   /** Omits the services that the caller may not write. */
   readonly onlyWritable?: boolean | undefined
+  /** The keys of drains that have just ended. Only their records knew an earlier name of the machine. */
+  readonly formerKeys?: readonly string[]
   /** Present if the caller's rights are limited. */
   readonly viewer?: MachineViewer & { readonly mayWrite: (key: ServiceKey) => boolean }
 }
@@ -148,13 +150,14 @@ export class MachineInstances {
     return { gaps, machines: [...counts.values()] }
   }
 
-  *#survey(name: string, { viewer, onlyWritable }: SurveyScope): Steps<MachineSurvey> {
+  *#survey(name: string, scope: SurveyScope): Steps<MachineSurvey> {
+    const { viewer, onlyWritable, formerKeys = [] } = scope
     const { holds } = this
     const directory = new MachineDirectory(this.#options, viewer)
     const machine = directory.find(name)
     const isNarrowed = onlyWritable === true && viewer !== undefined
     const gaps = this.#gaps(isNarrowed ? viewer.seesMachines || machine.isListed : seesAll(viewer))
-    const hashes = hashesOf(machine)
+    const hashes = hashesOf({ ...machine, formerKeys: [...machine.formerKeys, ...formerKeys] })
     const own = { ...noFindings(), isKnown: machine.isListed }
     const remote = noFindings()
     const whole = new MachineDirectory(this.#options)

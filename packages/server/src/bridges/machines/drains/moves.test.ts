@@ -197,6 +197,19 @@ describe('on a site with two machines', () => {
     expect((await t.drain('a')).counts.uncertain).toBe(0)
   })
 
+  test.for([HOLD, undefined])('the new name ends the drain %o of the old name', async (hold) => {
+    await using t = await setUpSite({ a: A })
+    t.register({ host: 'a' })
+    await t.drain('a', hold)
+    t.stopAgent('a')
+    t.startAgent('a.example.org', A)
+    await t.review()
+    expect(t.getsTraffic()).toBe(false)
+
+    expect((await t.undrain('a.example.org')).counts.changed).toBe(1)
+    expect(t.getsTraffic()).toBe(true)
+  })
+
   test('a hold can be shortened after its machine has gained a domain', async () => {
     await using t = await setUpSite({ a: A })
     await t.drain('a', HOLD)
