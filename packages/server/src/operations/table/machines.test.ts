@@ -70,7 +70,7 @@ async function scene(t: TestNode): Promise<Cases> {
       { ...ofDrainer, args: ['db-1.y', HOLD], audit: [{ name: 'db-1.y', action: 'hold' }] },
     ],
     'machineInstances.log.end': [
-      { ...ofDrainer, args: ['pay-1', { allHolds: true }], returns: { all: [] } },
+      { ...ofDrainer, args: ['pay-1', { allHolds: true }], returns: { count: 0 } },
       {
         as: 'write services',
         args: ['pay-1', { allHolds: true }],

@@ -143,7 +143,7 @@ export const machineInstances = {
     end: services.writesRoutinely(someName, {
       forLimitedRights: (scope, name, note) =>
         scope.planes.machineInstances.log.end(name, { ...note, ...limitsOf(scope) }),
-      audit: ([name], ended) => (ended?.all.length === 0 ? [] : [{ name, action: 'lift' }]),
+      audit: ([name], ended) => (ended?.count === 0 ? [] : [{ name, action: 'lift' }]),
       signedArgIndex: 1,
     }),
   },

@@ -53,7 +53,9 @@ export interface UndoNote extends DrainAuthor {
 }
 
 export interface EndedDrains {
-  readonly all: readonly StoredDrain[]
+  readonly count: number
+  /** The keys of the machine's names. Only the ended records may have linked an old and a new name. */
+  readonly aliases: readonly string[]
   /** The ended drains that had a hold in force. */
   readonly holds: readonly StoredDrain[]
   /** Those that other principals had set. */
@@ -114,8 +116,9 @@ export class DrainLog {
     const isMeant = (hold: StoredDrain): boolean =>
       (isOwn(hold) || note.allHolds === true) &&
       (note.reason === undefined || note.reason === (hold.reason ?? ''))
+    const machine = new MachineDirectory(this.#options).find(name)
     const drains = holds
-      .ofMachine(new MachineDirectory(this.#options).find(name))
+      .ofMachine(machine)
       .filter((one) => !holds.isInForce(one) || isMeant(one))
       .filter((one) => this.#mayEnd(one, note))
     const ended = drains.filter((one) => holds.isInForce(one))
@@ -125,7 +128,12 @@ export class DrainLog {
       if (holds.isInForce(drain)) await removal
       else await within(removal.catch(unlessBug), { clock, ms: RECORD_WAIT_MS })
     }
-    return { all: drains, holds: ended, ofOthers: drains.filter((one) => !isOwn(one)) }
+    return {
+      count: drains.length,
+      aliases: drains.length > 0 ? [machine.key, ...machine.formerKeys] : [],
+      holds: ended,
+      ofOthers: drains.filter((one) => !isOwn(one)),
+    }
   }
 
   /**

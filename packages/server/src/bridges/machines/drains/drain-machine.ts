@@ -111,9 +111,9 @@ export async function undrainMachine(
   // The hold ends first, so that the survey finds all instances that it has drained.
   const ended = await machines.log.end(name, { allHolds, reason }).catch(unlessBug)
   const hasFailed = ended instanceof RegistryError
-  const formerKeys = hasFailed ? [] : ended.all.map(({ machine }) => machine)
-  const found = await machines.survey(name, { onlyWritable, formerKeys })
-  if (!hasFailed && ended.all.length === 0) checkKnown(found)
+  const aliases = hasFailed ? [] : ended.aliases
+  const found = await machines.survey(name, { onlyWritable, aliases })
+  if (!hasFailed && ended.count === 0) checkKnown(found)
   // The undo finds its instances by their marks, so it does not need the addresses of the machine.
   const gaps = found.gaps.filter((gap) => gap !== 'rights' || !onlyWritable)
   const survey = { ...found, gaps }

@@ -53,8 +53,8 @@ export interface MachineInstancesOptions extends Omit<DrainLogOptions, 'holds'> 
 export interface SurveyScope {
   /** Omits the services that the caller may not write. */
   readonly onlyWritable?: boolean | undefined
-  /** The keys of drains that have just ended. Only their records knew an earlier name of the machine. */
-  readonly formerKeys?: readonly string[]
+  /** Further keys of the machine, under which it may be drained or held. */
+  readonly aliases?: readonly string[]
   /** Present if the caller's rights are limited. */
   readonly viewer?: MachineViewer & { readonly mayWrite: (key: ServiceKey) => boolean }
 }
@@ -151,18 +151,20 @@ export class MachineInstances {
   }
 
   *#survey(name: string, scope: SurveyScope): Steps<MachineSurvey> {
-    const { viewer, onlyWritable, formerKeys = [] } = scope
+    const { viewer, onlyWritable, aliases = [] } = scope
     const { holds } = this
     const directory = new MachineDirectory(this.#options, viewer)
     const machine = directory.find(name)
     const isNarrowed = onlyWritable === true && viewer !== undefined
     const gaps = this.#gaps(isNarrowed ? viewer.seesMachines || machine.isListed : seesAll(viewer))
-    const hashes = hashesOf({ ...machine, formerKeys: [...machine.formerKeys, ...formerKeys] })
+    const hashes = hashesOf(withAliases(machine, aliases))
     const own = { ...noFindings(), isKnown: machine.isListed }
     const remote = noFindings()
     const whole = new MachineDirectory(this.#options)
     const tally = new DrainTally(this.#rule, whole)
-    const inForce = holds.ofMachine(whole.find(name)).filter((one) => holds.isInForce(one))
+    const inForce = holds
+      .ofMachine(withAliases(whole.find(name), aliases))
+      .filter((one) => holds.isInForce(one))
     for (const key of this.#options.instances.serviceKeys()) {
       yield 1
       if (!isSurveyed(key, viewer) || (isNarrowed && !viewer.mayWrite(key))) continue
@@ -239,6 +241,10 @@ function seesAll(viewer: MachineViewer | undefined): boolean {
 
 function isSurveyed(key: ServiceKey, viewer: MachineViewer | undefined): boolean {
   return !isReserved(key.env) && !isReserved(key.service) && viewer?.mayRead(key) !== false
+}
+
+function withAliases(machine: Machine, aliases: readonly string[]): Machine {
+  return { ...machine, formerKeys: [...machine.formerKeys, ...aliases] }
 }
 
 function noFindings(): Findings {

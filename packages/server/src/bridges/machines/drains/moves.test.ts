@@ -210,6 +210,46 @@ describe('on a site with two machines', () => {
     expect(t.getsTraffic()).toBe(true)
   })
 
+  test('the old name does not end the hold of the new name', async () => {
+    await using t = await setUpSite({ a: A })
+    t.register({ host: 'a' })
+    await t.drain('a', HOLD)
+    t.stopAgent('a')
+    t.startAgent('a.example.org', A)
+    await t.drain('a.example.org', { ...HOLD, reason: 'other' })
+
+    expect((await t.undrain('a', { reason: 'disk' })).counts).toMatchObject({ kept: 1 })
+    expect(t.getsTraffic()).toBe(false)
+    await t.undrain('a.example.org')
+    expect(t.getsTraffic()).toBe(true)
+  })
+
+  test('the new name does not end a hold from before a change of address', async () => {
+    await using t = await setUpSite({ a: A })
+    t.register({ host: 'a' })
+    await t.drain('a', HOLD)
+    t.startAgent('a', B)
+    await t.drain('a', { ...HOLD, reason: 'other' })
+    t.stopAgent('a')
+    t.startAgent('a.example.org', B)
+
+    expect((await t.undrain('a.example.org', { reason: 'other' })).counts.kept).toBe(1)
+    expect(t.getsTraffic()).toBe(false)
+  })
+
+  test('an address does not return the instances of the machine that had it before', async () => {
+    await using t = await setUpSite({ a: A })
+    t.register({ host: 'a' })
+    await t.drain('a')
+    t.stopAgent('a')
+    t.startAgent('b', A)
+    await t.drain('10.0.0.1', HOLD)
+    t.stopAgent('b')
+
+    await t.undrain('10.0.0.1')
+    expect(t.getsTraffic()).toBe(false)
+  })
+
   test('a hold can be shortened after its machine has gained a domain', async () => {
     await using t = await setUpSite({ a: A })
     await t.drain('a', HOLD)

@@ -71,7 +71,7 @@ export async function setUpSite(agents: Readonly<Record<string, Agent>>) {
       effectiveStatus(t.plane.instance(refOf(id)).instance.record) === 'up',
     drain: (name: string, request: Partial<DrainRequest> = {}) =>
       drainMachine(machines, { name, ...request }, t.clock),
-    undrain: (name: string) => undrainMachine(machines, { name }, t.clock),
+    undrain: (name: string, more = {}) => undrainMachine(machines, { name, ...more }, t.clock),
     review: () => machines.keeper.review(),
   }
 }
