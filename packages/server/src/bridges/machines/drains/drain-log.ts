@@ -54,7 +54,7 @@ export interface UndoNote extends DrainAuthor {
 
 export interface EndedDrains {
   readonly count: number
-  /** The keys of the machine's names. Only the ended records may have linked an old and a new name. */
+  /** The machine's names and addresses. Only the ended records may have linked an old and a new name. */
   readonly aliases: readonly string[]
   /** The ended drains that had a hold in force. */
   readonly holds: readonly StoredDrain[]
@@ -130,7 +130,7 @@ export class DrainLog {
     }
     return {
       count: drains.length,
-      aliases: drains.length > 0 ? [machine.key, ...machine.formerKeys] : [],
+      aliases: drains.length > 0 ? [machine.key, ...machine.formerKeys, ...machine.addresses] : [],
       holds: ended,
       ofOthers: drains.filter((one) => !isOwn(one)),
     }

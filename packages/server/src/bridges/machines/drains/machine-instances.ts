@@ -157,7 +157,8 @@ export class MachineInstances {
     const machine = directory.find(name)
     const isNarrowed = onlyWritable === true && viewer !== undefined
     const gaps = this.#gaps(isNarrowed ? viewer.seesMachines || machine.isListed : seesAll(viewer))
-    const hashes = hashesOf(withAliases(machine, aliases))
+    const hashes = hashesOf(machine)
+    const allHashes = hashesOf(withAliases(machine, aliases))
     const own = { ...noFindings(), isKnown: machine.isListed }
     const remote = noFindings()
     const whole = new MachineDirectory(this.#options)
@@ -178,7 +179,9 @@ export class MachineInstances {
           continue
         }
         const verdict = runsOn(clues, machine, directory)
-        if (add(own, entry, { verdict, hashes, isHeld })) tally.count(entry, machine.name)
+        // Another machine may have taken over an alias, so its mark alone proves nothing.
+        const judgement = { verdict, hashes: verdict === false ? hashes : allHashes, isHeld }
+        if (add(own, entry, judgement)) tally.count(entry, machine.name)
         if (verdict === true && this.drains.isMissing(instanceKeyOf(entry)))
           own.missing.push(instanceKeyOf(entry))
       }

@@ -250,6 +250,33 @@ describe('on a site with two machines', () => {
     expect(t.getsTraffic()).toBe(false)
   })
 
+  test('the old name does not end a hold of the address', async () => {
+    await using t = await setUpSite({})
+    t.register({ host: '10.0.0.1' })
+    await t.drain('10.0.0.1', HOLD)
+    t.startAgent('a', A)
+    await t.drain('a')
+    t.stopAgent('a')
+    t.startAgent('a.example.org', A)
+
+    expect((await t.undrain('a', { reason: '' })).counts.changed).toBe(0)
+    expect(t.getsTraffic()).toBe(false)
+  })
+
+  test('the new name does not return another machine that has taken the old one', async () => {
+    await using t = await setUpSite({ a: A })
+    await t.drain('a')
+    t.stopAgent('a')
+    t.startAgent('a.example.org', A)
+    t.startAgent('a', B)
+    t.register({ host: '10.0.0.2' })
+    await t.drain('a', { ...HOLD, holdMs: undefined })
+    t.stopAgent('a')
+
+    await t.undrain('a.example.org')
+    expect(t.getsTraffic()).toBe(false)
+  })
+
   test('a hold can be shortened after its machine has gained a domain', async () => {
     await using t = await setUpSite({ a: A })
     await t.drain('a', HOLD)
