@@ -265,12 +265,12 @@ describe('on a site with two machines', () => {
 
   test('the new name does not return another machine that has taken the old one', async () => {
     await using t = await setUpSite({ a: A })
-    await t.drain('a')
+    await t.drain('a', HOLD)
     t.stopAgent('a')
     t.startAgent('a.example.org', A)
-    t.startAgent('a', B)
     t.register({ host: '10.0.0.2' })
-    await t.drain('a', { ...HOLD, holdMs: undefined })
+    t.startAgent('a', B)
+    await t.drain('a', { reason: 'broken' })
     t.stopAgent('a')
 
     await t.undrain('a.example.org')
