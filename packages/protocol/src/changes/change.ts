@@ -17,7 +17,7 @@ export const ChangeEffect = Type.Object({
   service: Type.String(),
   count: Field.Integer('The number of affected instances.'),
   up: Field.Integer(UP),
-  at: Field.Integer('The time of that number, in epoch milliseconds.'),
+  at: Field.Integer('When `up` was counted, in epoch milliseconds.'),
 })
 export type ChangeEffect = Static<typeof ChangeEffect>
 

@@ -54,8 +54,8 @@ export interface UndoNote extends DrainAuthor {
 
 export interface EndedDrains {
   readonly count: number
-  /** The machine's names and addresses. Only the ended records may have linked an old and a new name. */
-  readonly aliases: readonly string[]
+  /** The machine as it was known while these drains were stored. Absent if there were none. */
+  readonly machine?: Machine
   /** The ended drains that had a hold in force. */
   readonly holds: readonly StoredDrain[]
   /** Those that other principals had set. */
@@ -130,7 +130,7 @@ export class DrainLog {
     }
     return {
       count: drains.length,
-      aliases: drains.length > 0 ? [machine.key, ...machine.formerKeys, ...machine.addresses] : [],
+      ...(drains.length > 0 && { machine }),
       holds: ended,
       ofOthers: drains.filter((one) => !isOwn(one)),
     }

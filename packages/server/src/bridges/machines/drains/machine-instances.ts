@@ -15,6 +15,7 @@ import {
   type MachineGap,
 } from '@rollcall/protocol'
 import { getOrAdd, stepwise, type Clock, type Steps } from '@rollcall/runtime'
+import type { StoredDrain } from '../../../catalog/index.ts'
 import {
   fixedInstance,
   goneOf,
@@ -53,8 +54,11 @@ export interface MachineInstancesOptions extends Omit<DrainLogOptions, 'holds'> 
 export interface SurveyScope {
   /** Omits the services that the caller may not write. */
   readonly onlyWritable?: boolean | undefined
-  /** Further keys of the machine, under which it may be drained or held. */
-  readonly aliases?: readonly string[]
+  /**
+   * The machine as it was known before an undo removed its drain records. If it was renamed while
+   * drained, those records were the only link between its old name and its new name.
+   */
+  readonly beforeUndo?: Machine | undefined
   /** Present if the caller's rights are limited. */
   readonly viewer?: MachineViewer & { readonly mayWrite: (key: ServiceKey) => boolean }
 }
@@ -151,37 +155,40 @@ export class MachineInstances {
   }
 
   *#survey(name: string, scope: SurveyScope): Steps<MachineSurvey> {
-    const { viewer, onlyWritable, aliases = [] } = scope
+    const { viewer, onlyWritable, beforeUndo } = scope
     const { holds } = this
     const directory = new MachineDirectory(this.#options, viewer)
     const machine = directory.find(name)
     const isNarrowed = onlyWritable === true && viewer !== undefined
     const gaps = this.#gaps(isNarrowed ? viewer.seesMachines || machine.isListed : seesAll(viewer))
     const hashes = hashesOf(machine)
-    const allHashes = hashesOf(withAliases(machine, aliases))
+    const formerHashes = hashesOf({ ...(beforeUndo ?? machine), addresses: [] })
     const own = { ...noFindings(), isKnown: machine.isListed }
     const remote = noFindings()
     const whole = new MachineDirectory(this.#options)
     const tally = new DrainTally(this.#rule, whole)
-    const inForce = holds
-      .ofMachine(withAliases(whole.find(name), aliases))
-      .filter((one) => holds.isInForce(one))
+    const holdsOf = (host: string): StoredDrain[] =>
+      holds.ofMachine(whole.find(host)).filter((one) => holds.isInForce(one))
+    const inForce = holdsOf(name)
+    const ofBothNames = beforeUndo ? [...inForce, ...holdsOf(beforeUndo.key)] : inForce
     for (const key of this.#options.instances.serviceKeys()) {
       yield 1
       if (!isSurveyed(key, viewer) || (isNarrowed && !viewer.mayWrite(key))) continue
-      const isHeld = inForce.some((one) => holds.covers(one, key))
+      const isServiceHeld = ofBothNames.some((one) => holds.covers(one, key))
       for (const entry of this.drains.recordsOf(key)) {
         yield 1
         const clues = this.#cluesOf(entry)
         if (entry.homeZone) {
           if (entry.isShown() && hasNameOf(clues, machine))
-            add(remote, entry, { verdict: true, hashes, isHeld })
+            add(remote, entry, { verdict: true, hashes, formerHashes, isHeld: () => isServiceHeld })
           continue
         }
         const verdict = runsOn(clues, machine, directory)
-        // Another machine may have taken over an alias, so its mark alone proves nothing.
-        const judgement = { verdict, hashes: verdict === false ? hashes : allHashes, isHeld }
-        if (add(own, entry, judgement)) tally.count(entry, machine.name)
+        // A hold under another name, such as an IP address, may cover only some of the instances.
+        const isHeld = (): boolean =>
+          isServiceHeld || holds.holding({ ...key, clues }, whole) !== undefined
+        if (add(own, entry, { verdict, hashes, formerHashes, isHeld }))
+          tally.count(entry, machine.name)
         if (verdict === true && this.drains.isMissing(instanceKeyOf(entry)))
           own.missing.push(instanceKeyOf(entry))
       }
@@ -235,7 +242,9 @@ interface Judgement {
   readonly verdict: boolean | MachineDoubt
   /** The hashes of all names under which the machine may have been drained. */
   readonly hashes: ReadonlySet<string>
-  readonly isHeld: boolean
+  /** The hashes of its hostnames before an undo. Another machine may have taken one of them. */
+  readonly formerHashes: ReadonlySet<string>
+  readonly isHeld: () => boolean
 }
 
 function seesAll(viewer: MachineViewer | undefined): boolean {
@@ -244,10 +253,6 @@ function seesAll(viewer: MachineViewer | undefined): boolean {
 
 function isSurveyed(key: ServiceKey, viewer: MachineViewer | undefined): boolean {
   return !isReserved(key.env) && !isReserved(key.service) && viewer?.mayRead(key) !== false
-}
-
-function withAliases(machine: Machine, aliases: readonly string[]): Machine {
-  return { ...machine, formerKeys: [...machine.formerKeys, ...aliases] }
 }
 
 function noFindings(): Findings {
@@ -267,16 +272,17 @@ function endedOf(entry: RecordedInstance): EndedInstance | undefined {
   return gone && { ...instanceKeyOf(entry), ...gone }
 }
 
-/** Returns whether the instance has the drain of the machine. */
+/** Returns whether the instance has the drain of the machine as it is known now. */
 function add(findings: Findings, entry: RecordedInstance, judgement: Judgement): boolean {
-  const { verdict, hashes, isHeld } = judgement
+  const { verdict, hashes, formerHashes, isHeld } = judgement
   const { drain } = reasonsOf(entry.record)
   // The hash finds an instance even if the agent that knew the machine's addresses has stopped.
   const isDrained = drain !== undefined && (verdict === true || hashes.has(drain.machine))
-  if (isDrained) {
+  const hasFormerDrain = drain !== undefined && verdict !== false && formerHashes.has(drain.machine)
+  if (isDrained || hasFormerDrain) {
     const key = instanceKeyOf(entry)
     findings.drained.push(key)
-    if (isHeld) findings.held.add(key)
+    if (isHeld()) findings.held.add(key)
   }
   findings.isKnown ||= isDrained || verdict === true
   if (verdict !== false && entry.isShown()) {

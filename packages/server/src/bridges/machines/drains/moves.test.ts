@@ -263,6 +263,37 @@ describe('on a site with two machines', () => {
     expect(t.getsTraffic()).toBe(false)
   })
 
+  test('the hold of an address keeps only its own instances of a deleted machine', async () => {
+    await using t = await setUpSite({})
+    t.register({ id: 'held', host: '10.0.0.1' })
+    await t.drain('10.0.0.1', { ...HOLD, reason: 'other' })
+    t.startAgent('a', A)
+    t.register({ id: 'named', host: 'a' })
+    await t.drain('a', HOLD)
+    t.stopAgent('a')
+
+    const { counts, holds } = await t.undrain('a', { reason: 'disk' })
+    expect([t.getsTraffic('named'), t.getsTraffic('held')]).toEqual([true, false])
+    expect(counts.changed).toBe(1)
+    expect(holds).toBeUndefined()
+  })
+
+  test('an undo does not offer to end a hold that its name no longer reaches', async () => {
+    await using t = await setUpSite({ a: A })
+    t.register({ id: 'named', host: 'a' })
+    await t.drain('a', HOLD)
+    t.startAgent('a', B)
+    t.register({ id: 'moved', host: '10.0.0.2' })
+    await t.drain('a', { ...HOLD, reason: 'other' })
+    t.stopAgent('a')
+    t.startAgent('a.example.org', B)
+
+    const { counts, holds } = await t.undrain('a.example.org', { reason: 'other' })
+    expect([t.getsTraffic('moved'), t.getsTraffic('named')]).toEqual([true, false])
+    expect(counts).toMatchObject({ changed: 1, kept: 1 })
+    expect(holds).toBeUndefined()
+  })
+
   test('the new name does not return another machine that has taken the old one', async () => {
     await using t = await setUpSite({ a: A })
     await t.drain('a', HOLD)
