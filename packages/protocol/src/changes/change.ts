@@ -42,7 +42,9 @@ export const ChangeRow = Type.Object({
   ),
   up: Optional.Integer(UP),
   hadOutage: Optional.Boolean('True if no instance was `up` after one of its events.'),
-  outages: Optional.Integer('In how many separate outages its events were, if in more than one.'),
+  outages: Optional.Integer(
+    'The number of separate outages during which the events of this row occurred, if there were several.',
+  ),
   endedOutage: Optional.Boolean('True if one of its events brought an instance `up` in an outage.'),
   version: Optional.String('The version of the instances.'),
   earlierVersion: Optional.String('The version that a deployment has replaced.'),
@@ -53,7 +55,7 @@ export const ChangeRow = Type.Object({
     'How many instances of earlier versions have deregistered in a deployment.',
   ),
   replaced: Optional.Integer(
-    'How many further deregistrations of an earlier version were followed by a registration of that version.',
+    'How many instances of the earlier version deregistered and were then replaced by a registration of that same version. `removed` does not count them.',
   ),
   detail: Optional.String('A reason, a status, a weight, or the kind of Sentinel rules.'),
   holdMs: Optional.Integer('The duration of the hold of a machine.'),

@@ -46,7 +46,10 @@ export function* withEffects(rows: readonly Row[]): Steps<Row[]> {
   return kept
 }
 
-/** Returns the row of a machine that has caused all of a row, if no other event may have a part in it. */
+/**
+ * Returns the machine row that explains all instances and events of the service row `row`. Returns
+ * undefined if there is none, or if another machine event may also be a cause.
+ */
 function causeOf(row: Row, machines: ReadonlyMap<string, readonly Row[]>): Row | undefined {
   const { kind, action, count, leadMs, repeats } = row
   if (kind !== 'instance' || leadMs === undefined || repeats !== undefined) return undefined
@@ -125,7 +128,7 @@ function* burstRow(newest: Row, burst: readonly Row[]): Steps<Row> {
     for (const effect of one.effects ?? []) {
       const key = `${effect.env} ${effect.service}`
       const other = effects.get(key)
-      // A loss shows the lowest number, and the end of drains the latest one.
+      // For a loss of instances, keep the lowest count of `up`. For ended drains, keep the latest.
       const shown = other && (row.action === 'undrained' || other.up <= effect.up) ? other : effect
       effects.set(key, { ...shown, count: (other?.count ?? 0) + effect.count })
     }

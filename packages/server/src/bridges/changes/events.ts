@@ -198,8 +198,9 @@ function statusOf(transition: Transition): Meaning[] {
 }
 
 /**
- * Only a client that sends the start of its process, or a node, proves a restart. Other instances also
- * get a new lifetime from a restore, a new connection, or a node that has lost its data.
+ * A new lifetime proves a restart only if the client has sent the start time of its process, or if
+ * the instance is a registry node. Other instances also get a new lifetime from a restore, a new
+ * connection, or a node that has lost its data.
  */
 function isNewProcess({ service, before, after }: Transition): boolean {
   const [was, now] = [before.record.life?.lifetime, after.record.life?.lifetime]

@@ -11,7 +11,10 @@ import type { ChangeRecord } from './record.ts'
 
 type Lead = Pick<ChangeRecord, 'leadMs'>
 
-/** An effect appears in the row of its cause, so they must not be far apart. */
+/**
+ * The maximum lead after heartbeats stop. An expired instance appears in the row of its machine only
+ * if the instance and the machine's agent have expired at most this far apart.
+ */
 const SILENCE_MAX_MS = 120_000
 
 /** The time that a drain or its end may need for the instances and the catalog together. */
@@ -33,7 +36,10 @@ export function leadOfEffect(action: ChangeAction, transition: Transition): Lead
   return isDrained || (action === 'undrained' && isReturned(transition)) ? LEAD_OF_DRAIN : {}
 }
 
-/** Whether an operator has ended a machine's drain of an instance. It also ends if the instance moves. */
+/**
+ * Whether an operator has ended the machine's drain for this instance. False if the drain has ended
+ * by itself, for example because the instance has moved to another machine.
+ */
 function isReturned({ before, after }: Transition): boolean {
   const { drain } = reasonsOf(before.record)
   return drain !== undefined && reasonsOf(after.record).returnedFrom === drain.machine

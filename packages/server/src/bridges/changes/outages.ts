@@ -11,7 +11,10 @@ import type { ChangeRecord } from './record.ts'
 
 interface Outage {
   readonly sinceMs: number
-  /** The records that have reported it before it was certain. Each has counted it once. */
+  /**
+   * The records that counted the outage in its first `CERTAIN_AFTER_MS`. If the outage ends within
+   * that time, it is subtracted from their counts.
+   */
   readonly early: ChangeRecord[]
   /** The id of the last record that has reported it. */
   lastId: string

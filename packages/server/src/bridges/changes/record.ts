@@ -57,7 +57,10 @@ export function placeText(keys: readonly string[]): string {
   return text
 }
 
-/** Returns the host keys of each instance or machine of a record. The first key is its machine's name. */
+/**
+ * Returns one list of host keys for each instance or machine of a record. A list begins with the
+ * machine's name, or with an address if the instance gives no name.
+ */
 export function placesOf({ hosts = '' }: ChangeRecord): string[][] {
   const places = hosts.split(' ').slice(1)
   return places.map((place) => place.split(',').filter((key) => key !== ''))

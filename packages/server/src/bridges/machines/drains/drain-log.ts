@@ -62,7 +62,10 @@ export interface EndedDrains {
   readonly ofOthers: readonly StoredDrain[]
 }
 
-/** How long a drain and its undo wait for a record without a hold, which they can do without. */
+/**
+ * How long to wait for the catalog when storing a drain with neither a hold nor a reason, or when
+ * removing a drain with no hold in force. The request succeeds even if that write fails.
+ */
 export const RECORD_WAIT_MS = 1_000
 /** More addresses would only make the record large. */
 const ADDRESSES_MAX = 64

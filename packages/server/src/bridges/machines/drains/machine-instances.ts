@@ -117,7 +117,10 @@ export class MachineInstances {
     return stepwise(this.#options.clock, this.#survey(name, scope))
   }
 
-  /** Returns the name of a machine whose survey has an instance. Throws `instance_not_found`. */
+  /**
+   * Returns the name of the machine on which the instance runs, or undefined if that is not known.
+   * Throws `instance_not_found` for an unknown instance.
+   */
   machineOf(ref: InstanceRef, viewer?: MachineViewer): string | undefined {
     const { instance } = this.#options.instances.instance(ref)
     const clues = this.#cluesOf(instance)
