@@ -54,8 +54,8 @@ export interface UndoNote extends DrainAuthor {
 
 export interface EndedDrains {
   readonly count: number
-  /** The machine as it was known while these drains were stored. Absent if there were none. */
-  readonly machine?: Machine
+  /** Present if the machine has gained or lost its domain while it was drained. */
+  readonly renamed?: Machine
   /** The ended drains that had a hold in force. */
   readonly holds: readonly StoredDrain[]
   /** Those that other principals had set. */
@@ -133,7 +133,7 @@ export class DrainLog {
     }
     return {
       count: drains.length,
-      ...(drains.length > 0 && { machine }),
+      ...(machine.formerKeys.length > 0 && { renamed: machine }),
       holds: ended,
       ofOthers: drains.filter((one) => !isOwn(one)),
     }

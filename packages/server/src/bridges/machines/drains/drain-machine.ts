@@ -111,8 +111,8 @@ export async function undrainMachine(
   // The hold ends first, so that the survey finds all instances that it has drained.
   const ended = await machines.log.end(name, { allHolds, reason }).catch(unlessBug)
   const hasFailed = ended instanceof RegistryError
-  const beforeUndo = hasFailed ? undefined : ended.machine
-  const found = await machines.survey(name, { onlyWritable, beforeUndo })
+  const renamed = hasFailed ? undefined : ended.renamed
+  const found = await machines.survey(name, { onlyWritable, renamed })
   if (!hasFailed && ended.count === 0) checkKnown(found)
   // The undo finds its instances by their marks, so it does not need the addresses of the machine.
   const gaps = found.gaps.filter((gap) => gap !== 'rights' || !onlyWritable)

@@ -15,7 +15,6 @@ import {
   type MachineGap,
 } from '@rollcall/protocol'
 import { getOrAdd, stepwise, type Clock, type Steps } from '@rollcall/runtime'
-import type { StoredDrain } from '../../../catalog/index.ts'
 import {
   fixedInstance,
   goneOf,
@@ -55,10 +54,10 @@ export interface SurveyScope {
   /** Omits the services that the caller may not write. */
   readonly onlyWritable?: boolean | undefined
   /**
-   * The machine as it was known before an undo removed its drain records. If it was renamed while
-   * drained, those records were the only link between its old name and its new name.
+   * A renamed machine as it was known before an undo removed its drain records, which were the only
+   * link between its old name and its new name.
    */
-  readonly beforeUndo?: Machine | undefined
+  readonly renamed?: Machine | undefined
   /** Present if the caller's rights are limited. */
   readonly viewer?: MachineViewer & { readonly mayWrite: (key: ServiceKey) => boolean }
 }
@@ -158,40 +157,41 @@ export class MachineInstances {
   }
 
   *#survey(name: string, scope: SurveyScope): Steps<MachineSurvey> {
-    const { viewer, onlyWritable, beforeUndo } = scope
+    const { viewer, onlyWritable } = scope
     const { holds } = this
     const directory = new MachineDirectory(this.#options, viewer)
-    const machine = directory.find(name)
+    // `renamed` was looked up without the caller's rights, so it may have hidden names and addresses.
+    const renamed = seesAll(viewer) ? scope.renamed : undefined
+    const machine = renamed ?? directory.find(name)
     const isNarrowed = onlyWritable === true && viewer !== undefined
     const gaps = this.#gaps(isNarrowed ? viewer.seesMachines || machine.isListed : seesAll(viewer))
-    const hashes = hashesOf(machine)
-    const formerHashes = hashesOf({ ...(beforeUndo ?? machine), addresses: [] })
+    // Another machine may have taken the old name, so a mark with that name proves nothing by itself.
+    const hashes = hashesOf(directory.find(name))
     const own = { ...noFindings(), isKnown: machine.isListed }
     const remote = noFindings()
     const whole = new MachineDirectory(this.#options)
     const tally = new DrainTally(this.#rule, whole)
-    const holdsOf = (host: string): StoredDrain[] =>
-      holds.ofMachine(whole.find(host)).filter((one) => holds.isInForce(one))
-    const inForce = holdsOf(name)
-    const ofBothNames = beforeUndo ? [...inForce, ...holdsOf(beforeUndo.key)] : inForce
+    const names = renamed ? [name, renamed.name] : [name]
+    const stored = new Set(names.flatMap((one) => holds.ofMachine(whole.find(one))))
+    const inForce = [...stored].filter((one) => holds.isInForce(one))
     for (const key of this.#options.instances.serviceKeys()) {
       yield 1
       if (!isSurveyed(key, viewer) || (isNarrowed && !viewer.mayWrite(key))) continue
-      const isServiceHeld = ofBothNames.some((one) => holds.covers(one, key))
+      const isServiceHeld = inForce.some((one) => holds.covers(one, key))
       for (const entry of this.drains.recordsOf(key)) {
         yield 1
         const clues = this.#cluesOf(entry)
         if (entry.homeZone) {
           if (entry.isShown() && hasNameOf(clues, machine))
-            add(remote, entry, { verdict: true, hashes, formerHashes, isHeld: () => isServiceHeld })
+            add(remote, entry, { verdict: true, hashes, isHeld: () => isServiceHeld })
           continue
         }
         const verdict = runsOn(clues, machine, directory)
-        // A hold under another name, such as an IP address, may cover only some of the instances.
+        // The hold of a bare or floating address covers single instances, and only while they run.
         const isHeld = (): boolean =>
-          isServiceHeld || holds.holding({ ...key, clues }, whole) !== undefined
-        if (add(own, entry, { verdict, hashes, formerHashes, isHeld }))
-          tally.count(entry, machine.name)
+          isServiceHeld ||
+          (entry.isShown() && holds.holding({ ...key, clues }, whole) !== undefined)
+        if (add(own, entry, { verdict, hashes, isHeld })) tally.count(entry, machine.name)
         if (verdict === true && this.drains.isMissing(instanceKeyOf(entry)))
           own.missing.push(instanceKeyOf(entry))
       }
@@ -245,8 +245,6 @@ interface Judgement {
   readonly verdict: boolean | MachineDoubt
   /** The hashes of all names under which the machine may have been drained. */
   readonly hashes: ReadonlySet<string>
-  /** The hashes of its hostnames before an undo. Another machine may have taken one of them. */
-  readonly formerHashes: ReadonlySet<string>
   readonly isHeld: () => boolean
 }
 
@@ -275,14 +273,13 @@ function endedOf(entry: RecordedInstance): EndedInstance | undefined {
   return gone && { ...instanceKeyOf(entry), ...gone }
 }
 
-/** Returns whether the instance has the drain of the machine as it is known now. */
+/** Returns whether the instance has the drain of the machine. */
 function add(findings: Findings, entry: RecordedInstance, judgement: Judgement): boolean {
-  const { verdict, hashes, formerHashes, isHeld } = judgement
+  const { verdict, hashes, isHeld } = judgement
   const { drain } = reasonsOf(entry.record)
   // The hash finds an instance even if the agent that knew the machine's addresses has stopped.
   const isDrained = drain !== undefined && (verdict === true || hashes.has(drain.machine))
-  const hasFormerDrain = drain !== undefined && verdict !== false && formerHashes.has(drain.machine)
-  if (isDrained || hasFormerDrain) {
+  if (isDrained) {
     const key = instanceKeyOf(entry)
     findings.drained.push(key)
     if (isHeld()) findings.held.add(key)

@@ -278,7 +278,7 @@ describe('on a site with two machines', () => {
     expect(holds).toBeUndefined()
   })
 
-  test('an undo does not offer to end a hold that its name no longer reaches', async () => {
+  test('a hold that the machine has escaped keeps only the instances with its old name', async () => {
     await using t = await setUpSite({ a: A })
     t.register({ id: 'named', host: 'a' })
     await t.drain('a', HOLD)
@@ -288,10 +288,38 @@ describe('on a site with two machines', () => {
     t.stopAgent('a')
     t.startAgent('a.example.org', B)
 
-    const { counts, holds } = await t.undrain('a.example.org', { reason: 'other' })
+    const { counts } = await t.undrain('a.example.org', { reason: 'other' })
     expect([t.getsTraffic('moved'), t.getsTraffic('named')]).toEqual([true, false])
     expect(counts).toMatchObject({ changed: 1, kept: 1 })
-    expect(holds).toBeUndefined()
+  })
+
+  test('the old name returns the instances that were drained under the new one', async () => {
+    await using t = await setUpSite({ a: A })
+    t.register({ host: '10.0.0.1' })
+    await t.drain('a', HOLD)
+    t.stopAgent('a')
+    t.startAgent('a.example.org', A)
+    await t.drain('a.example.org')
+
+    expect(await t.undrain('a')).toMatchObject({ name: 'a.example.org', counts: { changed: 1 } })
+    expect(t.getsTraffic()).toBe(true)
+  })
+
+  test('the hold of the next owner of an address does not keep a stopped instance', async () => {
+    const withFloating = ({ ips }) => ({ ips: [...ips, '10.0.0.9'] })
+    await using t = await setUpSite({ a: withFloating(A), b: B })
+    t.register({ host: '10.0.0.9' })
+    await t.drain('a', HOLD)
+    await t.drain('b', HOLD)
+    t.cancel()
+    t.startAgent('a', A)
+    t.startAgent('b', withFloating(B))
+    await t.undrain('a')
+
+    t.startAgent('b', B)
+    t.startAgent('a', withFloating(A))
+    t.register({ host: '10.0.0.9' })
+    expect(t.getsTraffic()).toBe(true)
   })
 
   test('the new name does not return another machine that has taken the old one', async () => {
