@@ -170,7 +170,8 @@ function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags)
 
 function whyItStays(hold: DrainedMachine, { reason, allHolds }: MachineFlags): string {
   if (reason !== undefined && reason !== (hold.reason ?? '')) return ', since it has another reason'
-  return allHolds ? ', since you may not write all its services' : '; --all-holds ends it'
+  if (!allHolds) return '; --all-holds ends it'
+  return ', since you may not write all its services, or it was set for another name or address; "rollcall doctor" lists each hold with its name'
 }
 
 function summary(kind: DrainKind, { name, addresses, counts }: MachineDrain): string {
