@@ -111,6 +111,37 @@ test('a disk that fails costs events and one warning, but nothing else', async (
   expect(it.timeline.completeSinceMs).toBe(it.clock.wallMs())
 })
 
+test('writes many waiting changes in their order, and then holds no memory', async () => {
+  const it = await setUp()
+  const ids = it.registerMany(5_000)
+  const { heldBytes } = it.timeline
+  await it.timeline.write()
+  const text = readFileSync(join(it.folder, it.files()[0] ?? ''), 'utf8')
+  const lines = text.match(/^\["default","web".*$/gm) ?? []
+  expect(lines.map((line) => JSON.parse(line)[4])).toEqual(ids)
+  expect(heldBytes).toBe(text.length)
+  expect(it.timeline.heldBytes).toBe(0)
+})
+
+test('drops the waiting changes when they exceed their share of the memory', async () => {
+  const it = setUpPlane({ memoryLimitBytes: 100_000 })
+  const { log, lines } = recordingLog()
+  const timeline = new Timeline({ clock: it.clock, log })
+  timeline.begin(it.plane.core)
+  let count = 0
+  let heldBytes = 0
+  while (lines.length === 0 && count < 1_000) {
+    heldBytes = timeline.heldBytes
+    it.clock.advanceNow(1)
+    it.register({ id: 'a' }, { status: (count += 1) % 2 === 0 ? 'up' : 'down' })
+  }
+  expect(heldBytes).toBeGreaterThan(9_800)
+  expect(heldBytes).toBeLessThanOrEqual(10_000)
+  expect(timeline.completeSinceMs).toBe(it.clock.wallMs())
+  it.register({ id: 'later' })
+  expect(await idsIn(timeline)).toEqual(['later'])
+})
+
 test('a line has the released 11 fields, unless its event hides who set the status', async () => {
   const it = await setUp()
   it.register({ id: 'a' }, { status: 'down' })

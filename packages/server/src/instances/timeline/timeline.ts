@@ -2,21 +2,14 @@
  * Records the changes of each service's visible instances, so that an operator can ask later why a
  * service was short of instances.
  *
- * No request waits for the recording. The changes are encoded and written in small steps, four
- * times a second.
+ * No request waits for the disk. Each change is encoded at once, and the lines are written four times
+ * a second. Waiting objects would survive garbage collections, which costs more than their encoding.
  *
  * @module
  */
 
 import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
-import {
-  isSystemError,
-  pause,
-  Slices,
-  type Actor,
-  type Clock,
-  type Logger,
-} from '@rollcall/runtime'
+import { isSystemError, pause, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import { shownStatus, type Entry } from '../table/entry.ts'
 import type { ChangeNote } from '../change-note.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -44,29 +37,25 @@ export interface RecordedChanges {
   readonly changes: readonly StatusChange[]
 }
 
-interface Pending {
-  readonly key: ServiceKey
-  readonly change: StatusChange
-}
-
 const DAY_MS = 86_400_000
 export const TIMELINE_LIMITS: SegmentLimits = { keepMs: DAY_MS, maxBytes: 67_108_864 }
 const EVERY_MS = 250
-/** Changes that are encoded or decoded in one step, which takes a few milliseconds. */
+/** Changes that are decoded in one step, which takes a few milliseconds. */
 const STEP = 2_000
-/**
- * The maximum number of changes that may wait for the disk. Beyond it, all waiting changes are
- * dropped.
- */
-const PENDING_MAX = 500_000
-/** The memory used by a waiting change. It shares its strings with the entry and its history. */
-const PENDING_BYTES = 200
+/** Lines move to a buffer when they have this many characters together. */
+const CHUNK_LENGTH = 8_192
+const CHUNKS_PER_APPEND = 32
+/** If more bytes wait for the disk, all waiting changes are dropped. */
+const PENDING_MAX_BYTES = 100_000_000
 const NEWLINE = 0x0a
 
 export class Timeline implements Actor {
   readonly #options: TimelineOptions
   #segments = Segments.inMemory(TIMELINE_LIMITS)
-  #pending: Pending[] = []
+  /** The lines that wait for the disk: the older ones in `#chunks`, and the newest in `#lines`. */
+  readonly #chunks: Buffer[] = []
+  #chunkBytes = 0
+  #lines = ''
   #written: Promise<void> = Promise.resolve()
   /** The time of the last change that was lost. */
   #lostAtMs = 0
@@ -77,7 +66,7 @@ export class Timeline implements Actor {
   }
 
   get heldBytes(): number {
-    return this.#pending.length * PENDING_BYTES
+    return this.#chunkBytes + this.#lines.length
   }
 
   /** Starts to record the changes of a plane. Call it when its table is complete. */
@@ -85,13 +74,13 @@ export class Timeline implements Actor {
     const nowMs = this.#options.clock.wallMs()
     this.#segments = segments
     segments.begin(nowMs)
-    const maxBytes = shareBytes(core.options, 'unwrittenTimeline')
+    const maxBytes = Math.min(PENDING_MAX_BYTES, shareBytes(core.options, 'unwrittenTimeline'))
     core.statusChanges.add((entry, before, note) => {
-      this.#pending.push(changeOf(entry, { before, note, atMs: this.#options.clock.wallMs() }))
-      if (this.#pending.length > PENDING_MAX || this.heldBytes > maxBytes)
-        this.#lose('the disk does not respond')
+      this.#lines += lineOfChange(entry, { before, note, atMs: this.#options.clock.wallMs() })
+      if (this.#lines.length >= CHUNK_LENGTH) this.#endChunk()
+      if (this.heldBytes > maxBytes) this.#lose('the disk does not respond')
     })
-    this.#pending.push(startOf(core, nowMs))
+    this.#lines += lineOfStart(core, nowMs)
   }
 
   /** The times at which a process of this node began to record. */
@@ -156,17 +145,23 @@ export class Timeline implements Actor {
    * node would otherwise write without pause.
    */
   async #writePending(): Promise<void> {
-    const slices = new Slices(this.#options.clock)
-    const pending = this.#pending
-    this.#pending = []
-    for (let at = 0; at < pending.length; at += STEP) {
-      let lines = ''
-      for (const { key, change } of pending.slice(at, at + STEP)) {
-        lines += encodeEvent(key, change)
-        if (slices.isOver()) await slices.pause()
-      }
-      await this.#append(Buffer.from(lines))
-    }
+    const chunks = this.#takePending()
+    for (let at = 0; at < chunks.length; at += CHUNKS_PER_APPEND)
+      await this.#append(Buffer.concat(chunks.slice(at, at + CHUNKS_PER_APPEND)))
+  }
+
+  #endChunk(): void {
+    if (this.#lines === '') return
+    const chunk = Buffer.from(this.#lines)
+    this.#chunks.push(chunk)
+    this.#chunkBytes += chunk.length
+    this.#lines = ''
+  }
+
+  #takePending(): Buffer[] {
+    this.#endChunk()
+    this.#chunkBytes = 0
+    return this.#chunks.splice(0)
   }
 
   async #append(lines: Buffer): Promise<void> {
@@ -180,7 +175,7 @@ export class Timeline implements Actor {
   }
 
   #lose(reason: string): void {
-    this.#pending = []
+    this.#takePending()
     this.#lostAtMs = this.#options.clock.wallMs()
     if (this.#isFailureReported) return
     this.#isFailureReported = true
@@ -199,33 +194,31 @@ const NOTHING: Counts = { instanceCount: 0, upCount: 0 }
 /**
  * Returns the event that marks the start of this node, which is itself an instance of the registry.
  */
-function startOf({ options, table }: PlaneCore, atMs: number): Pending {
+function lineOfStart({ options, table }: PlaneCore, atMs: number): string {
   const { node: id, env, zone } = options
   const key = { env, service: DISCOVERY_SERVICE }
   const { shownCount = 0, statusUpCount: upCount = 0 } = table.service(key) ?? {}
   const counts = { instanceCount: shownCount, upCount }
   const change = { atMs, zone, id, event: 'loaded', detail: '', ...counts } as const
-  return { key, change: { ...change, before: undefined, after: undefined } }
+  return encodeEvent(key, { ...change, before: undefined, after: undefined })
 }
 
-function changeOf(entry: Entry, { before, note, atMs }: Cause): Pending {
+function lineOfChange(entry: Entry, { before, note, atMs }: Cause): string {
   const { service, zone, id } = entry
   const after = shownStatus(entry)
-  return {
-    key: { env: service.env, service: service.name },
-    change: {
-      atMs,
-      zone,
-      id,
-      event: note?.event ?? 'content_set',
-      detail: note?.detail ?? '',
-      before,
-      after,
-      setter: after === undefined || after === 'up' ? undefined : setterOf(entry.record),
-      instanceCount: service.shownCount,
-      upCount: service.statusUpCount,
-    },
-  }
+  const key = { env: service.env, service: service.name }
+  return encodeEvent(key, {
+    atMs,
+    zone,
+    id,
+    event: note?.event ?? 'content_set',
+    detail: note?.detail ?? '',
+    before,
+    after,
+    setter: after === undefined || after === 'up' ? undefined : setterOf(entry.record),
+    instanceCount: service.shownCount,
+    upCount: service.statusUpCount,
+  })
 }
 
 function countsBefore({ before, after, instanceCount, upCount }: StatusChange): Counts {
