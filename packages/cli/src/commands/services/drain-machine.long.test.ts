@@ -225,6 +225,20 @@ test('a reboot leaves the hold for a bad disk, and a plain undo names each hold 
   expect(out.slice(0, 3).join()).toMatch(/^Undrained 2 .*Ended .*"disk".*Ended .*"kernel"/)
 })
 
+test('the hold of an address outlasts --all-holds, and doctor shows its name', async () => {
+  await using s = await setUp()
+  s.t.plane.register({
+    ref: { env: 'default', service: 'pay', id: 'c' },
+    facts: { hostname: 'pay-9', addresses: ['http://192.0.2.9:80'] },
+  })
+  await s.cli('drain --machine 192.0.2.9 --hold 4h')
+
+  const { out, err } = await s.cli('undrain --machine pay-9 --all-holds')
+  expect(out[0]).toBe('Undrained 0 instances on pay-9; 1 still drained.')
+  expect(err.join()).toMatch(/stays in force, since .* another name or address; "rollcall doctor"/)
+  expect((await s.cli('doctor --ignore clocks')).err.join()).toContain('192.0.2.9 is drained')
+})
+
 test('says that a node of 0.8.0 cannot end a single hold', async () => {
   await using old = await standIn(() => refusal(400, 'invalid_argument', 'Unknown: reason'))
   const args = ['undrain', '--machine', 'a', '--reason', 'kernel', '--server', old.url]

@@ -118,7 +118,7 @@ test('writes many waiting changes in their order, and then holds no memory', asy
   await it.timeline.write()
   const text = readFileSync(join(it.folder, it.files()[0] ?? ''), 'utf8')
   const lines = text.match(/^\["default","web".*$/gm) ?? []
-  expect(lines.map((line) => JSON.parse(line)[4])).toEqual(ids)
+  expect(lines.map((line) => (JSON.parse(line) as unknown[])[4])).toEqual(ids)
   expect(heldBytes).toBe(text.length)
   expect(it.timeline.heldBytes).toBe(0)
 })

@@ -306,7 +306,7 @@ describe('on a site with two machines', () => {
   })
 
   test('the hold of the next owner of an address does not keep a stopped instance', async () => {
-    const withFloating = ({ ips }) => ({ ips: [...ips, '10.0.0.9'] })
+    const withFloating = ({ ips }: typeof A) => ({ ips: [...ips, '10.0.0.9'] })
     await using t = await setUpSite({ a: withFloating(A), b: B })
     t.register({ host: '10.0.0.9' })
     await t.drain('a', HOLD)
