@@ -13,6 +13,7 @@ import {
   LIMITS,
   MACHINE_GAP_TEXTS,
   RegistryError,
+  shellWord,
   shownName,
   type DrainedMachine,
   type DrainResult,
@@ -170,7 +171,7 @@ function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags)
 
 function whyItStays(hold: DrainedMachine, { reason, allHolds }: MachineFlags): string {
   if (reason !== undefined && reason !== (hold.reason ?? '')) return ', since it has another reason'
-  if (!allHolds) return '; --all-holds ends it'
+  if (!allHolds) return `; "rollcall undrain --machine ${shellWord(hold.name)} --all-holds" ends it`
   return ', since you may not write all its services, or it was set for another name or address; "rollcall doctor" lists each hold with its name'
 }
 

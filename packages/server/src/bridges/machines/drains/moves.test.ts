@@ -322,6 +322,21 @@ describe('on a site with two machines', () => {
     expect(t.getsTraffic()).toBe(true)
   })
 
+  test('a running machine with a similar name does not inherit a hold with an address', async () => {
+    await using t = await setUpSite({ a: { ips: ['10.0.0.1', '10.0.0.9'] }, 'a.example.org': B })
+    t.register({ id: 'held', host: '10.0.0.1' })
+    t.register({ id: 'other', host: '10.0.0.2' })
+    t.clock.advanceNow(1)
+    await t.drain('a', HOLD)
+    t.stopAgent('a')
+    t.startAgent('a.example.org', { ips: ['10.0.0.2', '10.0.0.9'] })
+    await t.review()
+    expect(t.getsTraffic('other')).toBe(true)
+
+    expect((await t.undrain('a.example.org')).endedHolds).toBeUndefined()
+    expect(t.getsTraffic('held')).toBe(false)
+  })
+
   test('the new name does not return another machine that has taken the old one', async () => {
     await using t = await setUpSite({ a: A })
     await t.drain('a', HOLD)

@@ -159,12 +159,21 @@ export class MachineDirectory {
     }
   }
 
-  /** A drained machine is the same if it returns at one of its addresses, with or without a domain. */
+  /**
+   * A drained machine is the same if it returns at one of its addresses, with or without a domain. An
+   * agent that was running before the drain belongs to another machine, which has taken that address.
+   */
   #formerKeys(name: string, ips: readonly string[]): string[] {
     if (this.#viewer?.seesMachines === false) return []
     const { catalog, instances } = this.#sources
     const drains = ips.flatMap((ip) => [...catalog.drainedMachines.records.withAddress(ip)])
-    const keys = drains.filter((one) => isSameHostName(one.name, name)).map((one) => one.machine)
+    const wasRunningAt = (atMs: number): boolean =>
+      instances.agents
+        .named(hostKey(name))
+        .some(({ instance }) => instance.record.content.registeredAtMs < atMs)
+    const keys = drains
+      .filter((one) => isSameHostName(one.name, name) && !wasRunningAt(one.sinceMs))
+      .map((one) => one.machine)
     return [...new Set(keys)].filter(
       (key) => key !== hostKey(name) && instances.agents.named(key).length === 0,
     )
