@@ -239,13 +239,14 @@ test('the hold of an address outlasts --all-holds, and doctor shows its name', a
   expect((await s.cli('doctor --ignore clocks')).err.join()).toContain('192.0.2.9 is drained')
 })
 
-test("an undo names the command that ends another principal's hold", async () => {
+test("an undo says how to end another principal's hold", async () => {
   await using s = await setUp()
   const hold = { principal: 'bob', holdMs: 3_600_000 }
   await s.t.planes.machineInstances.log.begin('pay-7', hold)
 
-  const { err } = await s.cli('undrain --machine 192.0.2.7')
-  expect(err.join()).toContain('"rollcall undrain --machine pay-7 --all-holds" ends it.')
+  const adviceFor = async (name: string) => (await s.cli(`undrain --machine ${name}`)).err.join()
+  expect(await adviceFor('pay-7')).toMatch(/; --all-holds ends it\.$/)
+  expect(await adviceFor('192.0.2.7')).toMatch(/; --all-holds ends it, with --machine pay-7\.$/)
 })
 
 test('says that a node of 0.8.0 cannot end a single hold', async () => {

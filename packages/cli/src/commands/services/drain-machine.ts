@@ -169,9 +169,11 @@ function* warningsOf(answer: MachineDrain, kind: DrainKind, flags: MachineFlags)
     yield `A program that registers on ${name} with a new id gets traffic${unless}. To drain it too, add --hold DURATION.`
 }
 
-function whyItStays(hold: DrainedMachine, { reason, allHolds }: MachineFlags): string {
+function whyItStays(hold: DrainedMachine, { machine, reason, allHolds }: MachineFlags): string {
   if (reason !== undefined && reason !== (hold.reason ?? '')) return ', since it has another reason'
-  if (!allHolds) return `; "rollcall undrain --machine ${shellWord(hold.name)} --all-holds" ends it`
+  // After a rename, the name that the caller has given may no longer reach the hold.
+  const withName = hold.name === machine ? '' : `, with --machine ${shellWord(hold.name)}`
+  if (!allHolds) return `; --all-holds ends it${withName}`
   return ', since you may not write all its services, or it was set for another name or address; "rollcall doctor" lists each hold with its name'
 }
 

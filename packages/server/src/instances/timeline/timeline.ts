@@ -2,8 +2,9 @@
  * Records the changes of each service's visible instances, so that an operator can ask later why a
  * service was short of instances.
  *
- * No request waits for the disk. Each change is encoded at once, and the lines are written four times
- * a second. Waiting objects would survive garbage collections, which costs more than their encoding.
+ * No request waits for the disk: each change is encoded as a line at once, and the lines are written
+ * four times a second. Keeping the changes as objects until then would cost more, since they would
+ * survive garbage collections.
  *
  * @module
  */
@@ -45,7 +46,10 @@ const STEP = 2_000
 /** Lines move to a buffer when they have this many characters together. */
 const CHUNK_LENGTH = 8_192
 const CHUNKS_PER_APPEND = 32
-/** If more bytes wait for the disk, all waiting changes are dropped. */
+/**
+ * The most bytes that may wait for the disk; the memory share `unwrittenTimeline` may lower it. Beyond
+ * that, all waiting changes are dropped.
+ */
 const PENDING_MAX_BYTES = 100_000_000
 const NEWLINE = 0x0a
 

@@ -51,11 +51,11 @@ async function setUp() {
       const origin = { report: { ...report, isListedIn: () => false } }
       return catalog.machines.register(hostname, { ip }, origin)
     },
-    drain: (machine: string, addresses: string[], owner = 'ops') =>
+    drain: (machine: string, addresses: string[], { owner = 'ops', sinceMs = 1 } = {}) =>
       catalog.drainedMachines.update({ machine, owner }, () => ({
         name: machine,
         addresses,
-        sinceMs: 1,
+        sinceMs,
       })),
   }
 }
@@ -235,7 +235,7 @@ describe('a drained machine', () => {
   test('keeps the addresses of all its drains while its agent is down', async () => {
     const { find, drain } = await setUp()
     await drain('east', ['10.0.0.1'])
-    await drain('east', ['10.0.0.1', '10.0.1.1'], 'pay')
+    await drain('east', ['10.0.0.1', '10.0.1.1'], { owner: 'pay' })
     await drain('west', ['10.0.0.2'])
     expect(find('EAST')).toMatchObject({ isListed: false, addresses: ['10.0.0.1', '10.0.1.1'] })
   })
@@ -257,7 +257,7 @@ describe('a drained machine', () => {
 
   test('shows those addresses only to a caller that may read all machines', async () => {
     const { find, drain } = await setUp()
-    await drain('east', ['10.0.0.1'], 'pay')
+    await drain('east', ['10.0.0.1'], { owner: 'pay' })
     expect(find('east', viewerOf('pay')).addresses).toEqual([])
     expect(find('east', viewerOf('pay', { seesMachines: true })).addresses).toEqual(['10.0.0.1'])
   })
@@ -373,6 +373,16 @@ describe('a drained machine that returns with a domain', () => {
     const { find, runAgent } = await setUpRenamed()
     runAgent('east', '10.0.0.3')
     expect([find('east').key, find('east.example.org').formerKeys]).toEqual(['east', []])
+  })
+
+  test.for([
+    [0, ['east']],
+    [1, []],
+  ] as const)('has, for a drain %i ms after its agent, the old names %j', async ([ms, keys]) => {
+    const s = await setUp()
+    s.runAgent('east.example.org', '10.0.0.1')
+    await s.drain('east', ['10.0.0.1'], { sinceMs: s.clock.wallMs() + ms })
+    expect(s.find('east.example.org').formerKeys).toEqual(keys)
   })
 
   test('shows its old name only to a caller that may read all machines', async () => {

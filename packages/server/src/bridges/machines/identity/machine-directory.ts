@@ -160,8 +160,9 @@ export class MachineDirectory {
   }
 
   /**
-   * A drained machine is the same if it returns at one of its addresses, with or without a domain. An
-   * agent that was running before the drain belongs to another machine, which has taken that address.
+   * Returns the keys under which this machine was drained before it gained or lost its domain. If its
+   * agent registered before a drain began, that drain is of another machine, whose address this one
+   * has taken over.
    */
   #formerKeys(name: string, ips: readonly string[]): string[] {
     if (this.#viewer?.seesMachines === false) return []
