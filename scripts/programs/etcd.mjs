@@ -16,7 +16,7 @@ export const ETCD_SOURCES = /** @type {const} */ ({
   3.5: { suite: 'trixie' },
   // It repairs the member list that Debian's 3.5.16 leaves, before an upgrade to 3.6.
   '3.5.37': { moduleVersion: 'v3.5.37' },
-  3.6: { moduleVersion: 'v3.6.17' },
+  3.6: { moduleVersion: 'v3.6.18' },
   3.7: { moduleVersion: 'v3.7.5' },
 })
 
