@@ -113,7 +113,7 @@ export class FollowedFiles<T> implements Actor {
    * before.
    */
   async #load(known?: { readonly version: T }): Promise<void> {
-    const { what, log, admit = (next) => next } = this.#options
+    const { what, log, admit = (next: T) => next } = this.#options
     const fallback = this.#seen === MISSING ? this.#options.fallback : undefined
     this.#read = this.#seen
     this.#refused = undefined

@@ -96,7 +96,11 @@ test.concurrent('the pool follows the desired number, and counts each call once'
   const PATH = [join(ROOT, 'node_modules/.bin'), process.env['PATH']].join(delimiter)
   const args = [...POOL, '--store', store.path, '--port', String(port)]
   const pool = new Child({ args, env: { ROLLCALL_SERVER: node.url, PATH } })
-  await using _ = { [Symbol.asyncDispose]: async () => void (await pool.stop()) }
+  await using _ = {
+    [Symbol.asyncDispose]: async () => {
+      await pool.stop()
+    },
+  }
 
   await untilLoads('2,2')
   await until('all are stored', () => stored().every(({ size }) => size > 0) || undefined)

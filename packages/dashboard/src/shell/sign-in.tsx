@@ -70,7 +70,7 @@ export function useSignIn(): SignInReason | undefined {
 
 export function SignIn(props: SignInProps): ReactNode {
   const { isNeeded, reason, note, onToken = setCredentials } = props
-  const { onIssuer = (issuer) => void beginSignIn(issuer) } = props
+  const { onIssuer = (issuer: SignInIssuer) => void beginSignIn(issuer) } = props
   const [issuers, setIssuers] = useState<readonly SignInIssuer[]>()
   useEffect(() => {
     void readSignIn().then((read) => setIssuers(read.issuers))

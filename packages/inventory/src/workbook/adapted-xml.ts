@@ -12,21 +12,19 @@ const LITERALS = /&quot;.*?&quot;|\[[^\]]*\]|[\\_*]./g
 const ISO_DATE_CELL = /(<(?:\w+:)?c\s[^<>]*\bt="d"[^<>]*><(?:\w+:)?v>)([^<]*)/g
 
 export function adapted(xml: string): string {
-  return (
-    xml
-      // An error such as `#N/A` would be an empty cell, which removes a property.
-      .replaceAll(/(<(?:\w+:)?c\s[^<>]*\bt=)"e"/g, '$1"str"')
-      // An ISO date would be read in the local time zone.
-      .replaceAll(
-        ISO_DATE_CELL,
-        (_, tags: string, iso: string) => tags.replace('t="d"', 't="str"') + isoText(iso),
-      )
-      // This is LibreOffice's spelling of the 1904 date system.
-      .replace(/(<(?:\w+:)?workbookPr\s[^<>]*\bdate1904=)"true"/, '$1"1"')
-      .replaceAll(FORMAT, (_, start: string, code: string) => `${start}"${plainFormat(code)}"`)
-      // The format 46 is a duration.
-      .replaceAll(/(<(?:\w+:)?xf\s[^<>]*\bnumFmtId=)"46"/g, '$1"0"')
-  )
+  return xml
+    // An error such as `#N/A` would be an empty cell, which removes a property.
+    .replaceAll(/(<(?:\w+:)?c\s[^<>]*\bt=)"e"/g, '$1"str"')
+    // An ISO date would be read in the local time zone.
+    .replaceAll(
+      ISO_DATE_CELL,
+      (_, tags: string, iso: string) => tags.replace('t="d"', 't="str"') + isoText(iso),
+    )
+    // This is LibreOffice's spelling of the 1904 date system.
+    .replace(/(<(?:\w+:)?workbookPr\s[^<>]*\bdate1904=)"true"/, '$1"1"')
+    .replaceAll(FORMAT, (_, start: string, code: string) => `${start}"${plainFormat(code)}"`)
+    // The format 46 is a duration.
+    .replaceAll(/(<(?:\w+:)?xf\s[^<>]*\bnumFmtId=)"46"/g, '$1"0"')
 }
 
 /** A duration of 36 hours would be 12:00, and a date in the format `yyyymmdd` would be a number. */

@@ -38,7 +38,9 @@ export async function startKeycloak(): Promise<Keycloak> {
   const program = join(await install(), 'bin/kc.sh')
   const child = new Child({ program, args: ['start', '--optimized', ...options] })
   // The script passes this signal on to Java, which would outlive a `kill -9`.
-  const stop = async () => void (await child.stop('SIGTERM'))
+  const stop = async () => {
+    await child.stop('SIGTERM')
+  }
   try {
     const isReady = async () => child.hasEnded || adminToken(url, password)
     await until('Keycloak is ready', isReady, { withinMs: READY_WITHIN_MS })

@@ -74,7 +74,7 @@ test.for<[number, boolean]>([
   [LIMITS.keepMs + 1, false],
 ])('an outage is known as long as its record: %i ms', ([atMs, isEnded]) => {
   const journal = afterFailure()
-  void [...journal.trim(atMs)]
+  Array.from(journal.trim(atMs))
 
   expect(endsOutage(journal, ARRIVAL, atMs)).toBe(isEnded)
 })

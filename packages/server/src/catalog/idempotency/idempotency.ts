@@ -140,7 +140,7 @@ export class IdempotentWrites {
     commit: Commit,
     answering: AnswerOptions<Answer>,
   ): Promise<Answer> {
-    const { toAnswer, recover, send = (whole) => this.#core.commit(whole) } = answering
+    const { toAnswer, recover, send = (whole: Commit) => this.#core.commit(whole) } = answering
     if (!idempotency) return toAnswer(await send(commit))
     const attempt = (forecast?: Forecast): Promise<Answered<Answer>> =>
       this.#withReceipt(idempotency, forecast?.foreseen, async (put) => {

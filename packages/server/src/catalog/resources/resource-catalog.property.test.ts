@@ -261,7 +261,7 @@ const replace = fc
           const node = model.of(ns, 'leaf')
           model.rows = model.rows.filter((row) => row.ns !== node.id || row.type !== type)
           for (const { properties } of rows) {
-            const { name, [MARK]: mark = '' } = properties
+            const { name, [MARK]: mark } = properties
             model.put({ ns: node.id, template: false, type, name, mark })
           }
         },

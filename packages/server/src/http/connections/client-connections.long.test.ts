@@ -154,16 +154,16 @@ test('a client certificate never counts as that of a node', async () => {
 test('recognizes a node whose first record arrives in pieces', async () => {
   await using t = await setUp()
   const tcp = connect({ ...t.at, noDelay: true })
+  const writeInPieces = async (chunk: Buffer) => {
+    for (const piece of [chunk.subarray(0, 2), chunk.subarray(2, 40), chunk.subarray(40)]) {
+      tcp.write(piece)
+      await t.ask('GET /healthz')
+      await setImmediate()
+    }
+  }
   const slow = new Duplex({
     read() {},
-    async write(chunk: Buffer, _, done) {
-      for (const piece of [chunk.subarray(0, 2), chunk.subarray(2, 40), chunk.subarray(40)]) {
-        tcp.write(piece)
-        await t.ask('GET /healthz')
-        await setImmediate()
-      }
-      done()
-    },
+    write: (chunk: Buffer, _, done) => void writeInPieces(chunk).then(() => done(), done),
   })
   tcp.on('data', (chunk: Buffer) => slow.push(chunk)).on('error', () => {})
   expect(await statusOf(connectTls({ socket: slow, ...tlsToNode(node) }), UPGRADE)).toBe('101')

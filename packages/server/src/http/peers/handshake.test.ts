@@ -20,7 +20,14 @@ interface SetUp {
 
 /** Runs a handshake, and returns the result of each end. */
 function talk(setUp: SetUp) {
-  const { ours, theirs, ourOld, theirOld, requiredBy = [], tamper = (frame) => frame } = setUp
+  const {
+    ours,
+    theirs,
+    ourOld,
+    theirOld,
+    requiredBy = [],
+    tamper = (frame: string) => frame,
+  } = setUp
   const dialler = new Handshake('dialler', A, {
     secret: ours,
     oldSecret: ourOld,

@@ -17,8 +17,6 @@ import { AuditFiles } from './audit-files.ts'
 import { AuditLog, type AuditSink } from './audit-log.ts'
 import { BacklogFile } from './backlog-file.ts'
 
-export type { AuditLog } from './audit-log.ts'
-
 export interface AuditParts extends ClockAndLog {
   readonly config: Pick<Config, 'id' | 'access' | 'auditLog' | 'limits'>
   /** The data folder. */

@@ -15,8 +15,6 @@ import { serialOrderContract } from './serial-order.ts'
 import { snapshotContract } from './snapshots.ts'
 import { watchContract } from './watch.ts'
 
-export type { EngineKind } from './storage.ts'
-
 /** Declares the tests for one kind of engine. */
 export function runEngineContract(kind: EngineKind): void {
   describe(`the ${kind.name} engine`, () => {

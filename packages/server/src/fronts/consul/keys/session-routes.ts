@@ -114,7 +114,8 @@ async function renew(request: PlainRequest<NamedRoute>): Promise<PlainAnswer> {
 
 /** Returns the request's operations. Throws if the query names another data centre or namespace. */
 function checked(request: PlainRequest): Operations {
-  void new Query(request)
+  // oxlint-disable-next-line no-new -- The constructor checks the query.
+  new Query(request)
   return request.operations
 }
 
