@@ -25,6 +25,7 @@ updates:
         update-types: ['version-update:semver-major']
       - dependency-name: '@prefresh/vite'
         update-types: ['version-update:semver-major']
+      - dependency-name: '@fastify/swagger-ui'
       - dependency-name: light-my-request
 
   - package-ecosystem: github-actions

@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: 100
     container:
       # The tests download two releases of etcd from Debian's archive.
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The tests mount small disks and create namespaces, which a default container forbids.
       options: --init --privileged
     steps:
@@ -36,4 +36,4 @@ jobs:
       - name: Check that the container may create a network namespace
         run: unshare --map-root-user --net ip link set lo up
       - run: npm run test:long
-      - run: npm run test:long -- node-20 node-22 node-26
+      - run: npm run test:long -- node-20 node-22 node-24

@@ -22,7 +22,7 @@ jobs:
       fail-fast: false
       matrix:
         # The oldest supported version, and the recommended one.
-        node: [20, 24]
+        node: [20, 26]
     container:
       # On Debian, the tests download etcd and Chromium themselves.
       image: node:${{ matrix.node }}-bookworm

@@ -5,7 +5,7 @@
 # The image of the etcd project. A cluster can move up by only one release (3.6, 3.7) at a time.
 FROM gcr.io/etcd-development/etcd:v3.6.18 AS etcd
 
-FROM node:24-trixie-slim
+FROM node:26-trixie-slim
 
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends tini \

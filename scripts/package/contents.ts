@@ -54,14 +54,14 @@ function addLaunchers(folder: string): string[] {
   mkdirSync(join(folder, 'bin'))
   return COMMANDS.map((command) => {
     const launcher = join(folder, 'bin', command)
-    const options = ['-Os', '-s', '-Wall', '-D_GNU_SOURCE', `-DCOMMAND="${command}"`]
+    const options = ['-std=c23', '-Os', '-s', '-Wall', '-D_GNU_SOURCE', `-DCOMMAND="${command}"`]
     output(['cc', ...options, '-o', launcher, join(ROOT, 'scripts/package/launcher.c')])
     return launcher
   })
 }
 
 function addNode(folder: string): string[] {
-  const prefix = prefixOf('node-24')
+  const prefix = prefixOf('node-26')
   const files = copyNode(prefix, join(folder, 'node'))
   writeLicenses(folder, 'node', nodeLicenses(prefix, files))
   return files.map((file) => join(folder, 'node', file))

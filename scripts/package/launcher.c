@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 /* The exit code of a shell for a program that cannot be run. */
-#define CANNOT_RUN 126
+static constexpr int CANNOT_RUN = 126;
 
 static int fail(const char *action, const char *subject, const char *advice) {
   fprintf(stderr, COMMAND " cannot %s %s (%s); %s.\n", action, subject, strerror(errno), advice);
@@ -24,13 +24,13 @@ static int fail(const char *action, const char *subject, const char *advice) {
 }
 
 int main(int argc, char **argv) {
-  char *self = realpath("/proc/self/exe", NULL);
-  if (self == NULL) return fail("read", "/proc/self/exe", "mount /proc");
+  char *self = realpath("/proc/self/exe", nullptr);
+  if (self == nullptr) return fail("read", "/proc/self/exe", "mount /proc");
   const char *root = dirname(dirname(self));
 
   /* Node.js, the script, the arguments after argv[0], and the null pointer. */
   char **words = calloc(argc + 3, sizeof *words);
-  if (words == NULL || asprintf(&words[0], "%s/node/bin/node", root) < 0 ||
+  if (words == nullptr || asprintf(&words[0], "%s/node/bin/node", root) < 0 ||
       asprintf(&words[1], "%s/packages/cli/bin/" COMMAND ".js", root) < 0) {
     return fail("allocate", "its arguments", "free some memory");
   }

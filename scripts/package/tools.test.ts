@@ -8,7 +8,7 @@ test('names all missing tools at once, and none once they are installed', () => 
   expect(missingTools(machine)).toEqual([
     'cc is not on the PATH. Debian has it in the package gcc.',
     'go is not on the PATH. Debian has it in the package golang-go.',
-    expect.stringMatching(/^node-24 is missing.* needs micromamba/),
+    expect.stringMatching(/^node-26 is missing.* needs micromamba/),
     expect.stringMatching(/^etcd-3.6 is missing.* needs Go/),
     expect.stringMatching(/^nfpm is missing.* needs Go/),
   ])

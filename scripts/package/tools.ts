@@ -9,7 +9,7 @@ import { onPath, type Machine } from '../programs/machine.mjs'
 import { unobtainable, type ProgramName } from '../programs/provide.mjs'
 
 /** The setup downloads or builds these programs in `.cache`. */
-export const PROGRAMS: readonly ProgramName[] = ['node-24', 'etcd-3.6', 'nfpm']
+export const PROGRAMS: readonly ProgramName[] = ['node-26', 'etcd-3.6', 'nfpm']
 
 /** Each command with its Debian package. */
 const COMMANDS = {

@@ -23,21 +23,21 @@ test('the steps cover each theme of the long run, each release and each conforma
   expect(files.filter((file) => !TEST_FILES.some((one) => one.startsWith(file)))).toEqual([])
 })
 
-test('a step runs on Node 24 with etcd 3.6, unless its name has another version', () => {
+test('a step runs on Node 26 with etcd 3.6, unless its name has another version', () => {
   const lines = STEPS.map(
     ({ name, versions }) => `${name}: ${versions.node} ${versions.etcd.join()}`,
   )
-  expect(lines.filter((line) => !line.endsWith(': node-24 3.6'))).toEqual([
+  expect(lines.filter((line) => !line.endsWith(': node-26 3.6'))).toEqual([
     'node/20: node-20 3.6',
-    'node/26: node-26 3.6',
-    'etcd/3.4/engine: node-24 3.4',
-    'etcd/3.4/members: node-24 3.4',
-    'etcd/3.5/engine: node-24 3.5',
-    'etcd/3.5/members: node-24 3.5',
-    'etcd/3.7/engine: node-24 3.7',
-    'etcd/3.7/members: node-24 3.7',
-    'upgrade/etcd-3.4: node-24 3.4,3.5,3.6,3.7',
-    'upgrade/etcd-3.5: node-24 3.5,3.5.37,3.6,3.7',
+    'node/24: node-24 3.6',
+    'etcd/3.4/engine: node-26 3.4',
+    'etcd/3.4/members: node-26 3.4',
+    'etcd/3.5/engine: node-26 3.5',
+    'etcd/3.5/members: node-26 3.5',
+    'etcd/3.7/engine: node-26 3.7',
+    'etcd/3.7/members: node-26 3.7',
+    'upgrade/etcd-3.4: node-26 3.4,3.5,3.6,3.7',
+    'upgrade/etcd-3.5: node-26 3.5,3.5.37,3.6,3.7',
   ])
 })
 

@@ -48,8 +48,8 @@ export type Job =
 
 export const CONFORMANCE = 'tests/src/conformance/'
 const SHORT_RUN: Job = { kind: 'themes', run: 'short', themes: [] }
-/** The oldest and the newest supported version. */
-const OTHER_NODES: readonly NodeName[] = ['node-20', 'node-26']
+/** The oldest supported version, and the one for which the command sets further options of V8. */
+const OTHER_NODES: readonly NodeName[] = ['node-20', 'node-24']
 const OTHER_ETCDS = ETCD_RELEASES.filter((release) => !MAIN_VERSIONS.etcd.includes(release))
 /** The releases through which the operator's origins `upgrade-etcd-…` take a cluster. */
 const ETCD_UPGRADES: readonly Versions['etcd'][] = [

@@ -23,11 +23,11 @@ test('all tools of the pending steps are tried, and each missing tool is named w
 })
 
 test('only the versions of the pending steps are downloaded or built', () => {
-  const steps = releaseSteps([]).filter(({ name }) => ['test', 'node/26'].includes(name))
+  const steps = releaseSteps([]).filter(({ name }) => ['test', 'node/24'].includes(name))
   const versions = toolsFor(steps).filter(({ name }) => /^(node|etcd)-/.test(name))
   expect(versions).toMatchObject([
-    { name: 'node-24', neededBy: ['test'] },
+    { name: 'node-26', neededBy: ['test'] },
     { name: 'etcd-3.6', neededBy: ['test', 'node'] },
-    { name: 'node-26', neededBy: ['node'] },
+    { name: 'node-24', neededBy: ['node'] },
   ])
 })

@@ -25,7 +25,7 @@ export interface Launch {
 }
 
 /** The pair that the manual recommends. */
-export const MAIN_VERSIONS: Versions = { node: 'node-24', etcd: ['3.6'] }
+export const MAIN_VERSIONS: Versions = { node: 'node-26', etcd: ['3.6'] }
 
 export function launchOn({ node, etcd }: Versions, machine: Machine = THIS_MACHINE): Launch {
   const program = nodeOf(node, machine)
@@ -34,7 +34,7 @@ export function launchOn({ node, etcd }: Versions, machine: Machine = THIS_MACHI
 }
 
 /**
- * Asks the programs for their exact versions, and returns a text such as `Node 24.16.0, etcd 3.6.17`.
+ * Asks the programs for their exact versions, and returns a text such as `Node 26.10.0, etcd 3.6.18`.
  * Returns undefined if one of the programs is missing.
  */
 export function exactVersions(

@@ -41,7 +41,7 @@ export async function buildJava(source: string, options: readonly string[] = [])
 async function run(program: string, args: readonly string[]): Promise<void> {
   await promisify(execFile)(program, args).catch((cause: { code?: unknown; stdout?: string }) => {
     const isMissing = cause.code === 'ENOENT'
-    const why = isMissing ? 'Install Maven and a JDK of version 17 or later.' : cause.stdout
+    const why = isMissing ? 'Install Maven 3.10 and the JDK of Java 25.' : cause.stdout
     throw new Error(`Could not run ${program}. ${why}`, { cause })
   })
 }

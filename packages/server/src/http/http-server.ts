@@ -194,7 +194,7 @@ function takeConnections(
 function suitsFastPath({ log }: HttpServerOptions): boolean {
   const difference = findOtherInternals()
   if (difference === undefined) return true
-  const reason = `The HTTP server of Node.js ${process.version} is not as expected: ${difference}. Requests are slower; use Node.js 20, 22 or 24.`
+  const reason = `The HTTP server of Node.js ${process.version} is not as expected: ${difference}. Requests are slower; use Node.js 20, 22, 24 or 26.`
   log.warn({ reason }, 'serving HTTP without the fast path')
   return false
 }

@@ -37,7 +37,7 @@ async function download(): Promise<void> {
   oldGuide = join(checkout, 'docs/operate/production.md')
   setUpPrograms(['etcd-3.5'])
   await copyFile(etcdProgram('3.5').path, join(site.shared, 'etcd'))
-  await run(['cp', '-a', `${prefixOf('node-24')}/.`, join(site.shared, 'node')])
+  await run(['cp', '-a', `${prefixOf('node-26')}/.`, join(site.shared, 'node')])
   await run(['npm', 'pack', '--ignore-scripts', '--pack-destination', site.shared], {
     cwd: checkout,
   })

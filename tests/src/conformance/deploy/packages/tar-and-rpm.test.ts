@@ -141,7 +141,7 @@ describe('the tar archive', () => {
   test('has the licences of all parts', async () => {
     const expected = {
       node: [
-        'nodejs 24',
+        'nodejs 26',
         'openssl 3',
         'icu ',
         'GCC RUNTIME LIBRARY EXCEPTION',

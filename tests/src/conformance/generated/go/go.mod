@@ -1,5 +1,5 @@
 module shop
 
-go 1.24
+go 1.27
 
 require github.com/oapi-codegen/runtime v1.9.1
