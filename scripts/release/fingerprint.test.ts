@@ -78,7 +78,7 @@ test('a change of a conformance file invalidates that file and the steps that ch
     'check',
     'test',
     'node/20',
-    'node/26',
+    'node/24',
     'conformance/nacos/nacos',
   ])
 })

@@ -1,4 +1,4 @@
-import { rounds } from '@rollcall/runtime/testing'
+import { finished, rounds } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
@@ -74,7 +74,7 @@ test.for<[number, boolean]>([
   [LIMITS.keepMs + 1, false],
 ])('an outage is known as long as its record: %i ms', ([atMs, isEnded]) => {
   const journal = afterFailure()
-  Array.from(journal.trim(atMs))
+  finished(journal.trim(atMs))
 
   expect(endsOutage(journal, ARRIVAL, atMs)).toBe(isEnded)
 })

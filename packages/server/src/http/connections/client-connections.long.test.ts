@@ -3,6 +3,7 @@ import { connect, type Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
+import { callbackify } from 'node:util'
 import { API_BASE } from '@rollcall/protocol'
 import { createAuthority, type TestCertificate } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
@@ -163,7 +164,7 @@ test('recognizes a node whose first record arrives in pieces', async () => {
   }
   const slow = new Duplex({
     read() {},
-    write: (chunk: Buffer, _, done) => void writeInPieces(chunk).then(() => done(), done),
+    write: (chunk: Buffer, _, done) => callbackify(writeInPieces)(chunk, done),
   })
   tcp.on('data', (chunk: Buffer) => slow.push(chunk)).on('error', () => {})
   expect(await statusOf(connectTls({ socket: slow, ...tlsToNode(node) }), UPGRADE)).toBe('101')
