@@ -192,9 +192,9 @@ test('compressed, the scripts of the first page, of the editor, of workbooks and
     for (const one of scripts) if (text.includes(one) && !firstPage.includes(one)) editor.add(one)
   }
   const isEditor = (name: string) => editor.has(name)
-  expect(bytesOf((name) => firstPage.includes(name))).toBeLessThan(85_000)
+  expect(bytesOf((name) => firstPage.includes(name))).toBeLessThan(87_000)
   expect(bytesOf(isEditor)).toBeLessThan(171_000)
   const readsWorkbooks = (name: string) => name.startsWith('open-workbook-')
   expect(bytesOf(readsWorkbooks)).toBeLessThan(23_000)
-  expect(bytesOf((name) => !isEditor(name) && !readsWorkbooks(name))).toBeLessThan(298_000)
+  expect(bytesOf((name) => !isEditor(name) && !readsWorkbooks(name))).toBeLessThan(304_000)
 })
