@@ -24,7 +24,8 @@ export const START_OPTIONS = [
   // An idle node with a million instances would run full garbage collections, which delay
   // heartbeats for seconds, to return memory that it soon needs again.
   '--no-memory-reducer',
-  // A young collection would wait for helper threads, which is slower if no core is free.
+  // A young collection would wait for helper threads, which is slower if no core is free. Node.js 26
+  // still waits for one of them.
   '--no-parallel-scavenge',
   // Node.js 24 would run no young collection while it marks the heap. The garbage of a long list
   // would then exceed the heap's limit, and V8 would finish marking in a pause of seconds. Earlier

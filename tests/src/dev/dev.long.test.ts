@@ -77,10 +77,13 @@ test("a page's stream ends when the connection to its node breaks", async () => 
   const vite = await serveDashboard(node.url, await freePort())
   onTestFinished(() => void vite.close())
   const answer = await fetch(new URL(`${API_BASE}/watch?kv=`, vite.resolvedUrls?.local[0]))
+  const reader = answer.body?.pipeThrough(new TextDecoderStream()).getReader()
+  expect(await reader?.read()).toEqual({ done: false, value: 'retry: 1000\n\n' })
 
   streams[0]?.destroy()
 
-  expect(await answer.text()).toBe('retry: 1000\n\n')
+  // Depending on its version, Node.js reports the broken connection as an end or as an error.
+  expect(await reader?.read().catch(() => ({ done: true }))).toMatchObject({ done: true })
 })
 
 test.for([
