@@ -38,7 +38,7 @@ export interface Shape {
   readonly maxItems?: number
   readonly required?: readonly string[]
   readonly properties?: Readonly<Record<string, Shape>>
-  /** Only patterns that consist of a prefix and a wildcard, such as `^.*$`, are supported. */
+  /** Only patterns that consist of a prefix and a wildcard, such as `^a\..+$`, are supported. */
   readonly patternProperties?: Readonly<Record<string, Shape>>
   readonly additionalProperties?: boolean
 }
@@ -132,13 +132,16 @@ export function choicesOf(shape: Shape): readonly unknown[] | undefined {
   return 'const' in shape ? [shape.const] : shape.enum
 }
 
+/** Matches all of a pattern of names except its prefix. TypeBox writes a wildcard as `[\s\S]*`. */
+const SYNTAX = /^\^|(?:\.|\[\\s\\S\])[*+]\$$|\\/g
+
 /** Returns the fields of an object, with one example for each pattern of names. */
 export function fieldsOf({
   properties,
   patternProperties = {},
 }: Shape): Readonly<Record<string, Shape>> {
   const others = Object.entries(patternProperties).map(
-    ([pattern, values]) => [`${pattern.replaceAll(/^\^|\\|\.[*+]\$$/g, '')}name`, values] as const,
+    ([pattern, values]) => [`${pattern.replaceAll(SYNTAX, '')}name`, values] as const,
   )
   return { ...properties, ...Object.fromEntries(others) }
 }

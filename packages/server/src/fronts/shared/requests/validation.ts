@@ -20,10 +20,7 @@ const NOUNS: Readonly<Record<RequestPart, string>> = {
 /** The router's name for the rest of a path. */
 const REST = '*'
 
-/**
- * Compiles patterns with the `s` flag. The pattern for a record's keys is `^.*$`, which must also
- * match keys with line breaks.
- */
+/** Compiles patterns with the `s` flag, so that `^metadata\..+$` matches names with line breaks. */
 const dotAll = Object.assign((pattern: string) => new RegExp(pattern, 'su'), { code: 'dotAll' })
 // A test validates the schemas themselves, so that a node does not have to at each start.
 const OPTIONS = {
