@@ -12,13 +12,16 @@ import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
 import { CACHE } from '../../../scripts/programs/paths.ts'
 
+/** Spring Boot 2, which some tests run, cannot read the class files of Java 25. */
+const JAVAC_OPTIONS = ['-parameters', '--release', '17']
+
 /**
  * Returns the class path of a folder with a `pom.xml` and Java files. `options` are Maven's, such
  * as `-Pprofile`. Builds only if the files or the options have changed.
  */
 export async function buildJava(source: string, options: readonly string[] = []): Promise<string> {
   const files = (await readdir(source)).sort().map((name) => join(source, name))
-  const hash = createHash('sha256').update(options.join(' '))
+  const hash = createHash('sha256').update([...JAVAC_OPTIONS, ...options].join(' '))
   for (const file of files) hash.update(await readFile(file))
   const folder = join(CACHE, 'java', `${basename(source)}-${hash.digest('hex').slice(0, 12)}`)
   if (!existsSync(folder)) {
@@ -28,7 +31,14 @@ export async function buildJava(source: string, options: readonly string[] = [])
       const jars = ['dependency:copy-dependencies', `-DoutputDirectory=${fresh}/jars`]
       await run('mvn', ['-B', '-q', '-f', join(source, 'pom.xml'), ...options, ...jars])
       const java = files.filter((file) => file.endsWith('.java'))
-      await run('javac', ['-parameters', '-cp', `${fresh}/jars/*`, '-d', `${fresh}/own`, ...java])
+      await run('javac', [
+        ...JAVAC_OPTIONS,
+        '-cp',
+        `${fresh}/jars/*`,
+        '-d',
+        `${fresh}/own`,
+        ...java,
+      ])
       // Another process may have built the same meanwhile.
       if (!existsSync(folder)) await rename(fresh, folder)
     } finally {
