@@ -19,6 +19,8 @@ updates:
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
       # docs/internals/dependencies.md says why the following packages are held back.
+      - dependency-name: '@fontsource-variable/inter'
+        update-types: ['version-update:semver-major']
       - dependency-name: js-yaml
         update-types: ['version-update:semver-major']
       - dependency-name: typescript

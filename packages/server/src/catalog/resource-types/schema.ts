@@ -6,7 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { Ajv2020, type Options, type ValidateFunction } from 'ajv/dist/2020.js'
+import { _, Ajv2020, Name, type Options, type ValidateFunction } from 'ajv/dist/2020.js'
 import { isObject } from '../engine/json-value.ts'
 import { PatternCache } from '../patterns/patterns.ts'
 import type { Properties } from '../resources/resource-record.ts'
@@ -93,10 +93,26 @@ function compile(schema: object, allErrors: boolean): ValidateFunction {
     code: { regExp: linearTime },
   }
   try {
-    const { $schema: _, ...keywords } = schema as Readonly<Record<string, unknown>>
-    return new Ajv2020(options).compile(keywords)
+    const { $schema: _dialect, ...keywords } = schema as Readonly<Record<string, unknown>>
+    return withRepairedPatterns(new Ajv2020(options)).compile(keywords)
   } catch (error) {
     if (error instanceof RegistryError || !(error instanceof Error)) throw error
     throw refused(error.message.replace(/^strict mode: /, ''))
   }
+}
+
+/**
+ * Works around a bug of Ajv. A validator creates its record of evaluated properties only in the branch
+ * of an `if` or `anyOf` that has evaluated one, but `patternProperties` writes to it in any case.
+ */
+function withRepairedPatterns(ajv: Ajv2020): Ajv2020 {
+  const definition = ajv.getKeyword('patternProperties')
+  if (typeof definition !== 'object' || !('code' in definition)) return ajv
+  const { code } = definition
+  definition.code = (context, ruleType) => {
+    const { props } = context.it
+    if (props instanceof Name) context.gen.assign(props, _`${props} || {}`)
+    code(context, ruleType)
+  }
+  return ajv
 }
