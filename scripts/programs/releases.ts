@@ -5,6 +5,7 @@
  */
 
 import { execFile } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, rename, rm } from 'node:fs/promises'
 import { join, relative } from 'node:path'
@@ -38,16 +39,24 @@ export async function commandOf(release: Release, note: (line: string) => void):
   const command = join(folder, relative(ROOT, COMMAND))
   if (existsSync(folder)) return command
   note(`building release ${release} in ${folder}`)
-  const fresh = `${folder}.new`
-  await rm(fresh, { recursive: true, force: true })
+  const fresh = `${folder}.new-${randomUUID()}`
+  try {
+    await build(release, fresh)
+    // Another test file may have built the same release meanwhile.
+    if (!existsSync(folder)) await rename(fresh, folder)
+  } finally {
+    await rm(fresh, { recursive: true, force: true })
+  }
+  return command
+}
+
+async function build(release: Release, fresh: string): Promise<void> {
   await mkdir(fresh, { recursive: true })
   const archive = join(fresh, 'source.tar')
   await run('git', ['archive', '--output', archive, COMMITS[release]], { cwd: ROOT })
   await run('tar', ['--extract', '--file', archive], { cwd: fresh })
   await installPackages(fresh)
   await run('npm', ['run', 'build'], { cwd: fresh })
-  await rename(fresh, folder)
-  return command
 }
 
 /** Links the packages of the checkout if the release has the same, which saves most of the time. */
