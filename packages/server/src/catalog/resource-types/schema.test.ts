@@ -15,5 +15,6 @@ test.for([
 
   const closed = compileSchema({ patternProperties, ...branches, unevaluatedProperties: false })
   expect(closed({ 'x-log': 'on' })).toBeUndefined()
-  expect(closed({ 'x-log': 'on', other: 'a' })).toMatchObject({ path: '/other' })
+  for (const name of ['other', 'constructor'])
+    expect(closed({ 'x-log': 'on', [name]: 'a' })).toMatchObject({ path: `/${name}` })
 })

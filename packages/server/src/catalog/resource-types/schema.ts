@@ -102,8 +102,9 @@ function compile(schema: object, allErrors: boolean): ValidateFunction {
 }
 
 /**
- * Works around a bug of Ajv. A validator creates its record of evaluated properties only in the branch
- * of an `if` or `anyOf` that has evaluated one, but `patternProperties` writes to it in any case.
+ * Works around a `TypeError` in the validators of Ajv 8.21. They may create the record of evaluated
+ * properties inside a branch, such as `then`, but `patternProperties` writes to it even if that branch
+ * was not taken. Each compiler has its own copy of the keyword's definition.
  */
 function withRepairedPatterns(ajv: Ajv2020): Ajv2020 {
   const definition = ajv.getKeyword('patternProperties')
@@ -111,7 +112,7 @@ function withRepairedPatterns(ajv: Ajv2020): Ajv2020 {
   const { code } = definition
   definition.code = (context, ruleType) => {
     const { props } = context.it
-    if (props instanceof Name) context.gen.assign(props, _`${props} || {}`)
+    if (props instanceof Name) context.gen.assign(props, _`${props} || Object.create(null)`)
     code(context, ruleType)
   }
   return ajv
