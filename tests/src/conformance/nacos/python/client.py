@@ -13,10 +13,6 @@ from nacos.listener import SubscribeListener
 
 GROUP = "DEFAULT_GROUP"
 
-servers, password, host = sys.argv[1:]
-logging.basicConfig(format="%(levelname)s %(message)s")
-client = nacos.NacosClient(servers, username="any", password=password)
-
 
 def addresses(hosts):
     """Omits the instances that a caller would skip."""
@@ -73,6 +69,11 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(("ok" if result is True else str(result)).encode())
 
 
-server = HTTPServer(("", 8080), Handler)
-print("started", flush=True)
-server.serve_forever()
+# The SDK starts a process for its listeners, which imports this file again.
+if __name__ == "__main__":
+    servers, password, host = sys.argv[1:]
+    logging.basicConfig(format="%(levelname)s %(message)s")
+    client = nacos.NacosClient(servers, username="any", password=password)
+    server = HTTPServer(("", 8080), Handler)
+    print("started", flush=True)
+    server.serve_forever()
