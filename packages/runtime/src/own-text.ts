@@ -5,7 +5,7 @@
 export function ownText(text: string): string {
   // This copy is the fastest and smallest, but UTF-8 cannot hold half a surrogate pair.
   const copy = Buffer.from(text).toString()
-  return copy === text ? copy : structuredClone(text)
+  return copy === text ? copy : Buffer.from(text, 'utf16le').toString('utf16le')
 }
 
 /** Copies plain data, and gives each string in it memory of its own, as `ownText` does. */
