@@ -10,7 +10,7 @@ import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pipeline } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { RollcallClient } from '@rollcall/client'
 import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
@@ -83,7 +83,8 @@ async function balance(targets: readonly string[]): Promise<string> {
     const { url = '', method, headers } = incoming
     const target = targets[count++ % targets.length] + url.replace('/tools/rollcall', '')
     const forwarded = request(target, { method, headers }, (answer) => {
-      pipeline(answer, outgoing.writeHead(answer.statusCode ?? 502, answer.headers), () => {})
+      outgoing.writeHead(answer.statusCode ?? 502, answer.headers)
+      pipeline(answer, outgoing).catch(() => answer.destroy())
     })
     incoming.pipe(forwarded).on('error', () => outgoing.destroy())
   }).listen(0, '127.0.0.1')

@@ -7,7 +7,7 @@
 import { once } from 'node:events'
 import { createServer, request, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { pipeline } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { onTestFinished } from 'vitest'
 
 export interface HttpProxyOptions {
@@ -23,7 +23,8 @@ export async function startHttpProxy({ route, onAnswer }: HttpProxyOptions): Pro
       const { method, headers } = incoming
       const forwarded = request(url, { method, headers }, (answer) => {
         onAnswer?.(incoming)
-        pipeline(answer, outgoing.writeHead(answer.statusCode ?? 502, answer.headers), () => {})
+        outgoing.writeHead(answer.statusCode ?? 502, answer.headers)
+        pipeline(answer, outgoing).catch(() => answer.destroy())
       })
       incoming.pipe(forwarded).on('error', () => outgoing.destroy())
     }
