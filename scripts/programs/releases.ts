@@ -5,14 +5,13 @@
  */
 
 import { execFile } from 'node:child_process'
-import { randomUUID } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { mkdir, readFile, rename, rm } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { isDeepStrictEqual, promisify } from 'node:util'
 import { ROOT } from '../processes/run-step.mjs'
+import { cachedFolder } from './cached-folder.ts'
 import type { LockFile } from './installed-packages.mjs'
-import { CACHE, COMMAND } from './paths.ts'
+import { COMMAND } from './paths.ts'
 
 const COMMITS = {
   '0.1.0': 'b975bf7',
@@ -35,23 +34,14 @@ export const LAST_RELEASE_COMMIT: string = COMMITS[LAST_RELEASE]
 
 /** Returns the path of the `rollcall` command of a release. The first call builds it, which takes a minute. */
 export async function commandOf(release: Release, note: (line: string) => void): Promise<string> {
-  const folder = join(CACHE, 'releases', release)
-  const command = join(folder, relative(ROOT, COMMAND))
-  if (existsSync(folder)) return command
-  note(`building release ${release} in ${folder}`)
-  const fresh = `${folder}.new-${randomUUID()}`
-  try {
-    await build(release, fresh)
-    // Another test file may have built the same release meanwhile.
-    if (!existsSync(folder)) await rename(fresh, folder)
-  } finally {
-    await rm(fresh, { recursive: true, force: true })
-  }
-  return command
+  const folder = await cachedFolder(`releases/${release}`, (fresh) => {
+    note(`building release ${release} in .cache/releases`)
+    return build(release, fresh)
+  })
+  return join(folder, relative(ROOT, COMMAND))
 }
 
 async function build(release: Release, fresh: string): Promise<void> {
-  await mkdir(fresh, { recursive: true })
   const archive = join(fresh, 'source.tar')
   await run('git', ['archive', '--output', archive, COMMITS[release]], { cwd: ROOT })
   await run('tar', ['--extract', '--file', archive], { cwd: fresh })

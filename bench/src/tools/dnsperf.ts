@@ -5,15 +5,15 @@
  */
 
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, rename, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Child } from '@rollcall/runtime/testing'
+import { cachedFolder } from '../../../scripts/programs/cached-folder.ts'
 import { Apt, ownSources } from '../../../scripts/programs/debian/apt.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { DRIVER_CORE } from '../suite/scenario.ts'
 import { CACHE } from '../../../scripts/programs/paths.ts'
 
-const FOLDER = join(CACHE, 'debian', 'dnsperf')
 /** A run fails if it loses a greater share of its queries. */
 const LOST_MAX = 0.001
 
@@ -26,13 +26,13 @@ export interface DnsLoad {
 
 /** Returns the queries a second. Rejects unless they were answered with NOERROR. */
 export async function runDnsperf({ port, file, seconds }: DnsLoad): Promise<number> {
-  if (!existsSync(FOLDER)) await download()
-  const lib = join(FOLDER, 'usr/lib')
+  const folder = await cachedFolder('debian/dnsperf', download)
+  const lib = join(folder, 'usr/lib')
   const folders = existsSync(lib) ? await readdir(lib) : []
   // Over UDP, with EDNS, from 8 sockets.
   const options = `-s 127.0.0.1 -p ${port} -l ${seconds} -q ${CONNECTIONS} -c 8 -e`
   await using child = new Child({
-    program: join(FOLDER, 'usr/bin/dnsperf'),
+    program: join(folder, 'usr/bin/dnsperf'),
     args: [...options.split(' '), '-d', file],
     env: { LD_LIBRARY_PATH: folders.map((name) => join(lib, name)).join(':') },
     core: DRIVER_CORE,
@@ -48,11 +48,7 @@ export async function runDnsperf({ port, file, seconds }: DnsLoad): Promise<numb
   return figure('Queries per second:')
 }
 
-async function download(): Promise<void> {
-  const fresh = `${FOLDER}.new`
-  await rm(fresh, { recursive: true, force: true })
-  await mkdir(fresh, { recursive: true })
+async function download(fresh: string): Promise<void> {
   const apt = await Apt.open(join(CACHE, 'debian', 'own'), await ownSources())
   await apt.unpack([...new Set(['dnsperf', ...(await apt.missing(['dnsperf']))])], fresh)
-  await rename(fresh, FOLDER)
 }

@@ -6,11 +6,10 @@
 
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
-import { CACHE } from '../../../scripts/programs/paths.ts'
+import { cachedFolder } from '../../../scripts/programs/cached-folder.ts'
 
 /** Spring Boot 2, which some tests run, cannot read the class files of Java 25. */
 const JAVAC_OPTIONS = ['-parameters', '--release', '17']
@@ -23,28 +22,13 @@ export async function buildJava(source: string, options: readonly string[] = [])
   const files = (await readdir(source)).sort().map((name) => join(source, name))
   const hash = createHash('sha256').update([...JAVAC_OPTIONS, ...options].join(' '))
   for (const file of files) hash.update(await readFile(file))
-  const folder = join(CACHE, 'java', `${basename(source)}-${hash.digest('hex').slice(0, 12)}`)
-  if (!existsSync(folder)) {
-    await mkdir(join(CACHE, 'java'), { recursive: true })
-    const fresh = await mkdtemp(`${folder}.new-`)
-    try {
-      const jars = ['dependency:copy-dependencies', `-DoutputDirectory=${fresh}/jars`]
-      await run('mvn', ['-B', '-q', '-f', join(source, 'pom.xml'), ...options, ...jars])
-      const java = files.filter((file) => file.endsWith('.java'))
-      await run('javac', [
-        ...JAVAC_OPTIONS,
-        '-cp',
-        `${fresh}/jars/*`,
-        '-d',
-        `${fresh}/own`,
-        ...java,
-      ])
-      // Another process may have built the same meanwhile.
-      if (!existsSync(folder)) await rename(fresh, folder)
-    } finally {
-      await rm(fresh, { recursive: true, force: true })
-    }
-  }
+  const name = `java/${basename(source)}-${hash.digest('hex').slice(0, 12)}`
+  const folder = await cachedFolder(name, async (fresh) => {
+    const jars = ['dependency:copy-dependencies', `-DoutputDirectory=${fresh}/jars`]
+    await run('mvn', ['-B', '-q', '-f', join(source, 'pom.xml'), ...options, ...jars])
+    const java = files.filter((file) => file.endsWith('.java'))
+    await run('javac', [...JAVAC_OPTIONS, '-cp', `${fresh}/jars/*`, '-d', `${fresh}/own`, ...java])
+  })
   return `${folder}/own:${folder}/jars/*`
 }
 

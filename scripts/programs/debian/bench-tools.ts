@@ -12,10 +12,11 @@
 
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, rename, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Apt, debianSource, ownSources } from './apt.ts'
+import { cachedFolder } from '../cached-folder.ts'
 import { CACHE } from '../paths.ts'
 
 const run = promisify(execFile)
@@ -38,7 +39,7 @@ export async function debianTools(note: (line: string) => void): Promise<Tools> 
   if (!existsSync(UNPACKED)) {
     note('downloading etcd, wrk and h2load with apt into .cache/debian (nothing is installed)')
     try {
-      await download()
+      await cachedFolder(UNPACKED, download)
     } catch (error) {
       const advice =
         'Could not download etcd-server, wrk and nghttp2-client with apt; the bench needs a Debian with working package sources.'
@@ -48,10 +49,7 @@ export async function debianTools(note: (line: string) => void): Promise<Tools> 
   return unpackedTools()
 }
 
-async function download(): Promise<void> {
-  const fresh = `${UNPACKED}.new`
-  await rm(fresh, { recursive: true, force: true })
-  await mkdir(fresh, { recursive: true })
+async function download(fresh: string): Promise<void> {
   const apt = await Apt.open(join(FOLDER, 'own'), await ownSources())
   const loaders = await apt.missing(['wrk', 'nghttp2-client'])
   await apt.unpack(loaders, fresh)
@@ -61,7 +59,6 @@ async function download(): Promise<void> {
   } catch {
     await apt.unpack(['etcd-server'], fresh) // the release is missing or unreachable
   }
-  await rename(fresh, UNPACKED)
 }
 
 async function unpackedTools(): Promise<Tools> {

@@ -5,12 +5,13 @@
  */
 
 import { execFile } from 'node:child_process'
-import { createHash, randomUUID } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
 import { Child, ROOT, type ChildOptions } from '@rollcall/runtime/testing'
+import { cachedFolder } from '../../../scripts/programs/cached-folder.ts'
 import { Apt, debianSource } from '../../../scripts/programs/debian/apt.ts'
 
 /** Returns the output. Rejects with it if the command fails. */
@@ -25,7 +26,7 @@ export async function run(
 
 /** Returns the folder with the files of a package of Debian 12 and of its `libraries`. Installs nothing. */
 export function debianPackage(name: string, libraries: readonly string[] = []): Promise<string> {
-  return cached(`debian/${name}`, async (folder) => {
+  return cachedFolder(`debian/${name}`, async (folder) => {
     const apt = await Apt.open(`${folder}.apt`, [await debianSource('bookworm')])
     await apt.unpack([name, ...libraries], folder)
     await rm(`${folder}.apt`, { recursive: true })
@@ -34,7 +35,7 @@ export function debianPackage(name: string, libraries: readonly string[] = []): 
 
 /** Returns the folder with a minimal system of a release of Debian, and these packages. Needs root. */
 export function debianRoot(release: string, packages: readonly string[] = []): Promise<string> {
-  return cached(['debian/root', release, ...packages].join('-'), async (folder) => {
+  return cachedFolder(['debian/root', release, ...packages].join('-'), async (folder) => {
     const tool = await debianPackage('debootstrap')
     const included = packages.length > 0 ? [`--include=${packages.join(',')}`] : []
     const options = ['--variant=minbase', ...included]
@@ -46,7 +47,7 @@ export function debianRoot(release: string, packages: readonly string[] = []): P
 
 /** Returns a folder for `PYTHONPATH` with a package of PyPI, such as `patroni[consul]==4.1.5`. */
 export function pythonPackage(requirement: string): Promise<string> {
-  return cached(`python/${requirement.replaceAll(/[^\w.]+/g, '-')}`, async (folder) => {
+  return cachedFolder(`python/${requirement.replaceAll(/[^\w.]+/g, '-')}`, async (folder) => {
     const options = ['--disable-pip-version-check', '--target', folder]
     await run(['python3', '-m', 'pip', 'install', ...options, requirement])
   })
@@ -55,7 +56,7 @@ export function pythonPackage(requirement: string): Promise<string> {
 /** Returns a folder whose `node_modules` has packages of npm, such as `koa@3.3.0`. */
 export function npmPackages(specs: readonly string[]): Promise<string> {
   const hash = createHash('sha256').update(specs.join(' ')).digest('hex').slice(0, 12)
-  return cached(`npm/${hash}`, (folder) => installFromNpm(folder, specs))
+  return cachedFolder(`npm/${hash}`, (folder) => installFromNpm(folder, specs))
 }
 
 /** Runs no scripts of the packages. Some ask for a newer Node.js for parts that no test loads. */
@@ -76,7 +77,7 @@ export async function installFromNpm(folder: string, specs: readonly string[]): 
 
 /** Returns a folder for `PATH` with a program of the Go module proxy, given as `PACKAGE@VERSION`. */
 export function goProgram(name: string): Promise<string> {
-  return cached(`go/${basename(name)}`, async (folder) => {
+  return cachedFolder(`go/${basename(name)}`, async (folder) => {
     await run(['go', 'install', name], { env: { GOBIN: folder } })
   })
 }
@@ -97,25 +98,4 @@ export async function mavenJar(path: string): Promise<string> {
   await run(['curl', '-sSf', '--create-dirs', '-o', download, url])
   await rename(download, file)
   return file
-}
-
-/**
- * Returns a folder below `.cache`, which `create` fills if it is missing. Test files that run at the
- * same time may both create it, and then use the folder that was complete first.
- */
-export async function cached(
-  name: string,
-  create: (folder: string) => Promise<void>,
-): Promise<string> {
-  const folder = join(ROOT, '.cache', name)
-  if (existsSync(folder)) return folder
-  const fresh = `${folder}.new-${randomUUID()}`
-  try {
-    await create(fresh)
-    if (!existsSync(folder)) await rename(fresh, folder)
-  } finally {
-    // A failed debootstrap may have left /proc mounted.
-    await run(['rm', '-rf', '--one-file-system', fresh])
-  }
-  return folder
 }

@@ -9,7 +9,8 @@ import { randomUUID } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Child, freePort, until } from '@rollcall/runtime/testing'
-import { cached, run } from '../programs.ts'
+import { cachedFolder } from '../../../../scripts/programs/cached-folder.ts'
+import { run } from '../programs.ts'
 
 export interface Keycloak extends AsyncDisposable {
   readonly url: string
@@ -65,7 +66,7 @@ export async function startKeycloak(): Promise<Keycloak> {
 }
 
 function install(): Promise<string> {
-  return cached(`java/keycloak-${VERSION}`, async (folder) => {
+  return cachedFolder(`java/keycloak-${VERSION}`, async (folder) => {
     const archive = join(folder, 'keycloak.tar.gz')
     await run(['curl', '-sSf', '--create-dirs', '-o', archive, ARCHIVE])
     await run(['tar', '-xzf', archive, '-C', folder, '--strip-components=1'])

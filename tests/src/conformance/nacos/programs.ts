@@ -9,7 +9,8 @@ import { cp, mkdir, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { FROM_SOURCE, ROOT, type Child } from '@rollcall/runtime/testing'
 import { buildJava } from '../../../../bench/src/tools/maven.ts'
-import { cached, pythonPackage, run } from '../programs.ts'
+import { cachedFolder } from '../../../../scripts/programs/cached-folder.ts'
+import { pythonPackage, run } from '../programs.ts'
 import { NODES, TOKEN, type Host, type OldSpring, type Sdk, type Shop, type Site } from './site.ts'
 
 type Settings = Readonly<Record<string, string>>
@@ -125,7 +126,7 @@ async function compile(language: keyof typeof BUILDS): Promise<string> {
   const source = join(import.meta.dirname, language)
   const hash = createHash('sha256')
   for (const name of (await readdir(source)).sort()) hash.update(await readFile(join(source, name)))
-  const folder = await cached(
+  const folder = await cachedFolder(
     `${language}/nacos-${hash.digest('hex').slice(0, 12)}`,
     async (cwd) => {
       await cp(source, cwd, { recursive: true })
