@@ -4,19 +4,16 @@
  * @module
  */
 
-import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { createServer, request } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pipeline } from 'node:stream/promises'
 import { RollcallClient } from '@rollcall/client'
 import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../../scripts/programs/launch-chromium.ts'
+import { startHttpProxy } from '../support/http-proxy.ts'
 import { CLIENT, startIdentityProvider } from '../support/identity-provider.ts'
 import { runCli, runCliJson, startCli } from '../support/run-cli.ts'
 import { startServer } from '../support/spawn-server.ts'
@@ -79,18 +76,10 @@ async function logIn() {
 /** Sends each request to the next node, below a path prefix. */
 async function balance(targets: readonly string[]): Promise<string> {
   let count = 0
-  const proxy = createServer((incoming, outgoing) => {
-    const { url = '', method, headers } = incoming
-    const target = targets[count++ % targets.length] + url.replace('/tools/rollcall', '')
-    const forwarded = request(target, { method, headers }, (answer) => {
-      outgoing.writeHead(answer.statusCode ?? 502, answer.headers)
-      pipeline(answer, outgoing).catch(() => answer.destroy())
-    })
-    incoming.pipe(forwarded).on('error', () => outgoing.destroy())
-  }).listen(0, '127.0.0.1')
-  await once(proxy, 'listening')
-  onTestFinished(() => proxy.close().closeAllConnections())
-  return `http://127.0.0.1:${(proxy.address() as AddressInfo).port}/tools/rollcall`
+  const proxy = await startHttpProxy({
+    route: ({ url = '' }) => targets[count++ % targets.length] + url.replace('/tools/rollcall', ''),
+  })
+  return `${proxy}/tools/rollcall`
 }
 
 test('a person signs in to the dashboard, returns to the open page, and signs out', async () => {
