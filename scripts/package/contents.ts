@@ -15,7 +15,7 @@ import { needsOf, oldestGlibc } from './binaries.ts'
 import { filesBelow, normalizeModes } from './files.ts'
 import { isOtherAddon, runtimeModules } from './npm-modules.ts'
 import { copyNode, nodeLicenses } from './private-node.ts'
-import { output } from './tools.ts'
+import { C_STANDARD, output } from './tools.ts'
 
 interface Manifest {
   readonly version: string
@@ -54,7 +54,7 @@ function addLaunchers(folder: string): string[] {
   mkdirSync(join(folder, 'bin'))
   return COMMANDS.map((command) => {
     const launcher = join(folder, 'bin', command)
-    const options = ['-std=c23', '-Os', '-s', '-Wall', '-D_GNU_SOURCE', `-DCOMMAND="${command}"`]
+    const options = [C_STANDARD, '-Os', '-s', '-Wall', '-D_GNU_SOURCE', `-DCOMMAND="${command}"`]
     output(['cc', ...options, '-o', launcher, join(ROOT, 'scripts/package/launcher.c')])
     return launcher
   })

@@ -14,6 +14,7 @@ import { debianTools } from '../programs/debian/bench-tools.ts'
 import { commandOf, LAST_RELEASE, RELEASES, type Release } from '../programs/releases.ts'
 import { NODES } from '../programs/node-versions.mjs'
 import { provide as providePrograms, unobtainable, type ProgramName } from '../programs/provide.mjs'
+import { COMMAND_ADVICE, type SystemCommand } from '../programs/system-commands.ts'
 import type { Group, Step } from './steps.ts'
 
 export interface Tool {
@@ -23,21 +24,21 @@ export interface Tool {
   readonly provide: (note: (line: string) => void) => unknown
 }
 
-/** The commands that conformance tests take from the machine, each with its Debian package. */
-const CONFORMANCE_COMMANDS = {
-  cargo: 'cargo',
-  cc: 'gcc',
-  go: 'golang-go',
-  ip: 'iproute2',
-  javac: 'default-jdk',
-  mvn: 'maven',
-  nft: 'nftables',
-  nsenter: 'util-linux',
-  python3: 'python3-pip',
-  readelf: 'binutils',
-  'systemd-analyze': 'systemd',
-  unshare: 'util-linux',
-} as const
+/** The commands that conformance tests take from the machine. */
+const CONFORMANCE_COMMANDS: readonly SystemCommand[] = [
+  'cargo',
+  'cc',
+  'go',
+  'ip',
+  'javac',
+  'mvn',
+  'nft',
+  'nsenter',
+  'python3',
+  'readelf',
+  'systemd-analyze',
+  'unshare',
+]
 
 /** The programs that the tests of a group start, apart from the versions of their step. */
 const FURTHER_PROGRAMS: Readonly<Partial<Record<Group, readonly ProgramName[]>>> = {
@@ -50,11 +51,9 @@ const FURTHER_PROGRAMS: Readonly<Partial<Record<Group, readonly ProgramName[]>>>
 
 const TOOLS: readonly Tool[] = [
   { name: 'root', neededBy: ['conformance'], provide: checkRoot },
-  systemCommand('curl', 'curl', ['test', 'long', 'node', 'conformance']),
-  systemCommand('taskset', 'util-linux', ['guard']),
-  ...Object.entries(CONFORMANCE_COMMANDS).map(([name, debianPackage]) =>
-    systemCommand(name, debianPackage, ['conformance']),
-  ),
+  systemCommand('curl', ['test', 'long', 'node', 'conformance']),
+  systemCommand('taskset', ['guard']),
+  ...CONFORMANCE_COMMANDS.map((name) => systemCommand(name, ['conformance'])),
   ...PROGRAM_NAMES.map((name): Tool => ({
     name,
     neededBy: ['conformance'],
@@ -96,10 +95,10 @@ function checkRoot(): void {
   if (process.getuid?.() !== 0) throw new Error('Run as root, for network namespaces.')
 }
 
-function systemCommand(name: string, debianPackage: string, neededBy: readonly Group[]): Tool {
+function systemCommand(name: SystemCommand, neededBy: readonly Group[]): Tool {
   const provide = (): void => {
     if (spawnSync('sh', ['-c', `command -v ${name}`]).status === 0) return
-    throw new Error(`Put it on the PATH. Debian has it in the package ${debianPackage}.`)
+    throw new Error(`Put it on the PATH. ${COMMAND_ADVICE[name]}`)
   }
   return { name, neededBy, provide }
 }
