@@ -322,20 +322,25 @@ describe('on a site with two machines', () => {
     expect(t.getsTraffic()).toBe(true)
   })
 
-  test('a running machine with a similar name does not inherit a hold with an address', async () => {
-    await using t = await setUpSite({ a: { ips: ['10.0.0.1', '10.0.0.9'] }, 'a.example.org': B })
-    t.register({ id: 'held', host: '10.0.0.1' })
-    t.register({ id: 'other', host: '10.0.0.2' })
-    t.clock.advanceNow(1)
-    await t.drain('a', HOLD)
-    t.stopAgent('a')
-    t.startAgent('a.example.org', { ips: ['10.0.0.2', '10.0.0.9'] })
-    await t.review()
-    expect(t.getsTraffic('other')).toBe(true)
+  test.for(['runs', 'restarts'])(
+    'a similar name does not inherit a hold with a floating address if its agent %s',
+    async (agent) => {
+      await using t = await setUpSite({ a: { ips: ['10.0.0.1', '10.0.0.9'] }, 'a.example.org': B })
+      t.register({ id: 'held', host: '10.0.0.1' })
+      t.register({ id: 'other', host: '10.0.0.2' })
+      t.clock.advanceNow(1)
+      await t.drain('a', HOLD)
+      t.stopAgent('a')
+      if (agent === 'restarts') t.stopAgent('a.example.org')
+      t.clock.advanceNow(1)
+      t.startAgent('a.example.org', { ips: ['10.0.0.2', '10.0.0.9'] })
+      await t.review()
+      expect(t.getsTraffic('other')).toBe(true)
 
-    expect((await t.undrain('a.example.org')).endedHolds).toBeUndefined()
-    expect(t.getsTraffic('held')).toBe(false)
-  })
+      expect((await t.undrain('a.example.org')).endedHolds).toBeUndefined()
+      expect(t.getsTraffic('held')).toBe(false)
+    },
+  )
 
   test('the new name does not return another machine that has taken the old one', async () => {
     await using t = await setUpSite({ a: A })

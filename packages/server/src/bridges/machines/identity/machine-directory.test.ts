@@ -385,6 +385,34 @@ describe('a drained machine that returns with a domain', () => {
     expect(s.find('east.example.org').formerKeys).toEqual(keys)
   })
 
+  test.for([
+    ['10.0.0.1,10.0.0.9', '10.0.0.1', true],
+    ['10.0.0.1,10.0.0.9', 'fd00::2,10.0.0.9', true],
+    ['10.0.0.1,10.0.0.9', '10.0.0.2,10.0.0.9', false],
+    ['10.0.0.1,fd00::1', '10.0.0.2,fd00::1', true],
+    ['fd00::9,fd00::1', 'fd00::3,fd00::1,fd00::9', true],
+    ['fd00::9,fd00::1', 'fd00::9,fd00::2', false],
+  ] as const)('is the same machine if it had %s and has %s: %s', async ([had, has, isSame]) => {
+    const s = await setUp()
+    await s.drain('east', had.split(','))
+    s.runAgent('east.example.org', has)
+    expect(s.find('east.example.org').formerKeys).toEqual(isSame ? ['east'] : [])
+    expect(s.find('east').key).toBe(isSame ? 'east-example-org' : 'east')
+  })
+
+  test('is recognized by the addresses of its agent, whatever the inventory lists', async () => {
+    const { find, addAsUser } = await setUpRenamed()
+    await addAsUser('east.example.org', '10.0.0.7')
+    expect(find('east.example.org').formerKeys).toEqual(['east'])
+  })
+
+  test('is recognized by the inventory while its agent is down', async () => {
+    const s = await setUp()
+    await s.drain('east', ['10.0.0.1'])
+    await s.addAsUser('east.example.org', '10.0.0.1')
+    expect(s.find('east.example.org').formerKeys).toEqual(['east'])
+  })
+
   test('shows its old name only to a caller that may read all machines', async () => {
     const { find } = await setUpRenamed()
     const keysFor = (seesMachines: boolean) => {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isIPv4, isIPv6 } from 'node:net'
 import { isLoopback, isWildcard } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
@@ -149,7 +150,8 @@ export class MachineDirectory {
     return {
       name: listedName ?? host,
       key,
-      formerKeys: listedName === undefined ? [] : this.#formerKeys(listedName, [...ips]),
+      formerKeys:
+        listedName === undefined ? [] : this.#formerKeys(listedName, agent ? reported : [...ips]),
       isListed: listedName !== undefined,
       addresses: [...ips].filter((ip) => !shared.includes(ip) && isOwn(ip)),
       shared: [...shared, ...waiting.filter((ip) => !ips.has(ip))],
@@ -174,6 +176,7 @@ export class MachineDirectory {
         .some(({ instance }) => instance.record.content.registeredAtMs < atMs)
     const keys = drains
       .filter((one) => isSameHostName(one.name, name) && !wasRunningAt(one.sinceMs))
+      .filter((one) => keepsFixedAddress(one.addresses, ips))
       .map((one) => one.machine)
     return [...new Set(keys)].filter(
       (key) => key !== hostKey(name) && instances.agents.named(key).length === 0,
@@ -208,4 +211,15 @@ export class MachineDirectory {
     for (const name of names ?? []) owners.add(hostKey(name))
     return owners.size > 1 ? undefined : owners
   }
+}
+
+/**
+ * Whether a machine has more in common with a drained one than a floating address. A floating IPv4
+ * address follows the fixed one. IPv6 addresses have no such order, so the machine must have them all.
+ */
+function keepsFixedAddress(drained: readonly string[], now: readonly string[]): boolean {
+  const firstIpv4 = now.find((ip) => isIPv4(ip))
+  if (firstIpv4 !== undefined && drained.includes(firstIpv4)) return true
+  const ipv6 = drained.filter((ip) => isIPv6(ip))
+  return ipv6.length > 0 && ipv6.every((ip) => now.includes(ip))
 }
