@@ -28,6 +28,7 @@ export {
   reportedAddresses,
   unofferedAddresses,
   type Bridge,
+  type ReportedAddresses,
 } from './machines/reported-addresses.ts'
 export { PORT_SERVICE } from './duplicates/auxiliary-ports.ts'
 export { isDefaultContainerIp, isUsualContainerIp } from './machines/private-addresses.ts'

@@ -376,34 +376,30 @@ describe('a drained machine that returns with a domain', () => {
   })
 
   test.for([
-    [0, ['east']],
-    [1, []],
-  ] as const)('has, for a drain %i ms after its agent, the old names %j', async ([ms, keys]) => {
-    const s = await setUp()
-    s.runAgent('east.example.org', '10.0.0.1')
-    await s.drain('east', ['10.0.0.1'], { sinceMs: s.clock.wallMs() + ms })
-    expect(s.find('east.example.org').formerKeys).toEqual(keys)
-  })
-
-  test.for([
     ['10.0.0.1,10.0.0.9', '10.0.0.1', true],
-    ['10.0.0.1,10.0.0.9', 'fd00::2,10.0.0.9', true],
+    ['10.0.0.1', '10.0.2.15,10.0.0.1', true],
+    ['fd00::9,fd00::1', 'fd00::1', true],
+    ['10.0.0.1,10.0.0.9', '10.0.0.1,172.18.0.1', true],
+    ['10.0.0.1,172.18.0.1', '10.0.0.1,10.0.0.3,172.18.0.1', true],
     ['10.0.0.1,10.0.0.9', '10.0.0.2,10.0.0.9', false],
-    ['10.0.0.1,fd00::1', '10.0.0.2,fd00::1', true],
-    ['fd00::9,fd00::1', 'fd00::3,fd00::1,fd00::9', true],
+    ['10.0.0.9,10.0.0.1', '10.0.0.9,10.0.0.2', false],
+    ['10.0.0.1,fd00::9', '10.0.0.2,fd00::9', false],
     ['fd00::9,fd00::1', 'fd00::9,fd00::2', false],
+    ['172.18.0.1', 'fd00::2,172.18.0.1', false],
   ] as const)('is the same machine if it had %s and has %s: %s', async ([had, has, isSame]) => {
     const s = await setUp()
     await s.drain('east', had.split(','))
-    s.runAgent('east.example.org', has)
+    s.runAgent('east.example.org', has, { bridges: '172.18.0.1/16,172.19.0.1/16' })
     expect(s.find('east.example.org').formerKeys).toEqual(isSame ? ['east'] : [])
     expect(s.find('east').key).toBe(isSame ? 'east-example-org' : 'east')
   })
 
   test('is recognized by the addresses of its agent, whatever the inventory lists', async () => {
-    const { find, addAsUser } = await setUpRenamed()
-    await addAsUser('east.example.org', '10.0.0.7')
-    expect(find('east.example.org').formerKeys).toEqual(['east'])
+    const s = await setUp()
+    await s.drain('east', ['10.0.0.1', '10.0.0.9'])
+    s.runAgent('east.example.org', '10.0.0.1')
+    await s.addAsUser('east.example.org', '10.0.0.7')
+    expect(s.find('east.example.org').formerKeys).toEqual(['east'])
   })
 
   test('is recognized by the inventory while its agent is down', async () => {

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { isIPv4, isIPv6 } from 'node:net'
 import { isLoopback, isWildcard } from '@rollcall/protocol'
 import { getOrAdd } from '@rollcall/runtime'
 import { normalIp } from '@rollcall/runtime/normal-ip'
@@ -18,6 +17,7 @@ import {
   sourceOf,
   type Bridge,
   type InstancePlane,
+  type ReportedAddresses,
   type ServiceKey,
   type ShownInstance,
 } from '../../../instances/index.ts'
@@ -96,7 +96,7 @@ export class MachineDirectory {
   /** Returns `formerKeys` of a machine with a running agent. Much cheaper than `find`. */
   formerKeysOf(key: string): string[] {
     const agents = this.#sources.instances.agents.named(key)
-    return agents.flatMap(({ instance, all }) => this.#formerKeys(instance.id, all))
+    return agents[0] ? this.#formerKeys(agents[0].instance.id, agents) : []
   }
 
   /** Whether the agent of another machine calls through this address, as with a proxy or a NAT. */
@@ -146,12 +146,12 @@ export class MachineDirectory {
       ...remembered,
     ])
     const isOwn = (ip: string): boolean => ip === key || (this.ownerOf(ip) ?? key) === key
+    const known = agents.length > 0 ? agents : [{ all: [...ips], bridges: [] }]
     const shared = [...ips].filter((ip) => this.#ownersOf(ip) === undefined)
     return {
       name: listedName ?? host,
       key,
-      formerKeys:
-        listedName === undefined ? [] : this.#formerKeys(listedName, agent ? reported : [...ips]),
+      formerKeys: listedName === undefined ? [] : this.#formerKeys(listedName, known),
       isListed: listedName !== undefined,
       addresses: [...ips].filter((ip) => !shared.includes(ip) && isOwn(ip)),
       shared: [...shared, ...waiting.filter((ip) => !ips.has(ip))],
@@ -161,23 +161,20 @@ export class MachineDirectory {
     }
   }
 
-  /**
-   * Returns the keys under which this machine was drained before it gained or lost its domain. If its
-   * agent registered before a drain began, that drain is of another machine, whose address this one
-   * has taken over.
-   */
-  #formerKeys(name: string, ips: readonly string[]): string[] {
+  /** Returns the keys under which this machine was drained before it gained or lost its domain. */
+  #formerKeys(name: string, reports: readonly ReportedAddresses[]): string[] {
     if (this.#viewer?.seesMachines === false) return []
     const { catalog, instances } = this.#sources
-    const drains = ips.flatMap((ip) => [...catalog.drainedMachines.records.withAddress(ip)])
-    const wasRunningAt = (atMs: number): boolean =>
-      instances.agents
-        .named(hostKey(name))
-        .some(({ instance }) => instance.record.content.registeredAtMs < atMs)
-    const keys = drains
-      .filter((one) => isSameHostName(one.name, name) && !wasRunningAt(one.sinceMs))
-      .filter((one) => keepsFixedAddress(one.addresses, ips))
-      .map((one) => one.machine)
+    const keys = reports.flatMap(({ all, bridges }) => {
+      const outer = all.filter((ip) => !bridges.some((bridge) => bridge.ip === ip))
+      // Two machines that share a floating address each have an address that the other lacks.
+      const isSame = ({ addresses }: StoredDrain): boolean =>
+        addresses.every((ip) => all.includes(ip)) || outer.every((ip) => addresses.includes(ip))
+      return outer
+        .flatMap((ip) => [...catalog.drainedMachines.records.withAddress(ip)])
+        .filter((one) => isSameHostName(one.name, name) && isSame(one))
+        .map((one) => one.machine)
+    })
     return [...new Set(keys)].filter(
       (key) => key !== hostKey(name) && instances.agents.named(key).length === 0,
     )
@@ -211,15 +208,4 @@ export class MachineDirectory {
     for (const name of names ?? []) owners.add(hostKey(name))
     return owners.size > 1 ? undefined : owners
   }
-}
-
-/**
- * Whether a machine has more in common with a drained one than a floating address. A floating IPv4
- * address follows the fixed one. IPv6 addresses have no such order, so the machine must have them all.
- */
-function keepsFixedAddress(drained: readonly string[], now: readonly string[]): boolean {
-  const firstIpv4 = now.find((ip) => isIPv4(ip))
-  if (firstIpv4 !== undefined && drained.includes(firstIpv4)) return true
-  const ipv6 = drained.filter((ip) => isIPv6(ip))
-  return ipv6.length > 0 && ipv6.every((ip) => now.includes(ip))
 }
