@@ -43,7 +43,9 @@ test.for([
 )
 
 test('a long action says when it began', () => {
-  expect(cellsOf(rowOf('1'), 'prod')[2]).toMatch(/^written 9 times \(since \d\d:\d\d:00\)$/)
+  expect(cellsOf(rowOf('1'), 'prod')[2]).toMatch(
+    /^written 9 times \(first event at \d\d:\d\d:00\)$/,
+  )
 })
 
 test('names the env of a service outside the default env, also as the effect of a machine', () => {

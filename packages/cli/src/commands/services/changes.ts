@@ -94,7 +94,7 @@ export async function readRows(
 
 export function cellsOf(row: ChangeRow, defaultEnv: string): string[] {
   const { at, firstAt, resources, repeats } = row
-  const start = hasDuration(row) ? ` (since ${localTime(firstAt).slice(11)})` : ''
+  const start = hasDuration(row) ? ` (first event at ${localTime(firstAt).slice(11)})` : ''
   const id = resources && repeats === undefined ? ` (change ${resources.id})` : ''
   return [
     localTime(at),
