@@ -32,6 +32,45 @@ test.for<readonly [Right, readonly string[]]>([
   expect(linesOf(changes).sort()).toEqual(lines)
 })
 
+test.for<readonly [Right, readonly string[]]>([
+  ['read services infra.machine', ['H1 agent registered', 'H1 drained', 'H1 agent deregistered']],
+  ['read services infra.machine in test', []],
+  ['read services pay', []],
+])('after an agent has stopped, a caller with "%s" sees %j', async ([right, lines]) => {
+  await using t = await setUpRecording()
+  const ref = { env: 'default', zone: 'z1', service: MACHINE_SERVICE, id: 'H1' }
+  t.register(ref, { addresses: [] })
+  for (const name of ['H1', 'no-agent']) await t.planes.machineInstances.log.begin(name)
+  await t.planes.machineInstances.log.end('no-agent')
+  t.register({ service: 'no-agent' })
+  t.plane.cancel(ref)
+
+  const { changes } = await t.settled(t.as(right).changes.list(PAGE))
+
+  expect(linesOf(changes)).toEqual(lines)
+})
+
+test.for<readonly [string, (t: RecordingNode) => unknown, boolean]>([
+  ['the end of a drain', (t) => t.planes.machineInstances.log.end('h1'), true],
+  ['a new weight', (t) => t.register({ service: 'pay' }, { weight: 7 }), true],
+  ['new tags', (t) => t.register({ service: 'pay' }, { tags: ['new'] }), true],
+  ['a registration', (t) => t.register({ service: 'shop' }), false],
+])(
+  'the filter for a person says whether it omits a change without an author: %s',
+  async ([, change, warns]) => {
+    await using t = await setUpRecording()
+    t.register({ service: 'pay' })
+    await t.planes.machineInstances.log.begin('h1')
+    await change(t)
+    const hasWarning = async (person?: string) => {
+      const { gaps } = await t.settled(t.planes.changes.list({ ...PAGE, person }))
+      return gaps.some((gap) => gap.startsWith('The node does not know who'))
+    }
+
+    expect([await hasWarning('bob'), await hasWarning()]).toEqual([warns, false])
+  },
+)
+
 test.for([1, 3, 25])('pages of %i rows have each row once', async (limit) => {
   await using t = await setUpRecording()
   await fill(t)

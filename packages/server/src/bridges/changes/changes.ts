@@ -16,6 +16,7 @@ import {
 import { stepwise, tryJson, type Steps } from '@rollcall/runtime'
 import { Type, type Static } from 'typebox'
 import { Check } from 'typebox/value'
+import { hostKey } from '../../instances/index.ts'
 import type { Audit } from '../../security/index.ts'
 import type { ClusterAudit } from '../cluster-audit.ts'
 import { MachineDirectory } from '../machines/identity/machine-directory.ts'
@@ -62,9 +63,11 @@ const STALE =
 const CUT_OFF =
   'This node may lack instances of other nodes at present, and therefore their changes.'
 const NO_EDITS = 'The rows of resources lack their edits, since the catalog does not answer.'
-const NO_AUTHORS = 'The audit log was not searched completely, so some keys lack their author.'
+const PARTIAL_AUDIT = 'The audit log was not searched completely, so some keys lack their author.'
 const NO_AUDIT =
   'Only a history or the audit log names the author of a key, so other changes of keys are omitted.'
+const NO_AUTHOR =
+  'The node does not know who has ended some drains of machines, or changed some weights or metadata, so those changes are omitted. An audit log has the requests.'
 
 export class Changes {
   readonly #options: ChangesOptions
@@ -120,7 +123,8 @@ export class Changes {
       ...gapsOf({ node, sinceMs: since, untilMs: until, sources, interruptions }),
       ...this.#presentGaps(),
       ...(selection.gaps ?? []),
-      ...[resources.gap, own.gap].filter((gap) => gap !== undefined),
+      ...(resources.gap === undefined ? [] : [resources.gap]),
+      ...own.gaps,
       ...(rows ? [] : [NO_EDITS]),
     ]
     const changes = await stepwise(clock, this.#present(rows ?? page))
@@ -133,16 +137,20 @@ export class Changes {
     isAsked: (record: ChangeRecord) => boolean,
     viewer: ChangeViewer | undefined,
   ): Steps<ChangeRecord[]> {
+    const all = this.#options.recorder.journal.records
     const directory = new MachineDirectory(this.#options, viewer)
+    // The directory forgets a machine without a row in the inventory when its agent stops.
+    const withAgent = viewer?.seesAgents ? yield* machinesWithAgent(all.values()) : undefined
     const mayRead = ({ kind, name, env = '' }: ChangeRecord): boolean => {
       if (!viewer) return true
       if (kind === 'key' || kind === 'lease') return viewer.mayReadKey(name)
       if (kind === 'sentinel') return viewer.mayReadRules(name)
-      if (kind === 'machine') return viewer.seesMachines || directory.find(name).isListed
+      if (kind === 'machine')
+        return viewer.seesMachines || withAgent?.has(hostKey(name)) || directory.find(name).isListed
       return viewer.mayRead({ env, service: name })
     }
     const records: ChangeRecord[] = []
-    for (const record of this.#options.recorder.journal.records.values()) {
+    for (const record of all.values()) {
       if (isAsked(record) && mayRead(record)) records.push(record)
       yield viewer ? 4 : 1
     }
@@ -153,7 +161,7 @@ export class Changes {
   async #rowsOf(
     records: readonly ChangeRecord[],
     { request, kinds, selection, isAhead }: Reading,
-  ): Promise<{ readonly rows: readonly Row[]; readonly gap: string | undefined }> {
+  ): Promise<{ readonly rows: readonly Row[]; readonly gaps: readonly string[] }> {
     const { clock, audit, clusterAudit } = this.#options
     const { person, viewer, limit, kind, machine, key, prefix } = request
     // A machine's row lists its effects on services, so it needs the records of instances too.
@@ -183,7 +191,12 @@ export class Changes {
     }
     const rows = (await stepwise(clock, combined())).slice(0, limit + 1)
     const lacksAudit = person !== undefined && !readsAudit && unsigned.length > 0
-    return { rows, gap: lacksAudit ? NO_AUDIT : isFound ? undefined : NO_AUTHORS }
+    const gaps = [
+      ...(lacksAudit ? [NO_AUDIT] : []),
+      ...(isFound ? [] : [PARTIAL_AUDIT]),
+      ...(person !== undefined && selected.some(lacksAuthor) ? [NO_AUTHOR] : []),
+    ]
+    return { rows, gaps }
   }
 
   #sourcesOf(kinds: ReadonlySet<ChangeKind>, { completeSince }: ResourceRows): ChangeSource[] {
@@ -253,6 +266,22 @@ function isBy(authors: readonly Author[], person: string | undefined): boolean {
   return authors.some(({ principal, subject, user }) =>
     [principal, subject, user].some((name) => name?.toLowerCase().includes(text)),
   )
+}
+
+function* machinesWithAgent(records: Iterable<ChangeRecord>): Steps<Set<string>> {
+  const keys = new Set<string>()
+  for (const { kind, action, name } of records) {
+    if (kind === 'machine' && action !== 'drained' && action !== 'undrained')
+      keys.add(hostKey(name))
+    yield 1
+  }
+  return keys
+}
+
+/** Whether somebody may have ordered a change, although the node does not know who. */
+function lacksAuthor({ kind, action, principal }: ChangeRecord): boolean {
+  const isEndOfDrain = kind === 'machine' && action === 'undrained'
+  return !principal && (isEndOfDrain || action === 'weighted' || action === 'edited')
 }
 
 function* filtered<T>(items: readonly T[], isKept: (item: T) => boolean): Steps<T[]> {

@@ -34,6 +34,8 @@ export interface ChangeViewer extends MachineViewer {
   readonly mayReadPath: ((path: string) => boolean) | undefined
   readonly mayReadDependencies: (key: ServiceKey) => boolean
   readonly mayReadAudit: boolean
+  /** Whether the caller may read the agents of all envs. */
+  readonly seesAgents: boolean
 }
 
 export interface Selection {

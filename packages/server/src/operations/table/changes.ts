@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Area } from '@rollcall/protocol'
+import { MACHINE_SERVICE, type Area } from '@rollcall/protocol'
 import type { ChangeViewer } from '../../bridges/index.ts'
 import { SEARCH } from '../costs.ts'
 import type { Planes } from '../planes.ts'
@@ -37,5 +37,6 @@ function viewerOf(scope: Scope): ChangeViewer {
     mayReadPath: readsSome(scope, 'namespaces') ? mayReadPath : undefined,
     mayReadDependencies: ({ env, service }) => may({ name: service, env, may: 'write' }),
     mayReadAudit: may({ area: 'operator', name: '', below: 'all' }),
+    seesAgents: may({ name: MACHINE_SERVICE }),
   }
 }
