@@ -1,24 +1,36 @@
-import { newChangeId, present, RegistryError } from '@rollcall/protocol'
+import { hasCode, newChangeId, present, RegistryError } from '@rollcall/protocol'
 import type { ImportOptions } from '../import/plan.ts'
-import type { RestoredNamespace } from './plan-namespaces.ts'
+import type { NamespacesPlan, RestoredNamespace } from './plan-namespaces.ts'
 import type { UndoPlan } from './plan-undo.ts'
 import { parentOf, type UndoClient } from './reads.ts'
+import type { UndoConflict } from './reverse.ts'
+
+/** The plan as it was carried out: a pattern that the node has refused has become a conflict. */
+export interface AppliedUndo extends UndoPlan {
+  /** The id of the undo's own change. The history has that change only if the plan has edits. */
+  readonly undo: string
+  /** Those of `conflicts` that the plan did not have. */
+  readonly refused: readonly UndoConflict[]
+}
 
 /**
- * Restores the namespaces, writes the batches, and returns the id of this change. The history has
- * that change only if the plan has edits. If a write fails, the earlier ones stay: make a new plan,
- * which skips them. Throws `revision_conflict` instead of overwriting a resource that has changed
- * since the plan was made.
+ * Restores the namespaces, and writes the batches. If a write fails, the earlier ones stay: make a
+ * new plan, which skips them. Throws `revision_conflict` instead of overwriting a resource that has
+ * changed since the plan was made.
  */
 export async function applyUndo(
   client: Pick<UndoClient, 'namespaces' | 'resources'>,
-  { batches, namespaces, change: { id: undoes } }: UndoPlan,
+  plan: UndoPlan,
   { onProgress, signal }: ImportOptions = {},
-): Promise<string> {
+): Promise<AppliedUndo> {
+  const {
+    batches,
+    change: { id: undoes },
+  } = plan
   const change = newChangeId()
   const total = batches.reduce((sum, { steps }) => sum + steps.length, 0)
   let done = 0
-  for (const namespace of namespaces) await restore(client, namespace, { signal })
+  const { namespaces, conflicts: refused } = await restoreAll(client, plan.namespaces, { signal })
   for (const { type, template, steps } of batches) {
     const operations = steps.map(({ operation }) => operation)
     const options = { template, change, undoes, ...present({ signal }) }
@@ -30,7 +42,32 @@ export async function applyUndo(
     done += steps.length
     onProgress?.({ phase: 'writing', done, total })
   }
-  return change
+  return { ...plan, namespaces, conflicts: [...refused, ...plan.conflicts], refused, undo: change }
+}
+
+/** Only the node can decide whether a team may set a pattern. If it refuses, the rest is restored. */
+async function restoreAll(
+  client: Pick<UndoClient, 'namespaces'>,
+  planned: readonly RestoredNamespace[],
+  options: ImportOptions,
+): Promise<NamespacesPlan> {
+  const namespaces: RestoredNamespace[] = []
+  const conflicts: UndoConflict[] = []
+  for (const namespace of planned) {
+    try {
+      await restore(client, namespace, options)
+      namespaces.push(namespace)
+    } catch (error) {
+      if (!hasCode(error, 'forbidden') || error.details['match'] === undefined) throw error
+      const { match, ...rest } = namespace
+      const reason = `You may not set its pattern "${match}", so it has none. An operator can finish the undo.`
+      conflicts.push({ type: 'namespace', name: rest.path, ns: parentOf(rest.path), reason })
+      if (rest.ifRevision !== undefined && rest.comment === undefined) continue
+      await restore(client, rest, options)
+      namespaces.push(rest)
+    }
+  }
+  return { namespaces, conflicts }
 }
 
 async function restore(

@@ -16,6 +16,7 @@ import {
   deadNotes,
   MOVES_NOTE,
   namespaceNotes,
+  patternNotes,
   twinNotes,
   undoNotes,
 } from './notes.ts'
@@ -88,6 +89,7 @@ export async function planUndo(
     notes: [
       ...undoNotes(change, caller),
       ...namespaceNotes(change, namespaces),
+      ...patternNotes(namespaces, caller),
       ...new Set(plans.flatMap(({ notes }) => notes)),
     ],
   }

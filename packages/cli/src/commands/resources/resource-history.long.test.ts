@@ -207,6 +207,35 @@ test('a purge removes a secret, and the undo says that it cannot help', async ()
   expect((await r.line('resource undo unknown')).code).toBe(3)
 })
 
+test.for(['by the undo', 'by hand'])(
+  "a team restores its namespace %s, and an operator restores the operator's pattern",
+  async (how) => {
+    const access = accessText({
+      ops: [{ area: 'namespaces', may: 'write', prefix: '' }],
+      pay: [{ area: 'namespaces', may: 'write', prefix: 'pay' }],
+    })
+    await using r = await openRegistry({ access })
+    const run = (who: string, line: string) => r.run([...line.split(' '), '--token', who])
+    await run('ops', 'ns create pay --kind inner')
+    await run('ops', 'ns create pay/db --match ^db-')
+    await run('ops', 'resource add queue name=x --ns pay/db')
+    await run('pay', 'ns delete pay/db')
+    const undo = `resource undo ${(await run('pay', 'resource history')).text.slice(0, 12)}`
+    if (how === 'by hand') await run('pay', 'ns create pay/db')
+    expect((await run('pay', undo)).err.join()).toContain('If you may not set the pattern')
+
+    const { code, out } = await run('pay', `${undo} --yes`)
+
+    expect(code).toBe(1)
+    expect(out.join('\n')).not.toContain('match=')
+    expect(out.slice(-3, -1)).toEqual([
+      expect.stringMatching(/^added queue \S+ in pay\/db: name=x$/),
+      expect.stringMatching(/^conflict: namespace pay\/db.* may not set its pattern "\^db-"/),
+    ])
+    expect((await run('ops', `${undo} --yes`)).out[0]).toBe('restored leaf pay/db: match=^db-')
+  },
+)
+
 test('a team sees and undoes its part of a change, and leaves the row in the pool', async () => {
   const access = accessText({
     ops: [{ area: 'namespaces', may: 'write', prefix: '' }],

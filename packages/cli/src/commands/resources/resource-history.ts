@@ -99,15 +99,16 @@ async function showHistory(read: Read<HistoryFlags>, type?: string, name?: strin
 
 async function runUndo(call: Call<{ readonly yes?: true }>, id: string): Promise<void> {
   const { planUndo, applyUndo, purgeNote } = await import('@rollcall/inventory')
-  const plan = await planUndo(call.client, id)
-  const { namespaces, edits, conflicts } = plan
-  for (const note of plan.notes) call.warn(note)
+  const planned = await planUndo(call.client, id)
+  for (const note of planned.notes) call.warn(note)
   const isDone = call.flags.yes === true
-  const written = isDone ? await applyUndo(call.client, plan) : undefined
-  const change = edits.length > 0 ? written : undefined
+  const applied = isDone ? await applyUndo(call.client, planned) : undefined
+  const plan = applied ?? planned
+  const { namespaces, edits, conflicts } = plan
+  const change = edits.length > 0 ? applied?.undo : undefined
   const result = { ...present({ change }), ...(namespaces.length > 0 && { namespaces }) }
   call.print({ ...result, edits, conflicts }, () => undoLines(plan, { isDone, change }))
-  const purge = purgeNote(plan.change, change)
+  const purge = purgeNote(plan, change)
   if (purge !== undefined) call.warn(purge)
   if (isDone && conflicts.length > 0) {
     const message = `${countText(conflicts.length, 'edit')} could not be undone; see the conflicts.`

@@ -4,7 +4,14 @@
  * @module
  */
 
-import { applyUndo, planUndo, purgeNote, readChange, type UndoPlan } from '@rollcall/inventory'
+import {
+  applyUndo,
+  planUndo,
+  purgeNote,
+  readChange,
+  type AppliedUndo,
+  type UndoPlan,
+} from '@rollcall/inventory'
 import { hasCode, KIND_WORDS, type ResourceEdit } from '@rollcall/protocol'
 import { useEffect, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
@@ -38,27 +45,22 @@ function UndoForm({ id }: { readonly id: string }): ReactNode {
   const { value: plan, error } = useRead(() => planUndo(api(), id, { signal }), [failures])
   const run = async (): Promise<string> => {
     if (!plan) throw new Error('Wait for the preview.')
-    const total = plan.namespaces.length + plan.edits.length
-    if (total === 0) return 'There was nothing to undo.'
-    let change: string
+    if (plan.namespaces.length + plan.edits.length === 0) return 'There was nothing to undo.'
     try {
-      change = await applyUndo(api(), plan, { signal, onProgress: (state) => setDone(state.done) })
+      return summaryOf(
+        await applyUndo(api(), plan, { signal, onProgress: (state) => setDone(state.done) }),
+      )
     } catch (cause) {
       setFailures(failures + 1)
       throw hasCode(cause, 'revision_conflict') ? new Error(RACE, { cause }) : cause
     }
-    const kept =
-      plan.conflicts.length > 0 ? `, and left ${count(plan.conflicts.length, 'conflict')}` : ''
-    const summary = `The undo has made ${count(total, 'edit')}${kept}.`
-    const purge = purgeNote(plan.change, change)
-    return purge === undefined ? summary : `${summary} ${purge}`
   }
   return (
     <Form
       label="Undo"
       effect="This reverses the whole change, also for resources that this page does not show. Later edits stay."
       isDestructive={plan?.edits.some(({ action }) => action === 'delete')}
-      warning={plan && [plan.notes, purgeNote(plan.change) ?? []].flat().join(' ')}
+      warning={plan && [plan.notes, purgeNote(plan) ?? []].flat().join(' ')}
       run={run}
       isStoppable
       progress={<Progress>{number(done)} written. Closing this dialog stops the undo.</Progress>}
@@ -67,6 +69,18 @@ function UndoForm({ id }: { readonly id: string }): ReactNode {
       {plan ? <UndoPreview plan={plan} /> : !error && <p role="status">Checking.</p>}
     </Form>
   )
+}
+
+function summaryOf(applied: AppliedUndo): string {
+  const { namespaces, edits, conflicts, refused, undo } = applied
+  const kept = conflicts.length > 0 ? `, and left ${count(conflicts.length, 'conflict')}` : ''
+  return [
+    `The undo has made ${count(namespaces.length + edits.length, 'edit')}${kept}.`,
+    ...refused.map(({ name, reason }) => `${name}: ${reason}`),
+    purgeNote(applied, undo) ?? [],
+  ]
+    .flat()
+    .join(' ')
 }
 
 function UndoPreview({ plan }: { readonly plan: UndoPlan }): ReactNode {
