@@ -167,9 +167,9 @@ export class MachineDirectory {
     const { catalog, instances } = this.#sources
     const keys = reports.flatMap(({ all, bridges }) => {
       const outer = all.filter((ip) => !bridges.some((bridge) => bridge.ip === ip))
-      // Two machines that share a floating address each have an address that the other lacks.
+      // A standby that has taken over a floating address also has an address of its own.
       const isSame = ({ addresses }: StoredDrain): boolean =>
-        addresses.every((ip) => all.includes(ip)) || outer.every((ip) => addresses.includes(ip))
+        outer.every((ip) => addresses.includes(ip))
       return outer
         .flatMap((ip) => [...catalog.drainedMachines.records.withAddress(ip)])
         .filter((one) => isSameHostName(one.name, name) && isSame(one))
