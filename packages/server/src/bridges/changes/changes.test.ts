@@ -1,4 +1,4 @@
-import { MACHINE_SERVICE, type AuditLine } from '@rollcall/protocol'
+import { MACHINE_SERVICE, RegistryError, type AuditLine } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { bytesOf, type Right } from '../../operations/testing/set-up.ts'
 import type { AuditSearch, FoundLine } from '../../security/index.ts'
@@ -32,11 +32,12 @@ test.for<readonly [Right, readonly string[]]>([
   expect(linesOf(changes).sort()).toEqual(lines)
 })
 
-test.for<readonly [Right, readonly string[]]>([
-  ['read services infra.machine', ['H1 agent registered', 'H1 drained', 'H1 agent deregistered']],
-  ['read services infra.machine in test', []],
-  ['read services pay', []],
-])('after an agent has stopped, a caller with "%s" sees %j', async ([right, lines]) => {
+test.for<readonly [readonly Right[], readonly string[]]>([
+  [['read services infra.machine'], ['H1 agent registered', 'H1 drained', 'H1 agent deregistered']],
+  [['read services infra.machine in test'], []],
+  [['read services infra.machine', 'none services infra.machine in default'], []],
+  [['read services pay'], []],
+])('after an agent has stopped, a caller with %j sees %j', async ([rights, lines]) => {
   await using t = await setUpRecording()
   const ref = { env: 'default', zone: 'z1', service: MACHINE_SERVICE, id: 'H1' }
   t.register(ref, { addresses: [] })
@@ -45,7 +46,7 @@ test.for<readonly [Right, readonly string[]]>([
   t.register({ service: 'no-agent' })
   t.plane.cancel(ref)
 
-  const { changes } = await t.settled(t.as(right).changes.list(PAGE))
+  const { changes } = await t.settled(t.as(...rights).changes.list(PAGE))
 
   expect(linesOf(changes)).toEqual(lines)
 })
@@ -64,12 +65,22 @@ test.for<readonly [string, (t: RecordingNode) => unknown, boolean]>([
     await change(t)
     const hasWarning = async (person?: string) => {
       const { gaps } = await t.settled(t.planes.changes.list({ ...PAGE, person }))
-      return gaps.some((gap) => gap.startsWith('The node does not know who'))
+      return gaps.some((gap) => gap.startsWith('Some changes have no known author'))
     }
 
     expect([await hasWarning('bob'), await hasWarning()]).toEqual([warns, false])
   },
 )
+
+test('the list says if the audit log does not answer', async () => {
+  const search = () => Promise.reject(new RegistryError('unavailable', 'The disk has failed.'))
+  await using t = await setUpRecording({ auditLog: { write() {}, search } })
+  await t.planes.catalog.kv.put('limit', bytesOf('1'))
+
+  const { gaps } = await t.settled(t.planes.changes.list(PAGE))
+
+  expect(gaps.at(-1)).toMatch(/^The audit log was not searched completely/)
+})
 
 test.for([1, 3, 25])('pages of %i rows have each row once', async (limit) => {
   await using t = await setUpRecording()

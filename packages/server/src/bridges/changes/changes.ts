@@ -67,7 +67,7 @@ const PARTIAL_AUDIT = 'The audit log was not searched completely, so some keys l
 const NO_AUDIT =
   'Only a history or the audit log names the author of a key, so other changes of keys are omitted.'
 const NO_AUTHOR =
-  'The node does not know who has ended some drains of machines, or changed some weights or metadata, so those changes are omitted. An audit log has the requests.'
+  'Some changes have no known author, and may be missing here: ends of drains of machines, and new weights or metadata. If the nodes write an audit log, it has these requests.'
 
 export class Changes {
   readonly #options: ChangesOptions
@@ -139,7 +139,7 @@ export class Changes {
   ): Steps<ChangeRecord[]> {
     const all = this.#options.recorder.journal.records
     const directory = new MachineDirectory(this.#options, viewer)
-    // The directory forgets a machine without a row in the inventory when its agent stops.
+    // Once an agent has stopped, the directory finds its machine only through the inventory.
     const withAgent = viewer?.seesAgents ? yield* machinesWithAgent(all.values()) : undefined
     const mayRead = ({ kind, name, env = '' }: ChangeRecord): boolean => {
       if (!viewer) return true

@@ -37,6 +37,6 @@ function viewerOf(scope: Scope): ChangeViewer {
     mayReadPath: readsSome(scope, 'namespaces') ? mayReadPath : undefined,
     mayReadDependencies: ({ env, service }) => may({ name: service, env, may: 'write' }),
     mayReadAudit: may({ area: 'operator', name: '', below: 'all' }),
-    seesAgents: may({ name: MACHINE_SERVICE }),
+    seesAgents: may({ name: MACHINE_SERVICE, below: 'all' }),
   }
 }
