@@ -399,7 +399,7 @@ export {
   UNOFFERED_METADATA_KEY,
   type PortRole,
 } from './discovered.ts'
-export { capitalized, closest, countText, unicodeEscape } from './text/words.ts'
+export { capitalized, closest, countText, groupedCountText, unicodeEscape } from './text/words.ts'
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './text/forms.ts'
 export { parseJsonText, withFlagsAsText } from './text/json-text.ts'
 export { isObject, mismatchOf } from './text/mismatch.ts'

@@ -9,7 +9,7 @@ import type { UndoConflict } from './reverse.ts'
 export interface AppliedUndo extends UndoPlan {
   /** The id of the undo's own change. The history has that change only if the plan has edits. */
   readonly undo: string
-  /** Those of `conflicts` that the plan did not have. */
+  /** The conflicts for the patterns that the node has refused. `conflicts` has them too. */
   readonly refused: readonly UndoConflict[]
 }
 

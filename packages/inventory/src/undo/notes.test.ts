@@ -9,7 +9,6 @@ import {
   twinNotes,
   undoNotes,
 } from './notes.ts'
-import type { UndoConflict } from './reverse.ts'
 import { edit, row } from './testing/scripted-client.ts'
 
 const HIDDEN = expect.stringContaining('namespaces that you may not read, they stay')
@@ -39,15 +38,13 @@ test('nothing is hidden from a caller that may read all namespaces', () => {
 })
 
 test('names the purge of a change that has stored a secret, and of its undo', () => {
-  const change = (after: Record<string, string>, conflicts: UndoConflict[] = []) => ({
-    change: changeBy({ id: 'c1', edits: [edit('add', { after })] }),
-    conflicts,
-  })
+  const change = (after: Record<string, string>) =>
+    changeBy({ id: 'c1', edits: [edit('add', { after })] })
   expect(purgeNote(change({ rack: 'r1' }))).toBeUndefined()
   expect(purgeNote(change({ 密码: 'x' }))).toMatch(/"密码".* purge c1" and the same for the undo/)
-  expect(purgeNote(change({ 密码: 'x' }), 'u1')).toMatch(/purge c1" and ".* purge u1"\.$/)
-  const conflict = { type: 'machine', name: 'web', ns: 'a', reason: 'It has changed.' }
-  expect(purgeNote(change({ 密码: 'x' }, [conflict]))).toMatch(/undo\. A resource with a conflict/)
+  expect(purgeNote(change({ 密码: 'x' }), 'u1')).toMatch(
+    /purge c1" and ".* purge u1"\. If these resources/,
+  )
 })
 
 test('only a caller with limited rights is warned that a pattern may be omitted', () => {

@@ -17,19 +17,13 @@ import { MACHINE } from '../import/properties.ts'
 import { secretNames } from '../import/secrets.ts'
 import type { RestoredNamespace } from './plan-namespaces.ts'
 import type { Reversal } from './reversal.ts'
-import type { UndoConflict } from './reverse.ts'
-
-interface Undone {
-  readonly change: ResourceChange
-  readonly conflicts: readonly UndoConflict[]
-}
 
 const ADDRESS_NOTES_MAX = 10
 const GAP_NOTE = 'The history lacks some edits of this change, so they stay.'
 const HIDDEN_NOTE =
   'If this change also has edits in namespaces that you may not read, they stay. An operator can check that, and finish the undo.'
-const KEPT_SECRET_NOTE =
-  'A resource with a conflict may still have such a value; remove it there, and purge that change too.'
+const LATER_SECRETS_NOTE =
+  'If these resources were changed or deleted since, they or those changes may have passwords too. Remove each password from its resource, and purge each change that "rollcall resource history TYPE NAME" shows with one.'
 export const MOVES_NOTE =
   'The history lacks some later changes, so the undo may miss that a resource has been moved since.'
 
@@ -50,15 +44,11 @@ function mayHideEdits(change: ResourceChange, { principal, subject, rules }: Ide
 }
 
 /** Warns if the change has stored secrets. `undo` is the id of its undo, once that is written. */
-export function purgeNote(
-  { change: { id, edits }, conflicts }: Undone,
-  undo?: string,
-): string | undefined {
+export function purgeNote({ id, edits }: ResourceChange, undo?: string): string | undefined {
   const names = secretNames(edits.map(({ after }) => after))
   if (names.length === 0) return undefined
   const second = undo === undefined ? 'the same for the undo' : `"rollcall resource purge ${undo}"`
-  const kept = conflicts.length > 0 ? ` ${KEPT_SECRET_NOTE}` : ''
-  return `The history keeps the values of ${namesText(names)}, which look like passwords. To remove them after the undo, an operator runs "rollcall resource purge ${id}" and ${second}.${kept}`
+  return `The history keeps the values of ${namesText(names)}, which look like passwords. To remove them after the undo, an operator runs "rollcall resource purge ${id}" and ${second}. ${LATER_SECRETS_NOTE}`
 }
 
 /** Warns a caller with limited rights that the node may refuse a pattern, which no plan can foresee. */

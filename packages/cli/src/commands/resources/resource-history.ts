@@ -108,7 +108,7 @@ async function runUndo(call: Call<{ readonly yes?: true }>, id: string): Promise
   const change = edits.length > 0 ? applied?.undo : undefined
   const result = { ...present({ change }), ...(namespaces.length > 0 && { namespaces }) }
   call.print({ ...result, edits, conflicts }, () => undoLines(plan, { isDone, change }))
-  const purge = purgeNote(plan, change)
+  const purge = purgeNote(plan.change, change)
   if (purge !== undefined) call.warn(purge)
   if (isDone && conflicts.length > 0) {
     const message = `${countText(conflicts.length, 'edit')} could not be undone; see the conflicts.`

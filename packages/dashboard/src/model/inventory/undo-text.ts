@@ -1,4 +1,5 @@
-import { countText, type ResourceEdit } from '@rollcall/protocol'
+import type { AppliedUndo } from '@rollcall/inventory'
+import { countText, groupedCountText, type ResourceEdit } from '@rollcall/protocol'
 import { MACHINE } from '../tree.ts'
 
 type Edit = Pick<ResourceEdit, 'action' | 'type' | 'template'>
@@ -16,6 +17,16 @@ export function undoText(edits: readonly Edit[], namespaces: number = 0): string
   })
   if (namespaces > 0) phrases.push(`restores ${countText(namespaces, 'namespace')}`)
   return phrases.length > 0 ? `The undo ${phrases.join(', ')}.` : 'Nothing to undo.'
+}
+
+/** Sums up an undo, and names the conflicts that its preview could not show. */
+export function undoneText({ namespaces, edits, conflicts, refused }: AppliedUndo): string {
+  const kept =
+    conflicts.length > 0 ? `, and left ${groupedCountText(conflicts.length, 'conflict')}` : ''
+  return [
+    `The undo has made ${groupedCountText(namespaces.length + edits.length, 'edit')}${kept}.`,
+    ...refused.map(({ name, reason }) => `${name}: ${reason}`),
+  ].join(' ')
 }
 
 function nounOf({ type, template }: Edit): string {

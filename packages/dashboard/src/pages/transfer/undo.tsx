@@ -4,19 +4,12 @@
  * @module
  */
 
-import {
-  applyUndo,
-  planUndo,
-  purgeNote,
-  readChange,
-  type AppliedUndo,
-  type UndoPlan,
-} from '@rollcall/inventory'
+import { applyUndo, planUndo, purgeNote, readChange, type UndoPlan } from '@rollcall/inventory'
 import { hasCode, KIND_WORDS, type ResourceEdit } from '@rollcall/protocol'
 import { useEffect, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
-import { undoText } from '../../model/inventory/undo-text.ts'
+import { undoneText, undoText } from '../../model/inventory/undo-text.ts'
 import { Form, outcome } from '../../parts/action.tsx'
 import { openDialog } from '../../parts/dialog.tsx'
 import { Failure, Progress } from '../../parts/page.tsx'
@@ -47,9 +40,11 @@ function UndoForm({ id }: { readonly id: string }): ReactNode {
     if (!plan) throw new Error('Wait for the preview.')
     if (plan.namespaces.length + plan.edits.length === 0) return 'There was nothing to undo.'
     try {
-      return summaryOf(
-        await applyUndo(api(), plan, { signal, onProgress: (state) => setDone(state.done) }),
-      )
+      const applied = await applyUndo(api(), plan, {
+        signal,
+        onProgress: (state) => setDone(state.done),
+      })
+      return [undoneText(applied), purgeNote(plan.change, applied.undo) ?? []].flat().join(' ')
     } catch (cause) {
       setFailures(failures + 1)
       throw hasCode(cause, 'revision_conflict') ? new Error(RACE, { cause }) : cause
@@ -60,7 +55,7 @@ function UndoForm({ id }: { readonly id: string }): ReactNode {
       label="Undo"
       effect="This reverses the whole change, also for resources that this page does not show. Later edits stay."
       isDestructive={plan?.edits.some(({ action }) => action === 'delete')}
-      warning={plan && [plan.notes, purgeNote(plan) ?? []].flat().join(' ')}
+      warning={plan && [plan.notes, purgeNote(plan.change) ?? []].flat().join(' ')}
       run={run}
       isStoppable
       progress={<Progress>{number(done)} written. Closing this dialog stops the undo.</Progress>}
@@ -69,18 +64,6 @@ function UndoForm({ id }: { readonly id: string }): ReactNode {
       {plan ? <UndoPreview plan={plan} /> : !error && <p role="status">Checking.</p>}
     </Form>
   )
-}
-
-function summaryOf(applied: AppliedUndo): string {
-  const { namespaces, edits, conflicts, refused, undo } = applied
-  const kept = conflicts.length > 0 ? `, and left ${count(conflicts.length, 'conflict')}` : ''
-  return [
-    `The undo has made ${count(namespaces.length + edits.length, 'edit')}${kept}.`,
-    ...refused.map(({ name, reason }) => `${name}: ${reason}`),
-    purgeNote(applied, undo) ?? [],
-  ]
-    .flat()
-    .join(' ')
 }
 
 function UndoPreview({ plan }: { readonly plan: UndoPlan }): ReactNode {

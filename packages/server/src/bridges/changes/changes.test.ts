@@ -55,6 +55,15 @@ test.for<readonly [string, (t: RecordingNode) => unknown, boolean]>([
   ['the end of a drain', (t) => t.planes.machineInstances.log.end('h1'), true],
   ['a new weight', (t) => t.register({ service: 'pay' }, { weight: 7 }), true],
   ['new tags', (t) => t.register({ service: 'pay' }, { tags: ['new'] }), true],
+  [
+    'the end of an instance drain',
+    async (t) => {
+      const ref = { env: 'default', zone: 'z1', service: 'pay', id: 'a' }
+      await t.planes.machineInstances.drains.drain(ref, 'h')
+      await t.planes.machineInstances.drains.undrain(ref)
+    },
+    false,
+  ],
   ['a registration', (t) => t.register({ service: 'shop' }), false],
 ])(
   'the filter for a person says whether it omits a change without an author: %s',
