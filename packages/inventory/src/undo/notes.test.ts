@@ -43,7 +43,7 @@ test('names the purge of a change that has stored a secret, and of its undo', ()
   expect(purgeNote(change({ rack: 'r1' }))).toBeUndefined()
   expect(purgeNote(change({ 密码: 'x' }))).toMatch(/"密码".* purge c1" and the same for the undo/)
   expect(purgeNote(change({ 密码: 'x' }), 'u1')).toMatch(
-    /purge c1" and ".* purge u1"\. If these resources/,
+    /purge c1" and ".* purge u1"\. Later changes/,
   )
 })
 

@@ -23,7 +23,7 @@ const GAP_NOTE = 'The history lacks some edits of this change, so they stay.'
 const HIDDEN_NOTE =
   'If this change also has edits in namespaces that you may not read, they stay. An operator can check that, and finish the undo.'
 const LATER_SECRETS_NOTE =
-  'If these resources were changed or deleted since, they or those changes may have passwords too. Remove each password from its resource, and purge each change that "rollcall resource history TYPE NAME" shows with one.'
+  'Later changes of these resources may have passwords too, so first read "Remove a secret" in the manual.'
 export const MOVES_NOTE =
   'The history lacks some later changes, so the undo may miss that a resource has been moved since.'
 
