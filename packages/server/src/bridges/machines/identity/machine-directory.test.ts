@@ -394,6 +394,22 @@ describe('a drained machine that returns with a domain', () => {
     expect(s.find('east').key).toBe(isSame ? 'east-example-org' : 'east')
   })
 
+  test.for([
+    [0, ['east']],
+    [1, []],
+  ] as const)('has, for a drain %i ms after its agent, the old names %j', async ([ms, keys]) => {
+    const s = await setUp()
+    s.runAgent('east.example.org', '10.0.0.1')
+    await s.drain('east', ['10.0.0.1'], { sinceMs: s.clock.wallMs() + ms })
+    expect(s.find('east.example.org').formerKeys).toEqual(keys)
+  })
+
+  test('is another machine if its agent in a second env has a new address', async () => {
+    const { find, runAgent } = await setUpRenamed()
+    runAgent('east.example.org', '10.0.0.3', { env: 'test' })
+    expect(find('east.example.org').formerKeys).toEqual([])
+  })
+
   test('is recognized by the addresses of its agent, whatever the inventory lists', async () => {
     const s = await setUp()
     await s.drain('east', ['10.0.0.1', '10.0.0.9'])

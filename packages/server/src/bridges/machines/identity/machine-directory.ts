@@ -161,20 +161,26 @@ export class MachineDirectory {
     }
   }
 
-  /** Returns the keys under which this machine was drained before it gained or lost its domain. */
+  /**
+   * Returns the keys under which this machine was drained before it gained or lost its domain. A
+   * standby that has taken over a floating address is told apart by an address that the drained
+   * machine lacked, or by an agent that ran before the drain.
+   */
   #formerKeys(name: string, reports: readonly ReportedAddresses[]): string[] {
     if (this.#viewer?.seesMachines === false) return []
     const { catalog, instances } = this.#sources
-    const keys = reports.flatMap(({ all, bridges }) => {
-      const outer = all.filter((ip) => !bridges.some((bridge) => bridge.ip === ip))
-      // A standby that has taken over a floating address also has an address of its own.
-      const isSame = ({ addresses }: StoredDrain): boolean =>
-        outer.every((ip) => addresses.includes(ip))
-      return outer
-        .flatMap((ip) => [...catalog.drainedMachines.records.withAddress(ip)])
-        .filter((one) => isSameHostName(one.name, name) && isSame(one))
-        .map((one) => one.machine)
-    })
+    const ips = reports.flatMap(({ all, bridges }) =>
+      all.filter((ip) => !bridges.some((bridge) => bridge.ip === ip)),
+    )
+    const isStandby = ({ addresses, sinceMs }: StoredDrain): boolean =>
+      ips.some((ip) => !addresses.includes(ip)) ||
+      instances.agents
+        .named(hostKey(name))
+        .some(({ instance }) => instance.record.content.registeredAtMs < sinceMs)
+    const keys = ips
+      .flatMap((ip) => [...catalog.drainedMachines.records.withAddress(ip)])
+      .filter((one) => isSameHostName(one.name, name) && !isStandby(one))
+      .map((one) => one.machine)
     return [...new Set(keys)].filter(
       (key) => key !== hostKey(name) && instances.agents.named(key).length === 0,
     )
