@@ -94,12 +94,10 @@ export class DrainLog {
     const underFormerName = machine.formerKeys
       .flatMap((key) => [...holds.records.of(key)])
       .find(({ owner, reason }) => owner === first.owner && reason === note.reason)
-    const write = (place: MachineDrainPlace, recordName: string = machine.name): Promise<boolean> =>
-      this.#write(place, { ...machine, name: recordName }, { ...note, holdMs })
-    // The new name gets a record too, since a new address would end the link to the former name.
-    if (underFormerName) await write(underFormerName, underFormerName.name)
+    const write = (place: MachineDrainPlace): Promise<boolean> =>
+      this.#write(place, machine, { ...note, holdMs })
     const isStored =
-      (await write(hasFurther ? further : first)) ||
+      (await write(underFormerName ?? (hasFurther ? further : first))) ||
       (holdMs !== undefined && (await write(further)))
     if (holdMs !== note.holdMs) {
       const message = 'A node runs a release before 0.8.0, which ignores holds; upgrade all nodes.'

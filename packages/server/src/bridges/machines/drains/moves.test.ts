@@ -342,20 +342,19 @@ describe('on a site with two machines', () => {
     },
   )
 
-  test('a hold that is repeated with the new name outlasts a new address', async () => {
-    await using t = await setUpSite({ a: A })
+  test('a hold that is repeated with the new name outlasts a change of one address', async () => {
+    await using t = await setUpSite({ a: { ips: ['10.0.0.1', '10.0.0.8'] } })
     await t.drain('a', HOLD)
     t.stopAgent('a')
-    t.startAgent('a.example.org', A)
+    t.startAgent('a.example.org', { ips: ['10.0.0.1', '10.0.0.8'] })
     await t.drain('a.example.org', HOLD)
-    t.startAgent('a.example.org', { ips: ['10.0.0.7'] })
-    t.register({ host: '10.0.0.7' })
+    t.startAgent('a.example.org', { ips: ['10.0.0.1', '10.0.0.9'] })
+    t.register({ host: '10.0.0.1' })
     await t.review()
     expect(t.getsTraffic()).toBe(false)
 
-    await t.undrain('a.example.org')
+    expect((await t.undrain('a.example.org')).endedHolds).toHaveLength(1)
     expect(t.getsTraffic()).toBe(true)
-    expect((await t.undrain('a')).endedHolds).toHaveLength(1)
   })
 
   test('the new name does not return another machine that has taken the old one', async () => {
@@ -384,8 +383,6 @@ describe('on a site with two machines', () => {
       holdUntilMs - t.clock.wallMs(),
     ])
     expect(ends.sort()).toEqual([
-      // Each name has its own record of the repeated hold.
-      ['disk', 60_000],
       ['disk', 60_000],
       ['other', HOLD.holdMs],
     ])

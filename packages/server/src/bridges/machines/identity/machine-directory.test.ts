@@ -377,7 +377,8 @@ describe('a drained machine that returns with a domain', () => {
 
   test.for([
     ['10.0.0.1,10.0.0.9', '10.0.0.1', true],
-    ['10.0.0.9', '10.0.0.2,10.0.0.9', false],
+    ['10.0.0.1', '10.0.2.15,10.0.0.1', true],
+    ['10.0.0.1,172.18.0.1', '10.0.0.1,10.0.0.3,172.18.0.1', true],
     ['fd00::9,fd00::1', 'fd00::1', true],
     ['10.0.0.1,10.0.0.9', '10.0.0.1,172.18.0.1', true],
     ['10.0.0.1,172.19.0.1', '10.0.0.1', true],
@@ -404,9 +405,11 @@ describe('a drained machine that returns with a domain', () => {
     expect(s.find('east.example.org').formerKeys).toEqual(keys)
   })
 
-  test('is another machine if its agent in a second env has a new address', async () => {
-    const { find, runAgent } = await setUpRenamed()
-    runAgent('east.example.org', '10.0.0.3', { env: 'test' })
+  test('counts the addresses of its agents in all envs together', async () => {
+    const { find, runAgent, drain } = await setUp()
+    await drain('east', ['10.0.0.1', '10.0.0.9'])
+    runAgent('east.example.org', '10.0.0.2,10.0.0.9')
+    runAgent('east.example.org', '10.0.0.9', { env: 'test' })
     expect(find('east.example.org').formerKeys).toEqual([])
   })
 

@@ -162,24 +162,28 @@ export class MachineDirectory {
   }
 
   /**
-   * Returns the keys under which this machine was drained before it gained or lost its domain. A
-   * standby that has taken over a floating address is told apart by an address that the drained
-   * machine lacked, or by an agent that ran before the drain.
+   * Returns the keys under which this machine was drained before it gained or lost its domain. If its
+   * agent registered before a drain began, that drain is of another machine, whose address this one
+   * has taken over.
    */
   #formerKeys(name: string, reports: readonly ReportedAddresses[]): string[] {
     if (this.#viewer?.seesMachines === false) return []
     const { catalog, instances } = this.#sources
-    const ips = reports.flatMap(({ all, bridges }) =>
-      all.filter((ip) => !bridges.some((bridge) => bridge.ip === ip)),
-    )
-    const isStandby = ({ addresses, sinceMs }: StoredDrain): boolean =>
-      ips.some((ip) => !addresses.includes(ip)) ||
+    const all = reports.flatMap((report) => report.all)
+    const bridges = new Set(reports.flatMap((report) => report.bridges.map(({ ip }) => ip)))
+    const ips = all.filter((ip) => !bridges.has(ip))
+    const wasRunningAt = (atMs: number): boolean =>
       instances.agents
         .named(hostKey(name))
-        .some(({ instance }) => instance.record.content.registeredAtMs < sinceMs)
+        .some(({ instance }) => instance.record.content.registeredAtMs < atMs)
+    // Two machines that share a floating address each have an address that the other lacks.
+    const differsBothWays = ({ addresses }: StoredDrain): boolean =>
+      addresses.some((ip) => !all.includes(ip)) && ips.some((ip) => !addresses.includes(ip))
     const keys = ips
       .flatMap((ip) => [...catalog.drainedMachines.records.withAddress(ip)])
-      .filter((one) => isSameHostName(one.name, name) && !isStandby(one))
+      .filter((one) => isSameHostName(one.name, name) && !wasRunningAt(one.sinceMs))
+      // A drain that was repeated after the rename has the new name.
+      .filter((one) => hostKey(one.name) === hostKey(name) || !differsBothWays(one))
       .map((one) => one.machine)
     return [...new Set(keys)].filter(
       (key) => key !== hostKey(name) && instances.agents.named(key).length === 0,
