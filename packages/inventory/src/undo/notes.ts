@@ -23,7 +23,7 @@ const GAP_NOTE = 'The history lacks some edits of this change, so they stay.'
 const HIDDEN_NOTE =
   'If this change also has edits in namespaces that you may not read, they stay. An operator can check that, and finish the undo.'
 const LATER_SECRETS_NOTE =
-  'Later changes of these resources may have passwords too, so first read "Remove a secret" in the manual.'
+  'Later changes and copies of these resources may have passwords too, so first read "Remove a secret" in the manual.'
 export const MOVES_NOTE =
   'The history lacks some later changes, so the undo may miss that a resource has been moved since.'
 
@@ -47,7 +47,10 @@ function mayHideEdits(change: ResourceChange, { principal, subject, rules }: Ide
 export function purgeNote({ id, edits }: ResourceChange, undo?: string): string | undefined {
   const names = secretNames(edits.map(({ after }) => after))
   if (names.length === 0) return undefined
-  const second = undo === undefined ? 'the same for the undo' : `"rollcall resource purge ${undo}"`
+  const second =
+    undo === undefined
+      ? 'the same for the undo, if it makes edits'
+      : `"rollcall resource purge ${undo}"`
   return `The history keeps the values of ${namesText(names)}, which look like passwords. To remove them after the undo, an operator runs "rollcall resource purge ${id}" and ${second}. ${LATER_SECRETS_NOTE}`
 }
 

@@ -196,6 +196,13 @@ test('an import warns of passwords, and its undo names the purges that remove th
   expect((await r.line('resource history --json')).text).not.toContain('made-up')
 })
 
+test('says if the limit has cut the history short', async () => {
+  await using r = await withShop()
+  for (const name of ['a', 'b']) await r.line(`resource add queue name=${name} --ns db`)
+  expect((await r.line('resource history --limit 1')).err.join()).toContain('raise --limit')
+  expect((await r.line('resource history --limit 3')).err).toEqual([])
+})
+
 test('a purge removes a secret, and the undo says that it cannot help', async () => {
   await using r = await withShop()
   await r.line('resource add note password=secret --ns db')

@@ -95,6 +95,7 @@ async function showHistory(read: Read<HistoryFlags>, type?: string, name?: strin
     ...(changes.length > 0 ? changes.flatMap(changeLines) : [`No recorded changes${hint}.`]),
     plainCell(reachText(reach, timeText)),
   ])
+  if (cursor !== null) warn('The history may have older changes; raise --limit to see them.')
 }
 
 async function runUndo(call: Call<{ readonly yes?: true }>, id: string): Promise<void> {
