@@ -90,9 +90,10 @@ export class Holds {
   holding(instance: PlacedInstance, directory: MachineDirectory): StoredDrain | undefined {
     if (this.records.holdCount === 0) return undefined
     const { clues } = instance
+    // A hold that was repeated after a rename has the new `name`, and the old one as `machine`.
     // A program may register under the new name of its machine before the agent has started.
     const isOn = ({ name, machine }: StoredDrain): boolean =>
-      runsOn(clues, directory.find(name), directory) === true ||
+      [name, machine].some((host) => runsOn(clues, directory.find(host), directory) === true) ||
       directory.find(clues.name).formerKeys.includes(machine)
     return this.near(clues, directory).find(
       (drain) => this.isInForce(drain) && this.covers(drain, instance) && isOn(drain),

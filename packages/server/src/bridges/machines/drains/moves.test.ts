@@ -357,6 +357,18 @@ describe('on a site with two machines', () => {
     expect(t.getsTraffic()).toBe(true)
   })
 
+  test('a hold that is repeated with the new name still covers the old name', async () => {
+    await using t = await setUpSite({ a: A })
+    await t.drain('a', HOLD)
+    t.stopAgent('a')
+    t.startAgent('a.example.org', A)
+    await t.drain('a.example.org', HOLD)
+    t.stopAgent('a.example.org')
+    t.startAgent('a', A)
+    t.register({ host: '10.0.0.1' })
+    expect(t.getsTraffic()).toBe(false)
+  })
+
   test('the new name does not return another machine that has taken the old one', async () => {
     await using t = await setUpSite({ a: A })
     await t.drain('a', HOLD)
