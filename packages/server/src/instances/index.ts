@@ -27,6 +27,7 @@ export {
   isOnBridge,
   reportedAddresses,
   unofferedAddresses,
+  withoutBridges,
   type Bridge,
   type ReportedAddresses,
 } from './machines/reported-addresses.ts'

@@ -25,6 +25,7 @@ import {
   reasonsOf,
   reportedAddresses,
   statusOverride,
+  withoutBridges,
   type InstanceRecord,
   type Transition,
   type Versions,
@@ -76,9 +77,7 @@ export function eventsOfInstance(transition: Transition): ChangeEvent[] {
   if (meanings.length === 0) return []
   const content = after.record.content ?? before.record.content
   if (isAgent) {
-    const { all, bridges } = reportedAddresses(content?.metadata ?? {})
-    // Other machines have bridges with the same addresses.
-    const place = [hostKey(id), ...all.filter((ip) => !bridges.some((one) => one.ip === ip))]
+    const place = [hostKey(id), ...withoutBridges(reportedAddresses(content?.metadata ?? {}))]
     return meanings
       .filter(({ action }) => OF_AGENTS.has(action))
       .map(({ action, detail }) => ({

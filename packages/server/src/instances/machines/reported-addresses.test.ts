@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { hostKey, isOnBridge, reportedAddresses } from './reported-addresses.ts'
+import { hostKey, isOnBridge, reportedAddresses, withoutBridges } from './reported-addresses.ts'
 
 test.each([
   ['WEB-4.Example.org.', 'web-4.example.org'],
@@ -25,6 +25,14 @@ test('skips bridges that are malformed', () => {
     { ip: '172.17.0.1', prefixLength: 32 },
     { ip: 'fd00::1', prefixLength: 128 },
   ])
+})
+
+test('omits the own address of a bridge, but no other address of its network', () => {
+  const report = reportedAddresses({
+    addresses: '172.17.0.1,192.0.2.1,172.17.0.9,FD00::1',
+    'rollcall.bridges': '172.17.0.1/16,fd00:0::1/64',
+  })
+  expect(withoutBridges(report)).toEqual(['192.0.2.1', '172.17.0.9'])
 })
 
 test('reads at most 256 addresses', () => {

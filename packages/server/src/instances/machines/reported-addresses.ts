@@ -45,6 +45,11 @@ export function reportedAddresses(metadata: Metadata): ReportedAddresses {
   }
 }
 
+/** Omits the addresses of the machine's bridges, since other machines have them too. */
+export function withoutBridges({ all, bridges }: ReportedAddresses): string[] {
+  return all.filter((ip) => !bridges.some((bridge) => bridge.ip === ip))
+}
+
 /** Returns the addresses of a machine or a listener that its agent does not offer to callers. */
 export function unofferedAddresses(metadata: Metadata): string[] {
   const list = metadata[UNOFFERED_METADATA_KEY]

@@ -7,7 +7,7 @@
 
 import { isIP } from 'node:net'
 import type { StoredDrain } from '../../../catalog/index.ts'
-import { hostKey, reportedAddresses } from '../../../instances/index.ts'
+import { hostKey, reportedAddresses, withoutBridges } from '../../../instances/index.ts'
 import type { Machine, MachineDirectory } from '../identity/machine-directory.ts'
 import { hasNameOf, identifies, machineOf, runsOn, type Clues } from '../identity/runs-on.ts'
 import { hashesOf, machineHash } from './machine-hash.ts'
@@ -60,8 +60,9 @@ export function hasFollowedAddress(
   if (hostKey(now.name) === origin.machine) return false
   const present = machineOf(now, directory)
   if (!present?.agent || identifies(origin.machine, present)) return false
-  const { all, bridges } = reportedAddresses(present.agent.record.content.metadata)
-  const ipv6 = all.filter((one) => isIP(one) === 6 && !bridges.some(({ ip }) => ip === one))
+  const report = reportedAddresses(present.agent.record.content.metadata)
+  const { all } = report
+  const ipv6 = withoutBridges(report).filter((ip) => isIP(ip) === 6)
   // Linux lists the newest IPv6 address first, so their order does not show which one is fixed.
   const isSecondary = (ip: string): boolean =>
     isIP(ip) === 6 ? ipv6.length > 1 : all.find((one) => isIP(one) === 4) !== ip

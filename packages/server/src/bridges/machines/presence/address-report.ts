@@ -12,6 +12,7 @@ import {
   reportedAddresses,
   sourceOf,
   wallMsOf,
+  withoutBridges,
   type ShownInstance,
 } from '../../../instances/index.ts'
 
@@ -44,14 +45,14 @@ export function addressReportOf(
 
 function addressesOf(metadata: Metadata): Addresses {
   const { all, bridges } = reportedAddresses(metadata)
-  const isOwn = (ip: string): boolean => !bridges.some((bridge) => bridge.ip === ip)
-  const own = all.filter(isOwn)
+  const own = withoutBridges({ all, bridges })
   // A machine whose network is down has only its bridges. The agent reports 127.0.0.1 without them.
   const ip = own.length === 0 && all.length > 0 ? '127.0.0.1' : own.join()
   const listOf = (stored: string): string[] => stored.split(',').map((one) => normalIp(one) ?? one)
   return {
     ip,
     isReachable: own.some((one) => !isLoopback(one)),
-    isListedIn: (stored) => listOf(stored).filter(isOwn).join() === own.join() && stored !== '',
+    isListedIn: (stored) =>
+      withoutBridges({ all: listOf(stored), bridges }).join() === own.join() && stored !== '',
   }
 }

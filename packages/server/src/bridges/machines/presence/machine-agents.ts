@@ -7,7 +7,7 @@
 
 import { isLoopback } from '@rollcall/protocol'
 import type { AddressReport, Machines } from '../../../catalog/index.ts'
-import { reportedAddresses } from '../../../instances/index.ts'
+import { reportedAddresses, withoutBridges } from '../../../instances/index.ts'
 import { addressReportOf } from './address-report.ts'
 import type { Sighting, Sightings } from './sightings.ts'
 
@@ -62,6 +62,6 @@ export class MachineAgents {
 
 /** Returns the addresses of an agent that tell its machine from other machines. */
 function ownAddresses(sighting: Sighting | undefined): string[] {
-  const { all, bridges } = reportedAddresses(sighting?.shown.record.content.metadata ?? {})
-  return all.filter((ip) => !isLoopback(ip) && !bridges.some((bridge) => bridge.ip === ip))
+  const report = reportedAddresses(sighting?.shown.record.content.metadata ?? {})
+  return withoutBridges(report).filter((ip) => !isLoopback(ip))
 }
