@@ -12,7 +12,7 @@ import { buildJava } from './maven.ts'
 const READY_WITHIN_MS = 180_000
 
 /** That of Spring Cloud Netflix, which `eureka-server/pom.xml` brings. */
-export const EUREKA_VERSION = '4.3.0'
+export const EUREKA_VERSION = '5.1.0'
 
 /** The settings with which a read shows a change at once, not after up to 30 s. */
 export const EUREKA_UNCACHED = { 'eureka.server.use-read-only-response-cache': false }
