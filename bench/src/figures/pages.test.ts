@@ -29,7 +29,7 @@ test('replaces only the text between the markers', () => {
   const page = 'Before\n<!-- figures: machine -->\nold\n<!-- end of figures -->\nAfter'
 
   expect(renderFigures(results, () => page).get('README.md')).toMatch(
-    /^Before\n<!.*>\n\nMeasured on .* Node 24\..*\n\n<!.*>\nAfter$/,
+    /^Before\n<!.*>\n\nMeasured on .* Node 26\..*\n\n<!.*>\nAfter$/,
   )
   expect(() => renderFigures(results, () => page.replace('machine', 'typo'))).toThrow('"typo"')
 })
