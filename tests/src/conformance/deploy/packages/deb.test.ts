@@ -5,9 +5,13 @@
  * @module
  */
 
+import { join } from 'node:path'
 import { until } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { prefixOf } from '../../../../../scripts/programs/node-versions.mjs'
+import { setUpPrograms } from '../../../../../scripts/setup.mjs'
 import { manualBlocks, manualCommands } from '../../../support/deployments.ts'
+import { run } from '../../programs.ts'
 import { SLOWLY } from '../site.ts'
 import {
   INCLUDED_ETCD,
@@ -214,6 +218,30 @@ test('the commands of the guide to upgrades bring a node to the new files', asyn
   const pid = await site.on('node1').property('rollcall', 'MainPID')
   expect(await site.on('node1').run(`readlink /proc/${pid}/exe`)).toBe(NODE)
   expect(await site.untilWorks('rollcall doctor')).toContain('No risks found')
+})
+
+test('a node runs on Node.js 24 with the drop-in of the manual, and keeps its data and its etcd', async () => {
+  const node = site.on('node3')
+  const program = async () =>
+    node.run(`readlink /proc/${await node.property('rollcall', 'MainPID')}/exe`)
+  setUpPrograms(['node-24'])
+  await run(['cp', '-a', `${prefixOf('node-24')}/.`, join(site.shared, 'node-24')])
+  await node.run('cp -a /mnt/node-24/bin/node /usr/local/bin/; cp -a /mnt/node-24/lib /usr/local/')
+  const [dropIn] = manualBlocks('Run a node on Node.js 24', 'sh', ['docs/reference/deploy.md'])
+
+  await node.run(`${dropIn}\nsystemctl restart rollcall`)
+  await site.untilReady()
+  expect(await program()).toBe('/usr/local/bin/node')
+  expect(await node.etcdProcesses()).toContain(INCLUDED_ETCD)
+  expect(await site.admin('rollcall kv get color --server https://node3:7070')).toBe('green')
+  expect(await site.untilWorks('rollcall doctor')).toContain('No risks found')
+
+  await node.run(`
+    rm -r /etc/systemd/system/rollcall.service.d
+    systemctl daemon-reload
+    systemctl restart rollcall`)
+  await site.untilReady()
+  expect(await program()).toBe(NODE)
 })
 
 test('a removal stops the node, a purge keeps data and secrets, and the node returns with them', async () => {
