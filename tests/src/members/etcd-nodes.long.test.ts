@@ -101,7 +101,7 @@ test('reports the failure of one member of three within seconds', async () => {
   const lost =
     'n1: This node gets no answer from 1 of 3 members of etcd (m2); check that they are running, and that their client ports are open.'
   const old = `n1: etcd ${ETCD.version} has known faults in leases and watches; update it to 3.5.8 or later.`
-  expect([code, stdout]).toEqual([1, isAtLeast(ETCD, '3.5.8') ? lost : `${lost}\n${old}`])
+  expect([code, stdout]).toEqual([1, isAtLeast(ETCD, '3.5.8') ? lost : `${old}\n${lost}`])
   etcd.members[2]?.start()
   await until('all run again', () => statesAre('running,running,running', 1))
 })
