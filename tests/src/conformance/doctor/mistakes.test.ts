@@ -6,6 +6,7 @@
  */
 
 import { appendFile, mkdir, writeFile } from 'node:fs/promises'
+import { availableParallelism } from 'node:os'
 import { dirname, join } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
 import { ROOT, until } from '@rollcall/runtime/testing'
@@ -20,7 +21,8 @@ import { NETWORK_MISTAKES } from './network-mistakes.ts'
 import { OPTION_MISTAKES } from './option-mistakes.ts'
 import { use } from './truth.ts'
 
-const CLUSTERS = 5
+/** More clusters would starve each other while they start, and `doctor` would rightly report that. */
+const CLUSTERS = Math.min(5, availableParallelism() + 1)
 /** Longer than any state needs to become a risk, apart from replaced files. */
 const ALL_GRACES_MS = 70_000
 /** On a busy machine, it is true that a node sometimes needs more than two seconds to answer. */
