@@ -39,9 +39,13 @@ async function setUp(options: Parameters<typeof setUpMember>[0] = {}) {
 
 async function compact(url: string, revision: number) {
   await ask(url, METHODS.compact, { revision, physical: true })
-  // etcd 3.4 counts the freed pages only after its next write.
+  // etcd counts freed pages only at a write, and only after the readers of those pages have ended.
   const request_put = { key: Buffer.from('later'), value: Buffer.alloc(1) }
-  await ask(url, METHODS.txn, { compare: [], success: [{ request_put }] })
+  await until('etcd has counted the freed pages', async () => {
+    await ask(url, METHODS.txn, { compare: [], success: [{ request_put }] })
+    const { dbSize, dbSizeInUse } = await ask(url, METHODS.status, {})
+    return Number(dbSizeInUse) < Number(dbSize) / 2 || undefined
+  })
 }
 
 test('a full database accepts writes again', async () => {
