@@ -10,6 +10,7 @@ import { temporaryFolder, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call, callJson, instanceUrl, registration, serviceUrl } from '../support/http.ts'
 import { runCli } from '../support/run-cli.ts'
+import { passSafeTime } from '../support/safe-time.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
 
 test('a node explains a loss of instances that happened before it was killed', async () => {
@@ -28,6 +29,7 @@ test('a node explains a loss of instances that happened before it was killed', a
     async () => (await eventsOn(killed)).length === 5 || undefined,
   )
   const before = await eventsOn(killed)
+  await passSafeTime(killed)
   await killed.kill9()
 
   await using server = await startServer({ data })

@@ -13,6 +13,7 @@ import { temporaryFolder, testSeed, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { complaintsIn } from '../support/complaints.ts'
 import { call, callJson, instanceUrl, registration, serviceUrl } from '../support/http.ts'
+import { passSafeTime } from '../support/safe-time.ts'
 import { startServer, type Server } from '../support/spawn-server.ts'
 import { Traffic } from '../support/traffic.ts'
 
@@ -21,8 +22,6 @@ const ROUNDS = 5
 const SEED = testSeed()
 const REGISTRATIONS_MAX = 150
 const STOPPING_MAX_MS = 400
-/** A change that was answered this long ago survives a kill. */
-const SAFE_AFTER_MS = 200
 
 /** When the node is killed: under load, during its last save, or after a SIGTERM. */
 const DEATHS = ['at_work', 'writing', 'stopping'] as const
@@ -30,7 +29,7 @@ type Death = (typeof DEATHS)[number]
 
 /** The instances that the next process may show. */
 interface Possible {
-  /** At least those that were confirmed `SAFE_AFTER_MS` before the end, */
+  /** At least those that were confirmed 200 ms before the end, */
   readonly least: ReadonlySet<string>
   /** and only those that were sent. */
   readonly most: ReadonlySet<string>
@@ -77,13 +76,6 @@ async function put(server: Server, id: string, version: string): Promise<void> {
 async function versionsOn({ url }: Server): Promise<Record<string, string>> {
   const { instances } = await callJson<ServiceView>(serviceUrl(url, 'shop'))
   return Object.fromEntries(instances.map(({ id, version }) => [id, version]))
-}
-
-/** The time is part of the promise, not a wait for a condition. */
-async function passSafeTime(server: Server): Promise<void> {
-  await systemClock.sleep(SAFE_AFTER_MS, new AbortController().signal)
-  // On a busy machine, the node may not have run in the meantime.
-  await call(`${server.url}/healthz`)
 }
 
 test(`restores its instances after a kill at a random moment (SEED=${SEED})`, async () => {
