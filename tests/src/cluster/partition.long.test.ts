@@ -164,10 +164,11 @@ async function prepare(cluster: Cluster): Promise<void> {
   const [a, b] = urlsOf(cluster)
   await registerAt(a, { service: 'shop', ids: ['x-keep', 'y-cancel'] }, STEADY)
   await registerAt(b, { service: 'shop', ids: ['y-keep', 'x-cancel'] }, STEADY)
-  await registerAt(a, { service: 'short', ids: ['at-a'] })
-  await registerAt(b, { service: 'short', ids: ['at-b'] })
   const ids = ['x-keep', 'x-cancel', 'y-keep', 'y-cancel']
   await untilAllShow(cluster.urls, { service: 'shop', ids })
+  // These come last, since their ttl runs while no client renews them yet.
+  await registerAt(a, { service: 'short', ids: ['at-a'] })
+  await registerAt(b, { service: 'short', ids: ['at-b'] })
   await untilAllShow(cluster.urls, { service: 'short', ids: ['at-a', 'at-b'] })
 }
 
