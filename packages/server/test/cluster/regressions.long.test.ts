@@ -124,6 +124,7 @@ const FIXES: readonly (readonly [rule: string, revert: () => void, Scenario, Inv
     returns.mutePeer,
     'scenario',
   ],
+  ['a relay has its own window of batches', reverts.routesShareWindow, links.slowRelay, 'scenario'],
   ['a broken channel drops its queue', reverts.keepsQueueOfDead, returns.deadPeerQueue, 'scenario'],
   [
     'a node confirms the changes of a peer only after a sync with it',

@@ -3,7 +3,8 @@
  *
  * The first change after a quiet time is sent at once, and the changes of the next 5 ms together.
  * A heartbeat is sent every second in any case. If a peer cannot be reached directly, another peer
- * relays its records. Each heartbeat also tries the direct route, to notice when it works again.
+ * relays its records. An empty heartbeat then also takes the direct route, to notice when it works
+ * again.
  *
  * @module
  */
@@ -28,6 +29,8 @@ export interface BatchesOptions {
   readonly rejoinLog: RejoinLog
   readonly members: Members
 }
+
+const EMPTY_BATCH: NextBatch = { entries: [], records: [], isFull: false }
 
 export class Batches {
   readonly #options: BatchesOptions
@@ -116,15 +119,14 @@ export class Batches {
 
   /** Sends the next batch to a peer. With `beat`, sends a message even if the queue is empty. */
   #flush(link: PeerLink, nowMs: number, beat: boolean): void {
-    // Tries both routes while the direct route is uncertain.
-    const isRelayed = !link.isDirect(nowMs) && this.#options.routes.canRelay(link.node, nowMs)
-    const taken = link.outbox.take(nowMs)
+    const direct = link.isDirect(nowMs) || !this.#options.routes.canRelay(link.node, nowMs)
+    const taken = link.outbox.take(nowMs, { direct })
     if (taken.entries.length === 0 && !beat) return
-    const isSent = this.#send(link, taken, { nowMs, direct: true })
-    const isRelaySent = isRelayed && this.#send(link, taken, { nowMs, direct: false })
+    if (beat && !direct) this.#send(link, EMPTY_BATCH, { nowMs, direct: true })
+    const isSent = this.#send(link, taken, { nowMs, direct })
     // Send the next batch in a later turn of the event loop, so that heartbeats are handled in
     // between.
-    if (taken.isFull && (isSent || isRelaySent)) this.#flushSoon(nowMs)
+    if (taken.isFull && isSent) this.#flushSoon(nowMs)
   }
 
   acked(link: PeerLink, { seq, missing }: AckMessage, nowMs: number): void {

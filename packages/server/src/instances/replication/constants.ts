@@ -70,7 +70,7 @@ export const BATCH_RECORDS_MAX = 500
 /** Approximate maximum size of a message with records. One record always fits. */
 export const BATCH_BYTES = 524_288
 
-/** Maximum number of unacknowledged batches to one peer. */
+/** Maximum number of unacknowledged batches with records on one route to a peer. */
 export const BATCHES_IN_FLIGHT_MAX = 4
 
 /**

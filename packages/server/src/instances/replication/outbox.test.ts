@@ -21,6 +21,8 @@ const entriesOf = (count: number, record: InstanceRecord = liveRecord()) =>
   Array.from({ length: count }, (_, at) => looseEntry(`i${at}`, record))
 
 const OUTBOX_MAX = 10_000
+const DIRECT = { direct: true }
+const RELAYED = { direct: false }
 
 function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const outbox = new Outbox(OUTBOX_MAX)
@@ -28,10 +30,10 @@ function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const [first = looseEntry('none', liveRecord())] = entries
   let seq = 0
   /** Sends the next batch, and returns its number. */
-  const send = (nowMs: number) => {
-    const taken = outbox.take(nowMs)
+  const send = (nowMs: number, route = DIRECT) => {
+    const taken = outbox.take(nowMs, route)
     seq += 1
-    outbox.sent(seq, taken.entries, { atMs: nowMs, direct: true })
+    outbox.sent(seq, taken.entries, { atMs: nowMs, ...route })
     return { ...taken, seq }
   }
   return { outbox, first, send }
@@ -40,7 +42,7 @@ function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
 test('repeats an entry after 300 ms, and not earlier', () => {
   const { outbox, send } = setUp()
   expect(send(1_000).entries).toHaveLength(1)
-  expect(outbox.take(1_000 + RESEND_MS - 1).entries).toHaveLength(0)
+  expect(outbox.take(1_000 + RESEND_MS - 1, DIRECT).entries).toHaveLength(0)
   expect(send(1_000 + RESEND_MS).entries).toHaveLength(1)
 })
 
@@ -60,19 +62,39 @@ test('waits twice as long as a slow peer needs, up to a limit, and less when it 
   ])
   outbox.add(first, false)
   send(10_000)
-  expect(outbox.take(10_000 + RESEND_MAX_MS - 1).entries).toHaveLength(0)
-  expect(outbox.take(10_000 + RESEND_MAX_MS).entries).toHaveLength(1)
+  expect(outbox.take(10_000 + RESEND_MAX_MS - 1, DIRECT).entries).toHaveLength(0)
+  expect(outbox.take(10_000 + RESEND_MAX_MS, DIRECT).entries).toHaveLength(1)
 })
 
 test('sends further batches when those in flight count as lost, and still accepts their acknowledgements', () => {
   const { outbox, send } = setUp(entriesOf((BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX))
   const [first, second] = Array.from({ length: BATCHES_IN_FLIGHT_MAX }, () => send(0))
-  expect(outbox.take(4 * RESEND_MS - 1).entries).toHaveLength(0)
-  expect(outbox.take(4 * RESEND_MS).entries).toHaveLength(BATCH_RECORDS_MAX)
-  outbox.take(LOST_MS - 1)
+  expect(outbox.take(4 * RESEND_MS - 1, DIRECT).entries).toHaveLength(0)
+  expect(outbox.take(4 * RESEND_MS, DIRECT).entries).toHaveLength(BATCH_RECORDS_MAX)
+  outbox.take(LOST_MS - 1, DIRECT)
   expect(outbox.acked(first?.seq ?? 0, [], LOST_MS - 1)).toBeDefined()
-  outbox.take(LOST_MS)
+  outbox.take(LOST_MS, DIRECT)
   expect(outbox.acked(second?.seq ?? 0, [], LOST_MS)).toBeUndefined()
+})
+
+test.for([
+  { full: DIRECT, other: RELAYED },
+  { full: RELAYED, other: DIRECT },
+])('the batches in flight on one route do not delay the other route: %j', ({ full, other }) => {
+  const { outbox, send } = setUp(entriesOf((BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX))
+  for (let count = 0; count < BATCHES_IN_FLIGHT_MAX; count += 1) send(0, full)
+  expect(outbox.take(1, full).entries).toHaveLength(0)
+  expect(outbox.take(1, other).entries).toHaveLength(BATCH_RECORDS_MAX)
+})
+
+test('unacknowledged heartbeats do not delay a change, but batches with one record do', () => {
+  const { outbox, first, send } = setUp([])
+  for (let count = 0; count < BATCHES_IN_FLIGHT_MAX; count += 1) send(0)
+  const sizes = Array.from({ length: BATCHES_IN_FLIGHT_MAX + 1 }, () => {
+    outbox.add(first, false)
+    return send(1).entries.length
+  })
+  expect(sizes).toEqual([1, 1, 1, 1, 0])
 })
 
 test('sends an entry again at once when it changed after it was sent', () => {
@@ -80,7 +102,7 @@ test('sends an entry again at once when it changed after it was sent', () => {
   const { seq } = send(1_000)
   first.record = liveRecord({ verMs: WALL_MS + 1 })
   outbox.add(first, true)
-  expect(outbox.take(1_001).records[0]?.record).toBe(first.record)
+  expect(outbox.take(1_001, DIRECT).records[0]?.record).toBe(first.record)
   expect(outbox.acked(seq, [], 1_000)?.entries).toEqual([first])
   expect(outbox.has(first)).toBe(true)
   const again = send(1_002)
@@ -124,14 +146,14 @@ test('sends the complete record when its life changes after its content', () => 
 
 test('sends a tombstone without its content', () => {
   const { outbox, first } = setUp(entriesOf(1, endedRecord('evicted')))
-  expect(outbox.take(0).records[0]?.record).toEqual({ ...first.record, content: null })
+  expect(outbox.take(0, DIRECT).records[0]?.record).toEqual({ ...first.record, content: null })
 })
 
 test('sends the remaining time until an instance with a lost home is hidden', () => {
   const { outbox, first } = setUp()
   first.hideAtMs = 61_000
   first.hidden = true
-  expect(outbox.take(1_000).records[0]?.orphan).toEqual({ hideInMs: 60_000, hidden: true })
+  expect(outbox.take(1_000, DIRECT).records[0]?.orphan).toEqual({ hideInMs: 60_000, hidden: true })
 })
 
 test('limits a batch to a thousand records', () => {

@@ -120,11 +120,11 @@ export class Outbox {
     this.#inFlight.clear()
   }
 
-  /** Returns the next batch: new entries, and entries that were not acknowledged in time. */
-  take(nowMs: number): NextBatch {
+  /** Returns the next batch for a route: new entries, and entries that were not acknowledged in time. */
+  take(nowMs: number, { direct }: Pick<SentBatch, 'direct'>): NextBatch {
     this.#expire(nowMs)
     const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }
-    if (this.#waiting.size === 0 || this.#awaited(nowMs) >= BATCHES_IN_FLIGHT_MAX) return taken
+    if (this.#waiting.size === 0 || this.#isWindowFull(nowMs, direct)) return taken
     const { resendMs } = this
     let bytes = 0
     for (const [entry, { sentAtMs, lifeOnly }] of this.#waiting) {
@@ -176,12 +176,18 @@ export class Outbox {
     return sent
   }
 
-  /** Returns the number of batches that do not count as lost yet. */
-  #awaited(nowMs: number): number {
+  /**
+   * True when a route has the maximum number of unacknowledged batches with records that do not
+   * count as lost yet. Each route has its own window, so that the batches that a broken link has
+   * lost do not delay those through a relay.
+   */
+  #isWindowFull(nowMs: number, direct: boolean): boolean {
     const sinceMs = nowMs - LOST_AFTER_RESENDS * this.resendMs
     let count = 0
-    for (const { atMs } of this.#inFlight.values()) count += Number(atMs > sinceMs)
-    return count
+    for (const sent of this.#inFlight.values()) {
+      if (sent.direct === direct && sent.entries.length > 0 && sent.atMs > sinceMs) count += 1
+    }
+    return count >= BATCHES_IN_FLIGHT_MAX
   }
 
   /** Drops batches that are too old for an acknowledgement. Their entries stay in the queue. */

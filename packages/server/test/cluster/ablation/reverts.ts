@@ -4,7 +4,8 @@
  * @module
  */
 
-import { UNKNOWN } from '../../../src/instances/constants.ts'
+import { getOrAdd } from '@rollcall/runtime'
+import { LOST_MS, UNKNOWN } from '../../../src/instances/constants.ts'
 import { find } from '../../../src/instances/table/find.ts'
 import * as aging from '../../../src/instances/loading/aged.ts'
 import * as memories from '../../../src/instances/loading/memory.ts'
@@ -12,9 +13,11 @@ import { hide } from '../../../src/instances/liveness/orphans.ts'
 import { InstancePlane } from '../../../src/instances/plane.ts'
 import { HybridClock } from '../../../src/instances/record/hybrid-clock.ts'
 import { isLive } from '../../../src/instances/record/record.ts'
+import { BATCHES_IN_FLIGHT_MAX } from '../../../src/instances/replication/constants.ts'
 import { Meetings } from '../../../src/instances/replication/meetings.ts'
 import { Members } from '../../../src/instances/replication/members/members.ts'
 import { memberEntry } from '../../../src/instances/replication/members/membership.ts'
+import { Outbox } from '../../../src/instances/replication/outbox.ts'
 import { PeerLink } from '../../../src/instances/replication/peer-link.ts'
 import * as receiving from '../../../src/instances/replication/receive.ts'
 import { Replicator } from '../../../src/instances/replication/replicator.ts'
@@ -213,6 +216,31 @@ export function keepsQueueOfDead(): void {
   replace(PeerLink.prototype, 'giveUp', () => {
     return function (this: PeerLink) {
       this.needsSync = true
+    }
+  })
+}
+
+/** All unacknowledged batches to a peer fill one window, also the heartbeats on a broken link. */
+export function routesShareWindow(): void {
+  const sentTimes = new Map<Outbox, Map<number, number>>()
+  replace(Outbox.prototype, 'sent', (original) => {
+    return function (this: Outbox, ...[seq, entries, how]) {
+      getOrAdd(sentTimes, this, () => new Map<number, number>()).set(seq, how.atMs)
+      original.call(this, seq, entries, how)
+    }
+  })
+  replace(Outbox.prototype, 'acked', (original) => {
+    return function (this: Outbox, ...[seq, missing, nowMs]) {
+      sentTimes.get(this)?.delete(seq)
+      return original.call(this, seq, missing, nowMs)
+    }
+  })
+  replace(Outbox.prototype, 'take', (original) => {
+    return function (this: Outbox, nowMs, route) {
+      const sinceMs = nowMs - Math.min(LOST_MS, 4 * this.resendMs)
+      const awaited = [...(sentTimes.get(this)?.values() ?? [])].filter((atMs) => atMs > sinceMs)
+      if (awaited.length < BATCHES_IN_FLIGHT_MAX) return original.call(this, nowMs, route)
+      return { entries: [], records: [], isFull: false }
     }
   })
 }

@@ -348,3 +348,26 @@ export const startBehindCut: Scenario = {
     crowd(world, { count: 3, prefix: 'late', startS: 20 })
   },
 }
+
+/** The link to a home breaks, and the claims of its instances need a relay with slow links. */
+export const slowRelay: Scenario = {
+  name: 'slowRelay',
+  nodes: THREE,
+  endS: 60,
+  weather: CALM,
+  plan(world) {
+    const clients = settled(world, 6, 'A')
+    world.at(14, () => {
+      for (const { process } of clients) process.moveTo('B')
+      for (const end of TWO) {
+        world.slow(end, 'C', 300)
+        world.slow('C', end, 300)
+      }
+    })
+    world.at(17, () => world.slow('A', 'B', 600))
+    world.at(20, () => world.cut(['A'], ['B']))
+    world.at(45, () => world.healAll())
+  },
+  check: (history) =>
+    unless(!anyGone(history, 'A', [20, 60]), 'A evicts an instance that renews at B'),
+}
