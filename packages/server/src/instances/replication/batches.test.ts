@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
-import { BEAT_MS } from './constants.ts'
+import { BATCH_RECORDS_MAX, BATCHES_IN_FLIGHT_MAX, BEAT_MS } from './constants.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
 
@@ -57,4 +57,13 @@ test('a broken link does not limit the rate of the changes through the relay', (
     run(50)
     expect(receiver.ids()).toHaveLength(count)
   }
+})
+
+test('fills the window of the relay without waiting for an acknowledgement', () => {
+  const { sender, run, sizes, links } = setUpBrokenLink()
+  links.slow('n1', 'n3', 200)
+  const count = (BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX
+  for (let at = 0; at < count; at += 1) sender.register(`i${at}`)
+  run(100)
+  expect(sizes().relayed).toEqual(Array(BATCHES_IN_FLIGHT_MAX).fill(BATCH_RECORDS_MAX))
 })
