@@ -17,9 +17,9 @@ import {
 /** The properties of an instance that clients can see. */
 function look({ record, heldSinceMs, homeZone }: ShownInstance): string {
   const { content } = record
-  const { version, weight, registeredAtMs, upSinceMs, contentVersion } = content
+  const { version, weight, clientValues, registeredAtMs, upSinceMs, contentVersion } = content
   const times = `${homeZone?.unreachableSinceMs} ${heldSinceMs} ${registeredAtMs} ${upSinceMs} ${contentVersion.at}`
-  return `${version} ${weight} ${effectiveStatus(record)} ${times}`
+  return `${version} ${weight} ${clientValues} ${effectiveStatus(record)} ${times}`
 }
 
 function viewOf(instances: Iterable<ShownInstance>): Map<string, string> {
