@@ -119,11 +119,11 @@ export class Batches {
 
   /** Sends the next batch to a peer. With `beat`, sends a message even if the queue is empty. */
   #flush(link: PeerLink, nowMs: number, beat: boolean): void {
-    const direct = link.isDirect(nowMs) || !this.#options.routes.canRelay(link.node, nowMs)
-    const taken = link.outbox.take(nowMs, { direct })
+    const via = this.#options.routes.firstHop(link.node, nowMs)
+    const taken = link.outbox.take(nowMs, via)
     if (taken.entries.length === 0 && !beat) return
-    if (beat && !direct) this.#send(link, EMPTY_BATCH, { nowMs, direct: true })
-    const isSent = this.#send(link, taken, { nowMs, direct })
+    if (beat && via !== link.node) this.#send(link, EMPTY_BATCH, { nowMs, via: link.node })
+    const isSent = this.#send(link, taken, { nowMs, via })
     // Send the next batch in a later turn of the event loop, so that heartbeats are handled in
     // between.
     if (taken.isFull && isSent) this.#flushSoon(nowMs)
@@ -133,7 +133,8 @@ export class Batches {
     const sent = link.outbox.acked(seq, missing, nowMs)
     link.heardAckAtMs = nowMs
     if (!sent) return
-    if (sent.direct) link.ackedAtMs = nowMs
+    // Only the acknowledgement of a direct batch proves that the direct route works.
+    if (sent.via === link.node) link.ackedAtMs = nowMs
     if (link.outbox.size === 0) link.waitingSinceMs = UNKNOWN
     this.#options.core.options.metrics.peerRecordsSent.inc(sent.entries.length)
     this.#options.rejoinLog.sent(link.node, sent.entries)
@@ -175,7 +176,7 @@ export class Batches {
   #send(
     link: PeerLink,
     { entries, records }: NextBatch,
-    { nowMs, direct }: { readonly nowMs: number; readonly direct: boolean },
+    { nowMs, via }: { readonly nowMs: number; readonly via: string },
   ): boolean {
     const { core, routes } = this.#options
     this.#seq += 1
@@ -191,11 +192,12 @@ export class Batches {
       root: core.digest.root,
       records,
     }
-    const route = direct
-      ? routes.sendDirect(link.node, message)
-      : routes.send(link.node, message, nowMs)
+    const route =
+      via === link.node
+        ? routes.sendDirect(link.node, message)
+        : routes.send(link.node, message, nowMs)
     if (route === 'none') return false
-    link.outbox.sent(seq, entries, { atMs: nowMs, direct: route === 'direct' })
+    link.outbox.sent(seq, entries, { atMs: nowMs, via })
     link.batchedAtMs = nowMs
     return true
   }

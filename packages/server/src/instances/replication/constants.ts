@@ -70,7 +70,10 @@ export const BATCH_RECORDS_MAX = 500
 /** Approximate maximum size of a message with records. One record always fits. */
 export const BATCH_BYTES = 524_288
 
-/** Maximum number of unacknowledged batches with records on one route to a peer. */
+/**
+ * Maximum number of batches with records on one route to a peer that are neither acknowledged nor
+ * count as lost.
+ */
 export const BATCHES_IN_FLIGHT_MAX = 4
 
 /**

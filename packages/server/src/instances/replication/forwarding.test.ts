@@ -332,7 +332,7 @@ test('does not count a renewal as sent without a channel', () => {
 
 test('waits longer before it repeats a renewal to a slow home', () => {
   const it = setUp()
-  it.link.outbox.sent(1, [], { atMs: 0, direct: true })
+  it.link.outbox.sent(1, [], { atMs: 0, via: 'n2' })
   it.link.outbox.acked(1, [], 500)
   it.renew()
   it.pass(1_000, true)

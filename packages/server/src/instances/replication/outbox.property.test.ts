@@ -59,10 +59,10 @@ class World {
 
   /** Sends the next batch. */
   send(): void {
-    const { entries, records } = this.outbox.take(this.nowMs, { direct: true })
+    const { entries, records } = this.outbox.take(this.nowMs, 'n2')
     if (entries.length === 0) return
     this.seq += 1
-    this.outbox.sent(this.seq, entries, { atMs: this.nowMs, direct: true })
+    this.outbox.sent(this.seq, entries, { atMs: this.nowMs, via: 'n2' })
     this.underWay.push({ seq: this.seq, entries, records })
   }
 

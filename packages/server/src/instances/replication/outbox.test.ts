@@ -21,8 +21,7 @@ const entriesOf = (count: number, record: InstanceRecord = liveRecord()) =>
   Array.from({ length: count }, (_, at) => looseEntry(`i${at}`, record))
 
 const OUTBOX_MAX = 10_000
-const DIRECT = { direct: true }
-const RELAYED = { direct: false }
+const DIRECT = 'peer'
 
 function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const outbox = new Outbox(OUTBOX_MAX)
@@ -30,10 +29,10 @@ function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const [first = looseEntry('none', liveRecord())] = entries
   let seq = 0
   /** Sends the next batch, and returns its number. */
-  const send = (nowMs: number, route = DIRECT) => {
-    const taken = outbox.take(nowMs, route)
+  const send = (nowMs: number, via = DIRECT) => {
+    const taken = outbox.take(nowMs, via)
     seq += 1
-    outbox.sent(seq, taken.entries, { atMs: nowMs, ...route })
+    outbox.sent(seq, taken.entries, { atMs: nowMs, via })
     return { ...taken, seq }
   }
   return { outbox, first, send }
@@ -78,8 +77,9 @@ test('sends further batches when those in flight count as lost, and still accept
 })
 
 test.for([
-  { full: DIRECT, other: RELAYED },
-  { full: RELAYED, other: DIRECT },
+  { full: DIRECT, other: 'relay' },
+  { full: 'relay', other: DIRECT },
+  { full: 'relay', other: 'second relay' },
 ])('the batches in flight on one route do not delay the other route: %j', ({ full, other }) => {
   const { outbox, send } = setUp(entriesOf((BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX))
   for (let count = 0; count < BATCHES_IN_FLIGHT_MAX; count += 1) send(0, full)
@@ -106,7 +106,7 @@ test('sends an entry again at once when it changed after it was sent', () => {
   expect(outbox.acked(seq, [], 1_000)?.entries).toEqual([first])
   expect(outbox.has(first)).toBe(true)
   const again = send(1_002)
-  expect(outbox.acked(again.seq, [], 1_000)?.direct).toBe(true)
+  expect(outbox.acked(again.seq, [], 1_000)?.via).toBe(DIRECT)
   expect(outbox.size).toBe(0)
 })
 

@@ -42,8 +42,8 @@ export interface SentBatch {
   /** True for each record of which only the life was sent. */
   readonly lifeOnly: readonly boolean[]
   readonly atMs: number
-  /** True when it was sent directly. Its acknowledgement then proves that the direct route works. */
-  readonly direct: boolean
+  /** The node that it was sent to first: the peer itself, or a relay. */
+  readonly via: string
 }
 
 const NEVER = -1_000_000
@@ -120,11 +120,14 @@ export class Outbox {
     this.#inFlight.clear()
   }
 
-  /** Returns the next batch for a route: new entries, and entries that were not acknowledged in time. */
-  take(nowMs: number, { direct }: Pick<SentBatch, 'direct'>): NextBatch {
+  /**
+   * Returns the next batch for the route that begins with the node `via`: new entries, and entries
+   * that were not acknowledged in time.
+   */
+  take(nowMs: number, via: string): NextBatch {
     this.#expire(nowMs)
     const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }
-    if (this.#waiting.size === 0 || this.#isWindowFull(nowMs, direct)) return taken
+    if (this.#waiting.size === 0 || this.#isWindowFull(nowMs, via)) return taken
     const { resendMs } = this
     let bytes = 0
     for (const [entry, { sentAtMs, lifeOnly }] of this.#waiting) {
@@ -140,11 +143,7 @@ export class Outbox {
   }
 
   /** Records that a batch was sent with the current state of these entries. */
-  sent(
-    seq: number,
-    entries: readonly Entry[],
-    how: { readonly atMs: number; readonly direct: boolean },
-  ) {
+  sent(seq: number, entries: readonly Entry[], how: Pick<SentBatch, 'atMs' | 'via'>) {
     const records = entries.map(({ record }) => record)
     const lifeOnly = entries.map((entry) => this.#waiting.get(entry)?.lifeOnly === true)
     this.#inFlight.set(seq, { entries, records, lifeOnly, ...how })
@@ -181,11 +180,11 @@ export class Outbox {
    * count as lost yet. Each route has its own window, so that the batches that a broken link has
    * lost do not delay those through a relay.
    */
-  #isWindowFull(nowMs: number, direct: boolean): boolean {
+  #isWindowFull(nowMs: number, via: string): boolean {
     const sinceMs = nowMs - LOST_AFTER_RESENDS * this.resendMs
     let count = 0
     for (const sent of this.#inFlight.values()) {
-      if (sent.direct === direct && sent.entries.length > 0 && sent.atMs > sinceMs) count += 1
+      if (sent.via === via && sent.entries.length > 0 && sent.atMs > sinceMs) count += 1
     }
     return count >= BATCHES_IN_FLIGHT_MAX
   }

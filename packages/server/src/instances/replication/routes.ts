@@ -59,7 +59,7 @@ export class Routes {
 
   /** Sends a message directly or through a relay. Tries the direct route when neither is known to work. */
   send(to: string, message: DirectMessage, nowMs: number): Route {
-    const relay = this.#firstHop(to, nowMs)
+    const relay = this.firstHop(to, nowMs)
     if (relay === to) return this.sendDirect(to, message)
     const { node, transport, metrics } = this.#options
     metrics.peerMessagesSent.relay.inc()
@@ -89,7 +89,7 @@ export class Routes {
   versionTo(to: string, nowMs: number): number {
     const versionOf = (node: string): number =>
       this.links.get(node)?.peer?.version ?? FIRST_PEER_VERSION
-    return Math.min(versionOf(to), versionOf(this.#firstHop(to, nowMs)))
+    return Math.min(versionOf(to), versionOf(this.firstHop(to, nowMs)))
   }
 
   /** Returns how long to wait for an answer of a node before a message is sent again. */
@@ -107,7 +107,8 @@ export class Routes {
     return [...this.links.values()].filter((link) => link.isProved(nowMs)).map(({ node }) => node)
   }
 
-  #firstHop(to: string, nowMs: number): string {
+  /** Returns the relay for a node; the node itself if the direct route works, or no relay does. */
+  firstHop(to: string, nowMs: number): string {
     return this.links.get(to)?.isDirect(nowMs) === true ? to : (this.#relayTo(to, nowMs) ?? to)
   }
 
