@@ -28,7 +28,6 @@ import {
   hasSameFacts,
   isSameToClients,
   isLive,
-  POLICY_ID,
   withVersion,
   type InstanceRecord,
 } from './record/record.ts'
@@ -51,6 +50,7 @@ import { merge } from './record/merge.ts'
 import { NO_PEERS, type Neighbours } from './neighbours.ts'
 import type { WriteContext, ZoneWrite } from './writes/write-context.ts'
 import { PlaneTime } from './plane-time.ts'
+import { dropUnusedPolicies } from './protection/policy-removal.ts'
 import { Protection } from './protection/protection.ts'
 import type { Origin } from './record/stamp.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
@@ -282,14 +282,7 @@ export class PlaneCore {
     retire(this, entry)
     this.table.drop(entry)
     this.writes += 1
-    // The protection policy of a service is dropped with its last instance.
-    const policies = entry.service.withId(POLICY_ID)
-    if (entry.service.records === policies.length) {
-      for (const policy of policies) {
-        this.digest.remove(policy, this.time.lastMs)
-        this.table.drop(policy)
-      }
-    }
+    dropUnusedPolicies(this, entry.service)
   }
 
   /** Removes an entry from the digest, so that syncs no longer send it to peers. */

@@ -58,14 +58,17 @@ export class Batches {
     this.#flushSoon(this.#options.core.time.lastMs)
   }
 
-  /** Calls `done` when any peer has the current state of an entry. Returns a function that cancels the call. */
-  whenShipped(entry: Entry, done: () => void): () => void {
-    const waiting = this.#shipped.get(entry) ?? new Set()
-    this.#shipped.set(entry, waiting.add(done))
-    return () => {
-      waiting.delete(done)
-      if (waiting.size === 0 && this.#shipped.get(entry) === waiting) this.#shipped.delete(entry)
+  /**
+   * Calls `done` when any peer has the current state of an entry, or at once if no peer responds.
+   * Returns a function that cancels the call.
+   */
+  whenShippedToAny(entry: Entry, done: () => void): () => void {
+    const { core, routes } = this.#options
+    for (const link of routes.links.values()) {
+      if (!link.isSilent(core.time.lastMs)) return this.#whenShipped(entry, done)
     }
+    done()
+    return () => {}
   }
 
   /** Calls `done` when every responding peer has the current state of an entry. */
@@ -76,7 +79,7 @@ export class Batches {
     })
     if (!isPending) done()
     else {
-      this.whenShipped(entry, () => {
+      this.#whenShipped(entry, () => {
         this.whenShippedToAll(entry, done)
       })
     }
@@ -142,6 +145,15 @@ export class Batches {
       if (entry.record === sent.records[at]) this.#notifyShipped(entry)
     })
     if (link.outbox.size > 0) this.#flushSoon(nowMs)
+  }
+
+  #whenShipped(entry: Entry, done: () => void): () => void {
+    const waiting = this.#shipped.get(entry) ?? new Set()
+    this.#shipped.set(entry, waiting.add(done))
+    return () => {
+      waiting.delete(done)
+      if (waiting.size === 0 && this.#shipped.get(entry) === waiting) this.#shipped.delete(entry)
+    }
   }
 
   #notifyShipped(entry: Entry): void {

@@ -16,9 +16,10 @@ import { merge } from '../record/merge.ts'
 import { applyStanding, hide } from '../liveness/orphans.ts'
 import type { ChangeNote } from '../change-note.ts'
 import type { PlaneCore } from '../plane-core.ts'
+import { watchPolicy } from '../protection/policy-removal.ts'
 import { asRegistered, clientValuesOf, withEditsOf } from '../record/edits.ts'
 import { mayBeNewRelease } from '../record/lifetime.ts'
-import { contentOf, isLive, POLICY_ID, withVersion, type InstanceRecord } from '../record/record.ts'
+import { contentOf, isLive, withVersion, type InstanceRecord } from '../record/record.ts'
 import { noteForwarded } from '../liveness/grace.ts'
 import { compareStamps, stampAt, wallMsOf } from '../record/stamp.ts'
 import type { HideTime, ShippedRecord } from './wire/messages.ts'
@@ -205,13 +206,6 @@ function handleEnded(core: PlaneCore, entry: Entry): void {
   }
   const ageMs = core.options.clock.wallMs() - life.tombAtMs
   core.scheduleTombstone(entry, core.time.lastMs, Math.min(HORIZON_MS, HORIZON_MS - ageMs))
-}
-
-/** Schedules the removal of a policy for a service without instances. Other policies are removed with the last instance. */
-function watchPolicy(core: PlaneCore, entry: Entry): void {
-  if (entry.id !== POLICY_ID || entry.service.records > entry.service.withId(POLICY_ID).length)
-    return
-  core.wheel.schedule(entry, core.time.lastMs + HORIZON_MS)
 }
 
 /** Handles a record of a peer that names this incarnation as its home. */

@@ -206,12 +206,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   whenShipped(entry: Entry, done: () => void): () => void {
-    const nowMs = this.core.time.lastMs
-    for (const link of this.routes.links.values()) {
-      if (!link.isSilent(nowMs)) return this.batches.whenShipped(entry, done)
-    }
-    done()
-    return () => {}
+    return this.batches.whenShippedToAny(entry, done)
   }
 
   forget(entry: Entry): void {
