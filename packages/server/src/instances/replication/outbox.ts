@@ -26,6 +26,9 @@ interface Waiting {
   lifeOnly: boolean
 }
 
+/** Queued entries, ordered by the time at which they were last sent. */
+type Queue = Map<Entry, Waiting>
+
 /** The content of the next batch. */
 export interface NextBatch {
   readonly entries: readonly Entry[]
@@ -60,8 +63,9 @@ const LOST_AFTER_RESENDS = 4
 const RECOVERY_WEIGHT = 0.25
 
 export class Outbox {
-  /** The queued entries, ordered by the time at which they were last sent. */
-  readonly #waiting = new Map<Entry, Waiting>()
+  /** The entries that are sent before all others. */
+  readonly #urgent: Queue = new Map()
+  readonly #ordinary: Queue = new Map()
   readonly #inFlight = new Map<number, SentBatch>()
   readonly #sizeMax: number
   #overflowed = false
@@ -77,7 +81,7 @@ export class Outbox {
   }
 
   get size(): number {
-    return this.#waiting.size
+    return this.#urgent.size + this.#ordinary.size
   }
 
   /**
@@ -89,7 +93,7 @@ export class Outbox {
   }
 
   has(entry: Entry): boolean {
-    return this.#waiting.has(entry)
+    return this.#queueOf(entry).has(entry)
   }
 
   /** Returns whether the queue has overflowed since the last call. */
@@ -101,22 +105,31 @@ export class Outbox {
 
   /** Queues a changed entry. */
   add(entry: Entry, lifeOnly: boolean): void {
-    const waiting = this.#waiting.get(entry)
+    const waiting = this.#queueOf(entry).get(entry)
     if (waiting) {
       waiting.lifeOnly &&= lifeOnly
       waiting.sentAtMs = NEVER
       return
     }
-    if (this.#waiting.size >= this.#sizeMax) {
+    if (this.size >= this.#sizeMax) {
       this.clear()
       this.#overflowed = true
     }
-    this.#waiting.set(entry, { sentAtMs: NEVER, lifeOnly })
+    this.#ordinary.set(entry, { sentAtMs: NEVER, lifeOnly })
+  }
+
+  /** Moves a queued entry ahead of the ordinary ones, until the peer has acknowledged it. */
+  prioritize(entry: Entry): void {
+    const waiting = this.#ordinary.get(entry)
+    if (!waiting) return
+    this.#ordinary.delete(entry)
+    this.#urgent.set(entry, waiting)
   }
 
   /** Drops the queue, before a sync with the peer. */
   clear(): void {
-    this.#waiting.clear()
+    this.#urgent.clear()
+    this.#ordinary.clear()
     this.#inFlight.clear()
   }
 
@@ -127,17 +140,19 @@ export class Outbox {
   take(nowMs: number, via: string): NextBatch {
     this.#expire(nowMs)
     const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }
-    if (this.#waiting.size === 0 || this.#isWindowFull(nowMs, via)) return taken
+    if (this.size === 0 || this.#isWindowFull(nowMs, via)) return taken
     const { resendMs } = this
     let bytes = 0
-    for (const [entry, { sentAtMs, lifeOnly }] of this.#waiting) {
-      if (nowMs - sentAtMs < resendMs) continue
-      const record = shippedOf(entry, partOf(entry, lifeOnly), nowMs)
-      taken.entries.push(entry)
-      taken.records.push(record)
-      bytes += roughBytes(record)
-      taken.isFull = taken.entries.length === BATCH_RECORDS_MAX || bytes >= BATCH_BYTES
-      if (taken.isFull) break
+    for (const queue of [this.#urgent, this.#ordinary]) {
+      for (const [entry, { sentAtMs, lifeOnly }] of queue) {
+        if (nowMs - sentAtMs < resendMs) continue
+        const record = shippedOf(entry, partOf(entry, lifeOnly), nowMs)
+        taken.entries.push(entry)
+        taken.records.push(record)
+        bytes += roughBytes(record)
+        taken.isFull = taken.entries.length === BATCH_RECORDS_MAX || bytes >= BATCH_BYTES
+        if (taken.isFull) return taken
+      }
     }
     return taken
   }
@@ -145,14 +160,15 @@ export class Outbox {
   /** Records that a batch was sent with the current state of these entries. */
   sent(seq: number, entries: readonly Entry[], how: Pick<SentBatch, 'atMs' | 'via'>) {
     const records = entries.map(({ record }) => record)
-    const lifeOnly = entries.map((entry) => this.#waiting.get(entry)?.lifeOnly === true)
+    const lifeOnly = entries.map((entry) => this.#queueOf(entry).get(entry)?.lifeOnly === true)
     this.#inFlight.set(seq, { entries, records, lifeOnly, ...how })
     for (const entry of entries) {
-      const waiting = this.#waiting.get(entry)
+      const queue = this.#queueOf(entry)
+      const waiting = queue.get(entry)
       if (!waiting) continue
       waiting.sentAtMs = how.atMs
-      this.#waiting.delete(entry)
-      this.#waiting.set(entry, waiting)
+      queue.delete(entry)
+      queue.set(entry, waiting)
     }
   }
 
@@ -168,11 +184,16 @@ export class Outbox {
     this.#roundTripMs -= fasterMs > 0 ? RECOVERY_WEIGHT * fasterMs : fasterMs
     sent.entries.forEach((entry, at) => {
       if (entry.record !== sent.records[at]) return
-      const waiting = this.#waiting.get(entry)
-      if (missing.includes(at)) this.#waiting.set(entry, { sentAtMs: NEVER, lifeOnly: false })
-      else if (sent.lifeOnly[at] !== true || waiting?.lifeOnly === true) this.#waiting.delete(entry)
+      const queue = this.#queueOf(entry)
+      const waiting = queue.get(entry)
+      if (missing.includes(at)) queue.set(entry, { sentAtMs: NEVER, lifeOnly: false })
+      else if (sent.lifeOnly[at] !== true || waiting?.lifeOnly === true) queue.delete(entry)
     })
     return sent
+  }
+
+  #queueOf(entry: Entry): Queue {
+    return this.#urgent.has(entry) ? this.#urgent : this.#ordinary
   }
 
   /**

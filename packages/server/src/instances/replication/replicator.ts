@@ -201,6 +201,10 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.batches.wrote(entry, lifeOnly)
   }
 
+  prioritize(entry: Entry): void {
+    for (const { outbox } of this.routes.links.values()) outbox.prioritize(entry)
+  }
+
   forward(entry: Entry, nowMs: number): boolean {
     return this.forwarding.take(entry, nowMs)
   }

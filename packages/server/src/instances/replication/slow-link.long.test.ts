@@ -98,3 +98,39 @@ test('a node hides no instance whose claim waits behind other records, and a dea
   expect([...seen]).toEqual(['alive,dead', 'alive'])
   expect(observer.replicator.isCatchingUp).toBe(false)
 })
+
+test.for([
+  { route: 'a direct link', bytesPerMs: 200, isCut: false },
+  { route: 'a relay', bytesPerMs: 400, isCut: true },
+])('a home keeps an instance that renews behind a backlog on $route', ({ bytesPerMs, isCut }) => {
+  const { start, run, throttle, links } = testNodes()
+  const names = ['n1', 'n2', 'n3']
+  const nodes = names.map((name) => start(name, names))
+  const [busy, home] = nodes as [TestNode, TestNode]
+  const refOf = (id: string, service = 'web') => ({ env: 'default', service, id })
+  const facts = { addresses: ['http://10.0.0.1:80'], ttlMs: 9_000 }
+  const seen = new Set<string>()
+  const renewFor = (seconds: number) => {
+    for (let step = 1; step <= 10 * seconds; step += 1) {
+      run(100)
+      if (step % 30 === 0) busy.plane.renew(refOf('alive'))
+      for (const node of nodes) seen.add(node.ids().join())
+    }
+  }
+  run(3_000)
+  home.plane.register({ ref: refOf('alive'), facts })
+  renewFor(3)
+  if (isCut) {
+    links.cut('n1', 'n2')
+    links.cut('n2', 'n1')
+  }
+  renewFor(9)
+
+  for (const from of names) for (const to of names) throttle(from, to, bytesPerMs)
+  const bulky = { ...facts, ttlMs: 3_600_000, metadata: { note: 'x'.repeat(200) } }
+  for (let n = 0; n < 9_000; n += 1)
+    busy.plane.register({ ref: refOf(`i${n}`, 'other'), facts: bulky })
+  renewFor(45)
+  expect([...seen]).toEqual(['alive'])
+  expect(home.plane.core.liveCount).toBeGreaterThan(9_000)
+})
