@@ -131,3 +131,22 @@ test('a cancel keeps its place in a backlog', () => {
   sender.plane.cancel(REF)
   expect(position()).toBe(BATCH_RECORDS_MAX)
 })
+
+test('waits until a peer has a change, unless the wait is cancelled or no peer responds', () => {
+  const { sender, run, links } = setUpBrokenLink()
+  const done: string[] = []
+  const registerAndWait = (id: string) => {
+    sender.register(id)
+    const entry = sender.plane.core.table.find(keyOfId(id)) ?? expect.unreachable()
+    return sender.replicator.whenShipped(entry, () => void done.push(id))
+  }
+  registerAndWait('a')
+  registerAndWait('b')()
+  expect(done).toEqual([])
+  run(100)
+  expect(done).toEqual(['a'])
+  links.cut('n1', 'n3')
+  run(6_000)
+  registerAndWait('c')
+  expect(done).toEqual(['a', 'c'])
+})
