@@ -33,8 +33,6 @@ export interface Neighbours {
   readonly zones?: OtherZones
   /** Called after a local write. `lifeOnly`: content and override did not change. */
   wrote(entry: Entry, lifeOnly: boolean): void
-  /** Sends the last write of an entry before the other queued changes. */
-  prioritize(entry: Entry): void
   /** Forwards a renewal to the home of an entry. Returns false when this node has to claim the entry instead. */
   forward(entry: Entry, nowMs: number): boolean
   /**
@@ -60,7 +58,6 @@ export const NO_PEERS: Neighbours = {
   isCatchingUp: false,
   isolation: { isCutOff: false, isHolding: false, missesMember: false },
   wrote() {},
-  prioritize() {},
   forward: () => false,
   whenShipped(_entry, done) {
     done()

@@ -179,12 +179,8 @@ export class PlaneCore {
   /** Merges a write into an entry, and replicates it unless it is `local`. */
   write(entry: Entry, parts: Partial<InstanceRecord> & WriteContext, note?: ChangeNote): void {
     const { life = null, content = null, override = null, local = false } = parts
-    const hadOtherHome = entry.home?.standing === 'trusted' || entry.home?.standing === 'doubted'
     this.setRecord(entry, merge(entry.record, { life, content, override }), note)
-    if (local) return
-    this.neighbours.wrote(entry, content === null && override === null)
-    // The former home gets no more renewals, and evicts the instance if this write arrives late.
-    if (hadOtherHome && entry.home?.standing === 'own') this.neighbours.prioritize(entry)
+    if (!local) this.neighbours.wrote(entry, content === null && override === null)
   }
 
   /**

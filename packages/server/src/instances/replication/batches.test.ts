@@ -1,11 +1,8 @@
 import { expect, test } from 'vitest'
 import { keyOfId, testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
-import { claim } from '../liveness/deadline.ts'
-import { receive } from './receive.ts'
 import { BATCH_RECORDS_MAX, BATCHES_IN_FLIGHT_MAX, BEAT_MS } from './constants.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
-const REF = { env: 'default', service: 'web', id: 'a' }
 /** Long enough for nodes that start together to become ready. */
 const BOOT_MS = 10_000
 
@@ -71,65 +68,6 @@ test('fills the window of the relay without waiting for an acknowledgement', () 
   for (let at = 0; at < count; at += 1) sender.register(`i${at}`)
   run(100)
   expect(sizes().relayed).toEqual(Array(BATCHES_IN_FLIGHT_MAX).fill(BATCH_RECORDS_MAX))
-})
-
-/** Node `n1` has a backlog for its peers. The home of `web/a` is `n2`. */
-function setUpBacklog({ isHomeLost = false } = {}) {
-  const { start, run, sent } = testNodes()
-  const [sender, home] = NAMES.map((name) => start(name, NAMES)) as [TestNode, TestNode]
-  run(BOOT_MS)
-  home.register('a')
-  run(100)
-  if (isHomeLost) home.process.kill()
-  run(6_000)
-  const { core } = sender.plane
-  const entry = core.table.find(keyOfId('a'))
-  if (!entry) throw new Error('the instance is missing')
-  sent.length = 0
-  for (let at = 0; at < BATCH_RECORDS_MAX; at += 1) sender.register(`i${at}`)
-  /** The position of `web/a` among the records that `n3` gets. */
-  const position = () => {
-    run(100)
-    return sent
-      .flatMap(({ from, to, message }) =>
-        from === 'n1' && to === 'n3' && message.kind === 'batch' ? message.records : [],
-      )
-      .findIndex(({ key }) => key.id === 'a')
-  }
-  return { sender, core, entry, position }
-}
-
-test.for([
-  { isHomeLost: false, expected: 0 },
-  { isHomeLost: true, expected: BATCH_RECORDS_MAX },
-])('a claim overtakes a backlog unless the former home is lost: %j', ({ isHomeLost, expected }) => {
-  const { core, entry, position } = setUpBacklog({ isHomeLost })
-  expect(entry.home?.standing).toBe(isHomeLost ? 'lost' : 'trusted')
-  claim(core, entry)
-  expect(position()).toBe(expected)
-})
-
-test('a refutation overtakes a backlog', () => {
-  const { sender, core, entry, position } = setUpBacklog()
-  sender.plane.renew(REF)
-  const { life } = entry.record
-  const tombAtMs = core.options.clock.wallMs()
-  const record = { ...entry.record, life: life && { ...life, evicted: true, tombAtMs } }
-  const options = { isNewChange: true, isBooting: false, handOver() {} }
-  receive(core, { key: keyOfId('a'), record }, options)
-  expect(position()).toBe(0)
-})
-
-test('a registration overtakes a backlog if it takes the instance from another home', () => {
-  const { sender, position } = setUpBacklog()
-  sender.register('a', '2')
-  expect(position()).toBe(0)
-})
-
-test('a cancel keeps its place in a backlog', () => {
-  const { sender, position } = setUpBacklog()
-  sender.plane.cancel(REF)
-  expect(position()).toBe(BATCH_RECORDS_MAX)
 })
 
 test('waits until a peer has a change, unless the wait is cancelled or no peer responds', () => {

@@ -17,6 +17,7 @@ import { Forwards, isOverdue, type Forward } from './forwards.ts'
 import type { ForwardMessage } from './wire/messages.ts'
 import { receiveRenewal } from './receive.ts'
 import type { Routes } from './routes.ts'
+import { Takeovers } from './takeovers.ts'
 
 export interface ForwardingOptions {
   readonly core: PlaneCore
@@ -31,11 +32,13 @@ type Step = { readonly sendTo: string } | 'claim' | 'drop'
 
 export class RenewalForwarder {
   readonly #queue = new Forwards()
+  readonly #takeovers: Takeovers
   readonly #options: ForwardingOptions
   #seq = 0
 
   constructor(options: ForwardingOptions) {
     this.#options = options
+    this.#takeovers = new Takeovers(options.core, options.routes)
   }
 
   /** The number of renewals that no home has acknowledged yet. */
@@ -58,12 +61,15 @@ export class RenewalForwarder {
     this.#queue.acked(seq)
   }
 
-  /** Queues a renewal of an entry. Returns false when its home cannot be reached. */
+  /** Queues a renewal of an entry. Returns false when its home cannot be reached; the caller then claims the entry. */
   take(entry: Entry, nowMs: number): boolean {
     const { core, routes } = this.#options
     const home = entry.record.life?.home
     if (!home || core.neighbours.standing(home) === 'lost') return false
-    if (!routes.hasRoute(home.node, nowMs)) return false
+    if (!routes.hasRoute(home.node, nowMs)) {
+      this.#takeovers.add(entry)
+      return false
+    }
     this.#queue.add(entry, { renewedAtMs: nowMs, nowMs, hops: 0, isFresh: true })
     return true
   }
@@ -99,8 +105,12 @@ export class RenewalForwarder {
         appendTo(loads, `${hops} ${step.sendTo}`, { entry, renewedAtMs })
       }
     }
+    for (const { entry, node } of this.#takeovers.takeRenewals()) {
+      appendTo(loads, `0 ${node}`, { entry, renewedAtMs: entry.lastRenewalMs })
+    }
     for (const entry of toClaim.slice(0, CLAIMS_PER_TICK)) {
       this.#queue.forget(entry)
+      this.#takeovers.add(entry)
       claim(core, entry)
     }
     for (const [path, load] of loads) this.#send(path, load, nowMs)

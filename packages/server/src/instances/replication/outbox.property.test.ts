@@ -40,11 +40,6 @@ class World {
     this.outbox.add(entry, partial)
   }
 
-  prioritize(at: number): void {
-    const entry = this.entries[at]
-    if (entry) this.outbox.prioritize(entry)
-  }
-
   /** Gives the peer up. */
   drop(): void {
     this.outbox.clear()
@@ -124,9 +119,6 @@ const at = fc.nat(2)
 const act: fc.Arbitrary<(world: World) => void> = fc.oneof(
   fc.tuple(fc.nat(1), fc.boolean()).map(([entry, lifeOnly]) => (world: World) => {
     world.write(entry, lifeOnly)
-  }),
-  fc.nat(1).map((entry) => (world: World) => {
-    world.prioritize(entry)
   }),
   fc.constant((world: World) => {
     world.drop()

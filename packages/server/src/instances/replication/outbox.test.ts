@@ -178,31 +178,6 @@ test('sends new entries before repeated ones', () => {
   expect(next.slice(0, 5)).toEqual(entries.slice(BATCH_RECORDS_MAX))
 })
 
-test('sends an urgent entry first, also when it repeats it, until it is acknowledged', () => {
-  const { outbox, send } = setUp(entriesOf(3 * BATCH_RECORDS_MAX))
-  const urgent = looseEntry('urgent', liveRecord())
-  outbox.add(urgent, true)
-  outbox.prioritize(urgent)
-  expect([outbox.has(urgent), outbox.size]).toEqual([true, 3 * BATCH_RECORDS_MAX + 1])
-  expect(send(0).entries.slice(0, 2)).toMatchObject([{ id: 'urgent' }, { id: 'i0' }])
-  expect(outbox.take(1, DIRECT).entries).not.toContain(urgent)
-  const again = send(RESEND_MS)
-  expect([again.entries[0], again.entries.length]).toEqual([urgent, BATCH_RECORDS_MAX])
-  outbox.acked(again.seq, [], RESEND_MS)
-  expect(outbox.has(urgent)).toBe(false)
-  outbox.add(urgent, true)
-  expect(outbox.take(RESEND_MS, DIRECT).entries).not.toContain(urgent)
-})
-
-test('does not queue an entry by making it urgent, and drops urgent entries with the others', () => {
-  const { outbox, first } = setUp()
-  outbox.prioritize(looseEntry('other', liveRecord()))
-  outbox.prioritize(first)
-  expect(outbox.size).toBe(1)
-  outbox.clear()
-  expect(outbox.size).toBe(0)
-})
-
 test('a batch ends with the record that reaches the size limit, and one record always fits', () => {
   const large = liveRecord({ version: 'v'.repeat(BATCH_BYTES / 4) })
   const { send } = setUp(entriesOf(9, large))

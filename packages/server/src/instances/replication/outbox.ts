@@ -26,9 +26,6 @@ interface Waiting {
   lifeOnly: boolean
 }
 
-/** Queued entries, ordered by the time at which they were last sent. */
-type Queue = Map<Entry, Waiting>
-
 /** The content of the next batch. */
 export interface NextBatch {
   readonly entries: readonly Entry[]
@@ -63,9 +60,8 @@ const LOST_AFTER_RESENDS = 4
 const RECOVERY_WEIGHT = 0.25
 
 export class Outbox {
-  /** The entries that are sent before all others. */
-  readonly #urgent: Queue = new Map()
-  readonly #ordinary: Queue = new Map()
+  /** The queued entries, ordered by the time at which they were last sent. */
+  readonly #waiting = new Map<Entry, Waiting>()
   readonly #inFlight = new Map<number, SentBatch>()
   readonly #sizeMax: number
   #overflowed = false
@@ -81,7 +77,7 @@ export class Outbox {
   }
 
   get size(): number {
-    return this.#urgent.size + this.#ordinary.size
+    return this.#waiting.size
   }
 
   /**
@@ -93,7 +89,7 @@ export class Outbox {
   }
 
   has(entry: Entry): boolean {
-    return this.#queueOf(entry).has(entry)
+    return this.#waiting.has(entry)
   }
 
   /** Returns whether the queue has overflowed since the last call. */
@@ -105,31 +101,22 @@ export class Outbox {
 
   /** Queues a changed entry. */
   add(entry: Entry, lifeOnly: boolean): void {
-    const waiting = this.#queueOf(entry).get(entry)
+    const waiting = this.#waiting.get(entry)
     if (waiting) {
       waiting.lifeOnly &&= lifeOnly
       waiting.sentAtMs = NEVER
       return
     }
-    if (this.size >= this.#sizeMax) {
+    if (this.#waiting.size >= this.#sizeMax) {
       this.clear()
       this.#overflowed = true
     }
-    this.#ordinary.set(entry, { sentAtMs: NEVER, lifeOnly })
-  }
-
-  /** Moves a queued entry ahead of the ordinary ones, until the peer has acknowledged it. */
-  prioritize(entry: Entry): void {
-    const waiting = this.#ordinary.get(entry)
-    if (!waiting) return
-    this.#ordinary.delete(entry)
-    this.#urgent.set(entry, waiting)
+    this.#waiting.set(entry, { sentAtMs: NEVER, lifeOnly })
   }
 
   /** Drops the queue, before a sync with the peer. */
   clear(): void {
-    this.#urgent.clear()
-    this.#ordinary.clear()
+    this.#waiting.clear()
     this.#inFlight.clear()
   }
 
@@ -140,19 +127,17 @@ export class Outbox {
   take(nowMs: number, via: string): NextBatch {
     this.#expire(nowMs)
     const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }
-    if (this.size === 0 || this.#isWindowFull(nowMs, via)) return taken
+    if (this.#waiting.size === 0 || this.#isWindowFull(nowMs, via)) return taken
     const { resendMs } = this
     let bytes = 0
-    for (const queue of [this.#urgent, this.#ordinary]) {
-      for (const [entry, { sentAtMs, lifeOnly }] of queue) {
-        if (nowMs - sentAtMs < resendMs) continue
-        const record = shippedOf(entry, partOf(entry, lifeOnly), nowMs)
-        taken.entries.push(entry)
-        taken.records.push(record)
-        bytes += roughBytes(record)
-        taken.isFull = taken.entries.length === BATCH_RECORDS_MAX || bytes >= BATCH_BYTES
-        if (taken.isFull) return taken
-      }
+    for (const [entry, { sentAtMs, lifeOnly }] of this.#waiting) {
+      if (nowMs - sentAtMs < resendMs) continue
+      const record = shippedOf(entry, partOf(entry, lifeOnly), nowMs)
+      taken.entries.push(entry)
+      taken.records.push(record)
+      bytes += roughBytes(record)
+      taken.isFull = taken.entries.length === BATCH_RECORDS_MAX || bytes >= BATCH_BYTES
+      if (taken.isFull) break
     }
     return taken
   }
@@ -160,15 +145,14 @@ export class Outbox {
   /** Records that a batch was sent with the current state of these entries. */
   sent(seq: number, entries: readonly Entry[], how: Pick<SentBatch, 'atMs' | 'via'>) {
     const records = entries.map(({ record }) => record)
-    const lifeOnly = entries.map((entry) => this.#queueOf(entry).get(entry)?.lifeOnly === true)
+    const lifeOnly = entries.map((entry) => this.#waiting.get(entry)?.lifeOnly === true)
     this.#inFlight.set(seq, { entries, records, lifeOnly, ...how })
     for (const entry of entries) {
-      const queue = this.#queueOf(entry)
-      const waiting = queue.get(entry)
+      const waiting = this.#waiting.get(entry)
       if (!waiting) continue
       waiting.sentAtMs = how.atMs
-      queue.delete(entry)
-      queue.set(entry, waiting)
+      this.#waiting.delete(entry)
+      this.#waiting.set(entry, waiting)
     }
   }
 
@@ -184,16 +168,11 @@ export class Outbox {
     this.#roundTripMs -= fasterMs > 0 ? RECOVERY_WEIGHT * fasterMs : fasterMs
     sent.entries.forEach((entry, at) => {
       if (entry.record !== sent.records[at]) return
-      const queue = this.#queueOf(entry)
-      const waiting = queue.get(entry)
-      if (missing.includes(at)) queue.set(entry, { sentAtMs: NEVER, lifeOnly: false })
-      else if (sent.lifeOnly[at] !== true || waiting?.lifeOnly === true) queue.delete(entry)
+      const waiting = this.#waiting.get(entry)
+      if (missing.includes(at)) this.#waiting.set(entry, { sentAtMs: NEVER, lifeOnly: false })
+      else if (sent.lifeOnly[at] !== true || waiting?.lifeOnly === true) this.#waiting.delete(entry)
     })
     return sent
-  }
-
-  #queueOf(entry: Entry): Queue {
-    return this.#urgent.has(entry) ? this.#urgent : this.#ordinary
   }
 
   /**

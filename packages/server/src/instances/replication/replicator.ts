@@ -201,10 +201,6 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.batches.wrote(entry, lifeOnly)
   }
 
-  prioritize(entry: Entry): void {
-    for (const { outbox } of this.routes.links.values()) outbox.prioritize(entry)
-  }
-
   forward(entry: Entry, nowMs: number): boolean {
     return this.forwarding.take(entry, nowMs)
   }

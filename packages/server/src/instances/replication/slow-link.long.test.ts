@@ -134,3 +134,26 @@ test.for([
   expect([...seen]).toEqual(['alive'])
   expect(home.plane.core.liveCount).toBeGreaterThan(9_000)
 })
+
+test('a deployment behind a backlog reaches the peers in its order', () => {
+  const { start, run, throttle } = testNodes()
+  const names = ['n1', 'n2', 'n3']
+  const nodes = names.map((name) => start(name, names))
+  const [busy, home] = nodes as [TestNode, TestNode]
+  run(10_000)
+  home.register('old')
+  run(100)
+  for (const to of names) throttle('n1', to, 200)
+  const facts = { addresses: ['http://10.0.0.1:80'], metadata: { note: 'x'.repeat(200) } }
+  for (let n = 0; n < 5_000; n += 1)
+    busy.plane.register({ ref: { env: 'default', service: 'other', id: `i${n}` }, facts })
+  busy.register('new')
+  busy.register('old', 'stopping')
+  busy.plane.cancel({ env: 'default', service: 'web', id: 'old' })
+  const seen = new Set<string>()
+  for (let step = 0; step < 300; step += 1) {
+    run(100)
+    for (const node of nodes) seen.add(node.ids().join())
+  }
+  expect([...seen].toSorted()).toEqual(['new', 'old'])
+})
