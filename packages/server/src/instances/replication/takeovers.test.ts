@@ -48,6 +48,7 @@ test.for(['late renewal', 'no route'] as const)(
 
 test('sends no renewal of a cancelled instance', () => {
   const { claimant, forwardedIn } = setUpClaim()
+  expect(forwardedIn(1_000)).toEqual(['n2'])
   claimant.plane.cancel(REF)
   expect(forwardedIn(1_000)).toEqual([])
 })
