@@ -349,7 +349,7 @@ export const startBehindCut: Scenario = {
   },
 }
 
-/** The link to a home breaks, and the claims of its instances need a relay with slow links. */
+/** The link to a home breaks, and a cancel and the claims of its instances need a relay with slow links. */
 export const slowRelay: Scenario = {
   name: 'slowRelay',
   nodes: THREE,
@@ -366,8 +366,12 @@ export const slowRelay: Scenario = {
     })
     world.at(17, () => world.slow('A', 'B', 600))
     world.at(20, () => world.cut(['A'], ['B']))
+    world.at(25, () => clients[0]?.process.leave())
     world.at(45, () => world.healAll())
   },
-  check: (history) =>
-    unless(!anyGone(history, 'A', [20, 60]), 'A evicts an instance that renews at B'),
+  check: (history) => [
+    ...unless(!isShown(history, 'web k0', ['A', 26_000]), 'the relay delays a cancel'),
+    ...unless(!anyGone(history, 'A', [20, 25]), 'A evicts an instance before the cancel'),
+    ...unless(!anyGone(history, 'A', [26, 60]), 'A evicts an instance that renews at B'),
+  ],
 }
