@@ -58,6 +58,12 @@ export const FORWARD_SHARE = 3
  */
 export const CLAIMS_PER_TICK = 4_000
 
+/**
+ * Maximum number of claimed instances whose renewals still go to their former homes. The renewals
+ * of many more could fill a slow link, and so delay the claims that would end them.
+ */
+export const TAKEOVERS_MAX = 500
+
 /** Maximum number of nodes that forward a renewal. */
 export const HOPS_MAX = 2
 
@@ -70,10 +76,7 @@ export const BATCH_RECORDS_MAX = 500
 /** Approximate maximum size of a message with records. One record always fits. */
 export const BATCH_BYTES = 524_288
 
-/**
- * Maximum number of batches with records on one route to a peer that are neither acknowledged nor
- * count as lost.
- */
+/** Records wait while their route has this many batches that are neither acknowledged nor lost. */
 export const BATCHES_IN_FLIGHT_MAX = 4
 
 /**

@@ -106,7 +106,8 @@ export class RenewalForwarder {
       }
     }
     for (const { entry, node } of this.#takeovers.takeRenewals()) {
-      appendTo(loads, `0 ${node}`, { entry, renewedAtMs: entry.lastRenewalMs })
+      // With the maximum of hops, a former home that has the claim does not send the renewal back.
+      appendTo(loads, `${HOPS_MAX} ${node}`, { entry, renewedAtMs: entry.lastRenewalMs })
     }
     for (const entry of toClaim.slice(0, CLAIMS_PER_TICK)) {
       this.#queue.forget(entry)

@@ -87,14 +87,11 @@ test.for([
   expect(outbox.take(1, other).entries).toHaveLength(BATCH_RECORDS_MAX)
 })
 
-test('unacknowledged heartbeats do not delay a change, but batches with one record do', () => {
+test('unacknowledged heartbeats fill the window, so that a congested route can drain', () => {
   const { outbox, first, send } = setUp([])
   for (let count = 0; count < BATCHES_IN_FLIGHT_MAX; count += 1) send(0)
-  const sizes = Array.from({ length: BATCHES_IN_FLIGHT_MAX + 1 }, () => {
-    outbox.add(first, false)
-    return send(1).entries.length
-  })
-  expect(sizes).toEqual([1, 1, 1, 1, 0])
+  outbox.add(first, false)
+  expect(outbox.take(1, DIRECT).entries).toEqual([])
 })
 
 test('sends an entry again at once when it changed after it was sent', () => {

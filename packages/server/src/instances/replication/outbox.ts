@@ -176,15 +176,15 @@ export class Outbox {
   }
 
   /**
-   * True when a route has the maximum number of unacknowledged batches with records that do not
-   * count as lost yet. Each route has its own window, so that the batches that a broken link has
-   * lost do not delay those through a relay.
+   * True when a route has the maximum number of unacknowledged batches that do not count as lost
+   * yet. Each route has its own window, so that the batches that a broken link has lost do not
+   * delay those through a relay.
    */
   #isWindowFull(nowMs: number, via: string): boolean {
     const sinceMs = nowMs - LOST_AFTER_RESENDS * this.resendMs
     let count = 0
     for (const sent of this.#inFlight.values()) {
-      if (sent.via === via && sent.entries.length > 0 && sent.atMs > sinceMs) count += 1
+      if (sent.via === via && sent.atMs > sinceMs) count += 1
     }
     return count >= BATCHES_IN_FLIGHT_MAX
   }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { keyOfId, testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
+import { TAKEOVERS_MAX } from './constants.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
 const REF = { env: 'default', service: 'web', id: 'a' }
@@ -31,7 +32,7 @@ function setUpClaim(cause: 'late renewal' | 'no route' = 'late renewal', facts: 
       return from === 'n1' && inner.kind === 'forward' ? inner.renewals.map(() => receiver) : []
     })
   }
-  return { claimant, former, forwardedIn }
+  return { claimant, former, forwardedIn, run, sent }
 }
 
 test.for(['late renewal', 'no route'] as const)(
@@ -72,4 +73,30 @@ test('sends no renewal to a former home that is lost', () => {
 test('sends no renewal of a persistent instance', () => {
   const { forwardedIn } = setUpClaim('no route', { persistence: { revision: 1, checker: 'none' } })
   expect(forwardedIn(1_000)).toEqual([])
+})
+
+test('a former home that has the claim does not send a renewal back', () => {
+  const { claimant, former, run, sent } = setUpClaim()
+  run(2_000)
+  claimant.plane.renew(REF)
+  run(3_000)
+  expect(former.plane.core.table.find(keyOfId('a'))?.record.life?.home.node).toBe('n1')
+  sent.length = 0
+  run(3_000)
+  const messages = sent
+    .filter(({ from }) => from === 'n2')
+    .map(({ message }) => (message.kind === 'relay' ? message.message : message))
+  expect(messages.map(({ kind }) => kind)).toContain('forward-ack')
+  // Its own hand-over of the last renewal has no hops.
+  expect(messages.filter((message) => message.kind === 'forward' && message.hops > 0)).toEqual([])
+})
+
+test('sends the renewals of a limited number of instances', () => {
+  const { claimant, former, forwardedIn, run } = setUpClaim('no route')
+  const refs = Array.from({ length: TAKEOVERS_MAX }, (_, at) => ({ ...REF, id: `i${at}` }))
+  for (const ref of refs) former.plane.register({ ref, facts: FACTS })
+  run(300)
+  for (const ref of refs) claimant.plane.renew(ref)
+  // The first claim has one of the places.
+  expect(forwardedIn(300)).toHaveLength(TAKEOVERS_MAX - 1)
 })

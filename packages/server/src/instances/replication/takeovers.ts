@@ -1,6 +1,6 @@
 /**
- * The instances that this node has claimed from a home that does not know it yet. That home would
- * evict them, so it still gets their renewals while the claim is queued for it.
+ * The instances whose former home has not acknowledged this node's claim. That home may evict them,
+ * so it still gets their renewals.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import { isLive, type Content } from '../record/record.ts'
 import type { Origin } from '../record/stamp.ts'
 import type { Entry } from '../table/entry.ts'
+import { TAKEOVERS_MAX } from './constants.ts'
 import type { Routes } from './routes.ts'
 
 interface Takeover {
@@ -36,10 +37,10 @@ export class Takeovers {
     this.#routes = routes
   }
 
-  /** Call this just before an entry is claimed. */
+  /** Call this just before an entry is claimed. Does nothing beyond `TAKEOVERS_MAX`. */
   add(entry: Entry): void {
     const { record } = entry
-    if (!isLive(record) || entry.home?.standing === 'lost') return
+    if (!isLive(record) || this.#pending.size >= TAKEOVERS_MAX) return
     const { life, content } = record
     // The former home would count a renewal by the keeper as a report from the instance.
     if (content.persistence) return
