@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { keyOfId, testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
-import { TAKEOVERS_MAX } from './constants.ts'
+import { HOPS_MAX, TAKEOVERS_MAX } from './constants.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
 const REF = { env: 'default', service: 'web', id: 'a' }
@@ -75,20 +75,11 @@ test('sends no renewal of a persistent instance', () => {
   expect(forwardedIn(1_000)).toEqual([])
 })
 
-test('a former home that has the claim does not send a renewal back', () => {
-  const { claimant, former, run, sent } = setUpClaim()
-  run(2_000)
-  claimant.plane.renew(REF)
-  run(3_000)
-  expect(former.plane.core.table.find(keyOfId('a'))?.record.life?.home.node).toBe('n1')
-  sent.length = 0
-  run(3_000)
-  const messages = sent
-    .filter(({ from }) => from === 'n2')
-    .map(({ message }) => (message.kind === 'relay' ? message.message : message))
-  expect(messages.map(({ kind }) => kind)).toContain('forward-ack')
-  // Its own hand-over of the last renewal has no hops.
-  expect(messages.filter((message) => message.kind === 'forward' && message.hops > 0)).toEqual([])
+test('sends the maximum of hops, so that the former home does not send a renewal back', () => {
+  const { forwardedIn, sent } = setUpClaim('no route')
+  forwardedIn(1_000)
+  const hops = sent.flatMap(({ message }) => (message.kind === 'forward' ? [message.hops] : []))
+  expect(hops).toEqual([HOPS_MAX])
 })
 
 test('sends the renewals of a limited number of instances', () => {
