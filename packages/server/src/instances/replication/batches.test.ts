@@ -61,13 +61,17 @@ test('a broken link does not limit the rate of the changes through the relay', (
   }
 })
 
-test('fills the window of the relay without waiting for an acknowledgement', () => {
-  const { sender, run, sizes, links } = setUpBrokenLink()
+test('fills the direct window without waiting for an acknowledgement, but not that of a relay', () => {
+  const { sender, run, sizes, links, sent } = setUpBrokenLink()
   links.slow('n1', 'n3', 200)
   const count = (BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX
   for (let at = 0; at < count; at += 1) sender.register(`i${at}`)
   run(100)
-  expect(sizes().relayed).toEqual(Array(BATCHES_IN_FLIGHT_MAX).fill(BATCH_RECORDS_MAX))
+  expect(sizes().relayed).toEqual([BATCH_RECORDS_MAX])
+  const own = sent.filter(
+    ({ from, to, message }) => from === 'n1' && to === 'n3' && message.kind === 'batch',
+  )
+  expect(own.length).toBeGreaterThan(1)
 })
 
 test('waits until a peer has a change, unless the wait is cancelled or no peer responds', () => {

@@ -123,9 +123,10 @@ export class Batches {
   /** Sends the next batch to a peer. With `beat`, sends a message even if the queue is empty. */
   #flush(link: PeerLink, nowMs: number, beat: boolean): void {
     const via = this.#options.routes.firstHop(link.node, nowMs)
-    const taken = link.outbox.take(nowMs, via)
+    const isRelayed = via !== link.node
+    const taken = link.outbox.take(nowMs, { via, isRelayed })
     if (taken.entries.length === 0 && !beat) return
-    if (beat && via !== link.node) this.#send(link, EMPTY_BATCH, { nowMs, via: link.node })
+    if (beat && isRelayed) this.#send(link, EMPTY_BATCH, { nowMs, via: link.node })
     const isSent = this.#send(link, taken, { nowMs, via })
     // Send the next batch in a later turn of the event loop, so that heartbeats are handled in
     // between.

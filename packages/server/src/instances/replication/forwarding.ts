@@ -106,7 +106,7 @@ export class RenewalForwarder {
       }
     }
     for (const { entry, node } of this.#takeovers.takeRenewals()) {
-      // With the maximum of hops, a former home that has the claim does not send the renewal back.
+      // `HOPS_MAX` stops a former home that has the claim from sending the renewal back.
       appendTo(loads, `${HOPS_MAX} ${node}`, { entry, renewedAtMs: entry.lastRenewalMs })
     }
     for (const entry of toClaim.slice(0, CLAIMS_PER_TICK)) {

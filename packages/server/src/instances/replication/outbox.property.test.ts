@@ -59,7 +59,7 @@ class World {
 
   /** Sends the next batch. */
   send(): void {
-    const { entries, records } = this.outbox.take(this.nowMs, 'n2')
+    const { entries, records } = this.outbox.take(this.nowMs, { via: 'n2', isRelayed: false })
     if (entries.length === 0) return
     this.seq += 1
     this.outbox.sent(this.seq, entries, { atMs: this.nowMs, via: 'n2' })

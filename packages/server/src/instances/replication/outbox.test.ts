@@ -21,7 +21,8 @@ const entriesOf = (count: number, record: InstanceRecord = liveRecord()) =>
   Array.from({ length: count }, (_, at) => looseEntry(`i${at}`, record))
 
 const OUTBOX_MAX = 10_000
-const DIRECT = 'peer'
+const DIRECT = { via: 'peer', isRelayed: false }
+const RELAYED = { via: 'relay', isRelayed: true }
 
 function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const outbox = new Outbox(OUTBOX_MAX)
@@ -29,10 +30,10 @@ function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const [first = looseEntry('none', liveRecord())] = entries
   let seq = 0
   /** Sends the next batch, and returns its number. */
-  const send = (nowMs: number, via = DIRECT) => {
-    const taken = outbox.take(nowMs, via)
+  const send = (nowMs: number, route = DIRECT) => {
+    const taken = outbox.take(nowMs, route)
     seq += 1
-    outbox.sent(seq, taken.entries, { atMs: nowMs, via })
+    outbox.sent(seq, taken.entries, { atMs: nowMs, via: route.via })
     return { ...taken, seq }
   }
   return { outbox, first, send }
@@ -77,14 +78,25 @@ test('sends further batches when those in flight count as lost, and still accept
 })
 
 test.for([
-  { full: DIRECT, other: 'relay' },
-  { full: 'relay', other: DIRECT },
-  { full: 'relay', other: 'second relay' },
+  { full: DIRECT, other: RELAYED },
+  { full: RELAYED, other: DIRECT },
+  { full: RELAYED, other: { ...RELAYED, via: 'second relay' } },
 ])('the batches in flight on one route do not delay the other route: %j', ({ full, other }) => {
   const { outbox, send } = setUp(entriesOf((BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX))
   for (let count = 0; count < BATCHES_IN_FLIGHT_MAX; count += 1) send(0, full)
   expect(outbox.take(1, full).entries).toHaveLength(0)
   expect(outbox.take(1, other).entries).toHaveLength(BATCH_RECORDS_MAX)
+})
+
+test('sends one batch with records at a time through a relay, beside heartbeats', () => {
+  const { outbox, send } = setUp([])
+  send(0, RELAYED)
+  for (const entry of entriesOf(2 * BATCH_RECORDS_MAX)) outbox.add(entry, false)
+  const { seq, entries } = send(1, RELAYED)
+  expect(entries).toHaveLength(BATCH_RECORDS_MAX)
+  expect(outbox.take(2, RELAYED).entries).toEqual([])
+  outbox.acked(seq, [], 3)
+  expect(outbox.take(3, RELAYED).entries).toHaveLength(BATCH_RECORDS_MAX)
 })
 
 test('unacknowledged heartbeats fill the window, so that a congested route can drain', () => {
@@ -103,7 +115,7 @@ test('sends an entry again at once when it changed after it was sent', () => {
   expect(outbox.acked(seq, [], 1_000)?.entries).toEqual([first])
   expect(outbox.has(first)).toBe(true)
   const again = send(1_002)
-  expect(outbox.acked(again.seq, [], 1_000)?.via).toBe(DIRECT)
+  expect(outbox.acked(again.seq, [], 1_000)?.via).toBe(DIRECT.via)
   expect(outbox.size).toBe(0)
 })
 

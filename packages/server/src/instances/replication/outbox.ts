@@ -26,6 +26,13 @@ interface Waiting {
   lifeOnly: boolean
 }
 
+/** The route of a batch. */
+export interface BatchRoute {
+  /** The node that it is sent to first. */
+  readonly via: string
+  readonly isRelayed: boolean
+}
+
 /** The content of the next batch. */
 export interface NextBatch {
   readonly entries: readonly Entry[]
@@ -120,14 +127,11 @@ export class Outbox {
     this.#inFlight.clear()
   }
 
-  /**
-   * Returns the next batch for the route that begins with the node `via`: new entries, and entries
-   * that were not acknowledged in time.
-   */
-  take(nowMs: number, via: string): NextBatch {
+  /** Returns the next batch for a route: new entries, and entries that were not acknowledged in time. */
+  take(nowMs: number, route: BatchRoute): NextBatch {
     this.#expire(nowMs)
     const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }
-    if (this.#waiting.size === 0 || this.#isWindowFull(nowMs, via)) return taken
+    if (this.#waiting.size === 0 || this.#isWindowFull(nowMs, route)) return taken
     const { resendMs } = this
     let bytes = 0
     for (const [entry, { sentAtMs, lifeOnly }] of this.#waiting) {
@@ -180,13 +184,14 @@ export class Outbox {
    * yet. Each route has its own window, so that the batches that a broken link has lost do not
    * delay those through a relay.
    */
-  #isWindowFull(nowMs: number, via: string): boolean {
+  #isWindowFull(nowMs: number, { via, isRelayed }: BatchRoute): boolean {
     const sinceMs = nowMs - LOST_AFTER_RESENDS * this.resendMs
-    let count = 0
-    for (const sent of this.#inFlight.values()) {
-      if (sent.via === via && sent.atMs > sinceMs) count += 1
-    }
-    return count >= BATCHES_IN_FLIGHT_MAX
+    const awaited = [...this.#inFlight.values()].filter(
+      (sent) => sent.via === via && sent.atMs > sinceMs,
+    )
+    // Relayed records share a connection with the relay's own, so they go one batch at a time.
+    if (isRelayed && awaited.some(({ entries }) => entries.length > 0)) return true
+    return awaited.length >= BATCHES_IN_FLIGHT_MAX
   }
 
   /** Drops batches that are too old for an acknowledgement. Their entries stay in the queue. */

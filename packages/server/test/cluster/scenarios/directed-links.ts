@@ -370,8 +370,8 @@ export const slowRelay: Scenario = {
     world.at(45, () => world.healAll())
   },
   check: (history) => [
-    ...unless(!isShown(history, 'web k0', ['A', 26_000]), 'the relay delays a cancel'),
+    ...unless(!isShown(history, 'web k0', ['A', 27_000]), 'the relay delays a cancel'),
     ...unless(!anyGone(history, 'A', [20, 25]), 'A evicts an instance before the cancel'),
-    ...unless(!anyGone(history, 'A', [26, 60]), 'A evicts an instance that renews at B'),
+    ...unless(!anyGone(history, 'A', [27, 60]), 'A evicts an instance that renews at B'),
   ],
 }
