@@ -68,10 +68,10 @@ test('fills the direct window without waiting for an acknowledgement, but not th
   for (let at = 0; at < count; at += 1) sender.register(`i${at}`)
   run(100)
   expect(sizes().relayed).toEqual([BATCH_RECORDS_MAX])
-  const own = sent.filter(
-    ({ from, to, message }) => from === 'n1' && to === 'n3' && message.kind === 'batch',
+  const toRelay = sent.flatMap(({ from, to, message }) =>
+    from === 'n1' && to === 'n3' && message.kind === 'batch' ? [message.records.length] : [],
   )
-  expect(own.length).toBeGreaterThan(1)
+  expect(toRelay).toEqual(Array(BATCHES_IN_FLIGHT_MAX).fill(BATCH_RECORDS_MAX))
 })
 
 test('waits until a peer has a change, unless the wait is cancelled or no peer responds', () => {
