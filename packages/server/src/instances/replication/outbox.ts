@@ -180,8 +180,8 @@ export class Outbox {
   }
 
   /**
-   * True when a route has the maximum number of unacknowledged batches that do not count as lost
-   * yet. Each route has its own window, so that the batches that a broken link has lost do not
+   * True when records must wait for a route's batches that are neither acknowledged nor count as
+   * lost. Each route has its own window, so that the batches that a broken link has lost do not
    * delay those through a relay.
    */
   #isWindowFull(nowMs: number, { via, isRelayed }: BatchRoute): boolean {

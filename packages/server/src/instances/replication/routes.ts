@@ -82,7 +82,7 @@ export class Routes {
 
   /** True when a node can be reached, directly or through a relay. */
   hasRoute(to: string, nowMs: number): boolean {
-    return this.links.get(to)?.isDirect(nowMs) === true || this.canRelay(to, nowMs)
+    return this.links.get(to)?.isDirect(nowMs) === true || this.#relayTo(to, nowMs) !== undefined
   }
 
   /** Returns the latest version of messages that a node and its relay, if it needs one, can read. */
@@ -95,11 +95,6 @@ export class Routes {
   /** Returns how long to wait for an answer of a node before a message is sent again. */
   resendMs(to: string): number {
     return this.links.get(to)?.outbox.resendMs ?? RESEND_MS
-  }
-
-  /** True when another peer can relay messages to a node. */
-  canRelay(to: string, nowMs: number): boolean {
-    return this.#relayTo(to, nowMs) !== undefined
   }
 
   /** Nodes that recently acknowledged a direct message. */

@@ -1,5 +1,5 @@
 /**
- * The instances whose former home has not acknowledged this node's claim. That home may evict them,
+ * The instances whose claim is still in the outbox for their former home. That home may evict them,
  * so it still gets their renewals.
  *
  * @module
@@ -37,7 +37,7 @@ export class Takeovers {
     this.#routes = routes
   }
 
-  /** Call this just before an entry is claimed. Does nothing beyond `TAKEOVERS_MAX`. */
+  /** Call this just before an entry is claimed. Ignores it if `TAKEOVERS_MAX` are pending. */
   add(entry: Entry): void {
     const { record } = entry
     if (!isLive(record) || this.#pending.size >= TAKEOVERS_MAX) return
