@@ -1,5 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { PEER_VERSION } from '../../instances/index.ts'
 import { Handshake, type HandshakeStep } from './handshake.ts'
 import type { Role } from './proof.ts'
 
@@ -174,7 +175,7 @@ test.each(['"node":"a"', '"zone":"z1"', '"inc":1', '"address":"a:7070"'])(
 
 test.each([
   ['"version":3,', '', 2],
-  ['"version":3', '"version":99', 7],
+  ['"version":3', '"version":99', PEER_VERSION],
   ['"version":3', '"version":"3"', 2],
   ['"version":3', '"version":1', 2],
 ])('a greeting with %j replaced by %j leads to version %d on both ends', (from, to, version) => {

@@ -1,16 +1,20 @@
 import { expect, test } from 'vitest'
 import { keyOfId, testNodes, type TestNode } from '../../testing/instances/replication-harness.ts'
 import { BATCH_RECORDS_MAX, BATCHES_IN_FLIGHT_MAX, BEAT_MS } from './constants.ts'
+import { ClusterStatusView } from './members/cluster-status.ts'
+import { BACKLOG_PEER_VERSION } from './wire/peer-version.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
 /** Long enough for nodes that start together to become ready. */
 const BOOT_MS = 10_000
 
 /** Three nodes. The link between `n1` and `n2` has been broken for six seconds. */
-function setUpBrokenLink() {
+function setUpBrokenLink(older?: string) {
   const nodes = testNodes()
   const { links, run, sent } = nodes
-  const [sender, receiver] = NAMES.map((name) => nodes.start(name, NAMES)) as [TestNode, TestNode]
+  const [sender, receiver] = NAMES.map((name) =>
+    nodes.start(name, NAMES, name === older ? { version: BACKLOG_PEER_VERSION - 1 } : {}),
+  ) as [TestNode, TestNode]
   run(BOOT_MS)
   links.cut('n1', 'n2')
   links.cut('n2', 'n1')
@@ -61,17 +65,64 @@ test('a broken link does not limit the rate of the changes through the relay', (
   }
 })
 
-test('fills the direct window without waiting for an acknowledgement, but not that of a relay', () => {
-  const { sender, run, sizes, links, sent } = setUpBrokenLink()
-  links.slow('n1', 'n3', 200)
-  const count = (BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX
-  for (let at = 0; at < count; at += 1) sender.register(`i${at}`)
-  run(100)
-  expect(sizes().relayed).toEqual([BATCH_RECORDS_MAX])
-  const toRelay = sent.flatMap(({ from, to, message }) =>
-    from === 'n1' && to === 'n3' && message.kind === 'batch' ? [message.records.length] : [],
-  )
-  expect(toRelay).toEqual(Array(BATCHES_IN_FLIGHT_MAX).fill(BATCH_RECORDS_MAX))
+test.for([
+  { older: undefined, isMaximal: false },
+  { older: 'n2', isMaximal: true },
+  { older: 'n3', isMaximal: true },
+])(
+  'a burst begins with small batches, unless a node of an earlier release gets them: %j',
+  (row) => {
+    const { sender, run, sizes, links } = setUpBrokenLink(row.older)
+    links.slow('n1', 'n3', 200)
+    for (let at = 0; at < 5 * BATCH_RECORDS_MAX; at += 1) sender.register(`i${at}`)
+    run(100)
+    const { relayed } = sizes()
+    expect(relayed).toHaveLength(row.isMaximal ? 2 : BATCHES_IN_FLIGHT_MAX)
+    expect(relayed.includes(BATCH_RECORDS_MAX)).toBe(row.isMaximal)
+  },
+)
+
+test('during a backlog, both nodes report different instances, and start no sync', () => {
+  const { start, run, throttle, sent } = testNodes()
+  const nodes = NAMES.map((name) => start(name, NAMES))
+  const [sender, receiver] = nodes as [TestNode, TestNode]
+  const inSync = ({ replicator }: TestNode) =>
+    new ClusterStatusView(replicator).members().map(({ digestEqual }) => digestEqual)
+  run(BOOT_MS)
+  throttle('n1', 'n2', 60)
+  throttle('n1', 'n3', 50)
+  sent.length = 0
+  for (let at = 0; at < 18 * BATCH_RECORDS_MAX; at += 1) sender.register(`i${at}`)
+  run(15_000)
+  expect(inSync(sender)).toEqual([true, false, false])
+  expect(inSync(receiver)).toEqual([false, true, false])
+  expect(receiver.replicator.isCatchingUp).toBe(true)
+  expect(sent.map(({ message }) => message.kind)).not.toContain('digest')
+
+  run(45_000)
+  expect(nodes.flatMap(inSync)).not.toContain(false)
+  expect(receiver.replicator.isCatchingUp).toBe(false)
+})
+
+test('a change that a node has missed is repaired soon after a backlog', () => {
+  const { start, run, links, sent } = testNodes()
+  const [sender, receiver, doomed] = NAMES.map((name) => start(name, NAMES)) as [
+    TestNode,
+    TestNode,
+    TestNode,
+  ]
+  run(BOOT_MS)
+  links.cut('n3', 'n2')
+  doomed.register('missed')
+  run(50)
+  doomed.process.kill()
+  const facts = { addresses: ['http://10.0.0.1:80'] }
+  for (let at = 0; at < 4 * BATCH_RECORDS_MAX; at += 1)
+    sender.plane.register({ ref: { env: 'default', service: 'other', id: `i${at}` }, facts })
+  sent.length = 0
+  run(20_000)
+  expect(receiver.ids()).toEqual(['missed'])
+  expect(sent.some(({ from, message }) => from === 'n2' && message.kind === 'digest')).toBe(true)
 })
 
 test('waits until a peer has a change, unless the wait is cancelled or no peer responds', () => {

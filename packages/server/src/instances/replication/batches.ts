@@ -14,7 +14,8 @@ import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { BATCH_EVERY_MS, BEAT_MS } from './constants.ts'
 import type { AckMessage, BatchMessage, Beat } from './wire/messages.ts'
-import type { NextBatch } from './outbox.ts'
+import { BACKLOG_PEER_VERSION } from './wire/peer-version.ts'
+import { EMPTY_BATCH, type NextBatch } from './outbox.ts'
 import type { PeerLink } from './peer-link.ts'
 import type { RejoinLog } from './members/rejoin-log.ts'
 import type { Routes } from './routes.ts'
@@ -29,8 +30,6 @@ export interface BatchesOptions {
   readonly rejoinLog: RejoinLog
   readonly members: Members
 }
-
-const EMPTY_BATCH: NextBatch = { entries: [], records: [], isFull: false }
 
 export class Batches {
   readonly #options: BatchesOptions
@@ -122,11 +121,12 @@ export class Batches {
 
   /** Sends the next batch to a peer. With `beat`, sends a message even if the queue is empty. */
   #flush(link: PeerLink, nowMs: number, beat: boolean): void {
-    const via = this.#options.routes.firstHop(link.node, nowMs)
-    const isRelayed = via !== link.node
-    const taken = link.outbox.take(nowMs, { via, isRelayed })
+    const { routes } = this.#options
+    const via = routes.firstHop(link.node, nowMs)
+    const needsFullBatches = routes.versionTo(link.node, nowMs) < BACKLOG_PEER_VERSION
+    const taken = link.outbox.take(nowMs, { via, needsFullBatches })
     if (taken.entries.length === 0 && !beat) return
-    if (beat && isRelayed) this.#send(link, EMPTY_BATCH, { nowMs, via: link.node })
+    if (beat && via !== link.node) this.#send(link, EMPTY_BATCH, { nowMs, via: link.node })
     const isSent = this.#send(link, taken, { nowMs, via })
     // Send the next batch in a later turn of the event loop, so that heartbeats are handled in
     // between.
@@ -188,7 +188,7 @@ export class Batches {
 
   #send(
     link: PeerLink,
-    { entries, records }: NextBatch,
+    batch: NextBatch,
     { nowMs, via }: { readonly nowMs: number; readonly via: string },
   ): boolean {
     const { core, routes } = this.#options
@@ -203,14 +203,15 @@ export class Batches {
       beats: this.beats(),
       direct: routes.direct(nowMs),
       root: core.digest.root,
-      records,
+      records: batch.records,
+      ...(link.outbox.hasBacklog && { hasBacklog: true }),
     }
     const route =
       via === link.node
         ? routes.sendDirect(link.node, message)
         : routes.send(link.node, message, nowMs)
     if (route === 'none') return false
-    link.outbox.sent(seq, entries, { atMs: nowMs, via })
+    link.outbox.sent(seq, batch, { atMs: nowMs, via })
     link.batchedAtMs = nowMs
     return true
   }

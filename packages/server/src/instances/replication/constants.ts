@@ -76,8 +76,14 @@ export const BATCH_RECORDS_MAX = 500
 /** Approximate maximum size of a message with records. One record always fits. */
 export const BATCH_BYTES = 524_288
 
-/** Records wait while their route has this many batches that are neither acknowledged nor lost. */
+/** Maximum number of batches with records on a route that are neither acknowledged nor lost. */
 export const BATCHES_IN_FLIGHT_MAX = 4
+
+/** The delay that the batches in flight may add to the other messages on their route. */
+export const QUEUEING_MS = 1_000
+
+/** The bytes that may be in flight on a route of unknown speed, and on the slowest one. */
+export const WINDOW_MIN_BYTES = 131_072
 
 /**
  * Maximum number of records that are queued for one peer. Beyond this limit, the node drops the

@@ -10,6 +10,7 @@ import {
 } from '../../testing/instances/replication-harness.ts'
 import { EMPTY_RECORD, withVersion } from '../record/record.ts'
 import type { Origin } from '../record/stamp.ts'
+import { EMPTY_BATCH } from './outbox.ts'
 import { RenewalForwarder } from './forwarding.ts'
 import { Members } from './members/members.ts'
 import type { ForwardMessage } from './wire/messages.ts'
@@ -332,7 +333,7 @@ test('does not count a renewal as sent without a channel', () => {
 
 test('waits longer before it repeats a renewal to a slow home', () => {
   const it = setUp()
-  it.link.outbox.sent(1, [], { atMs: 0, via: 'n2' })
+  it.link.outbox.sent(1, EMPTY_BATCH, { atMs: 0, via: 'n2' })
   it.link.outbox.acked(1, [], 500)
   it.renew()
   it.pass(1_000, true)

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LOST_MS, REFUSE_MS } from '../constants.ts'
+import { LOST_MS, REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { reincarnateAfter } from '../liveness/lapse.ts'
 import type { DiskCache } from '../loading/disk-cache.ts'
 import { stampAt } from '../record/stamp.ts'
@@ -30,10 +30,8 @@ export interface InboxOptions extends BatchesOptions {
 
 export class Inbox {
   readonly #options: InboxOptions
-  /**
-   * Plane time of the last full message. The sender of a full message probably has more records.
-   */
-  #fullAtMs = Number.NEGATIVE_INFINITY
+  /** Plane time of the last message whose sender probably had more records. */
+  #backlogAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: InboxOptions) {
     this.#options = options
@@ -41,7 +39,7 @@ export class Inbox {
 
   /** See `Neighbours`. */
   get isCatchingUp(): boolean {
-    return this.#options.core.time.lastMs - this.#fullAtMs < LOST_MS
+    return this.#options.core.time.lastMs - this.#backlogAtMs < LOST_MS
   }
 
   /** Handles a message of an authenticated peer, for this node or for relaying. */
@@ -89,7 +87,7 @@ export class Inbox {
   ): void {
     const { core, routes, batches, forwarding } = this.#options
     const link = routes.links.get(from)
-    if (recordCountOf(message) >= BATCH_RECORDS_MAX) this.#fullAtMs = nowMs
+    if (showsBacklog(message)) this.#backlogAtMs = nowMs
     if (core.memory.diskCache) countReceived(core.memory.diskCache, message)
     switch (message.kind) {
       case 'batch':
@@ -145,18 +143,22 @@ export class Inbox {
     link.direct = new Set(message.direct)
     link.clockOffsetMs = message.wallMs - core.options.clock.wallMs()
     core.leading.hear(message.wallMs)
+    if (message.hasBacklog !== true) link.backlogSinceMs = UNKNOWN
+    else if (link.backlogSinceMs === UNKNOWN) link.backlogSinceMs = nowMs
     // The digest of an overtaken batch may lack the changes of the batch that overtook it.
     const isOvertaken = message.seq < link.heardSeq
     link.heardSeq = message.seq
-    if (!isOvertaken && message.records.length === 0 && link.outbox.size === 0)
-      this.#compare(link, message)
+    if (!isOvertaken) this.#compare(link, message)
   }
 
   /** Compares the digests. Without pending changes they should be equal. */
-  #compare(link: PeerLink, { root }: BatchMessage): void {
+  #compare(link: PeerLink, { root, records, hasBacklog }: BatchMessage): void {
+    const isBehind = hasBacklog === true || link.outbox.hasBacklog
+    if (!isBehind && (records.length > 0 || link.outbox.size > 0)) return
     const [a, b] = this.#options.core.digest.root
     link.digestEqual = root[0] === a && root[1] === b
-    link.mismatches = link.digestEqual ? 0 : link.mismatches + 1
+    // A backlog explains a difference. Operators must see it, but it is no reason for a sync.
+    if (!isBehind) link.mismatches = link.digestEqual ? 0 : link.mismatches + 1
   }
 
   /** See `reincarnateAfter`. Does nothing unless a peer knows a later incarnation of this node. */
@@ -185,6 +187,12 @@ function countReceived(cache: DiskCache, message: DirectMessage): void {
   if ('records' in message) for (const { record } of message.records) cache.received(record)
   if (message.kind !== 'copy-page') return
   for (const item of message.items) if ('record' in item) cache.received(item.record)
+}
+
+/** True for a batch that reports a backlog, and for any full message. */
+function showsBacklog(message: DirectMessage): boolean {
+  if (message.kind === 'batch' && message.hasBacklog === true) return true
+  return recordCountOf(message) >= BATCH_RECORDS_MAX
 }
 
 /** Returns the number of records that a message carries or compares. */

@@ -59,10 +59,11 @@ class World {
 
   /** Sends the next batch. */
   send(): void {
-    const { entries, records } = this.outbox.take(this.nowMs, { via: 'n2', isRelayed: false })
+    const batch = this.outbox.take(this.nowMs, { via: 'n2', needsFullBatches: false })
+    const { entries, records } = batch
     if (entries.length === 0) return
     this.seq += 1
-    this.outbox.sent(this.seq, entries, { atMs: this.nowMs, via: 'n2' })
+    this.outbox.sent(this.seq, batch, { atMs: this.nowMs, via: 'n2' })
     this.underWay.push({ seq: this.seq, entries, records })
   }
 

@@ -14,15 +14,17 @@ import {
   BATCHES_IN_FLIGHT_MAX,
   RESEND_MAX_MS,
   RESEND_MS,
+  WINDOW_MIN_BYTES,
 } from './constants.ts'
-import { Outbox } from './outbox.ts'
+import { EMPTY_BATCH, Outbox } from './outbox.ts'
 
 const entriesOf = (count: number, record: InstanceRecord = liveRecord()) =>
   Array.from({ length: count }, (_, at) => looseEntry(`i${at}`, record))
 
 const OUTBOX_MAX = 10_000
-const DIRECT = { via: 'peer', isRelayed: false }
-const RELAYED = { via: 'relay', isRelayed: true }
+const DIRECT = { via: 'peer', needsFullBatches: false }
+const RELAYED = { via: 'relay', needsFullBatches: false }
+const OLDER = { via: 'peer', needsFullBatches: true }
 
 function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const outbox = new Outbox(OUTBOX_MAX)
@@ -33,10 +35,17 @@ function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const send = (nowMs: number, route = DIRECT) => {
     const taken = outbox.take(nowMs, route)
     seq += 1
-    outbox.sent(seq, taken.entries, { atMs: nowMs, via: route.via })
+    outbox.sent(seq, taken, { atMs: nowMs, via: route.via })
     return { ...taken, seq }
   }
-  return { outbox, first, send }
+  /** Acknowledges large batches at once, until the window of the direct route is at its maximum. */
+  const widenWindow = () => {
+    for (let round = 0; round < 4; round += 1) {
+      outbox.sent(-1, { ...EMPTY_BATCH, bytes: BATCH_BYTES }, { atMs: 0, via: DIRECT.via })
+      outbox.acked(-1, [], 0)
+    }
+  }
+  return { outbox, first, send, widenWindow }
 }
 
 test('repeats an entry after 300 ms, and not earlier', () => {
@@ -67,7 +76,10 @@ test('waits twice as long as a slow peer needs, up to a limit, and less when it 
 })
 
 test('sends further batches when those in flight count as lost, and still accepts their acknowledgements', () => {
-  const { outbox, send } = setUp(entriesOf((BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX))
+  const { outbox, send, widenWindow } = setUp(
+    entriesOf((BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX),
+  )
+  widenWindow()
   const [first, second] = Array.from({ length: BATCHES_IN_FLIGHT_MAX }, () => send(0))
   expect(outbox.take(4 * RESEND_MS - 1, DIRECT).entries).toHaveLength(0)
   expect(outbox.take(4 * RESEND_MS, DIRECT).entries).toHaveLength(BATCH_RECORDS_MAX)
@@ -85,25 +97,56 @@ test.for([
   const { outbox, send } = setUp(entriesOf((BATCHES_IN_FLIGHT_MAX + 1) * BATCH_RECORDS_MAX))
   for (let count = 0; count < BATCHES_IN_FLIGHT_MAX; count += 1) send(0, full)
   expect(outbox.take(1, full).entries).toHaveLength(0)
-  expect(outbox.take(1, other).entries).toHaveLength(BATCH_RECORDS_MAX)
+  expect(outbox.take(1, other).isFull).toBe(true)
 })
 
-test('sends one batch with records at a time through a relay, beside heartbeats', () => {
-  const { outbox, send } = setUp([])
-  send(0, RELAYED)
-  for (const entry of entriesOf(2 * BATCH_RECORDS_MAX)) outbox.add(entry, false)
-  const { seq, entries } = send(1, RELAYED)
+test('a batch takes a quarter of the window, which a batch without an answer resets', () => {
+  const { outbox, send, widenWindow } = setUp(entriesOf(2 * BATCH_RECORDS_MAX))
+  const share = (nowMs: number) => outbox.take(nowMs, DIRECT).bytes / WINDOW_MIN_BYTES
+  expect(share(0)).toBeCloseTo(0.25, 2)
+  widenWindow()
+  send(0)
+  expect(outbox.take(LOST_MS - 1, DIRECT).entries).toHaveLength(BATCH_RECORDS_MAX)
+  expect(share(LOST_MS)).toBeCloseTo(0.25, 2)
+})
+
+test('measures the rate of a route by all bytes that were ahead of a batch', () => {
+  const { outbox, send } = setUp(entriesOf(4 * BATCH_RECORDS_MAX))
+  outbox.sent(0, EMPTY_BATCH, { atMs: 1_000, via: DIRECT.via })
+  outbox.acked(0, [], 1_000)
+  const batches = Array.from({ length: BATCHES_IN_FLIGHT_MAX }, () => send(1_000))
+  for (const [at, { seq }] of batches.entries()) outbox.acked(seq, [], 1_200 + 200 * at)
+  const windowBytes = BATCHES_IN_FLIGHT_MAX * outbox.take(1_800, DIRECT).bytes
+  expect(windowBytes / WINDOW_MIN_BYTES).toBeCloseTo(1.25, 1)
+})
+
+test('sends batches of the maximum size where they are needed, as few as fill the window', () => {
+  const record = liveRecord({ version: 'v'.repeat(WINDOW_MIN_BYTES / BATCH_RECORDS_MAX) })
+  const { outbox, send } = setUp(entriesOf(2 * BATCH_RECORDS_MAX, record))
+  const { seq, entries } = send(0, OLDER)
   expect(entries).toHaveLength(BATCH_RECORDS_MAX)
-  expect(outbox.take(2, RELAYED).entries).toEqual([])
-  outbox.acked(seq, [], 3)
-  expect(outbox.take(3, RELAYED).entries).toHaveLength(BATCH_RECORDS_MAX)
+  expect(outbox.take(1, OLDER).entries).toEqual([])
+  outbox.acked(seq, [], 2)
+  expect(outbox.take(2, OLDER).entries).toHaveLength(BATCH_RECORDS_MAX)
 })
 
-test('unacknowledged heartbeats fill the window, so that a congested route can drain', () => {
-  const { outbox, first, send } = setUp([])
+test('four small batches fill the window, but heartbeats do not', () => {
+  const { outbox, send } = setUp([])
   for (let count = 0; count < BATCHES_IN_FLIGHT_MAX; count += 1) send(0)
-  outbox.add(first, false)
-  expect(outbox.take(1, DIRECT).entries).toEqual([])
+  const sizes = entriesOf(BATCHES_IN_FLIGHT_MAX + 1).map((entry) => {
+    outbox.add(entry, false)
+    return send(0).entries.length
+  })
+  expect(sizes).toEqual([1, 1, 1, 1, 0])
+})
+
+test('has a backlog while a batch of the maximum size waits, not counting those in flight', () => {
+  const { outbox, send } = setUp(entriesOf(BATCH_RECORDS_MAX - 1))
+  expect(outbox.hasBacklog).toBe(false)
+  outbox.add(looseEntry('last', liveRecord()), false)
+  expect(outbox.hasBacklog).toBe(true)
+  send(0)
+  expect(outbox.hasBacklog).toBe(false)
 })
 
 test('sends an entry again at once when it changed after it was sent', () => {
@@ -165,9 +208,10 @@ test('sends the remaining time until an instance with a lost home is hidden', ()
   expect(outbox.take(1_000, DIRECT).records[0]?.orphan).toEqual({ hideInMs: 60_000, hidden: true })
 })
 
-test('limits a batch to a thousand records', () => {
+test('limits the number of records in a batch', () => {
   const entries = entriesOf(BATCH_RECORDS_MAX + 5)
-  const { outbox, send } = setUp(entries)
+  const { outbox, send, widenWindow } = setUp(entries)
+  widenWindow()
   const first = send(1_000)
   expect(first.entries).toEqual(entries.slice(0, BATCH_RECORDS_MAX))
   expect(first.isFull).toBe(true)
@@ -176,12 +220,14 @@ test('limits a batch to a thousand records', () => {
   expect(second.isFull).toBe(false)
   outbox.acked(second.seq, [], 1_000)
   expect(outbox.size).toBe(BATCH_RECORDS_MAX)
+  widenWindow()
   expect(send(1_000 + RESEND_MS).entries).toEqual(first.entries)
 })
 
 test('sends new entries before repeated ones', () => {
   const entries = entriesOf(BATCH_RECORDS_MAX + 5)
-  const { send } = setUp(entries)
+  const { send, widenWindow } = setUp(entries)
+  widenWindow()
   send(1_000)
   const next = send(1_000 + RESEND_MS).entries
   expect(next.slice(0, 5)).toEqual(entries.slice(BATCH_RECORDS_MAX))
@@ -189,7 +235,8 @@ test('sends new entries before repeated ones', () => {
 
 test('a batch ends with the record that reaches the size limit, and one record always fits', () => {
   const large = liveRecord({ version: 'v'.repeat(BATCH_BYTES / 4) })
-  const { send } = setUp(entriesOf(9, large))
+  const { send, widenWindow } = setUp(entriesOf(9, large))
+  widenWindow()
   expect(send(0).entries).toHaveLength(4)
   const huge = setUp(entriesOf(2, liveRecord({ version: 'v'.repeat(BATCH_BYTES) })))
   expect(huge.send(0)).toMatchObject({ entries: { length: 1 }, isFull: true })

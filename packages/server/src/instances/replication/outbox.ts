@@ -5,6 +5,7 @@
  * @module
  */
 
+import { getOrAdd } from '@rollcall/runtime'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
 import {
@@ -15,6 +16,7 @@ import {
   RESEND_MAX_MS,
   RESEND_MS,
 } from './constants.ts'
+import { SendWindow } from './send-window.ts'
 import type { ShippedRecord } from './wire/messages.ts'
 import { roughBytes } from './wire/shipped-codec.ts'
 import { LOST_MS, UNKNOWN } from '../constants.ts'
@@ -30,7 +32,8 @@ interface Waiting {
 export interface BatchRoute {
   /** The node that it is sent to first. */
   readonly via: string
-  readonly isRelayed: boolean
+  /** True if the receiver recognizes a backlog only by batches of the maximum size. */
+  readonly needsFullBatches: boolean
 }
 
 /** The content of the next batch. */
@@ -38,6 +41,8 @@ export interface NextBatch {
   readonly entries: readonly Entry[]
   /** The parts of each record that are sent. */
   readonly records: readonly ShippedRecord[]
+  /** The approximate size of the records. */
+  readonly bytes: number
   /** True when the queue may contain more entries. */
   readonly isFull: boolean
 }
@@ -48,10 +53,15 @@ export interface SentBatch {
   readonly records: readonly InstanceRecord[]
   /** True for each record of which only the life was sent. */
   readonly lifeOnly: readonly boolean[]
+  readonly bytes: number
+  /** The bytes in flight on its route when it had been sent, including its own. */
+  readonly loadBytes: number
   readonly atMs: number
   /** The node that it was sent to first: the peer itself, or a relay. */
   readonly via: string
 }
+
+export const EMPTY_BATCH: NextBatch = { entries: [], records: [], bytes: 0, isFull: false }
 
 const NEVER = -1_000_000
 /** The memory used by a `Waiting` and its slot in the map. */
@@ -70,6 +80,8 @@ export class Outbox {
   /** The queued entries, ordered by the time at which they were last sent. */
   readonly #waiting = new Map<Entry, Waiting>()
   readonly #inFlight = new Map<number, SentBatch>()
+  /** By first hop, so that the batches that a broken link has lost do not delay those via a relay. */
+  readonly #windows = new Map<string, SendWindow>()
   readonly #sizeMax: number
   #overflowed = false
   #roundTripMs = 0
@@ -93,6 +105,13 @@ export class Outbox {
    */
   get resendMs(): number {
     return Math.min(Math.max(RESEND_MS, 2 * this.#roundTripMs), RESEND_MAX_MS)
+  }
+
+  /** True while enough entries for a batch of the maximum size are not in flight. */
+  get hasBacklog(): boolean {
+    let waiting = this.size
+    for (const { entries } of this.#inFlight.values()) waiting -= entries.length
+    return waiting >= BATCH_RECORDS_MAX
   }
 
   has(entry: Entry): boolean {
@@ -128,29 +147,34 @@ export class Outbox {
   }
 
   /** Returns the next batch for a route: new entries, and entries that were not acknowledged in time. */
-  take(nowMs: number, route: BatchRoute): NextBatch {
+  take(nowMs: number, { via, needsFullBatches }: BatchRoute): NextBatch {
     this.#expire(nowMs)
-    const taken = { entries: [] as Entry[], records: [] as ShippedRecord[], isFull: false }
-    if (this.#waiting.size === 0 || this.#isWindowFull(nowMs, route)) return taken
+    if (this.#waiting.size === 0) return EMPTY_BATCH
+    const windowBytes = this.#windowOf(via).bytes
+    const awaited = this.#awaited(via, nowMs)
+    if (awaited.length >= BATCHES_IN_FLIGHT_MAX || bytesOf(awaited) >= windowBytes)
+      return EMPTY_BATCH
+    const bytesMax = needsFullBatches ? BATCH_BYTES : windowBytes / BATCHES_IN_FLIGHT_MAX
+    const taken = { ...EMPTY_BATCH, entries: [] as Entry[], records: [] as ShippedRecord[] }
     const { resendMs } = this
-    let bytes = 0
     for (const [entry, { sentAtMs, lifeOnly }] of this.#waiting) {
       if (nowMs - sentAtMs < resendMs) continue
       const record = shippedOf(entry, partOf(entry, lifeOnly), nowMs)
       taken.entries.push(entry)
       taken.records.push(record)
-      bytes += roughBytes(record)
-      taken.isFull = taken.entries.length === BATCH_RECORDS_MAX || bytes >= BATCH_BYTES
+      taken.bytes += roughBytes(record)
+      taken.isFull = taken.entries.length === BATCH_RECORDS_MAX || taken.bytes >= bytesMax
       if (taken.isFull) break
     }
     return taken
   }
 
   /** Records that a batch was sent with the current state of these entries. */
-  sent(seq: number, entries: readonly Entry[], how: Pick<SentBatch, 'atMs' | 'via'>) {
+  sent(seq: number, { entries, bytes }: NextBatch, how: Pick<SentBatch, 'atMs' | 'via'>): void {
     const records = entries.map(({ record }) => record)
     const lifeOnly = entries.map((entry) => this.#waiting.get(entry)?.lifeOnly === true)
-    this.#inFlight.set(seq, { entries, records, lifeOnly, ...how })
+    const loadBytes = bytesOf(this.#awaited(how.via, how.atMs)) + bytes
+    this.#inFlight.set(seq, { entries, records, lifeOnly, bytes, loadBytes, ...how })
     for (const entry of entries) {
       const waiting = this.#waiting.get(entry)
       if (!waiting) continue
@@ -168,6 +192,7 @@ export class Outbox {
     const sent = this.#inFlight.get(seq)
     if (!sent) return undefined
     this.#inFlight.delete(seq)
+    this.#windowOf(sent.via).acked(sent.loadBytes, nowMs - sent.atMs)
     const fasterMs = this.#roundTripMs - (nowMs - sent.atMs)
     this.#roundTripMs -= fasterMs > 0 ? RECOVERY_WEIGHT * fasterMs : fasterMs
     sent.entries.forEach((entry, at) => {
@@ -179,27 +204,30 @@ export class Outbox {
     return sent
   }
 
-  /**
-   * True when records must wait for a route's batches that are neither acknowledged nor count as
-   * lost. Each route has its own window, so that the batches that a broken link has lost do not
-   * delay those through a relay.
-   */
-  #isWindowFull(nowMs: number, { via, isRelayed }: BatchRoute): boolean {
+  #windowOf(via: string): SendWindow {
+    return getOrAdd(this.#windows, via, () => new SendWindow())
+  }
+
+  /** Returns the batches with records on a route that are neither acknowledged nor count as lost. */
+  #awaited(via: string, nowMs: number): SentBatch[] {
     const sinceMs = nowMs - LOST_AFTER_RESENDS * this.resendMs
-    const awaited = [...this.#inFlight.values()].filter(
-      (sent) => sent.via === via && sent.atMs > sinceMs,
+    return [...this.#inFlight.values()].filter(
+      (sent) => sent.via === via && sent.atMs > sinceMs && sent.entries.length > 0,
     )
-    // Relayed records share a connection with the relay's own, so they go one batch at a time.
-    if (isRelayed && awaited.some(({ entries }) => entries.length > 0)) return true
-    return awaited.length >= BATCHES_IN_FLIGHT_MAX
   }
 
   /** Drops batches that are too old for an acknowledgement. Their entries stay in the queue. */
   #expire(nowMs: number): void {
-    for (const [seq, { atMs }] of this.#inFlight) {
-      if (nowMs - atMs >= LOST_MS) this.#inFlight.delete(seq)
+    for (const [seq, { atMs, via }] of this.#inFlight) {
+      if (nowMs - atMs < LOST_MS) continue
+      this.#inFlight.delete(seq)
+      this.#windowOf(via).lost()
     }
   }
+}
+
+function bytesOf(batches: readonly SentBatch[]): number {
+  return batches.reduce((sum, { bytes }) => sum + bytes, 0)
 }
 
 function partOf({ record }: Entry, lifeOnly: boolean): InstanceRecord {

@@ -26,6 +26,8 @@ export class PeerLink {
   waitingSinceMs = UNKNOWN
   /** The nodes that the peer reaches directly, from its last message. */
   direct: ReadonlySet<string> = new Set()
+  /** Plane time since which the peer reports a backlog; unknown if its last batch reported none. */
+  backlogSinceMs = UNKNOWN
   /** True when the peer may have missed changes. */
   needsSync = false
   /** Plane time before which no new sync starts, after a failed one. */

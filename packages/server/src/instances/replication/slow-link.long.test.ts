@@ -135,6 +135,46 @@ test.for([
   expect(home.plane.core.liveCount).toBeGreaterThan(9_000)
 })
 
+test.for([100, 150, 200, 300])(
+  'a burst delays renewals through a relay by less than three seconds: %i kB/s',
+  (bytesPerMs) => {
+    const { start, run, throttle, links } = testNodes()
+    const names = ['n1', 'n2', 'n3']
+    const nodes = names.map((name) => start(name, names))
+    const [busy, home] = nodes as [TestNode, TestNode]
+    const refOf = (id: string, service = 'web') => ({ env: 'default', service, id })
+    const facts = { addresses: ['http://10.0.0.1:80'], ttlMs: 12_000 }
+    run(10_000)
+    for (const [node, other] of [
+      [busy, 'n2'],
+      [home, 'n1'],
+    ] as const) {
+      links.cut(node.plane.core.options.node, other)
+      node.replicator.disconnected(`${other}.test:7400`, other)
+    }
+    run(6_000)
+    home.plane.register({ ref: refOf('alive'), facts })
+    run(100)
+
+    for (const from of names) for (const to of names) throttle(from, to, bytesPerMs)
+    const bulky = { ...facts, ttlMs: 3_600_000, metadata: { note: 'x'.repeat(200) } }
+    for (let n = 0; n < 9_000; n += 1)
+      busy.plane.register({ ref: refOf(`i${n}`, 'other'), facts: bulky })
+    const seen = new Set<string>()
+    let delayMs = 0
+    for (let step = 0; step < 900; step += 1) {
+      if (step % 40 === 0) busy.plane.renew(refOf('alive'))
+      run(100)
+      delayMs = Math.max(delayMs, links.lagMs('n1', 'n3'))
+      for (const node of nodes) seen.add(node.ids().join())
+    }
+    expect(delayMs).toBeLessThan(3_000)
+    expect([...seen]).toEqual(['alive'])
+    expect(home.plane.core.liveCount).toBeGreaterThan(9_000)
+    expect(nodes.flatMap(({ logged }) => logged).join()).not.toContain('a node is lost')
+  },
+)
+
 test('a deployment behind a backlog reaches the peers in its order', () => {
   const { start, run, throttle } = testNodes()
   const names = ['n1', 'n2', 'n3']

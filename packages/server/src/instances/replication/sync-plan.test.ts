@@ -1,8 +1,13 @@
 import { expect, test } from 'vitest'
 import { createHandles } from '../../telemetry/metrics/all-metrics.ts'
 import { setUpPlane } from '../../testing/index.ts'
-import { notedTransport } from '../../testing/instances/replication-harness.ts'
-import { COMPARE_EVERY_MS } from './constants.ts'
+import {
+  liveRecord,
+  looseEntry,
+  notedTransport,
+} from '../../testing/instances/replication-harness.ts'
+import { CATCH_UP_MAX_MS } from '../constants.ts'
+import { BATCH_RECORDS_MAX, COMPARE_EVERY_MS } from './constants.ts'
 import { Members } from './members/members.ts'
 import { PeerLink } from './peer-link.ts'
 import { beginSyncs } from './sync-plan.ts'
@@ -135,6 +140,34 @@ test('compares resting buckets after two different digests, at most every 10 s',
   it.n2.mismatches = 2
   expect(it.begin()).toEqual(['n2 resting'])
   expect(it.begin(20_001)).toEqual(['n2 resting', 'n3 resting'])
+})
+
+test.for([
+  { forMs: CATCH_UP_MAX_MS - 1, isAlive: true, begun: [] },
+  { forMs: CATCH_UP_MAX_MS, isAlive: true, begun: ['n2 whole'] },
+  { forMs: 0, isAlive: false, begun: ['n2 resting'] },
+])('compares with nobody while a live peer reports a backlog, for ten minutes: %j', (row) => {
+  const it = setUp()
+  if (row.isAlive) it.know('n3')
+  it.n3.backlogSinceMs = 20_000 - row.forMs
+  it.n2.mismatches = 2
+  expect(it.begin()).toEqual(row.begun)
+})
+
+test('does not compare with a peer for which it has a backlog', () => {
+  const it = setUp()
+  for (const link of [it.n2, it.n3]) link.mismatches = 2
+  for (let at = 0; at < BATCH_RECORDS_MAX; at += 1)
+    it.n2.outbox.add(looseEntry(`i${at}`, liveRecord()), false)
+  expect(it.begin()).toEqual(['n3 resting'])
+})
+
+test('a backlog does not postpone the sync with a peer that may have missed changes', () => {
+  const it = setUp()
+  it.know('n3')
+  it.n3.backlogSinceMs = 20_000
+  it.n2.needsSync = true
+  expect(it.begin()).toEqual(['n2 whole'])
 })
 
 test('compares everything at the next different digest while a live node is not a member here', () => {

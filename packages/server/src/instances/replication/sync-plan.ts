@@ -7,6 +7,7 @@
  * @module
  */
 
+import { CATCH_UP_MAX_MS, UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
 import { BEAT_MS, COMPARE_EVERY_MS } from './constants.ts'
@@ -37,6 +38,8 @@ export function beginSyncs(options: SyncPlanOptions, nowMs: number): void {
     if (source && nowMs >= source.syncAgainAtMs) syncs.start(source.node, true)
   }
   const compare = lacksMember(options, nowMs) ? COMPARE.lacksMember : COMPARE.usual
+  // A backlog explains different digests, and a sync would send its records a second time.
+  const isBehind = awaitsBacklog(options, nowMs)
   for (const link of routes.links.values()) {
     const isDue = link.needsSync && !link.isSilent(nowMs) && nowMs >= link.syncAgainAtMs
     // Clear the flag first: if the outbox overflows during this sync, another one must follow.
@@ -44,15 +47,20 @@ export function beginSyncs(options: SyncPlanOptions, nowMs: number): void {
       link.needsSync = false
       syncs.start(link.node, true)
     }
-    if (
-      !isDue &&
-      link.mismatches >= compare.mismatches &&
-      nowMs - link.comparedAtMs >= compare.everyMs
-    ) {
+    if (isDue || isBehind || link.outbox.hasBacklog) continue
+    if (link.mismatches >= compare.mismatches && nowMs - link.comparedAtMs >= compare.everyMs) {
       link.comparedAtMs = nowMs
       syncs.start(link.node, compare.whole)
     }
   }
+}
+
+/** Whether a live peer reports a backlog for this node, for less than `CATCH_UP_MAX_MS` so far. */
+function awaitsBacklog({ members, routes }: SyncPlanOptions, nowMs: number): boolean {
+  return [...routes.links.values()].some(({ node, backlogSinceMs }) => {
+    if (backlogSinceMs === UNKNOWN) return false
+    return nowMs - backlogSinceMs < CATCH_UP_MAX_MS && members.isAlive(node, nowMs)
+  })
 }
 
 /** Whether this node hears a live node that it does not know as a member. */

@@ -17,7 +17,7 @@ import { BATCHES_IN_FLIGHT_MAX } from '../../../src/instances/replication/consta
 import { Meetings } from '../../../src/instances/replication/meetings.ts'
 import { Members } from '../../../src/instances/replication/members/members.ts'
 import { memberEntry } from '../../../src/instances/replication/members/membership.ts'
-import { Outbox } from '../../../src/instances/replication/outbox.ts'
+import { EMPTY_BATCH, Outbox } from '../../../src/instances/replication/outbox.ts'
 import { PeerLink } from '../../../src/instances/replication/peer-link.ts'
 import * as receiving from '../../../src/instances/replication/receive.ts'
 import { Replicator } from '../../../src/instances/replication/replicator.ts'
@@ -224,9 +224,9 @@ export function keepsQueueOfDead(): void {
 export function routesShareWindow(): void {
   const sentTimes = new Map<Outbox, Map<number, number>>()
   replace(Outbox.prototype, 'sent', (original) => {
-    return function (this: Outbox, ...[seq, entries, how]) {
+    return function (this: Outbox, ...[seq, batch, how]) {
       getOrAdd(sentTimes, this, () => new Map<number, number>()).set(seq, how.atMs)
-      original.call(this, seq, entries, how)
+      original.call(this, seq, batch, how)
     }
   })
   replace(Outbox.prototype, 'acked', (original) => {
@@ -240,7 +240,7 @@ export function routesShareWindow(): void {
       const sinceMs = nowMs - Math.min(LOST_MS, 4 * this.resendMs)
       const awaited = [...(sentTimes.get(this)?.values() ?? [])].filter((atMs) => atMs > sinceMs)
       if (awaited.length < BATCHES_IN_FLIGHT_MAX) return original.call(this, nowMs, route)
-      return { entries: [], records: [], isFull: false }
+      return EMPTY_BATCH
     }
   })
 }

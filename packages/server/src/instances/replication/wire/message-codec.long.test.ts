@@ -6,6 +6,7 @@ import { CLIENT, type Origin } from '../../record/stamp.ts'
 import { encodeMessage, MessageDecoder } from './message-codec.ts'
 import { RECORDS_MAX } from './message-readers.ts'
 import type { PeerMessage, ShippedRecord } from './messages.ts'
+import { BACKLOG_PEER_VERSION } from './peer-version.ts'
 import { roughBytes } from './shipped-codec.ts'
 
 const N1: Origin = { node: 'n1', inc: 7 }
@@ -67,6 +68,15 @@ test('encodes complete and partial records, live and ended, of instances and pol
   expect(holds({ override: { over: LIFE.lifeVersion, value: 'protection_ended' } }, policy)).toBe(
     true,
   )
+})
+
+test.for([{}, { leadingMs: 5 }])('only a reader that knows it is told of a backlog: %j', (rest) => {
+  const parts = { seq: 1, inc: 1, wallMs: 1, beats: [], direct: [], records: [], ...rest }
+  const batch: PeerMessage = { kind: 'batch', root: [0, 0], ...parts }
+  const backlogged = { ...batch, hasBacklog: true }
+  expect(new MessageDecoder().decode(encodeMessage(backlogged))).toStrictEqual(backlogged)
+  expect(new MessageDecoder().decode(encodeMessage(batch))).toStrictEqual(batch)
+  expect(encodeMessage(backlogged, BACKLOG_PEER_VERSION - 1)).toBe(encodeMessage(batch))
 })
 
 test('rejects values that no node writes', () => {

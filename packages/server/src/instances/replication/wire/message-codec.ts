@@ -12,9 +12,14 @@ import { OriginPool } from '../../record/origins.ts'
 import { PartReader } from '../../record/part-reader.ts'
 import { RecordCheck } from '../../record/record-check.ts'
 import { readMessage } from './message-readers.ts'
-import type { PeerMessage, Beat, DirectMessage, PeerMemory } from './messages.ts'
+import type { PeerMessage, BatchMessage, Beat, DirectMessage, PeerMemory } from './messages.ts'
 import { NameWriter, readPlaces } from './name-lists.ts'
-import { PEER_VERSION, LEADING_PEER_VERSION, MEMORY_PEER_VERSION } from './peer-version.ts'
+import {
+  BACKLOG_PEER_VERSION,
+  PEER_VERSION,
+  LEADING_PEER_VERSION,
+  MEMORY_PEER_VERSION,
+} from './peer-version.ts'
 import { ZONE_WRITERS } from '../../zones/codec.ts'
 import { copyItemParts, shippedParts } from './shipped-codec.ts'
 import { runsOf } from './sum-runs.ts'
@@ -53,7 +58,7 @@ function bodyOf(message: PeerMessage, names: NameWriter, version: number): unkno
   const body = [kind, ...write(message, names)]
   const hasMemory = kind === 'digest-answer' && version >= MEMORY_PEER_VERSION
   if (hasMemory && message.memory) body.push(memoryParts(message.memory, version))
-  if (kind === 'batch') body.push(...leadingParts(message, version))
+  if (kind === 'batch') body.push(...laterBatchParts(message, version))
   return body
 }
 
@@ -91,6 +96,11 @@ const WRITERS: Writers & typeof ZONE_WRITERS = {
   'copy-page'({ inc, page, items }, names) {
     return [inc, page, items.map((item) => copyItemParts(item, names))]
   },
+}
+
+function laterBatchParts(batch: BatchMessage, version: number): unknown[] {
+  const reportsBacklog = batch.hasBacklog === true && version >= BACKLOG_PEER_VERSION
+  return reportsBacklog ? [batch.leadingMs ?? null, 1] : leadingParts(batch, version)
 }
 
 function memoryParts(memory: PeerMemory, version: number): unknown[] {

@@ -52,17 +52,18 @@ type Readers = {
 const READERS: Readers = {
   batch(part, message) {
     const { reader } = message
-    const fields = reader.fields(part, 8, 9)
+    const fields = reader.fields(part, 8, 10)
     return {
       kind: 'batch',
       seq: reader.count(fields[1]),
       inc: reader.count(fields[2]),
       wallMs: reader.count(fields[3], LAST_WALL_MS),
-      ...(fields.length > 8 && { leadingMs: reader.count(fields[8], LAST_WALL_MS) }),
+      ...((fields[8] ?? null) !== null && { leadingMs: reader.count(fields[8], LAST_WALL_MS) }),
       beats: readBeats(fields[4], reader),
       direct: readNodes(fields[5], reader),
       root: readLanes(reader.fields(fields[6], 2), reader),
       records: reader.list(fields[7], RECORDS_MAX, (item) => readShipped(item, message)),
+      ...(fields.length > 9 && { hasBacklog: reader.flag(fields[9]) }),
     }
   },
   ack(part, { reader }) {

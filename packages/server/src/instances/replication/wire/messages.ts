@@ -52,6 +52,8 @@ export interface BatchMessage {
   /** The digest of all records of the sender, in two lanes. */
   readonly root: readonly [number, number]
   readonly records: readonly ShippedRecord[]
+  /** See `Outbox.hasBacklog`. */
+  readonly hasBacklog?: boolean
 }
 
 /** Acknowledges a batch. */

@@ -9,6 +9,7 @@
  *   handshake of TLS. Cancels, overrides and the writes to other zones may name their principal.
  * - 6: a batch and the memory of a node may have the time of its leading clock.
  * - 7: the messages of `../copy/`.
+ * - 8: a batch may report a backlog.
  *
  * @module
  */
@@ -20,7 +21,8 @@ export const TLS_PEER_VERSION = 5
 export const PRINCIPALS_PEER_VERSION = 5
 export const LEADING_PEER_VERSION = 6
 export const COPY_PEER_VERSION = 7
-export const PEER_VERSION = 7
+export const BACKLOG_PEER_VERSION = 8
+export const PEER_VERSION = 8
 
 /**
  * Returns the version for a channel. `theirs` is the latest version of the peer, from its greeting.
