@@ -106,3 +106,24 @@ test('counts an instance of a lost home once, and a node that is cut off accuses
   ])
   expect(await n1.late()).toEqual([])
 })
+
+test('explains that a backlog keeps an instance of a lost home visible beyond its ttl', async () => {
+  const { run, throttle, n1, n2, n3 } = setUp()
+  const facts = { addresses: ['http://10.0.0.1:80'], ttlMs: 9_000 }
+  n3.plane.register({ ref: { ...WEB, id: 'dead' }, facts })
+  run(100)
+  n3.process.kill()
+  throttle('n1', 'n2', 100)
+  const bulky = { ...facts, ttlMs: 3_600_000, metadata: { note: 'x'.repeat(7_000) } }
+  for (let n = 0; n < 400; n += 1)
+    n1.plane.register({ ref: { ...WEB, service: 'other', id: `i${n}` }, facts: bulky })
+  run(13_000)
+  expect((await n1.explain('dead')).sentence).toMatch(/ttl ends in \d s\. Check whether/)
+  run(7_000)
+  expect([n1.ids(), n2.ids()]).toEqual([[], ['dead']])
+  expect((await n2.explain('dead')).sentence).toMatch(
+    /its ttl has ended\. This node is still receiving a backlog .* up to ten minutes/,
+  )
+  run(20_000)
+  expect(n2.ids()).toEqual([])
+})

@@ -94,7 +94,7 @@ const RESERVE: Partial<Record<TrafficState, string>> = {
 
 export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const elsewhere = placesElsewhere(core, query)
-  const heartbeats = new OverdueText(query.overdue, core.options.clock.wallMs())
+  const heartbeats = new OverdueText(query.overdue, core)
   const entry = bestEntry(entriesOf(core, query), heartbeats)
   const overdue = entry && heartbeats.of(entry)
   const traffic = entry?.isShown() === true ? trafficOf(core, entry) : undefined

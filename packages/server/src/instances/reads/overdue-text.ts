@@ -5,19 +5,24 @@
  */
 
 import { zoneAndIdOf, type OverdueInstance, type OverdueList } from '@rollcall/protocol'
+import type { PlaneCore } from '../plane-core.ts'
 import type { Entry } from '../table/entry.ts'
 
 const NONE: OverdueList = { count: 0, instances: [], unanswered: [] }
+const BACKLOG =
+  ' This node is still receiving a backlog of changes, which may show that another node gets its heartbeats. It waits up to ten minutes for that backlog before it hides the instance.'
 
 export class OverdueText {
   readonly #list: OverdueList
   readonly #byPlace: ReadonlyMap<string, OverdueInstance>
   readonly #wallMs: number
+  readonly #isCatchingUp: boolean
 
-  constructor(list: OverdueList | undefined, wallMs: number) {
+  constructor(list: OverdueList | undefined, { options, neighbours }: PlaneCore) {
     this.#list = list ?? NONE
     this.#byPlace = new Map(this.#list.instances.map((one) => [zoneAndIdOf(one), one]))
-    this.#wallMs = wallMs
+    this.#wallMs = options.clock.wallMs()
+    this.#isCatchingUp = neighbours.isCatchingUp
   }
 
   of(entry: Entry): OverdueInstance | undefined {
@@ -48,7 +53,10 @@ export class OverdueText {
       lastRenewedAt === undefined
         ? 'since the node that received them became unreachable or restarted'
         : `for ${secondsText(this.#wallMs - lastRenewedAt)}`
-    return `No heartbeat of "${id}" has been accepted ${since}, and its ttl ends in ${secondsText(expiresAt - this.#wallMs)}.`
+    const leftMs = expiresAt - this.#wallMs
+    const end = leftMs > 0 ? `ends in ${secondsText(leftMs)}` : 'has ended'
+    const backlog = lastRenewedAt === undefined && this.#isCatchingUp ? BACKLOG : ''
+    return `No heartbeat of "${id}" has been accepted ${since}, and its ttl ${end}.${backlog}`
   }
 }
 

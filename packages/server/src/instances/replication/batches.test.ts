@@ -8,6 +8,11 @@ const NAMES = ['n1', 'n2', 'n3']
 /** Long enough for nodes that start together to become ready. */
 const BOOT_MS = 10_000
 
+function registerWith({ plane }: TestNode, id: string, note: string) {
+  const facts = { addresses: ['http://10.0.0.1:80'], metadata: { note } }
+  plane.register({ ref: { env: 'default', service: 'web', id }, facts })
+}
+
 /** Three nodes. The link between `n1` and `n2` has been broken for six seconds. */
 function setUpBrokenLink(older?: string) {
   const nodes = testNodes()
@@ -82,7 +87,10 @@ test.for([
   },
 )
 
-test('during a backlog, both nodes report different instances, and start no sync', () => {
+test.for([
+  { count: 9_000, bytes: 1 },
+  { count: 300, bytes: 5_000 },
+])('during a backlog, both nodes report different instances, and sync no records: %j', (row) => {
   const { start, run, throttle, sent } = testNodes()
   const nodes = NAMES.map((name) => start(name, NAMES))
   const [sender, receiver] = nodes as [TestNode, TestNode]
@@ -92,16 +100,27 @@ test('during a backlog, both nodes report different instances, and start no sync
   throttle('n1', 'n2', 60)
   throttle('n1', 'n3', 50)
   sent.length = 0
-  for (let at = 0; at < 18 * BATCH_RECORDS_MAX; at += 1) sender.register(`i${at}`)
+  for (let at = 0; at < row.count; at += 1) registerWith(sender, `i${at}`, 'v'.repeat(row.bytes))
   run(15_000)
   expect(inSync(sender)).toEqual([true, false, false])
   expect(inSync(receiver)).toEqual([false, true, false])
   expect(receiver.replicator.isCatchingUp).toBe(true)
-  expect(sent.map(({ message }) => message.kind)).not.toContain('digest')
+  expect(sent.map(({ message }) => message.kind)).not.toContain('buckets')
 
   run(45_000)
   expect(nodes.flatMap(inSync)).not.toContain(false)
   expect(receiver.replicator.isCatchingUp).toBe(false)
+})
+
+test('bursts that a fast link delivers at once are no backlog', () => {
+  const { start, run } = testNodes()
+  const [sender, receiver] = NAMES.map((name) => start(name, NAMES)) as [TestNode, TestNode]
+  run(BOOT_MS)
+  for (let burst = 1; burst <= 10; burst += 1) {
+    for (let at = 0; at < 300; at += 1) registerWith(sender, `i${at}`, `${burst}`.repeat(200))
+    run(700)
+    expect(receiver.replicator.isCatchingUp).toBe(false)
+  }
 })
 
 test('a change that a node has missed is repaired soon after a backlog', () => {

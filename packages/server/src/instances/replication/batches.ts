@@ -204,7 +204,7 @@ export class Batches {
       direct: routes.direct(nowMs),
       root: core.digest.root,
       records: batch.records,
-      ...(link.outbox.hasBacklog && { hasBacklog: true }),
+      ...(link.outbox.hasBacklog(nowMs) && { hasBacklog: true }),
     }
     const route =
       via === link.node

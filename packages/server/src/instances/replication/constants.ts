@@ -82,6 +82,12 @@ export const BATCHES_IN_FLIGHT_MAX = 4
 /** The delay that the batches in flight may add to the other messages on their route. */
 export const QUEUEING_MS = 1_000
 
+/**
+ * A node has a backlog for a peer when its batches have been full for this long. A burst that a
+ * fast route delivers sooner must not count, since a backlog keeps dead instances visible.
+ */
+export const BACKLOG_AFTER_MS = 1_000
+
 /** The bytes that may be in flight on a route of unknown speed, and on the slowest one. */
 export const WINDOW_MIN_BYTES = 131_072
 

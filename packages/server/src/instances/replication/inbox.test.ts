@@ -47,6 +47,7 @@ test.for([
   const { link, deliver } = setUp()
   for (let at = 0; at < row.queued; at += 1)
     link.outbox.add(looseEntry(`q${at}`, liveRecord()), false)
+  link.outbox.take(0, { via: 'n2', needsFullBatches: false })
   deliver(row.parts)
   expect([link.digestEqual, link.mismatches]).toEqual(row.expected)
 })

@@ -153,9 +153,10 @@ export class Inbox {
 
   /** Compares the digests. Without pending changes they should be equal. */
   #compare(link: PeerLink, { root, records, hasBacklog }: BatchMessage): void {
-    const isBehind = hasBacklog === true || link.outbox.hasBacklog
+    const { digest, time } = this.#options.core
+    const isBehind = hasBacklog === true || link.outbox.hasBacklog(time.lastMs)
     if (!isBehind && (records.length > 0 || link.outbox.size > 0)) return
-    const [a, b] = this.#options.core.digest.root
+    const [a, b] = digest.root
     link.digestEqual = root[0] === a && root[1] === b
     // A backlog explains a difference. Operators must see it, but it is no reason for a sync.
     if (!isBehind) link.mismatches = link.digestEqual ? 0 : link.mismatches + 1

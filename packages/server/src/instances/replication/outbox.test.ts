@@ -9,6 +9,7 @@ import type { Entry } from '../table/entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { LOST_MS } from '../constants.ts'
 import {
+  BACKLOG_AFTER_MS,
   BATCH_BYTES,
   BATCH_RECORDS_MAX,
   BATCHES_IN_FLIGHT_MAX,
@@ -140,13 +141,23 @@ test('four small batches fill the window, but heartbeats do not', () => {
   expect(sizes).toEqual([1, 1, 1, 1, 0])
 })
 
-test('has a backlog while a batch of the maximum size waits, not counting those in flight', () => {
-  const { outbox, send } = setUp(entriesOf(BATCH_RECORDS_MAX - 1))
-  expect(outbox.hasBacklog).toBe(false)
-  outbox.add(looseEntry('last', liveRecord()), false)
-  expect(outbox.hasBacklog).toBe(true)
-  send(0)
-  expect(outbox.hasBacklog).toBe(false)
+test.for([
+  { count: 4 * BATCH_RECORDS_MAX, bytes: 10 },
+  { count: 10, bytes: WINDOW_MIN_BYTES / 4 },
+])('has a backlog from a second after a full batch until one that is not full: %j', (row) => {
+  const { outbox, send } = setUp(
+    entriesOf(row.count, liveRecord({ version: 'v'.repeat(row.bytes) })),
+  )
+  const { seq } = send(5_000)
+  expect(outbox.hasBacklog(5_000 + BACKLOG_AFTER_MS - 1)).toBe(false)
+  outbox.acked(seq, [], 5_500)
+  const batches = Array.from({ length: BATCHES_IN_FLIGHT_MAX + 1 }, () => send(5_500))
+  expect(batches.at(-1)?.entries).toEqual([])
+  expect(outbox.hasBacklog(5_000 + BACKLOG_AFTER_MS)).toBe(true)
+  for (const batch of batches) outbox.acked(batch.seq, [], 6_000)
+  for (let batch = send(6_000); batch.isFull; batch = send(6_000))
+    outbox.acked(batch.seq, [], 6_000)
+  expect(outbox.hasBacklog(6_000)).toBe(false)
 })
 
 test('sends an entry again at once when it changed after it was sent', () => {

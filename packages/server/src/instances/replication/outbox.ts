@@ -9,6 +9,7 @@ import { getOrAdd } from '@rollcall/runtime'
 import { instanceKeyOf, type Entry } from '../table/entry.ts'
 import { EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
 import {
+  BACKLOG_AFTER_MS,
   BATCH_BYTES,
   BATCH_RECORDS_MAX,
   BATCHES_IN_FLIGHT_MAX,
@@ -83,6 +84,8 @@ export class Outbox {
   /** By first hop, so that the batches that a broken link has lost do not delay those via a relay. */
   readonly #windows = new Map<string, SendWindow>()
   readonly #sizeMax: number
+  /** Plane time since which every batch was full; unknown if the last one was not. */
+  #fullSinceMs = UNKNOWN
   #overflowed = false
   #roundTripMs = 0
 
@@ -107,11 +110,9 @@ export class Outbox {
     return Math.min(Math.max(RESEND_MS, 2 * this.#roundTripMs), RESEND_MAX_MS)
   }
 
-  /** True while enough entries for a batch of the maximum size are not in flight. */
-  get hasBacklog(): boolean {
-    let waiting = this.size
-    for (const { entries } of this.#inFlight.values()) waiting -= entries.length
-    return waiting >= BATCH_RECORDS_MAX
+  /** True when every batch has been full for `BACKLOG_AFTER_MS`, so that changes have to wait. */
+  hasBacklog(nowMs: number): boolean {
+    return this.#fullSinceMs !== UNKNOWN && nowMs - this.#fullSinceMs >= BACKLOG_AFTER_MS
   }
 
   has(entry: Entry): boolean {
@@ -149,7 +150,6 @@ export class Outbox {
   /** Returns the next batch for a route: new entries, and entries that were not acknowledged in time. */
   take(nowMs: number, { via, needsFullBatches }: BatchRoute): NextBatch {
     this.#expire(nowMs)
-    if (this.#waiting.size === 0) return EMPTY_BATCH
     const windowBytes = this.#windowOf(via).bytes
     const awaited = this.#awaited(via, nowMs)
     if (awaited.length >= BATCHES_IN_FLIGHT_MAX || bytesOf(awaited) >= windowBytes)
@@ -166,6 +166,8 @@ export class Outbox {
       taken.isFull = taken.entries.length === BATCH_RECORDS_MAX || taken.bytes >= bytesMax
       if (taken.isFull) break
     }
+    if (!taken.isFull) this.#fullSinceMs = UNKNOWN
+    else if (this.#fullSinceMs === UNKNOWN) this.#fullSinceMs = nowMs
     return taken
   }
 

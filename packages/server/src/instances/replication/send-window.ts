@@ -10,9 +10,15 @@ import { BATCH_BYTES, BATCHES_IN_FLIGHT_MAX, QUEUEING_MS, WINDOW_MIN_BYTES } fro
 const WINDOW_MAX_BYTES = BATCHES_IN_FLIGHT_MAX * BATCH_BYTES
 /** Below this load, an acknowledgement measures the round trip of an idle route. */
 const IDLE_BYTES = WINDOW_MIN_BYTES / BATCHES_IN_FLIGHT_MAX
-/** The most that one acknowledgement adds to that round trip, since a pause may have delayed it. */
+/**
+ * The most that one acknowledgement adds to the estimate of that round trip. A single one may be
+ * late only because the peer's process has stalled.
+ */
 const IDLE_RISE_MS = 250
-/** The most that one acknowledgement multiplies the window by. A rate limiter lets a burst pass. */
+/**
+ * The most that one acknowledgement multiplies the window by. A rate limiter passes the first bytes
+ * at full speed, so the first acknowledgements can overstate the speed of a route.
+ */
 const GROWTH_MAX = 2
 
 export class SendWindow {

@@ -47,7 +47,7 @@ export function beginSyncs(options: SyncPlanOptions, nowMs: number): void {
       link.needsSync = false
       syncs.start(link.node, true)
     }
-    if (isDue || isBehind || link.outbox.hasBacklog) continue
+    if (isDue || isBehind || link.outbox.hasBacklog(nowMs)) continue
     if (link.mismatches >= compare.mismatches && nowMs - link.comparedAtMs >= compare.everyMs) {
       link.comparedAtMs = nowMs
       syncs.start(link.node, compare.whole)

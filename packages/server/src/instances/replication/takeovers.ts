@@ -42,7 +42,8 @@ export class Takeovers {
     const { record } = entry
     if (!isLive(record) || this.#pending.size >= TAKEOVERS_MAX) return
     const { life, content } = record
-    // The former home would count a renewal by the keeper as a report from the instance.
+    // A node renews a persistent instance itself. The former home would take that renewal for a
+    // report from the instance.
     if (content.persistence) return
     this.#pending.set(entry, { formerHome: life.home, content, sentRenewalMs: UNKNOWN })
   }
