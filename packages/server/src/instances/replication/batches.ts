@@ -12,7 +12,7 @@
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { BATCH_EVERY_MS, BEAT_MS } from './constants.ts'
+import { ACK_FRESH_MS, BATCH_EVERY_MS, BEAT_MS } from './constants.ts'
 import type { AckMessage, BatchMessage, Beat } from './wire/messages.ts'
 import { BACKLOG_PEER_VERSION } from './wire/peer-version.ts'
 import { EMPTY_BATCH, type NextBatch } from './outbox.ts'
@@ -121,10 +121,11 @@ export class Batches {
 
   /** Sends the next batch to a peer. With `beat`, sends a message even if the queue is empty. */
   #flush(link: PeerLink, nowMs: number, beat: boolean): void {
-    const { routes } = this.#options
+    const { routes, members } = this.#options
     const via = routes.firstHop(link.node, nowMs)
     const needsFullBatches = routes.versionTo(link.node, nowMs) < BACKLOG_PEER_VERSION
-    const taken = link.outbox.take(nowMs, { via, needsFullBatches })
+    const isHeard = (members.silentMs(link.node, nowMs) ?? Infinity) < ACK_FRESH_MS
+    const taken = link.outbox.take(nowMs, { via, needsFullBatches, isHeard })
     if (taken.entries.length === 0 && !beat) return
     if (beat && via !== link.node) this.#send(link, EMPTY_BATCH, { nowMs, via: link.node })
     const isSent = this.#send(link, taken, { nowMs, via })

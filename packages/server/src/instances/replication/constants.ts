@@ -88,8 +88,11 @@ export const QUEUEING_MS = 1_000
  */
 export const BACKLOG_AFTER_MS = 1_000
 
-/** The bytes that may be in flight on a route of unknown speed, and on the slowest one. */
+/** The bytes that may be in flight at the start of a burst, and on the slowest route. */
 export const WINDOW_MIN_BYTES = 131_072
+
+/** The bytes that may be in flight on the fastest route. */
+export const WINDOW_MAX_BYTES = BATCHES_IN_FLIGHT_MAX * BATCH_BYTES
 
 /**
  * Maximum number of records that are queued for one peer. Beyond this limit, the node drops the

@@ -40,17 +40,20 @@ test.for([
   {
     name: "the peer's backlog",
     queued: 0,
-    parts: { records: recordsOf(1), hasBacklog: true },
+    parts: { hasBacklog: true },
     expected: [false, 0],
   },
-])('compares digests, and counts only unexplained differences: $name', (row) => {
-  const { link, deliver } = setUp()
-  for (let at = 0; at < row.queued; at += 1)
-    link.outbox.add(looseEntry(`q${at}`, liveRecord()), false)
-  link.outbox.take(0, { via: 'n2', needsFullBatches: false })
-  deliver(row.parts)
-  expect([link.digestEqual, link.mismatches]).toEqual(row.expected)
-})
+])(
+  'compares digests only without pending changes, and reports a backlog as a difference: $name',
+  (row) => {
+    const { replicator, link, deliver } = setUp()
+    for (let at = 0; at < row.queued; at += 1)
+      link.outbox.add(looseEntry(`q${at}`, liveRecord()), false)
+    link.outbox.take(0, { via: 'n2', needsFullBatches: false, isHeard: true })
+    deliver(row.parts)
+    expect([link.isInSync(replicator.core.time.lastMs), link.mismatches]).toEqual(row.expected)
+  },
+)
 
 test.for([
   { parts: { hasBacklog: true }, isCatchingUp: true },

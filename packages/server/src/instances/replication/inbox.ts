@@ -148,18 +148,15 @@ export class Inbox {
     // The digest of an overtaken batch may lack the changes of the batch that overtook it.
     const isOvertaken = message.seq < link.heardSeq
     link.heardSeq = message.seq
-    if (!isOvertaken) this.#compare(link, message)
+    const isIdle = message.records.length === 0 && message.hasBacklog !== true
+    if (!isOvertaken && isIdle && link.outbox.size === 0) this.#compare(link, message)
   }
 
   /** Compares the digests. Without pending changes they should be equal. */
-  #compare(link: PeerLink, { root, records, hasBacklog }: BatchMessage): void {
-    const { digest, time } = this.#options.core
-    const isBehind = hasBacklog === true || link.outbox.hasBacklog(time.lastMs)
-    if (!isBehind && (records.length > 0 || link.outbox.size > 0)) return
-    const [a, b] = digest.root
+  #compare(link: PeerLink, { root }: BatchMessage): void {
+    const [a, b] = this.#options.core.digest.root
     link.digestEqual = root[0] === a && root[1] === b
-    // A backlog explains a difference. Operators must see it, but it is no reason for a sync.
-    if (!isBehind) link.mismatches = link.digestEqual ? 0 : link.mismatches + 1
+    link.mismatches = link.digestEqual ? 0 : link.mismatches + 1
   }
 
   /** See `reincarnateAfter`. Does nothing unless a peer knows a later incarnation of this node. */

@@ -59,7 +59,11 @@ class World {
 
   /** Sends the next batch. */
   send(): void {
-    const batch = this.outbox.take(this.nowMs, { via: 'n2', needsFullBatches: false })
+    const batch = this.outbox.take(this.nowMs, {
+      via: 'n2',
+      needsFullBatches: false,
+      isHeard: true,
+    })
     const { entries, records } = batch
     if (entries.length === 0) return
     this.seq += 1

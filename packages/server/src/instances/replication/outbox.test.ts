@@ -23,9 +23,9 @@ const entriesOf = (count: number, record: InstanceRecord = liveRecord()) =>
   Array.from({ length: count }, (_, at) => looseEntry(`i${at}`, record))
 
 const OUTBOX_MAX = 10_000
-const DIRECT = { via: 'peer', needsFullBatches: false }
-const RELAYED = { via: 'relay', needsFullBatches: false }
-const OLDER = { via: 'peer', needsFullBatches: true }
+const DIRECT = { via: 'peer', needsFullBatches: false, isHeard: true }
+const RELAYED = { via: 'relay', needsFullBatches: false, isHeard: true }
+const OLDER = { via: 'peer', needsFullBatches: true, isHeard: true }
 
 function setUp(entries: readonly Entry[] = entriesOf(1), lifeOnly = false) {
   const outbox = new Outbox(OUTBOX_MAX)
@@ -129,6 +129,14 @@ test('sends batches of the maximum size where they are needed, as few as fill th
   expect(outbox.take(1, OLDER).entries).toEqual([])
   outbox.acked(seq, [], 2)
   expect(outbox.take(2, OLDER).entries).toHaveLength(BATCH_RECORDS_MAX)
+})
+
+test('a receiver that is not heard gets the largest window, and no report of a backlog', () => {
+  const { outbox, send } = setUp(entriesOf(OUTBOX_MAX))
+  const unheard = { ...DIRECT, isHeard: false }
+  const sizes = Array.from({ length: BATCHES_IN_FLIGHT_MAX }, () => send(0, unheard).entries.length)
+  expect(new Set(sizes)).toEqual(new Set([BATCH_RECORDS_MAX]))
+  expect(outbox.hasBacklog(BACKLOG_AFTER_MS)).toBe(false)
 })
 
 test('four small batches fill the window, but heartbeats do not', () => {

@@ -16,6 +16,7 @@ import {
   OUTBOX_MAX,
   RESEND_MAX_MS,
   RESEND_MS,
+  WINDOW_MAX_BYTES,
 } from './constants.ts'
 import { SendWindow } from './send-window.ts'
 import type { ShippedRecord } from './wire/messages.ts'
@@ -35,6 +36,11 @@ export interface BatchRoute {
   readonly via: string
   /** True if the receiver recognizes a backlog only by batches of the maximum size. */
   readonly needsFullBatches: boolean
+  /**
+   * False if nothing arrives from the receiver. Missing acknowledgements then say nothing about the
+   * speed of the route, or about the records that the receiver lacks.
+   */
+  readonly isHeard: boolean
 }
 
 /** The content of the next batch. */
@@ -81,7 +87,7 @@ export class Outbox {
   /** The queued entries, ordered by the time at which they were last sent. */
   readonly #waiting = new Map<Entry, Waiting>()
   readonly #inFlight = new Map<number, SentBatch>()
-  /** By first hop, so that the batches that a broken link has lost do not delay those via a relay. */
+  /** The window of each route, by its first hop. */
   readonly #windows = new Map<string, SendWindow>()
   readonly #sizeMax: number
   /** Plane time since which every batch was full; unknown if the last one was not. */
@@ -148,9 +154,9 @@ export class Outbox {
   }
 
   /** Returns the next batch for a route: new entries, and entries that were not acknowledged in time. */
-  take(nowMs: number, { via, needsFullBatches }: BatchRoute): NextBatch {
+  take(nowMs: number, { via, needsFullBatches, isHeard }: BatchRoute): NextBatch {
     this.#expire(nowMs)
-    const windowBytes = this.#windowOf(via).bytes
+    const windowBytes = isHeard ? this.#windowOf(via).bytes : WINDOW_MAX_BYTES
     const awaited = this.#awaited(via, nowMs)
     if (awaited.length >= BATCHES_IN_FLIGHT_MAX || bytesOf(awaited) >= windowBytes)
       return EMPTY_BATCH
@@ -166,7 +172,7 @@ export class Outbox {
       taken.isFull = taken.entries.length === BATCH_RECORDS_MAX || taken.bytes >= bytesMax
       if (taken.isFull) break
     }
-    if (!taken.isFull) this.#fullSinceMs = UNKNOWN
+    if (!taken.isFull || !isHeard) this.#fullSinceMs = UNKNOWN
     else if (this.#fullSinceMs === UNKNOWN) this.#fullSinceMs = nowMs
     return taken
   }
@@ -210,7 +216,10 @@ export class Outbox {
     return getOrAdd(this.#windows, via, () => new SendWindow())
   }
 
-  /** Returns the batches with records on a route that are neither acknowledged nor count as lost. */
+  /**
+   * Returns the batches with records on a route that are neither acknowledged nor count as lost.
+   * Those on other routes do not count, so that a broken link does not delay a relay.
+   */
   #awaited(via: string, nowMs: number): SentBatch[] {
     const sinceMs = nowMs - LOST_AFTER_RESENDS * this.resendMs
     return [...this.#inFlight.values()].filter(

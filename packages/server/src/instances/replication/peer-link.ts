@@ -79,6 +79,13 @@ export class PeerLink {
     this.waitingSinceMs = UNKNOWN
   }
 
+  /** Whether the peer has the same records, as far as this node knows. */
+  isInSync(nowMs: number): boolean | undefined {
+    // Digests are not compared during a backlog, so the last result is outdated.
+    const isBehind = this.backlogSinceMs !== UNKNOWN || this.outbox.hasBacklog(nowMs)
+    return isBehind ? false : this.digestEqual
+  }
+
   /** True when the peer has not acknowledged anything for `LOST_MS`. */
   isSilent(nowMs: number): boolean {
     return nowMs - this.heardAckAtMs >= LOST_MS

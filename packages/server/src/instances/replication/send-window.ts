@@ -5,9 +5,13 @@
  * @module
  */
 
-import { BATCH_BYTES, BATCHES_IN_FLIGHT_MAX, QUEUEING_MS, WINDOW_MIN_BYTES } from './constants.ts'
+import {
+  BATCHES_IN_FLIGHT_MAX,
+  QUEUEING_MS,
+  WINDOW_MAX_BYTES,
+  WINDOW_MIN_BYTES,
+} from './constants.ts'
 
-const WINDOW_MAX_BYTES = BATCHES_IN_FLIGHT_MAX * BATCH_BYTES
 /** Below this load, an acknowledgement measures the round trip of an idle route. */
 const IDLE_BYTES = WINDOW_MIN_BYTES / BATCHES_IN_FLIGHT_MAX
 /**
@@ -29,7 +33,10 @@ export class SendWindow {
     return this.#bytes
   }
 
-  /** `loadBytes` were in flight when the acknowledged batch had been sent, including its own. */
+  /**
+   * `loadBytes` were in flight when the acknowledged batch had been sent, including its own. A
+   * heartbeat on an idle route has no load, so each burst starts with the smallest window.
+   */
   acked(loadBytes: number, roundTripMs: number): void {
     const riseMs = loadBytes < IDLE_BYTES ? IDLE_RISE_MS : 0
     this.#idleRoundTripMs = Math.min(roundTripMs, this.#idleRoundTripMs + riseMs)

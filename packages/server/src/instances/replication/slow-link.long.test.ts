@@ -175,6 +175,51 @@ test.for([100, 150, 200, 300])(
   },
 )
 
+test('the claims of a node that hears no peer reach the home before it evicts their instances', () => {
+  const { start, run, links } = testNodes()
+  const names = ['n1', 'n2', 'n3']
+  const [deaf, home] = names.map((name) => start(name, names)) as [TestNode, TestNode]
+  const refs = Array.from({ length: 9_000 }, (_, n) => ({
+    env: 'default',
+    service: 'web',
+    id: `i${n}`,
+  }))
+  run(10_000)
+  for (const ref of refs)
+    home.plane.register({ ref, facts: { addresses: ['http://10.0.0.1:80'], ttlMs: 15_000 } })
+  run(1_000)
+  const counts = new Set<number>()
+  for (let second = 0; second < 40; second += 1) {
+    if (second === 5) for (const from of names) links.cut(from, 'n1')
+    for (const [at, ref] of refs.entries()) if (at % 5 === second % 5) deaf.plane.renew(ref)
+    run(1_000)
+    counts.add(home.ids().length)
+  }
+  expect([...counts]).toEqual([9_000])
+})
+
+test('the repeated records of a node that hears no peer keep no dead instance visible', () => {
+  const { start, run, links } = testNodes()
+  const names = ['n1', 'n2', 'n3']
+  const [deaf, observer, home] = names.map((name) => start(name, names)) as [
+    TestNode,
+    TestNode,
+    TestNode,
+  ]
+  const facts = { addresses: ['http://10.0.0.1:80'], ttlMs: 9_000 }
+  run(10_000)
+  home.plane.register({ ref: { env: 'default', service: 'web', id: 'dead' }, facts })
+  run(100)
+  home.process.kill()
+  links.cut('n2', 'n1')
+  const bulky = { ...facts, ttlMs: 3_600_000, metadata: { note: 'x'.repeat(2_000) } }
+  for (let n = 0; n < 400; n += 1)
+    deaf.plane.register({ ref: { env: 'default', service: 'other', id: `i${n}` }, facts: bulky })
+  run(15_000)
+  expect(observer.plane.core.liveCount).toBeGreaterThan(400)
+  expect(observer.ids()).toEqual([])
+})
+
 test('a deployment behind a backlog reaches the peers in its order', () => {
   const { start, run, throttle } = testNodes()
   const names = ['n1', 'n2', 'n3']

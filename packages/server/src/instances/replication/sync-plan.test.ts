@@ -159,7 +159,7 @@ test('does not compare with a peer for which it has a backlog', () => {
   for (const link of [it.n2, it.n3]) link.mismatches = 2
   for (let at = 0; at < BATCH_RECORDS_MAX; at += 1)
     it.n2.outbox.add(looseEntry(`i${at}`, liveRecord()), false)
-  it.n2.outbox.take(0, { via: 'n2', needsFullBatches: false })
+  it.n2.outbox.take(0, { via: 'n2', needsFullBatches: false, isHeard: true })
   expect(it.begin()).toEqual(['n3 resting'])
 })
 

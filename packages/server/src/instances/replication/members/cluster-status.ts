@@ -50,7 +50,7 @@ export interface MemberStatus {
   readonly lag: number
   /**
    * Whether the member's digest equals this node's. Undefined if the member has not sent a digest,
-   * or is not alive.
+   * or is not alive. False during a backlog in either direction.
    */
   readonly digestEqual: boolean | undefined
   /** The member's wall clock minus this node's wall clock. */
@@ -110,7 +110,7 @@ export class ClusterStatusView {
         lastHeardMs: self ? 0 : silentMs && Math.round(silentMs),
         outbox: link?.outbox.size ?? 0,
         lag: Math.round(isLost ? Math.max(waitedMs, silentMs ?? 0) : waitedMs),
-        digestEqual: self ? true : isAlive ? link?.digestEqual : undefined,
+        digestEqual: self ? true : isAlive ? link?.isInSync(nowMs) : undefined,
         clockOffsetMs: self ? 0 : link?.clockOffsetMs,
       }
     })
